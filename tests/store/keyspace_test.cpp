@@ -235,3 +235,21 @@ TEST_CASE("keyspace: replies are limited") {
   keyspace.execute(requests, replies);
   CHECK(text == reply + too_long + reply + reply + too_long);
 }
+
+TEST_CASE("keyspace: replies to writes are limited without an effect on the content") {
+  std::string requests;
+  append_request(requests, {"SET", "long", std::string(10'000, 'v')});
+  for (int time = 0; time < 100; ++time) append_request(requests, {"SET", "long", "", "NX", "GET"});
+  append_request(requests, {"SET", "new", "1", "NX", "GET"});
+  append_request(requests, {"SET", "new", "2", "GET"});
+  Keyspace leader(0, 300);
+  std::string text;
+  Reply replies(text);
+  leader.execute(requests, replies);
+  CHECK(text.size() < 20'000);
+  CHECK(text.ends_with("at a time\r\n$-1\r\n$1\r\n1\r\n"));
+  CHECK(run(leader, {"GET", "new"}) == "$1\r\n2\r\n");
+  Keyspace follower;
+  follower.execute(requests);
+  CHECK(follower.digest() == leader.digest());
+}

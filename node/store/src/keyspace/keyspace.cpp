@@ -40,14 +40,23 @@ Result<void> Keyspace::restore(std::string_view slice) { return content_->restor
 
 void Keyspace::execute(std::string_view requests, Reply& replies) {
   replies_end_ = replies.bytes().size() + longest_replies_;
-  while (!requests.empty()) {
-    const auto status = request_.parse(requests, no_limits);
-    PICCOLO_ASSERT(status == RequestParser::Status::complete && request_.size() > 0,
-                   "a keyspace was given something else than whole requests");
-    const Command* const command = check_request(request_, replies);
-    if (command != nullptr) run(*command, replies);
-    requests.remove_prefix(request_.length());
-  }
+  while (!requests.empty()) execute_first(requests, replies);
+}
+
+void Keyspace::execute(std::string_view requests) {
+  replies_end_ = 0;
+  std::string text;
+  for (Reply unread(text); !requests.empty(); text.clear()) execute_first(requests, unread);
+}
+
+// And removes it from `requests`.
+void Keyspace::execute_first(std::string_view& requests, Reply& replies) {
+  const auto status = request_.parse(requests, no_limits);
+  PICCOLO_ASSERT(status == RequestParser::Status::complete && request_.size() > 0,
+                 "a keyspace was given something else than whole requests");
+  const Command* const command = check_request(request_, replies);
+  if (command != nullptr) run(*command, replies);
+  requests.remove_prefix(request_.length());
 }
 
 void Keyspace::run(const Command& command, Reply& replies) {
@@ -90,7 +99,7 @@ void Keyspace::run(const Command& command, Reply& replies) {
 }
 
 void Keyspace::get(Reply& replies) {
-  if (replies.bytes().size() > replies_end_) return replies.error(too_long);
+  if (replies.bytes().size() >= replies_end_) return replies.error(too_long);
   reply_value(content_->find(request_[1]), replies);
 }
 
@@ -112,11 +121,10 @@ void Keyspace::set(Reply& replies) {
   if (request_.size() > 3) parse_set_options(request_, options);
   if (options.get || options.only_new || options.only_existing) {
     const auto old = content_->find(key);
+    const bool changes_nothing = old ? options.only_new : options.only_existing;
+    if (changes_nothing) return options.get ? get(replies) : replies.null();
+    // No limit is needed: the reply takes the memory that the old value frees.
     if (options.get) reply_value(old, replies);
-    if (old ? options.only_new : options.only_existing) {
-      if (!options.get) replies.null();
-      return;
-    }
   }
   content_->set(key, request_[2]);
   if (!options.get) replies.ok();

@@ -81,18 +81,19 @@ void WaitingCommands::reached(raft::Position at) {
 }
 
 void WaitingCommands::execute(raft::Position at, const std::string& requests, Keyspace& keyspace) {
-  unread_.clear();
-  Reply unread(unread_);
-  if (proposed_.empty() || proposed_.front()->at != at) return keyspace.execute(requests, unread);
+  if (proposed_.empty() || proposed_.front()->at != at) return keyspace.execute(requests);
   const std::unique_ptr<WriteBatch> batch = std::move(proposed_.front());
   proposed_.pop_front();
   std::string_view rest = requests;
   for (WriteBatch::Part& part : batch->parts) {
     CommandsOperation* const operation = std::exchange(part.operation, nullptr);
-    keyspace.execute(rest.substr(0, part.bytes),
-                     operation != nullptr ? *operation->commands_.replies : unread);
+    if (operation == nullptr) {
+      keyspace.execute(rest.substr(0, part.bytes));
+    } else {
+      keyspace.execute(rest.substr(0, part.bytes), *operation->commands_.replies);
+      operation->finish(Outcome::answered);
+    }
     rest.remove_prefix(part.bytes);
-    if (operation != nullptr) operation->finish(Outcome::answered);
   }
 }
 

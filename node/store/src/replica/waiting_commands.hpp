@@ -130,7 +130,6 @@ class WaitingCommands {
   List arrived_;                                      // reads
   List confirming_;
   List confirmed_;
-  std::string unread_;  // replies for which nobody waits
 };
 
 }  // namespace piccolo::store

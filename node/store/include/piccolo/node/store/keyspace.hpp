@@ -37,8 +37,9 @@ class Keyspace {
   // `seed` distributes the keys. If it is secret, clients cannot choose keys that all fall into one
   // table. It does not change replies and digests, only the order of keys in snapshots.
   // `longest_replies`: in bytes, for one call of `execute`. Reads that would exceed it by more than
-  // one value get an error.
-  explicit Keyspace(std::uint64_t seed = 0, std::size_t longest_replies = 256 << 20);
+  // one value get an error. So does a `SET NX GET` that finds the key, because it only reads. The
+  // limit never affects the content.
+  explicit Keyspace(std::uint64_t seed = 0, std::size_t longest_replies = replies_bytes_max);
   ~Keyspace();
   Keyspace(const Keyspace&) = delete;
   Keyspace& operator=(const Keyspace&) = delete;
@@ -47,6 +48,8 @@ class Keyspace {
   // concern only the connection (`Access::connection`). What does not pass `check_request` gets its
   // error as reply.
   void execute(std::string_view requests, Reply& replies);
+  // The same changes, when nobody waits for the replies.
+  void execute(std::string_view requests);
 
   std::uint64_t size() const noexcept;  // keys
   // Two keyspaces with the same content have the same digest, whatever their history and seed.
@@ -68,6 +71,7 @@ class Keyspace {
   Result<void> restore(std::string_view slice);
 
  private:
+  void execute_first(std::string_view& requests, Reply& replies);
   void run(const Command& command, Reply& replies);
   void get(Reply& replies);
   void get_all(Reply& replies);

@@ -24,6 +24,9 @@ struct RequestLimits {
   std::size_t arguments = 65'536;
 };
 
+// The replies to the reads that a client sends together exceed this by one value at most.
+inline constexpr std::size_t replies_bytes_max = std::size_t{256} << 20U;
+
 // Parses the request at the start of a buffer. It is reused for one request after the other, and
 // then allocates nothing.
 //
