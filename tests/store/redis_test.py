@@ -332,6 +332,16 @@ class ConnectionTest(unittest.TestCase):
             self.assertEqual(other.ask(b"STRLEN large\r\n"), b":262144\r\n")
             self.assertEqual(slow.ask(b""), 100 * (b"$262144\r\n" + value + b"\r\n"))
 
+    def test_idle_clients_do_not_keep_the_memory_of_their_replies(self):
+        store = start_store()
+        self.addCleanup(store.stop)
+        clients = [self.enterContext(Client(store.address)) for _ in range(100)]
+        clients[0].ask(request("SET", "large", b"v" * (4 << 20)))
+        for client in clients:
+            client.ask(b"GET large\r\n")
+        status = Path(f"/proc/{store.process.pid}/status").read_text(encoding="utf-8")
+        self.assertLess(int(re.search(r"VmRSS:\s+(\d+) kB", status)[1]), 250 << 10)
+
     def test_browsers(self):
         """A web page must not be able to send commands."""
         with Client(self.serve()) as client:

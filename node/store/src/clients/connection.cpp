@@ -90,8 +90,8 @@ bool ClientConnection::add_to(Run& run, Access access) const {
 
 void ClientConnection::sent() noexcept {
   constexpr std::size_t usual_size = 64 << 10;
-  if (replies_.capacity() > usual_size) replies_ = std::string();
   replies_.clear();
+  if (replies_.capacity() > usual_size) replies_.shrink_to_fit();
 }
 
 }  // namespace piccolo::store

@@ -103,7 +103,6 @@ Task<Result<void>> Connection::write() {
 }
 
 Task<Result<void>> Connection::write_queue() {
-  writing_.clear();
   writing_.swap(queue_);
   std::span<const std::byte> left = std::as_bytes(std::span(writing_));
   while (!left.empty()) {
@@ -116,7 +115,8 @@ Task<Result<void>> Connection::write_queue() {
       mailbox->try_send(Wake());
     }
   }
-  if (writing_.capacity() > kept_buffer_max) writing_ = std::string();
+  writing_.clear();
+  if (writing_.capacity() > kept_buffer_max) writing_.shrink_to_fit();
   co_return Result<void>();
 }
 

@@ -45,7 +45,7 @@ std::span<std::byte> FrameReader::room() {
     std::copy(buffer_.data() + begin_, buffer_.data() + end_, buffer_.data());
     end_ -= std::exchange(begin_, 0);
   }
-  if (end_ == 0 && buffer_.size() > buffer_bytes) buffer_ = {};
+  if (end_ == 0 && buffer_.size() > buffer_bytes) buffer_ = std::vector<std::byte>();
   if (end_ == buffer_.size()) buffer_.resize(std::max(buffer_bytes, 2 * end_));
   return std::span(buffer_).subspan(end_);
 }

@@ -20,8 +20,8 @@ constexpr std::size_t usual_arguments = 1024;
 }  // namespace
 
 void RequestParser::restart() noexcept {
-  if (arguments_.capacity() > usual_arguments) arguments_ = {};
   arguments_.clear();
+  if (arguments_.capacity() > usual_arguments) arguments_.shrink_to_fit();
   at_ = 0;
   missing_ = 0;
   length_ = 0;
