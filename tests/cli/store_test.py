@@ -70,6 +70,27 @@ class Node(StoreTest):
         self.start("node", "--folder", "data", "--bind-port", str(port), "--client-port", str(client_port), "--log-level", "off")
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the repaired node answers")
 
+    def test_a_deleted_log(self):
+        """With its old identity and no entries, a node could elect a leader that lacks acknowledged writes."""
+        node, port, client_port = self.start_node()
+        self.assertEqual(redis(client_port, "SET", "color", "green"), "OK")
+        node.terminate()
+        self.assertEqual(node.wait(), 0)
+        shutil.rmtree(self.folder / "data/log")
+        for _ in range(2):  # the first attempt must not make the folder look complete
+            self.refuse_node("data", port, client_port, "damaged_data", "move the folder away")
+
+    def test_a_damaged_snapshot(self):
+        """The node reads the content of a snapshot when it already listens."""
+        node, port, client_port = self.start_node()
+        self.assertEqual(redis(client_port, "SET", "color", "green"), "OK")
+        self.assertEqual(piccolo("backup", "-o", str(self.folder / "backup"), f"127.0.0.1:{client_port}").code, 0)
+        node.terminate()
+        self.assertEqual(node.wait(), 0)
+        (snapshot,) = (self.folder / "data/snapshots").iterdir()
+        snapshot.write_bytes(snapshot.read_bytes().replace(b"green", b"greed"))
+        self.refuse_node("data", port, client_port, "damaged_data", "move the folder away")
+
     def test_a_failed_write(self):
         """The exit code lets systemd start the node again."""
         ignored = {"preexec_fn": lambda: signal.signal(signal.SIGXFSZ, signal.SIG_IGN)}
@@ -185,6 +206,26 @@ class Status(StoreTest):
             ["10.0.0.2:1", f"127.0.0.1:{port}", "no answer: serves only clients on its own machine"],
             ["10.0.0.3:1", "-", "no answer: connection_refused"],
         ])  # fmt: skip
+
+    def test_members_that_need_attention(self):
+        def node(*lines):
+            text = "\r\n".join(["# Piccolo", "last_index:9", *lines, ""])
+            port = self.serve(lambda _: f"${len(text)}\r\n{text}\r\n".encode())
+            return f"127.0.0.1:{port}"
+
+        for role, disk, state, code, expected in (
+            ("follower", "ok", "connected", 0, "follower"),
+            ("follower", "full", "connected", 1, "n2:1 has a full disk"),
+            ("removed", "ok", "connected", 1, "n2:1 has an old copy of its folder, or was removed"),
+            ("leader", "ok", "belongs to cluster 7", 1, "belongs to another store"),
+        ):
+            with self.subTest(expected):
+                other = node(f"role:{role}", f"disk:{disk}", "member0:address=n2:1,part=voter,state=self")
+                leader = node("role:leader", "member0:address=n1:1,part=voter,state=self",
+                              f"member1:address=n2:1,client_address={other},part=voter,state={state}")  # fmt: skip
+                done = piccolo("status", leader)
+                self.assertIn(expected, done.out)
+                self.assertEqual(done.code, code, done)
 
     def test_wrong_words(self):
         self.refuse(["status", "localhost"], "localhost is not HOST:PORT")

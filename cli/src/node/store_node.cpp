@@ -104,7 +104,9 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
                     "make this node a member, start it with an empty folder",
                     settings.config.store.folder));
   }
-  if (!outcome.has_started && why != std::errc::io_error) {
+  // The content of a snapshot is read after the start. Starting again would not repair it.
+  const bool is_unreadable = why == Errc::damaged_data || why == Errc::unknown_version;
+  if (is_unreadable || (!outcome.has_started && why != std::errc::io_error)) {
     throw sim::UsageError(explain(why, settings.config));
   }
   const std::string line = fmt::format(

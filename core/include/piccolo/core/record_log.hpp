@@ -73,6 +73,9 @@ class RecordLog final : private FiberOwner {
   Task<Result<void>> open();
   // After `damaged_data`, the place of the damage: "log/0000000003, offset 4112".
   const std::string& damage() const noexcept { return damage_; }
+  // False until the first change is written. After that, a log always has a segment. So a program
+  // that knows of a durable change can tell a deleted log from a new one.
+  bool has_segments() const noexcept { return !segments_.empty(); }
 
   // The durable records have the numbers `first()` to `end() - 1`. A new log begins with number 1.
   std::uint64_t first() const noexcept { return first_; }

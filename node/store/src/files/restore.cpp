@@ -45,7 +45,7 @@ Task<Result<void>> ServerFiles::restore(std::string address) {
   snapshot.configuration.servers.push_back({identity.id, std::move(address), true});
   SnapshotWriter writer(*this, std::move(snapshot));
   done = co_await copy(*backup, writer);
-  if (done) done = co_await write_identity(identity);
+  if (done) done = co_await join(identity);
   co_return done;
 }
 

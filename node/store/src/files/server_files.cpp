@@ -15,6 +15,7 @@
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/in_words.hpp"
+#include "piccolo/core/with_timeout.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -112,7 +113,19 @@ Task<Result<void>> ServerFiles::write_identity(Identity identity) {
 }
 
 Task<Result<void>> ServerFiles::set_cluster(std::uint64_t cluster) {
-  return write_identity({cluster, identity_.id});
+  return join({cluster, identity_.id});
+}
+
+// Creates the log first. So if a member of a cluster has none, somebody has deleted it.
+Task<Result<void>> ServerFiles::join(Identity identity) {
+  constexpr Duration check_interval = std::chrono::milliseconds(100);
+  if (!log_.has_segments()) log_.drop_from(last_ + 1);  // a change that drops nothing
+  while (!log_.has_segments()) {
+    if (log_.is_full()) co_return failure(std::errc::no_space_on_device);
+    const Result<void> done = co_await with_timeout(env_.clock, check_interval, log_.sync());
+    if (!done && done.error() != std::errc::timed_out) co_return done;
+  }
+  co_return co_await write_identity(identity);
 }
 
 // Finds the newest one, and removes all others.
@@ -146,6 +159,8 @@ Task<Result<void>> ServerFiles::open_snapshots() {
 Task<Result<raft::Log>> ServerFiles::open_log() {
   const Result<void> opened = co_await log_.open();
   if (!opened) co_return log_failed(opened.error());
+  if (cluster() != 0 && !log_.has_segments())
+    co_return failed("the log is missing", Errc::damaged_data);
   const raft::Position last = snapshot_.last_included;
   if (log_.first() > last.index + 1) {
     const std::string gap =

@@ -123,6 +123,7 @@ class ServerFiles {
   Task<Result<void>> create_identity();
   Identity new_identity() const;
   Task<Result<void>> write_identity(Identity identity);
+  Task<Result<void>> join(Identity identity);
   Task<Result<void>> open_snapshots();
   Task<Result<raft::Log>> open_log();
   Task<Result<raft::Log>> read_log();
