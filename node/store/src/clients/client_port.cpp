@@ -3,8 +3,8 @@
 #include <functional>
 #include <utility>
 
+#include "clients/client_stream.hpp"
 #include "clients/connection.hpp"
-#include "piccolo/core/stream_io.hpp"
 #include "piccolo/node/accept.hpp"
 
 namespace piccolo::store {
@@ -33,22 +33,24 @@ KeepAlive keep_alive() noexcept {
 }
 
 // Returns false if the client is gone.
-Task<bool> send_replies(Stream& stream, ClientConnection& connection) {
+Task<bool> send_replies(ClientStream& client, ClientConnection& connection) {
   const std::span<const std::byte> replies = connection.replies();
-  const auto written = co_await write_all(stream, replies);
+  const std::size_t backlog_max = connection.backlog_max();
+  const auto written = co_await client.write(replies, backlog_max);
   if (written) connection.sent();
   co_return written.has_value();
 }
 
-Task<void> serve_client(Stream stream, Port& port) {
+Task<void> serve_client(Env& env, Stream stream, Port& port) {
   Fiber* const fiber = co_await this_fiber();
   ConnectionTable::Entry entry(port.connections, stream.remote_endpoint().address, *fiber);
   const Result<void> kept_alive = stream.set_keep_alive(keep_alive());
   static_cast<void>(kept_alive);  // fails only if the client is gone
   ClientConnection connection(port.options, port.database, ++port.last_id);
+  ClientStream client(env, stream);
   while (!connection.has_ended()) {
     const std::span<std::byte> space = connection.space();
-    const auto got = co_await stream.read_some(space);
+    const auto got = co_await client.read_some(space);
     if (!got || *got == 0) co_return;
     entry.used();
     connection.received(*got);
@@ -57,14 +59,14 @@ Task<void> serve_client(Stream stream, Port& port) {
       more = run.count > 0;
       Reply replies = connection.reply();
       if (run.access == Access::backup) {
-        const bool is_sent = co_await send_replies(stream, connection);  // those before it
+        const bool is_sent = co_await send_replies(client, connection);  // those before it
         if (!is_sent) co_return;
         co_await port.database.backup(stream, replies);
       } else if (more) {
         co_await port.database.execute(run.access, run.requests, run.count, replies);
       }
       if (connection.replies().size() <= (more ? enough_to_send : 0)) continue;
-      const bool is_sent = co_await send_replies(stream, connection);
+      const bool is_sent = co_await send_replies(client, connection);
       if (!is_sent) co_return;
     }
   }
@@ -74,8 +76,8 @@ Task<void> serve_client(Stream stream, Port& port) {
 
 Task<void> serve_clients(Env& env, Listener listener, Database& database, ClientOptions options) {
   Port port(database, std::move(options));
-  std::function<Task<void>(Stream)> serve = [&port](Stream stream) {
-    return serve_client(std::move(stream), port);
+  std::function<Task<void>(Stream)> serve = [&env, &port](Stream stream) {
+    return serve_client(env, std::move(stream), port);
   };
   co_await accept_forever(env, std::move(listener), port.options.connections_max, port.connections,
                           std::move(serve));

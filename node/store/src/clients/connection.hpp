@@ -41,6 +41,9 @@ class ClientConnection {
 
   std::span<const std::byte> replies() const noexcept { return std::as_bytes(std::span(replies_)); }
   void sent() noexcept;
+  std::size_t backlog_max() const noexcept {
+    return session_.is_authenticated() ? options_.backlog_bytes : 0;
+  }
   bool has_ended() const noexcept { return session_.has_ended(); }
 
  private:
