@@ -15,6 +15,7 @@
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/mailbox.hpp"
+#include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/node/config.hpp"
 #include "piccolo/node/raft/raft.hpp"
@@ -128,6 +129,9 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   bool is_loading_ = false;  // the data comes from the snapshot on disk, and is not complete yet
   bool is_taking_snapshot_ = false;
   std::uint64_t snapshot_bytes_ = 0;  // size of the last one
+  TimePoint no_snapshot_before_;
+  RareLine no_snapshot_{LogLevel::warn};
+  RareLine sending_snapshot_{LogLevel::info};
 
   // The snapshot that the leader is sending: first `InstallSnapshot`, which the core gets at the
   // end.

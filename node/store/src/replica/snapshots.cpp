@@ -14,6 +14,9 @@ namespace {
 // twice what can be on its way to it.
 constexpr std::size_t kept_bytes = 2 * raft::Limits().in_flight_bytes;
 
+// After a full disk. Each attempt to take a snapshot fills the disk again.
+constexpr Duration full_disk_pause = std::chrono::seconds(1);
+
 raft::Index first_kept(const raft::Log& log, raft::Index last_included, std::uint64_t log_bytes) {
   const std::uint64_t kept = std::min<std::uint64_t>(kept_bytes, log_bytes);
   raft::Index index = last_included;
@@ -29,6 +32,7 @@ void Replica::snapshot_if_due() {
   const raft::Index last = raft_->snapshot().last_included.index;
   const std::size_t bytes = raft_->log().bytes(last, applied_);
   if (is_taking_snapshot_ || bytes < config_.store.log_bytes + snapshot_bytes_ / 4) return;
+  if (env_.clock.now() < no_snapshot_before_) return;
   is_taking_snapshot_ = true;
   tasks_->spawn(take_snapshot());
 }
@@ -38,7 +42,9 @@ Task<void> Replica::take_snapshot() {
   keyspace_.drop_snapshot();
   is_taking_snapshot_ = false;
   if (!done && done.error() == std::errc::no_space_on_device) {
-    env_.log.warn("No snapshot: the disk is full");
+    no_snapshot_before_ = saturating_add(env_.clock.now(), full_disk_pause);
+    const LogLevel level = no_snapshot_.count(env_.clock.now());
+    env_.log.log(level, "No snapshot: the disk is full (failed so far: {})", no_snapshot_.times());
     co_return;
   }
   if (done || !is_canceled(done.error())) check(done);
@@ -78,13 +84,16 @@ Task<void> Replica::send_snapshot(std::shared_ptr<const raft::Message> message) 
   const bool is_announced = links_->send(*message);
   bool is_delivered = false;
   if (is_announced) {
-    env_.log.info("Sending a snapshot to [{}]", address_of(to));
+    const LogLevel level = sending_snapshot_.count(env_.clock.now());
+    env_.log.log(level, "Sending a snapshot to [{}] (attempt {})", address_of(to), attempt);
     is_delivered = co_await deliver_snapshot(to, wanted, attempt);
   }
   // The receiver has dropped this one when the next was announced.
   if (is_delivered || snapshots_sent_[to] != attempt) co_return;
   env_.probes.reached("snapshot not delivered");
-  events_.try_send(raft::SnapshotLost{to});
+  // Not at once: the disk of the receiver may be full.
+  const auto slept = co_await env_.clock.sleep_for(config_.store.leader_timeout);
+  if (slept && snapshots_sent_[to] == attempt) events_.try_send(raft::SnapshotLost{to});
 }
 
 Task<bool> Replica::deliver_snapshot(raft::ServerId to, raft::Position wanted,
