@@ -80,7 +80,6 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   Task<void> send_snapshot(std::shared_ptr<const raft::Message> message);
   Task<bool> deliver_snapshot(raft::ServerId to, raft::Position wanted, std::uint64_t attempt);
   Task<bool> received(raft::ServerId from, SnapshotSlice slice) override;
-  bool take_received(const raft::Snapshot& snapshot);
   Task<void> load_data();
   Task<Result<void>> load_snapshot();
 
@@ -139,11 +138,10 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
     raft::Message message;
     std::shared_ptr<SnapshotWriter> content;
     std::uint64_t bytes = 0;
-    bool is_complete = false;
     bool is_writing = false;
   };
   Incoming incoming_;
-  std::shared_ptr<SnapshotWriter> received_;                // complete, for this step
+  std::shared_ptr<SnapshotWriter> received_;                // complete, until its step
   std::map<raft::ServerId, std::uint64_t> snapshots_sent_;  // attempts; only the last one counts
   raft::Term last_led_ = 0;
   // What MEMBER has asked for, until it is done or this member no longer leads.

@@ -125,15 +125,15 @@ Task<bool> Replica::deliver_snapshot(raft::ServerId to, raft::Position wanted,
 Task<bool> Replica::received(raft::ServerId from, SnapshotSlice slice) {
   const std::shared_ptr<SnapshotWriter> content = incoming_.content;
   // A slice that arrives while another one is written is from an earlier attempt.
-  const bool fits = content && !incoming_.is_complete && !incoming_.is_writing &&
+  const bool fits = content && !received_ && !incoming_.is_writing &&
                     incoming_.message.from == from && incoming_.bytes == slice.offset &&
                     content->snapshot().last_included == slice.last_included;
   if (!fits) co_return false;
   if (slice.data.empty()) {
     // A new server must know the cluster first: the leader sends the snapshot again.
     if (files_.cluster() == 0 && cluster_of(raft::Receive{incoming_.message}) == 0) co_return false;
-    incoming_.is_complete = true;
-    events_.try_send(raft::Receive{incoming_.message});
+    if (!events_.try_send(raft::Receive{incoming_.message})) co_return false;
+    received_ = std::move(incoming_.content);
     co_return true;
   }
   incoming_.bytes += slice.data.size();
@@ -145,14 +145,6 @@ Task<bool> Replica::received(raft::ServerId from, SnapshotSlice slice) {
   if (is_current) incoming_.content.reset();
   if (written.error() != std::errc::no_space_on_device) check(written);
   co_return false;
-}
-
-// Whether all of this snapshot is here. The next step installs it, and another one can arrive.
-bool Replica::take_received(const raft::Snapshot& snapshot) {
-  const bool is_here =
-      incoming_.content && incoming_.is_complete && incoming_.content->snapshot() == snapshot;
-  if (is_here) received_ = std::move(incoming_.content);
-  return is_here;
 }
 
 // ---- loaded ----

@@ -12,6 +12,13 @@ namespace {
 // Entries that are applied between two events. More would delay heartbeats.
 constexpr std::size_t apply_bytes = std::size_t{1} << 20U;
 
+// Null unless the event is the arrival of such a message.
+template <class Body>
+const Body* body_of(const raft::Event& event) {
+  const auto* const receive = std::get_if<raft::Receive>(&event);
+  return receive == nullptr ? nullptr : std::get_if<Body>(&receive->message.body);
+}
+
 }  // namespace
 
 Task<void> Replica::step_forever() {
@@ -37,16 +44,15 @@ bool Replica::complete(raft::Event& event) {
     return waiting_.take_reads();
   } else if (std::holds_alternative<raft::ElectionTimeout>(event)) {
     return !was_removed_;
-  } else if (const auto* const receive = std::get_if<raft::Receive>(&event)) {
-    const auto* const entries = std::get_if<raft::AppendEntries>(&receive->message.body);
-    if (entries != nullptr) return entries->entries.empty() || !files_.is_full();
-    const auto* const install = std::get_if<raft::InstallSnapshot>(&receive->message.body);
-    return install == nullptr || take_received(install->snapshot);
+  } else if (const auto* const entries = body_of<raft::AppendEntries>(event)) {
+    return entries->entries.empty() || !files_.is_full();
   }
   return true;
 }
 
 Task<Result<void>> Replica::step(raft::Event event) {
+  std::shared_ptr<SnapshotWriter> content;
+  if (body_of<raft::InstallSnapshot>(event) != nullptr) content = std::move(received_);
   Result<void> done;
   if (files_.cluster() == 0 && begins_log(event)) {
     const std::uint64_t cluster = cluster_of(event);
@@ -57,7 +63,6 @@ Task<Result<void>> Replica::step(raft::Event event) {
   const bool is_proposal = std::holds_alternative<raft::Propose>(event);
   const bool is_leader_timeout = std::holds_alternative<raft::LeaderTimeout>(event);
   const raft::Actions actions = raft_->step(std::move(event));
-  const std::shared_ptr<SnapshotWriter> content = std::move(received_);
   if (is_proposal) waiting_.proposed({actions.proposed, raft_->term()});
   if (actions.vote) done = co_await files_.write_vote(*actions.vote);
   if (done && actions.restore) {
