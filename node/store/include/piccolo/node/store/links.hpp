@@ -37,6 +37,7 @@
 #include "piccolo/node/config.hpp"
 #include "piccolo/node/raft/message.hpp"
 #include "piccolo/node/store/link_messages.hpp"
+#include "piccolo/node/store/resp.hpp"
 
 namespace piccolo::store {
 
@@ -50,7 +51,8 @@ struct LinkOptions {
   // `reply_timeout`: how long `Links::forward` waits for the answer.
   TimingConfig timing;
 
-  std::size_t frame_bytes = std::size_t{64} << 20U;  // the maximum size of one message
+  // The maximum size of one message. The longest ones have the replies to forwarded reads.
+  std::size_t frame_bytes = replies_bytes_max + 2 * RequestLimits().bytes;
   // Messages that wait for a connection to take them. Beyond, `send` drops messages.
   std::size_t queue_bytes = std::size_t{8} << 20U;
   // Forwarded requests and parts of snapshots that this member processes at the same time, and
