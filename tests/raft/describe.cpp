@@ -52,6 +52,7 @@ std::string text(const Receive& event) {
          std::visit([](const auto& body) { return text(body); }, message.body);
 }
 
+std::string text(const Receiving& event) { return "gets a part from " + text(event.from); }
 std::string text(const HeartbeatTimeout&) { return "heartbeat time-out"; }
 std::string text(const LeaderTimeout&) { return "leader time-out"; }
 std::string text(const ElectionTimeout&) { return "election time-out"; }

@@ -33,6 +33,7 @@ RandomCluster::RandomCluster(std::uint64_t seed, std::size_t voters) : random_(s
   // Some seeds have none of a kind of event, others many.
   const auto often = [this](std::uint64_t most) { return draw(3) == 0 ? 0 : 1 + draw(most); };
   choices_ = {{400 + draw(2'000), &RandomCluster::deliver_any},
+              {often(100), &RandomCluster::deliver_part},
               {often(300), &RandomCluster::lose_any},
               {100 + draw(1'000), &RandomCluster::write_any},
               {20 + draw(200), &RandomCluster::time_out_heartbeat},
@@ -113,6 +114,11 @@ void RandomCluster::deliver_any() {
   if (network_.empty()) return;
   // Most networks keep the order most of the time.
   deliver(draw(2) == 0 ? 0 : draw(network_.size()));
+}
+
+void RandomCluster::deliver_part() {
+  const ServerId from = any().raft().self();
+  step(any(), Receiving{from});
 }
 
 void RandomCluster::lose_any() {

@@ -55,6 +55,7 @@ class RandomCluster {
   void deliver(std::size_t message);
 
   void deliver_any();
+  void deliver_part();
   void lose_any();
   void write_any();
   void time_out_heartbeat();

@@ -19,6 +19,16 @@ void Raft::on(const LeaderTimeout&) {
   if (!is_followed) become_follower(term(), 0);
 }
 
+void Raft::on(const Receiving& event) {
+  if (role_ == Role::leader) {
+    const auto other = others_.find(event.from);
+    if (other != others_.end()) other->second.is_heard = true;
+  } else if (leader_ != 0 && event.from == leader_) {
+    actions_.restart_timers = true;
+    send(leader_, term(), AppendEntriesReply{true, 0, 0, {}, 0});  // confirms no entry and no read
+  }
+}
+
 void Raft::on(const ElectionTimeout&) {
   if (role_ != Role::leader && may_lead()) ask_for_votes(true, false);
 }

@@ -64,8 +64,8 @@ void Raft::receive(const Message& from, const InstallSnapshotReply& reply) {
 void Raft::matched(Progress& progress, Index match) {
   progress.match = std::max(progress.match, match);
   progress.next = std::max(progress.next, progress.match + 1);
-  progress.is_probing = false;
-  progress.is_waiting = false;
+  // A lower match does not answer the probe, which may still be on its way.
+  if (match + 1 == progress.next) progress.is_probing = progress.is_waiting = false;
   if (progress.match >= progress.restoring) progress.restoring = 0;
 }
 

@@ -13,6 +13,8 @@ namespace {
 
 // Before the peer has introduced itself, it may be anyone.
 constexpr std::size_t hello_bytes_max = 4096;
+// More than a hello or a vote, which also come from a server that no longer leads.
+constexpr std::size_t long_message_bytes = 2 * hello_bytes_max;
 // A larger buffer is not kept for the next messages.
 constexpr std::size_t kept_buffer_max = std::size_t{1} << 20U;
 
@@ -76,6 +78,7 @@ Task<Result<Frame>> Connection::receive() {
       }
       co_return frame;
     }
+    if (reader_.unread() > long_message_bytes) report_progress();
     const std::span<std::byte> room = reader_.room();
     const auto got =
         co_await with_timeout(env_.clock, options_.timing.idle_timeout, stream_.read_some(room));
@@ -83,6 +86,13 @@ Task<Result<Frame>> Connection::receive() {
     if (*got == 0) co_return failure(Errc::end_of_stream);
     reader_.received(*got);
   }
+}
+
+void Connection::report_progress() {
+  const TimePoint now = env_.clock.now();
+  if (now < next_report_) return;
+  next_report_ = saturating_add(now, options_.progress_interval);
+  handler_.receiving(peer().server);
 }
 
 Task<Result<void>> Connection::write() {

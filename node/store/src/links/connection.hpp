@@ -21,8 +21,9 @@ namespace piccolo::store::link {
 // Must outlive its tasks. `self` describes this server, and may change.
 class Connection {
  public:
-  Connection(Env& env, Stream stream, const Hello& self, const LinkOptions& options)
-      : env_(env), stream_(std::move(stream)), self_(self), options_(options) {}
+  Connection(Env& env, Stream stream, const Hello& self, const LinkOptions& options,
+             LinkHandler& handler)
+      : env_(env), stream_(std::move(stream)), self_(self), options_(options), handler_(handler) {}
 
   Endpoint remote() const noexcept { return stream_.remote_endpoint(); }
   // Exchanges the first messages. Fails like `receive`.
@@ -73,11 +74,14 @@ class Connection {
   struct Wake {};
 
   Task<Result<void>> write_queue();
+  void report_progress();
 
   Env& env_;
   Stream stream_;
   const Hello& self_;
   const LinkOptions& options_;
+  LinkHandler& handler_;
+  TimePoint next_report_;
   Introduction peer_;
   FrameReader reader_;
   std::string queue_;

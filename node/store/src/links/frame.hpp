@@ -38,6 +38,7 @@ class FrameReader {
   // Where the next received bytes belong. Never empty.
   std::span<std::byte> room();
   void received(std::size_t bytes) noexcept { end_ += bytes; }
+  std::size_t unread() const noexcept { return end_ - begin_; }  // bytes
 
   // The next frame, valid until `room` is called; nothing if it has not arrived completely. Fails
   // with `damaged_data`, and then always.

@@ -53,7 +53,7 @@ Task<void> Links::Impl::serve(Stream stream) {
   const Endpoint from = stream.remote_endpoint();
   Fiber* const fiber = co_await this_fiber();
   ConnectionTable::Entry entry(accepted_, from.address, *fiber);
-  Connection connection(env_, std::move(stream), self_, options_);
+  Connection connection(env_, std::move(stream), self_, options_, handler_);
   Result<void> ended =
       co_await with_timeout(env_.clock, options_.timing.connect_timeout, connection.introduce());
   if (ended) {

@@ -89,6 +89,7 @@ Connection* Links::Impl::connection_from(raft::ServerId server) const {
 }
 
 bool Links::Impl::send_back(const raft::Message& message) {
+  if (member_with(message.to) != nullptr) return false;
   Connection* const connection = connection_from(message.to);
   return connection != nullptr && send_on(*connection, message);
 }

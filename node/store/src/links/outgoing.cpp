@@ -83,7 +83,8 @@ Task<std::string> Links::Impl::try_member(Member& member) {
 }
 
 Task<std::string> Links::Impl::converse(Member& member, Stream stream) {
-  const auto connection = std::make_shared<Connection>(env_, std::move(stream), self_, options_);
+  const auto connection =
+      std::make_shared<Connection>(env_, std::move(stream), self_, options_, handler_);
   Result<void> ended =
       co_await with_timeout(env_.clock, options_.timing.connect_timeout, connection->introduce());
   if (ended) {

@@ -47,6 +47,7 @@ Task<Result<void>> Replica::open() {
   introduce();
   LinkOptions options;
   options.versions = versions_;
+  options.progress_interval = config_.store.heartbeat;
   options.timing.reply_timeout = config_.store.request_timeout;
   links_ = std::make_unique<Links>(env_, static_cast<LinkHandler&>(*this), told_, options);
   use_configuration();

@@ -106,6 +106,7 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   // A task that ends with an error ends the node.
   void check(const Result<void>& done);
   void received(raft::Message message) override;
+  void receiving(raft::ServerId from) override { events_.try_send(raft::Receiving{from}); }
 
   Env& env_;
   const NodeConfig& config_;

@@ -38,6 +38,11 @@ namespace piccolo::raft {
 struct Receive {
   Message message;  // to this server
 };
+// A part of a long message has arrived. Heartbeats and their answers wait behind that message, so
+// this event takes their place. Repeat it as often as heartbeats. It is not in the paper.
+struct Receiving {
+  ServerId from = 0;
+};
 struct HeartbeatTimeout {};
 struct LeaderTimeout {};
 struct ElectionTimeout {};
@@ -81,9 +86,9 @@ struct TransferLeadership {
   ServerId to = 0;
 };
 
-using Event =
-    std::variant<Receive, HeartbeatTimeout, LeaderTimeout, ElectionTimeout, Propose, Read, Durable,
-                 SnapshotTaken, SnapshotLost, ChangeConfiguration, Found, TransferLeadership>;
+using Event = std::variant<Receive, Receiving, HeartbeatTimeout, LeaderTimeout, ElectionTimeout,
+                           Propose, Read, Durable, SnapshotTaken, SnapshotLost, ChangeConfiguration,
+                           Found, TransferLeadership>;
 
 // ---- actions ----
 
@@ -205,6 +210,7 @@ class Raft {
 
   // election.cpp
   void on(const LeaderTimeout& event);
+  void on(const Receiving& event);
   void on(const ElectionTimeout& event);
   bool may_lead() const;
   void receive(const Message& from, const RequestVote& request);

@@ -50,6 +50,8 @@ struct LinkOptions {
   // at least four times in this time.
   // `reply_timeout`: how long `Links::forward` waits for the answer.
   TimingConfig timing;
+  // The shortest time between two calls of `LinkHandler::receiving` for one connection.
+  Duration progress_interval = std::chrono::milliseconds(50);
 
   // The maximum size of one message. The longest ones have the replies to forwarded reads.
   std::size_t frame_bytes = replies_bytes_max + 2 * RequestLimits().bytes;
@@ -92,6 +94,8 @@ class LinkHandler {
  public:
   // Sent to this server, by the server that it names. Must not wait.
   virtual void received(raft::Message message) = 0;
+  // A part of a long message has arrived from this server. Must not wait.
+  virtual void receiving(raft::ServerId /*from*/) {}
   // `deliver` of the sender completes when this task ends, so a slow disk slows the sender down.
   // False refuses the part, for example because an earlier one is missing.
   virtual Task<bool> received(raft::ServerId from, SnapshotSlice slice) = 0;
@@ -135,6 +139,7 @@ class Links {
 
   // The same on a connection that the other server has opened. For a server that is not listed
   // here, or cannot be reached: it may lead with a list of members that this one does not have yet.
+  // False while `send` has a connection, because the message could overtake those that wait there.
   bool send_back(const raft::Message& message);
 
   // Sends a part of a snapshot, and completes when the handler of the other server has processed
