@@ -1,0 +1,79 @@
+#include "scripted_store.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "catch.hpp"
+#include "piccolo/core/error.hpp"
+#include "store/connection.hpp"
+
+namespace piccolo::test {
+namespace {
+
+using Replies = Result<std::vector<store::ReplyValue>>;
+
+Task<void> run_scripted_node(Env& env, NodeConfig config) {
+  const Result<void> ended = co_await store::run_store(env, std::move(config));
+  if (!ended && !is_canceled(ended.error())) FAIL_CHECK(error_name(ended.error()));
+}
+
+Task<void> send_pipeline(Env& env, Endpoint node, std::string requests, std::size_t count,
+                         Replies* replies) {
+  constexpr Duration patience = std::chrono::minutes(1);
+  sim::StoreConnection connection(env);
+  std::vector<store::ReplyValue>* const values = &replies->value();
+  Result<void> done = co_await connection.open(node, patience);
+  if (done) done = co_await connection.exchange(std::move(requests), count, patience, values);
+  if (!done) *replies = failure(done.error());
+}
+
+}  // namespace
+
+ScriptedStore::ScriptedStore(std::size_t nodes, const StoreConfig& config) {
+  world.add_observer(*this);
+  NodeConfig node;
+  node.store = config;
+  for (std::size_t number = 0; number < nodes; ++number) {
+    const HostId host = world.add_host(fmt::format("n{}", number));
+    node.discovery.hosts.emplace_back(world.host_address(host).to_string(),
+                                      node.discovery.bind_port);
+  }
+  for (HostId host = 0; host < nodes; ++host) {
+    node.discovery.bind_host = node.store.client_host = node.discovery.hosts[host].host;
+    world.start(world.add_process(host, world.host_name(host),
+                                  [node](Env& env) { return run_scripted_node(env, node); }));
+  }
+  clients_ = world.add_host("clients");
+  run_for(std::chrono::seconds(2));
+  REQUIRE(ask(0, {"INFO"}).contains("role:leader"));
+}
+
+void ScriptedStore::run_for(Duration duration) {
+  if (!world.run_until(world.now() + duration)) FAIL(world.failure()->detail);
+}
+
+void ScriptedStore::run_client(Program program) {
+  const ProcessId client =
+      world.add_process(clients_, fmt::format("c{}", world.process_count()), std::move(program));
+  world.start(client);
+  while (world.running(client)) run_for(std::chrono::milliseconds(1));
+}
+
+Replies ScriptedStore::pipeline(HostId node, std::size_t times,
+                                std::initializer_list<std::string_view> words) {
+  std::string requests;
+  for (std::size_t time = 0; time < times; ++time) store::append_request(requests, words);
+  const Endpoint at(world.host_address(node), StoreConfig().client_port);
+  Replies replies;
+  run_client(
+      [&](Env& env) { return send_pipeline(env, at, std::move(requests), times, &replies); });
+  return replies;
+}
+
+std::string ScriptedStore::ask(HostId node, std::initializer_list<std::string_view> words) {
+  const Replies replies = pipeline(node, 1, words);
+  return replies ? replies->front().text : error_name(replies.error());
+}
+
+}  // namespace piccolo::test
