@@ -175,3 +175,12 @@ TEST_CASE("a long log is dropped a part at a time") {
   pair.talk();
   pair.check_same();
 }
+
+TEST_CASE("a leader ignores an acknowledgement of entries that it does not have") {
+  Pair pair(stored({{1, 100}}), stored({}));
+  pair.elect();
+  const Term term = pair.raft(1).term();
+  pair.step(1, Event(Receive{{2, 1, term, AppendEntriesReply{true, 1'000'000, 0, {}, 0}}}));
+  pair.step(1, Event(Receive{{2, 1, term, InstallSnapshotReply{1'000'000}}}));
+  CHECK(pair.raft(1).match_of(2) == pair.raft(1).log().last_index());
+}

@@ -253,3 +253,14 @@ TEST_CASE("keyspace: replies to writes are limited without an effect on the cont
   follower.execute(requests);
   CHECK(follower.digest() == leader.digest());
 }
+
+TEST_CASE("keyspace: bytes from another member that are not commands get an error") {
+  for (const char* const bytes : {"*1\r\n$9\r\nshort", "*x\r\n", "*0\r\n", "PING\r\n"}) {
+    Keyspace keyspace;
+    std::string text;
+    Reply replies(text);
+    keyspace.execute(bytes, replies);
+    CHECK(text.starts_with("-ERR"));
+    set(keyspace, "color", "green");
+  }
+}

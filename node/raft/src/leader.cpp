@@ -62,6 +62,7 @@ void Raft::receive(const Message& from, const InstallSnapshotReply& reply) {
 }
 
 void Raft::matched(Progress& progress, Index match) {
+  if (match > log_.last_index()) return;  // no correct server says so
   progress.match = std::max(progress.match, match);
   progress.next = std::max(progress.next, progress.match + 1);
   // A lower match does not answer the probe, which may still be on its way.

@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "keyspace/content.hpp"
-#include "piccolo/core/assert.hpp"
 #include "piccolo/node/store/commands.hpp"
 
 namespace piccolo::store {
@@ -15,6 +14,7 @@ namespace {
 const RequestLimits no_limits{UINT32_MAX, UINT32_MAX};
 
 const char* const too_long = "ERR too many long values: ask for fewer of them at a time";
+const char* const not_for_keyspace = "ERR not a command that reads or writes keys";
 
 void reply_value(const std::optional<std::string_view>& value, Reply& replies) {
   if (value) {
@@ -52,8 +52,11 @@ void Keyspace::execute(std::string_view requests) {
 // And removes it from `requests`.
 void Keyspace::execute_first(std::string_view& requests, Reply& replies) {
   const auto status = request_.parse(requests, no_limits);
-  PICCOLO_ASSERT(status == RequestParser::Status::complete && request_.size() > 0,
-                 "a keyspace was given something else than whole requests");
+  if (status != RequestParser::Status::complete || request_.size() == 0) {
+    request_ = RequestParser();
+    requests = {};
+    return replies.error(not_for_keyspace);
+  }
   const Command* const command = check_request(request_, replies);
   if (command != nullptr) run(*command, replies);
   requests.remove_prefix(request_.length());
@@ -94,7 +97,7 @@ void Keyspace::run(const Command& command, Reply& replies) {
       clear();
       return replies.ok();
     default:
-      PICCOLO_ASSERT(false, "a keyspace was given a command that concerns only the connection");
+      return replies.error(not_for_keyspace);
   }
 }
 

@@ -44,9 +44,8 @@ class Keyspace {
   Keyspace(const Keyspace&) = delete;
   Keyspace& operator=(const Keyspace&) = delete;
 
-  // Executes requests, one directly behind the other, and appends one reply for each. They must not
-  // concern only the connection (`Access::connection`). What does not pass `check_request` gets its
-  // error as reply.
+  // Executes requests, one directly behind the other, and appends one reply for each. Anything but
+  // a valid read or write gets an error. Bytes that are not a request end the execution.
   void execute(std::string_view requests, Reply& replies);
   // The same changes, when nobody waits for the replies.
   void execute(std::string_view requests);
