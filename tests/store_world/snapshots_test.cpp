@@ -128,4 +128,21 @@ TEST_CASE("a leader pauses between attempts to send a snapshot to a full disk") 
   CHECK(store.probes["snapshot installed"] == 1);
 }
 
+TEST_CASE("a member needs only one snapshot to catch up while clients write") {
+  ScriptedStore store(3, short_log());
+  store.world.kill(2);
+  const std::string value(10'000, 'v');
+  const auto write_all_keys = [&] {  // 1 MB in two seconds
+    for (int key = 0; key < 100; ++key) {
+      REQUIRE(store.ask(0, {"SET", std::to_string(key), value}) == "OK");
+      store.run_for(18ms);
+    }
+  };
+  write_all_keys();
+  store.world.inject(Throttle{0, 2, 900'000}).detach();
+  store.world.start(2);
+  for (int time = 0; time < 4; ++time) write_all_keys();
+  CHECK(store.probes["snapshot installed"] == 1);
+}
+
 }  // namespace piccolo::test

@@ -23,8 +23,8 @@ bool leads_elsewhere(const std::vector<MemberStatus>& members, const raft::Serve
   return member != nullptr && member->connected && member->hello->server != server.id;
 }
 
-// Entries that a learner may lack when it becomes a voter.
-constexpr std::size_t lag_bytes = std::size_t{64} << 10U;
+// Committed entries that a learner may lack when it becomes a voter: what can be on its way to it.
+constexpr std::size_t lag_bytes = raft::Limits().in_flight_bytes;
 
 }  // namespace
 
@@ -177,8 +177,7 @@ std::optional<raft::Configuration> Replica::next_configuration() const {
         return next;
       }
       // As long as the member itself is connected, the name is wrong.
-      const bool is_gone = server.id != raft_->self() && links_->hello_of(server.id) == nullptr;
-      if (other == next.servers.end() && member->hello->fresh && is_gone) {
+      if (other == next.servers.end() && member->hello->fresh && !is_reachable(server.id)) {
         env_.log.warn("[{}] has lost its data, and gets it again from the other members",
                       server.address);
         server.id = member->hello->server;
@@ -188,7 +187,7 @@ std::optional<raft::Configuration> Replica::next_configuration() const {
     }
     const raft::Index match = raft_->match_of(server.id);
     if (!server.votes && match >= log.base().index &&
-        log.bytes(match, log.last_index()) < lag_bytes) {
+        log.bytes(match, std::max(match, raft_->commit_index())) < lag_bytes) {
       server.votes = true;
       return next;
     }
@@ -207,6 +206,10 @@ void Replica::use_configuration() {
   }
   links_->set_members(addresses);
   introduce();
+}
+
+bool Replica::is_reachable(raft::ServerId server) const {
+  return server == raft_->self() || links_->hello_of(server) != nullptr;
 }
 
 std::string_view Replica::address_of(raft::ServerId server) const {

@@ -77,6 +77,7 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   void snapshot_if_due();
   Task<void> take_snapshot();
   Task<Result<void>> write_snapshot();
+  raft::Index last_unneeded(raft::Index last_included) const;
   Task<void> send_snapshot(std::shared_ptr<const raft::Message> message);
   Task<bool> deliver_snapshot(raft::ServerId to, raft::Position wanted, std::uint64_t attempt);
   Task<bool> received(raft::ServerId from, SnapshotSlice slice) override;
@@ -100,6 +101,7 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   bool is_removed() const;
   void check_removed();
   bool is_fresh() const { return raft_->log().last_index() == 0; }
+  bool is_reachable(raft::ServerId server) const;
   raft::ServerId successor() const;
   std::string_view address_of(raft::ServerId server) const;
 
@@ -142,8 +144,12 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
     bool is_writing = false;
   };
   Incoming incoming_;
-  std::shared_ptr<SnapshotWriter> received_;                // complete, until its step
-  std::map<raft::ServerId, std::uint64_t> snapshots_sent_;  // attempts; only the last one counts
+  std::shared_ptr<SnapshotWriter> received_;  // complete, until its step
+  struct Outgoing {
+    std::uint64_t attempt = 0;  // only the last one counts
+    raft::Index last_included = 0;
+  };
+  std::map<raft::ServerId, Outgoing> snapshots_sent_;
   raft::Term last_led_ = 0;
   // What MEMBER has asked for, until it is done or this member no longer leads.
   std::vector<HostPort> added_;

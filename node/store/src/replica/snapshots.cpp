@@ -17,13 +17,6 @@ constexpr std::size_t kept_bytes = 2 * raft::Limits().in_flight_bytes;
 // After a full disk. Each attempt to take a snapshot fills the disk again.
 constexpr Duration full_disk_pause = std::chrono::seconds(1);
 
-raft::Index first_kept(const raft::Log& log, raft::Index last_included, std::uint64_t log_bytes) {
-  const std::uint64_t kept = std::min<std::uint64_t>(kept_bytes, log_bytes);
-  raft::Index index = last_included;
-  while (index > log.base().index && log.bytes(index, last_included) < kept) --index;
-  return index;
-}
-
 }  // namespace
 
 // ---- taken by this member ----
@@ -69,18 +62,36 @@ Task<Result<void>> Replica::write_snapshot() {
   if (!done) co_return done;
   env_.probes.reached("snapshot taken");
   snapshot_bytes_ = bytes;
-  const raft::Index drop_through = first_kept(raft_->log(), last, config_.store.log_bytes);
+  const raft::Index drop_through = last_unneeded(last);
   events_.try_send(raft::SnapshotTaken{last, drop_through});
   co_return co_await files_.drop_log_through(drop_through);
+}
+
+// The last entry that can be dropped after this snapshot.
+raft::Index Replica::last_unneeded(raft::Index last_included) const {
+  const raft::Log& log = raft_->log();
+  const std::uint64_t kept = std::min<std::uint64_t>(kept_bytes, config_.store.log_bytes);
+  raft::Index index = last_included;
+  while (index > log.base().index && log.bytes(index, last_included) < kept) --index;
+  if (raft_->role() != raft::Role::leader) return index;
+  // A member that got an earlier snapshot needs the entries after it. They stay as long as they are
+  // not much larger than another snapshot.
+  for (const auto& [server, sent] : snapshots_sent_) {
+    const raft::Index has = std::max(sent.last_included, raft_->match_of(server));
+    if (has < log.base().index || has >= index || !is_reachable(server)) continue;
+    if (log.bytes(has, index) <= snapshot_bytes_ + config_.store.log_bytes) index = has;
+  }
+  return index;
 }
 
 // ---- sent to another member ----
 
 Task<void> Replica::send_snapshot(std::shared_ptr<const raft::Message> message) {
   const raft::ServerId to = message->to;
-  const std::uint64_t attempt = ++snapshots_sent_[to];
+  const std::uint64_t attempt = ++snapshots_sent_[to].attempt;
   const auto& request = std::get<raft::InstallSnapshot>(message->body);
   const raft::Position wanted = request.snapshot.last_included;
+  snapshots_sent_[to].last_included = wanted.index;
   const bool is_announced = links_->send(*message);
   bool is_delivered = false;
   if (is_announced) {
@@ -89,11 +100,11 @@ Task<void> Replica::send_snapshot(std::shared_ptr<const raft::Message> message) 
     is_delivered = co_await deliver_snapshot(to, wanted, attempt);
   }
   // The receiver has dropped this one when the next was announced.
-  if (is_delivered || snapshots_sent_[to] != attempt) co_return;
+  if (is_delivered || snapshots_sent_[to].attempt != attempt) co_return;
   env_.probes.reached("snapshot not delivered");
   // Not at once: the disk of the receiver may be full.
   const auto slept = co_await env_.clock.sleep_for(config_.store.leader_timeout);
-  if (slept && snapshots_sent_[to] == attempt) events_.try_send(raft::SnapshotLost{to});
+  if (slept && snapshots_sent_[to].attempt == attempt) events_.try_send(raft::SnapshotLost{to});
 }
 
 Task<bool> Replica::deliver_snapshot(raft::ServerId to, raft::Position wanted,
@@ -111,7 +122,7 @@ Task<bool> Replica::deliver_snapshot(raft::ServerId to, raft::Position wanted,
     }
     const auto* const first = reinterpret_cast<const char*>(slice->data());
     const std::string_view data(first, slice->size());
-    if (snapshots_sent_[to] != attempt) co_return false;
+    if (snapshots_sent_[to].attempt != attempt) co_return false;
     const Result<void> sent = co_await links_->deliver(to, wanted, offset, data);
     if (!sent) co_return false;
     if (data.empty()) co_return true;  // marks the end
