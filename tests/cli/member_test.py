@@ -72,6 +72,36 @@ class Member(StoreTest):
         demo.end()
         self.assertLess(time.monotonic() - begin, 0.9)
 
+    def test_a_removal_that_would_stop_the_store(self):
+        _, first, client_port = self.start_node()
+        second = free_ports(4)
+        third = second + 2
+        for port in (second, third):
+            node = self.join(str(port), port, first)
+            self.member("add", port, client_port)
+        node.kill()
+        self.wait_until(lambda: "connection_refused" in redis(client_port, "INFO"), "the leader has noticed it")
+        self.assertIn("no majority", self.member("remove", second, client_port, code=2))
+        self.member("remove", third, client_port)
+        self.assertEqual(redis(client_port, "SET", "color", "green"), "OK")
+
+    def test_an_interrupted_addition_is_undone(self):
+        _, _, client_port = self.start_node()
+        other = free_ports(2)
+        self.assertEqual(redis(client_port, "MEMBER", "ADD", f"127.0.0.1:{other}"), "OK")
+        self.member("remove", other, client_port)
+        self.assertEqual(len(self.members(client_port)), 1)
+
+    def test_adding_nodes_of_other_stores_does_not_end_the_leader(self):
+        node, _, client_port = self.start_node()
+        first = free_ports(4)
+        for port in (first, first + 2):
+            self.join(str(port), port)
+            self.wait_until(lambda port=port: redis(port + 1, "DBSIZE") == "0", "the other store has begun")
+            redis(client_port, "MEMBER", "ADD", f"127.0.0.1:{port}")
+        self.wait_until(lambda: node.poll() or redis(client_port, "INFO").count("belongs to cluster") == 2, "both were refused")
+        self.assertEqual(redis(client_port, "SET", "color", "green"), "OK")
+
     def test_a_node_that_does_not_run_is_not_added(self):
         _, _, client_port = self.start_node()
         other = free_ports(2)

@@ -2,7 +2,9 @@ find_package(fmt REQUIRED)
 piccolo_test(store_world_tests
   SOURCES
     broken_stores.cpp
+    damage_test.cpp
     large_data_test.cpp
+    member_changes_test.cpp
     scripted_store.cpp
     snapshots_test.cpp
     store_model_test.cpp

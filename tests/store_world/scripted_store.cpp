@@ -13,9 +13,9 @@ namespace {
 
 using Replies = Result<std::vector<store::ReplyValue>>;
 
-Task<void> run_scripted_node(Env& env, NodeConfig config) {
+Task<void> run_scripted_node(Env& env, NodeConfig config, std::error_code* error) {
   const Result<void> ended = co_await store::run_store(env, std::move(config));
-  if (!ended && !is_canceled(ended.error())) FAIL_CHECK(error_name(ended.error()));
+  if (!ended && !is_canceled(ended.error())) *error = ended.error();
 }
 
 Task<void> send_pipeline(Env& env, Endpoint node, std::string requests, std::size_t count,
@@ -41,12 +41,22 @@ ScriptedStore::ScriptedStore(std::size_t nodes, const StoreConfig& config) {
   }
   for (HostId host = 0; host < nodes; ++host) {
     node.discovery.bind_host = node.store.client_host = node.discovery.hosts[host].host;
-    world.start(world.add_process(host, world.host_name(host),
-                                  [node](Env& env) { return run_scripted_node(env, node); }));
+    world.start(world.add_process(host, world.host_name(host), [this, node](Env& env) {
+      return run_scripted_node(env, node, &error);
+    }));
   }
   clients_ = world.add_host("clients");
   run_for(std::chrono::seconds(2));
   REQUIRE(ask(0, {"INFO"}).contains("role:leader"));
+}
+
+ScriptedStore::~ScriptedStore() {
+  world.end_programs();
+  if (error) FAIL_CHECK("a node ended with " << error_name(error));
+}
+
+std::string ScriptedStore::member(HostId node) const {
+  return HostPort(world.host_address(node).to_string(), DiscoveryConfig().bind_port).to_string();
 }
 
 void ScriptedStore::run_for(Duration duration) {

@@ -20,7 +20,10 @@ class ScriptedStore final : private Observer {
  public:
   // Runs until the store has begun.
   explicit ScriptedStore(std::size_t nodes, const StoreConfig& config = StoreConfig());
-  ~ScriptedStore() override { world.end_programs(); }
+  ~ScriptedStore() override;
+
+  // Its address for the other members.
+  std::string member(HostId node) const;
 
   void run_for(Duration duration);
   // Runs the program on another host until it ends.
@@ -36,6 +39,8 @@ class ScriptedStore final : private Observer {
   std::map<std::string, std::size_t, std::less<>> probes;  // how often each was reached
   std::size_t bytes_sent = 0;                              // by node 0
   std::size_t disk_errors = 0;                             // of all nodes
+  // Why a node ended by itself. A test that expects this clears it.
+  std::error_code error;
 
  private:
   void reached(ProcessId, std::string_view name) override { ++probes[std::string(name)]; }
@@ -43,8 +48,8 @@ class ScriptedStore final : private Observer {
     if (end.process == 0) bytes_sent += bytes.size();
   }
   void storage_used(ProcessId, std::string_view, const StorageRequest&,
-                    const std::error_code& error) override {
-    if (error == std::errc::no_space_on_device) ++disk_errors;
+                    const std::error_code& outcome) override {
+    if (outcome == std::errc::no_space_on_device) ++disk_errors;
   }
 
   HostId clients_ = 0;

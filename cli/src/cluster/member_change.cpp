@@ -61,7 +61,7 @@ Task<void> MemberChange::run(Env& env) {
         result_ = progress(leader);
         co_return;
       }
-      if (asked_ != leader->address) co_await ask_leader(env, leader);
+      if (asked_ != leader->info->leader) co_await ask_leader(env, leader);
     } else if (is_first && std::ranges::none_of(
                                rows, [](const StatusRow& row) { return row.info.has_value(); })) {
       throw sim::UsageError(
@@ -77,7 +77,9 @@ Task<void> MemberChange::run(Env& env) {
 
 // What cannot become true by waiting.
 void MemberChange::check(const NodeInfo& leader) const {
-  const bool is_known = is_member(leader, member_);
+  // A removal also undoes an addition that is not complete.
+  const bool is_known = action_ == MemberAction::remove ? leader.find(member_) != nullptr
+                                                        : is_member(leader, member_);
   if (action_ == MemberAction::add) {
     if (is_complete_) throw sim::UsageError(fmt::format("{} is a member already", member_));
     return;
@@ -101,7 +103,7 @@ bool MemberChange::is_done(const NodeInfo& leader) const {
     case MemberAction::add:
       return known != nullptr && known->part == "voter";
     case MemberAction::remove:
-      return known == nullptr;
+      return known == nullptr && leader.configuration_index <= leader.commit_index;
     case MemberAction::lead:
       break;
   }
@@ -132,10 +134,16 @@ Task<void> MemberChange::ask_leader(Env& env, const StatusRow* leader) {
     member = next;
   }
   const std::string problem = co_await send(env, at, std::move(action), std::move(member));
+  if (problem.starts_with("NOMAJORITY")) {
+    throw sim::UsageError(
+        fmt::format("without {}, the store would have no majority; first start or remove the "
+                    "members that are down",
+                    member_));
+  }
   // Otherwise, the next round finds out what has become of it.
   if (!problem.empty()) co_return;
   // A leader gives up a transfer after a while.
-  if (action_ != MemberAction::lead && !leads_itself) asked_ = leader->address;
+  if (action_ != MemberAction::lead && !leads_itself) asked_ = leader->info->leader;
   asked_at_ = env.clock.now();
 }
 

@@ -91,6 +91,7 @@ std::optional<NodeInfo> parse_info(std::string_view text) {
     if (name == "disk") info.disk = value;
     if (name == "term") read(value, info.term);
     if (name == "commit_index") read(value, info.commit_index);
+    if (name == "configuration_index") read(value, info.configuration_index);
     if (name == "last_index") read(value, info.last_index);
     if (name == "keys") read(value, info.keys);
     if (name.starts_with("member")) info.members.push_back(parse_member(value));

@@ -32,6 +32,7 @@ struct NodeInfo {
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;
   std::uint64_t last_index = 0;
+  std::uint64_t configuration_index = 0;  // of the latest change of the members
   std::uint64_t keys = 0;
   std::vector<MemberInfo> members;
 

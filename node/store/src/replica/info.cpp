@@ -47,9 +47,10 @@ std::string Replica::info() {
   const raft::Raft& raft = *raft_;
   std::string text = fmt::format(
       "# Piccolo\r\nrole:{}\r\nterm:{}\r\nleader:{}\r\ncommit_index:{}\r\napplied_index:{}\r\n"
-      "last_index:{}\r\nkeys:{}\r\ndisk:{}\r\n",
+      "last_index:{}\r\nkeys:{}\r\ndisk:{}\r\nconfiguration_index:{}\r\n",
       role_of(raft, was_removed_), raft.term(), address_of(raft.leader()), raft.commit_index(),
-      applied_, raft.log().last_index(), keyspace_.size(), files_.is_full() ? "full" : "ok");
+      applied_, raft.log().last_index(), keyspace_.size(), files_.is_full() ? "full" : "ok",
+      raft.configured_at(raft.log().last_index()));
   std::size_t number = 0;
   for (const MemberStatus& member : links_->members()) {
     const Hello hello = member.hello.value_or(Hello());

@@ -44,6 +44,9 @@ void Replica::change_members(std::string_view change, std::string_view address, 
     if (is_member && servers.size() == 1) {
       return replies.error("ERR the last member cannot be removed");
     }
+    if (is_member && !has_majority_without(server->id)) {
+      return replies.error("NOMAJORITY too many of the other members are down");
+    }
     replace(added_, removed_, *parsed);
     use_configuration();
   } else if (is_word(change, "lead")) {
@@ -73,12 +76,22 @@ std::optional<raft::Configuration> Replica::wanted_change() const {
     return next;
   }
   for (const HostPort& address : removed_) {
-    if (next.servers.size() == 1) break;
-    const std::string text = address.to_string();
-    if (std::erase_if(next.servers, [&](const auto& server) { return server.address == text; }) > 0)
-      return next;
+    const auto server =
+        std::ranges::find(next.servers, address.to_string(), &raft::Server::address);
+    if (server == next.servers.end() || !has_majority_without(server->id)) continue;
+    next.servers.erase(server);
+    return next;
   }
   return std::nullopt;
+}
+
+// A removal takes effect before it is committed. Without a majority, it could not even be undone.
+bool Replica::has_majority_without(raft::ServerId removed) const {
+  int surplus = 0;
+  for (const raft::Server& server : raft_->configuration().servers) {
+    if (server.votes && server.id != removed) surplus += is_reachable(server.id) ? 1 : -1;
+  }
+  return surplus > 0;
 }
 
 }  // namespace piccolo::store

@@ -47,7 +47,11 @@ void Replica::changed(const MemberStatus& member) {
 // Ends this member if its files are a copy, or come from another cluster. The members where they
 // belong go on.
 void Replica::check_data(const MemberStatus& member) {
-  const std::vector<MemberStatus> members = links_->members();
+  std::vector<MemberStatus> members = links_->members();
+  // A node that MEMBER ADD has named says nothing about the files of this one.
+  std::erase_if(members, [this](const MemberStatus& each) {
+    return std::ranges::find(added_, each.address) != added_.end();
+  });
   const auto foreign = std::ranges::count(members, Conflict::clusters, &MemberStatus::conflict);
   const bool is_copy = member.conflict == Conflict::identity &&
                        (is_fresh() || address_of(raft_->self()) == member.address.to_string());
@@ -150,8 +154,8 @@ void Replica::check_removed() {
 // One change after the other: the core ignores a change until the last one is committed.
 void Replica::adjust_members() {
   if (raft_->role() != raft::Role::leader) {
-    added_.clear();
     removed_.clear();
+    if (!std::exchange(added_, {}).empty()) use_configuration();
     return;
   }
   auto next = next_configuration();
@@ -186,7 +190,7 @@ std::optional<raft::Configuration> Replica::next_configuration() const {
       }
     }
     const raft::Index match = raft_->match_of(server.id);
-    if (!server.votes && match >= log.base().index &&
+    if (!server.votes && is_reachable(server.id) && match > 0 && match >= log.base().index &&
         log.bytes(match, std::max(match, raft_->commit_index())) < lag_bytes) {
       server.votes = true;
       return next;

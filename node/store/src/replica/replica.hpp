@@ -96,6 +96,7 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   void adjust_members();
   std::optional<raft::Configuration> next_configuration() const;
   std::optional<raft::Configuration> wanted_change() const;
+  bool has_majority_without(raft::ServerId removed) const;
   void use_configuration();
   void introduce();
   bool is_removed() const;
