@@ -23,8 +23,10 @@ class Backup(StoreTest):
         redis(client_port, "SET", "color", "green")
         self.assertIn("bytes", self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}"))
         redis(client_port, "SET", "color", "red")
+        self.assertEqual(self.backup.stat().st_mode & 0o077, 0, "only its owner can read it")
         node.kill()
         node.wait()
+        (self.folder / "new/lost+found").mkdir(parents=True)  # as on a new file system
         words = ["--folder", str(self.folder / "new"), "--bind-port", str(port)]
         self.assertIn(f"127.0.0.1:{port}", self.succeed("restore", str(self.backup), *words))
         self.refuse(["restore", str(self.backup), *words], "new` is not empty", "use a new folder")
@@ -43,6 +45,7 @@ class Backup(StoreTest):
             self.assertEqual(os.listdir(self.folder / "new"), [])
         self.refuse(["restore", "nope", "--folder", str(self.folder / "new")], "no such file: nope")
         self.refuse(["restore", str(self.backup)], "--folder")
+        self.refuse(["restore", str(self.backup), "--folder", str(self.folder / "new"), "--bind-host", "0.0.0.0"], "--bind-host")
 
     def test_an_interrupted_backup(self):
         _, _, client_port = self.start_node()

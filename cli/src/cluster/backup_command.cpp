@@ -1,5 +1,6 @@
 #include "cluster/backup_command.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -46,7 +47,9 @@ std::string last_error() {
 // Opens the file and locks it, until it is closed. Its name is still free if another process has
 // completed it meanwhile. Null and `errno` after a failure; EWOULDBLOCK: another process writes it.
 std::FILE* open_locked(const std::string& path) {
+  const mode_t mask = ::umask(S_IRWXG | S_IRWXO);  // it has all data: only for its owner
   std::FILE* const file = std::fopen(path.c_str(), "ab");
+  ::umask(mask);
   if (file == nullptr) return nullptr;
   struct stat open{};
   struct stat named{};
@@ -58,6 +61,15 @@ std::FILE* open_locked(const std::string& path) {
   static_cast<void>(std::fclose(file));
   errno = EWOULDBLOCK;
   return nullptr;
+}
+
+// Makes the name of the file durable.
+bool sync_folder_of(const std::string& path) {
+  const int folder = ::open(fs::absolute(path).parent_path().c_str(), O_RDONLY | O_CLOEXEC);
+  if (folder < 0) return false;
+  const bool is_synced = ::fsync(folder) == 0;
+  ::close(folder);
+  return is_synced;
 }
 
 // A file that gets its name only when it is complete and on the disk. What an interrupted backup
@@ -90,7 +102,7 @@ class NewFile {
     if (std::fflush(file_) != 0 || ::fsync(::fileno(file_)) != 0) return false;
     if (std::rename(part_.c_str(), path_.c_str()) != 0) return false;
     static_cast<void>(std::fclose(std::exchange(file_, nullptr)));
-    return true;
+    return sync_folder_of(path_);
   }
   std::uint64_t size() const noexcept { return size_; }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -31,11 +32,16 @@ Task<void> restore(Env& env, std::string address, Result<void>* outcome) {
   *outcome = done;
 }
 
+// A new file system has `lost+found`.
+bool is_content(const fs::directory_entry& entry) {
+  return entry.path().filename() != "lost+found";
+}
+
 // Call it while the folder is locked.
 void remove_content(const fs::path& folder) {
   std::error_code ignored;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
-    fs::remove_all(entry.path(), ignored);
+    if (is_content(entry)) fs::remove_all(entry.path(), ignored);
   }
 }
 
@@ -46,7 +52,7 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
   real.handle_signals = false;
   real.folder = folder;
   RealWorld world(real);  // locks the folder
-  if (!fs::is_empty(folder)) {
+  if (std::ranges::any_of(fs::directory_iterator(folder), is_content)) {
     throw sim::UsageError(fmt::format("`{}` is not empty; use a new folder", folder.string()));
   }
   const fs::path copy = folder / store::ServerFiles::backup_path;
@@ -83,6 +89,11 @@ int run_restore_command(const RestoreOptions& options) {
         fmt::format("no such file: {}; use one that `piccolo backup` has written", options.file));
   }
   const HostPort address(config.discovery.bind_host, config.discovery.bind_port);
+  if (const auto numeric = Address::parse(address.host); numeric && numeric->is_unspecified()) {
+    throw sim::UsageError(fmt::format(
+        "other members cannot connect to {}; give the address of this machine with --bind-host",
+        address));
+  }
   Result<void> outcome;
   try {
     outcome = restore_into(folder, options, address.to_string());
