@@ -124,7 +124,7 @@ class Status(StoreTest):
         self.start("node", "-c", str(config), "--folder", "data", *ports, "--log-level", "off")
         node = f"127.0.0.1:{port + 1}"
         self.wait_until(lambda: piccolo("status", "-c", str(config), node).code == 0, "the node is the leader")
-        self.assertIn("no answer: needs a password", piccolo("status", node).out)
+        self.assertIn("no answer: needs a password\nNo node answers.", piccolo("status", node).out)
         secret = self.folder / "secret"
         secret.write_text("correct horse\n", encoding="utf-8")
         self.assertEqual(piccolo("status", node, "--password-file", str(secret)).code, 0)
@@ -205,6 +205,7 @@ class Status(StoreTest):
             ["10.0.0.1:1", f"127.0.0.1:{port}", "leader", "2", "10.0.0.1:1", "9", "0", "5", "ok"],
             ["10.0.0.2:1", f"127.0.0.1:{port}", "no answer: serves only clients on its own machine"],
             ["10.0.0.3:1", "-", "no answer: connection_refused"],
+            ["The store has a leader. Check the members that do not answer."],
         ])  # fmt: skip
 
     def test_members_that_need_attention(self):
@@ -213,6 +214,7 @@ class Status(StoreTest):
             port = self.serve(lambda _: f"${len(text)}\r\n{text}\r\n".encode())
             return f"127.0.0.1:{port}"
 
+        self.assertIn("No leader answers. A majority", piccolo("status", node("role:candidate")).out)
         for role, disk, state, code, expected in (
             ("follower", "ok", "connected", 0, "follower"),
             ("follower", "full", "connected", 1, "n2:1 has a full disk"),

@@ -37,6 +37,21 @@ Cells cells_of(const StatusRow& row, const StatusRow* leader) {
           printable(or_dash(info.disk))};
 }
 
+// A line about the store as a whole. Empty if it has a leader and all members answer.
+const char* advice_for(const std::vector<StatusRow>& rows) {
+  const auto answers = [](const StatusRow& row) { return row.info.has_value(); };
+  if (is_new(rows)) return "The store begins when all members run and can reach each other.\n";
+  if (std::ranges::none_of(rows, answers)) {
+    return "No node answers. Check that it runs, and check the address and the password.\n";
+  }
+  if (leader_of(rows) == nullptr) {
+    return "No leader answers. A majority of the members must run with their data, and reach each "
+           "other.\n";
+  }
+  if (std::ranges::all_of(rows, answers)) return "";
+  return "The store has a leader. Check the members that do not answer.\n";
+}
+
 }  // namespace
 
 std::string status_table(const std::vector<StatusRow>& rows) {
@@ -69,8 +84,7 @@ std::string status_table(const std::vector<StatusRow>& rows) {
     const std::string warning = warning_for(row, rows);
     if (!warning.empty()) text += printable(row.address) + " " + warning + "\n";
   }
-  if (is_new(rows)) text += "The store begins when all members run and can reach each other.\n";
-  return text;
+  return text + advice_for(rows);
 }
 
 std::string status_json(const std::vector<StatusRow>& rows) {
