@@ -87,7 +87,9 @@ Task<NodeEnd> run_node_once(Env& env, NodeConfig config, const posix::Executable
   end.was_canceled = !slept;
   const bool was_asked_to_stop = !slept && env.clock.now() == ended;
   const bool has_started = !end.last_line.empty();  // it handles signals before its first line
-  if (has_started && was_asked_to_stop && code != 0)
+  // A fault of the disk can end it while it is asked to stop.
+  const bool disk_failed = code == 1 && end.last_line.contains("the disk failed");
+  if (has_started && was_asked_to_stop && code != 0 && !disk_failed)
     throw std::runtime_error(fmt::format("SIGTERM ended it with exit code {}", code));
   if (has_started && !was_asked_to_stop && code == 0)
     throw std::runtime_error("it ended by itself with exit code 0");
