@@ -1,32 +1,33 @@
 #pragma once
 
-// Stops in a debugger at one event of the trace.
+// Prints the log of a run, and stops in a debugger with the cause of one event on the stack.
 
-#include <csignal>
 #include <cstdint>
-#include <cstdio>
+#include <functional>
 
 #include "piccolo/net_sim/trace.hpp"
+#include "trace/log/log_printer.hpp"
 
 namespace piccolo::sim {
 
-class Breakpoint final : public TraceSink {
+class Breakpoint final : public LogPrinter, private TraceSink {
  public:
-  explicit Breakpoint(std::uint64_t event) noexcept : event_(event) {}
+  using Run = std::function<void(RunObserver&)>;
 
-  // The stack shows what caused the event.
-  void recorded(std::uint64_t number, const TraceEvent& /*event*/) noexcept override {
-    last_ = number;
-    if (number != event_) return;
-    static_cast<void>(std::fflush(stdout));  // so that the log is complete up to here
-    static_cast<void>(std::raise(SIGTRAP));
-  }
-  bool reached() const noexcept { return last_ >= event_; }
-  std::uint64_t last() const noexcept { return last_; }
+  // The event of an operation on files is its end, when the program is no longer on the stack. So
+  // a child process first calls `run` to find its beginning, and the run stops there.
+  Breakpoint(Sink sink, LogOptions options, std::uint64_t event, const Run& run);
+
+  std::uint64_t last_event() const noexcept { return last_event_; }
 
  private:
-  std::uint64_t event_;
-  std::uint64_t last_ = 0;
+  void recorded(std::uint64_t number, const TraceEvent& event) noexcept override;
+  void storage_begun(ProcessId process, const StorageRequest& request) override;
+
+  const std::uint64_t event_;
+  const std::uint64_t operation_;  // counts calls of `storage_begun` from 1; 0: another event
+  std::uint64_t last_event_ = 0;
+  std::uint64_t operations_ = 0;
 };
 
 }  // namespace piccolo::sim

@@ -62,6 +62,25 @@ int step_through(const CampaignHead& head, const ChosenWorld& chosen, std::uint6
   return exit_code_of_run(head, run);
 }
 
+RunResult run_with_log(const ChosenWorld& chosen, std::uint64_t seed, const LogOptions& options,
+                       std::optional<std::uint64_t> break_at) {
+  const auto sink = [](std::string_view line) { print(std::string(line) + "\n"); };
+  const auto run = [&](RunObserver& observer) {
+    return run_world(*chosen.world, chosen.scenario, seed, &observer);
+  };
+  if (!break_at) {
+    LogPrinter printer(sink, options);
+    return run(printer);
+  }
+  Breakpoint breakpoint(sink, options, *break_at, run);
+  RunResult result = run(breakpoint);
+  if (breakpoint.last_event() < *break_at) {
+    throw UsageError(fmt::format("--break: the run has no event {}; the last one is {}", *break_at,
+                                 breakpoint.last_event()));
+  }
+  return result;
+}
+
 }  // namespace
 
 int run_single(const std::string& called, const SingleRunFlags& flags,
@@ -77,15 +96,8 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   // If the run crashes, its log must already be printed, even to a pipe.
   if (!silent) static_cast<void>(std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ));
   if (flags.log.step) return step_through(head, chosen, seed, options);
-  LogPrinter printer([](std::string_view line) { print(std::string(line) + "\n"); }, options);
-  std::optional<Breakpoint> breakpoint;
-  if (flags.log.break_at) printer.forward_trace_to(breakpoint.emplace(*flags.log.break_at));
-  const RunResult run =
-      run_world(*chosen.world, chosen.scenario, seed, silent ? nullptr : &printer);
-  if (breakpoint && !breakpoint->reached()) {
-    throw UsageError(fmt::format("--break: the run has no event {}; the last one is {}",
-                                 *flags.log.break_at, breakpoint->last()));
-  }
+  const RunResult run = silent ? run_world(*chosen.world, chosen.scenario, seed)
+                               : run_with_log(chosen, seed, options, flags.log.break_at);
   if (flags.quiet) return exit_code_of_run(head, run);
   print(flags.json ? json_of_run(head, run) : text_of_run(head, run));
   write_run_page(flags, head, chosen, seed, options.level);
