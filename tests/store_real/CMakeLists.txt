@@ -8,17 +8,18 @@ if(TARGET storage_live)
   target_include_directories(store_real PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)
   target_link_libraries(store_real PRIVATE
     piccolo_options piccolo::node_world piccolo::net_real piccolo_netns storage_live CLI11::CLI11 fmt::fmt)
-  set(command store_real)
+  set(command $<TARGET_FILE:store_real>)
 else()
   set(command sh -c "echo 'skipped: libfuse3-dev was not found when this was built' && exit 4")
 endif()
 add_test(NAME "store_real:faults" COMMAND ${command} faults $<TARGET_FILE:piccolo>)
 add_test(NAME "store_real:power cuts" COMMAND ${command} power-cuts $<TARGET_FILE:piccolo>)
-add_test(NAME "store_real:kill -9" COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demonstration $<TARGET_FILE:piccolo>)
-set_tests_properties("store_real:faults" "store_real:power cuts" "store_real:kill -9" PROPERTIES
+add_test(NAME "store_real:demonstration"
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demonstration $<TARGET_FILE:piccolo> $<TARGET_FILE:piccolo_no_sync> ${command})
+set_tests_properties("store_real:faults" "store_real:power cuts" "store_real:demonstration" PROPERTIES
   LABELS "store;slow" TIMEOUT 300 COST 12 SKIP_RETURN_CODE 4)
 
-# The program `piccolo` with one changed line: its store acknowledges writes that are not on the disk. Only built on demand.
+# The program `piccolo` with one changed line: its store acknowledges writes that are not on the disk.
 set(log ${PROJECT_SOURCE_DIR}/core/src/record_log.cpp)
 set(changed_log ${CMAKE_CURRENT_BINARY_DIR}/record_log.cpp)
 add_custom_command(OUTPUT ${changed_log}
@@ -26,11 +27,11 @@ add_custom_command(OUTPUT ${changed_log}
   DEPENDS ${log} no_sync.patch VERBATIM)
 get_target_property(sources piccolo_core SOURCES)
 list(REMOVE_ITEM sources ${log})
-add_library(core_no_sync OBJECT EXCLUDE_FROM_ALL ${sources} ${changed_log})
+add_library(core_no_sync OBJECT ${sources} ${changed_log})
 target_include_directories(core_no_sync PRIVATE ${PROJECT_SOURCE_DIR}/core/src ${PROJECT_SOURCE_DIR}/core/include)
 target_link_libraries(core_no_sync PRIVATE piccolo_options piccolo_xxhash fmt::fmt)
 target_compile_features(core_no_sync PRIVATE cxx_std_23)
-target_compile_options(core_no_sync PRIVATE $<TARGET_PROPERTY:piccolo_core,COMPILE_OPTIONS>)
+target_compile_options(core_no_sync PRIVATE -g1 $<TARGET_PROPERTY:piccolo_core,COMPILE_OPTIONS>)
 set_target_properties(core_no_sync PROPERTIES UNITY_BUILD ${PICCOLO_UNITY} UNITY_BUILD_BATCH_SIZE 64)
-add_executable(piccolo_no_sync EXCLUDE_FROM_ALL $<TARGET_OBJECTS:piccolo> $<TARGET_OBJECTS:core_no_sync>)
+add_executable(piccolo_no_sync $<TARGET_OBJECTS:piccolo> $<TARGET_OBJECTS:core_no_sync>)
 target_link_libraries(piccolo_no_sync PRIVATE $<TARGET_PROPERTY:piccolo,LINK_LIBRARIES>)
