@@ -11,11 +11,13 @@ configure_file(cmake/call_names.cpp.in call_names.cpp @ONLY)
 find_library(PICCOLO_LIBDW dw REQUIRED)
 find_library(PICCOLO_LIBELF elf REQUIRED)
 mark_as_advanced(PICCOLO_LIBDW PICCOLO_LIBELF)
+# Decodes instructions.
+find_package(zydis 4 REQUIRED)
 
 piccolo_component(posix
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/call_names.cpp
   DEPENDS piccolo::net_sim
-  PRIVATE_DEPENDS ${PICCOLO_LIBDW} ${PICCOLO_LIBELF})
+  PRIVATE_DEPENDS ${PICCOLO_LIBDW} ${PICCOLO_LIBELF} Zydis::Zydis)
 piccolo_in_pieces(piccolo_posix 14)
 # Their functions have the names of system calls, so several files have the same ones.
 file(GLOB apart src/calls/*.cpp)

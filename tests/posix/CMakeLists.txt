@@ -1,6 +1,6 @@
 # The programs in the simulations. They have no sanitizer, or one of their own.
-add_executable(posix_subject subject.cpp subject_edges.cpp subject_files.cpp subject_interfaces.cpp subject_locks.cpp
-  subject_options.cpp subject_processes.cpp subject_unix.cpp)
+add_executable(posix_subject subject.cpp subject_edges.cpp subject_files.cpp subject_instructions.cpp
+  subject_interfaces.cpp subject_locks.cpp subject_options.cpp subject_processes.cpp subject_unix.cpp)
 add_executable(posix_locks locks.cpp)
 add_executable(posix_sanitized_address sanitized_program.cpp)
 add_executable(posix_sanitized_thread sanitized_program.cpp)

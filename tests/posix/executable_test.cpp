@@ -1,3 +1,4 @@
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -81,6 +82,22 @@ TEST_CASE("the time stamps of the processor follow the virtual clock") {
   CHECK(run(PICCOLO_SUBJECT, {"time stamps"}).output == first.output);
 }
 
+TEST_CASE("the random numbers of the processor follow the seed") {
+  const Ended first = run(PICCOLO_SUBJECT, {"random numbers"}, 1);
+  CHECK(first.failure == "");
+  CHECK(run(PICCOLO_SUBJECT, {"random numbers"}, 1).output == first.output);
+  CHECK(run(PICCOLO_SUBJECT, {"random numbers"}, 2).output != first.output);
+}
+
+// Otherwise clocks and new processes crash. Some virtual machines ignore the setting, so trying
+// those would not show it.
+TEST_CASE("the test itself may still read the time stamp counter after a run") {
+  CHECK(run("/bin/true", {}).failure == "");
+  int setting = 0;
+  REQUIRE(::prctl(PR_GET_TSC, &setting) == 0);
+  CHECK(setting == PR_TSC_ENABLE);
+}
+
 TEST_CASE("a crash ends the world with the stack of the thread") {
   const std::string crash = run(PICCOLO_SUBJECT, {"crash"}).failure;
   CHECK(crash.contains("crashed with SIGSEGV at address 0x0 in crash at subject.cpp:"));
@@ -112,8 +129,9 @@ TEST_CASE("the kernel stops system calls that do not come from the C library") {
   CHECK(run(PICCOLO_SUBJECT, {"kernel"}).output == "pid 1000\n");
 }
 
-TEST_CASE("distances in the code that look like instructions stay as they are") {
-  CHECK(run(PICCOLO_SUBJECT, {"distance"}).output == "distance: 14577\n");
+TEST_CASE("constants in the code that look like instructions stay as they are") {
+  CHECK(run(PICCOLO_SUBJECT, {"constants"}).output ==
+        "distance: 14577\nrdtsc: 20e2c148310f\nrdtscp: f9010f\nrdrand: 90f0c70f\n");
 }
 
 TEST_CASE("a program cannot send a signal to a real process") {

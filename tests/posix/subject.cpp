@@ -18,7 +18,6 @@
 #include <sys/timerfd.h>
 #include <sys/uio.h>
 #include <unistd.h>
-#include <x86intrin.h>
 
 #include <array>
 #include <cerrno>
@@ -408,14 +407,6 @@ const std::map<std::string_view, void (*)()> subjects{
 
 // ---- for the other tests ----
 
-// 14,577 bytes back are 0f c7 ff ff, and 0f c7 ff is the instruction `rdseed %edi`.
-void show_distance() {
-  const char* there = nullptr;
-  const char* here = nullptr;
-  asm("lea -14577(%%rip), %0\n1: lea 1b(%%rip), %1" : "=r"(there), "=r"(here));
-  show("distance", here - there);
-}
-
 void crash() {
   volatile int* const nowhere = nullptr;
   *nowhere = 1;
@@ -457,16 +448,6 @@ const std::map<std::string_view, void (*)()> crashes{
     {"unknown call", [] { syscall(SYS_acct, 0); }},
 };
 
-// Asks the kernel past the C library.
-void call_kernel() {
-  long result = 39;  // getpid
-  asm volatile("xor %%ebx, %%ebx\n\tadd $0, %%rax\n\tsyscall"
-               : "+a"(result)
-               :
-               : "rbx", "rcx", "r11", "memory");
-  std::printf("pid %ld\n", result);
-}
-
 }  // namespace
 
 int main(int count, char** words) {
@@ -477,18 +458,17 @@ int main(int count, char** words) {
   } else if (const auto crash = crashes.find(name); crash != crashes.end()) {
     crash->second();
   } else if (name == "time stamps") {
-    unsigned processor = 0;
-    std::uint32_t low = 0;
-    asm volatile("lfence\n\trdtsc" : "=a"(low) : : "rdx");
-    std::printf("%llu %llu %u\n", __rdtsc(), __rdtscp(&processor), low);
+    time_stamps();
+  } else if (name == "random numbers") {
+    random_numbers();
   } else if (name == "many calls") {
     for (int i = 0; i < 1999; ++i) close(-1);
     show("time", clock());
   } else if (name == "busy") {
     while (close(-1) < 0) {
     }
-  } else if (name == "distance") {
-    show_distance();
+  } else if (name == "constants") {
+    constants();
   } else if (name == "kernel") {
     call_kernel();
   } else if (name == "kill") {

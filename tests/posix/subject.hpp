@@ -50,3 +50,9 @@ void files();
 void mappings();
 void placed_writes();
 void async_files();
+// Instructions whose results differ from run to run, and constants that have the same bytes.
+void time_stamps();
+void random_numbers();
+void constants();
+// Asks the kernel past the C library.
+void call_kernel();

@@ -1,8 +1,5 @@
 #include "machine/emulate.hpp"
 
-#include <sys/prctl.h>
-#include <sys/syscall.h>
-
 #include <array>
 #include <bit>
 #include <cstdint>
@@ -18,10 +15,8 @@ PICCOLO_SIGNAL_SAFE const std::uint8_t* code_at(const greg_t* registers) noexcep
 
 // The number of bytes of rdtsc or rdtscp; 0 for other instructions.
 PICCOLO_SIGNAL_SAFE int time_stamp_bytes(const std::uint8_t* code) noexcept {
-  if (code[0] != two_byte_opcode) return 0;
-  if (code[1] == 0x31) return 2;
-  if (code[1] == 0xb9) return code[2] == 0xf9 ? 3 : 2;  // see `PatchSites::time_stamps`
-  return code[1] == 0x01 && code[2] == 0xf9 ? 3 : 0;
+  if (code[0] != two_byte_opcode || code[1] != 0xb9) return 0;  // see `PatchSites::time_stamps`
+  return code[2] == 0xf9 ? 3 : 2;
 }
 
 PICCOLO_SIGNAL_SAFE void set_time_stamp(greg_t* registers, std::uint64_t value,
@@ -67,14 +62,6 @@ PICCOLO_SIGNAL_SAFE bool emulate_random(greg_t* registers, CpuState& cpu) noexce
   return true;
 }
 
-PICCOLO_SIGNAL_SAFE void control_time_stamps(long how) noexcept {
-  long result = SYS_prctl;
-  asm volatile("syscall"
-               : "+a"(result)
-               : "D"(static_cast<long>(PR_SET_TSC)), "S"(how)
-               : "rcx", "r11", "memory");
-}
-
 }  // namespace
 
 bool emulate(greg_t* registers, CpuState& cpu) noexcept {
@@ -83,18 +70,6 @@ bool emulate(greg_t* registers, CpuState& cpu) noexcept {
     return true;
   }
   return emulate_random(registers, cpu);
-}
-
-bool read_real_time_stamp(greg_t* registers) noexcept {
-  const int bytes = time_stamp_bytes(code_at(registers));
-  if (bytes == 0) return false;
-  control_time_stamps(PR_TSC_ENABLE);
-  std::uint32_t low = 0;
-  std::uint32_t high = 0;
-  asm volatile("rdtsc" : "=a"(low), "=d"(high));
-  control_time_stamps(PR_TSC_SIGSEGV);
-  set_time_stamp(registers, std::uint64_t{high} << 32U | low, bytes);
-  return true;
 }
 
 }  // namespace piccolo::posix

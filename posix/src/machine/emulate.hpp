@@ -13,7 +13,4 @@ namespace piccolo::posix {
 // If the registers point to rdtsc, rdtscp, rdrand or rdseed, sets its result and goes on behind it.
 PICCOLO_SIGNAL_SAFE bool emulate(greg_t* registers, CpuState& cpu) noexcept;
 
-// rdtsc in other code of the process, such as the kernel's code for clocks: executes it.
-PICCOLO_SIGNAL_SAFE bool read_real_time_stamp(greg_t* registers) noexcept;
-
 }  // namespace piccolo::posix

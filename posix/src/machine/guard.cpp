@@ -65,6 +65,10 @@ PICCOLO_SIGNAL_SAFE RunningCpu* running_from_handler() noexcept {
   return found;
 }
 
+PICCOLO_SIGNAL_SAFE bool is_of_host(std::uint64_t address) noexcept {
+  return address >= programs_end && (address < tsan_program_begin || address >= tsan_program_end);
+}
+
 PICCOLO_SIGNAL_SAFE void save(const greg_t* from, CpuState& to) noexcept {
   const auto get = [from](int name) { return static_cast<std::uint64_t>(from[name]); };
   to.rax = get(REG_RAX);
@@ -107,15 +111,10 @@ PICCOLO_SIGNAL_SAFE void on_fault(int signal, siginfo_t* info, void* context) {
     return;
   }
   RunningCpu* const cpu = running_from_handler();
-  // Otherwise the address of the instruction may be what cannot be read.
-  const bool has_code = signal == SIGILL || info->si_code == SI_KERNEL;
   // A handler of this process can interrupt the program, and fail without its own thread storage.
-  const bool is_on_host_stack = static_cast<std::uint64_t>(registers[REG_RSP]) >= programs_end;
-  if (cpu->state == nullptr || is_on_host_stack) {
-    if (has_code && read_real_time_stamp(registers)) return;
-    return pass_on(signal, *info);
-  }
-  if (has_code && emulate(registers, *cpu->state)) return;
+  const bool is_on_host_stack = is_of_host(static_cast<std::uint64_t>(registers[REG_RSP]));
+  if (cpu == nullptr || cpu->state == nullptr || is_on_host_stack) return pass_on(signal, *info);
+  if (signal == SIGILL && emulate(registers, *cpu->state)) return;
   save(registers, *cpu->state);
   cpu->fault = {signal, reinterpret_cast<std::uint64_t>(info->si_addr)};
   registers[REG_R11] = reinterpret_cast<greg_t>(cpu->state);
@@ -190,7 +189,6 @@ void guard_thread() {
   constexpr int set_gs = 0x1001;  // ARCH_SET_GS
   require(syscall(SYS_arch_prctl, set_gs, &running), "arch_prctl(ARCH_SET_GS)");
   stop_system_calls();
-  require(prctl(PR_SET_TSC, PR_TSC_SIGSEGV), "prctl(PR_SET_TSC)");
   guarded = true;
 }
 

@@ -6,6 +6,7 @@
 #include <initializer_list>
 
 #include "machine/cpu.hpp"
+#include "machine/disassembler.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -101,8 +102,16 @@ bool has(std::span<const std::byte> code, std::size_t at,
              [](std::uint8_t a, std::byte b) { return std::byte{a} == b; });
 }
 
+// ---- guesses, for code without unwind tables ----
+
+// Distances between places in the code can have the same bytes, but they are below 16 MiB, so 00 or
+// ff follows.
+bool looks_like_rdrand(std::span<const std::byte> code, std::size_t at) noexcept {
+  return !has(code, at + 3, {0x00}) && !has(code, at + 3, {0xff});
+}
+
 // The instruction is too short to be found alone, but others are next to it.
-bool is_rdtsc(std::span<const std::byte> code, std::size_t at) noexcept {
+bool looks_like_rdtsc(std::span<const std::byte> code, std::size_t at) noexcept {
   const std::size_t next = at + 2;
   const bool is_after_lfence = at >= 3 && has(code, at - 3, {0x0f, 0xae, 0xe8});  // as in Go
   const bool is_before_shift = has(code, next, {0x48, 0xc1, 0xe2, 0x20});         // of rdx
@@ -113,7 +122,7 @@ bool is_rdtsc(std::span<const std::byte> code, std::size_t at) noexcept {
 
 }  // namespace
 
-PatchSites find_patch_sites(std::span<const std::byte> code) {
+PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint64_t offset) {
   PatchSites sites;
   // Numbers of system calls are below 512, so two bytes of them are 0.
   constexpr std::array<std::uint8_t, 4> end_of_call{0, 0, 0x0f, 0x05};
@@ -127,21 +136,23 @@ PatchSites find_patch_sites(std::span<const std::byte> code) {
   // jump.
   constexpr std::array<std::uint8_t, pattern_bytes> any_call{0x4c, 0x8b, 0x4c, 0x24, 8, 0x0f, 0x05};
   for (const std::uint32_t at : find_all(code, any_call)) sites.calls.push_back(at);
-  // 0f c7 f0 to 0f c7 ff are the instructions, with the register in the last byte. Distances
-  // between places in the code can have the same bytes, but they are below 16 MiB, so 00 or ff
-  // follows.
+  const Disassembler disassembler(code, file, offset);
+  // 0f c7 f0 to 0f c7 ff are the instructions, with the register in the last byte.
   constexpr std::array<std::uint8_t, 2> opcode{0x0f, 0xc7};
   for (const std::uint32_t at : find_all(code, opcode)) {
     if (at + 3 >= code.size() || code[at + 2] < std::byte{0xf0}) continue;
-    const std::byte next = code[at + 3];
-    if (next != std::byte{0} && next != std::byte{0xff}) sites.random_numbers.push_back(at + 1);
+    if (disassembler.is_opcode(at).value_or(looks_like_rdrand(code, at)))
+      sites.random_numbers.push_back(at + 1);
   }
   constexpr std::array<std::uint8_t, 2> rdtsc{0x0f, 0x31};
   constexpr std::array<std::uint8_t, 3> rdtscp{0x0f, 0x01, 0xf9};
   for (const std::uint32_t at : find_all(code, rdtsc)) {
-    if (is_rdtsc(code, at)) sites.time_stamps.push_back(at + 1);
+    if (disassembler.is_opcode(at).value_or(looks_like_rdtsc(code, at)))
+      sites.time_stamps.push_back(at + 1);
   }
-  for (const std::uint32_t at : find_all(code, rdtscp)) sites.time_stamps.push_back(at + 1);
+  for (const std::uint32_t at : find_all(code, rdtscp)) {
+    if (disassembler.is_opcode(at).value_or(true)) sites.time_stamps.push_back(at + 1);
+  }
   return sites;
 }
 

@@ -19,11 +19,13 @@ struct PatchSites {
   std::vector<std::uint32_t> calls;
   // rdrand or rdseed: the byte that makes it one.
   std::vector<std::uint32_t> random_numbers;
-  // rdtsc or rdtscp, likewise. On some virtual machines, the processor does not stop at these.
+  // rdtsc or rdtscp, likewise. prctl(PR_SET_TSC) cannot replace this: some virtual machines ignore
+  // it, and elsewhere it also stops the clocks of this process and of all its children.
   std::vector<std::uint32_t> time_stamps;
 };
 
-PatchSites find_patch_sites(std::span<const std::byte> code);
+// `code` has the content of the open file from `offset` on.
+PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint64_t offset);
 
 // Writable and executable memory within 2 GiB of the code that is patched.
 class CallStubs {

@@ -51,7 +51,7 @@ std::shared_ptr<const MappedFile> describe_file(int file) {
 }
 
 // Searches each part of a file once for this thread.
-const PatchSites& sites_of(const struct stat& file, std::uint64_t offset,
+const PatchSites& sites_of(int descriptor, const struct stat& file, std::uint64_t offset,
                            std::span<const std::byte> code) {
   using Key = std::array<std::uint64_t, 5>;
   thread_local std::map<Key, PatchSites> known;
@@ -60,8 +60,9 @@ const PatchSites& sites_of(const struct stat& file, std::uint64_t offset,
   const bool can_change = file.st_nlink == 0;  // it has no name, so others reuse its number
   if (can_change) known.erase(key);
   const auto found = known.find(key);
-  return found != known.end() ? found->second
-                              : known.emplace(key, find_patch_sites(code)).first->second;
+  return found != known.end()
+             ? found->second
+             : known.emplace(key, find_patch_sites(code, descriptor, offset)).first->second;
 }
 
 }  // namespace
@@ -157,7 +158,7 @@ std::int64_t AddressSpace::mmap(std::uint64_t address, std::uint64_t size, int p
     struct stat status{};
     if (::fstat(file, &status) != 0) return -errno;
     const std::span<std::byte> code = content(address, size, status, offset);
-    const PatchSites& sites = sites_of(status, offset, code);
+    const PatchSites& sites = sites_of(file, status, offset, code);
     constexpr std::size_t many = 20;
     if (sites.calls.size() > many)
       copy_pages(address + sites.calls.front(), address + sites.calls.back());
