@@ -4,10 +4,13 @@ find_package(nlohmann_json REQUIRED)
 
 # Real processes on real kernels: this needs root, network namespaces, /dev/fuse, loop devices and mkfs.ext4.
 if(TARGET storage_live)
-  add_executable(store_real cluster.cpp faults.cpp main.cpp power_cuts.cpp switch.cpp)
+  # Its CMake package has different names in Debian 12 and 13.
+  find_library(hiredis_library hiredis REQUIRED)
+  mark_as_advanced(hiredis_library)
+  add_executable(store_real cluster.cpp faults.cpp main.cpp power_cuts.cpp redis_clients.cpp redis_load.cpp switch.cpp)
   target_include_directories(store_real PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)
   target_link_libraries(store_real PRIVATE
-    piccolo_options piccolo::node_world piccolo::net_real piccolo_netns storage_live CLI11::CLI11 fmt::fmt)
+    piccolo_options piccolo::node_world piccolo::net_real piccolo_netns storage_live CLI11::CLI11 fmt::fmt ${hiredis_library})
   set(command $<TARGET_FILE:store_real>)
 else()
   set(command sh -c "echo 'skipped: libfuse3-dev was not found when this was built' && exit 4")

@@ -1,4 +1,5 @@
-// The clients and the checks are those of the simulated world `store`.
+// The clients and the checks are those of the simulated world `store`. `redis-cli` and hiredis
+// use the store at the same time.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -17,6 +18,7 @@
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/sim/linearizability.hpp"
+#include "redis_load.hpp"
 #include "rounds.hpp"
 #include "store/client.hpp"
 #include "switch.hpp"
@@ -74,6 +76,7 @@ class Trial {
 
   Task<void> run(Env& env) {
     co_await make_leader(env, &cluster_, 0);
+    RedisLoad redis(clients_.service.nodes, random_);
     Scope clients(env.executor);
     for (std::size_t number = 0; number < client_count; ++number) {
       clients.spawn(run_client(&env, number));
@@ -93,6 +96,7 @@ class Trial {
     if (!clients_.all_finished()) complain("a client is not served after the faults");
     clients.cancel();
     co_await clients.join();
+    complaint_ += redis.finish();
     if (complaint_.empty()) co_await compare_copies(env);
   }
 

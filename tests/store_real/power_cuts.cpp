@@ -8,18 +8,18 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <mutex>
 #include <sstream>
-#include <utility>
+#include <thread>
 #include <vector>
 
 #include "cluster.hpp"
 #include "crash_images.hpp"
 #include "piccolo/core/random.hpp"
-#include "piccolo/core/scope.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "recording.hpp"
+#include "redis_clients.hpp"
 #include "rounds.hpp"
-#include "store/connection.hpp"
 
 namespace piccolo::store_real {
 namespace {
@@ -53,36 +53,22 @@ std::vector<Machine> machines_on(const crash::FileDescriptor& disk) {
 }
 
 // The disk notes which writes have been acknowledged.
-Task<void> write_numbers(Env* env, Endpoint node, std::size_t writer, Numbers* acknowledged,
-                         const crash::RecordingDisk* disk) {
-  sim::StoreConnection connection(*env);
-  const auto opened = co_await connection.open(node, request_timeout);
-  if (!opened) co_return;
-  std::string request;
-  store::append_request(request, {"AUTH", password});
-  for (int number = 1; number <= writes; ++number) {
-    store::append_request(request, {"SET", key_of(writer), std::to_string(number)});
-    const std::size_t count = number == 1 ? 2 : 1;
-    std::vector<store::ReplyValue> replies;
-    const auto done =
-        co_await connection.exchange(std::move(request), count, request_timeout, &replies);
-    if (!done || replies.back().text != "OK") co_return;
-    request.clear();
-    (*acknowledged)[writer] = number;
-    disk->mark(fmt::format("{}", fmt::join(*acknowledged, " ")));
-  }
-}
-
-Task<void> write_all_numbers(Env& env, const Cluster* cluster, Numbers* acknowledged,
-                             const crash::RecordingDisk* disk) {
-  co_await make_leader(env, cluster, 0);
-  disk->mark("start");
-  Scope writers(env.executor);
-  const std::vector<Endpoint> places = cluster->for_clients();
-  for (std::size_t writer = 0; writer < writer_count; ++writer) {
-    writers.spawn(write_numbers(&env, places[writer % nodes], writer, acknowledged, disk));
-  }
-  co_await writers.join();
+Numbers write_numbers(const std::vector<Endpoint>& places, const crash::RecordingDisk& disk) {
+  std::mutex mutex;
+  Numbers acknowledged{};
+  const auto write = [&](std::size_t writer) {
+    const RedisClient send = hiredis(places[writer % nodes]);
+    for (int number = 1; number <= writes; ++number) {
+      if (send(fmt::format("SET {} {}", key_of(writer), number)).text != "OK") return;
+      const std::lock_guard lock(mutex);
+      acknowledged[writer] = number;
+      disk.mark(fmt::format("{}", fmt::join(acknowledged, " ")));
+    }
+  };
+  std::vector<std::jthread> writers;
+  for (std::size_t writer = 0; writer < writer_count; ++writer) writers.emplace_back(write, writer);
+  writers.clear();
+  return acknowledged;
 }
 
 std::vector<crash::DiskEvent> record(const std::string& program, int image) {
@@ -90,8 +76,9 @@ std::vector<crash::DiskEvent> record(const std::string& program, int image) {
   {
     const crash::FileDescriptor root = crash::mount_image("ext4", disk.file());
     const Cluster cluster(program, machines_on(root), nullptr);
-    Numbers acknowledged{};
-    run([&](Env& env) { return write_all_numbers(env, &cluster, &acknowledged, &disk); });
+    run([&](Env& env) { return make_leader(env, &cluster, 0); });
+    disk.mark("start");
+    const Numbers acknowledged = write_numbers(cluster.for_clients(), disk);
     if (std::ranges::count(acknowledged, writes) != std::ssize(acknowledged)) {
       throw std::runtime_error("the store did not acknowledge all writes");
     }
