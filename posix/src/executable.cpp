@@ -25,14 +25,14 @@ std::shared_ptr<const StartInfo> start_info(const Executable& what) {
   return std::make_shared<const StartInfo>(std::move(info));
 }
 
-Task<int> run_once(Env& env, const Executable* what) {
-  ProcessTree processes(env, &run_thread, *what);
+Task<int> run_once(Env& env, const Executable* what, std::uint64_t start) {
+  ProcessTree processes(env, &run_thread, *what, start);
   co_return co_await processes.run(start_info(*what));
 }
 
 Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {
-  for (;;) {
-    const int code = co_await run_once(env, what.get());
+  for (std::uint64_t start = 0;; ++start) {
+    const int code = co_await run_once(env, what.get(), start);
     if (code != 0) env.log.warn("ended with exit code {}", code);
     if (what->ended) what->ended(code);
     if (!what->restarts_after) co_return;

@@ -52,6 +52,21 @@ TEST_CASE("a program that has ended starts again") {
   CHECK(ended.took >= std::chrono::seconds(2));
 }
 
+TEST_CASE("a program that starts again gets other random numbers") {
+  Executable what;
+  what.path = "/usr/bin/od";
+  what.arguments = {"-An", "-N8", "/dev/urandom"};
+  what.restarts_after = std::chrono::seconds(1);
+  std::vector<std::string> lines;
+  what.printed = [&](std::string_view line) { lines.emplace_back(line); };
+  what.ended = [&](int) {
+    if (lines.size() != 1) throw std::runtime_error("enough");
+  };
+  CHECK(run(what).failure.ends_with("enough"));
+  REQUIRE(lines.size() == 2);
+  CHECK(lines[0] != lines[1]);
+}
+
 TEST_CASE("a program that never waits ends the world") {
   Executable what;
   what.path = PICCOLO_SUBJECT;

@@ -9,12 +9,12 @@
 namespace piccolo::posix {
 
 ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
-                         const Executable& with_settings)
+                         const Executable& with_settings, std::uint64_t start)
     : env(environment),
       settings(with_settings),
       disk(environment),
-      random(environment.random.stream("getrandom")),
-      lock_delays(environment.random.stream("lock delays"), settings.lock_delay_max),
+      random(environment.random.stream("getrandom", start)),
+      lock_delays(environment.random.stream("lock delays", start), settings.lock_delay_max),
       run_thread_(run_thread),
       supervisor_(environment.clock) {}
 
