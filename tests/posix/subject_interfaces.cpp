@@ -7,6 +7,8 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
+#include <cstdint>
+
 #include "subject.hpp"
 
 namespace {

@@ -4,6 +4,7 @@
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 
+#include <cstdint>
 #include <vector>
 
 #include "subject.hpp"

@@ -63,7 +63,7 @@ using Session = std::unique_ptr<Dwfl, decltype(&dwfl_end)>;
 Session open_files(AddressSpace& memory) {
   Session session(dwfl_begin(&file_callbacks), &dwfl_end);
   std::string maps = memory.describe();
-  const std::unique_ptr<std::FILE, decltype(&std::fclose)> file(
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(
       ::fmemopen(maps.data(), maps.size(), "r"), &std::fclose);
   dwfl_report_begin(session.get());
   if (file) dwfl_linux_proc_maps_report(session.get(), file.get());

@@ -92,7 +92,7 @@ void Content::clear_table(std::size_t index) {
 }
 
 void Content::begin_snapshot() {
-  drop_snapshot();
+  if (snapshot_) snapshot_->drop(trash_);
   snapshot_.emplace(tables_.get(), seed_, ++snapshots_);
 }
 
