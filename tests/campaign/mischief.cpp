@@ -1,5 +1,6 @@
 #include "mischief.hpp"
 
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -42,6 +43,16 @@ void write_and_crash() {
   std::abort();
 }
 
+void close_descriptors() {
+  for (int descriptor = 0; descriptor < 256; ++descriptor) close(descriptor);
+}
+
+void reuse_descriptors() {
+  close_descriptors();
+  const int own = socket(AF_UNIX, SOCK_STREAM, 0);
+  for (int descriptor = 0; descriptor < 256; ++descriptor) dup2(own, descriptor);
+}
+
 void commit(Deed deed, State& state) {
   switch (deed) {
     case Deed::break_invariant:
@@ -55,8 +66,9 @@ void commit(Deed deed, State& state) {
     case Deed::call_exit:
       std::exit(3);
     case Deed::close_descriptors:
-      for (int descriptor = 0; descriptor < 256; ++descriptor) close(descriptor);
-      return;
+      return close_descriptors();
+    case Deed::reuse_descriptors:
+      return reuse_descriptors();
     case Deed::terminate:
       return throw_nothing();
     case Deed::loop:

@@ -153,12 +153,10 @@ TEST_CASE("the report of a crash ends with the last output of the program") {
   for (const auto& detail : told.details) CHECK(detail.size() < 10'000);
 }
 
-TEST_CASE("a program that closes foreign descriptors loses no other seed") {
-  const NoSignalHandlers plain;
-  auto options = options_for(200, 2);
-  const auto result = run(mischief(on_every(50, Deed::close_descriptors)), options);
-  CHECK(result.totals.runs == 200);
-  CHECK(result.end == sim::CampaignEnd::all_seeds);
+TEST_CASE("closing the descriptors of the worker is a violation of that seed and of no other") {
+  for (const Deed deed : {Deed::close_descriptors, Deed::reuse_descriptors}) {
+    check_all(told_of(deed), "crash: the program closed a file descriptor that it did not open");
+  }
 }
 
 TEST_CASE("the report of a crash has the time, the process and the last log lines") {

@@ -134,6 +134,7 @@ const char* signal_name(int signal) noexcept {
 WorkerDeath::WorkerDeath(const WorkerProcess& worker)
     : status(worker.status()), errors(worker.errors()) {
   const WorkerRecord& record = worker.record();
+  lost_socket = record.lost_socket;
   virtual_time = Duration(record.virtual_time);
   events = record.events;
   if (record.process[0] != '\0') {
@@ -156,7 +157,9 @@ RunResult crashed_run(std::uint64_t seed, const WorkerDeath& death) {
   const Lines errors = lines_of(death.errors);
   const auto& stack = functions_of(death.frames);
   std::string detail = cause_of_death(death.status);
-  if (const std::string text = headline(errors); !text.empty()) {
+  if (death.lost_socket) {
+    detail = "the program closed a file descriptor that it did not open";
+  } else if (const std::string text = headline(errors); !text.empty()) {
     detail += ": " + text.substr(0, detail_max);
   } else if (!stack.empty()) {
     detail += " in " + stack.front();

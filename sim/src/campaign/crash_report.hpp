@@ -14,7 +14,8 @@ struct WorkerDeath {
   explicit WorkerDeath(const WorkerProcess& worker);
   WorkerDeath() = default;
 
-  int status = 0;      // of `waitpid`
+  int status = 0;  // of `waitpid`
+  bool lost_socket = false;
   std::string errors;  // end of the run's standard error
   Duration virtual_time{0};
   std::uint64_t events = 0;

@@ -1,6 +1,7 @@
 #include "campaign/worker_loop.hpp"
 
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
@@ -16,6 +17,12 @@ namespace {
 // The results of short runs are sent together, because sending each would take longer than a run.
 constexpr std::size_t bytes_kept = std::size_t{32} * 1024;
 constexpr std::chrono::milliseconds kept_for{2};
+
+// Identifies the socket behind a descriptor; 0 if there is none.
+ino_t socket_inode(int descriptor) noexcept {
+  struct stat status{};
+  return fstat(descriptor, &status) == 0 && S_ISSOCK(status.st_mode) ? status.st_ino : 0;
+}
 
 class Worker {
  public:
@@ -53,6 +60,7 @@ class Worker {
     record_.run = message.run;
     const Clock::time_point start = Clock::now();
     ReplyMessage reply = run(message.request);
+    exit_if_socket_is_lost();
     reply.run = message.run;
     reply.took = Clock::now() - start;
     reply.errors = take_errors();
@@ -80,6 +88,13 @@ class Worker {
     return reply;
   }
 
+  // Results are sent in batches, so a failed `send` would not tell which run closed the socket.
+  void exit_if_socket_is_lost() const noexcept {
+    if (socket_inode(socket_) == inode_) return;
+    record_.lost_socket = true;
+    _exit(1);
+  }
+
   void flush() {
     if (!send_all(socket_, kept_)) _exit(0);
     kept_.clear();
@@ -87,6 +102,7 @@ class Worker {
 
   const RunWork& work_;
   int socket_;
+  ino_t inode_ = socket_inode(socket_);
   WorkerRecord& record_;
   RunWatch& watch_;
   std::string kept_;

@@ -17,6 +17,9 @@ namespace {
 
 // Time for a worker that hangs to write its record, before it is killed.
 constexpr std::chrono::seconds record_time{3};
+// A worker without a socket cannot wake the pool when it ends. It is not killed, because the result
+// of its run would then depend on timing.
+constexpr std::chrono::milliseconds exit_poll_interval{1};
 // If this many workers in a row end before they start a run, the pool gives up.
 constexpr unsigned early_exits_max = 10;
 
@@ -158,11 +161,18 @@ void WorkerPool::give(Worker& worker, std::size_t count) {
 
 void WorkerPool::poll_workers() const {
   std::vector<pollfd> descriptors;
+  std::chrono::milliseconds timeout = tick;
   for (const Worker& worker : workers_) {
-    if (worker.process) descriptors.push_back({worker.process->socket(), POLLIN, 0});
+    if (!worker.process) continue;
+    if (worker.process->hung_up()) {
+      timeout = exit_poll_interval;
+    } else {
+      descriptors.push_back({worker.process->socket(), POLLIN, 0});
+    }
   }
   // A signal can end the wait early, which does no harm.
-  static_cast<void>(poll(descriptors.data(), descriptors.size(), static_cast<int>(tick.count())));
+  static_cast<void>(
+      poll(descriptors.data(), descriptors.size(), static_cast<int>(timeout.count())));
 }
 
 void WorkerPool::serve(Worker& worker) {

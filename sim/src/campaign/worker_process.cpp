@@ -150,13 +150,7 @@ void WorkerProcess::trim_errors() const {
 
 bool WorkerProcess::dead() {
   reap(WNOHANG);
-  if (process_ == -1) return true;
-  if (!hung_up_) return false;
-  // The process closed its socket. Usually it is about to end, and the signal does not change its
-  // status. Otherwise it could not send anything any more.
-  signal(SIGKILL);
-  reap(0);
-  return true;
+  return process_ == -1;
 }
 
 void WorkerProcess::signal(int number) const noexcept {

@@ -64,6 +64,8 @@ class WorkerProcess {
   const WorkerRecord& record() const noexcept { return *record_; }
   // For `poll`.
   int socket() const noexcept { return socket_.get(); }
+  // Whether `receive` has seen that the process closed its socket. It may still run.
+  bool hung_up() const noexcept { return hung_up_; }
   void send(std::string_view bytes) const { send_all(socket_.get(), bytes); }
   // Appends the available data, without waiting.
   void receive(std::string& to);
@@ -75,7 +77,7 @@ class WorkerProcess {
   // Frees the memory of older output.
   void trim_errors() const;
 
-  // Whether it has ended or closed its socket. `status` is that of `waitpid`.
+  // Whether it has ended. `status` is that of `waitpid`.
   bool dead();
   int status() const noexcept { return status_; }
   void signal(int number) const noexcept;
@@ -89,7 +91,7 @@ class WorkerProcess {
   Descriptor errors_;   // a file in memory
   pid_t process_ = -1;  // -1 after it has ended
   int status_ = 0;
-  bool hung_up_ = false;  // the other end of the socket is closed
+  bool hung_up_ = false;
 };
 
 // Called in a worker: returns its standard error and clears it.

@@ -17,6 +17,7 @@ struct WorkerRecord {
 
   std::atomic<std::uint64_t> run{none};  // number of the current run
   std::atomic<std::int64_t> since{0};    // its start time: steady clock, nanoseconds
+  bool lost_socket = false;              // the run closed the socket of the worker
 
   // The position of the run. Written when the worker crashes or is told to end.
   std::int64_t virtual_time = 0;  // nanoseconds
