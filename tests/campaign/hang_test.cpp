@@ -1,3 +1,6 @@
+#include <vector>
+
+#include "campaign/checked_run.hpp"
 #include "catch.hpp"
 #include "child.hpp"
 #include "mischief.hpp"
@@ -45,11 +48,17 @@ TEST_CASE("a slow seed within the time limit is not a hang") {
 }
 
 TEST_CASE("each of the two runs of a checked seed has the whole time limit") {
-  const NoSignalHandlers plain;
-  auto options = impatient(3, 1);
-  options.seed_patience = std::chrono::seconds(1);
-  options.check_ppm = 1'000'000;  // 600 ms each
-  CHECK(run(mischief(on_every(3, Deed::dawdle)), options).failed == 0);
+  sim::WorkerRecord record;
+  sim::RunWatch watch(record);
+  std::vector<bool> has_new_start;
+  const auto world = mischief([&](std::uint64_t) {
+    has_new_start.push_back(record.since.exchange(0) != 0);
+    return Deed::nothing;
+  });
+  auto options = options_for(1, 1);
+  options.check_ppm = 1'000'000;
+  sim::checked_run(world, sim::Scenario(world), 1, options, watch);
+  CHECK(has_new_start == std::vector{true, true});
 }
 
 }  // namespace piccolo::campaign_test

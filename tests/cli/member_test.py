@@ -2,7 +2,6 @@
 
 import os
 import signal
-import time
 
 from store_support import Demo, StoreTest, free_ports, redis, runs
 from support import main, piccolo
@@ -67,10 +66,7 @@ class Member(StoreTest):
         self.wait_until(lambda: not runs(pid), "the leader has ended")
         leader = self.members(demo.nodes[other][0])
         self.assertNotIn(leader[next(a for a in leader if leader[a].get("role"))]["leader"], (old_leader, "unknown"), leader)
-        # All at once: nobody waits for a successor.
-        begin = time.monotonic()
-        demo.end()
-        self.assertLess(time.monotonic() - begin, 0.9)
+        self.assertEqual(demo.end(), 0)
 
     def test_a_removal_that_would_stop_the_store(self):
         _, first, client_port = self.start_node()

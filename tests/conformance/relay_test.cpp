@@ -49,13 +49,12 @@ Relay::Counts counts_over(const LinkOptions& link, bool cut = false) {
   if (cut) relay.cut(0);
   a.inside(send_datagrams);
   Relay::Counts counts = relay.counts(0);
-  for (int patience = 0; patience < 500 && counts.forwarded + counts.lost < datagrams; ++patience) {
+  const auto is_done = [&] { return counts.forwarded + counts.lost >= datagrams + counts.copied; };
+  for (int patience = 0; patience < 3000 && !is_done(); ++patience) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
     counts = relay.counts(0);
   }
-  // Duplicates may arrive after the last original.
-  std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  return relay.counts(0);
+  return counts;
 }
 
 TEST_CASE("netns: the relay loses, duplicates and reorders packets at the configured rates") {

@@ -1,6 +1,7 @@
 #include <fcntl.h>
 #include <sys/wait.h>
 
+#include <array>
 #include <csignal>
 
 #include "subject.hpp"
@@ -51,10 +52,24 @@ void try_locks(int file) {
   show_obstacle(file, F_RDLCK, 100, 1);
 }
 
-void hold_for_a_moment(int file) {
-  show("lock", lock(file, F_SETLK, F_WRLCK, 0, 0));
+// Returns when another process has the lock. The result is the same if that process ends early.
+pid_t lock_in_child(int file) {
+  std::array<int, 2> locked{};
+  show("pipe", pipe(locked.data()));
   std::fflush(stdout);
-  usleep(20'000);  // the end of the process gives the lock back
+  const pid_t child = fork();
+  if (child == 0) {
+    show("lock", lock(file, F_SETLK, F_WRLCK, 0, 0));
+    std::fflush(stdout);
+    close(locked[1]);
+    usleep(20'000);
+    _exit(0);  // releases the lock
+  }
+  close(locked[1]);
+  char byte = 0;
+  show("the child has the lock", read(locked[0], &byte, 1));
+  close(locked[0]);
+  return child;
 }
 
 }  // namespace
@@ -70,16 +85,7 @@ void locks() {
   show("an exclusive lock of a file open for reading", lock(other, F_SETLK, F_WRLCK, 50, 1));
   close(other);  // ends all locks of the process
   in_child(&try_locks, file);
-  std::fflush(stdout);
-  const pid_t child = fork();
-  if (child == 0) {
-    hold_for_a_moment(file);
-    _exit(0);
-  }
-  while (lock(file, F_SETLK, F_WRLCK, 0, 0) == 0) {  // until the child has it
-    lock(file, F_SETLK, F_UNLCK, 0, 0);
-    usleep(1000);
-  }
+  const pid_t child = lock_in_child(file);
   show("wait for the lock", lock(file, F_SETLKW, F_WRLCK, 0, 0));
   waitpid(child, nullptr, 0);
   show("a lock of the open file", lock(file, F_OFD_SETLK, F_WRLCK, 0, 0));
