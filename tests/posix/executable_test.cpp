@@ -104,6 +104,12 @@ TEST_CASE("the random numbers of the processor follow the seed") {
   CHECK(run(PICCOLO_SUBJECT, {"random numbers"}, 2).output != first.output);
 }
 
+TEST_CASE("the instruction rdpid always reports the first processor") {
+  const Ended ended = run(PICCOLO_SUBJECT, {"processor number"});
+  CHECK(ended.failure == "");
+  CHECK(ended.output == "processor: 0\n");
+}
+
 // Otherwise clocks and new processes crash. Some virtual machines ignore the setting, so trying
 // those would not show it.
 TEST_CASE("the test itself may still read the time stamp counter after a run") {

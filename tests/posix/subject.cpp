@@ -461,6 +461,8 @@ int main(int count, char** words) {
     time_stamps();
   } else if (name == "random numbers") {
     random_numbers();
+  } else if (name == "processor number") {
+    processor_number();
   } else if (name == "many calls") {
     for (int i = 0; i < 1999; ++i) close(-1);
     show("time", clock());

@@ -52,6 +52,7 @@ void placed_writes();
 void async_files();
 // Instructions whose results differ from run to run, and constants that have the same bytes.
 void time_stamps();
+void processor_number();
 void random_numbers();
 void constants();
 // Asks the kernel past the C library.

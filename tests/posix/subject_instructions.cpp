@@ -53,6 +53,13 @@ void random_numbers() {
   std::printf("%lu %u\n", wide, narrow);
 }
 
+// It differs from rdseed only by a prefix.
+void processor_number() {
+  long number = -1;
+  asm volatile("rdpid %0" : "+r"(number));
+  show("processor", number);
+}
+
 void constants() {
   show("distance", distance_without_tables());
   show_constant<0x20e2c148310f>("rdtsc");

@@ -46,10 +46,16 @@ PICCOLO_SIGNAL_SAFE bool emulate_random(greg_t* registers, CpuState& cpu) noexce
   const std::uint8_t* code = begin;
   unsigned rex = 0;
   const bool is_short = *code == 0x66;
-  if (is_short) ++code;
+  const bool is_rdpid = *code == 0xf3;
+  if (is_short || is_rdpid) ++code;
   if ((*code & 0xf0U) == 0x40U) rex = *code++;
   if (code[0] != two_byte_opcode || code[1] != 0x0b || code[2] < 0xf0) return false;
   greg_t& target = registers[numbered[(code[2] & 7U) | ((rex & 1U) << 3U)]];
+  registers[REG_RIP] += code + 3 - begin;
+  if (is_rdpid) {
+    target = 0;  // the number of the processor
+    return true;
+  }
   const std::uint64_t drawn = next_random(cpu.random_number);
   const auto before = static_cast<std::uint64_t>(target);
   std::uint64_t value = (rex & 8U) != 0 ? drawn : drawn & 0xffff'ffffU;
@@ -58,7 +64,6 @@ PICCOLO_SIGNAL_SAFE bool emulate_random(greg_t* registers, CpuState& cpu) noexce
   constexpr greg_t carry = 1;  // there was a number
   constexpr greg_t other_flags = 0x8d4;
   registers[REG_EFL] = (registers[REG_EFL] & ~other_flags) | carry;
-  registers[REG_RIP] += code + 3 - begin;
   return true;
 }
 

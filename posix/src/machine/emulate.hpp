@@ -10,7 +10,7 @@
 
 namespace piccolo::posix {
 
-// If the registers point to rdtsc, rdtscp, rdrand or rdseed, sets its result and goes on behind it.
+// If the registers point to rdtsc, rdtscp, rdpid, rdrand or rdseed, sets its result and skips it.
 PICCOLO_SIGNAL_SAFE bool emulate(greg_t* registers, CpuState& cpu) noexcept;
 
 }  // namespace piccolo::posix

@@ -17,7 +17,7 @@ struct PatchSites {
   // mov $number, %eax   or   mov 8(%rsp), %r9
   // syscall                  syscall
   std::vector<std::uint32_t> calls;
-  // rdrand or rdseed: the byte that makes it one.
+  // rdrand or rdseed: the byte that makes it one. Also rdpid, which is rdseed with a prefix.
   std::vector<std::uint32_t> random_numbers;
   // rdtsc or rdtscp, likewise. prctl(PR_SET_TSC) cannot replace this: some virtual machines ignore
   // it, and elsewhere it also stops the clocks of this process and of all its children.
