@@ -20,6 +20,20 @@ class Values(CliTest):
         for command in (["sim", "--seed", "1"], ["sim", "--seeds", "1..3"], ["replay", "1"]):
             self.refuse_values(command, "--nodes", ["0", "1", "65", *NOT_NUMBERS], "2..64")
 
+    def test_a_parameter_of_another_world(self):
+        self.refuse(["sim", "--clients", "3"], "--clients: the world `piccolo` has no such parameter", "--world store")
+
+    def test_empty_values(self):
+        """A script passes them if a variable is not set."""
+        for option in ("--around", "--until", "--break"):
+            self.refuse(["replay", "1", option, ""], option)
+        for option in ("--junit", "--report"):
+            self.refuse(["sim", "--seeds", "1..2", option, ""], option)
+        self.refuse(["shrink", "1", "-o", ""], "-o: ")
+
+    def test_numbers_of_events(self):
+        self.refuse_values(["replay", "1"], "--break", NOT_NUMBERS)
+
     def test_durations(self):
         values = ["", "0", "0s", "5", "30", "-1s", "+1s", "s", "1 s", "999ms", "99999999h", "24h1s", "25h", "abc",
                   "1.0000000001s", "1e3s", "1..5s", "1.s", ".s", "1S", "1d", HUGE + "s", "1s1s", "1s\n"]  # fmt: skip

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 
 #include "command/terminal.hpp"
 #include "piccolo/config/find_name.hpp"
@@ -36,6 +37,13 @@ TimePoint time_in(std::string_view option, std::string_view text) {
   if (time && time->count() >= 0) return TimePoint(*time);
   throw UsageError(fmt::format("{}: `{}` is not a time of a run; use one such as 12.3s or 1500ms",
                                option, text));
+}
+
+std::uint64_t event_in(std::string_view text) {
+  std::uint64_t event = 0;
+  const auto [stop, error] = std::from_chars(text.begin(), text.end(), event);
+  if (error == std::errc() && stop == text.end()) return event;
+  throw UsageError(fmt::format("--break: `{}` is not the number of an event; use 0 or more", text));
 }
 
 void check_hosts(const LogFlags& flags, const ChosenWorld& chosen, std::uint64_t seed) {
@@ -86,8 +94,9 @@ void add_log_flags(CLI::App& command, LogFlags& flags) {
   command.add_flag("--step", flags.step,
                    "Pause at each line and read a command; `?` lists all commands");
   command
-      .add_option("--break", flags.break_at,
-                  "Raise SIGTRAP at the trace event with this number, to stop in a debugger")
+      .add_option_function<std::string>(
+          "--break", [&flags](const std::string& text) { flags.break_at = event_in(text); },
+          "Raise SIGTRAP at the trace event with this number, to stop in a debugger")
       ->type_name("EVENT")
       ->default_str("none");
 }
@@ -98,13 +107,13 @@ LogOptions log_options(const LogFlags& flags, const ChosenWorld& chosen, std::ui
   options.level = level_in(flags.log_level);
   options.detail = detail_in(flags.detail);
   options.hosts = flags.hosts;
-  if (!flags.around.empty()) {
-    const TimePoint at = time_in("--around", flags.around);
+  if (flags.around) {
+    const TimePoint at = time_in("--around", *flags.around);
     options.from = TimePoint(std::max(at.time_since_epoch() - around_by, Duration(0)));
     options.until = saturating_add(at, around_by);
   }
-  if (!flags.until.empty()) {
-    options.until = std::min(options.until, time_in("--until", flags.until));
+  if (flags.until) {
+    options.until = std::min(options.until, time_in("--until", *flags.until));
   }
   options.colors = wants_colors(STDOUT_FILENO);
   options.width = columns_of(STDOUT_FILENO);

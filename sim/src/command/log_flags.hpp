@@ -16,8 +16,8 @@ namespace piccolo::sim {
 struct LogFlags {
   std::string log_level = "debug";
   std::string detail = "streams";
-  std::string around;
-  std::string until;
+  std::optional<std::string> around;
+  std::optional<std::string> until;
   std::vector<std::string> hosts;
   bool step = false;
   std::optional<std::uint64_t> break_at;  // an event

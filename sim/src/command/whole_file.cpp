@@ -15,6 +15,7 @@ namespace piccolo::sim {
 WholeFile::WholeFile(std::string option, std::string path)
     : option_(std::move(option)), path_(std::move(path)), place_(path_) {
   if (path_ == "-") return;
+  if (path_.empty()) fail(ENOENT);
   std::error_code ignored;
   const auto status = std::filesystem::status(path_, ignored);
   if (std::filesystem::is_directory(status)) fail(EISDIR);

@@ -25,10 +25,21 @@ const WorldDescription& world_named(const std::optional<std::string>& name,
   throw UsageError(fmt::format("--world: unknown world `{}`; {}", *name, found.error()));
 }
 
-void set_parameters(const WorldFlags& flags, Scenario& scenario) {
+// The command line accepts the parameters of all worlds.
+void set_parameters(const WorldFlags& flags, std::span<const WorldDescription> worlds,
+                    ChosenWorld& chosen) {
+  Parameters& parameters = chosen.scenario.parameters;
   for (const auto& [name, text] : flags.parameters) {
     if (!text) continue;
-    const auto set = scenario.parameters.set(name, *text);
+    if (!parameters.has(name)) {
+      const auto owner = std::ranges::find_if(worlds, [&](const WorldDescription& world) {
+        return std::ranges::count(world.parameters, name, &Parameter::name) > 0;
+      });
+      throw UsageError(
+          fmt::format("--{}: the world `{}` has no such parameter; omit it, or use --world {}",
+                      name, chosen.world->name, owner->name));
+    }
+    const auto set = parameters.set(name, *text);
     if (!set) throw UsageError("--" + set.error());
   }
 }
@@ -220,7 +231,7 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   const WorldDescription* const named = &world_named(flags.world, worlds);
   ChosenWorld chosen =
       flags.scenario ? from_scenario(flags, worlds) : ChosenWorld{named, Scenario(*named), {}};
-  set_parameters(flags, chosen.scenario);
+  set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
   if (const auto complaint = complaint_about(*chosen.world, chosen.scenario)) {
     throw UsageError(one_line(*complaint));  // otherwise, a NUL would end the message
