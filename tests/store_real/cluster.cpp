@@ -107,6 +107,12 @@ void Cluster::pause(std::size_t node) const {
   if (processes_[node] != 0) static_cast<void>(::kill(processes_[node], SIGSTOP));
 }
 
+bool Cluster::is_paused(std::size_t node) const {
+  siginfo_t state{};
+  const auto process = static_cast<id_t>(processes_[node]);
+  return ::waitid(P_PID, process, &state, WSTOPPED | WNOHANG | WNOWAIT) == 0 && state.si_pid != 0;
+}
+
 void Cluster::resume(std::size_t node) const {
   if (processes_[node] != 0) static_cast<void>(::kill(processes_[node], SIGCONT));
 }
@@ -134,11 +140,13 @@ Task<store::ReplyValue> ask(Env& env, Endpoint node, std::vector<std::string> wo
   co_return std::move(replies.back());
 }
 
-Task<bool> is_leader(Env& env, Endpoint node) {
+Task<bool> reports(Env& env, Endpoint node, const char* text) {
   std::vector<std::string> info{"INFO"};
   const store::ReplyValue reply = co_await ask(env, node, std::move(info));
-  co_return reply.text.find("role:leader") != std::string::npos;
+  co_return reply.text.contains(text);
 }
+
+Task<bool> is_leader(Env& env, Endpoint node) { return reports(env, node, "role:leader"); }
 
 Task<void> make_leader(Env& env, const Cluster* cluster, std::size_t node) {
   for (const std::vector<Endpoint> nodes = cluster->for_clients();;) {

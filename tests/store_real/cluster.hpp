@@ -42,6 +42,7 @@ class Cluster {
   void start(std::size_t node);
   void kill(std::size_t node);  // SIGKILL, and waits for the end
   void pause(std::size_t node) const;
+  bool is_paused(std::size_t node) const;  // according to the kernel
   void resume(std::size_t node) const;
   // The last line of its log if the process has ended by itself; otherwise empty.
   std::string failure(std::size_t node);
@@ -59,6 +60,8 @@ class Cluster {
 // Sends a command to a node. Null if there was no reply within the time-out of requests.
 Task<store::ReplyValue> ask(Env& env, Endpoint node, std::vector<std::string> words);
 
+// Whether the node answers `INFO`, and the reply contains this text.
+Task<bool> reports(Env& env, Endpoint node, const char* text);
 Task<bool> is_leader(Env& env, Endpoint node);
 // Waits until the member is the leader, which it becomes if all members work.
 Task<void> make_leader(Env& env, const Cluster* cluster, std::size_t node);

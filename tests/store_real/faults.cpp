@@ -33,7 +33,9 @@ constexpr std::size_t nodes = 3;
 constexpr std::size_t client_machine = nodes;
 constexpr std::size_t client_count = 4;
 constexpr Duration patience = seconds(30);
+constexpr unsigned attempts_max = 8;  // of each fault
 
+enum Fault : std::size_t { killed, paused, cut_off, deaf, disk_full, all_killed };
 constexpr std::array<std::string_view, 6> faults{
     "one killed", "one paused", "one cut off", "one does not hear", "one disk full", "all killed"};
 
@@ -81,12 +83,8 @@ class Trial {
     for (std::size_t number = 0; number < client_count; ++number) {
       clients.spawn(run_client(&env, number));
     }
-    for (unsigned fault = 0; fault < length_ * faults.size(); ++fault) {
-      const std::size_t node = co_await choose_node(env);
-      cause(fault % faults.size(), node);
-      co_await pause(env, milliseconds(400), milliseconds(1400));
-      heal();
-      co_await pause(env, milliseconds(100), milliseconds(700));
+    for (unsigned count = 0; count < length_ * faults.size(); ++count) {
+      co_await inject(env, static_cast<Fault>(count % faults.size()));
     }
     has_healed_ = true;
     const TimePoint end = env.clock.now() + patience;
@@ -141,16 +139,51 @@ class Trial {
     co_return drawn;
   }
 
-  void cause(std::size_t fault, std::size_t node) {
-    fmt::print("{} (n{})\n", faults[fault], node + 1);
-    if (fault == 0) cluster_.kill(node);
-    if (fault == 1) cluster_.pause(node);
+  void cause(Fault fault, std::size_t node) {
+    dropped_before_ = net_.dropped();
+    if (fault == killed) cluster_.kill(node);
+    if (fault == paused) cluster_.pause(node);
     for (std::size_t other = 0; other < nodes; ++other) {
-      if (fault == 2) net_.cut(node, other);
-      if (fault == 2 || fault == 3) net_.cut(other, node);
-      if (fault == 5) cluster_.kill(other);
+      if (fault == cut_off) net_.cut(node, other);
+      if (fault == cut_off || fault == deaf) net_.cut(other, node);
+      if (fault == all_killed) cluster_.kill(other);
     }
-    if (fault == 4) disks_[node].fill();
+    if (fault == disk_full) disks_[node].fill();
+  }
+
+  Task<bool> has_effect(Env& env, Fault fault, std::size_t node) {
+    if (fault == paused) co_return cluster_.is_paused(node);
+    if (fault == cut_off || fault == deaf) co_return net_.dropped() > dropped_before_;
+    const Endpoint place = clients_.service.nodes[node];
+    if (fault == disk_full) co_return co_await reports(env, place, "disk:full");
+    const bool answers = co_await reports(env, place, "role:");
+    co_return !answers;
+  }
+
+  Task<bool> wait_for_effect(Env& env, Fault fault, std::size_t node) {
+    for (const TimePoint end = env.clock.now() + seconds(3); env.clock.now() < end;) {
+      const bool is_seen = co_await has_effect(env, fault, node);
+      if (is_seen) co_return true;
+      const auto slept = co_await env.clock.sleep_for(milliseconds(10));
+      if (!slept) break;
+    }
+    co_return false;
+  }
+
+  // Repeats a fault that had no effect: a node that writes nothing does not notice a full disk.
+  Task<void> inject(Env& env, Fault fault) {
+    for (unsigned attempt = 0; attempt < attempts_max; ++attempt) {
+      const std::size_t node = co_await choose_node(env);
+      cause(fault, node);
+      const bool is_seen = co_await wait_for_effect(env, fault, node);
+      fmt::print("{} (n{}){}\n", faults[fault], node + 1, is_seen ? "" : ": no effect");
+      co_await pause(env, milliseconds(400), milliseconds(1400));
+      heal();
+      co_await pause(env, milliseconds(100), milliseconds(700));
+      if (is_seen) co_return;
+    }
+    complain(
+        fmt::format("the fault `{}` had no effect in {} attempts", faults[fault], attempts_max));
   }
 
   void heal() {
@@ -191,6 +224,7 @@ class Trial {
   std::array<Disk, nodes> disks_;
   Cluster cluster_;
   sim::StoreClients clients_;
+  std::uint64_t dropped_before_ = 0;  // packets, when the current fault began
   bool has_healed_ = false;
   std::string complaint_;
 };

@@ -15,7 +15,6 @@
 
 #include "cluster.hpp"
 #include "crash_images.hpp"
-#include "piccolo/core/random.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "recording.hpp"
 #include "redis_clients.hpp"
@@ -141,18 +140,20 @@ std::string survive_power_cuts(const Round& round) {
   crash::ImageOptions options;
   options.seed = round.seed;
   options.per_flush = 2;
-  Draws draws(round.seed);
   const std::uint64_t images = options.per_flush * static_cast<std::uint64_t>(flushes + 1);
+  // Evenly spread. The distance is odd, so that both kinds of images of a flush are chosen.
+  const std::uint64_t distance = images / (round.length * cuts) | 1U;
+  std::uint64_t number = round.seed;
   unsigned tried = 0;
   std::string complaint;
   crash::visit_images(empty_disk.get(), events, options, [&](int image, const auto& marks) {
-    if (!complaint.empty() || !draws.chance(round.length * cuts, images)) return;
+    if (!complaint.empty() || ++number % distance != 0) return;
     ++tried;
     complaint = restart(round.program, image, marks.back());
   });
   fmt::print("{} writes to three nodes on ext4; power cuts of all nodes: {}\n",
              writer_count * writes, tried);
-  return complaint;
+  return tried == 0 ? "there was no power cut" : complaint;
 }
 
 }  // namespace piccolo::store_real

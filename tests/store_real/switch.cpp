@@ -20,7 +20,7 @@ Address Switch::address(std::size_t machine) {
   return Address::v4(10, 0, 0, static_cast<std::uint8_t>(machine + 1));
 }
 
-void Switch::forward(const std::stop_token& stop) const {
+void Switch::forward(const std::stop_token& stop) {
   constexpr int patience_ms = 100;        // until it looks whether it must stop
   constexpr std::size_t ipv4_least = 20;  // bytes of a header, which ends with the destination
   std::array<unsigned char, 2048> packet{};
@@ -33,7 +33,11 @@ void Switch::forward(const std::stop_token& stop) const {
       const ssize_t bytes = ::read(wires[from].fd, packet.data(), packet.size());
       if (bytes < static_cast<ssize_t>(ipv4_least) || packet[0] >> 4U != 4) continue;
       const std::size_t to = packet[ipv4_least - 1] - std::size_t{1};
-      if (to >= wires.size() || (cuts_ & bit(from, to)) != 0) continue;
+      if (to >= wires.size()) continue;
+      if ((cuts_ & bit(from, to)) != 0) {
+        ++dropped_;
+        continue;
+      }
       // A full queue drops packets, as real ones do.
       static_cast<void>(!::write(wires[to].fd, packet.data(), static_cast<std::size_t>(bytes)));
     }
