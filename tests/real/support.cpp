@@ -1,5 +1,8 @@
 #include "support.hpp"
 
+#include <netinet/in.h>
+#include <sys/socket.h>
+
 #include <filesystem>
 
 namespace piccolo::test {
@@ -51,6 +54,33 @@ Task<void> require_sends(Stream& from, Stream& to, std::string text) {
   REQUIRE(text_of(buffer) == text);
 }
 
+namespace {
+
+std::uint16_t port_of(int socket, int (*get_name)(int, sockaddr*, socklen_t*)) {
+  sockaddr_in6 name{};  // IPv4 has its port at the same offset
+  socklen_t size = sizeof name;
+  get_name(socket, reinterpret_cast<sockaddr*>(&name), &size);
+  return ntohs(name.sin6_port);
+}
+
+// A probe of the window can move more data to the receiver at any time, which would make room.
+void halve_send_buffer(const Stream& stream) {
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
+    const int socket = std::stoi(entry.path().filename());
+    if (port_of(socket, &::getsockname) != stream.local_endpoint().port) continue;
+    if (port_of(socket, &::getpeername) != stream.remote_endpoint().port) continue;
+    int bytes = 0;
+    socklen_t size = sizeof bytes;
+    REQUIRE(::getsockopt(socket, SOL_SOCKET, SO_SNDBUF, &bytes, &size) == 0);
+    bytes /= 4;  // Linux doubles it
+    REQUIRE(::setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &bytes, size) == 0);
+    return;
+  }
+  FAIL("the stream has no socket");
+}
+
+}  // namespace
+
 Task<std::size_t> fill(Env& env, Stream& stream) {
   const std::vector<std::byte> chunk(1 << 16);
   std::size_t total = 0;
@@ -61,6 +91,7 @@ Task<std::size_t> fill(Env& env, Stream& stream) {
     total += *taken;
     refused = -1;
   }
+  halve_send_buffer(stream);
   co_return total;
 }
 

@@ -47,7 +47,8 @@ Task<void> pause(Env& env, Duration time);
 // Sends `text` from one end and requires that the other reads it.
 Task<void> require_sends(Stream& from, Stream& to, std::string text);
 
-// Writes until the buffers are full. Returns the number of bytes.
+// Writes until the buffers are full. They stay full until the peer reads. Returns the number of
+// bytes.
 Task<std::size_t> fill(Env& env, Stream& stream);
 
 std::size_t open_descriptors();
