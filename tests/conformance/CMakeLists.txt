@@ -24,6 +24,7 @@ piccolo_test(conformance_tests
     relay_test.cpp
     reset_test.cpp
     resolve_test.cpp
+    stall_detector.cpp
     storage_test.cpp
     talk.cpp
     worlds.cpp

@@ -1,14 +1,53 @@
 #include "network.hpp"
 
+#include <exception>
 #include <utility>
 
+#include "stall_detector.hpp"
 #include "talk.hpp"
 
 namespace piccolo::conformance {
+namespace {
+
+constexpr int attempts_max = 6;
+
+// A run in namespaces that may be repeated.
+struct Attempt {
+  Attempt() { current = this; }
+  ~Attempt() { current = nullptr; }
+
+  static inline Attempt* current = nullptr;
+  StallDetector stalls;
+  bool must_repeat = false;
+};
+
+void play_in_namespaces(const Setup& setup, const Role& at_a, const Role& at_b) {
+  for (int count = 1; count < attempts_max; ++count) {
+    Attempt attempt;
+    try {
+      netns::run_in_namespaces(setup, at_a, at_b, 1);
+    } catch (const std::exception& error) {
+      if (!may_repeat()) throw;
+      repeat_unless(false, error.what());
+    }
+    if (!attempt.must_repeat) return;
+  }
+  netns::run_in_namespaces(setup, at_a, at_b, 1);
+}
+
+}  // namespace
+
+bool may_repeat() { return Attempt::current != nullptr && Attempt::current->stalls.has_stalled(); }
+
+void repeat_unless(bool passed, const char* check) {
+  if (passed) return;
+  WARN("the run is repeated, because this failed after the machine had stalled: " << check);
+  Attempt::current->must_repeat = true;
+}
 
 void play(Backend backend, const Setup& setup, const Role& at_a, const Role& at_b) {
   if (backend == Backend::netns) {
-    if (!skip_without_namespaces()) netns::run_in_namespaces(setup, at_a, at_b, 1);
+    if (!skip_without_namespaces()) play_in_namespaces(setup, at_a, at_b);
     return;
   }
   constexpr std::uint64_t schedules = 6;

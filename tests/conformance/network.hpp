@@ -13,6 +13,9 @@
 //
 // In namespaces, the two programs run on two threads. So they share only the wire, and check with
 // CHECK_HERE, because Catch2 is not thread-safe. Do not use `co_await` inside of CHECK_HERE.
+//
+// The timers of the kernel use real time. So a run in namespaces that fails after the machine has
+// stalled is repeated, with a warning. Failures without a stall, and those of the last run, count.
 
 #include <mutex>
 
@@ -44,6 +47,12 @@ Task<void> nobody(Env& env, Wire* wire);
 Task<Stream> wait_for_call(Env& env, Wire* wire);
 Task<Stream> call(Env& env, Wire* wire);
 
+// ---- for CHECK_HERE ----
+
+// Whether the machine has stalled during the current run, and this is not the last one.
+bool may_repeat();
+void repeat_unless(bool passed, const char* check);
+
 inline std::mutex& check_mutex() {
   static std::mutex mutex;
   return mutex;
@@ -51,10 +60,14 @@ inline std::mutex& check_mutex() {
 
 }  // namespace piccolo::conformance
 
-#define CHECK_HERE(...)                                                     \
-  do {                                                                      \
-    const std::lock_guard check_lock_(piccolo::conformance::check_mutex()); \
-    CHECK(__VA_ARGS__);                                                     \
+#define CHECK_HERE(...)                                                                  \
+  do {                                                                                   \
+    const std::lock_guard check_lock_(piccolo::conformance::check_mutex());              \
+    if (piccolo::conformance::may_repeat()) {                                            \
+      piccolo::conformance::repeat_unless(static_cast<bool>(__VA_ARGS__), #__VA_ARGS__); \
+    } else {                                                                             \
+      CHECK(__VA_ARGS__);                                                                \
+    }                                                                                    \
   } while (false)
 
 #define PICCOLO_NETWORK_CASE(function, name, sim_tags)                                \

@@ -145,8 +145,8 @@ Task<Stream> call_losing_the_last_word(Env& env, Wire* wire) {
   Scope scope(env.executor);
   scope.spawn(cut_soon(env, wire));
   Stream stream = co_await connect_or_throw(env, service_at(Place::b));
-  wire->mend(Place::a);
   co_await scope.join();
+  wire->mend(Place::a);
   co_return stream;
 }
 
