@@ -115,7 +115,8 @@ class Memory(unittest.TestCase):
                     self.assertLess(len(served), 1000, "the memory never ended")
                 self.assertTrue(is_served(first), node.log())
                 for client in served[len(served) // 2 :]:
-                    client.close()
+                    client.shutdown(socket.SHUT_WR)
+                    self.assertEqual(client.recv(1), b"", "the node has closed its end")
                 self.assertTrue(is_served(stack.enter_context(connect(port))), node.log())
                 self.assertEqual(node.end(), 0, node.log())
 
