@@ -5,8 +5,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
+#include "command/seed_flags.hpp"
 #include "command/terminal.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -40,10 +40,8 @@ TimePoint time_in(std::string_view option, std::string_view text) {
 }
 
 std::uint64_t event_in(std::string_view text) {
-  std::uint64_t event = 0;
-  const auto [stop, error] = std::from_chars(text.begin(), text.end(), event);
-  if (error == std::errc() && stop == text.end()) return event;
-  throw UsageError(fmt::format("--break: `{}` is not the number of an event; use 0 or more", text));
+  if (const auto event = number_in(text, 10)) return *event;
+  throw UsageError(fmt::format("--break: `{}` is not an event number; use 0 or more", text));
 }
 
 void check_hosts(const LogFlags& flags, const ChosenWorld& chosen, std::uint64_t seed) {

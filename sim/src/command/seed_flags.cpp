@@ -15,6 +15,12 @@ namespace {
 constexpr unsigned most_jobs = 1024;
 constexpr std::size_t commit_digits = 13;
 
+std::optional<std::uint64_t> seed_in(std::string_view text) {
+  return text.starts_with("0x") ? number_in(text.substr(2), 16) : number_in(text, 10);
+}
+
+}  // namespace
+
 std::optional<std::uint64_t> number_in(std::string_view text, int base) {
   std::uint64_t number = 0;
   const char* const end = text.data() + text.size();
@@ -22,12 +28,6 @@ std::optional<std::uint64_t> number_in(std::string_view text, int base) {
   if (error != std::errc() || stop != end) return std::nullopt;
   return number;
 }
-
-std::optional<std::uint64_t> seed_in(std::string_view text) {
-  return text.starts_with("0x") ? number_in(text.substr(2), 16) : number_in(text, 10);
-}
-
-}  // namespace
 
 std::uint64_t parse_seed(std::string_view option, std::string_view text) {
   if (const auto seed = seed_in(text)) return *seed;

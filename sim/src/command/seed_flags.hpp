@@ -1,6 +1,6 @@
 #pragma once
 
-// Reads option values: seeds, shards, jobs, times. All functions throw UsageError, which names the
+// Reads option values: seeds, shards, jobs, times. Invalid values throw UsageError, which names the
 // option and the fix.
 
 #include <optional>
@@ -10,6 +10,9 @@
 #include "piccolo/sim/campaign.hpp"
 
 namespace piccolo::sim {
+
+// Returns nothing unless the whole text is a number without a sign.
+std::optional<std::uint64_t> number_in(std::string_view text, int base);
 
 // Reads "7" or, in hexadecimal, "0x1f".
 std::uint64_t parse_seed(std::string_view option, std::string_view text);

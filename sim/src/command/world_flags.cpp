@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "campaign/shell_word.hpp"
 #include "command/fault_flags.hpp"
+#include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario_file.hpp"
@@ -73,10 +73,7 @@ bool read_switch(const char* option, const std::string& text) {
 }
 
 std::uint64_t read_events(const std::string& text) {
-  std::uint64_t count = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, count);
-  if (error == std::errc() && stop == end && count > 0) return count;
+  if (const auto count = number_in(text, 10); count && *count > 0) return *count;
   throw UsageError(
       fmt::format("--events-max: `{}` is not a valid number of events; use 1 or more", text));
 }
