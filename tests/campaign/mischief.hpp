@@ -15,7 +15,7 @@ enum class Deed {
   dereference_null,
   call_exit,          // with exit code 3
   close_descriptors,  // all of them
-  reuse_descriptors,  // closes all of them, and gets their numbers for a socket of its own
+  reuse_descriptors,  // closes all of them, and reuses their numbers for its own socket
   terminate,          // by an exception that leaves a noexcept function
   loop,               // endlessly, without an await
   write_and_crash,    // much output on standard error

@@ -41,7 +41,7 @@ bool may_repeat() { return Attempt::current != nullptr && Attempt::current->stal
 
 void repeat_unless(bool passed, const char* check) {
   if (passed) return;
-  WARN("the run is repeated, because this failed after the machine had stalled: " << check);
+  WARN("repeating the run, because this check failed after the machine stalled: " << check);
   Attempt::current->must_repeat = true;
 }
 

@@ -116,7 +116,7 @@ class Memory(unittest.TestCase):
                 self.assertTrue(is_served(first), node.log())
                 for client in served[len(served) // 2 :]:
                     client.shutdown(socket.SHUT_WR)
-                    self.assertEqual(client.recv(1), b"", "the node has closed its end")
+                    self.assertEqual(client.recv(1), b"", "the node did not close its end")
                 self.assertTrue(is_served(stack.enter_context(connect(port))), node.log())
                 self.assertEqual(node.end(), 0, node.log())
 

@@ -52,7 +52,7 @@ TEST_CASE("a program that has ended starts again") {
   CHECK(ended.took >= std::chrono::seconds(2));
 }
 
-TEST_CASE("a program that starts again gets other random numbers") {
+TEST_CASE("a restarted program gets different random numbers") {
   Executable what;
   what.path = "/usr/bin/od";
   what.arguments = {"-An", "-N8", "/dev/urandom"};

@@ -63,7 +63,7 @@ std::uint16_t port_of(int socket, int (*get_name)(int, sockaddr*, socklen_t*)) {
   return ntohs(name.sin6_port);
 }
 
-// A probe of the window can move more data to the receiver at any time, which would make room.
+// A TCP window probe can move more data to the receiver at any time, which would make room.
 void halve_send_buffer(const Stream& stream) {
   for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
     const int socket = std::stoi(entry.path().filename());

@@ -22,7 +22,7 @@ struct SharedSegment {
 class ProcessTree {
  public:
   // `run_thread` is called for each thread, and returns when the thread has ended. `start`
-  // counts the earlier trees of this environment, so that each gets other random numbers.
+  // counts the earlier trees of this environment, so that each gets different random numbers.
   ProcessTree(Env& environment, ThreadProgram run_thread, const Executable& with_settings,
               std::uint64_t start);
   ~ProcessTree();
