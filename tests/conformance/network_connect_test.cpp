@@ -134,8 +134,11 @@ NETWORK_CASE("connect succeeds after the link back heals") {
   play(backend, with_syn_retries(2), hears_late, is_unheard_for_a_while);
 }
 
-Task<void> cut_soon(Env& env, Wire* wire) {
-  co_await env.clock.sleep_for(milliseconds(60));
+Task<void> cut_after_answer(Env& env, Wire* wire) {
+  while (wire->packets(Place::b) == 0) {
+    const auto slept = co_await env.clock.sleep_for(milliseconds(1));
+    if (!slept) co_return;
+  }
   wire->cut(Place::a);
 }
 
@@ -143,7 +146,7 @@ Task<void> cut_soon(Env& env, Wire* wire) {
 Task<Stream> call_losing_the_last_word(Env& env, Wire* wire) {
   co_await reached(env, wire, 1);
   Scope scope(env.executor);
-  scope.spawn(cut_soon(env, wire));
+  scope.spawn(cut_after_answer(env, wire));
   Stream stream = co_await connect_or_throw(env, service_at(Place::b));
   co_await scope.join();
   wire->mend(Place::a);
