@@ -110,6 +110,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
       thread->begin_call();
     }
     const std::uint64_t call = thread->cpu.rax;
+    const bool is_of_linker = process->is_linking();
     std::int64_t result = try_call(*process, *thread);
     while (result == call_waits && !process->has_ended() && !thread->ended &&
            !process->signals.has_next(*thread)) {
@@ -133,12 +134,13 @@ Task<void> run_thread(Process* process, Thread* thread) {
     handle_signals(*process, *thread, result == call_waits);
     const TimePoint now = process->env.clock.now();
     if (now != busy.until) busy = {now, now};
-    if (result < 0 && result != call_waits && result != -EAGAIN) {
+    // The linker's calls leave no trace here, because a prepared program does not make them.
+    if (!is_of_linker) ++busy.calls;
+    if (!is_of_linker && result < 0 && result != call_waits && result != -EAGAIN) {
       busy.failed_call = call;
       busy.error = static_cast<int>(-result);
     }
-    const bool is_start = process->is_linking() || call == end_of_linking;
-    if (is_start || ++busy.calls < calls_before_pause) continue;
+    if (process->is_linking() || busy.calls < calls_before_pause) continue;
     check_busy(*process, busy);
     const Result<void> slept = co_await process->env.clock.sleep_for(busy.next_pause);
     if (!slept) process->exit(1);
