@@ -216,6 +216,10 @@ const std::map<std::string, ProbeCount, std::less<>>& World::probe_counts() cons
   return impl_->probe_counts;
 }
 
+const std::vector<std::string>& World::posix_only_losses() const noexcept {
+  return impl_->posix_only_losses;
+}
+
 std::size_t World::live_connections() const noexcept { return impl_->connections.size(); }
 
 std::string World::task_tree() const { return impl_->tasks(); }

@@ -246,6 +246,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   Trace trace;
   PacketTap* tap = nullptr;
   FaultCounts faults;
+  std::vector<std::string> posix_only_losses;
   std::optional<WorldFailure> failure;
   std::vector<Observer*> observers;
   std::deque<Host> hosts;

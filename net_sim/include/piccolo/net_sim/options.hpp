@@ -3,6 +3,7 @@
 // How a simulated world behaves without faults. The defaults are those of Linux.
 
 #include <cstdint>
+#include <optional>
 
 #include "piccolo/core/executor.hpp"
 #include "piccolo/core/logger.hpp"
@@ -63,6 +64,16 @@ struct DiskOptions {
   bool operator==(const DiskOptions&) const = default;
 };
 
+// Which states a power loss can leave on a disk (docs/faults.md).
+enum class FileSystem : std::uint8_t {
+  // Those that ext4 or XFS can leave: a synced file keeps its name, and the kernel writes back
+  // every change within 35 s.
+  ext4_xfs,
+  // Those that POSIX allows: a name needs a sync of its directory, and nothing is written back with
+  // time.
+  posix,
+};
+
 struct WorldOptions {
   LinkOptions link;  // between any two hosts
   LinkOptions loopback =
@@ -72,6 +83,9 @@ struct WorldOptions {
   UdpOptions udp;
   DiskOptions disk;           // for all hosts without their own options (`World::set_disk`)
   PortRange ephemeral_ports;  // TCP and UDP use them independently
+  // Of all disks. Unset: `ext4_xfs` for the disk of existing programs (`posix::executable`), and
+  // `posix` for the others.
+  std::optional<FileSystem> file_system;
   // The order of ready tasks in each process. With `fifo`, simultaneous events come in the order in
   // which they were scheduled, otherwise in a random one.
   ReadyOrder ready_order = ReadyOrder::random;

@@ -150,6 +150,9 @@ class World {
   std::uint64_t events() const noexcept;
   // By the name of the site. Only contains sites that a program has passed.
   const std::map<std::string, ProbeCount, std::less<>>& probe_counts() const noexcept;
+  // What power losses undid under `FileSystem::posix` and `FileSystem::ext4_xfs` would have kept,
+  // such as "n1: `data/log` lost its name although the file was synced". At most the first 20.
+  const std::vector<std::string>& posix_only_losses() const noexcept;
   // The number of connections that still exist in a kernel or have packets in flight.
   std::size_t live_connections() const noexcept;
   // The tasks of all running processes, to find out why a world is stuck.
