@@ -112,9 +112,13 @@ void World::stop(ProcessId process) {
 }
 
 void World::restart(ProcessId process) {
+  terminate(process);
+  start(process);
+}
+
+void World::terminate(ProcessId process) {
   Process& of = impl_->process(process);
   if (of.alive) impl_->end(of, true);
-  impl_->start(of);
 }
 
 void World::kill(ProcessId process) { Crash{process}.apply(*impl_).detach(); }

@@ -104,8 +104,10 @@ std::uint64_t WorldImpl::tie(std::uint64_t coordinate) noexcept {
   return ordinary | coordinate;
 }
 
-void WorldImpl::fail(std::string_view rule, std::string detail) {
-  if (!failure) failure = WorldFailure{std::string(rule), std::move(detail), now};
+void WorldImpl::fail(std::string_view rule, std::string detail, std::string cause) {
+  if (failure) return;
+  failure = WorldFailure{std::string(rule), std::move(detail), now, std::move(cause)};
+  observe([](Observer& observer) { observer.failed(); });
 }
 
 void WorldImpl::at(TimePoint when, std::function<void()> action) {
@@ -129,7 +131,7 @@ bool WorldImpl::run_until(TimePoint until, bool to_the_end) {
     if (key.at > now) resumed = 0;
     now = key.at;
     if (++events == options.events_max) {
-      fail("endless", fmt::format("the run did not end after {} events\n{}", events, tasks()));
+      fail("endless", fmt::format("the run did not end after {} iterations\n{}", events, tasks()));
       break;
     }
     record(EventKind::event, key.tie);
@@ -210,7 +212,7 @@ void WorldImpl::end(Process& process, bool killed) {
     try {
       std::rethrow_exception(exception);
     } catch (const RuleFailed& error) {
-      fail(error.rule, fmt::format("{}: {}", process.name, error.what()));
+      fail(error.rule, fmt::format("{}: {}", process.name, error.what()), error.cause);
     } catch (const std::exception& error) {
       fail("exception", fmt::format("{} threw: {}", process.name, error.what()));
     } catch (...) {

@@ -157,7 +157,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   std::string tasks() const;  // of all running processes
   void drain();
   std::uint64_t turns_left() const noexcept;
-  void fail(std::string_view rule, std::string detail);
+  void fail(std::string_view rule, std::string detail, std::string cause = {});
 
   // ---- faults ----
   // Count and record a fault.

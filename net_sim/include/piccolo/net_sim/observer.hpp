@@ -73,6 +73,16 @@ class Observer {
   // The process passed a probe: a `buggify` that returned true, or a `reached`.
   virtual void buggified(ProcessId, std::string_view /*site*/) {}
   virtual void reached(ProcessId, std::string_view /*name*/) {}
+  // An existing program (`posix::executable`) was started; again for each restart.
+  virtual void program_started(ProcessId) {}
+  // It, or a child process of it, runs the executable or script at this absolute path.
+  virtual void program_loaded(ProcessId, std::string_view /*path*/) {}
+  // A line of its standard output or error, without the newline. The last one may be unfinished.
+  virtual void program_printed(ProcessId, std::string_view /*line*/) {}
+  // It was not killed by the simulation. After a signal, `code` is 128 plus its number.
+  virtual void program_exited(ProcessId, int /*code*/) {}
+  // The run has failed; the code that found the failure is on the stack. Called at most once.
+  virtual void failed() {}
   // Called after an event and all its immediate consequences, if a program ran or was affected.
   virtual void settled() {}
 };

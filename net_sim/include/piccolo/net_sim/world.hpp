@@ -30,6 +30,8 @@ struct WorldFailure {
   std::string rule;    // "exception", "spin", "endless", "no_leak", or the invariant's name
   std::string detail;  // one or more lines
   TimePoint at;
+  // One line that is the same for all failures of one bug, if the rule can tell; otherwise empty.
+  std::string cause = {};
 };
 
 // Counts one `Probes::buggify` in the code of the programs, in all processes together.
@@ -74,6 +76,8 @@ class World {
   void kill(ProcessId process);
   // SIGKILL if the process runs, and a new start, like a supervisor. Does not count as a fault.
   void restart(ProcessId process);
+  // SIGKILL if the process runs. Does not count as a fault.
+  void terminate(ProcessId process);
   bool running(ProcessId process) const;
   // The process whose code is running now, if any. Can be called in a signal handler.
   std::optional<ProcessId> current_process() const noexcept;
@@ -147,6 +151,7 @@ class World {
   // a branch.
   void watch_trace(TraceSink* sink) noexcept;
   void tap_packets(PacketTap* tap) noexcept;
+  // Iterations of the event loop so far. Each adds one or more events to the trace.
   std::uint64_t events() const noexcept;
   // By the name of the site. Only contains sites that a program has passed.
   const std::map<std::string, ProbeCount, std::less<>>& probe_counts() const noexcept;

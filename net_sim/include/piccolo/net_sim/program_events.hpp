@@ -1,0 +1,18 @@
+#pragma once
+
+// For code that runs existing programs in a simulated process: passes what they do to the observers
+// of the world, whatever the log level. `Observer` describes each event. None is part of the trace.
+// `env` must be that of a simulated process.
+
+#include <string_view>
+
+#include "piccolo/core/env.hpp"
+
+namespace piccolo::program_events {
+
+void started(Env& env);
+void loaded(Env& env, std::string_view path);
+void printed(Env& env, std::string_view line);
+void exited(Env& env, int code);
+
+}  // namespace piccolo::program_events
