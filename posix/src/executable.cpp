@@ -1,39 +1,53 @@
 #include "piccolo/posix/executable.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <utility>
 
+#include "calls/find_program.hpp"
+#include "piccolo/net_sim/program_events.hpp"
 #include "process/process_tree.hpp"
 #include "run_thread.hpp"
 
 namespace piccolo::posix {
 namespace {
 
-std::shared_ptr<const StartInfo> start_info(const Executable& what) {
-  StartInfo info;
-  info.path = what.path;
-  info.arguments = what.arguments;
+// Each name occurs once, because programs disagree on which of two values counts.
+std::vector<std::string> environment_of(const Executable& what) {
+  std::vector<std::string> all{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/", "LANG=C.UTF-8",
+                               // What a sanitizer finds ends the run. To find leaks, it would have
+                               // to stop the process from outside.
+                               "ASAN_OPTIONS=abort_on_error=1 detect_leaks=0",
+                               "TSAN_OPTIONS=halt_on_error=1 abort_on_error=1",
+                               "UBSAN_OPTIONS=halt_on_error=1 abort_on_error=1"};
+  for (const std::string& variable : what.environment) {
+    const std::string name = variable.substr(0, variable.find('=')) + '=';
+    std::erase_if(all, [&name](const std::string& each) { return each.starts_with(name); });
+    all.push_back(variable);
+  }
+  return all;
+}
+
+std::shared_ptr<const StartInfo> start_info(const Process& process, const Executable& what) {
+  StartInfo info{what.path, what.arguments, environment_of(what)};
   info.arguments.insert(info.arguments.begin(), what.called_as);
-  info.environment = {"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/", "LANG=C.UTF-8"};
-  info.environment.insert(info.environment.end(), what.environment.begin(), what.environment.end());
-  // What a sanitizer finds ends the run. Programs use the first value, which may be in `what`.
-  // To find leaks, a sanitizer would have to stop the process from outside.
-  info.environment.emplace_back("ASAN_OPTIONS=abort_on_error=1 detect_leaks=0");
-  info.environment.emplace_back("TSAN_OPTIONS=halt_on_error=1 abort_on_error=1");
-  info.environment.emplace_back("UBSAN_OPTIONS=halt_on_error=1 abort_on_error=1");
+  // If the file cannot be run, the loader says why.
+  static_cast<void>(find_program(process, info));
   return std::make_shared<const StartInfo>(std::move(info));
 }
 
 Task<int> run_once(Env& env, const Executable* what, std::uint64_t start) {
   ProcessTree processes(env, &run_thread, *what, start);
-  co_return co_await processes.run(start_info(*what));
+  co_return co_await processes.run(start_info(processes.processes().front(), *what));
 }
 
 Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {
   for (std::uint64_t start = 0;; ++start) {
+    program_events::started(env);
     const int code = co_await run_once(env, what.get(), start);
     if (code != 0) env.log.warn("ended with exit code {}", code);
+    program_events::exited(env, code);
     if (what->ended) what->ended(code);
     if (!what->restarts_after) co_return;
     const Result<void> slept = co_await env.clock.sleep_for(*what->restarts_after);
@@ -44,8 +58,11 @@ Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {
 }  // namespace
 
 Program executable(Executable what) {
+  namespace fs = std::filesystem;
   if (what.called_as.empty()) what.called_as = what.path;
-  what.path = std::filesystem::absolute(what.path);
+  what.directory = what.directory.empty() ? fs::current_path() : fs::canonical(what.directory);
+  while (what.path.starts_with("./")) what.path.erase(0, what.path.find_first_not_of('/', 1));
+  what.path = fs::path(what.directory) / what.path;
   auto shared = std::make_shared<const Executable>(std::move(what));
   return [shared](Env& env) { return run_program(env, shared); };
 }

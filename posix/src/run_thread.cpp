@@ -14,7 +14,7 @@
 
 #include "calls/call_names.hpp"
 #include "calls/make_call.hpp"
-#include "image/call_stack.hpp"
+#include "process/crash.hpp"
 #include "process/deadlock.hpp"
 #include "process/process_tree.hpp"
 
@@ -38,21 +38,6 @@ struct Busy {
   int error = 0;
 };
 
-// Ends the run. `what` the program did comes first, and then the functions that the thread is in.
-[[noreturn]] void fail(Process& process, const Thread& thread, std::string_view what) {
-  const CallStack stack = call_stack(*process.memory, thread.cpu);
-  std::string text = fmt::format("`{}` {}", process.started_with.path, what);
-  if (!stack.place.empty()) text += fmt::format(" in {}\nstack:", stack.place);
-  for (const std::string& function : stack.functions) text.append("\n  ").append(function);
-  throw std::runtime_error(text);
-}
-
-[[noreturn]] void report_crash(Process& process, const Thread& thread, const CpuFault& fault) {
-  fail(process, thread,
-       fmt::format("crashed with SIG{} at address {:#x}", ::sigabbrev_np(fault.signal),
-                   fault.address));
-}
-
 void check_busy(const Process& process, const Busy& busy) {
   const std::optional<Duration> longest = process.tree.settings.busy_max;
   if (!longest || busy.until - busy.since < *longest) return;
@@ -68,9 +53,7 @@ void check_busy(const Process& process, const Busy& busy) {
 
 void end_by_signal(Process& process, const Thread& thread, int signal) {
   constexpr std::array crashes{SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGSYS};
-  if (std::ranges::find(crashes, signal) != crashes.end()) {
-    fail(process, thread, fmt::format("ended itself with SIG{}", ::sigabbrev_np(signal)));
-  }
+  if (std::ranges::find(crashes, signal) != crashes.end()) report_crash(process, thread, signal);
   process.end(signal);
 }
 
@@ -78,7 +61,7 @@ std::int64_t try_call(Process& process, Thread& thread) {
   try {
     return make_call(process, thread);
   } catch (const NotSimulated& error) {
-    fail(process, thread, error.what());
+    report_with_stack(process, thread, error.what());
   }
 }
 
@@ -106,7 +89,8 @@ Task<void> run_thread(Process* process, Thread* thread) {
     if (!std::exchange(thread->repeats_call, false)) {
       thread->cpu.time_stamp = static_cast<std::uint64_t>(process->monotonic().count());
       process->memory->move_in();
-      if (const auto fault = run_until_call(thread->cpu)) report_crash(*process, *thread, *fault);
+      if (const auto fault = run_until_call(thread->cpu))
+        report_crash(*process, *thread, fault->signal, fault->address);
       thread->begin_call();
     }
     const std::uint64_t call = thread->cpu.rax;

@@ -121,6 +121,7 @@ TEST_CASE("the test itself may still read the time stamp counter after a run") {
 
 TEST_CASE("a crash ends the world with the stack of the thread") {
   const std::string crash = run(PICCOLO_SUBJECT, {"crash"}).failure;
+  CHECK(crash.starts_with("crash: "));
   CHECK(crash.contains("crashed with SIGSEGV at address 0x0 in crash at subject.cpp:"));
   CHECK(crash.contains("\nstack:\n  crash at subject.cpp:"));
   CHECK(crash.contains("\n  main at subject.cpp:"));
@@ -129,7 +130,7 @@ TEST_CASE("a crash ends the world with the stack of the thread") {
   CHECK(callback.contains("\n  crash_in_callback at subject.cpp:"));
   CHECK(callback.contains("\n  main at subject.cpp:"));
   const std::string abort = run(PICCOLO_SUBJECT, {"abort"}).failure;
-  CHECK(abort.contains("ended itself with SIGABRT in main at subject.cpp:"));
+  CHECK(abort.contains("`posix_subject` aborted (SIGABRT) in main at subject.cpp:"));
 }
 
 TEST_CASE("a program without a usable stack does not crash the simulation") {

@@ -1,11 +1,15 @@
 #include "files/console.hpp"
 
+#include <sys/sysmacros.h>
+
 #include <utility>
+
+#include "piccolo/net_sim/program_events.hpp"
 
 namespace piccolo::posix {
 
 Console::~Console() {
-  if (!line_.empty()) log_.info("{}", line_);
+  if (!line_.empty()) report(line_);
 }
 
 std::int64_t Console::write(std::span<const std::byte> data) {
@@ -22,8 +26,13 @@ std::int64_t Console::write(std::span<const std::byte> data) {
 
 void Console::end_line() {
   const std::string line = std::exchange(line_, {});
-  log_.info("{}", line);
+  report(line);
   if (reader_) reader_(line);
+}
+
+void Console::report(std::string_view line) {
+  env_.log.info("{}", line);
+  program_events::printed(env_, line);
 }
 
 // A pipe, as under a supervisor.
@@ -31,6 +40,11 @@ std::int64_t Console::status(struct stat& into) const {
   into = {};
   into.st_mode = S_IFIFO | 0600;
   into.st_blksize = 4096;
+  if (line_buffered_) {  // stdio takes the device number of a pseudo-terminal as proof of one
+    constexpr unsigned pseudo_terminals = 136;
+    into.st_mode = S_IFCHR | 0600;
+    into.st_rdev = makedev(pseudo_terminals, 0);
+  }
   return 0;
 }
 

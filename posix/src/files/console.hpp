@@ -7,16 +7,16 @@
 #include <string_view>
 
 #include "files/file.hpp"
-#include "piccolo/core/logger.hpp"
+#include "piccolo/core/env.hpp"
 
 namespace piccolo::posix {
 
 class Console final : public File {
  public:
   using LineReader = std::function<void(std::string_view)>;
-  // `reader` may be empty.
-  Console(Logger& log, const LineReader& reader) noexcept
-      : File(O_RDWR), log_(log), reader_(reader) {}
+  // `reader` may be empty. `line_buffered`: as in `Executable`.
+  Console(Env& env, const LineReader& reader, bool line_buffered) noexcept
+      : File(O_RDWR), env_(env), reader_(reader), line_buffered_(line_buffered) {}
   ~Console() override;
 
   std::int64_t read(std::span<std::byte>) override { return 0; }  // the end of the input
@@ -25,9 +25,11 @@ class Console final : public File {
 
  private:
   void end_line();
+  void report(std::string_view line);
 
-  Logger& log_;
+  Env& env_;
   const LineReader& reader_;
+  const bool line_buffered_;
   std::string line_;  // without its end
 };
 

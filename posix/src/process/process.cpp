@@ -1,5 +1,7 @@
 #include "process/process.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <csignal>
@@ -9,7 +11,9 @@
 #include "files/console.hpp"
 #include "image/dynamic_symbols.hpp"
 #include "machine/guard.hpp"
+#include "piccolo/net_sim/program_events.hpp"
 #include "process/process_tree.hpp"
+#include "process/program_name.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -40,10 +44,13 @@ Process::Process(ProcessTree& of_tree)
       parent(1),
       lock_delays(of_tree.lock_delays),
       alarm(*this, SIGALRM),
-      folder(std::filesystem::current_path()) {
+      folder(of_tree.settings.directory) {
   threads_.emplace_back(env.clock, id);
-  for (int descriptor = 0; descriptor < 3; ++descriptor)
-    files.replace(descriptor, std::make_shared<Console>(env.log, tree.settings.printed), false);
+  for (int descriptor = 0; descriptor < 3; ++descriptor) {
+    const bool line_buffered = descriptor == STDOUT_FILENO && tree.settings.line_buffered;
+    files.replace(descriptor, std::make_shared<Console>(env, tree.settings.printed, line_buffered),
+                  false);
+  }
 }
 
 Process::Process(const Process& forked_from, const Thread& thread, bool shares_memory)
@@ -71,6 +78,9 @@ Process::Process(const Process& forked_from, const Thread& thread, bool shares_m
 void Process::execute(Thread& thread, StartInfo program) {
   guard_thread();
   started_with = std::move(program);
+  program_events::loaded(env, started_with.path);
+  if (const std::string_view script = script_of(started_with); !script.empty())
+    program_events::loaded(env, (std::filesystem::path(folder) / script).native());
   files.close_for_exec();
   mappings.clear();
   segments.clear();

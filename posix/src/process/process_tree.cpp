@@ -16,7 +16,9 @@ ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
       random(environment.random.stream("getrandom", start)),
       lock_delays(environment.random.stream("lock delays", start), settings.lock_delay_max),
       run_thread_(run_thread),
-      supervisor_(environment.clock) {}
+      supervisor_(environment.clock) {
+  processes_.emplace_back(*this);
+}
 
 // Processes can wait for files of each other, so all files end before the first process does.
 ProcessTree::~ProcessTree() {
@@ -28,25 +30,24 @@ ProcessTree::~ProcessTree() {
 Task<int> ProcessTree::run(std::shared_ptr<const StartInfo> program) {
   background.emplace(env.executor);
   running_.emplace(env.executor);
-  Process& first = processes_.emplace_back(*this);
+  Process& first = processes_.front();
   Thread& thread = first.threads().front();
   first.execute(thread, *program);
   start(first, thread);
   Fiber* const fiber = co_await this_fiber();
-  bool asked_to_stop = false;
   while (!processes_.empty()) {
     const Result<void> woken = co_await supervisor_.park();
     supervisor_.end_wait();
     if (woken) continue;
     if (running_->exception()) break;
     fiber->retract_cancel();  // the programs may need the network to end
-    asked_to_stop = true;
+    asked_to_stop_ = true;
     for (Process& each : processes_) each.send_signal(SIGTERM);
   }
   co_await running_->join();
   background->cancel();
   co_await background->join();
-  if (asked_to_stop) fiber->request_cancel();
+  if (asked_to_stop_) fiber->request_cancel();
   // As a shell reports it.
   co_return WIFSIGNALED(first_status_) ? 128 + WTERMSIG(first_status_) : WEXITSTATUS(first_status_);
 }
@@ -81,6 +82,10 @@ Task<void> ProcessTree::end(Process* process) {
   if (ended.id == first_id) first_status_ = ended.status;
   processes_.remove_if([process](const Process& each) { return &each == process; });
   if (parent != nullptr) parent->child_ended(ended);
+  // Otherwise a helper that lives on would hide that the server has failed.
+  if (ended.id == first_id && ended.status != 0 && settings.restarts_after && !asked_to_stop_) {
+    for (Process& each : processes_) each.end(SIGKILL);
+  }
   supervisor_.changed();
 }
 

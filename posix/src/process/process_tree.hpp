@@ -22,7 +22,8 @@ struct SharedSegment {
 class ProcessTree {
  public:
   // `run_thread` is called for each thread, and returns when the thread has ended. `start`
-  // counts the earlier trees of this environment, so that each gets different random numbers.
+  // counts the earlier trees of this environment, so that each gets different random numbers. The
+  // first process exists from the start, without a program.
   ProcessTree(Env& environment, ThreadProgram run_thread, const Executable& with_settings,
               std::uint64_t start);
   ~ProcessTree();
@@ -62,6 +63,7 @@ class ProcessTree {
   static constexpr int first_id = 1000;
   int last_id_ = first_id - 1;
   int first_status_ = 0;
+  bool asked_to_stop_ = false;
   std::list<Process> processes_;
   std::optional<Scope> running_;
 };

@@ -22,24 +22,31 @@
 namespace piccolo::posix {
 
 struct Executable {
-  std::string path;
+  std::string path;  // of an ELF file, or of a script that begins with `#!`
   std::vector<std::string> arguments;
   std::string called_as;                 // the program's name for itself; empty: the path
-  std::vector<std::string> environment;  // "NAME=value", in addition to HOME, LANG and PATH
+  std::vector<std::string> environment;  // "NAME=value"; adds to or replaces HOME, LANG and PATH
   std::function<void(int code)> ended;   // called when the program has ended by itself
   // Threads are held up at some of their locks, as the seed says, for at most this time. Without
   // this they would rarely overlap, because computing takes no virtual time.
   Duration lock_delay_max = std::chrono::milliseconds(2);
   std::function<void(std::string_view line)> printed = {};  // called with each line that it writes
-  // Starts the program again so long after it has ended by itself, as a supervisor does.
+  // Starts the program again so long after it has ended by itself, as a supervisor does. If its
+  // first process then ends with an error, the others are killed.
   std::optional<Duration> restarts_after = {};
   // The world fails if the program makes system calls for longer without waiting once. This is how
   // a server uses a whole processor when an `accept` fails again and again.
   std::optional<Duration> busy_max = {};
+  // The working directory, at which a relative `path` begins, too. Empty: that of this process.
+  std::string directory = {};
+  // The GNU C library writes standard output line by line, as it does to a terminal, so no line is
+  // left in its buffer when the program is killed. `isatty` is still false.
+  bool line_buffered = false;
 };
 
-// Each start runs the file from the beginning. The world fails if the program crashes, or makes a
-// system call that is not simulated.
+// Each start runs the file from the beginning. The world fails `crash` if the program crashes, and
+// `exception` if it makes a system call that is not simulated. Throws
+// `std::filesystem::filesystem_error` if `directory` does not exist.
 Program executable(Executable what);
 Program executable(std::string path, std::vector<std::string> arguments = {});
 
