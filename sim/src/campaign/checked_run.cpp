@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "campaign/control_runs.hpp"
 #include "piccolo/core/random.hpp"
 #include "trace/recording.hpp"
 #include "trace/trace_difference.hpp"
@@ -108,12 +109,12 @@ void add_violation(RunResult& run, std::string detail) {
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);
   detail += fmt::format("\n{}", usual_causes);
   run.violation = Violation{"deterministic", std::move(detail), run.totals.virtual_time, false};
+  run.is_precondition = false;
+  run.posix_only_losses.clear();
 }
 
-}  // namespace
-
-RunResult checked_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                      const CampaignOptions& options, RunWatch& watch) {
+RunResult compared_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                       const CampaignOptions& options, RunWatch& watch) {
   const auto run_once = [&] {
     watch.begin();
     return run_world(world, scenario, seed, &watch);
@@ -139,6 +140,21 @@ RunResult checked_run(const WorldDescription& world, const Scenario& scenario, s
     add_violation(run, fmt::format("the seed runs differently in a newly started process\n{}",
                                    tell_difference(record(), *elsewhere)));
   }
+  return run;
+}
+
+}  // namespace
+
+RunResult checked_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                      const CampaignOptions& options, RunWatch& watch) {
+  RunResult run = compared_run(world, scenario, seed, options, watch);
+  if (!run.violation) return run;
+  const Rerun rerun = [&](const Scenario& other) {
+    watch.begin();
+    return run_world(world, other, seed, &watch);
+  };
+  check_setup(run, world, scenario, rerun);
+  note_posix_only(run, scenario, rerun);
   return run;
 }
 

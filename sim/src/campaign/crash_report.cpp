@@ -85,9 +85,9 @@ std::string details(const WorkerDeath& death, const Lines& errors,
                     const std::vector<std::string>& stack) {
   std::string text;
   if (death.events > 0) {
-    text =
-        fmt::format("\nin {} at {}, in event {}", death.place.empty() ? "no process" : death.place,
-                    format_duration(death.virtual_time), death.events);
+    text = fmt::format("\nin {} at {}, after event {}",
+                       death.place.empty() ? "no process" : death.place,
+                       format_duration(death.virtual_time), death.events - 1);
   }
   text += section("last log lines", lines_of(death.log), log_lines);
   if (errors.size() > 1) text += section("standard error", errors, errors.size());

@@ -75,7 +75,7 @@ class Refinement {
       halved.push_back(step);
     }
     if (middles.empty()) return false;
-    runs_.measure(middles, decision_.run.violation->invariant);
+    runs_.measure(middles, *decision_.run.violation);
     add_to(decision_.points, middles);
     for (std::size_t at = 0; at < middles.size(); ++at) halve(halved[at], middles[at], steps);
     std::ranges::sort(steps, {}, [](const DecisionStep& step) { return step.before.at; });
@@ -138,7 +138,7 @@ Decision find_decision(const WorldDescription& world, const Scenario& scenario, 
   if (!decision.run.violation) return decision;
   const Duration violation = decision.run.violation->at;
   std::vector<DecisionPoint> points = first_points(violation, options.points);
-  runs.measure(points, decision.run.violation->invariant);
+  runs.measure(points, *decision.run.violation);
   add_to(decision.points, points);
   decision.steps = steps_of(decision.points);
   const Duration finest = std::max(std::min(options.resolution, violation / 1000), Duration(1));

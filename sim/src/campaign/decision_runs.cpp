@@ -25,13 +25,12 @@ bool DecisionRuns::out_of_time() {
   return end_ != CampaignEnd::all_seeds;
 }
 
-void DecisionRuns::count(const FinishedRun& run, const std::string& invariant,
-                         DecisionPoint& point) {
+void DecisionRuns::count(const FinishedRun& run, const Violation& failure, DecisionPoint& point) {
   if (run.error) std::rethrow_exception(run.error);
   ++done_;
   ++point.runs;
   if (!run.result.violation) return;
-  const bool same = run.result.violation->invariant == invariant;
+  const bool same = is_same_failure(*run.result.violation, failure);
   ++(same ? point.broke : point.other);
   if (same) ++broke_;
 }
@@ -44,7 +43,7 @@ void DecisionRuns::report() {
 
 // Each point gets its first run before any gets its second, so that all points have results if the
 // time runs out.
-void DecisionRuns::measure(std::vector<DecisionPoint>& points, const std::string& invariant) {
+void DecisionRuns::measure(std::vector<DecisionPoint>& points, const Violation& failure) {
   const std::uint64_t runs = points.size() * options_.continuations;
   planned_ += runs;
   std::uint64_t next = 0;
@@ -53,7 +52,7 @@ void DecisionRuns::measure(std::vector<DecisionPoint>& points, const std::string
       pool_.add(next, request(points[next % points.size()], next / points.size()));
     }
     for (const FinishedRun& run : pool_.wait()) {
-      count(run, invariant, points[run.number % points.size()]);
+      count(run, failure, points[run.number % points.size()]);
     }
     report();
   }

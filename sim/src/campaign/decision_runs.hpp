@@ -21,14 +21,14 @@ class DecisionRuns {
   RunResult original() { return pool_.run_alone({.seed = seed_}); }
   // Runs the continuations of all points, as far as there is time, and counts their results.
   // `invariant`: the one that the original run failed.
-  void measure(std::vector<DecisionPoint>& points, const std::string& invariant);
+  void measure(std::vector<DecisionPoint>& points, const Violation& failure);
   // `all_seeds`, or the reason why some runs are missing.
   CampaignEnd end() const noexcept { return end_; }
 
  private:
   RunRequest request(const DecisionPoint& point, std::uint64_t number) const;
   bool out_of_time();
-  void count(const FinishedRun& run, const std::string& invariant, DecisionPoint& point);
+  void count(const FinishedRun& run, const Violation& failure, DecisionPoint& point);
   void report();
 
   const std::uint64_t seed_;

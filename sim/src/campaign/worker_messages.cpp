@@ -122,6 +122,12 @@ void pass_totals(auto& way, auto& totals) {
     way(warning.text);
     way(warning.runs);
     way(warning.only_if_always);
+    way(warning.exits);
+    size_of(way, warning.last_lines);
+    for (auto& line : warning.last_lines) {
+      way(line.seed);
+      way(line.text);
+    }
   }
   way(totals.fingerprint);
 }
@@ -135,6 +141,13 @@ void pass_run(auto& way, auto& run) {
   way(run.violation->detail);
   way(run.violation->at);
   way(run.violation->liveness);
+  way(run.violation->cause);
+  if (has_value(way, run.violation->event)) way(*run.violation->event);
+  way(run.is_precondition);
+  for (auto* const texts : {&run.posix_only_losses, &run.program_files}) {
+    size_of(way, *texts);
+    for (auto& text : *texts) way(text);
+  }
 }
 
 void pass(auto& way, auto& message)
@@ -145,6 +158,7 @@ void pass(auto& way, auto& message)
   way(message.errors);
   way(message.threw);
   way(message.bad_argument);
+  way(message.bad_setup);
   way(message.exception);
   pass_run(way, message.result);
 }
@@ -156,6 +170,7 @@ void pass(auto& way, auto& message)
   way(message.keep_log);
   way(message.request.seed);
   way(message.request.scenario);
+  way(message.request.explained);
   if (!has_value(way, message.request.reseed)) return;
   way(message.request.reseed->at);
   way(message.request.reseed->seed);

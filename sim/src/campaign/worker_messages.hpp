@@ -18,7 +18,9 @@ struct RunRequest {
   std::uint64_t seed = 0;
   std::optional<Reseed> reseed{};
   std::string scenario{};  // as TOML; empty: the scenario of the pool
-  bool explained = true;   // run again after a crash, to collect the last log lines
+  // Run a failing seed again if that explains it: for the last log lines before a crash, or on
+  // another file system.
+  bool explained = true;
 };
 
 struct RequestMessage {
@@ -34,6 +36,7 @@ struct ReplyMessage {
   RunResult result;    // empty if the run threw an exception
   bool threw = false;
   bool bad_argument = false;  // the exception was a `std::invalid_argument`
+  bool bad_setup = false;     // it was a `SetupError`
   std::string exception;      // text of the exception
 };
 

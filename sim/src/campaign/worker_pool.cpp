@@ -8,9 +8,11 @@
 #include <stdexcept>
 #include <utility>
 
+#include "campaign/control_runs.hpp"
 #include "campaign/worker_signals.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+#include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -29,6 +31,7 @@ void forward_errors(const std::string& errors) {
 
 std::exception_ptr exception_in(const ReplyMessage& reply) {
   if (!reply.threw) return nullptr;
+  if (reply.bad_setup) return std::make_exception_ptr(SetupError(reply.exception));
   if (reply.bad_argument) return std::make_exception_ptr(std::invalid_argument(reply.exception));
   return std::make_exception_ptr(std::runtime_error(reply.exception));
 }
@@ -37,13 +40,19 @@ std::exception_ptr exception_in(const ReplyMessage& reply) {
 
 RunWork runs_of(const WorldDescription& world, const Scenario& scenario) {
   return [&world, &scenario](const RunRequest& request, RunWatch& watch) {
-    watch.begin();
-    if (request.scenario.empty()) {
-      return run_world(world, scenario, request.seed, &watch, request.reseed);
-    }
+    const Rerun run = [&](const Scenario& chosen) {
+      watch.begin();
+      return run_world(world, chosen, request.seed, &watch, request.reseed);
+    };
+    const auto run_and_explain = [&](const Scenario& chosen) {
+      RunResult result = run(chosen);
+      if (request.explained) note_posix_only(result, chosen, run);
+      return result;
+    };
+    if (request.scenario.empty()) return run_and_explain(scenario);
     const auto loaded = parse_scenario(request.scenario, "scenario", {&world, 1});
     if (!loaded) throw std::invalid_argument(loaded.error());
-    return run_world(world, loaded->scenario, request.seed, &watch, request.reseed);
+    return run_and_explain(loaded->scenario);
   };
 }
 

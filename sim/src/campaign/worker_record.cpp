@@ -47,10 +47,14 @@ void RunWatch::follow(World& world) {
   seen_ = &world;
 }
 
+void RunWatch::program_printed(ProcessId process, std::string_view line) {
+  if (!keeps_log_) keep_line(format_log_line(seen_->now(), seen_->process_name(process), line));
+}
+
 void RunWatch::note_place() noexcept {
   if (seen_ == nullptr) return;
   record_.virtual_time = seen_->now().time_since_epoch().count();
-  record_.events = seen_->events();
+  record_.events = seen_->trace().count();
   const auto process = seen_->current_process();
   if (!process) return;
   copy_name(seen_->process_name(*process), record_.process);

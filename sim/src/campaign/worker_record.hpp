@@ -48,7 +48,8 @@ class SharedRecord {
   WorkerRecord* record_;
 };
 
-// Observes the runs of a worker and writes its record. Runs whose log is not kept are not slower.
+// Observes the runs of a worker and writes its record. If the log of a run is not kept, the record
+// only gets what existing programs print.
 class RunWatch final : public LogPrinter {
  public:
   explicit RunWatch(WorkerRecord& record);
@@ -62,6 +63,7 @@ class RunWatch final : public LogPrinter {
 
   bool listens() const noexcept override { return keeps_log_; }
   void follow(World& world) override;
+  void program_printed(ProcessId process, std::string_view line) override;
 
  private:
   void keep_line(std::string_view line) noexcept;

@@ -107,9 +107,11 @@ void install_worker_signals(WorkerRecord& record, RunWatch& watch) {
   }
   if (__sanitizer_set_death_callback != nullptr) __sanitizer_set_death_callback(&note_place);
   static_cast<void>(std::atexit(&note_place));  // a program may call `exit`
-  for (const int signal : {SIGTERM, SIGALRM, SIGCHLD, SIGPIPE, SIGXCPU}) by_default(signal);
-  // Ctrl-C sends SIGINT to the whole process group, but the campaign decides when its workers end.
-  for (const int signal : {SIGINT, SIGHUP}) static_cast<void>(std::signal(signal, SIG_IGN));
+  for (const int signal : {SIGALRM, SIGCHLD, SIGPIPE, SIGXCPU}) by_default(signal);
+  // Ctrl-C, `timeout` and job schedulers signal the whole process group, but the campaign decides
+  // when its workers end.
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP})
+    static_cast<void>(std::signal(signal, SIG_IGN));
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);  // NOLINT(concurrency-mt-unsafe): single-threaded

@@ -77,10 +77,11 @@ void stop_in_debugger() noexcept {
 
 }  // namespace
 
-Breakpoint::Breakpoint(Sink sink, LogOptions options, std::uint64_t event, const Run& run)
+Breakpoint::Breakpoint(Sink sink, LogOptions options, std::optional<std::uint64_t> event,
+                       const Run& run)
     : LogPrinter(std::move(sink), std::move(options)),
       event_(event),
-      operation_(operation_of(event, run)) {
+      operation_(event ? operation_of(*event, run) : 0) {
   forward_trace_to(*this);
 }
 
@@ -91,6 +92,12 @@ void Breakpoint::recorded(std::uint64_t number, const TraceEvent& /*event*/) noe
 
 void Breakpoint::storage_begun(ProcessId /*process*/, const StorageRequest& /*request*/) {
   if (++operations_ == operation_) stop_in_debugger();
+}
+
+void Breakpoint::failed() {
+  if (event_) return;
+  note(failure_note(*world().failure()));
+  stop_in_debugger();
 }
 
 }  // namespace piccolo::sim

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 
 #include "piccolo/net_sim/trace.hpp"
 #include "trace/log/log_printer.hpp"
@@ -16,15 +17,17 @@ class Breakpoint final : public LogPrinter, private TraceSink {
 
   // The event of an operation on files is its end, when the program is no longer on the stack. So
   // a child process first calls `run` to find its beginning, and the run stops there.
-  Breakpoint(Sink sink, LogOptions options, std::uint64_t event, const Run& run);
+  // Without an event, it stops at the failure.
+  Breakpoint(Sink sink, LogOptions options, std::optional<std::uint64_t> event, const Run& run);
 
   std::uint64_t last_event() const noexcept { return last_event_; }
 
  private:
   void recorded(std::uint64_t number, const TraceEvent& event) noexcept override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
+  void failed() override;
 
-  const std::uint64_t event_;
+  const std::optional<std::uint64_t> event_;
   const std::uint64_t operation_;  // counts calls of `storage_begun` from 1; 0: another event
   std::uint64_t last_event_ = 0;
   std::uint64_t operations_ = 0;

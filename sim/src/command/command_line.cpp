@@ -89,6 +89,10 @@ void print(std::string_view text) {
   static_cast<void>(std::fwrite(text.data(), 1, text.size(), stdout));
 }
 
+void print_aside(std::string_view text) {
+  static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
+}
+
 int run_commands(CLI::App& app, int argc, char** argv, const int& exit_code) {
   try {
     refuse_unknown_command(app, argc, argv);
@@ -102,6 +106,9 @@ int run_commands(CLI::App& app, int argc, char** argv, const int& exit_code) {
     if (!app.remaining(true).empty()) return complain(app, exit_usage, explain_leftover(app));
     return complain(app, exit_usage,
                     fmt::format("{}; see `{} --help`", error.what(), command_name(app)));
+  } catch (const SetupError& error) {
+    print_aside(fmt::format("{}: {}\n", command_name(app), printable_lines(error.what())));
+    return exit_usage;
   } catch (const UsageError& error) {
     return complain(app, exit_usage, error.what());
   } catch (const std::exception& error) {

@@ -15,5 +15,7 @@ int run_commands(CLI::App& app, int argc, char** argv, const int& exit_code);
 
 // Writes to standard output. `run_commands` reports write errors at the end.
 void print(std::string_view text);
+// Writes to standard error, for what is not the result of the command.
+void print_aside(std::string_view text);
 
 }  // namespace piccolo::sim

@@ -39,9 +39,11 @@ TimePoint time_in(std::string_view option, std::string_view text) {
                                option, text));
 }
 
-std::uint64_t event_in(std::string_view text) {
-  if (const auto event = number_in(text, 10)) return *event;
-  throw UsageError(fmt::format("--break: `{}` is not an event number; use 0 or more", text));
+BreakAt break_in(std::string_view text) {
+  const auto event = number_in(text, 10);
+  if (event || text == "failure") return {event};
+  throw UsageError(
+      fmt::format("--break: `{}` is not an event number; use 0 or more, or `failure`", text));
 }
 
 void check_hosts(const LogFlags& flags, const ChosenWorld& chosen, std::uint64_t seed) {
@@ -93,8 +95,8 @@ void add_log_flags(CLI::App& command, LogFlags& flags) {
                    "Pause at each line and read a command; `?` lists all commands");
   command
       .add_option_function<std::string>(
-          "--break", [&flags](const std::string& text) { flags.break_at = event_in(text); },
-          "Raise SIGTRAP at the trace event with this number, to stop in a debugger")
+          "--break", [&flags](const std::string& text) { flags.break_at = break_in(text); },
+          "Raise SIGTRAP at the event with this number, or at the `failure`, to stop in a debugger")
       ->type_name("EVENT")
       ->default_str("none");
 }

@@ -13,6 +13,10 @@
 
 namespace piccolo::sim {
 
+struct BreakAt {
+  std::optional<std::uint64_t> event;  // none: at the failure
+};
+
 struct LogFlags {
   std::string log_level = "debug";
   std::string detail = "streams";
@@ -20,7 +24,7 @@ struct LogFlags {
   std::optional<std::string> until;
   std::vector<std::string> hosts;
   bool step = false;
-  std::optional<std::uint64_t> break_at;  // an event
+  std::optional<BreakAt> break_at;
 };
 
 void add_log_level_flag(CLI::App& command, LogFlags& flags);

@@ -36,6 +36,8 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run) {
   if (line != std::string::npos) {
     text += indented(std::string_view(violation.detail).substr(line + 1), "  | ");
   }
+  if (violation.event)
+    text += fmt::format("  after event {}; `--break failure` stops there\n", *violation.event);
   return text + fmt::format("  replay: {}\n", replay_command(head, run.seed));
 }
 

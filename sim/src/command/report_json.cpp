@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "piccolo/config/printable.hpp"
 #include "trace/json_text.hpp"
 
 namespace piccolo::sim {
@@ -92,6 +93,11 @@ Json json_of_warnings(const std::vector<RunWarning>& warnings) {
   for (const RunWarning& each : warnings) {
     list.push_back(
         {{"text", each.text}, {"seeds", each.runs}, {"only_if_always", each.only_if_always}});
+    if (each.exits == 0) continue;
+    list.back()["exits"] = each.exits;
+    Json& lines = list.back()["last_lines"] = Json::array();
+    for (const LastLine& line : each.last_lines)
+      lines.push_back({{"seed", line.seed}, {"text", line.text}});
   }
   return list;
 }
@@ -101,6 +107,12 @@ std::vector<RunWarning> warnings_in(const Json& list) {
   for (const Json& each : list) {
     warnings.push_back({each.at("text").get<std::string>(), each.at("seeds").get<std::uint64_t>(),
                         each.at("only_if_always").get<bool>()});
+    if (!each.contains("exits")) continue;
+    each.at("exits").get_to(warnings.back().exits);
+    for (const Json& line : each.at("last_lines")) {
+      warnings.back().last_lines.push_back(
+          {line.at("seed").get<std::uint64_t>(), one_line(line.at("text").get<std::string>())});
+    }
   }
   return warnings;
 }
@@ -161,9 +173,11 @@ Json json_of_failure(const CampaignHead& head, const RunResult& run) {
   return {{"seed", run.seed},
           {"invariant", run.violation->invariant},
           {"detail", run.violation->detail},
+          {"cause", run.violation->cause},
           {"signature", signature(*run.violation)},
           {"liveness", run.violation->liveness},
           {"virtual_time_ns", run.violation->at.count()},
+          {"event", run.violation->event ? Json(*run.violation->event) : Json()},
           {"events", run.totals.events},
           {"trace_hash", hex(run.trace_hash)},
           {"replay", replay_command(head, run.seed)}};
@@ -179,6 +193,9 @@ RunResult failure_in(const Json& json) {
   json.at("detail").get_to(violation.detail);
   json.at("liveness").get_to(violation.liveness);
   violation.at = Duration(json.at("virtual_time_ns").get<std::int64_t>());
+  violation.cause = one_line(json.value("cause", ""));
+  if (const Json event = json.value("event", Json()); !event.is_null())
+    violation.event = event.get<std::uint64_t>();
   run.violation = std::move(violation);
   return run;
 }

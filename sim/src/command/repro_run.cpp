@@ -28,6 +28,10 @@ std::string repro_verdict(const Repro& repro, const RunResult& run) {
   if (!run.violation) return fmt::format("no longer fails `{}`\n", repro.invariant);
   const std::string at = format_duration(run.violation->at);
   if (run.violation->invariant == repro.invariant) {
+    if (!repro.cause.empty() && run.violation->cause != repro.cause) {
+      return fmt::format("still fails `{}` at {}, but differently; the file has: {}\n",
+                         repro.invariant, at, repro.cause);
+    }
     return fmt::format("still fails `{}` at {}\n", repro.invariant, at);
   }
   return fmt::format("no longer fails `{}`, but fails `{}` at {}\n", repro.invariant,

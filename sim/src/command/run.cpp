@@ -6,6 +6,8 @@
 #include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
+#include "command/default_command.hpp"
+#include "command/program_flags.hpp"
 #include "piccolo/core/assert.hpp"
 
 namespace piccolo::sim {
@@ -15,6 +17,14 @@ std::string call_of(int argc, char** argv, const Application& program) {
   std::string call = shell_word(argc > 0 ? argv[0] : program.name);
   for (const std::string& word : program.first_words) call += " " + shell_word(word);
   return call;
+}
+
+// So that the same --node and --client can be given to each command.
+void ignore_program_flags(CLI::App& command, ProgramFlags& ignored) {
+  const auto below = command.get_subcommands([](CLI::App*) { return true; });
+  for (CLI::App* const each : below) ignore_program_flags(*each, ignored);
+  if (below.empty() && command.get_option_no_throw("--node") == nullptr)
+    add_program_flags(command, ignored, "");
 }
 
 int run_program(int argc, char** argv, const Application& program) {
@@ -35,7 +45,15 @@ int run_program(int argc, char** argv, const Application& program) {
   add_list_command(app, exit_code, program);
   add_scenario_command(app, exit_code, program);
   add_merge_command(app, exit_code);
-  return run_commands(app, argc, argv, exit_code);
+  ProgramFlags ignored;
+  if (any_runs_programs(program.worlds)) ignore_program_flags(app, ignored);
+  if (program.default_command.empty() || argc == 0) return run_commands(app, argc, argv, exit_code);
+  std::vector<std::string> arguments =
+      with_command_first(app, {argv, argv + argc}, program.default_command);
+  std::vector<char*> words;
+  words.reserve(arguments.size());
+  for (std::string& each : arguments) words.push_back(each.data());
+  return run_commands(app, static_cast<int>(words.size()), words.data(), exit_code);
 }
 
 }  // namespace

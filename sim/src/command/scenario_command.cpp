@@ -6,6 +6,7 @@
 
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
+#include "command/world_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario_file.hpp"
@@ -34,16 +35,17 @@ void show(const std::string& name) {
   throw UsageError(one_line(fmt::format("no built-in scenario `{}`; {}", name, found.error())));
 }
 
-void check(const std::vector<std::string>& files, std::span<const WorldDescription> worlds) {
-  for (const std::string& file : files) {
-    const auto loaded = load_scenario(file, worlds);
-    if (!loaded) throw UsageError(one_line(loaded.error()));
-    if (const auto complaint = complaint_about(*loaded->world, loaded->scenario)) {
-      throw UsageError(one_line(*complaint));
-    }
-    print(
-        one_line(fmt::format("{}: valid scenario for the world `{}`", file, loaded->world->name)) +
-        "\n");
+struct CheckFlags : WorldFlags {
+  std::vector<std::string> files;
+};
+
+void check(CheckFlags flags, std::span<const WorldDescription> worlds) {
+  for (const std::string& file : flags.files) {
+    flags.scenario = file;
+    const ChosenWorld chosen = choose_world(flags, worlds, "");
+    print_aside(chosen.warnings);
+    print(one_line(fmt::format("{}: valid scenario for the world `{}`", file, chosen.world->name)) +
+          "\n");
   }
 }
 
@@ -66,12 +68,13 @@ void add_scenario_command(CLI::App& app, int& exit_code, const Application& prog
   CLI::App* const shown = add_action(*command, "show", "Print a built-in scenario");
   shown->add_option("NAME", *name, "Name of the scenario")->type_name("")->required();
   shown->callback([name] { show(*name); });
-  const auto files = std::make_shared<std::vector<std::string>>();
+  const auto flags = std::make_shared<CheckFlags>();
   CLI::App* const checked = add_action(*command, "check", "Check scenario files for errors");
-  checked->add_option("FILE", *files, "Files, or names printed by `scenario list`")
+  checked->add_option("FILE", flags->files, "Files, or names printed by `scenario list`")
       ->type_name("")
       ->required();
-  checked->callback([files, &program] { check(*files, program.worlds); });
+  add_world_choice_flags(*checked, *flags, program.worlds);
+  checked->callback([flags, &program] { check(*flags, program.worlds); });
 }
 
 }  // namespace piccolo::sim

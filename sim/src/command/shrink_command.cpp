@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cstdio>
 #include <memory>
 
 #include "campaign/shrink/shrink.hpp"
@@ -10,6 +9,7 @@
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
 #include "command/interruption.hpp"
+#include "command/program_digests.hpp"
 #include "command/report.hpp"
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
@@ -28,10 +28,6 @@ struct ShrinkFlags : WorldFlags {
   bool emit_test = false;
   bool no_fork = false;
 };
-
-void tell(std::string_view text) {
-  static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
-}
 
 std::string_view end_text(ShrinkEnd end) {
   switch (end) {
@@ -74,15 +70,19 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   options.time_budget = parse_budget("--time-budget", flags.time_budget);
   const ChosenWorld chosen = choose_world(flags, worlds);
   if (flags.output) check_writable("-o", *flags.output);
+  print_aside(chosen.warnings);
   const Interruption interruption;
   options.interrupted = &interruption.flag();
-  const auto result = [&] {
+  auto result = [&] {
     ShrinkProgressLine line;
     options.progress = [&line](const ShrinkProgress& progress) { line.show(progress); };
     return shrink(*chosen.world, chosen.scenario, seed, options);
   }();
   if (!result) throw UsageError(one_line(result.error()));
-  tell(summary(*result));
+  print_aside(summary(*result));
+  // A test case has no directory of its own.
+  record_programs(result->scenario, result->program_files,
+                  flags.emit_test ? "" : flags.output.value_or(""));
   const std::string text = flags.emit_test ? repro_test_case(*result, chosen.world->name, called)
                                            : repro_toml(*result, chosen.world->name, called,
                                                         flags.output.value_or("repro.toml"));

@@ -72,6 +72,14 @@ CampaignOptions campaign_of(const SimFlags& flags) {
   return options;
 }
 
+// Other tools take a single number as a count.
+std::string note_on_single_seed(const SimFlags& flags) {
+  const SeedRange seeds = parse_seeds(flags.seeds);
+  if (flags.seeds.contains("..") || seeds.first < 2) return {};
+  return fmt::format("warning: `--seeds {0}` runs only one seed; `--seeds 1..{0}` runs {1} seeds\n",
+                     flags.seeds, grouped(seeds.first));
+}
+
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
   const ChosenWorld chosen = choose_world(flags, program.worlds);
   CampaignOptions options = campaign_of(flags);
@@ -104,6 +112,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   if (log) log->finished(report.result);
   if (flags.junit) write_whole_file("--junit", *flags.junit, junit_report(report));
   print(flags.json ? json_report(report) : text_report(report));
+  (flags.json ? print_aside : print)(chosen.warnings + note_on_single_seed(flags));
   found.write_page(flags, report);
   return exit_code_of(report);
 }

@@ -6,6 +6,7 @@
 #include <iostream>
 #include <optional>
 
+#include "campaign/control_runs.hpp"
 #include "campaign/worker_pool.hpp"
 #include "command/breakpoint.hpp"
 #include "command/command_line.hpp"
@@ -63,7 +64,7 @@ int step_through(const CampaignHead& head, const ChosenWorld& chosen, std::uint6
 }
 
 RunResult run_with_log(const ChosenWorld& chosen, std::uint64_t seed, const LogOptions& options,
-                       std::optional<std::uint64_t> break_at) {
+                       std::optional<BreakAt> break_at) {
   const auto sink = [](std::string_view line) { print(std::string(line) + "\n"); };
   const auto run = [&](RunObserver& observer) {
     return run_world(*chosen.world, chosen.scenario, seed, &observer);
@@ -72,11 +73,13 @@ RunResult run_with_log(const ChosenWorld& chosen, std::uint64_t seed, const LogO
     LogPrinter printer(sink, options);
     return run(printer);
   }
-  Breakpoint breakpoint(sink, options, *break_at, run);
+  Breakpoint breakpoint(sink, options, break_at->event, run);
   RunResult result = run(breakpoint);
-  if (breakpoint.last_event() < *break_at) {
-    throw UsageError(fmt::format("--break: the run has no event {}; the last one is {}", *break_at,
-                                 breakpoint.last_event()));
+  if (!break_at->event && !result.violation)
+    throw UsageError("--break: the run has no failure; use a failing seed, or an event number");
+  if (break_at->event && breakpoint.last_event() < *break_at->event) {
+    throw UsageError(fmt::format("--break: the run has no event {}; the last one is {}",
+                                 *break_at->event, breakpoint.last_event()));
   }
   return result;
 }
@@ -96,10 +99,15 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   // If the run crashes, its log must already be printed, even to a pipe.
   if (!silent) static_cast<void>(std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ));
   if (flags.log.step) return step_through(head, chosen, seed, options);
-  const RunResult run = silent ? run_world(*chosen.world, chosen.scenario, seed)
-                               : run_with_log(chosen, seed, options, flags.log.break_at);
+  const Rerun without_log = [&](const Scenario& scenario) {
+    return run_world(*chosen.world, scenario, seed);
+  };
+  RunResult run = silent ? without_log(chosen.scenario)
+                         : run_with_log(chosen, seed, options, flags.log.break_at);
+  if (silent) print_aside(chosen.warnings);
   if (flags.quiet) return exit_code_of_run(head, run);
-  print(flags.json ? json_of_run(head, run) : text_of_run(head, run));
+  note_posix_only(run, chosen.scenario, without_log);
+  print(flags.json ? json_of_run(head, run) : text_of_run(head, run) + chosen.warnings);
   write_run_page(flags, head, chosen, seed, options.level);
   const auto& repro = chosen.scenario.repro;
   if (repro && repro->seed == seed && !flags.json) print(repro_verdict(*repro, run));

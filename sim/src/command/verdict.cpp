@@ -51,6 +51,8 @@ std::string verdict(const Report& report) {
   }
   if (result.totals.runs == 0) {
     text += fmt::format("no seed was run ({} planned)\n", grouped(result.planned));
+  } else if (result.failed == 0 && result.totals.runs == 1) {
+    text += fmt::format("1 seed passed ({})\n", time_and_rate(result));
   } else if (result.failed == 0) {
     text += fmt::format("all {} seeds passed ({})\n", grouped(result.totals.runs),
                         time_and_rate(result));
@@ -116,6 +118,26 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
                 fmt::format("these faults had no effect: {}", fmt::join(names, ", ")), false});
 }
 
+// " 13 times in 9 of 20 seeds; last line in seed 2: `…`; in seed 5: `…`"
+std::string tell_exits(const RunWarning& warning, std::uint64_t runs) {
+  std::string text =
+      warning.exits == 1 ? ", once" : fmt::format(", {} times", grouped(warning.exits));
+  if (runs > 1) text += fmt::format(" in {} of {} seeds", grouped(warning.runs), grouped(runs));
+  if (warning.last_lines.empty()) return text + "; it printed nothing";
+  for (const LastLine& line : warning.last_lines) {
+    text += &line == &warning.last_lines.front() ? "; last line" : "; or";
+    if (runs > 1) text += fmt::format(" in seed {}", line.seed);
+    text += fmt::format(": `{}`", line.text);
+  }
+  return text;
+}
+
+std::string tell_warning(const RunWarning& warning, std::uint64_t runs) {
+  if (warning.exits > 0) return warning.text + tell_exits(warning, runs);
+  if (warning.runs == runs) return warning.text;
+  return fmt::format("{} (in {} runs)", warning.text, grouped(warning.runs));
+}
+
 }  // namespace
 
 std::vector<Shortfall> shortfalls(const Report& report) {
@@ -132,11 +154,8 @@ std::vector<Shortfall> shortfalls(const Report& report) {
     found.push_back({fmt::format("sometimes {}", name),
                      fmt::format("`{}` was never seen in any run", name), report.head.strict});
   }
-  for (const RunWarning& warning : totals.relevant_warnings()) {
-    const std::string where =
-        warning.runs == totals.runs ? "" : fmt::format(" (in {} runs)", grouped(warning.runs));
-    found.push_back({warning.text, warning.text + where, false});
-  }
+  for (const RunWarning& warning : totals.relevant_warnings())
+    found.push_back({warning.text, tell_warning(warning, totals.runs), false});
   return found;
 }
 

@@ -11,6 +11,7 @@
 #include "command/crash_guard.hpp"
 #include "command/interruption.hpp"
 #include "command/progress.hpp"
+#include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
 #include "command/when_report.hpp"
@@ -91,10 +92,11 @@ Decision decide(const ChosenWorld& chosen, std::uint64_t seed, DecisionOptions o
   return find_decision(*chosen.world, chosen.scenario, seed, options);
 }
 
-int run_when(const std::string& called, const WhenFlags& flags, const Application& program) {
-  const std::uint64_t seed = parse_seed("SEED", flags.seed);
+int run_when(const std::string& called, WhenFlags flags, const Application& program) {
+  const std::uint64_t seed = seed_or_repro(flags.seed, flags, program.worlds);
   const DecisionOptions options = options_of(flags);
   const ChosenWorld chosen = choose_world(flags, program.worlds);
+  print_aside(chosen.warnings);
   WhenReport report;
   report.head = head_of(called, chosen, SeedRange{seed, seed}, false);
   report.decision = decide(chosen, seed, options);
@@ -135,7 +137,8 @@ void add_when_command(CLI::App& app, int& exit_code, const Application& program,
   const auto flags = std::make_shared<WhenFlags>();
   command
       ->add_option("SEED", flags->seed,
-                   "Failing seed, with the same options as the campaign that found it")
+                   "Failing seed, with the same options as the campaign that found it; or a file "
+                   "written by `shrink`")
       ->type_name("")
       ->required();
   add_flags(*command, *flags);

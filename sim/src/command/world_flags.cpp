@@ -6,11 +6,13 @@
 
 #include "campaign/shell_word.hpp"
 #include "command/fault_flags.hpp"
+#include "command/program_digests.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/scenario/words.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -44,14 +46,18 @@ void set_parameters(const WorldFlags& flags, std::span<const WorldDescription> w
   }
 }
 
-Duration read_run_time(const std::string& text) {
+Duration read_run_time(const char* option, const std::string& text, Duration shortest) {
   const auto duration = parse_duration(text);
-  if (duration && *duration >= std::chrono::seconds(1) && *duration <= longest_run) {
-    return *duration;
-  }
-  throw UsageError(fmt::format(
-      "--duration: `{}` is not a duration from 1s to 24h; use a number and a unit, such as 30s",
-      text));
+  if (duration && *duration >= shortest && *duration <= longest_run) return *duration;
+  throw UsageError(
+      fmt::format("{}: `{}` is not a duration from {} to 24h; use a number and a unit, such as 30s",
+                  option, text, format_duration(shortest)));
+}
+
+FileSystem read_file_system(const std::string& text) {
+  const auto found = find_name(text, file_system_names);
+  if (found) return static_cast<FileSystem>(*found);
+  throw UsageError(fmt::format("--file-system: `{}` is not valid; {}", text, found.error()));
 }
 
 ReadyOrder read_order(const std::string& text) {
@@ -75,11 +81,17 @@ bool read_switch(const char* option, const std::string& text) {
 std::uint64_t read_events(const std::string& text) {
   if (const auto count = number_in(text, 10); count && *count > 0) return *count;
   throw UsageError(
-      fmt::format("--events-max: `{}` is not a valid number of events; use 1 or more", text));
+      fmt::format("--iterations-max: `{}` is not a valid number; use 1 or more", text));
 }
 
 void set_the_rest(const WorldFlags& flags, Scenario& scenario) {
-  if (flags.duration) scenario.duration = read_run_time(*flags.duration);
+  using namespace std::chrono_literals;
+  if (flags.duration) scenario.duration = read_run_time("--duration", *flags.duration, 1s);
+  if (flags.recovery_timeout)
+    scenario.recovery_timeout = read_run_time("--recovery-timeout", *flags.recovery_timeout, 1ms);
+  if (flags.stop_timeout)
+    scenario.stop_timeout = read_run_time("--stop-timeout", *flags.stop_timeout, 1ms);
+  if (flags.file_system) scenario.file_system = read_file_system(*flags.file_system);
   if (flags.faults) {
     const auto faults = FaultSet::parse(*flags.faults);
     if (!faults) throw UsageError(fmt::format("--faults: {}", faults.error()));
@@ -109,6 +121,8 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   const bool whole = !flags.scenario;
   const bool sizes_drawn = draws_sizes(scenario);
   if (among_several) add("--world", chosen.world->name);
+  for (const std::string& node : flags.programs.nodes) add("--node", node);
+  for (const std::string& client : flags.programs.clients) add("--client", client);
   add("--scenario", flags.scenario);
   for (const Parameter& each : scenario.parameters.all()) {
     const auto typed = flags.parameters.find(each.name);
@@ -135,7 +149,10 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   add_unusual("--order", flags.order, scenario.order == usual.order);
   add_unusual("--heal", flags.heal, scenario.heal == usual.heal);
   add_unusual("--buggify", flags.buggify, scenario.buggify == usual.buggify);
-  add_unusual("--events-max", flags.events_max, scenario.events_max == usual.events_max);
+  add_unusual("--iterations-max", flags.events_max, scenario.events_max == usual.events_max);
+  add("--recovery-timeout", flags.recovery_timeout);
+  add("--stop-timeout", flags.stop_timeout);
+  add("--file-system", flags.file_system);
   return text;
 }
 
@@ -162,6 +179,16 @@ void add_parameter_flags(CLI::App& command, WorldFlags& flags,
 
 }  // namespace
 
+void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
+                            std::span<const WorldDescription> worlds) {
+  if (worlds.size() > 1) {
+    command.add_option("--world", flags.world, "World to simulate; `list` shows all worlds")
+        ->type_name("NAME")
+        ->default_str(worlds.front().name);
+  }
+  if (any_runs_programs(worlds)) add_program_flags(command, flags.programs, "Programs");
+}
+
 void add_world_flags(CLI::App& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds) {
   const auto add = [&](const char* name, std::optional<std::string>& value, std::string what,
@@ -170,21 +197,28 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
         ->type_name(type)
         ->default_str(otherwise);
   };
-  if (worlds.size() > 1) {
-    add("--world", flags.world, "World to simulate; `list` shows all worlds", "NAME",
-        worlds.front().name);
-  }
+  add_world_choice_flags(command, flags, worlds);
   add("--scenario", flags.scenario,
       "Scenario file, or a name printed by `scenario list`; other options override it", "FILE",
       "none");
   add_parameter_flags(command, flags, worlds);
+  const bool runs_programs = any_runs_programs(worlds);
   add("--duration", flags.duration,
       fmt::format(
           "Virtual time during which faults occur, followed by a recovery phase; by default, "
           "each seed chooses up to {}",
           format_duration(worlds.front().duration)),
       "TIME", "random");
+  add("--recovery-timeout", flags.recovery_timeout,
+      "Virtual time that the programs have to recover after the faults have ended", "TIME",
+      runs_programs ? "60s" : "the world's");
+  add("--stop-timeout", flags.stop_timeout,
+      "Virtual time that the programs have to stop at the end; an existing program is then killed",
+      "TIME", runs_programs ? "10s" : "the world's");
   add_fault_flags(command, flags, worlds.front().faults);
+  add("--file-system", flags.file_system,
+      "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)", "MODEL",
+      runs_programs ? "ext4-xfs" : "posix; ext4-xfs for existing programs");
   add("--swarm", flags.swarm,
       "Let each seed use only some kinds of faults, each with its own frequency and duration: on "
       "or off",
@@ -204,32 +238,45 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
       "on or "
       "off",
       "SWITCH", "on");
-  add("--events-max", flags.events_max, "Number of events after which a run fails as endless", "N",
-      "20000000");
+  add("--iterations-max,--events-max", flags.events_max,
+      "Iterations of the event loop after which a run fails as endless", "N", "20000000");
   command.set_help_flag("-h,--help", "Print this help");
 }
 
 namespace {
 
-ChosenWorld from_scenario(const WorldFlags& flags, std::span<const WorldDescription> worlds) {
-  auto loaded = load_scenario(*flags.scenario, worlds);
-  if (!loaded) throw UsageError(one_line("--scenario: " + loaded.error()));
-  if (flags.world && *flags.world != loaded->world->name) {
+// `named` is the world of --world, or the first. A scenario that names none is for this one.
+ChosenWorld from_scenario(const WorldFlags& flags, const WorldDescription& named,
+                          std::span<const WorldDescription> worlds, const std::string& prefix) {
+  auto loaded = load_scenario(*flags.scenario, flags.world ? std::span(&named, 1) : worlds);
+  if (loaded) return ChosenWorld{loaded->world, std::move(loaded->scenario), {}};
+  if (const auto other = load_scenario(*flags.scenario, worlds)) {
     throw UsageError(one_line(
         fmt::format("--world: the scenario is for the world `{}`; omit --world or --scenario",
-                    loaded->world->name)));
+                    other->world->name)));
   }
-  return ChosenWorld{loaded->world, std::move(loaded->scenario), {}};
+  throw UsageError(one_line(prefix + loaded.error()));
+}
+
+void choose_programs(const ProgramFlags& flags, ChosenWorld& chosen) {
+  if (!chosen.world->runs_programs) return;
+  find_moved_programs(chosen.scenario);
+  const Programs recorded = chosen.scenario.programs;
+  set_programs(flags, chosen.scenario.programs);
+  for (const std::string& change : program_changes(chosen.scenario, recorded))
+    chosen.warnings += fmt::format("warning: {}\n", one_line(change));
 }
 
 }  // namespace
 
-ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds) {
-  const WorldDescription* const named = &world_named(flags.world, worlds);
-  ChosenWorld chosen =
-      flags.scenario ? from_scenario(flags, worlds) : ChosenWorld{named, Scenario(*named), {}};
+ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds,
+                         const std::string& scenario_prefix) {
+  const WorldDescription& named = world_named(flags.world, worlds);
+  ChosenWorld chosen = flags.scenario ? from_scenario(flags, named, worlds, scenario_prefix)
+                                      : ChosenWorld{&named, Scenario(named), {}};
   set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
+  choose_programs(flags.programs, chosen);
   if (const auto complaint = complaint_about(*chosen.world, chosen.scenario)) {
     throw UsageError(one_line(*complaint));  // otherwise, a NUL would end the message
   }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "command/program_flags.hpp"
 #include "piccolo/core/logger.hpp"
 #include "piccolo/sim/scenario.hpp"
 
@@ -28,8 +29,16 @@ struct WorldFlags {
   std::optional<std::string> heal;
   std::optional<std::string> buggify;
   std::optional<std::string> events_max;
+  std::optional<std::string> recovery_timeout;
+  std::optional<std::string> stop_timeout;
+  std::optional<std::string> file_system;
+  ProgramFlags programs;
 };
 
+// Only --world, --node and --client, as far as the worlds need them.
+void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
+                            std::span<const WorldDescription> worlds);
+// All of them.
 void add_world_flags(CLI::App& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds);
 
@@ -37,9 +46,13 @@ struct ChosenWorld {
   const WorldDescription* world;
   Scenario scenario;
   std::string flags;  // options that select the same world and scenario, quoted for a shell
+  // For a repro file: a line that begins with "warning:" for each program that has changed.
+  std::string warnings = {};
 };
 
 // Throws UsageError, which names the option and the fix. `worlds` must outlive the result.
-ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds);
+// Errors in the scenario file begin with `scenario_prefix`.
+ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds,
+                         const std::string& scenario_prefix = "--scenario: ");
 
 }  // namespace piccolo::sim

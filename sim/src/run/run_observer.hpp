@@ -2,6 +2,7 @@
 
 // An observer of one run: receives the events of the world, and information about the run itself.
 
+#include <string>
 #include <string_view>
 
 #include "piccolo/net_sim/observer.hpp"
@@ -12,7 +13,8 @@ namespace piccolo {
 
 class RunObserver : public Observer {
  public:
-  // False: the run only calls `follow`, so the observer does not slow it down.
+  // False: the run only calls `follow` and `program_printed`, so the observer does not slow it
+  // down.
   virtual bool listens() const noexcept { return true; }
   // Lower levels are not even formatted.
   virtual LogLevel level() const noexcept = 0;
@@ -27,5 +29,11 @@ class RunObserver : public Observer {
   virtual void fault_began(const Fault&, const FaultScene&, TimePoint /*until*/) {}
   virtual void fault_ended(const Fault&, const FaultScene&) {}
 };
+
+// The line of the log that reports the failure.
+inline std::string failure_note(const WorldFailure& failure) {
+  const std::string detail = failure.detail.substr(0, failure.detail.find('\n'));
+  return "`" + failure.rule + "` failed" + (detail.empty() ? "" : ": ") + detail;
+}
 
 }  // namespace piccolo

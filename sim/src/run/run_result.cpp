@@ -54,19 +54,46 @@ void add_counts(std::vector<NamedCount>& to, const std::vector<NamedCount>& from
   }
 }
 
-}  // namespace
-
-std::string signature(const Violation& violation) {
-  const std::string& detail = violation.detail;
-  std::string_view line = std::string_view(detail).substr(0, detail.find('\n'));
-  std::string text = violation.invariant;
-  if (!line.empty()) text += ": ";
+// Appends `line` with `#` instead of numbers and times.
+std::string without_numbers(std::string text, std::string_view line) {
   while (!line.empty() && text.size() < signature_max) {
     const std::size_t number = number_length(line);
     text += number > 0 ? '#' : line.front();
     line.remove_prefix(std::max<std::size_t>(number, 1));
   }
   return text;
+}
+
+}  // namespace
+
+std::string signature(const Violation& violation) {
+  if (!violation.cause.empty()) return violation.invariant + ": " + violation.cause;
+  const std::string& detail = violation.detail;
+  const std::string_view line = std::string_view(detail).substr(0, detail.find('\n'));
+  return without_numbers(violation.invariant + (line.empty() ? "" : ": "), line);
+}
+
+bool is_same_failure(const Violation& one, const Violation& other) noexcept {
+  return one.invariant == other.invariant && one.liveness == other.liveness &&
+         one.cause == other.cause;
+}
+
+void RunWarning::add(const RunWarning& other) {
+  constexpr std::size_t last_lines_max = 4;
+  runs += other.runs;
+  only_if_always = other.only_if_always;
+  exits += other.exits;
+  const auto pattern = [](const LastLine& line) { return without_numbers({}, line.text); };
+  for (const LastLine& line : other.last_lines) {
+    const auto alike = std::ranges::find(last_lines, pattern(line), pattern);
+    if (alike == last_lines.end()) {
+      last_lines.push_back(line);
+    } else {
+      *alike = std::min(*alike, line);
+    }
+  }
+  std::ranges::sort(last_lines);
+  if (last_lines.size() > last_lines_max) last_lines.resize(last_lines_max);
 }
 
 void RunTotals::add(const RunTotals& other) {
@@ -83,9 +110,7 @@ void RunTotals::add(const RunTotals& other) {
   }
   for (std::size_t index = 0; index < other.warnings.size(); ++index) {
     const RunWarning& from = other.warnings[index];
-    RunWarning& warning = entry(warnings, index, &RunWarning::text, from.text);
-    warning.runs += from.runs;
-    warning.only_if_always = from.only_if_always;
+    entry(warnings, index, &RunWarning::text, from.text).add(from);
   }
   fingerprint += other.fingerprint;
 }

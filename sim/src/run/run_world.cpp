@@ -21,7 +21,7 @@ class Run {
 
   bool all_phases() {
     for (const ProcessId process : sim_.processes) world_.start(process);
-    return inject_faults() && recover() && stop() && check_leaks() && check_end();
+    return inject_faults() && recover() && stop() && check_end() && check_leaks();
   }
 
  private:
@@ -101,13 +101,42 @@ class Run {
   }
 
   bool stop() {
+    using std::chrono::seconds;
     sim_.note("stopping all nodes and clients");
     sim_.watching = false;
     core_.heal();
     for (const ProcessId process : sim_.processes) world_.stop(process);
-    if (!run_until(world_.now() + sim_.stop_patience)) return false;
+    const TimePoint start = world_.now();
+    const std::optional<Duration>& chosen = sim_.scenario.stop_timeout;
+    if (!wait_for_programs(start + chosen.value_or(sim_.stop_patience.value_or(seconds(1)))) ||
+        !check_stopped())
+      return false;
+    const Duration timeout = chosen.value_or(seconds(10));
+    if (!wait_for_programs(start + timeout)) return false;
     for (const ProcessId process : sim_.processes) {
       if (!world_.running(process)) continue;
+      sim_.note(fmt::format("{} did not stop within {}; killing it", world_.process_name(process),
+                            format_duration(timeout)));
+      world_.terminate(process);
+    }
+    sim_.stopped_at = world_.now();
+    return !world_.failure();
+  }
+
+  // The simulation interrupts the world when the last program ends.
+  bool wait_for_programs(TimePoint until) {
+    while (sim_.any_running()) {
+      if (!run_until(until)) return false;
+      if (world_.now() >= until) break;
+    }
+    return true;
+  }
+
+  // Existing programs may take longer, unless the world has set a time.
+  bool check_stopped() {
+    for (const ProcessId process : sim_.processes) {
+      if (!world_.running(process)) continue;
+      if (!sim_.stop_patience && sim_.output.is_existing_program(process)) continue;
       sim_.fail("clean_stop",
                 fmt::format("{} did not stop when asked to\n{}", world_.process_name(process),
                             world_.task_tree()),
@@ -153,18 +182,13 @@ class Run {
   FaultPlan plan_;                // of the first seed; only set if the run is reseeded
 };
 
-std::string_view first_line(std::string_view text) { return text.substr(0, text.find('\n')); }
-
 RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                      RunObserver* watcher, const std::optional<Reseed>& reseed) {
   Simulation::Impl simulation(world, scenario, seed, watcher);
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
   Run(simulation, reseed).all_phases();
-  if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging()) {
-    const std::string_view detail = first_line(failure->detail);
-    simulation.note(
-        fmt::format("`{}` failed{}{}", failure->rule, detail.empty() ? "" : ": ", detail));
-  }
+  if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging())
+    simulation.note(failure_note(*failure));
   return simulation.result();
 }
 

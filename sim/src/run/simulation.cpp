@@ -10,6 +10,7 @@
 
 namespace piccolo::sim {
 
+const Scenario& Simulation::scenario() const noexcept { return impl_.scenario; }
 const Parameters& Simulation::parameters() const noexcept { return impl_.scenario.parameters; }
 Duration Simulation::duration() const noexcept { return *impl_.scenario.duration; }
 const Random& Simulation::random() const noexcept { return impl_.random; }
@@ -83,6 +84,7 @@ void Simulation::eventually(std::string name, Duration within, Condition comes_t
   PICCOLO_ASSERT(comes_true != nullptr, "an invariant needs a condition");
   PICCOLO_ASSERT(within.count() > 0, "an `eventually` condition needs a time limit above 0");
   impl_.claim_name(name);
+  within = impl_.scenario.recovery_timeout.value_or(within);
   impl_.eventuals.push_back({std::move(name), within, std::move(comes_true), std::move(state)});
 }
 
@@ -105,6 +107,10 @@ void Simulation::limit_sockets(ProcessId process, std::size_t most) {
       [&of, process, most] {
         return fmt::format("it holds {} sockets, more than {}", of.open_sockets(process), most);
       });
+}
+
+void Simulation::precondition(std::string invariant) {
+  impl_.preconditions.push_back(std::move(invariant));
 }
 
 void Simulation::violated(std::string_view invariant, std::string detail) {

@@ -3,11 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
+#include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "run/core_liveness.hpp"
 #include "run/network_shape.hpp"
+#include "run/numbered_hosts.hpp"
+#include "run/repro_invariant.hpp"
 #include "run/world_names.hpp"
 
 namespace piccolo::sim {
@@ -49,6 +53,11 @@ std::optional<std::string> Simulation::Impl::build() {
   description.build(face);
   if (refusal) return refusal;
   world();
+  if (scenario.hosts > 0) {
+    const auto left_out = fit_numbered_hosts(scenario, scene());
+    if (!left_out) return left_out.error();
+    for (const std::string& text : *left_out) warn(text, false);
+  }
   if (auto complaint = apply_links()) return complaint;
   auto stay_broken = parse_broken(*this);
   if (!stay_broken) return stay_broken.error();
@@ -95,6 +104,7 @@ World& Simulation::Impl::world() {
   if (the_world) return *the_world;
   if (scenario.link) options.link = *scenario.link;
   if (scenario.order) options.ready_order = *scenario.order;
+  if (scenario.file_system) options.file_system = scenario.file_system;
   options.events_max = scenario.events_max;
   options.buggify_ppm = scenario.buggify ? site_on_ppm : 0;
   if (is_logging()) options.log_level = watcher->level();
@@ -186,8 +196,27 @@ void Simulation::Impl::fault_ended(const Fault& fault) {
   if (is_logging()) watcher->fault_ended(fault, scene());
 }
 
+void Simulation::Impl::program_printed(ProcessId process, std::string_view line) {
+  output.printed(process, line, the_world->now());
+  if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
+}
+
+// A program that was asked to stop may end in any way.
+void Simulation::Impl::program_exited(ProcessId process, int code) {
+  if (watching) output.exited(process, code, *the_world, seed);
+}
+
+void Simulation::Impl::failed() { events_before_failure = the_world->trace().count(); }
+
+bool Simulation::Impl::any_running() const {
+  return std::ranges::any_of(processes, [this](ProcessId id) { return the_world->running(id); });
+}
+
 void Simulation::Impl::settled() {
-  if (!watching) return;
+  if (!watching) {
+    if (!stopped_at && !any_running()) the_world->interrupt();
+    return;
+  }
   check_invariants();
   for (Sometimes& possibility : possibilities) {
     if (!possibility.seen && possibility.condition) possibility.seen = possibility.condition();
@@ -220,8 +249,9 @@ RunResult Simulation::Impl::result() const {
   result.trace_hash = the_world->trace().hash();
   RunTotals& totals = result.totals;
   totals.runs = 1;
-  totals.events = the_world->events();
-  totals.virtual_time = the_world->now().time_since_epoch();
+  totals.events = the_world->trace().count();
+  const TimePoint now = the_world->now();
+  totals.virtual_time = (the_world->failure() ? now : stopped_at.value_or(now)).time_since_epoch();
   totals.faults = the_world->fault_counts();
   totals.fingerprint = mix(seed, result.trace_hash);
   for (const Counter& counter : counters)
@@ -233,6 +263,7 @@ RunResult Simulation::Impl::result() const {
     totals.sites.push_back({site, count.passed, count.fired});
   }
   totals.warnings = warnings;
+  std::ranges::move(output.warnings(), std::back_inserter(totals.warnings));
   if (used_storage && !scenario.storage) {
     totals.warnings.push_back(
         {"programs used files, but the world does not set `storage`, so disks "
@@ -250,11 +281,18 @@ RunResult Simulation::Impl::result() const {
   }
   if (!used_network && !used_storage)
     totals.warnings.push_back({"no program sent a packet", 1, true});
-  if (const auto& failure = the_world->failure()) {
-    result.violation =
-        Violation{failure->rule, failure->detail, failure->at.time_since_epoch(), liveness};
-  }
+  if (const auto& failure = the_world->failure()) add_violation(*failure, result);
   return result;
+}
+
+void Simulation::Impl::add_violation(const WorldFailure& failure, RunResult& to) const {
+  to.violation = Violation{failure.rule, failure.detail + output.last_lines(*the_world),
+                           failure.at.time_since_epoch(), liveness, one_line(failure.cause)};
+  if (events_before_failure > 0) to.violation->event = events_before_failure - 1;
+  if (scenario.repro) to.violation->invariant = invariant_in(*scenario.repro, *to.violation);
+  to.is_precondition = std::ranges::count(preconditions, failure.rule) > 0;
+  to.posix_only_losses = the_world->posix_only_losses();
+  to.program_files = output.files();
 }
 
 }  // namespace piccolo::sim

@@ -15,6 +15,7 @@
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "run/program_output.hpp"
 #include "run/run_observer.hpp"
 
 namespace piccolo::sim {
@@ -96,14 +97,20 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void misused(ProcessId process, std::string_view what) override;
   void scope_not_joined(ProcessId process, std::string_view what) override;
   void reached(ProcessId process, std::string_view name) override;
+  void program_started(ProcessId process) override { output.started(process); }
+  void program_loaded(ProcessId, std::string_view path) override { output.loaded(path); }
+  void program_printed(ProcessId process, std::string_view line) override;
+  void program_exited(ProcessId process, int code) override;
+  void failed() override;
   void settled() override;
+  bool any_running() const;
 
   void fault_began(const Fault& fault, TimePoint until) override;
   void fault_ended(const Fault& fault) override;
 
   Simulation face{*this};  // the interface for `build` and the code of the world
   const WorldDescription& description;
-  const Scenario scenario;  // `settled`: with parameters and duration
+  Scenario scenario;  // `settled`: with parameters and duration
   const std::uint64_t seed;
   RunObserver* const watcher;
   const Random random;
@@ -124,13 +131,17 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<std::function<void()>> heal_actions;
   std::vector<Counter> counters;
   std::optional<std::size_t> core_min;
-  std::optional<std::set<HostId>> core;  // if only some hosts recover
-  std::vector<InjectedFault> unhealed;   // on the other hosts
-  std::optional<std::string> refusal;    // set by `Simulation::refuse`
-  FaultPlan listed;                      // by the scenario
-  std::vector<BrokenHost> broken;        // listed by the scenario
-  std::vector<PauseSpan> pauses;         // by faults that have begun
-  Duration stop_patience = std::chrono::seconds(1);
+  std::optional<std::set<HostId>> core;   // if only some hosts recover
+  std::vector<InjectedFault> unhealed;    // on the other hosts
+  std::optional<std::string> refusal;     // set by `Simulation::refuse`
+  FaultPlan listed;                       // by the scenario
+  std::vector<BrokenHost> broken;         // listed by the scenario
+  std::vector<PauseSpan> pauses;          // by faults that have begun
+  std::optional<Duration> stop_patience;  // set by the world
+  std::optional<TimePoint> stopped_at;    // when the last program had ended
+  std::vector<std::string> preconditions;
+  ProgramOutput output;
+  std::uint64_t events_before_failure = 0;
   bool healed = false;
   bool watching = true;   // check invariants; false after all programs were asked to stop
   bool liveness = false;  // whether the failure was one of liveness
@@ -143,6 +154,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void check_invariants();
   void check_eventuals();
   std::optional<std::string> apply_links();
+  void add_violation(const WorldFailure& failure, RunResult& to) const;
 };
 
 }  // namespace piccolo::sim

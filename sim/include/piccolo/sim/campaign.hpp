@@ -107,7 +107,8 @@ struct CampaignOptions {
 };
 
 // Throws the exception that `run_world` throws for one of the seeds. From a worker process it
-// arrives as a `std::runtime_error` or `std::invalid_argument` with the same text.
+// arrives as a `std::runtime_error` or `std::invalid_argument` with the same text. Throws
+// `SetupError` if a seed fails a `Simulation::precondition` even without faults.
 CampaignResult run_campaign(const WorldDescription& world, const Scenario& scenario,
                             const CampaignOptions& options);
 

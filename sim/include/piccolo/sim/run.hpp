@@ -32,6 +32,8 @@ struct Application {
   // Words that you have taken from `argv`, and that must come before each command. Reports print
   // them in the commands that repeat a run.
   std::vector<std::string> first_words;
+  // The command that runs if the user names none. If set, options may also precede the command.
+  std::string default_command = {};
 };
 
 // Returns the exit code; docs/campaigns.md lists them. Prints results to standard output, and

@@ -3,6 +3,7 @@
 // The result of one run, and the totals of several runs. The result only depends on the world, the
 // scenario and the seed.
 
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -19,11 +20,19 @@ struct Violation {
   std::string detail;     // one or more lines: the state when it failed
   Duration at{0};         // virtual time since the start
   bool liveness = false;  // true: something did not happen in time
+  // Tells bugs with the same invariant apart. For the crash of an executable: program, signal and
+  // place. Mostly empty.
+  std::string cause = {};
+  std::optional<std::uint64_t> event = {};  // number of the last event before the failure
 };
 
-// The text by which failures are grouped: the invariant, and the first line of the detail with `#`
-// instead of numbers and times. So a bug has one signature on all hosts and ports, and at any time.
+// The text by which failures are grouped: the invariant and the cause. Without a cause, it has the
+// first line of the detail with `#` instead of numbers and times. So a bug has one signature on all
+// hosts and ports, and at any time.
 std::string signature(const Violation& violation);
+
+// Whether two variants of a run fail because of the same bug. Their details may differ.
+bool is_same_failure(const Violation& one, const Violation& other) noexcept;
 
 struct NamedCount {
   std::string name;
@@ -39,20 +48,34 @@ struct SiteCount {
   bool operator==(const SiteCount&) const = default;
 };
 
+// The last line that a program printed before it exited with an error.
+struct LastLine {
+  std::uint64_t seed = 0;
+  std::string text;
+  auto operator<=>(const LastLine&) const = default;
+};
+
 // A reason why a run tested less than it should.
 struct RunWarning {
   std::string text;        // one line
   std::uint64_t runs = 0;  // number of runs with this warning
   // Only relevant if all runs have it. For example, a program may end early in some runs.
   bool only_if_always = false;
+  // Only for a program that exited with an error: how often, and up to four last lines that differ
+  // in more than their numbers, from the lowest seeds.
+  std::uint64_t exits = 0;
+  std::vector<LastLine> last_lines = {};
+
+  // Adds a warning with the same text. The result does not depend on the order.
+  void add(const RunWarning& other);
   bool operator==(const RunWarning&) const = default;
 };
 
 // Statistics of one or more runs. Names are in the order in which they first appeared.
 struct RunTotals {
   std::uint64_t runs = 0;
-  std::uint64_t events = 0;
-  Duration virtual_time{0};
+  std::uint64_t events = 0;  // of the trace
+  Duration virtual_time{0};  // until the failure, or until the last program has ended
   FaultCounts faults;
   std::vector<NamedCount> counters;   // from `Simulation::counter`
   std::vector<NamedCount> sometimes;  // number of runs in which each condition was seen
@@ -71,6 +94,10 @@ struct RunResult {
   std::uint64_t trace_hash = 0;
   std::optional<Violation> violation;
   RunTotals totals;  // of this run
+  // The rest is only set for a violation.
+  bool is_precondition = false;                     // see `Simulation::precondition`
+  std::vector<std::string> posix_only_losses = {};  // see `World::posix_only_losses`
+  std::vector<std::string> program_files = {};      // see `Observer::program_loaded`
 };
 
 }  // namespace piccolo::sim

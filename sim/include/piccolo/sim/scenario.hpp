@@ -5,6 +5,7 @@
 // (docs/scenarios.md).
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -38,11 +39,34 @@ struct LinkRule {
   }
 };
 
+// An existing program, for a world with `runs_programs`.
+struct ProgramCommand {
+  std::string name;  // of its process; unique among all programs
+  std::string host;  // nodes can share one; a client has its own, with its name
+  // As a shell has split and expanded them: `NAME=value` assignments, the program, its arguments.
+  std::vector<std::string> words;
+
+  bool operator==(const ProgramCommand&) const = default;
+};
+
+struct Programs {
+  std::vector<ProgramCommand> nodes;
+  std::vector<ProgramCommand> clients;
+  std::string directory;  // in which they start; empty: the working directory
+  std::string path;       // their `PATH`
+
+  bool operator==(const Programs&) const = default;
+};
+
 // For a scenario that `shrink` wrote: the failure that it reproduces.
 struct Repro {
   std::uint64_t seed = 0;  // for everything that the scenario does not fix
   std::string invariant;   // that failed
   bool breaks = false;     // expected in regression tests: true if it must still fail
+  std::string cause = {};  // as in `Violation`
+  // Of the files that existing programs were loaded from, by their paths. Relative paths begin at
+  // `Programs::directory`.
+  std::map<std::string, std::string> digests = {};
 
   bool operator==(const Repro&) const = default;
 };
@@ -75,9 +99,17 @@ struct Scenario {
   bool layout_drawn = false;
   bool usual_kernels = false;  // true: Linux defaults; false: the seed chooses kernel settings
   bool buggify = true;         // enables the `buggify` probes
-  // A run with this many events fails as endless; 0 for no limit.
+  // A run fails as endless after this many iterations of the event loop; 0 for no limit.
   std::uint64_t events_max = 20'000'000;
   std::optional<Repro> repro;
+  // If not set, these three are left to the world.
+  std::optional<Duration> recovery_timeout;  // for all `eventually` conditions
+  std::optional<Duration> stop_timeout;      // see `Simulation::set_stop_patience`
+  std::optional<FileSystem> file_system;
+  // If not 0, `n1` to `nN` in faults and links also stand for the hosts of a world that has other
+  // names, or fewer hosts. Faults and links that cannot be placed are left out, with a warning.
+  std::uint32_t hosts = 0;
+  Programs programs;
 
   bool operator==(const Scenario&) const = default;
 };

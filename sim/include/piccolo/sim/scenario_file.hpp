@@ -25,9 +25,10 @@ struct LoadedScenario {
 // Larger files are rejected.
 inline constexpr std::size_t scenario_bytes_max = std::size_t{1} << 20U;
 
-// Reads a scenario for the one of `worlds` that it names. `source_name` is the file name for
-// messages; without directories and `.toml`, it is the scenario's name. Does not check whether the
-// hosts in faults and links exist: `complaint_about(world, scenario)` does.
+// Reads a scenario for the one of `worlds` that it names, or else for the first. `source_name` is
+// the file name for messages; without directories and `.toml`, it is the scenario's name, and its
+// programs start in its directory. Does not check whether the hosts in faults and links exist:
+// `complaint_about(world, scenario)` does.
 std::expected<LoadedScenario, std::string> parse_scenario(std::string_view text,
                                                           std::string_view source_name,
                                                           std::span<const WorldDescription> worlds);

@@ -36,6 +36,8 @@ using Condition = std::function<bool()>;
 // Returns the state to print when an invariant fails. Called at most once. May be null.
 using State = std::function<std::string()>;
 
+struct Scenario;  // in scenario.hpp
+
 class Simulation {
  public:
   Simulation(const Simulation&) = delete;
@@ -43,6 +45,7 @@ class Simulation {
 
   // ---- settings of this run ----
 
+  const Scenario& scenario() const noexcept;
   const Parameters& parameters() const noexcept;
   Duration duration() const noexcept;  // of the fault phase
   // Use it for all random choices in `build`. It depends only on the seed.
@@ -94,6 +97,7 @@ class Simulation {
   void always(std::string name, Condition holds, State state = nullptr);
   void never(std::string name, Condition happens, State state = nullptr);
   // Must be true at some moment after the fault phase, at most `within` after its end.
+  // `Scenario::recovery_timeout` replaces `within`.
   void eventually(std::string name, Duration within, Condition comes_true, State state = nullptr);
   // Should be true in at least one run of a campaign; otherwise the campaign prints a warning.
   // Programs can also report it with `Probes::reached`; `happens` may then be null.
@@ -102,6 +106,10 @@ class Simulation {
   void at_end(std::string name, std::function<std::string()> complaint);
   // The process must not have more sockets than `most`: streams, listeners and datagram sockets.
   void limit_sockets(ProcessId process, std::size_t most);
+
+  // Declares that the set-up is wrong if this invariant fails even without faults. A campaign then
+  // stops with a `SetupError`.
+  void precondition(std::string invariant);
 
   // For observers: reports that an invariant has failed, with the state to print. The run ends.
   void violated(std::string_view invariant, std::string detail);
@@ -120,7 +128,10 @@ class Simulation {
   // How long the process has been paused since that time.
   Duration paused(ProcessId process, TimePoint since) const;
 
-  // The time that a program has to end after it is asked to stop. Default: one second.
+  // Each program must end within this time after it is asked to stop, or `clean_stop` fails.
+  // Without this call the time is one second, except that an existing program (`posix::executable`)
+  // gets ten seconds and is then killed, which is no failure. `Scenario::stop_timeout` replaces the
+  // times.
   void set_stop_patience(Duration patience) noexcept;
 
   // ---- output ----

@@ -26,6 +26,9 @@ struct WorldDescription {
   FaultSet faults = FaultSet::all();
   // The nodes keep files (`Env::storage`): seeds also choose disks and faults of disks.
   bool storage = false;
+  // `build` starts the commands in `Scenario::programs`: scenarios can list them, and the command
+  // line has `--node` and `--client`.
+  bool runs_programs = false;
 };
 
 }  // namespace piccolo::sim

@@ -74,7 +74,10 @@ std::string repro_toml(const ShrinkResult& result, std::string_view world, std::
   return fmt::format("# `{}` fails at {}{}{}\n", violation.invariant, format_duration(violation.at),
                      detail.empty() ? "" : ": ", detail) +
          origin(result, world) + sureness(result) + cut_short(result) +
-         fmt::format("# Run it: {} replay {}\n\n", program, shell_word(file)) +
+         fmt::format("# Run it: {} replay {}\n", program, shell_word(file)) +
+         (result.scenario.programs.nodes.empty()
+              ? "\n"
+              : "# That runs the commands below: trust this file as you would a script.\n\n") +
          to_toml(result.scenario, world);
 }
 

@@ -8,6 +8,7 @@
 #include "campaign/shrink/simpler_faults.hpp"
 #include "campaign/shrink/simpler_worlds.hpp"
 #include "campaign/shrink/trials.hpp"
+#include "run/repro_invariant.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -178,18 +179,19 @@ class Shrinker {
   ShrinkResult result() {
     constexpr unsigned others_tried = 20;
     std::ranges::sort(now_.plan, {}, [](const Fault& fault) { return fault.at; });
-    if (violation_.invariant == "crash") {
-      const RunResult crash = trials_.explain(now_.whole());
-      if (crash.violation) violation_ = *crash.violation;
-    }
     ShrinkResult result{now_.whole(), violation_, before_, size_now()};
+    if (violation_.invariant != "hang") {  // that would take as long again
+      RunResult last = trials_.explain(result.scenario);
+      if (last.violation) result.violation = std::move(*last.violation);
+      result.program_files = std::move(last.program_files);
+    }
     result.runs = trials_.runs();
     result.end = trials_.end();
     const Trials::Others others = trials_.try_others(result.scenario, others_tried);
     result.others = others.tried;
     result.others_broken = others.broken;
     result.wall_time = trials_.elapsed();
-    result.scenario.repro = Repro{origin_.seed, violation_.invariant, false};
+    result.scenario.repro = Repro{origin_.seed, violation_.invariant, false, violation_.cause};
     return result;
   }
 
@@ -217,7 +219,7 @@ std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
   if (!original.violation) {
     return std::unexpected(fmt::format("seed {} passes; use a seed that fails", seed));
   }
-  if (from && from->invariant != original.violation->invariant) {
+  if (from && from->invariant != invariant_in(*from, *original.violation)) {
     return std::unexpected(
         fmt::format("the run no longer fails `{}`, but `{}`; change the name in the file",
                     from->invariant, original.violation->invariant));

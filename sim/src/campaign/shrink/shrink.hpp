@@ -17,6 +17,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
@@ -76,12 +77,12 @@ struct ShrinkResult {
   // The number of other seeds that were tried with the scenario, and how many of them fail.
   unsigned others = 0;
   unsigned others_broken = 0;
+  std::vector<std::string> program_files = {};  // of the reduced run, as in `RunResult`
 };
 
-// A candidate counts as failing if it fails the invariant with the same name; for `crash`, the
-// place of the crash does not matter. Candidates that the world rejects count as passing. The error
-// is one line: the seed passes, or fails another invariant than the scenario's `repro`. Throws the
-// exceptions of `run_world`.
+// A candidate counts as failing if it has the same failure (`is_same_failure`). Candidates that the
+// world rejects count as passing. The error is one line: the seed passes, or fails another
+// invariant than the scenario's `repro`. Throws the exceptions of `run_world`.
 std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
                                                 const Scenario& scenario, std::uint64_t seed,
                                                 const ShrinkOptions& options = ShrinkOptions());

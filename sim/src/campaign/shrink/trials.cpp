@@ -55,8 +55,7 @@ std::string Trials::text_of(const Scenario& scenario) const {
 // A run that throws does not count: the scenario is not valid with this seed.
 bool Trials::breaks(const FinishedRun& run) const {
   const auto& violation = run.result.violation;
-  return !run.error && violation && violation->invariant == original_.violation->invariant &&
-         violation->liveness == original_.violation->liveness;
+  return !run.error && violation && is_same_failure(*violation, *original_.violation);
 }
 
 Trials::Verdict Trials::judge(const Outcome& outcome, std::optional<unsigned> guards_min) {

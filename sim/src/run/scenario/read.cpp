@@ -1,19 +1,23 @@
 // Reads the keys before the first section, and calls the readers of all sections.
 
+#include <algorithm>
 #include <array>
+#include <filesystem>
 
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "run/scenario/fault_keys.hpp"
 #include "run/scenario/link_keys.hpp"
+#include "run/scenario/program_keys.hpp"
 #include "run/scenario/repro_keys.hpp"
 #include "run/scenario/words.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-constexpr std::array<std::string_view, 5> sections{"parameters", "link", "links", "faults",
-                                                   "repro"};
+constexpr std::array<std::string_view, 7> sections{"parameters", "link", "links", "faults",
+                                                   "repro",      "node", "client"};
+constexpr std::int64_t numbered_hosts_max = 64;
 
 void read_heal(const ConfigValue& value, Scenario& scenario) {
   if (const auto choice = one_of(value, heal_names)) scenario.heal = static_cast<Heal>(*choice);
@@ -35,6 +39,16 @@ void read_order(const ConfigValue& value, Scenario& scenario) {
   }
 }
 
+template <std::optional<Duration> Scenario::* time>
+void read_time(const ConfigValue& value, Scenario& scenario) {
+  value.duration((scenario.*time).emplace(0), Duration(1), std::chrono::hours(24),
+                 "more than 0s, up to 24h");
+}
+
+void read_iterations_max(const ConfigValue& value, Scenario& scenario) {
+  value.integer(scenario.events_max, 0, INT64_MAX);
+}
+
 using TopKey = Key<Scenario>;
 
 constexpr std::array of_top{
@@ -45,15 +59,28 @@ constexpr std::array of_top{
            "one line", "", "description, printed by `scenario list`"},
     // Already read by `choose_world`.
     TopKey{"", "world", R"("piccolo")", [](const ConfigValue&, Scenario&) {}, "a name",
-           "the program's only world", "world to simulate"},
-    TopKey{"", "duration", R"("30s")",
+           "that of `--world`, or the first", "world to simulate"},
+    TopKey{"", "hosts", "5",
            [](const ConfigValue& value, Scenario& scenario) {
-             Duration chosen{0};
-             value.duration(chosen, Duration(1), std::chrono::hours(24), "more than 0s, up to 24h");
-             scenario.duration = chosen;
+             value.integer(scenario.hosts, 1, numbered_hosts_max);
            },
-           "a time up to 24h", "random, up to the world's",
+           "1 to 64", "", "faults and links are written for so many hosts, n1 to nN, of any world"},
+    TopKey{"", "duration", R"("30s")", read_time<&Scenario::duration>, "a time up to 24h",
+           "random, up to the world's",
            "virtual time during which faults occur, followed by a recovery phase"},
+    TopKey{"", "recovery_timeout", R"("2m")", read_time<&Scenario::recovery_timeout>,
+           "a time up to 24h", "the world's; 60s for `piccolo-run`",
+           "virtual time that the programs have to recover"},
+    TopKey{"", "stop_timeout", R"("30s")", read_time<&Scenario::stop_timeout>, "a time up to 24h",
+           "the world's; 10s for existing programs",
+           "virtual time that the programs have to stop at the end of a run"},
+    TopKey{"", "file_system", R"("posix")",
+           [](const ConfigValue& value, Scenario& scenario) {
+             const auto choice = one_of(value, file_system_names);
+             if (choice) scenario.file_system = static_cast<FileSystem>(*choice);
+           },
+           "ext4-xfs or posix", "ext4-xfs for existing programs, else posix",
+           "the states that a power loss can leave"},
     TopKey{"", "heal", R"("all")", read_heal, "drawn, all or core", "drawn",
            "hosts that recover after that: all, a core of them, or drawn (each seed chooses)"},
     TopKey{"", "layout", R"("named")",
@@ -75,12 +102,22 @@ constexpr std::array of_top{
     TopKey{"", "buggify", "true",
            [](const ConfigValue& value, Scenario& scenario) { value.boolean(scenario.buggify); },
            "true or false", "true", "enables the `buggify` probes in the programs under test"},
-    TopKey{"", "events_max", "20000000",
+    TopKey{"", "iterations_max", "20000000", read_iterations_max, "a count, 0 for no limit",
+           "20000000", "iterations of the event loop after which a run fails as endless"},
+    TopKey{"", "events_max", "20000000", read_iterations_max, "a count, 0 for no limit", "20000000",
+           "deprecated name of `iterations_max`"},
+    TopKey{"", "directory", R"("..")",
            [](const ConfigValue& value, Scenario& scenario) {
-             value.integer(scenario.events_max, 0, INT64_MAX);
+             if (const auto* const text = plain_text(value)) scenario.programs.directory = *text;
            },
-           "a count, 0 for no limit", "20000000",
-           "number of events after which a run fails as endless"},
+           "a path from the file's directory", "the file's directory",
+           "for `piccolo-run`: the directory in which the programs start"},
+    TopKey{"", "path", R"("/usr/bin:/bin")",
+           [](const ConfigValue& value, Scenario& scenario) {
+             if (const auto* const text = plain_text(value)) scenario.programs.path = *text;
+           },
+           "directories, separated by `:`", "your `PATH`",
+           "for `piccolo-run`: the `PATH` of the programs"},
 };
 
 // Not in `of_top`, because it needs the file name for the places of its lines.
@@ -134,27 +171,33 @@ void read_parameters(const TomlValue& section, const WorldDescription& world, Sc
   }
 }
 
+// A world that has a number of nodes gets one for each numbered host, as far as it allows.
+void set_nodes_to_hosts(const TomlValue& root, const WorldDescription& world, Scenario& scenario) {
+  const auto nodes = std::ranges::find(world.parameters, "nodes", &Parameter::name);
+  const TomlValue* const section = root.find("parameters");
+  if (scenario.hosts == 0 || nodes == world.parameters.end() ||
+      (section != nullptr && section->find("nodes") != nullptr))
+    return;
+  const std::int64_t count = std::clamp<std::int64_t>(scenario.hosts, nodes->min, nodes->max);
+  static_cast<void>(scenario.parameters.set("nodes", std::to_string(count)));
+}
+
 // ---- the whole file ----
 
 // Reports a problem and returns null if no valid world is named.
 const WorldDescription* choose_world(const TomlValue& root,
                                      std::span<const WorldDescription> worlds, Problems& problems) {
   const TomlValue* const named = root.find("world");
-  if (named == nullptr && worlds.size() == 1) return &worlds.front();
-  if (named == nullptr) {
-    std::vector<std::string_view> names;
-    for (const WorldDescription& world : worlds) names.push_back(world.name);
-    problems.report({}, fmt::format("there are several worlds; set the key `world`; {}",
-                                    suggestion("", names)));
-    return nullptr;
-  }
+  if (named == nullptr) return &worlds.front();
   const std::string example = '"' + worlds.front().name + '"';
   const ConfigValue value(*named, "world", example, problems);
   const std::string* const name = value.string();
   if (name == nullptr) return nullptr;
   const auto found = find_name(*name, worlds, &WorldDescription::name);
   if (found) return &worlds[*found];
-  value.report(fmt::format("unknown world `{}`; {}", printable(*name), found.error()));
+  value.report(
+      fmt::format("unknown world `{}`; {}", printable(*name),
+                  *name == "programs" ? "use `piccolo run` for this file" : found.error()));
   return nullptr;
 }
 
@@ -166,6 +209,7 @@ std::vector<KnownKey> known_keys(const WorldDescription* world) {
   known.insert(known.end(), link_end_keys().begin(), link_end_keys().end());
   known.insert(known.end(), fault_kind_keys().begin(), fault_kind_keys().end());
   known.insert(known.end(), repro_keys().begin(), repro_keys().end());
+  known.insert(known.end(), node_keys().begin(), node_keys().end());
   if (world == nullptr) return known;
   for (const Parameter& parameter : world->parameters) {
     known.push_back({"parameters", parameter.name});
@@ -183,6 +227,13 @@ void read_entry(const TomlValue& entry, const WorldDescription* world, Scenario&
     return;
   }
   if (entry.key == "repro") return read_repro(entry, scenario, reading);
+  if (entry.key == "node" || entry.key == "client") {
+    if (world == nullptr || world->runs_programs) return read_programs(entry, scenario, reading);
+    return reading.problems.report(
+        entry.key_at, fmt::format("the world `{}` runs no commands; use `piccolo run` for this "
+                                  "file, or remove `{}`",
+                                  world->name, entry.key));
+  }
   if (read_key(entry, top_keys(), scenario, reading.problems)) return;
   FaultTarget into{scenario, reading};
   if (read_key(entry, std::span(&broken_key, 1), into, reading.problems)) return;
@@ -199,6 +250,15 @@ void read_root(const TomlValue& root, const WorldDescription* world, Scenario& s
   for (const TomlValue& entry : root.items) read_entry(entry, world, scenario, reading);
   if (const auto* const link = root.find("link")) read_link(*link, scenario, reading);
   if (const auto* const links = root.find("links")) read_links(*links, scenario, reading);
+  if (world != nullptr) set_nodes_to_hosts(root, *world, scenario);
+  check_program_names(root, scenario, reading);
+}
+
+// Relative to the working directory instead of the file.
+void resolve_directory(Programs& programs, std::string_view source_name) {
+  if (programs.nodes.empty() && programs.clients.empty()) return;
+  const std::filesystem::path of_file = std::filesystem::path(source_name).parent_path();
+  programs.directory = programs.directory.empty() ? of_file : of_file / programs.directory;
 }
 
 std::string name_of(std::string_view source_name) {
@@ -225,6 +285,7 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   scenario.name = name_of(source_name);
   read_root(*root, world, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));
+  resolve_directory(scenario.programs, source_name);
   return LoadedScenario{world, std::move(scenario)};
 }
 
@@ -239,6 +300,8 @@ std::vector<ScenarioKey> scenario_keys() {
   add(link_end_keys());
   add(fault_keys());
   add(fault_kind_keys());
+  add(node_keys());
+  add(client_keys());
   add(repro_keys());
   return keys;
 }

@@ -33,6 +33,13 @@ void read_invariant(const ConfigValue& value, std::string& invariant) {
   invariant = *text;
 }
 
+void read_digests(const ConfigValue& value, Repro& repro) {
+  if (!value.value().is_section()) return value.wrong_type("a section");
+  for (const TomlValue& entry : value.value().items) {
+    if (const std::string* const text = plain_text(entry, value)) repro.digests[entry.key] = *text;
+  }
+}
+
 using ReproKey = Key<Repro>;
 
 constexpr std::array of_repro{
@@ -43,6 +50,14 @@ constexpr std::array of_repro{
     ReproKey{"repro", "invariant", R"("linearizable")",
              [](const ConfigValue& value, Repro& repro) { read_invariant(value, repro.invariant); },
              "a name", "", "invariant that failed when the file was written"},
+    ReproKey{"repro", "cause", R"("`server` aborted (SIGABRT) in main at server.cpp:9")",
+             [](const ConfigValue& value, Repro& repro) {
+               if (const std::string* const text = plain_text(value)) repro.cause = *text;
+             },
+             "one line", "", "for the crash of an executable: program, signal and place"},
+    ReproKey{"repro", "digests", R"({ server = "xxh3:0123456789abcdef" })", read_digests,
+             "a section of paths and digests", "",
+             "the files of the programs when the file was written"},
     ReproKey{"repro", "expect", R"("holds")",
              [](const ConfigValue& value, Repro& repro) {
                if (const auto choice = one_of(value, expectation_names))

@@ -14,6 +14,8 @@ inline constexpr std::array<std::string_view, 2> layout_names{"named", "drawn"};
 inline constexpr std::array<std::string_view, 2> kernel_names{"drawn", "usual"};
 // For `Repro::breaks`: the second word means true.
 inline constexpr std::array<std::string_view, 2> expectation_names{"holds", "breaks"};
+// In the order of `FileSystem`.
+inline constexpr std::array<std::string_view, 2> file_system_names{"ext4-xfs", "posix"};
 // In the order of `LatencyModel::Shape`.
 inline constexpr std::array<std::string_view, 4> shape_names{"constant", "uniform", "exponential",
                                                              "long-tailed"};

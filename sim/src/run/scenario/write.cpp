@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "piccolo/config/quantities.hpp"
+#include "run/scenario/command_text.hpp"
 #include "run/scenario/fault_keys.hpp"
 #include "run/scenario/link_keys.hpp"
 #include "run/scenario/words.hpp"
@@ -50,14 +51,45 @@ void write_lines(Writer& out, std::string_view key, const std::vector<ListedFaul
 void write_top(Writer& out, const Scenario& scenario, std::string_view world) {
   if (!scenario.about.empty()) out.line("about", toml_string(scenario.about));
   out.line("world", toml_string(world));
+  if (scenario.hosts > 0) out.line("hosts", std::to_string(scenario.hosts));
   if (scenario.duration) out.line("duration", toml_string(*scenario.duration));
+  if (scenario.recovery_timeout)
+    out.line("recovery_timeout", toml_string(*scenario.recovery_timeout));
+  if (scenario.stop_timeout) out.line("stop_timeout", toml_string(*scenario.stop_timeout));
+  if (scenario.file_system) {
+    out.line("file_system",
+             toml_string(file_system_names[static_cast<std::size_t>(*scenario.file_system)]));
+  }
   out.line("heal", toml_string(heal_names[static_cast<std::size_t>(scenario.heal)]));
   if (!scenario.broken.empty()) write_lines(out, "broken", scenario.broken);
   if (scenario.layout_drawn) out.line("layout", toml_string(layout_names[1]));
   if (scenario.usual_kernels) out.line("kernels", toml_string(kernel_names[1]));
   out.line("order", toml_string(scenario.order ? ready_order_name(*scenario.order) : mixed_order));
   out.line("buggify", scenario.buggify ? "true" : "false");
-  out.line("events_max", std::to_string(scenario.events_max));
+  out.line("iterations_max", std::to_string(scenario.events_max));
+}
+
+// A bare key if possible.
+std::string toml_key(std::string_view key) {
+  constexpr std::string_view bare =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
+  const bool is_bare = !key.empty() && key.find_first_not_of(bare) == std::string_view::npos;
+  return is_bare ? std::string(key) : toml_string(key);
+}
+
+// Begins with keys that precede all sections.
+void write_programs(Writer& out, const Programs& programs) {
+  if (!programs.directory.empty()) out.line("directory", toml_string(programs.directory));
+  if (!programs.path.empty()) out.line("path", toml_string(programs.path));
+  for (const ProgramCommand& node : programs.nodes) {
+    out.section(fmt::format("[node.{}]", toml_key(node.name)));
+    if (node.host != node.name) out.line("on", toml_string(node.host));
+    out.line("run", toml_string(join_command(node.words)));
+  }
+  for (const ProgramCommand& client : programs.clients) {
+    out.section(fmt::format("[client.{}]", toml_key(client.name)));
+    out.line("run", toml_string(join_command(client.words)));
+  }
 }
 
 void write_parameters(Writer& out, const Parameters& parameters) {
@@ -135,7 +167,10 @@ void write_repro(Writer& out, const Repro& repro) {
   const std::string seed = std::to_string(repro.seed);
   out.line("seed", repro.seed > INT64_MAX ? toml_string(seed) : seed);
   out.line("invariant", toml_string(repro.invariant));
+  if (!repro.cause.empty()) out.line("cause", toml_string(repro.cause));
   if (repro.breaks) out.line("expect", toml_string(expectation_names[1]));
+  if (!repro.digests.empty()) out.section("[repro.digests]");
+  for (const auto& [path, digest] : repro.digests) out.line(toml_key(path), toml_string(digest));
 }
 
 void write_profile(Writer& out, FaultKind kind, const KindProfile& profile) {
@@ -163,6 +198,7 @@ void write_drawn(Writer& out, const Scenario& scenario) {
 std::string to_toml(const Scenario& scenario, std::string_view world) {
   Writer out;
   write_top(out, scenario, world);
+  write_programs(out, scenario.programs);
   write_parameters(out, scenario.parameters);
   write_links(out, scenario);
   if (scenario.listed) {

@@ -209,7 +209,11 @@ Json json_of(const Recording& recording, std::string_view replay) {
   Flows flows;
   Packets packets;
   for (const RecordedPacket& packet : recording.packets) packets.add(packet, flows);
-  const TimePoint end = recording.events.empty() ? TimePoint{} : recording.events.back().at;
+  // Later events are timers of kernels whose programs have ended.
+  TimePoint end(recording.result.totals.virtual_time);
+  if (!recording.packets.empty()) end = std::max(end, recording.packets.back().view.at);
+  if (!recording.lines.empty()) end = std::max(end, recording.lines.back().at);
+  end = std::min(end, recording.events.empty() ? TimePoint{} : recording.events.back().at);
   return {{"world", recording.world},
           {"seed", std::to_string(recording.result.seed)},
           {"hash", fmt::format("{:016x}", recording.result.trace_hash)},

@@ -1,0 +1,64 @@
+#include "command/default_command.hpp"
+
+#include <algorithm>
+
+namespace piccolo::sim {
+namespace {
+
+std::vector<const CLI::App*> commands_of(const CLI::App& app) {
+  return app.get_subcommands([](const CLI::App*) { return true; });
+}
+
+const CLI::App* command_named(const CLI::App& app, const std::string& name) {
+  const auto commands = commands_of(app);
+  const auto found = std::ranges::find(commands, name, &CLI::App::get_name);
+  return found == commands.end() ? nullptr : *found;
+}
+
+// An unknown option is taken to have a value, so that it is reported instead of the value.
+bool is_followed_by_value(const CLI::App& app, const std::string& option, const std::string& next) {
+  if (option.contains('=')) return false;
+  for (const CLI::App* const command : commands_of(app)) {
+    if (const CLI::Option* const known = command->get_option_no_throw(option))
+      return known->get_items_expected_max() > 0;
+  }
+  return command_named(app, next) == nullptr;
+}
+
+// The index of the first word from `from` on that is neither an option nor its value.
+std::size_t first_positional(const CLI::App& app, const std::vector<std::string>& arguments,
+                             std::size_t from) {
+  while (from < arguments.size() && arguments[from].starts_with('-')) {
+    const bool has_value = from + 1 < arguments.size() &&
+                           is_followed_by_value(app, arguments[from], arguments[from + 1]);
+    from += has_value ? 2 : 1;
+  }
+  return from;
+}
+
+}  // namespace
+
+std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std::string> arguments,
+                                            const std::string& by_default) {
+  const auto at = [&arguments](std::size_t index) {
+    return arguments.begin() + static_cast<std::ptrdiff_t>(index);
+  };
+  if (std::find(at(1), arguments.end(), "--version") != arguments.end())
+    return {arguments.front(), "--version"};
+  if (arguments.size() == 2 && app.get_option_no_throw(arguments[1]) != nullptr) return arguments;
+  if (first_positional(app, arguments, 1) == arguments.size()) {
+    arguments.insert(at(1), by_default);
+    return arguments;
+  }
+  // `scenario check` is two words.
+  const CLI::App* parent = &app;
+  for (std::size_t place = 1; parent != nullptr && !commands_of(*parent).empty(); ++place) {
+    const std::size_t found = first_positional(app, arguments, place);
+    if (found == arguments.size()) break;
+    std::rotate(at(place), at(found), at(found + 1));
+    parent = command_named(*parent, arguments[place]);
+  }
+  return arguments;
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,16 @@
+#pragma once
+
+// For programs with a default command: lets options stand anywhere on the command line.
+
+#include <CLI/CLI.hpp>
+#include <string>
+#include <vector>
+
+namespace piccolo::sim {
+
+// Moves the name of the command before all options, or puts `by_default` there if there is none.
+// `arguments` begins with the name of the program.
+std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std::string> arguments,
+                                            const std::string& by_default);
+
+}  // namespace piccolo::sim

@@ -1,0 +1,108 @@
+#include "command/program_flags.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <set>
+#include <sstream>
+
+#include "campaign/shell_word.hpp"
+#include "piccolo/sim/usage.hpp"
+#include "run/scenario/command_text.hpp"
+#include "run/scenario/program_keys.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+std::vector<std::string> command_words(std::string_view option, const std::string& text) {
+  auto words = split_command(text);
+  if (!words) throw UsageError(fmt::format("{}: {}", option, words.error()));
+  return std::move(*words);
+}
+
+std::vector<ProgramCommand> nodes_in(const std::vector<std::string>& values) {
+  std::vector<ProgramCommand> nodes;
+  for (const std::string& value : values) {
+    const std::size_t equals = value.find('=');
+    const std::string host = value.substr(0, equals);
+    if (equals == std::string::npos || !is_program_name(host)) {
+      throw UsageError(fmt::format("--node: name the host, without spaces: `--node {}`",
+                                   shell_word("db=" + value.substr(equals == 0 ? 1 : 0))));
+    }
+    nodes.push_back({host, host, command_words("--node", value.substr(equals + 1))});
+  }
+  return nodes;
+}
+
+// The first program of a host has its name. The others are `db-2`, `db-3`, and clients `c1`, `c2`;
+// names that the user has given to a host are skipped.
+void give_names(Programs& programs, bool to_nodes, bool to_clients) {
+  std::set<std::string> taken;
+  for (const ProgramCommand& node : programs.nodes) taken.insert({node.host, node.name});
+  const auto next_free = [&taken](const std::string& prefix, unsigned number) {
+    while (!taken.insert(prefix + std::to_string(number)).second) ++number;
+    return prefix + std::to_string(number);
+  };
+  std::set<std::string> hosts;
+  for (ProgramCommand& node : programs.nodes) {
+    if (to_nodes && !hosts.insert(node.host).second) node.name = next_free(node.host + "-", 2);
+  }
+  for (ProgramCommand& client : programs.clients) {
+    if (to_clients || !taken.insert(client.name).second) client.name = next_free("c", 1);
+    client.host = client.name;
+  }
+}
+
+// The directories of `PATH` that exist, each once, and then those that servers are installed in.
+std::string search_path() {
+  const char* const own = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): only one thread
+  std::istringstream all((own != nullptr ? own + std::string(":") : "") +
+                         "/usr/local/bin:/usr/bin:/bin:/usr/sbin");
+  std::vector<std::string> directories;
+  for (std::string each; std::getline(all, each, ':');) {
+    if (each.empty()) each = ".";
+    std::error_code ignored;
+    if (std::filesystem::is_directory(each, ignored) && std::ranges::count(directories, each) == 0)
+      directories.push_back(each);
+  }
+  return fmt::format("{}", fmt::join(directories, ":"));
+}
+
+}  // namespace
+
+bool any_runs_programs(std::span<const WorldDescription> worlds) noexcept {
+  return std::ranges::any_of(worlds, &WorldDescription::runs_programs);
+}
+
+void add_program_flags(CLI::App& command, ProgramFlags& flags, const std::string& group) {
+  const auto add = [&](const char* name, std::vector<std::string>& values, const char* type,
+                       const char* about) {
+    command.add_option(name, values, about)
+        ->type_name(type)
+        ->default_str("none")
+        ->allow_extra_args(false)
+        ->group(group);
+  };
+  add("--node", flags.nodes, "NAME=COMMAND",
+      "Program under test, on a host with this name; repeatable, also for the same host");
+  add("--client", flags.clients, "COMMAND",
+      "Program that must exit with 0 after the faults have ended, and fails the seed by printing "
+      "`@fail NAME: text`; repeatable");
+}
+
+void set_programs(const ProgramFlags& flags, Programs& programs) {
+  const bool has_nodes = !flags.nodes.empty();
+  const bool has_clients = !flags.clients.empty();
+  if (has_nodes) programs.nodes = nodes_in(flags.nodes);
+  if (has_clients) programs.clients.clear();
+  for (const std::string& text : flags.clients)
+    programs.clients.push_back({{}, {}, command_words("--client", text)});
+  give_names(programs, has_nodes, has_clients);
+  if (has_nodes || has_clients) programs.directory.clear();
+  if (has_nodes || has_clients || programs.path.empty()) programs.path = search_path();
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,100 @@
+#include "run/program_output.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+constexpr std::size_t lines_per_program = 8;
+constexpr std::size_t programs_shown = 8;
+constexpr std::size_t line_characters_max = 300;
+constexpr std::size_t program_files_max = 256;
+
+}  // namespace
+
+void ProgramOutput::loaded(std::string_view path) {
+  if (files_.size() < program_files_max && !files_.contains(path)) files_.emplace(path);
+}
+
+void ProgramOutput::printed(ProcessId process, std::string_view line, TimePoint now) {
+  constexpr std::size_t utf8_bytes_max = 4;
+  line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
+  if (line.empty()) return;
+  line = line.substr(0, utf8_bytes_max * (line_characters_max + 1));
+  Program& program = programs_[process];
+  program.is_silent = false;
+  program.last_active = now;
+  std::deque<Line>& lines = program.lines;
+  if (!lines.empty() && lines.back().text == line) {
+    lines.back().at = now;
+    ++lines.back().times;
+    return;
+  }
+  if (lines.size() == lines_per_program) lines.pop_front();
+  lines.push_back({now, std::string(line)});
+}
+
+void ProgramOutput::exited(ProcessId process, int code, const World& world, std::uint64_t seed) {
+  Program& program = programs_[process];
+  program.last_exit = Exit{world.now(), code};
+  program.last_active = world.now();
+  if (code == 0) return;
+  RunWarning once;
+  once.exits = 1;
+  if (!program.is_silent)
+    once.last_lines.push_back({seed, printable(program.lines.back().text, line_characters_max)});
+  const auto [found, is_new] = program.errors.try_emplace(code);
+  RunWarning& warning = found->second;
+  if (is_new) {
+    warning.text = fmt::format("{} ended with exit code {}", world.process_name(process), code);
+    warning.runs = 1;
+  }
+  warning.add(once);
+}
+
+std::string ProgramOutput::describe(const std::string& name, const Program& program) {
+  std::string exit;
+  if (program.last_exit && program.last_exit->code != 0) {
+    exit = fmt::format(" (exit code {} at {} s)", program.last_exit->code,
+                       format_seconds(program.last_exit->at.time_since_epoch()));
+  }
+  if (program.lines.empty())
+    return exit.empty() ? "" : fmt::format("\n{} printed nothing{}", name, exit);
+  std::string text = fmt::format("\nlast lines of {}{}:", name, exit);
+  for (const Line& line : program.lines) {
+    std::string shown = line.text;
+    std::ranges::replace(shown, '\t', ' ');
+    text += fmt::format("\n{:>12}  {}", format_seconds(line.at.time_since_epoch()),
+                        printable(shown, line_characters_max));
+    if (line.times > 1) text += fmt::format(" ({} times)", line.times);
+  }
+  return text;
+}
+
+// The program that was active last comes first: most often, it is the one that has failed.
+std::string ProgramOutput::last_lines(const World& world) const {
+  std::vector<std::pair<Duration, ProcessId>> order;
+  order.reserve(programs_.size());
+  for (const auto& [process, program] : programs_)
+    order.emplace_back(world.now() - program.last_active, process);
+  std::ranges::sort(order);
+  if (order.size() > programs_shown) order.resize(programs_shown);
+  std::string text;
+  for (const auto& [idle, process] : order)
+    text += describe(world.process_name(process), programs_.at(process));
+  return text;
+}
+
+std::vector<RunWarning> ProgramOutput::warnings() const {
+  std::vector<RunWarning> all;
+  for (const auto& [process, program] : programs_) {
+    for (const auto& [code, warning] : program.errors) all.push_back(warning);
+  }
+  return all;
+}
+
+}  // namespace piccolo::sim

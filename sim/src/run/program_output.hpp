@@ -1,0 +1,57 @@
+#pragma once
+
+// What the existing programs of a run have printed, and how they exited. Its memory is bounded.
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/net_sim/world.hpp"
+#include "piccolo/sim/run_result.hpp"
+
+namespace piccolo::sim {
+
+class ProgramOutput {
+ public:
+  // The events of `Observer`.
+  void started(ProcessId process) { programs_[process].is_silent = true; }
+  void loaded(std::string_view path);
+  void printed(ProcessId process, std::string_view line, TimePoint now);
+  void exited(ProcessId process, int code, const World& world, std::uint64_t seed);
+
+  bool is_existing_program(ProcessId process) const { return programs_.contains(process); }
+  // For the detail of a violation: the last lines of each program, each after a newline.
+  std::string last_lines(const World& world) const;
+  // One for each program and exit code other than 0.
+  std::vector<RunWarning> warnings() const;
+  std::vector<std::string> files() const { return {files_.begin(), files_.end()}; }
+
+ private:
+  struct Line {
+    TimePoint at;
+    std::string text;
+    std::uint64_t times = 1;  // in a row; `at` is the last
+  };
+  struct Exit {
+    TimePoint at;
+    int code = 0;
+  };
+  struct Program {
+    std::deque<Line> lines;
+    bool is_silent = true;  // since its last start
+    std::optional<Exit> last_exit;
+    TimePoint last_active;
+    std::map<int, RunWarning> errors;  // by exit code
+  };
+
+  static std::string describe(const std::string& name, const Program& program);
+
+  std::map<ProcessId, Program> programs_;
+  std::set<std::string, std::less<>> files_;
+};
+
+}  // namespace piccolo::sim

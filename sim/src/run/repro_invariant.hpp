@@ -1,0 +1,20 @@
+#pragma once
+
+// Repro files of version 0.1 call the crash of an executable `exception`. Tests compare the
+// invariant of a run with that of its file, so the runs of such a file keep that name.
+
+#include <string>
+
+#include "piccolo/sim/run_result.hpp"
+#include "piccolo/sim/scenario.hpp"
+
+namespace piccolo::sim {
+
+// The name that the file has, or would have, for the invariant of this violation.
+inline std::string invariant_in(const Repro& repro, const Violation& violation) {
+  const bool is_crash_of_executable = violation.invariant == "crash" && !violation.cause.empty();
+  return is_crash_of_executable && repro.invariant == "exception" ? repro.invariant
+                                                                  : violation.invariant;
+}
+
+}  // namespace piccolo::sim
