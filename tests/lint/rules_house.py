@@ -26,7 +26,7 @@ _ROOMS = {
     "net_sim": {"core", "net_sim"},
     "sim": {"core", "config", "net_sim", "sim"},
     "posix": {"core", "net_sim", "posix"},
-    "posix/tool": {"core", "net_sim", "sim", "posix"},
+    "posix/tool": {"core", "config", "net_sim", "sim", "posix"},
     "node": {"core", "config", "node"},
     "node/raft": {"node/raft"},
     "node/store": {"core", "config", "node", "node/raft", "node/store"},

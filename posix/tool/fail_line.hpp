@@ -1,0 +1,23 @@
+#pragma once
+
+// The line with which a client fails a seed: `@fail NAME: text`.
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace piccolo::posix {
+
+// Both are safe to print, and cut off if they are long.
+struct FailLine {
+  std::string name;  // never empty
+  std::string text;
+};
+
+// Each line whose first word is `@fail` is one, so that a mistake in the rest hides no failure.
+std::optional<FailLine> parse_fail_line(std::string_view line);
+
+// Without spaces, tabs and carriage returns at its ends.
+std::string_view without_blanks(std::string_view text) noexcept;
+
+}  // namespace piccolo::posix

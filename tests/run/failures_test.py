@@ -1,0 +1,121 @@
+"""What the report of a failure says."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+
+import support
+from support import main, piccolo
+from workspace import CALM, FEW, IDLE, RunTest
+
+SUBJECT = os.environ["SUBJECT"]
+# Two bugs: a restart in the first second, and the third start.
+TWO_BUGS = """#!/bin/sh
+echo x >> starts; n=$(wc -l < starts)
+if [ $n = 2 ] && [ $(date +%S) = 00 ]; then kill -SEGV $$; fi
+if [ $n = 3 ]; then kill -ABRT $$; fi
+exec sleep 1000
+"""
+
+
+class Crashes(RunTest):
+    def signatures(self, *words):
+        result = self.result(1, [*words, "--faults", "crash", "--seeds", "1..30", "--keep-going", "--shard", "none"])
+        return sorted(each["signature"] for each in result["failures"])
+
+    def test_a_crash_is_named_with_program_signal_and_place(self):
+        self.expect(1, ["--node", f"a={SUBJECT} crash", *CALM, *FEW], "seed 1 failed `crash` at ",
+                    "a: `posix_subject` crashed with SIGSEGV at address 0x0 in crash at subject.cpp:")
+        self.expect(1, ["--node", f"a={SUBJECT} abort", *CALM, *FEW],
+                    "a: `posix_subject` aborted (SIGABRT) in main at subject.cpp:")
+
+    def test_one_bug_is_one_group_on_all_hosts(self):
+        self.write("node", "#!/bin/sh\n[ -e started ] && kill -ABRT $$\n: > started; exec sleep 1000\n")
+        found = self.signatures("--node", "left=./node", "--node", "right=./node")
+        self.assertEqual(len(found), 1, found)
+        self.assertRegex(found[0], r"^crash: `sh node` aborted \(SIGABRT\) in ")
+
+    def test_other_programs_signals_and_places_are_other_groups(self):
+        for name in ("one", "two"):
+            self.write(name, '#!/bin/sh\n[ -e started ] && eval "$1"\n: > started; exec sleep 1000\n')
+        for one, other in (("./one 'kill -ABRT $$'", "./two 'kill -ABRT $$'"),
+                           ("./one 'kill -ABRT $$'", "./one 'kill -SEGV $$'"),
+                           (f"./one 'exec {SUBJECT} crash'", f"""./one 'exec {SUBJECT} "stack overflow"'""")):
+            with self.subTest(other):
+                self.assertEqual(len(self.signatures("--node", "a=" + one, "--node", "b=" + other)), 2)
+
+    def test_shrink_keeps_the_same_crash(self):
+        self.write("node", TWO_BUGS)
+        words = ["--node", "a=./node", "--fault", "2s kill a, restart in 1s", "--fault", "5s kill a, restart in 1s"]
+        self.expect(1, [*words, "replay", "1"], "aborted (SIGABRT)")
+        self.expect(0, [*words, "shrink", "1", "-o", "repro.toml"], "no simpler run fails")
+        self.expect(1, ["replay", "repro.toml"], "aborted (SIGABRT)", "still fails `crash` at ")
+
+
+class Output(RunTest):
+    def test_a_failure_has_the_last_lines_of_all_programs(self):
+        output = self.expect(3, ["--node", "db=sh -c 'seq 100; echo listening on 127.0.0.1; exec sleep 1000'",
+                                 "--client", "sh -c 'echo connection refused >&2; exit 7'", *CALM, *FEW],
+                             "failed `c1 succeeds` at 63.000000 s: its last exit code was 7, after `connection refused`",
+                             "| last lines of c1 (exit code 7 at ", "| last lines of db:\n")
+        self.assertRegex(output, r"connection refused \(6\d times\)\n")
+        self.assertRegex(output, r"last lines of db:\n.*  94\n(.*\n){6}.*  listening on 127.0.0.1\n")
+
+    def test_so_has_a_hang(self):
+        self.expect(3, ["--node", "a=sh -c 'echo spinning; while :; do :; done'", "--seeds", "1..1",
+                        "--seed-patience", "2s"], "failed `hang`", "spinning\n")
+
+    def test_the_lines_stay_text_of_bounded_size(self):
+        self.write("client", "#!/bin/sh\nprintf '\\033[2J\\377%0100000d\\n@fail a\\033b: %0100000d\\n' 0 0\n")
+        output = self.expect(1, [*IDLE, "--client", "./client", *CALM, "--seeds", "1..1"], "failed `a\\x1bb`")
+        self.assertNotIn("\033", output)
+        self.assertLess(len(output), 4000)
+
+
+class TimeAndEvents(RunTest):
+    FAILING = [*IDLE, "--client", "sh -c 'sleep 1; : > file; echo @fail x: y'", "replay", "1", *CALM]
+
+    def test_virtual_time_ends_with_the_programs(self):
+        result = self.result(0, ["--node", "web=python3 -m http.server 80", "--client", "curl -s web", *CALM,
+                                 "replay", "1", "--recovery-timeout", "30s"])
+        log = self.expect(0, ["--node", "web=python3 -m http.server 80", "--client", "curl -s web", *CALM,
+                              "replay", "1", "--recovery-timeout", "30s"], "accepted")
+        last_end = re.findall(r"^ *([0-9.]+) .* process ended$", log, re.MULTILINE)[-1]
+        self.assertEqual(result["virtual_ns"] // 1000, int(last_end.replace(".", "")))
+
+    def test_summary_trace_and_break_count_the_same_events(self):
+        result = self.result(1, [*self.FAILING, "--jsonl", "trace"])
+        with open("trace") as trace:
+            numbers = [each["number"] for each in map(json.loads, trace) if each["type"] == "event"]
+        self.assertEqual(result["events"], len(numbers))
+        self.assertIn(result["violation"]["event"], numbers)
+        self.expect(1, self.FAILING, f"  after event {result['violation']['event']};")
+        self.expect(-signal.SIGTRAP, [*self.FAILING, "--break", str(result["events"] - 1)], "process started")
+        self.expect(2, [*self.FAILING, "--break", str(result["events"])], "the run has no event")
+
+    def test_break_failure_stops_at_the_failure(self):
+        done = piccolo(*self.FAILING, "--break", "failure")
+        self.assertEqual(done.code, -signal.SIGTRAP)
+        self.assertRegex(done.out, r"@fail x: y\n.*`x` failed: c1: y\n\Z")
+        self.expect(2, [*IDLE, "replay", "1", *CALM, "--break", "failure"], "the run has no failure")
+
+
+class Interruption(RunTest):
+    def test_a_signal_to_the_whole_group_is_no_crash(self):
+        for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+            with self.subTest(number):
+                words = [*IDLE, "--client", "true", "--faults", "none", "--seeds", "1..10000000", "--jobs", "2"]
+                with subprocess.Popen([support.PICCOLO, *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                      text=True, start_new_session=True) as campaign:
+                    self.assertIn("seeds", campaign.stderr.readline())  # the first line of progress
+                    os.killpg(campaign.pid, number)
+                    output = campaign.communicate()[0]
+                self.assertEqual(campaign.returncode, 130, output)
+                self.assertIn("interrupted after", output)
+                self.assertNotIn("crash", output)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,45 @@
+"""Each test runs `piccolo-run` in an empty directory of its own."""
+
+import json
+import os
+import tempfile
+from pathlib import Path
+
+from support import CliTest, piccolo
+
+# The programs of Debian, and not those of the developer.
+os.environ["PATH"] = "/usr/bin:/bin"
+
+IDLE = ["--node", "a=sleep 1000"]
+CALM = ["--faults", "none", "--duration", "3s"]
+FEW = ["--seeds", "1..3", "--shard", "none"]
+
+
+class RunTest(CliTest):
+    maxDiff = None
+
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(directory.name)
+
+    def write(self, name, text, mode=0o755):
+        path = Path(name)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(text.encode())
+        path.chmod(mode)
+
+    def expect(self, code, words, *texts, **more):
+        """Checks the exit code, and that the output has each text. Returns the output."""
+        done = piccolo(*words, **more)
+        output = done.out + done.err
+        self.assertEqual(done.code, code, output)
+        for text in texts:
+            self.assertIn(text, output)
+        return output
+
+    def result(self, code, words):
+        done = piccolo(*words, "--json")
+        self.assertEqual(done.code, code, done.out + done.err)
+        return json.loads(done.out)
