@@ -9,6 +9,7 @@
 #include "piccolo/node/world/cluster.hpp"
 #include "piccolo/node/world/store_world.hpp"
 #include "piccolo/sim/run.hpp"
+#include "run/run_command.hpp"
 
 int main(int argc, char** argv) {
   piccolo::sim::Application program;
@@ -23,7 +24,11 @@ int main(int argc, char** argv) {
   const auto add_status = [](CLI::App& app, int& exit_code) {
     piccolo::cli::add_status_command(app, exit_code);
   };
-  program.commands = {&piccolo::cli::add_node_command,
+  const auto add_run = [argc, argv](CLI::App& app, int&) {
+    piccolo::cli::add_run_command(app, {argv, argv + argc});
+  };
+  program.commands = {add_run,
+                      &piccolo::cli::add_node_command,
                       add_demo,
                       add_status,
                       &piccolo::cli::add_member_command,
