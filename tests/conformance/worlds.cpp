@@ -8,6 +8,7 @@
 #include "namespace.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 #include "temporary_folder.hpp"
 
 namespace piccolo::conformance {
@@ -41,9 +42,8 @@ void run_simulated(const std::vector<Program>& programs, std::uint64_t seed, boo
     world.start(process);
     if (two_hosts) ++host;
   }
-  world.run_until_idle();
   INFO("seed " << seed << (two_hosts ? ", two hosts" : ", one host"));
-  if (world.failure()) FAIL(world.failure()->rule + ": " + world.failure()->detail);
+  REQUIRE(test::run_to_end(world) == "");
   // After each case, the kernels must have forgotten all connections.
   CHECK(world.live_connections() == 0);
 }

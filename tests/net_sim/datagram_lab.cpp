@@ -12,6 +12,7 @@ Endpoint any_v4() { return Endpoint(Address::any(Address::Family::v4), 0); }
 Task<void> collects_at(Env& env, Lab* lab, Endpoint at, DatagramOptions options) {
   auto socket = env.network.bind_datagram(at, options);
   REQUIRE(socket.has_value());
+  lab->may_wait_forever();
   std::vector<std::byte> buffer(70'000);
   for (;;) {
     const auto got = co_await socket->receive_from(buffer);

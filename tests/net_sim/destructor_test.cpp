@@ -61,7 +61,10 @@ Task<void> has_no_will(Env& env, Lab* lab) {
 Death die(bool with_a_will, bool power) {
   Death death;
   Lab lab;
-  lab.run(lab.server, [&](Env& env) { return reads(env, &lab); });
+  lab.run(lab.server, [&](Env& env) {
+    if (power) lab.may_wait_forever();
+    return reads(env, &lab);
+  });
   const ProcessId client = lab.run(lab.client, [&](Env& env) {
     return with_a_will ? has_a_will(env, &lab, &death.outcomes) : has_no_will(env, &lab);
   });

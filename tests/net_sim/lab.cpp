@@ -6,6 +6,7 @@
 
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/stream_io.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo::test {
 
@@ -29,9 +30,11 @@ ProcessId Lab::run(HostId host, Script script) {
   return run(host, Program([this, script](Env& env) { return script(env, this); }));
 }
 
+void Lab::may_wait_forever() { may_wait_.insert(world.current_process().value()); }
+
 void Lab::finish() {
-  world.run_until_idle();
-  if (world.failure()) FAIL(world.failure()->rule + ": " + world.failure()->detail);
+  const std::string problem = run_to_end(world, may_wait_);
+  if (!problem.empty()) FAIL(problem);
 }
 
 void Lab::run_for(Duration duration) {
@@ -57,6 +60,7 @@ Task<void> connects(Env& env, Lab* lab, Duration hold, std::uint16_t port) {
 
 Task<void> keeps(Env& env, Lab* lab, int backlog, std::uint16_t port) {
   Listener listener = listen_or_throw(env, lab->at_server(port), backlog);
+  lab->may_wait_forever();
   std::deque<Stream> kept;
   for (;;) {
     auto stream = co_await listener.accept();
@@ -83,6 +87,7 @@ Task<void> echo(Stream stream) {
 
 Task<void> echoes(Env& env, Lab* lab, std::uint16_t port) {
   Listener listener = listen_or_throw(env, lab->at_server(port));
+  lab->may_wait_forever();
   Scope scope(env.executor);
   for (;;) {
     auto stream = co_await listener.accept();

@@ -3,6 +3,7 @@
 // A world with a few hosts and a latency of 100 us, for tests with exact times.
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,7 +39,9 @@ class Lab {
   using Script = Task<void> (*)(Env& env, Lab* lab);
   ProcessId run(HostId host, Program program);
   ProcessId run(HostId host, Script script);
-  // Runs until no event is left. The test fails if the world fails.
+  // For a program that does not end by itself, such as a server: `finish` accepts that.
+  void may_wait_forever();
+  // Runs until no event is left. The test fails if the world fails, or a program has not ended.
   void finish();
   void run_for(Duration duration);
   // Injects a fault that lasts from the first time to the second.
@@ -49,6 +52,9 @@ class Lab {
   HostId client;
   HostId server;
   Diary diary;
+
+ private:
+  std::set<ProcessId> may_wait_;
 };
 
 TimePoint at(Duration since_start);

@@ -6,6 +6,7 @@
 #include "catch.hpp"
 #include "format_probe.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo::test {
 namespace {
@@ -33,7 +34,7 @@ struct Talk {
     const ProcessId process =
         world.add_process(host, "talker", [this](Env& env) { return talk(env, &formatted); });
     world.start(process);
-    world.run_until_idle();
+    REQUIRE(test::run_to_end(world) == "");
   }
   Heard heard;
   int formatted = 0;

@@ -2,6 +2,6 @@
 # bench/fidelity.
 add_library(piccolo_netns STATIC
   guarded.cpp namespace.cpp relay.cpp route.cpp wire.cpp wire_netns.cpp wire_sim.cpp)
-target_include_directories(piccolo_netns PUBLIC . ${PROJECT_SOURCE_DIR}/net_real/src)
+target_include_directories(piccolo_netns PUBLIC . ${PROJECT_SOURCE_DIR}/net_real/src PRIVATE ..)
 target_link_libraries(piccolo_netns
   PUBLIC piccolo::core piccolo::net_sim PRIVATE piccolo::net_real piccolo_options)

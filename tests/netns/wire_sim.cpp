@@ -6,6 +6,7 @@
 
 #include "guarded.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 #include "wire.hpp"
 
 namespace piccolo::netns {
@@ -76,10 +77,8 @@ void run_in_simulator(const Setup& setup, const Role& at_a, const Role& at_b, st
   SimWire wire(world);
   wire.start(Place::a, at_a);
   wire.start(Place::b, at_b);
-  world.run_until_idle();
-  if (world.failure()) {
-    throw std::runtime_error(world.failure()->rule + ": " + world.failure()->detail);
-  }
+  const std::string problem = test::run_to_end(world);
+  if (!problem.empty()) throw std::runtime_error(problem);
   // At the end, the kernels must have forgotten all connections.
   if (world.live_connections() != 0) throw std::runtime_error("a connection was left behind");
 }

@@ -17,8 +17,7 @@ std::string run_in_turn(const std::vector<std::pair<HostId, Executable>>& progra
   for (const char* const name : {"first", "second"}) world.add_host(name);
   for (const auto& [host, program] : programs) {
     world.start(world.add_process(host, program.path, executable(program)));
-    world.run_until_idle();
-    CHECK(!world.failure());
+    CHECK(test::run_to_end(world) == "");
   }
   return output;
 }
@@ -45,7 +44,7 @@ TEST_CASE("a short read causes another event") {
     const HostId host = world.add_host("machine");
     const InjectedFault fault = world.inject(ShortIo{host});
     world.start(world.add_process(host, "program", executable(PICCOLO_SUBJECT, {"edges"})));
-    world.run_until_idle();
+    CHECK(test::run_to_end(world) == "");
     CHECK(output == "received: 5000\n");
   }
 }
@@ -65,8 +64,7 @@ TEST_CASE("programs of a host talk through a socket, whose name outlives them") 
   const auto run = [&](ProcessId process) {
     output.clear();
     world.start(process);
-    world.run_until_idle();
-    CHECK(!world.failure());
+    CHECK(test::run_to_end(world, {server}) == "");
     return output;
   };
   CHECK(run(client) == "connect: -1 ENOENT\n");

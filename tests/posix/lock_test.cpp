@@ -65,7 +65,7 @@ TEST_CASE("a process whose threads all wait forever is reported") {
 TEST_CASE("threads that something can wake are no deadlock") {
   CHECK(run(PICCOLO_LOCKS, {"idle pool"}).failure == "");
   CHECK(run(PICCOLO_LOCKS, {"waiting child"}).failure == "");
-  CHECK(run(PICCOLO_LOCKS, {"wait for signal"}).failure == "");
+  CHECK(run(PICCOLO_LOCKS, {"wait for signal"}).failure.starts_with("still running: "));
 }
 
 }  // namespace

@@ -7,12 +7,13 @@
 
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/posix/executable.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo::posix {
 
 struct Ended {
   std::string output;   // and warnings, one line each
-  std::string failure;  // of the world
+  std::string failure;  // of the world, or "still running: ..."
   Duration took{0};     // in virtual time
   std::uint64_t hash = 0;
 };
@@ -34,8 +35,7 @@ inline Ended run(Executable what, std::uint64_t seed = 1) {
   World world(seed, options);
   world.add_observer(reader);
   world.start(world.add_process(world.add_host("machine"), "program", executable(std::move(what))));
-  world.run_until_idle();
-  if (world.failure()) ended.failure = world.failure()->rule + ": " + world.failure()->detail;
+  ended.failure = test::run_to_end(world);
   ended.took = world.now().time_since_epoch();
   ended.hash = world.trace().hash();
   return ended;

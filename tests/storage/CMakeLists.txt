@@ -1,7 +1,7 @@
 # Workloads, and the states that the simulated disk has after a power loss.
 add_library(storage_states STATIC simulated_states.cpp workload.cpp)
 target_compile_definitions(storage_states PUBLIC PICCOLO_TEST_FILES="${CMAKE_CURRENT_SOURCE_DIR}")
-target_include_directories(storage_states PUBLIC .)
+target_include_directories(storage_states PUBLIC . PRIVATE ..)
 target_link_libraries(storage_states PUBLIC piccolo::core PRIVATE piccolo::net_sim piccolo_options)
 
 piccolo_test(storage_tests

@@ -7,6 +7,7 @@
 
 #include "catch.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 #include "sanitized.hpp"
 
 namespace piccolo {
@@ -40,9 +41,8 @@ inline void run_with_crashes(std::uint64_t seed,
   }
   is_last = true;
   world.start(process);
-  world.run_until_idle();
   INFO("seed " << seed);
-  if (world.failure()) FAIL(world.failure()->rule << ": " << world.failure()->detail);
+  REQUIRE(test::run_to_end(world) == "");
 }
 
 }  // namespace piccolo

@@ -8,6 +8,7 @@
 #include "catch.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo {
 namespace {
@@ -214,7 +215,7 @@ std::set<std::string> page_after(bool torn, std::uint64_t* observed) {
     world.power_off(host);
     world.power_on(host);
     world.start(process);
-    world.run_until(TimePoint(seconds(2)));
+    REQUIRE(test::run_to_end(world) == "");
     found.insert(diary.found);
     *observed += world.fault_counts()[FaultKind::torn_write].observed;
   }
@@ -253,7 +254,7 @@ int wrong_pages(bool misdirected) {
     world.run_until(TimePoint(milliseconds(9)));
     InjectedFault fault;
     if (misdirected) fault = world.inject(MisdirectedWrites{host});
-    world.run_until(TimePoint(seconds(1)));
+    REQUIRE(test::run_to_end(world) == "");
     wrong += first == std::string(4096, 'b') ? 0 : 1;
     CHECK(world.fault_counts()[FaultKind::damage].observed == (misdirected ? 1 : 0));
   }

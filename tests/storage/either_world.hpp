@@ -10,6 +10,7 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 #include "temporary_folder.hpp"
 
 namespace piccolo {
@@ -19,14 +20,17 @@ std::string outcome(const Result<T>& result) {
   return result ? "ok" : error_name(result.error());
 }
 
-inline void run_in_either_world(const std::function<Task<void>(Env&)>& program) {
+inline void run_simulated(const std::function<Task<void>(Env&)>& program) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     World world(seed, WorldOptions());
     world.start(world.add_process(world.add_host("machine"), "program", program));
-    world.run_until_idle();
     INFO("seed " << seed);
-    if (world.failure()) FAIL(world.failure()->rule + ": " + world.failure()->detail);
+    REQUIRE(test::run_to_end(world) == "");
   }
+}
+
+inline void run_in_either_world(const std::function<Task<void>(Env&)>& program) {
+  run_simulated(program);
   const TemporaryFolder folder;
   RealOptions options;
   options.handle_signals = false;

@@ -6,6 +6,7 @@
 
 #include "catch.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo {
 namespace {
@@ -59,8 +60,7 @@ std::string found_after(std::uint64_t seed, Ending ending, bool sync) {
     world.power_on(host);
   }
   world.start(process);
-  world.run_until_idle();
-  REQUIRE(!world.failure());
+  REQUIRE(test::run_to_end(world) == "");
   return story.found;
 }
 
@@ -106,7 +106,7 @@ TEST_CASE("a sync takes about as long as the disk of the host needs") {
   Duration took{0};
   world.start(
       world.add_process(host, "program", [&took](Env& env) { return sync_once(env, &took); }));
-  world.run_until_idle();
+  REQUIRE(test::run_to_end(world) == "");
   CHECK(took >= milliseconds(10));
   CHECK(took <= milliseconds(31));
 }

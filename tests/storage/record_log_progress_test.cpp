@@ -3,9 +3,11 @@
 #include <string>
 
 #include "catch.hpp"
+#include "either_world.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/record_log.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo {
 namespace {
@@ -13,16 +15,6 @@ namespace {
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
-
-void run_simulated(const std::function<Task<void>(Env&)>& program) {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    World world(seed, WorldOptions());
-    world.start(world.add_process(world.add_host("machine"), "program", program));
-    world.run_until_idle();
-    INFO("seed " << seed);
-    if (world.failure()) FAIL(world.failure()->rule + ": " + world.failure()->detail);
-  }
-}
 
 void add(RecordLog& log, std::string_view text) {
   for (const char& c : text) log.add(std::as_bytes(std::span(&c, 1)));

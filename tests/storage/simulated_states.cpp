@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo::crash {
 namespace {
@@ -48,8 +49,8 @@ std::string files_after(std::uint64_t seed, const Workload& workload, std::size_
   world.power_off(host);
   world.power_on(host);
   world.start(process);
-  world.run_until_idle();
-  if (world.failure()) throw std::runtime_error(workload.name + ": " + world.failure()->detail);
+  const std::string problem = test::run_to_end(world);
+  if (!problem.empty()) throw std::runtime_error(workload.name + ": " + problem);
   return run.found;
 }
 
