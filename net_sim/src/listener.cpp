@@ -47,7 +47,6 @@ void SimListener::listen(int backlog) noexcept {
 
 void SimListener::completed(TcpEnd& end) {
   forget_half_open(end);
-  end.queued_ = true;
   waiting_.push_back(&end);
   if (accepting() != nullptr && !holder_.holds_back()) start_accept();
   if (watcher_ != nullptr) watcher_->readiness_changed();
@@ -68,7 +67,6 @@ void SimListener::close(bool silently) noexcept {
       std::find_if(first, last, [this](const auto& each) { return each.second == this; }));
   for (TcpEnd* const end : waiting_) {
     if (silently) {
-      end->queued_ = false;
       end->listener_ = nullptr;
       world_.note_reapable(end->connection());
     } else {

@@ -105,5 +105,30 @@ TEST_CASE("a hang-up with a closed window does not block the stream forever") {
   CHECK(lab.diary.lines()[0].ends_with("ms broken_pipe"));
 }
 
+Task<void> connects_twice(Env& env, Lab* lab) {
+  co_await connects(env, lab, milliseconds(1));
+  co_await env.clock.sleep_for(seconds(1));
+  co_await connects(env, lab);
+}
+
+TEST_CASE("a half-open end leaves its listener if a new connection replaces it after a false FIN") {
+  WorldOptions options;
+  options.ephemeral_ports = {5000, 5000};
+  options.tcp.fin_timeout = milliseconds(1);
+  Lab lab(options);
+  lab.run(lab.server, [&lab](Env& env) { return keeps(env, &lab); });
+  lab.run(lab.client, connects_twice);
+  // The last ACK of the handshake is lost, so only the client has a stream to hang up.
+  lab.during(microseconds(150), microseconds(400), Cut{lab.client, lab.server});
+  lab.world.at(at(microseconds(500)),
+               [&lab] { lab.world.inject(HupAny{HangUp::end_of_stream, 0}); });
+  lab.run_for(seconds(10));
+  CHECK(lab.diary.lines() == Lines{"200us connected", "2.0014s connected"});
+  CHECK(lab.world.live_connections() == 1);
+  lab.world.power_off(lab.server);
+  lab.finish();
+  CHECK(lab.world.live_connections() == 0);
+}
+
 }  // namespace
 }  // namespace piccolo::test

@@ -50,7 +50,7 @@ TcpEnd& TcpEnd::peer() const noexcept {
 
 bool TcpEnd::finished() const noexcept {
   const bool gone = state_ == State::none || state_ == State::dead;
-  return gone && !held_ && !queued_ && connecting_ == nullptr;
+  return gone && !held_ && listener_ == nullptr && connecting_ == nullptr;
 }
 
 StreamEnd TcpEnd::describe() const noexcept {
@@ -91,7 +91,6 @@ bool TcpEnd::copy_sent(std::uint64_t offset, std::span<std::byte> to) const noex
 
 Stream TcpEnd::hand_to_program(ProcessInstance& holder) {
   held_ = true;
-  queued_ = false;
   holder_ = &holder;
   holder.ends.insert(*this);
   return Stream(*this);
@@ -319,7 +318,6 @@ void TcpEnd::finish_if_done() noexcept {
 }
 
 void TcpEnd::reset_unaccepted() noexcept {
-  queued_ = false;
   listener_ = nullptr;
   if (state_ == State::established) emit_reset();
   if (state_ != State::dead) die({});
@@ -327,6 +325,7 @@ void TcpEnd::reset_unaccepted() noexcept {
 }
 
 void TcpEnd::reset_by_peer() noexcept {
+  if (state_ == State::syn_received) return drop_half_open();
   // tcp_reset(): EPIPE in CLOSE_WAIT, otherwise ECONNRESET.
   const bool close_wait = fin_received_ && !fin_queued_;
   die(std::make_error_code(close_wait ? std::errc::broken_pipe : std::errc::connection_reset));
@@ -335,7 +334,7 @@ void TcpEnd::reset_by_peer() noexcept {
 // After a hang-up, the other end no longer knows the stream, so it answers data with a reset. It
 // acknowledges a FIN.
 void TcpEnd::answer_severed(const Segment& segment) noexcept {
-  if (state_ == State::dead) return;
+  if (state_ == State::dead || state_ == State::none) return;
   if (segment.length > 0 || segment.has(Segment::probe)) return reset_by_peer();
   if (!segment.has(Segment::fin) || fin_acknowledged_) return;
   fin_acknowledged_ = true;

@@ -239,7 +239,6 @@ class TcpEnd final : public StreamBackend {
   Waiting waiting_ = Waiting::nothing;
   bool held_ = false;    // the program has a handle
   bool closed_ = false;  // by the program or the end of its process: nobody will read
-  bool queued_ = false;  // in the listener's accept queue
   bool fin_queued_ = false;
   bool fin_sent_ = false;
   bool fin_acknowledged_ = false;
@@ -288,7 +287,7 @@ class TcpEnd final : public StreamBackend {
   bool resets_ = false;  // when closed
   ConnectOperation* connecting_ = nullptr;
   ReadinessWatcher* watcher_ = nullptr;
-  SimListener* listener_ = nullptr;  // until accepted
+  SimListener* listener_ = nullptr;  // while a queue of the listener points to this end
   TimePoint first_retry_;            // when `tries_` became 1
   std::error_code error_;            // reported once, like SO_ERROR
 
@@ -296,8 +295,8 @@ class TcpEnd final : public StreamBackend {
   friend class SimListener;
 };
 
-// Both ends of a connection. It exists as long as a program, a kernel or a segment in flight needs
-// it.
+// Both ends of a connection. It exists as long as a program, a kernel, a listener or a segment in
+// flight needs it.
 class Connection {
  public:
   Connection(WorldImpl& in, ConnectionId named) noexcept
