@@ -10,6 +10,7 @@ piccolo_test(sim_tests
     clients_test.cpp
     core_test.cpp
     decision_test.cpp
+    echo_time_test.cpp
     eventually_test.cpp
     fault_lines_test.cpp
     fault_moments_test.cpp

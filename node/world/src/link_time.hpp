@@ -13,8 +13,8 @@ namespace piccolo::sim {
 // and its echo. Ignores the rare latencies of a long tail.
 Duration round_trip(std::span<const LinkOptions> links);
 
-// The maximum time for a message of `bytes` and its echo, with the smallest buffers and slowest
-// acknowledgements that the simulator selects for kernels, and with some losses.
+// The maximum time for a message of `bytes` and its echo, between the slowest kernels that the
+// simulator selects, and with some losses.
 Duration echo_time(std::span<const LinkOptions> links, std::uint32_t bytes);
 
 }  // namespace piccolo::sim
