@@ -152,6 +152,8 @@ TEST_CASE("ready tasks run in FIFO order or in an order drawn by the seed") {
 }
 
 Task<void> sleeps_as_long(Env& env, Lab* lab, int number) {
+  // Arms the timers in the order of the numbers, whichever process runs first.
+  co_await env.clock.sleep_for(milliseconds(number));
   co_await env.clock.sleep_until(at(seconds(1)));
   lab->diary.note(env, std::to_string(number));
 }
@@ -170,7 +172,8 @@ Lines order_of_timers(ReadyOrder order, std::uint64_t seed) {
 TEST_CASE("simultaneous events occur in order of creation or in one drawn by the seed") {
   const Lines in_order{"1s 0", "1s 1", "1s 2", "1s 3", "1s 4"};
   CHECK(order_of_timers(ReadyOrder::random, 3) == order_of_timers(ReadyOrder::random, 3));
-  CHECK(order_of_timers(ReadyOrder::fifo, 3) == order_of_timers(ReadyOrder::fifo, 4));
+  CHECK(order_of_timers(ReadyOrder::fifo, 3) == in_order);
+  CHECK(order_of_timers(ReadyOrder::fifo, 4) == in_order);
   int different = 0;
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
     if (order_of_timers(ReadyOrder::random, seed) != in_order) ++different;
