@@ -23,7 +23,7 @@ def check(root, path, text):
     findings = []
     for number, line in enumerate(text.split("\n"), 1):
         cells = [cell.strip() for cell in line.strip().strip("|").split("|")]
-        if len(cells) < 5 or cells[0] in ("situation", "---"):
+        if not line.startswith("|") or cells[0] in ("situation", "---"):
             continue
         names = re.findall(r"`([^`]+)`", cells[-1])
         impossible = cells[1].startswith("not possible")
