@@ -25,7 +25,7 @@ Task<void> never_meets_itself(Env& env) {
   const Endpoint nobody = free_endpoint(env);
   for (int count = 0; count < 2000; ++count) {
     const auto stream = co_await env.network.connect(nobody);
-    if (outcome(stream) != "connection_refused") FAIL(outcome(stream));
+    REQUIRE(outcome(stream) == "connection_refused");
   }
 }
 

@@ -1,6 +1,7 @@
 // Killed processes and machines that lose power: the effects on the peer, and on later processes.
 
 #include "lab.hpp"
+#include "piccolo/core/frame_pool.hpp"
 #include "piccolo/core/scope.hpp"
 
 namespace piccolo::test {
@@ -250,6 +251,7 @@ TEST_CASE("a process can be killed during any operation at any time") {
 }
 
 TEST_CASE("a world can be destroyed during any operation") {
+  const std::int64_t frames = frame_pool::live_blocks();
   for (int moment = 0; moment < 40; ++moment) {
     Lab lab;
     lab.run(lab.server, [&](Env& env) { return keeps(env, &lab, 0); });
@@ -257,7 +259,9 @@ TEST_CASE("a world can be destroyed during any operation") {
       lab.run(lab.client, [&](Env& env) { return waits_for_all(env, &lab); });
     }
     lab.run_for(microseconds(moment * 23));
+    CHECK(frame_pool::live_blocks() > frames);
   }
+  CHECK(frame_pool::live_blocks() == frames);
 }
 
 }  // namespace

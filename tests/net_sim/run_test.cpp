@@ -197,10 +197,13 @@ TEST_CASE("objects with streams can be destroyed after their programs ended") {
     auto stream = std::make_unique<Stream>();
     Lab lab;
     lab.run(lab.server, [&](Env& env) { return keeps(env, &lab); });
-    lab.run(lab.client, [&](Env& env) { return gives_away(env, &lab, stream.get()); });
+    const ProcessId client =
+        lab.run(lab.client, [&](Env& env) { return gives_away(env, &lab, stream.get()); });
     lab.run_for(runs ? seconds(5) : seconds(0));
     lab.world.end_programs();
+    CHECK(lab.world.open_sockets(client) == (runs ? 1 : 0));
     stream.reset();
+    CHECK(lab.world.open_sockets(client) == 0);
   }
 }
 
