@@ -1,6 +1,7 @@
 #include "network.hpp"
 
 #include <exception>
+#include <iostream>
 #include <utility>
 
 #include "stall_detector.hpp"
@@ -31,6 +32,8 @@ void play_in_namespaces(const Setup& setup, const Role& at_a, const Role& at_b) 
       repeat_unless(false, error.what());
     }
     if (!attempt.must_repeat) return;
+    // The script `repeated_runs` counts these lines.
+    std::cout << "repeated after a stall: run " << count << " of " << attempts_max << std::endl;
   }
   netns::run_in_namespaces(setup, at_a, at_b, 1);
 }
