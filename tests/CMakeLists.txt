@@ -1,5 +1,6 @@
 find_package(Catch2 REQUIRED)  # 2.13 or 3
 find_package(rapidcheck REQUIRED)
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
 list(APPEND CMAKE_MODULE_PATH ${Catch2_DIR})
 include(Catch)
 
@@ -12,6 +13,30 @@ target_link_libraries(piccolo_test_main PRIVATE piccolo_options Catch2::Catch2)
 
 # ctest reports a test as skipped if its program ends with this exit code.
 set(skip_code 4)
+
+set(default_timeout 300)  # seconds
+if(PICCOLO_SANITIZE)
+  set(default_timeout 1200)
+endif()
+
+# piccolo_command_test(name COMMAND program argument... EXIT_CODE number... OUTPUT regex)
+# tests a program or an executable target. It must end with one of these codes, and its output must match the regular expression
+# (check_command.py). The label of the test is the part of its name before the first colon.
+function(piccolo_command_test name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "OUTPUT" "COMMAND;EXIT_CODE")
+  if(arg_UNPARSED_ARGUMENTS OR NOT DEFINED arg_COMMAND OR NOT DEFINED arg_EXIT_CODE OR NOT DEFINED arg_OUTPUT)
+    message(FATAL_ERROR "piccolo_command_test(${name}): give COMMAND, EXIT_CODE and one OUTPUT")
+  endif()
+  list(POP_FRONT arg_COMMAND program)
+  if(TARGET ${program})
+    set(program $<TARGET_FILE:${program}>)
+  endif()
+  list(TRANSFORM arg_EXIT_CODE PREPEND --exit-code=)
+  add_test(NAME "${name}" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/check_command.py
+    ${arg_EXIT_CODE} "--output=${arg_OUTPUT}" -- ${program} ${arg_COMMAND})
+  string(REGEX MATCH "^[^:]*" label "${name}")
+  set_tests_properties("${name}" PROPERTIES LABELS ${label} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
+endfunction()
 
 # piccolo_test(target SOURCES file... [LIBRARIES target...] [LABELS word] [WORLDS word...] [COST seconds])
 # builds one executable from the tests of a folder. Each TEST_CASE becomes a ctest test, named "folder:name of the case".
@@ -44,11 +69,7 @@ function(piccolo_test target)
   endif()
   # Catch2 2 is one large header: this parses it once per folder, not once per file.
   target_precompile_headers(${target} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/property.hpp)
-  set(timeout 300)  # seconds
-  if(PICCOLO_SANITIZE)
-    set(timeout 1200)
-  endif()
-  set(properties LABELS ${arg_LABELS} TIMEOUT ${timeout} SKIP_RETURN_CODE ${skip_code})
+  set(properties LABELS ${arg_LABELS} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
   if(PICCOLO_SANITIZE)
     if(arg_COST)
       list(APPEND properties COST ${arg_COST})
@@ -73,9 +94,10 @@ macro(piccolo_test_by_file target)
       string(APPEND others "~[#${file}]")
     endif()
   endforeach()
-  # Fails if the tests above miss a case.
-  add_test(NAME "${folder}:no other cases" COMMAND ${target} --filenames-as-tags "${others}")
-  set_tests_properties("${folder}:no other cases" PROPERTIES ${properties} PASS_REGULAR_EXPRESSION "No tests ran")
+  # Fails if the tests above miss a case. Only Catch2 3 reports an error if no case matches.
+  piccolo_command_test("${folder}:no other cases" COMMAND ${target} --filenames-as-tags "${others}"
+    EXIT_CODE $<VERSION_GREATER_EQUAL:${Catch2_VERSION},3> OUTPUT "No tests ran")
+  set_tests_properties("${folder}:no other cases" PROPERTIES ${properties})
 endmacro()
 
 # Part of piccolo_test_by_file. Catch2 2 reports no error if no case matches.
@@ -84,7 +106,7 @@ macro(piccolo_test_of_cases target name cases)
   set_tests_properties("${name}" PROPERTIES ${properties} FAIL_REGULAR_EXPRESSION "No tests ran")
 endmacro()
 
-set(folders netns unit config node raft store store_files store_links store_world net_sim conformance storage sim formats
+set(folders harness netns unit config node raft store store_files store_links store_world net_sim conformance storage sim formats
   scenario campaign determinism guards real e2e cli page lint install compilers bench)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
@@ -101,87 +123,83 @@ endforeach()
 
 # The example of the README, simulated and on real sockets.
 if(TARGET hello)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  add_test(NAME "examples:hello in simulation" COMMAND hello sim --seeds 1..100 --shard none --check all --strict)
+  piccolo_command_test("examples:hello in simulation" COMMAND hello sim --seeds 1..100 --shard none --check all --strict
+    EXIT_CODE 0 OUTPUT "all 100 seeds passed")
   add_test(NAME "examples:hello for real"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/e2e/hello_test.py)
-  set_tests_properties("examples:hello in simulation" "examples:hello for real" PROPERTIES
-    LABELS examples TIMEOUT 300 ENVIRONMENT "HELLO=$<TARGET_FILE:hello>")
-  set_tests_properties("examples:hello for real" PROPERTIES RESOURCE_LOCK port_7000)
+  set_tests_properties("examples:hello for real" PROPERTIES
+    LABELS examples TIMEOUT 300 ENVIRONMENT "HELLO=$<TARGET_FILE:hello>" RESOURCE_LOCK port_7000)
 endif()
 
 # The example of docs/storage-tutorial.md.
 if(TARGET tickets)
   foreach(world IN ITEMS journal journal2)
-    add_test(NAME "examples:tickets: ${world}" COMMAND tickets sim --world ${world} --seeds 1..1000 --shard none --check all)
-    set_tests_properties("examples:tickets: ${world}" PROPERTIES
-      LABELS examples PASS_REGULAR_EXPRESSION "failed `no ticket is given out twice`" FAIL_REGULAR_EXPRESSION "failed `[^n]")
+    piccolo_command_test("examples:tickets: ${world}" COMMAND tickets sim --world ${world} --seeds 1..1000 --shard none --check all
+      EXIT_CODE 1 OUTPUT "failed `no ticket is given out twice`")
+    set_tests_properties("examples:tickets: ${world}" PROPERTIES FAIL_REGULAR_EXPRESSION "failed `[^n]")
   endforeach()
-  add_test(NAME "examples:tickets: record-log"
-    COMMAND tickets sim --world record-log --seeds 1..1000 --shard none --check all --strict)
-  set_tests_properties("examples:tickets: record-log" PROPERTIES
-    LABELS examples PASS_REGULAR_EXPRESSION "all 1,000 seeds passed")
+  piccolo_command_test("examples:tickets: record-log"
+    COMMAND tickets sim --world record-log --seeds 1..1000 --shard none --check all --strict
+    EXIT_CODE 0 OUTPUT "all 1,000 seeds passed")
 endif()
 
 # The example of docs/existing-programs.md.
 if(TARGET redis)
-  add_test(NAME "examples:redis: everysec" COMMAND redis sim --world everysec --seeds 1..30 --shard none)
-  set_tests_properties("examples:redis: everysec" PROPERTIES
-    LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "failed `an acknowledged write is lost`")
-  add_test(NAME "examples:redis: always" COMMAND redis sim --world always --seeds 1..30 --shard none --keep-going)
-  set_tests_properties("examples:redis: always" PROPERTIES
-    LABELS examples TIMEOUT 300 FAIL_REGULAR_EXPRESSION "acknowledged write;exception" PASS_REGULAR_EXPRESSION "all 30 seeds passed;[^0-9][1-6] of 30 seeds FAILED")
+  piccolo_command_test("examples:redis: everysec" COMMAND redis sim --world everysec --seeds 1..30 --shard none
+    EXIT_CODE 1 OUTPUT "failed `an acknowledged write is lost`")
+  piccolo_command_test("examples:redis: always" COMMAND redis sim --world always --seeds 1..30 --shard none --keep-going
+    EXIT_CODE 0 3 OUTPUT "all 30 seeds passed|[^0-9][1-6] of 30 seeds FAILED")
+  set_tests_properties("examples:redis: always" PROPERTIES FAIL_REGULAR_EXPRESSION "acknowledged write;exception")
 endif()
 
 if(TARGET theatre AND NOT PICCOLO_SANITIZE)
-  add_test(NAME "examples:threads" COMMAND piccolo-run --node "theatre=$<TARGET_FILE:theatre>"
-    --client "python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --shard none)
-  set_tests_properties("examples:threads" PROPERTIES
-    LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "SIGABRT in Seats::sell")
+  piccolo_command_test("examples:threads" COMMAND piccolo-run --node "theatre=$<TARGET_FILE:theatre>"
+    --client "python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --shard none
+    EXIT_CODE 1 OUTPUT "SIGABRT in Seats::sell")
 endif()
 
 # Boost.Asio programs that know nothing of Piccolo. The mistakes of the first ones are found, and corrected in the others.
 if(TARGET asio)
   set(repros ${PROJECT_SOURCE_DIR}/examples/asio/repros)
-  add_test(NAME "examples:asio: echo" COMMAND asio sim --world echo --seeds 1..300 --max-failures 1 --shard none)
-  add_test(NAME "examples:asio: server never waits" COMMAND asio replay ${repros}/server-never-waits.toml)
-  add_test(NAME "examples:asio: client waits forever" COMMAND asio replay ${repros}/client-waits-forever.toml)
-  add_test(NAME "examples:asio: echo-fixed" COMMAND asio sim --world echo-fixed --seeds 1..20 --shard none)
-  add_test(NAME "examples:asio: https" COMMAND asio sim --world https --seeds 1..5 --shard none)
-  set_tests_properties("examples:asio: echo" "examples:asio: server never waits" PROPERTIES
-    LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "last error was EMFILE from `accept`")
-  set_tests_properties("examples:asio: client waits forever" PROPERTIES
-    LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "still fails `the client succeeds`")
-  set_tests_properties("examples:asio: echo-fixed" "examples:asio: https" PROPERTIES
-    LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "all [0-9]+ seeds passed")
+  piccolo_command_test("examples:asio: echo" COMMAND asio sim --world echo --seeds 1..300 --max-failures 1 --shard none
+    EXIT_CODE 1 OUTPUT "last error was EMFILE from `accept`")
+  piccolo_command_test("examples:asio: server never waits" COMMAND asio replay ${repros}/server-never-waits.toml
+    EXIT_CODE 1 OUTPUT "last error was EMFILE from `accept`")
+  piccolo_command_test("examples:asio: client waits forever" COMMAND asio replay ${repros}/client-waits-forever.toml
+    EXIT_CODE 3 OUTPUT "still fails `the client succeeds`")
+  piccolo_command_test("examples:asio: echo-fixed" COMMAND asio sim --world echo-fixed --seeds 1..20 --shard none
+    EXIT_CODE 0 OUTPUT "all 20 seeds passed")
+  piccolo_command_test("examples:asio: https" COMMAND asio sim --world https --seeds 1..5 --shard none
+    EXIT_CODE 0 OUTPUT "all 5 seeds passed")
 endif()
 
 if(TARGET sqlite)
-  foreach(world IN ITEMS default extra wal off)
-    add_test(NAME "examples:sqlite: ${world}" COMMAND sqlite sim --world ${world} --seeds 1..20 --shard none --keep-going)
-    set_tests_properties("examples:sqlite: ${world}" PROPERTIES
-      LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "all 20 seeds passed")
-  endforeach()
-  set_tests_properties("examples:sqlite: default" PROPERTIES
-    PASS_REGULAR_EXPRESSION "failed `a committed order is lost`" FAIL_REGULAR_EXPRESSION "damaged;exception")
-  set_tests_properties("examples:sqlite: off" PROPERTIES PASS_REGULAR_EXPRESSION "failed `the database is damaged`")
+  function(sqlite_test world exit_code output)
+    piccolo_command_test("examples:sqlite: ${world}" COMMAND sqlite sim --world ${world} --seeds 1..20 --shard none --keep-going
+      EXIT_CODE ${exit_code} OUTPUT "${output}")
+  endfunction()
+  sqlite_test(default 1 "failed `a committed order is lost`")
+  set_tests_properties("examples:sqlite: default" PROPERTIES FAIL_REGULAR_EXPRESSION "damaged;exception")
+  sqlite_test(extra 0 "all 20 seeds passed")
+  sqlite_test(wal 0 "all 20 seeds passed")
+  sqlite_test(off 1 "failed `the database is damaged`")
 endif()
 
 if(TARGET raft)
   # Not only the seeds of the repros: an update of a library can change what happens in them.
-  foreach(repro IN ITEMS crash-after-pause crash-after-failed-sync crash-without-descriptors nothing-is-committed)
-    add_test(NAME "examples:raft: ${repro}"
-      COMMAND raft sim --scenario ${PROJECT_SOURCE_DIR}/examples/raft/repros/${repro}.toml --seeds 1..100 --max-failures 1 --shard none)
-    set_tests_properties("examples:raft: ${repro}" PROPERTIES
-      LABELS examples TIMEOUT 300 PASS_REGULAR_EXPRESSION "crashed with SIGSEGV")
+  function(raft_test repro exit_code output)
+    piccolo_command_test("examples:raft: ${repro}"
+      COMMAND raft sim --scenario ${PROJECT_SOURCE_DIR}/examples/raft/repros/${repro}.toml --seeds 1..100 --max-failures 1 --shard none
+      EXIT_CODE ${exit_code} OUTPUT "${output}")
+  endfunction()
+  foreach(repro IN ITEMS crash-after-pause crash-after-failed-sync crash-without-descriptors)
+    raft_test(${repro} 1 "crashed with SIGSEGV")
   endforeach()
-  set_tests_properties("examples:raft: nothing-is-committed" PROPERTIES
-    PASS_REGULAR_EXPRESSION "failed `numbers are acknowledged`")
+  raft_test(nothing-is-committed 3 "failed `numbers are acknowledged`")
 endif()
 
 # The example of docs/worlds.md.
 if(TARGET counter)
-  add_test(NAME "examples:counter" COMMAND counter sim --seeds 1..200 --shard none --check all --strict)
-  set_tests_properties("examples:counter" PROPERTIES
-    LABELS examples PASS_REGULAR_EXPRESSION "all 200 seeds passed")
+  piccolo_command_test("examples:counter" COMMAND counter sim --seeds 1..200 --shard none --check all --strict
+    EXIT_CODE 0 OUTPUT "all 200 seeds passed")
 endif()

@@ -12,10 +12,11 @@ set_tests_properties("lint:a user's project" PROPERTIES LABELS lint TIMEOUT 600 
 set(compile ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only -I${PROJECT_SOURCE_DIR}/core/include
   ${CMAKE_CURRENT_SOURCE_DIR}/aggregate_parameter.cpp)
 add_test(NAME "lint:a coroutine takes a type with a constructor" COMMAND ${compile} -DWITH_CONSTRUCTOR)
-add_test(NAME "lint:a coroutine takes an aggregate" COMMAND ${compile})
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+  piccolo_command_test("lint:a coroutine takes an aggregate" COMMAND ${compile}
+    EXIT_CODE 1 OUTPUT "give the type of this coroutine's parameter a constructor")
+else()
+  add_test(NAME "lint:a coroutine takes an aggregate" COMMAND ${compile})
+endif()
 set_tests_properties("lint:a coroutine takes a type with a constructor" "lint:a coroutine takes an aggregate"
   PROPERTIES LABELS unit)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  set_tests_properties("lint:a coroutine takes an aggregate" PROPERTIES
-    PASS_REGULAR_EXPRESSION "give the type of this coroutine's parameter a constructor")
-endif()

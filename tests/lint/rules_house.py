@@ -12,6 +12,7 @@ RULES = {
     "cli11": "CLI11 only in cli and sim/src/command: let the command line fill an options struct",
     "simulated": "code must not ask whether it is simulated: hide the difference behind the environment's interfaces",
     "marker": "an unfinished-work marker: finish it, or open an issue",
+    "exit-code-ignored": "with this property, ctest ignores the exit code: use piccolo_command_test",
     "final-newline": "the file does not end in a newline: add one",
     "pragma-once": "a header without #pragma once: make it the first directive",
     "log-words": "text is formatted before the log call: pass the value itself, or use in_words()",
@@ -70,6 +71,9 @@ def check_text(path, text):
     """Any file of the project."""
     room = room_of(path)
     findings = [(number, "marker") for number, line in enumerate(text.split("\n"), 1) if _MARKERS.search(line)]
+    if path.endswith(("CMakeLists.txt", ".cmake")):
+        numbered = enumerate(text.split("\n"), 1)
+        findings += [(number, "exit-code-ignored") for number, line in numbered if "PASS_REGULAR_EXPRESSION" in line]
     lines = text.count("\n") + (not text.endswith("\n"))
     if room in _ROOMS and text and not text.endswith("\n"):
         findings.append((lines, "final-newline"))

@@ -35,10 +35,9 @@ if(NOT PICCOLO_SANITIZE)
   foreach(world_and_seeds IN ITEMS "one-thread;15" "three-threads;15" "store;100")
     list(GET world_and_seeds 0 world)
     list(GET world_and_seeds 1 seeds)
-    add_test(NAME "posix:cluster of piccolo node: ${world}"
-      COMMAND node_cluster sim --world ${world} --seeds 1..${seeds} --shard none)
-    set_tests_properties("posix:cluster of piccolo node: ${world}" PROPERTIES
-      LABELS posix TIMEOUT 300 PASS_REGULAR_EXPRESSION "all ${seeds} seeds passed")
+    piccolo_command_test("posix:cluster of piccolo node: ${world}"
+      COMMAND node_cluster sim --world ${world} --seeds 1..${seeds} --shard none
+      EXIT_CODE 0 OUTPUT "all ${seeds} seeds passed")
   endforeach()
 endif()
 
@@ -46,22 +45,17 @@ endif()
 if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   set(server "web=/usr/bin/python3 -m http.server 80")
   set(client "/usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/get.py")
-  add_test(NAME "posix:piccolo-run" COMMAND piccolo-run --node ${server} --client ${client} --seeds 1..2 --shard none)
-  set_tests_properties("posix:piccolo-run" PROPERTIES
-    LABELS posix TIMEOUT 300 PASS_REGULAR_EXPRESSION "all 2 seeds passed")
+  piccolo_command_test("posix:piccolo-run" COMMAND piccolo-run --node ${server} --client ${client} --seeds 1..2 --shard none
+    EXIT_CODE 0 OUTPUT "all 2 seeds passed")
   set(subject "$<TARGET_FILE:posix_subject>")
-  add_test(NAME "posix:two programs on a host" COMMAND piccolo-run --node "a=${subject} server" --node "a=${subject} client"
-    replay 1 --faults none --duration 2s)
-  set_tests_properties("posix:two programs on a host" PROPERTIES
-    LABELS posix PASS_REGULAR_EXPRESSION "a-2 +client read: welcome")
-  add_test(NAME "posix:a program that never makes a system call again hangs"
-    COMMAND piccolo-run --node "a=/usr/bin/python3 -c 'while 1: pass'" --seeds 1..1 --shard none --seed-patience 2s)
-  set_tests_properties("posix:a program that never makes a system call again hangs" PROPERTIES
-    LABELS posix TIMEOUT 300 PASS_REGULAR_EXPRESSION "failed `hang`")
-  add_test(NAME "posix:piccolo-run without a name" COMMAND piccolo-run --node /bin/true)
-  set_tests_properties("posix:piccolo-run without a name" PROPERTIES
-    LABELS posix PASS_REGULAR_EXPRESSION "^piccolo-run: name the host: `--node db=/bin/true`\n$")
-  add_test(NAME "posix:piccolo-run without a program" COMMAND piccolo-run --node db=nosuch)
-  set_tests_properties("posix:piccolo-run without a program" PROPERTIES
-    LABELS posix PASS_REGULAR_EXPRESSION "^piccolo-run: there is no program `nosuch`\n$")
+  piccolo_command_test("posix:two programs on a host"
+    COMMAND piccolo-run --node "a=${subject} server" --node "a=${subject} client" replay 1 --faults none --duration 2s
+    EXIT_CODE 0 OUTPUT "a-2 +client read: welcome")
+  piccolo_command_test("posix:a program that never makes a system call again hangs"
+    COMMAND piccolo-run --node "a=/usr/bin/python3 -c 'while 1: pass'" --seeds 1..1 --shard none --seed-patience 2s
+    EXIT_CODE 3 OUTPUT "failed `hang`")
+  piccolo_command_test("posix:piccolo-run without a name" COMMAND piccolo-run --node /bin/true
+    EXIT_CODE 2 OUTPUT "^piccolo-run: name the host: `--node db=/bin/true`\n$")
+  piccolo_command_test("posix:piccolo-run without a program" COMMAND piccolo-run --node db=nosuch
+    EXIT_CODE 2 OUTPUT "^piccolo-run: there is no program `nosuch`\n$")
 endif()

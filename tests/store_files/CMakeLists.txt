@@ -8,7 +8,6 @@ set(seeds 1000)
 if(PICCOLO_SANITIZE)
   set(seeds 100)
 endif()
-add_test(NAME "store_files:crashes and failing disks"
-  COMMAND store_files sim --seeds 1..${seeds} --shard none --check all --strict)
-set_tests_properties("store_files:crashes and failing disks" PROPERTIES
-  LABELS store_files TIMEOUT 300 PASS_REGULAR_EXPRESSION "all [0-9,]+ seeds passed")
+piccolo_command_test("store_files:crashes and failing disks"
+  COMMAND store_files sim --seeds 1..${seeds} --shard none --check all --strict
+  EXIT_CODE 0 OUTPUT "all [0-9,]+ seeds passed")

@@ -31,8 +31,7 @@ piccolo_test(unit_tests
 # has no other cause.
 set(compile_task ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only -Werror=unused-result
     -I${PROJECT_SOURCE_DIR}/core/include ${CMAKE_CURRENT_SOURCE_DIR}/compile/dropped_task.cpp)
-add_test(NAME "unit:task: a dropped task does not compile" COMMAND ${compile_task})
-set_tests_properties("unit:task: a dropped task does not compile" PROPERTIES
-  LABELS unit PASS_REGULAR_EXPRESSION "error: [^\n]*a task that is not awaited never runs")
+piccolo_command_test("unit:task: a dropped task does not compile" COMMAND ${compile_task}
+  EXIT_CODE 1 OUTPUT "error: [^\n]*a task that is not awaited never runs")
 add_test(NAME "unit:task: an awaited task compiles" COMMAND ${compile_task} -DAWAITED)
 set_tests_properties("unit:task: an awaited task compiles" PROPERTIES LABELS unit)

@@ -17,15 +17,14 @@ endif()
 
 foreach(file_system ext4 xfs)
   set(name "storage:the simulated disk leaves every state that ${file_system} leaves")
-  add_test(NAME ${name} COMMAND ${command} ${file_system} --seconds 25)
-  set_tests_properties(${name} PROPERTIES
-    LABELS "storage;slow" TIMEOUT 300 COST 30 PROCESSORS 2 SKIP_RETURN_CODE 4)
+  piccolo_command_test(${name} COMMAND ${command} ${file_system} --seconds 25
+    EXIT_CODE 0 OUTPUT "${file_system}: [1-9][0-9]* workloads")
+  set_tests_properties(${name} PROPERTIES LABELS "storage;slow" COST 30 PROCESSORS 2)
 endforeach()
 
 # This disk loses synced data, and the comparison must report it.
 set(name "storage:a disk that ignores flushes is reported")
-add_test(NAME ${name}
-  COMMAND ${command} ext4 --ignore-flushes --workload overwrite-fdatasync --seconds 0 --power-losses 10000)
-set_tests_properties(${name} PROPERTIES
-  LABELS "storage;slow" TIMEOUT 300 SKIP_RETURN_CODE 4
-  PASS_REGULAR_EXPRESSION "never leaves `f=12288:aaa` after the mark `synced`")
+piccolo_command_test(${name}
+  COMMAND ${command} ext4 --ignore-flushes --workload overwrite-fdatasync --seconds 0 --power-losses 10000
+  EXIT_CODE 1 OUTPUT "never leaves `f=12288:aaa` after the mark `synced`")
+set_tests_properties(${name} PROPERTIES LABELS "storage;slow")

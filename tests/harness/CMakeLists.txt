@@ -1,0 +1,12 @@
+# The checks that other tests rely on can fail.
+piccolo_test(harness_tests SOURCES run_to_end_test.cpp LIBRARIES piccolo::core piccolo::net_sim)
+
+# Cases that are wrong on purpose, so ctest must not run them by themselves.
+add_executable(harness_samples samples.cpp)
+target_include_directories(harness_samples PRIVATE ..)
+target_link_libraries(harness_samples PRIVATE piccolo_options piccolo_test_main Catch2::Catch2)
+
+add_test(NAME "harness:scripts and exit codes"
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/harness_test.py)
+set_tests_properties("harness:scripts and exit codes" PROPERTIES
+  LABELS harness TIMEOUT 300 ENVIRONMENT "SAMPLES=$<TARGET_FILE:harness_samples>;CTEST=${CMAKE_CTEST_COMMAND}")
