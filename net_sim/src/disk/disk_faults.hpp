@@ -9,7 +9,8 @@
 namespace piccolo {
 
 struct DiskFaults {
-  Duration slower{0};  // of each operation
+  Duration slower{0};       // of each operation
+  TimePoint stalled_since;  // if it is stalled
   // How many faults of each kind there are:
   std::uint32_t stalled = 0;
   std::uint32_t failing_writes = 0;

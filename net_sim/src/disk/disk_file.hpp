@@ -4,8 +4,7 @@
 //
 // Programs always see the newest content. Beside it, the file remembers how to undo each change
 // since its last sync. A power loss undoes some of the latest changes of each page, and of the
-// size, independently of each other. That covers all states in which ext4 and XFS were found after
-// a power loss (docs/architecture.md).
+// size (undoing.hpp).
 
 #include <array>
 #include <cstddef>
@@ -28,18 +27,25 @@ class DiskFile {
   // changes become durable when they have replaced more bytes than this.
   static constexpr std::size_t unsynced_bytes_max = std::size_t{16} << 20U;
 
+  // A new, empty file.
+  explicit DiskFile(const ChangeStamp& created) noexcept : journal_entry_(created.order) {}
+  // A file that has always been there.
+  explicit DiskFile(std::span<const std::byte> content);
+
   std::uint64_t size() const noexcept { return size_; }
-  bool is_synced() const noexcept { return changes_.empty() && sizes_before_.empty(); }
+  bool is_synced() const noexcept { return changes_.empty() && sizes_.empty(); }
   std::uint64_t unsynced_bytes() const noexcept { return before_.size(); }
+  // The order up to which its syncs have committed the journal of ext4 and XFS; 0: not at all.
+  std::uint64_t committed() const noexcept { return committed_; }
 
   // The number of bytes read.
   std::size_t read(std::uint64_t offset, std::span<std::byte> into) const;
-  void write(std::uint64_t offset, std::span<const std::byte> data);
-  void resize(std::uint64_t size);
+  void write(std::uint64_t offset, std::span<const std::byte> data, const ChangeStamp& stamp);
+  void resize(std::uint64_t size, const ChangeStamp& stamp);
   void sync();
   // The kernel tries to write each page once. Later syncs cover a page again only after it has
   // changed again, although they succeed.
-  void fail_sync();
+  void fail_sync(TimePoint now);
 
   // What is left is durable. `name` is for the list of losses.
   void lose_power(std::string_view name, Undoing& undoing);
@@ -56,23 +62,40 @@ class DiskFile {
     std::uint32_t at;      // in the page
     std::uint32_t bytes;   // how many there were changed,
     std::size_t position;  // and where they are in `before_`
+    ChangeStamp stamp;
   };
+  struct SizeChange {
+    std::uint64_t before;
+    ChangeStamp stamp;
+    bool is_by_write;  // or by `resize`
+  };
+  struct PageLoss;
+  using PageLosses = std::map<std::uint64_t, PageLoss>;  // by the number of the page
 
   // The bytes of a page, which are about to change.
-  std::span<std::byte> change(std::uint64_t page, std::size_t at, std::size_t bytes);
-  void set_size(std::uint64_t size);
-  void undo_pages(std::string_view name, Undoing& undoing);
-  void undo(const PageChange& change, std::size_t from);
-  std::uint64_t size_left(Undoing& undoing) const;
+  std::span<std::byte> change(std::uint64_t page, std::size_t at, std::size_t bytes,
+                              const ChangeStamp& stamp);
+  void set_size(std::uint64_t size, const ChangeStamp& stamp, bool is_by_write);
+
+  // ---- disk_file_loss.cpp ----
+  std::uint64_t size_after(std::size_t change) const noexcept;
+  Undoing::Limits size_limits(const Undoing& undoing) const noexcept;
+  std::uint64_t size_left(std::string_view name, Undoing::Cell& cell, Undoing& undoing) const;
   void clear_from(std::uint64_t size) noexcept;
+  void find_limits(PageLosses& pages, std::size_t kept_sizes, const Undoing& undoing) const;
+  void choose_pages(std::string_view name, PageLosses& pages, Undoing& undoing) const;
+  void undo_pages(PageLosses& pages);
+  void undo(const PageChange& change, std::size_t from);
 
   std::uint64_t size_ = 0;
   std::map<std::uint64_t, std::unique_ptr<Page>> pages_;  // by number; zeros where none is
   std::vector<PageChange> changes_;                       // since the last sync, oldest first
   std::vector<std::byte> before_;                         // the bytes that they replaced
-  std::vector<std::uint64_t> sizes_before_;               // the same for the size
+  std::vector<SizeChange> sizes_;                         // the same for the size
   std::set<std::uint64_t> given_up_;                      // pages that a failed sync covered
   std::uint64_t flipped_ = UINT64_MAX;                    // the byte with a flipped bit
+  std::uint64_t journal_entry_ = 0;  // the order of its creation, or of its last change of size
+  std::uint64_t committed_ = 0;
 };
 
 }  // namespace piccolo

@@ -68,6 +68,8 @@ Draws SimStorage::next_draws() noexcept {
   return Draws(mix64(draws_ + golden_gamma * ++operations_));
 }
 
+ChangeStamp SimStorage::stamp() { return holder_.process.volume().stamp(holder_.world.now); }
+
 Duration SimStorage::time_of(const StorageRequest& request, Draws& draws) const {
   const DiskOptions& disk = holder_.host.disk;
   const Duration slower = holder_.host.disk_faults.slower;
@@ -135,6 +137,12 @@ bool takes_space(const StorageRequest& request, Volume& volume) noexcept {
   return request.kind == Kind::write && request.offset + request.data.size() > size;
 }
 
+// What the trace has of the path. See `Volume::is_of_host`.
+std::string_view traced_path(const StorageRequest& request, const Volume& volume) noexcept {
+  if (!volume.is_of_host()) return request.path;
+  return request.kind == Kind::sync_folder ? "" : request.path.substr(request.path.rfind('/') + 1);
+}
+
 }  // namespace
 
 // The error that a fault of the disk causes instead of the operation, if any.
@@ -149,7 +157,8 @@ std::error_code SimStorage::error_by_fault(const StorageRequest& request) {
                                        : faults.failing_writes > 0 && request.changes_content();
   if (!fails) return {};
   ++counts[FaultKind::disk_error].observed;
-  if (request.kind == Kind::sync) static_cast<SimFile*>(request.file)->file->fail_sync();
+  if (request.kind == Kind::sync)
+    static_cast<SimFile*>(request.file)->file->fail_sync(holder_.world.now);
   return std::make_error_code(std::errc::io_error);
 }
 
@@ -164,9 +173,11 @@ StorageAnswer SimStorage::perform(const StorageRequest& request) {
   const auto content =
       is_read ? std::span<const std::byte>(request.buffer.first(answer.number)) : request.data;
   const auto errors = static_cast<std::uint64_t>(answer.error.value());
+  const std::string_view traced =
+      request.file == nullptr ? traced_path(request, holder_.process.volume()) : request.path;
   holder_.world.record(EventKind::storage, holder_.process.id,
                        static_cast<std::uint64_t>(request.kind) + 256 * errors, request.offset,
-                       hash_bytes(content) ^ site_hash(request.path));
+                       hash_bytes(content) ^ site_hash(traced));
   const std::string_view path =
       request.file == nullptr ? request.path : static_cast<SimFile*>(request.file)->path;
   holder_.world.observe([&](Observer& observer) {
@@ -183,9 +194,9 @@ bool SimStorage::misdirected(DiskFile& file, const StorageRequest& request) {
   const std::uint64_t other_places = size - request.data.size();
   if (other_places == 0) return false;
   ++holder_.world.faults[FaultKind::damage].observed;
-  file.resize(size);
+  file.resize(size, stamp());
   const std::uint64_t place = next_draws().below(other_places);
-  file.write(place < offset ? place : place + 1, request.data);
+  file.write(place < offset ? place : place + 1, request.data, stamp());
   return true;
 }
 
@@ -201,7 +212,7 @@ StorageAnswer SimStorage::open(const StorageRequest& request) {
     return answer;
   }
   Result<std::shared_ptr<DiskFile>> file =
-      holder_.process.volume().open(request.path, request.mode);
+      holder_.process.volume().open(request.path, request.mode, holder_.world.now);
   if (file) {
     answer.file = new SimFile(*this, std::move(*file), request);
   } else {
@@ -219,11 +230,11 @@ StorageAnswer SimStorage::perform_on_names(const StorageRequest& request) {
     case Kind::open:
       return open(request);
     case Kind::rename:
-      return answer_of(volume.rename(request.path, request.new_path));
+      return answer_of(volume.rename(request.path, request.new_path, holder_.world.now));
     case Kind::remove:
-      return answer_of(volume.remove(request.path));
+      return answer_of(volume.remove(request.path, holder_.world.now));
     case Kind::create_folder:
-      return answer_of(volume.create_folder(request.path));
+      return answer_of(volume.create_folder(request.path, holder_.world.now));
     case Kind::sync_folder:
       return answer_of(volume.sync_folder(request.path));
     default: {
@@ -251,16 +262,16 @@ StorageAnswer SimStorage::perform_on(SimFile& file, const StorageRequest& reques
       }
       break;
     case Kind::write:
-      if (!misdirected(content, request)) content.write(request.offset, request.data);
+      if (!misdirected(content, request)) content.write(request.offset, request.data, stamp());
       break;
     case Kind::append:
-      if (!misdirected(content, request)) content.write(content.size(), request.data);
+      if (!misdirected(content, request)) content.write(content.size(), request.data, stamp());
       break;
     case Kind::truncate:
-      content.resize(request.offset);
+      content.resize(request.offset, stamp());
       break;
     case Kind::allocate:
-      if (request.offset > content.size()) content.resize(request.offset);
+      if (request.offset > content.size()) content.resize(request.offset, stamp());
       break;
     case Kind::sync:
       sync(content);
@@ -269,6 +280,7 @@ StorageAnswer SimStorage::perform_on(SimFile& file, const StorageRequest& reques
       answer.number = content.size();
       break;
   }
+  holder_.process.volume().commit(content.committed());
   return answer;
 }
 

@@ -11,6 +11,7 @@
 
 namespace piccolo {
 
+struct ChangeStamp;
 class DiskFile;
 class Draws;
 struct ProcessInstance;
@@ -50,6 +51,7 @@ class SimStorage final : public Storage {
 
   Duration time_of(const StorageRequest& request, Draws& draws) const;
   Draws next_draws() noexcept;
+  ChangeStamp stamp();
 
   ProcessInstance& holder_;
   std::uint64_t draws_;

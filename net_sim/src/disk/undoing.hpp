@@ -1,66 +1,118 @@
 #pragma once
 
-// What a power loss takes back. A disk consists of cells that change independently of each other:
-// each page of a file, the size of a file, and the names. A cell loses some of its latest changes.
+// What a power loss takes back. A disk consists of cells: each page of a file, the size of a file,
+// and the names. A cell loses some of its latest changes.
+//
+// POSIX lets each cell lose any number of them, and that number is drawn for both file systems.
+// ext4 and XFS allow fewer outcomes: they write everything back after some time, and their journal
+// keeps names and sizes in order. So the two give the same run until POSIX draws an outcome that
+// the others cannot leave.
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "piccolo/core/random.hpp"
+#include "piccolo/core/time.hpp"
+#include "piccolo/net_sim/options.hpp"
 
 namespace piccolo {
 
+// vm.dirty_expire_centisecs plus vm.dirty_writeback_centisecs.
+inline constexpr std::chrono::seconds write_back_time{35};
+
+// When a change was made.
+struct ChangeStamp {
+  std::uint64_t order = 0;  // among all changes of the disk, from 1
+  TimePoint written_back;   // by then at the latest, on ext4 and XFS
+};
+
 class Undoing {
  public:
-  // `tears`: a page can be left between two of its changes. `may_undo`: see `PowerLoss`.
-  Undoing(const Random& random, bool tears, std::uint64_t may_undo)
-      : random_(random),
-        draws_(random.stream("all")),
-        choice_(static_cast<Choice>(draws_.below(4))),
-        tears_(tears),
-        may_undo_(may_undo) {}
+  struct Cell {
+    std::uint64_t number = 0;  // see `PowerLoss::may_undo`
+    std::uint64_t undone = 0;  // how many of its latest changes
+    Draws draws{0};
+  };
+  // How many of the latest changes of a cell ext4 and XFS can undo.
+  struct Limits {
+    std::uint64_t least = 0;
+    std::uint64_t most = 0;
+  };
 
-  // Continues with the next cell. Returns the number of its latest changes that are undone.
-  std::uint64_t changes_of(std::uint64_t changes) noexcept {
-    number_ = cells_++ % 64;
-    draws_ = random_.stream("cell", cells_);
-    const std::uint64_t drawn = draws_.below(changes + 1);
-    if (choice_ == Choice::none || !may_change()) return 0;
-    return choice_ == Choice::all ? changes : drawn;
+  // `tears`: a page can be left between two of its changes. `may_undo`: see `PowerLoss`. The disk
+  // has worked until `worked_until`.
+  Undoing(const Random& random, bool tears, std::uint64_t may_undo, FileSystem file_system,
+          TimePoint worked_until)
+      : random_(random),
+        choice_(static_cast<Choice>(random.stream("all").below(4))),
+        tears_(tears),
+        may_undo_(may_undo),
+        file_system_(file_system),
+        worked_until_(worked_until) {}
+
+  // The next cell, with the loss that POSIX allows.
+  Cell next_cell(std::uint64_t changes) noexcept {
+    const std::uint64_t number = cells_++ % 64;
+    Cell cell{number, 0, random_.stream("cell", cells_)};
+    const std::uint64_t drawn = cell.draws.below(changes + 1);
+    if (choice_ != Choice::none && may_change(cell))
+      cell.undone = choice_ == Choice::all ? changes : drawn;
+    return cell;
+  }
+  bool is_posix() const noexcept { return file_system_ == FileSystem::posix; }
+  // Brings the loss within the limits, unless the file system is POSIX.
+  void limit(Cell& cell, const Limits& limits) const noexcept {
+    if (is_posix()) return;
+    cell.undone = std::max(cell.undone, limits.least);
+    if (cell.undone <= limits.most) return;
+    cell.undone = choice_ == Choice::all
+                      ? limits.most
+                      : limits.least + cell.undone % (limits.most - limits.least + 1);
+  }
+  bool is_written_back(const ChangeStamp& change) const noexcept {
+    return change.written_back <= worked_until_;
   }
   // The byte of a page from which on a further change is undone, too; `page_bytes` if none is.
   // Disks write sectors of 512 bytes one by one.
-  std::size_t torn_at(std::size_t page_bytes) noexcept {
+  std::size_t torn_at(Cell& cell, std::size_t page_bytes) noexcept {
     constexpr std::size_t sector = 512;
-    if (!tears_ || !may_change()) return page_bytes;
+    if (!tears_ || !may_change(cell)) return page_bytes;
     ++torn;
-    return sector * draws_.between(1, page_bytes / sector - 1);
+    return sector * cell.draws.between(1, page_bytes / sector - 1);
   }
-  Draws& draws() noexcept { return draws_; }  // for the current cell
 
-  // The current cell has lost something.
-  void lost(std::string_view what) { losses.push_back(fmt::format("{} (#{})", what, number_)); }
+  void lost(const Cell& cell, std::string_view what) {
+    losses.push_back(fmt::format("{} (#{})", what, cell.number));
+  }
 
-  std::vector<std::string> losses;  // one line each, for people
+  // The journal has the changes of names and the truncations up to the order `journal_kept`, and no
+  // change of a name or a size from `journal_lost` on. Each cell narrows the gap between the two.
+  std::uint64_t journal_kept = 0;
+  std::uint64_t journal_lost = UINT64_MAX;
+
+  std::vector<std::string> losses;      // one line each, for people
+  std::vector<std::string> posix_only;  // likewise: see `World::posix_only_losses`
   std::uint64_t torn = 0;
 
  private:
   // Often all or nothing: a program that had just synced, or one that never does.
   enum class Choice : std::uint8_t { none, all, some, also_some };
 
-  bool may_change() const noexcept { return (may_undo_ >> number_ & 1U) != 0; }
+  bool may_change(const Cell& cell) const noexcept { return (may_undo_ >> cell.number & 1U) != 0; }
 
   const Random random_;
-  Draws draws_;
   Choice choice_;
   bool tears_;
   std::uint64_t may_undo_;
+  FileSystem file_system_;
+  TimePoint worked_until_;
   std::uint64_t cells_ = 0;
-  std::uint64_t number_ = 0;  // of the current cell
 };
 
 }  // namespace piccolo

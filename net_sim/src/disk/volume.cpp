@@ -6,9 +6,15 @@
 #include <ranges>
 #include <utility>
 
+#include "piccolo/core/assert.hpp"
+
 namespace piccolo {
 
 Volume::Volume() : root_(new_node(nullptr)) {}
+
+Volume::Volume(std::string_view working_folder) : Volume() {
+  working_folder_ = working_folder == "." ? "" : std::string(working_folder) + "/";
+}
 
 Volume::NodePtr Volume::new_node(std::shared_ptr<DiskFile> file) {
   auto node = std::make_shared<Node>();
@@ -53,7 +59,8 @@ Volume::Edit Volume::put(const Place& place, NodePtr node) {
   return edit;
 }
 
-Result<std::shared_ptr<DiskFile>> Volume::open(std::string_view path, OpenMode mode) {
+Result<std::shared_ptr<DiskFile>> Volume::open(std::string_view path, OpenMode mode,
+                                               TimePoint now) {
   const Result<Place> place = find(path);
   if (!place) return failure(place.error());
   if (const NodePtr node = place->node()) {
@@ -63,8 +70,9 @@ Result<std::shared_ptr<DiskFile>> Volume::open(std::string_view path, OpenMode m
   }
   if (mode == OpenMode::read || mode == OpenMode::write)
     return failure(std::errc::no_such_file_or_directory);
-  const NodePtr created = new_node(std::make_shared<DiskFile>());
-  changes_.push_back({put(*place, created)});
+  const ChangeStamp when = stamp(now);
+  const NodePtr created = new_node(std::make_shared<DiskFile>(when));
+  changes_.push_back({{put(*place, created)}, created, std::string(path), when});
   return created->file;
 }
 
@@ -91,7 +99,7 @@ std::error_code Volume::complaint_about_rename(const Place& from, const Place& t
   return {};
 }
 
-Result<void> Volume::rename(std::string_view from, std::string_view to) {
+Result<void> Volume::rename(std::string_view from, std::string_view to, TimePoint now) {
   const Result<Place> old_place = find(from);
   if (!old_place) return failure(old_place.error());
   const Result<Place> new_place = find(to);
@@ -100,29 +108,37 @@ Result<void> Volume::rename(std::string_view from, std::string_view to) {
     return failure(error);
   const NodePtr moved = old_place->node();
   if (new_place->node() == moved) return {};
-  Change change;
-  change.push_back(put(*new_place, moved));
-  change.push_back(put(*old_place, nullptr));
-  changes_.push_back(std::move(change));
+  changes_.push_back(
+      {{put(*new_place, moved), put(*old_place, nullptr)}, moved, std::string(to), stamp(now)});
   return {};
 }
 
-Result<void> Volume::remove(std::string_view path) {
+Result<void> Volume::remove(std::string_view path, TimePoint now) {
   const Result<Place> place = find(path);
   if (!place) return failure(place.error());
   const NodePtr node = place->node();
   if (node == nullptr) return failure(std::errc::no_such_file_or_directory);
   if (!node->entries.empty()) return failure(std::errc::directory_not_empty);
-  changes_.push_back({put(*place, nullptr)});
+  changes_.push_back({{put(*place, nullptr)}, node, std::string(path), stamp(now)});
   return {};
 }
 
-Result<void> Volume::create_folder(std::string_view path) {
+Result<void> Volume::create_folder(std::string_view path, TimePoint now) {
   const Result<Place> place = find(path);
   if (!place) return failure(place.error());
   if (place->node() != nullptr) return failure(std::errc::file_exists);
-  changes_.push_back({put(*place, new_node(nullptr))});
+  const NodePtr created = new_node(nullptr);
+  changes_.push_back({{put(*place, created)}, created, std::string(path), stamp(now)});
   return {};
+}
+
+void Volume::add_old(std::string_view path, std::shared_ptr<DiskFile> file) {
+  const Result<Place> place = find(path);
+  PICCOLO_ASSERT(place && place->node() == nullptr, "an old file needs a free name in a folder");
+  const auto node = std::make_shared<Node>();
+  node->number = file == nullptr ? ++last_old_folder_ : ++last_number_;
+  node->file = std::move(file);
+  put(*place, node);
 }
 
 Result<std::vector<FolderEntry>> Volume::list(std::string_view path) const {
@@ -142,46 +158,107 @@ std::optional<KnownFile> Volume::look_at(std::string_view path) noexcept {
   return KnownFile{node->number, size, node->file == nullptr, &node->state};
 }
 
+bool Volume::Change::concerns(const Node& folder) const noexcept {
+  return std::ranges::any_of(edits,
+                             [&](const Edit& edit) { return edit.place.folder.get() == &folder; });
+}
+
 Result<void> Volume::sync_folder(std::string_view path) {
   const Result<NodePtr> synced = folder(path);
   if (!synced) return failure(synced.error());
-  const auto concerns = [&](const Change& change) {
-    return std::ranges::any_of(change,
-                               [&](const Edit& edit) { return edit.place.folder == *synced; });
-  };
-  const auto last = std::ranges::find_if(changes_ | std::views::reverse, concerns);
+  commit_name((*synced)->number);
+  const auto last = std::ranges::find_if(
+      changes_ | std::views::reverse, [&](const Change& each) { return each.concerns(**synced); });
+  if (last.base() != changes_.begin()) commit(last->stamp.order);
   changes_.erase(changes_.begin(), last.base());
   return {};
 }
 
-void Volume::each_file(const Node& folder, const std::string& path,
-                       const std::function<void(const std::string&, DiskFile&)>& call) {
-  for (const auto& [name, node] : folder.entries) {
-    if (node->file != nullptr) call(path + name, *node->file);
-    each_file(*node, path + name + "/", call);
+void Volume::commit_name(std::uint64_t number) noexcept {
+  for (const Change& each : changes_ | std::views::reverse) {
+    if (each.stamp.order <= committed_) return;
+    if (each.node->number == number) return commit(each.stamp.order);
   }
+}
+
+void Volume::sync_files() {
+  for (const NamedFile& each : all_files()) {
+    each.node->file->sync();
+    commit(each.node->file->committed());
+  }
+}
+
+void Volume::sync_names() noexcept {
+  if (!changes_.empty()) commit(changes_.back().stamp.order);
+  changes_.clear();
+}
+
+void Volume::add_files(const Node& folder, const std::string& path, std::vector<NamedFile>& to) {
+  for (const auto& [name, node] : folder.entries) {
+    if (node->file != nullptr) to.push_back({path + name, node.get()});
+    add_files(*node, path + name + "/", to);
+  }
+}
+
+std::vector<Volume::NamedFile> Volume::all_files() const {
+  std::vector<NamedFile> files;
+  add_files(*root_, "", files);
+  if (is_of_host())
+    std::ranges::sort(files, {}, [](const NamedFile& each) { return each.node->number; });
+  return files;
+}
+
+std::string Volume::shown(const std::string& path) const {
+  if (!working_folder_) return path;
+  return path.starts_with(*working_folder_) ? path.substr(working_folder_->size()) : "/" + path;
+}
+
+std::string Volume::tell_posix_only(const Change& change) const {
+  const std::string path = shown(change.path);
+  if (change.stamp.order > committed_) {
+    return fmt::format("the name `{}` lost a change that was more than {} s old", path,
+                       write_back_time.count());
+  }
+  const bool is_removal = change.edits.front().before == change.node;
+  const bool was_synced = change.node->file != nullptr && change.node->file->committed() > 0;
+  return was_synced && !is_removal
+             ? fmt::format("`{}` lost its name although the file was synced", path)
+             : fmt::format("the name `{}` lost a change although a later one was synced", path);
+}
+
+void Volume::undo_names(Undoing& undoing) {
+  const auto is_durable = [&](const Change& change) {
+    return change.stamp.order <= committed_ || undoing.is_written_back(change.stamp);
+  };
+  const auto recent = changes_.end() - std::ranges::partition_point(changes_, is_durable);
+  Undoing::Cell cell = undoing.next_cell(changes_.size());
+  undoing.limit(cell, {0, static_cast<std::uint64_t>(recent)});
+  for (std::uint64_t left = cell.undone; left > 0; --left) {
+    Change& last = changes_.back();
+    undoing.lost(cell,
+                 fmt::format("the name `{}` is as it was before", last.edits.back().place.name));
+    if (is_durable(last)) {
+      undoing.posix_only.push_back(tell_posix_only(last));
+    } else {
+      undoing.journal_lost = last.stamp.order;
+    }
+    for (Edit& edit : last.edits | std::views::reverse) put(edit.place, std::move(edit.before));
+    changes_.pop_back();
+  }
+  undoing.journal_kept = std::max(committed_, changes_.empty() ? 0 : changes_.back().stamp.order);
+  changes_.clear();
 }
 
 void Volume::lose_power(Undoing& undoing) {
-  for (std::uint64_t left = undoing.changes_of(changes_.size()); left > 0; --left) {
-    undoing.lost(
-        fmt::format("the name `{}` is as it was before", changes_.back().back().place.name));
-    for (Edit& edit : changes_.back() | std::views::reverse)
-      put(edit.place, std::move(edit.before));
-    changes_.pop_back();
-  }
-  changes_.clear();
-  each_file(*root_, "",
-            [&](const std::string& path, DiskFile& file) { file.lose_power(path, undoing); });
+  undo_names(undoing);
+  for (const NamedFile& each : all_files()) each.node->file->lose_power(shown(each.path), undoing);
 }
 
 bool Volume::flip_bit(std::uint64_t pick) {
-  std::vector<DiskFile*> files;
-  each_file(*root_, "", [&](const std::string&, DiskFile& file) {
-    if (file.size() > 0) files.push_back(&file);
-  });
+  std::vector<NamedFile> files = all_files();
+  std::erase_if(files, [](const NamedFile& each) { return each.node->file->size() == 0; });
   if (files.empty()) return false;
-  files[pick % files.size()]->flip_bit(pick / files.size());
+  files[pick % files.size()].node->file->flip_bit(pick / files.size());
   return true;
 }
 

@@ -6,6 +6,7 @@
 // Names change in one order. A power loss keeps the first few of the changes that no sync of a
 // folder covered, and each rename in full or not at all, as ext4 and XFS do.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -24,20 +25,40 @@ namespace piccolo {
 class Volume {
  public:
   Volume();
+  // The file system of a host. Messages show its paths relative to `working_folder`.
+  explicit Volume(std::string_view working_folder);
+
+  // Nothing in a run depends on where the files of a host are, only on their own names.
+  bool is_of_host() const noexcept { return working_folder_.has_value(); }
+  // For the next change.
+  ChangeStamp stamp(TimePoint now) noexcept {
+    return {++last_order_, saturating_add(now, write_back_time)};
+  }
 
   // Paths are valid (`StorageJob` sees to that).
-  Result<std::shared_ptr<DiskFile>> open(std::string_view path, OpenMode mode);
-  Result<void> rename(std::string_view from, std::string_view to);
-  Result<void> remove(std::string_view path);
-  Result<void> create_folder(std::string_view path);
+  Result<std::shared_ptr<DiskFile>> open(std::string_view path, OpenMode mode, TimePoint now);
+  Result<void> rename(std::string_view from, std::string_view to, TimePoint now);
+  Result<void> remove(std::string_view path, TimePoint now);
+  Result<void> create_folder(std::string_view path, TimePoint now);
   Result<std::vector<FolderEntry>> list(std::string_view path) const;
   Result<void> sync_folder(std::string_view path);
+  void sync_names() noexcept;  // of all folders
+  void sync_files();
   std::optional<KnownFile> look_at(std::string_view path) noexcept;
+  // A file or, if `file` is null, a folder that has always been there. The name must be free.
+  void add_old(std::string_view path, std::shared_ptr<DiskFile> file);
+
+  // ---- the journal of ext4 and XFS: committing a change commits all earlier ones ----
+  void commit(std::uint64_t order) noexcept { committed_ = std::max(committed_, order); }
+  // The last change of the name of a file or folder, by its `KnownFile::number`.
+  void commit_name(std::uint64_t number) noexcept;
 
   // No file is open.
   void lose_power(Undoing& undoing);
   // In one of the files that are not empty. False if there is none.
   bool flip_bit(std::uint64_t pick);
+
+  std::shared_ptr<void> state;  // see `disk_state`
 
  private:
   // A file or a folder.
@@ -58,7 +79,18 @@ class Volume {
     Place place;
     NodePtr before;
   };
-  using Change = std::vector<Edit>;
+  struct Change {
+    std::vector<Edit> edits;
+    NodePtr node;      // that was created, moved or removed
+    std::string path;  // its new one, unless it was removed
+    ChangeStamp stamp;
+
+    bool concerns(const Node& folder) const noexcept;
+  };
+  struct NamedFile {
+    std::string path;
+    const Node* node;
+  };
 
   NodePtr new_node(std::shared_ptr<DiskFile> file);
   Result<NodePtr> folder(std::string_view path) const;
@@ -66,13 +98,20 @@ class Volume {
   static Edit put(const Place& place, NodePtr node);
   static std::error_code complaint_about_rename(const Place& from, const Place& to);
   static bool contains(const Node& folder, const Node* other);
-  // With their paths.
-  static void each_file(const Node& folder, const std::string& path,
-                        const std::function<void(const std::string&, DiskFile&)>& call);
+  static void add_files(const Node& folder, const std::string& path, std::vector<NamedFile>& to);
+  std::vector<NamedFile> all_files() const;
+  std::string shown(const std::string& path) const;
+  void undo_names(Undoing& undoing);
+  std::string tell_posix_only(const Change& change) const;
 
+  std::optional<std::string> working_folder_;  // with a slash at its end; empty for the root
   std::uint64_t last_number_ = 0;
+  // Old folders count apart: how many there are depends on the working folder.
+  std::uint64_t last_old_folder_ = std::uint64_t{1} << 31U;
   NodePtr root_;
-  std::vector<Change> changes_;  // that are not durable, oldest first
+  std::vector<Change> changes_;  // that no sync of a folder has covered, oldest first
+  std::uint64_t last_order_ = 0;
+  std::uint64_t committed_ = 0;
 };
 
 }  // namespace piccolo

@@ -23,7 +23,7 @@ InjectedFault SlowDisk::apply(WorldImpl& world) const {
 
 InjectedFault StalledDisk::apply(WorldImpl& world) const {
   Host& target = world.host(host);
-  ++target.disk_faults.stalled;
+  if (target.disk_faults.stalled++ == 0) target.disk_faults.stalled_since = world.now;
   return world.lasting_fault(kind, host, 0, [&world, &target] {
     if (--target.disk_faults.stalled > 0) return;
     for (Process& process : world.processes) {

@@ -11,8 +11,17 @@ namespace {
 // A power loss undoes changes of files that were not synced.
 void lose_changes(WorldImpl& world, Process& process, const Host& host, std::uint64_t may_undo) {
   const Random random = world.random.child("power loss", process.id).child("boot", host.boots);
-  Undoing undoing(random, host.disk_faults.tearing > 0, may_undo);
+  const DiskFaults& faults = host.disk_faults;
+  const FileSystem file_system = world.options.file_system.value_or(
+      process.files->is_of_host() ? FileSystem::ext4_xfs : FileSystem::posix);
+  Undoing undoing(random, faults.tearing > 0, may_undo, file_system,
+                  faults.stalled > 0 ? faults.stalled_since : world.now);
   process.files->lose_power(undoing);
+  constexpr std::size_t most_lines = 20;
+  for (const std::string& loss : undoing.posix_only) {
+    if (world.posix_only_losses.size() == most_lines) break;
+    world.posix_only_losses.push_back(host.name + ": " + loss);
+  }
   world.faults[FaultKind::power_loss].observed += undoing.losses.size();
   world.faults[FaultKind::torn_write].observed += undoing.torn;
   for (const std::string& loss : undoing.losses) {
