@@ -48,7 +48,11 @@ bool is_sync(const iocb& block) noexcept {
 
 Task<std::int64_t> carry_out(RequestPtr request) {
   const auto offset = static_cast<std::uint64_t>(request->block.aio_offset);
-  if (is_sync(request->block)) co_return co_await request->file->sync();
+  if (is_sync(request->block)) {
+    const SyncOf what =
+        request->block.aio_lio_opcode == IOCB_CMD_FSYNC ? SyncOf::all : SyncOf::data;
+    co_return co_await request->file->sync(what);
+  }
   if (is_write(request->block)) {
     int how = request->block.aio_rw_flags & (RWF_SYNC | RWF_DSYNC);
     if ((request->file->flags & O_DSYNC) != 0) how |= RWF_DSYNC;  // O_SYNC includes it

@@ -29,49 +29,29 @@ std::int64_t not_on_disk(const Call& call) noexcept {
   return call.process.files.find(call.integer(0)) == nullptr ? -EBADF : -EINVAL;
 }
 
-// The program cannot remove a file of the real machine, not even from its own view.
-std::int64_t refuse_real_file(const Call& call, const std::string& path) {
-  struct stat status{};
-  const std::int64_t result = status_of(call.process, path, AT_SYMLINK_NOFOLLOW, status);
-  if (result < 0) return result;
-  call.process.env.log.warn("cannot change `{}`, which is on the real machine", path);
-  return -EROFS;
+// Passes on the result of adopting a path, and explains a refusal.
+std::int64_t explained(const Call& call, const std::string& path, std::int64_t adopted) {
+  if (adopted == -EROFS) {
+    call.process.env.log.warn(
+        "cannot change `{}`: links, devices, pipes and sockets of the real machine are read-only",
+        path);
+  }
+  return adopted;
+}
+
+// Whether the program sees anything in the folder that is only on the real machine.
+bool has_real_files(const Disk& disk, const std::string& folder) {
+  return !disk.real_paths_in(folder).empty();
 }
 
 // ---- opening ----
 
-// Copies a file of the real machine, because the program is going to change it.
-Task<std::int64_t> copy_to_disk(Process* process, FilePtr from, std::string path) {
-  struct stat status{};
-  from->status(status);
-  const std::uint32_t rights = status.st_mode & 07777;
-  FilePtr to;
-  const std::int64_t opened = co_await process->disk.open(path, O_RDWR | O_CREAT, rights, &to);
-  if (opened < 0) co_return opened;
-  auto& file = static_cast<DiskFile&>(*to);
-  std::vector<std::byte> buffer(1U << 20U);
-  for (;;) {
-    const std::int64_t got = from->read(buffer);
-    if (got <= 0) co_return got;
-    const auto part = std::span(buffer).first(static_cast<std::size_t>(got));
-    const std::int64_t written = co_await file.write_now(part);
-    if (written < 0) co_return written;
-  }
-}
-
 Task<std::int64_t> open_on_disk(Process* process, std::string path, int flags,
                                 std::uint32_t rights) {
-  if (process->disk.find(path) == nullptr) {
-    int error = 0;
-    FilePtr real = HostFile::open(path, 0, error);
-    const bool exists = real != nullptr;
-    if (exists && (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0) co_return -EEXIST;
-    if (!exists && (flags & O_CREAT) == 0) co_return -error;
-    if (exists && (flags & O_TRUNC) == 0) {
-      const std::int64_t copied = co_await copy_to_disk(process, std::move(real), path);
-      if (copied < 0) co_return copied;
-    }
-  }
+  // A new file hides a device or a pipe of the real machine.
+  const std::int64_t adopted = process->disk.adopt(path);
+  const bool can_create = (adopted == -ENOENT || adopted == -EROFS) && (flags & O_CREAT) != 0;
+  if (adopted < 0 && !can_create) co_return adopted == -EROFS ? -EACCES : adopted;
   FilePtr file;
   const std::int64_t opened = co_await process->disk.open(path, flags, rights, &file);
   if (opened < 0) co_return opened;
@@ -90,7 +70,6 @@ std::int64_t open_at(const Call& call, int folder, std::uint64_t name, int flags
     return process.files.add(Folder::of_descriptors(process.files), (flags & O_CLOEXEC) != 0);
   const auto path = path_at(call, folder, name);
   if (!path) return path.error();
-  if (process.is_linking()) process.linked_files.push_back(*path);
   FilePtr file = open_device(*path, flags, process.random);
   if (file == nullptr) file = open_text_file(*path);
   if (file == nullptr) file = open_process_file(process, *path);
@@ -106,11 +85,11 @@ std::int64_t open_at(const Call& call, int folder, std::uint64_t name, int flags
     if (!exists) {
       if (const std::int64_t above = check_folder_of(process, *path); above < 0) return above;
     }
-    if (!is_folder && (changes || process.disk.find(*path) != nullptr))
+    if (!is_folder && (changes || !process.disk.is_real(*path)))
       return call.later(open_on_disk(&process, *path, flags, new_rights(call, mode)));
     int error = 0;
-    file =
-        is_folder ? Folder::open(process.disk, *path, error) : HostFile::open(*path, flags, error);
+    file = is_folder ? Folder::open(process.disk, *path, error)
+                     : HostFile::open(process.disk, *path, flags, error);
     if (file == nullptr) return -error;
   }
   return process.files.add(std::move(file), (flags & O_CLOEXEC) != 0);
@@ -154,7 +133,9 @@ Task<std::int64_t> truncate_later(std::shared_ptr<DiskFile> file, std::uint64_t 
 Task<std::int64_t> allocate_later(std::shared_ptr<DiskFile> file, std::uint64_t size) {
   co_return co_await file->allocate(size);
 }
-Task<std::int64_t> sync_later(std::shared_ptr<DiskFile> file) { co_return co_await file->sync(); }
+Task<std::int64_t> sync_later(std::shared_ptr<DiskFile> file, SyncOf what) {
+  co_return co_await file->sync(what);
+}
 
 std::int64_t ftruncate(const Call& call) {
   auto file = disk_file(call);
@@ -173,7 +154,8 @@ Task<std::int64_t> truncate_path(Process* process, std::string path, std::uint64
 std::int64_t truncate(const Call& call) {
   const auto path = path_at(call, AT_FDCWD, call[0]);
   if (!path) return path.error();
-  if (call.process.disk.find(*path) == nullptr) return refuse_real_file(call, *path);
+  if (const std::int64_t adopted = call.process.disk.adopt(*path); adopted < 0)
+    return explained(call, *path, adopted);
   return call.later(truncate_path(&call.process, *path, call[1]));
 }
 
@@ -184,18 +166,31 @@ std::int64_t fallocate(const Call& call) {
   return call.later(allocate_later(std::move(file), call[2] + call[3]));
 }
 
-std::int64_t fsync(const Call& call) {
-  const File* const file = call.process.files.find(call.integer(0));
-  if (file == nullptr) return -EBADF;
-  if (const std::string* const folder = file->folder()) {
-    const bool is_changed = *folder == "/" || call.process.disk.find(*folder) != nullptr;
-    return is_changed ? call.later(call.process.disk.sync_folder(*folder)) : 0;
-  }
-  if (auto changed = disk_file(call)) return call.later(sync_later(std::move(changed)));
-  return file->host_descriptor() >= 0 ? 0 : -EINVAL;
+// The path must be on the disk.
+Task<std::int64_t> sync_path(Process* process, std::string path, SyncOf what) {
+  FilePtr file;
+  const std::int64_t opened = co_await process->disk.open(path, O_RDONLY, 0, &file);
+  if (opened < 0) co_return opened;
+  co_return co_await static_cast<DiskFile&>(*file).sync(what);
 }
 
-std::int64_t sync(const Call& call) { return call.later(call.process.disk.sync_all("/")); }
+std::int64_t sync_file(const Call& call, SyncOf what) {
+  Disk& disk = call.process.disk;
+  const File* const file = call.process.files.find(call.integer(0));
+  if (file == nullptr) return -EBADF;
+  if (const std::string* const folder = file->folder())
+    return disk.adopt(*folder) == 0 ? call.later(disk.sync_folder(*folder)) : 0;
+  if (auto changed = disk_file(call)) return call.later(sync_later(std::move(changed), what));
+  const auto* const real = dynamic_cast<const HostFile*>(file);
+  if (real == nullptr) return -EINVAL;
+  const bool has_copy = disk.find(real->path()) != nullptr;  // since it was opened
+  return has_copy ? call.later(sync_path(&call.process, real->path(), what)) : 0;
+}
+
+std::int64_t fsync(const Call& call) { return sync_file(call, SyncOf::all); }
+std::int64_t fdatasync(const Call& call) { return sync_file(call, SyncOf::data); }
+
+std::int64_t sync(const Call& call) { return call.later(call.process.disk.sync_all()); }
 std::int64_t syncfs(const Call& call) {
   return call.process.files.find(call.integer(0)) == nullptr ? -EBADF : sync(call);
 }
@@ -213,9 +208,15 @@ std::int64_t rename_at(const Call& call, int from_folder, std::uint64_t from, in
   const auto new_path = path_at(call, to_folder, to);
   if (!old_path) return old_path.error();
   if (!new_path) return new_path.error();
-  if (call.process.disk.find(*old_path) == nullptr) return refuse_real_file(call, *old_path);
+  Disk& disk = call.process.disk;
   if (const std::int64_t above = check_folder_of(call.process, *new_path); above < 0) return above;
-  return call.later(call.process.disk.rename(*old_path, *new_path));
+  if (const std::int64_t adopted = disk.adopt_tree(*old_path); adopted < 0)
+    return explained(call, *old_path, adopted);
+  // What cannot be adopted is only hidden.
+  const bool replaces_folder = disk.adopt(*new_path) == 0 && disk.find(*new_path)->is_folder;
+  if (replaces_folder && disk.find(*old_path)->is_folder && has_real_files(disk, *new_path))
+    return -ENOTEMPTY;
+  return call.later(disk.rename(*old_path, *new_path));
 }
 
 std::int64_t rename(const Call& call) {
@@ -228,10 +229,16 @@ std::int64_t renameat(const Call& call) {
 std::int64_t remove_at(const Call& call, int folder, std::uint64_t name, bool is_folder) {
   const auto path = path_at(call, folder, name);
   if (!path) return path.error();
-  const DiskEntryPtr entry = call.process.disk.find(*path);
-  if (entry == nullptr) return refuse_real_file(call, *path);
-  if (entry->is_folder != is_folder) return is_folder ? -ENOTDIR : -EISDIR;
-  return call.later(call.process.disk.remove(*path));
+  Disk& disk = call.process.disk;
+  struct stat status{};
+  if (const std::int64_t found = status_of(call.process, *path, AT_SYMLINK_NOFOLLOW, status);
+      found < 0) {
+    return found;
+  }
+  if (S_ISDIR(status.st_mode) != is_folder) return is_folder ? -ENOTDIR : -EISDIR;
+  if (is_folder && has_real_files(disk, *path)) return -ENOTEMPTY;
+  const std::int64_t adopted = S_ISLNK(status.st_mode) ? -EROFS : disk.adopt(*path);
+  return adopted < 0 ? explained(call, *path, adopted) : call.later(disk.remove(*path));
 }
 
 std::int64_t unlink(const Call& call) { return remove_at(call, AT_FDCWD, call[0], false); }
@@ -289,7 +296,7 @@ constexpr CallEntry entries[]{
     {SYS_truncate, &truncate},
     {SYS_fallocate, &fallocate},
     {SYS_fsync, &fsync},
-    {SYS_fdatasync, &fsync},
+    {SYS_fdatasync, &fdatasync},
     {SYS_rename, &rename},
     {SYS_renameat, &renameat},
     {SYS_renameat2, &renameat},
@@ -333,6 +340,7 @@ std::int64_t write_to_disk(const Call& call, const Parts& from, std::optional<st
   auto file = disk_file(call);
   if ((file->flags & O_APPEND) != 0) how |= RWF_APPEND;
   if ((file->flags & O_DSYNC) != 0) how |= RWF_DSYNC;
+  if ((file->flags & O_SYNC) == O_SYNC) how |= RWF_SYNC;
   auto data = gather(call.process, from, 0, std::numeric_limits<std::uint64_t>::max());
   return data ? call.later(write_later(std::move(file), std::move(*data), offset, how)) : -EFAULT;
 }

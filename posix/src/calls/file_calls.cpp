@@ -248,6 +248,7 @@ std::int64_t access_at(const Call& call, int folder, std::uint64_t name, int mod
   const auto path = path_at(call, folder, name);
   if (!path) return path.error();
   if (call.process.disk.find(*path) != nullptr) return 0;
+  if (!call.process.disk.is_real(*path)) return -ENOENT;
   return ::access(path->c_str(), mode & ~W_OK) == 0 ? 0 : -errno;
 }
 
@@ -265,6 +266,7 @@ std::int64_t readlink_at(const Call& call, int folder, std::uint64_t name, std::
   std::string target = *path;
   if (call.text(name) != "/proc/self/exe") {
     if (call.process.disk.find(*path) != nullptr) return -EINVAL;  // no links are there
+    if (!call.process.disk.is_real(*path)) return -ENOENT;
     target.resize(4096);
     const ssize_t length = ::readlink(path->c_str(), target.data(), target.size());
     if (length < 0) return -errno;

@@ -61,7 +61,7 @@ Task<std::int64_t> write_mappings(Process* process, std::uint64_t address, std::
     const std::int64_t written = co_await write(each);
     if (written < 0) co_return written;
     if (!and_sync) continue;
-    const std::int64_t synced = co_await each.file->sync();
+    const std::int64_t synced = co_await each.file->sync(SyncOf::data);
     if (synced < 0) co_return synced;
   }
   co_return 0;

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "calls/process_files.hpp"
+#include "files/host_file.hpp"
 #include "files/text_file.hpp"
 
 namespace piccolo::posix {
@@ -27,6 +28,7 @@ std::expected<std::string, std::int64_t> path_at(const Call& call, int folder,
   }
   std::string path = (base / name).lexically_normal();
   if (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  if (call.process.is_linking()) call.process.linked_files.push_back(path);
   if (path == "/proc/self/exe") return call.process.started_with.path;
   if (is_process_file(path)) return path;
   if (path.starts_with("/proc/") || path.starts_with("/sys/")) return std::unexpected(-ENOENT);
@@ -41,8 +43,12 @@ std::int64_t status_of(const Process& process, const std::string& path, int flag
   }
   if (const FilePtr text = open_text_file(path)) return text->status(into);
   if (const FilePtr own = open_process_file(process, path)) return own->status(into);
-  if (::fstatat(AT_FDCWD, path.c_str(), &into, flags & AT_SYMLINK_NOFOLLOW) == 0) return 0;
-  const int error = errno;
+  int error = ENOENT;
+  if (process.disk.is_real(path)) {
+    error = ::fstatat(AT_FDCWD, path.c_str(), &into, flags & AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
+    hide_access_time(into);
+  }
+  if (error == 0) return 0;
   const DiskEntryPtr above = process.disk.find(std::filesystem::path(path).parent_path());
   return above != nullptr && !above->is_folder ? -ENOTDIR : -error;
 }

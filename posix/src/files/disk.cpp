@@ -3,16 +3,17 @@
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "files/error_number.hpp"
+#include "files/host_file.hpp"
 #include "files/times.hpp"
 
 namespace piccolo::posix {
 namespace {
-
-constexpr std::uint32_t usual_rights = 0755;
 
 std::int64_t number_of(const Result<void>& result) noexcept {
   return result ? 0 : error_number(result.error());
@@ -24,6 +25,17 @@ std::string in_storage(const std::string& path) { return path == "/" ? "." : pat
 std::string folder_above(const std::string& path) {
   const std::size_t slash = path.rfind('/');
   return slash == 0 ? "/" : path.substr(0, slash);
+}
+
+// 0 or a negative error number.
+std::int64_t read_whole(File& file, std::vector<std::byte>& content) {
+  for (std::size_t done = 0; done < content.size();) {
+    const std::int64_t got = file.read(std::span(content).subspan(done));
+    if (got < 0) return got;
+    if (got == 0) content.resize(done);
+    done += static_cast<std::size_t>(got);
+  }
+  return 0;
 }
 
 }  // namespace
@@ -102,6 +114,7 @@ Task<std::int64_t> DiskFile::write_now(std::span<const std::byte> data,
     if (!data.empty()) entry_->size = std::max(entry_->size, at + data.size());
     if (const auto mapped = entry_->mapped.lock()) mapped->write(at, data);
     if ((how & (RWF_DSYNC | RWF_SYNC)) != 0) written = co_await file_.sync();
+    if (written && (how & RWF_SYNC) != 0) sync_name(env_, entry_->number);
   }
   turn_.try_send(true);
   co_return written ? static_cast<std::int64_t>(data.size()) : error_number(written.error());
@@ -109,7 +122,7 @@ Task<std::int64_t> DiskFile::write_now(std::span<const std::byte> data,
 
 void DiskFile::note_write() noexcept {
   ++entry_->writes;
-  entry_->modified = clock_.wall_now().time_since_epoch();
+  entry_->modified = env_.clock.wall_now().time_since_epoch();
 }
 
 void DiskFile::set_size(std::uint64_t size) noexcept {
@@ -136,8 +149,9 @@ Task<std::int64_t> DiskFile::allocate(std::uint64_t size) {
   co_return number_of(done);
 }
 
-Task<std::int64_t> DiskFile::sync() {
+Task<std::int64_t> DiskFile::sync(SyncOf what) {
   const Result<void> done = co_await file_.sync();
+  if (done && what == SyncOf::all) sync_name(env_, entry_->number);
   co_return number_of(done);
 }
 
@@ -156,6 +170,13 @@ std::int64_t DiskFile::status(struct stat& into) const {
 }
 
 // ---- names ----
+
+Disk::Disk(Env& env) : env_(env) {
+  use_files_of_host(env, in_storage(std::filesystem::current_path()));
+  std::shared_ptr<void>& state = disk_state(env);
+  if (state == nullptr) state = std::make_shared<OldFiles>();
+  old_ = std::static_pointer_cast<OldFiles>(state);
+}
 
 DiskEntryPtr Disk::find(const std::string& path) const {
   const std::optional<KnownFile> found = find_file(env_, in_storage(path));
@@ -181,19 +202,69 @@ std::map<std::string, DiskEntryPtr> Disk::list(const std::string& folder) const 
   return found;
 }
 
-Task<std::int64_t> Disk::make_folders_above(std::string path) {
+bool Disk::is_real(const std::string& path) const {
+  return !old_->contains(path) && find(path) == nullptr;
+}
+
+std::vector<std::string> Disk::real_paths_in(const std::string& folder) const {
+  std::vector<std::string> paths;
+  std::error_code no_folder;
+  for (const auto& each : std::filesystem::directory_iterator(folder, no_folder)) {
+    if (is_real(each.path())) paths.push_back(each.path());
+  }
+  std::ranges::sort(paths);
+  return paths;
+}
+
+std::int64_t Disk::adopt(const std::string& path) {
+  if (find(path) != nullptr) return 0;
+  if (old_->contains(path)) return -ENOENT;
+  struct stat real{};
+  if (::stat(path.c_str(), &real) != 0) return -errno;
+  if (!S_ISDIR(real.st_mode) && !S_ISREG(real.st_mode)) return -EROFS;
   const std::string above = folder_above(path);
-  if (above == "/" || find(above) != nullptr) co_return 0;
-  co_return co_await make_folder(above, usual_rights);
+  if (const std::int64_t adopted = adopt(above); adopted < 0) return adopted;
+  if (!find(above)->is_folder) return -ENOTDIR;
+  OldFile old;
+  if (S_ISDIR(real.st_mode)) {
+    add_old_folder(env_, in_storage(path));
+  } else {
+    int error = 0;
+    const FilePtr file = HostFile::open(*this, path, O_RDONLY, error);
+    if (file == nullptr) return -error;
+    std::vector<std::byte> content(static_cast<std::size_t>(real.st_size));
+    if (const std::int64_t got = read_whole(*file, content); got < 0) return got;
+    old.read = add_old_file(env_, in_storage(path), content);
+  }
+  old.entry = find(path);
+  old.entry->rights = real.st_mode & 07777;
+  if (!old.entry->is_folder) old.entry->modified = to_duration(real.st_mtim).value_or(Duration(0));
+  old_->emplace(path, std::move(old));
+  return 0;
+}
+
+std::int64_t Disk::adopt_tree(const std::string& path) {
+  std::error_code missing;
+  if (is_real(path) && std::filesystem::is_symlink(path, missing)) return -EROFS;
+  if (const std::int64_t adopted = adopt(path); adopted < 0) return adopted;
+  if (!find(path)->is_folder) return 0;
+  std::vector<std::string> below = real_paths_in(path);
+  for (const auto& [name, entry] : list(path)) {
+    if (entry->is_folder) below.push_back(std::filesystem::path(path) / name);
+  }
+  for (const std::string& each : below) {
+    if (const std::int64_t adopted = adopt_tree(each); adopted < 0) return adopted;
+  }
+  return 0;
 }
 
 Task<std::int64_t> Disk::make_folder(std::string path, std::uint32_t rights) {
   if (find(path) != nullptr) co_return -EEXIST;
-  const std::int64_t above = co_await make_folders_above(path);
+  const std::int64_t above = adopt(folder_above(path));
   if (above < 0) co_return above;
   const std::string name = in_storage(path);
   const Result<void> made = co_await env_.storage.create_folder(name);
-  if (made) find(path)->rights = rights;
+  if (const DiskEntryPtr entry = made ? find(path) : nullptr) entry->rights = rights;
   co_return number_of(made);
 }
 
@@ -201,21 +272,20 @@ Task<std::int64_t> Disk::open(std::string path, int flags, std::uint32_t rights,
   DiskEntryPtr entry = find(path);
   if (entry != nullptr && entry->is_folder) co_return -EISDIR;
   if (entry != nullptr && (flags & O_EXCL) != 0 && (flags & O_CREAT) != 0) co_return -EEXIST;
-  const std::int64_t above = co_await make_folders_above(path);
+  const std::int64_t above = adopt(folder_above(path));
   if (above < 0) co_return above;
   const std::string name = in_storage(path);
   const bool reads_only = (flags & O_ACCMODE) == O_RDONLY && (flags & (O_CREAT | O_TRUNC)) == 0;
-  const bool is_new = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
-  const OpenMode mode = reads_only ? OpenMode::read
-                        : is_new   ? OpenMode::create_new
-                                   : OpenMode::create;
+  OpenMode mode = reads_only ? OpenMode::read : OpenMode::write;
+  if ((flags & O_CREAT) != 0)
+    mode = (flags & O_EXCL) != 0 ? OpenMode::create_new : OpenMode::create;
   Result<piccolo::File> file = co_await env_.storage.open(name, mode);
   if (!file) co_return error_number(file.error());
   const bool was_missing = entry == nullptr;
   entry = find(path);
   if (entry == nullptr) entry = std::make_shared<DiskEntry>();  // removed meanwhile
   if (was_missing) entry->rights = rights;
-  auto made = std::make_shared<DiskFile>(env_.clock, std::move(*file), std::move(entry), flags);
+  auto made = std::make_shared<DiskFile>(env_, std::move(*file), std::move(entry), flags);
   if ((flags & O_TRUNC) != 0) {
     const std::int64_t cut = co_await made->truncate(0);
     if (cut < 0) co_return cut;
@@ -226,7 +296,7 @@ Task<std::int64_t> Disk::open(std::string path, int flags, std::uint32_t rights,
 
 Task<std::int64_t> Disk::rename(std::string from, std::string to) {
   if (find(from) == nullptr) co_return -ENOENT;
-  const std::int64_t above = co_await make_folders_above(to);
+  const std::int64_t above = adopt(folder_above(to));
   if (above < 0) co_return above;
   const std::string old_name = in_storage(from);
   const std::string new_name = in_storage(to);
@@ -241,21 +311,10 @@ Task<std::int64_t> Disk::remove(std::string path) {
   co_return number_of(done);
 }
 
-Task<std::int64_t> Disk::sync_all(std::string folder) {
-  const std::string prefix = folder == "/" ? folder : folder + "/";
-  const auto all = list(folder);
-  for (const auto& [name, entry] : all) {
-    std::int64_t synced = 0;
-    if (entry->is_folder) {
-      synced = co_await sync_all(prefix + name);
-    } else {
-      FilePtr file;
-      synced = co_await open(prefix + name, O_RDONLY, 0, &file);
-      if (synced >= 0) synced = co_await static_cast<DiskFile&>(*file).sync();
-    }
-    if (synced < 0) co_return synced;
-  }
-  co_return co_await sync_folder(folder);
+Task<std::int64_t> Disk::sync_all() {
+  const std::int64_t synced = co_await sync_folder("/");
+  if (synced == 0) sync_everything(env_);
+  co_return synced;
 }
 
 Task<std::int64_t> Disk::sync_folder(std::string path) {

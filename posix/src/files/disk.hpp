@@ -3,6 +3,9 @@
 // The part of the file system that programs can change. It lies on the simulated disk
 // (`Env::storage`), so a power loss undoes what was not synced. All processes of a host share it.
 //
+// It lies over the files of the real machine. Before a program changes one of those, it is copied
+// here as an old file: one that has always been on the disk. From then on the real one is hidden.
+//
 // Paths are absolute.
 
 #include <map>
@@ -33,10 +36,19 @@ struct DiskEntry {
 };
 using DiskEntryPtr = std::shared_ptr<DiskEntry>;
 
+struct OldFile {
+  DiskEntryPtr entry;
+  FileReader read;  // null for a folder
+};
+using OldFiles = std::map<std::string, OldFile>;  // by their paths on the real machine
+
+// fdatasync(2), or fsync(2).
+enum class SyncOf : std::uint8_t { data, all };
+
 class DiskFile final : public File {
  public:
-  DiskFile(const Clock& clock, piccolo::File file, DiskEntryPtr entry, int status_flags) noexcept
-      : File(status_flags), clock_(clock), file_(std::move(file)), entry_(std::move(entry)) {
+  DiskFile(Env& env, piccolo::File file, DiskEntryPtr entry, int status_flags) noexcept
+      : File(status_flags), env_(env), file_(std::move(file)), entry_(std::move(entry)) {
     turn_.try_send(true);
   }
 
@@ -54,7 +66,7 @@ class DiskFile final : public File {
   Task<std::shared_ptr<MappedContent>> map();
   Task<std::int64_t> truncate(std::uint64_t size);
   Task<std::int64_t> allocate(std::uint64_t size);
-  Task<std::int64_t> sync();
+  Task<std::int64_t> sync(SyncOf what);
 
   std::int64_t seek(std::int64_t offset, int from) override;
   std::int64_t status(struct stat& into) const override;
@@ -64,7 +76,7 @@ class DiskFile final : public File {
   void note_write() noexcept;
   void set_size(std::uint64_t size) noexcept;
 
-  const Clock& clock_;
+  Env& env_;
   piccolo::File file_;
   DiskEntryPtr entry_;
   std::uint64_t position_ = 0;
@@ -74,27 +86,39 @@ class DiskFile final : public File {
 
 class Disk {
  public:
-  explicit Disk(Env& env) noexcept : env_(env) { use_files_of_host(env); }
+  explicit Disk(Env& env);
 
   // Null if the disk has nothing there. After a power loss, only the owner has rights.
   DiskEntryPtr find(const std::string& path) const;
   // The names in a folder.
   std::map<std::string, DiskEntryPtr> list(const std::string& folder) const;
+  // Whether the path means here what it means on the real machine: it was neither changed nor
+  // removed.
+  bool is_real(const std::string& path) const;
+  const std::shared_ptr<OldFiles>& old_files() const noexcept { return old_; }
 
-  // All return 0 or a negative error number. Missing folders above the path are made. `rights` are
-  // for a new file.
+  // Copies the file or folder of the real machine, and the folders above it, unless the disk has
+  // the path. A link stands for its target. 0 or a negative error number: -EROFS for a device, a
+  // pipe or a socket.
+  std::int64_t adopt(const std::string& path);
+  // The same for a name that is going to move or go away: with all that is below it. -EROFS also if
+  // there is a link.
+  std::int64_t adopt_tree(const std::string& path);
+  // The names in a folder that only the real machine has.
+  std::vector<std::string> real_paths_in(const std::string& folder) const;
+
+  // All return 0 or a negative error number. Whatever they change must have been adopted, except
+  // for the folder above the path. `rights` are for a new file.
   Task<std::int64_t> open(std::string path, int flags, std::uint32_t rights, FilePtr* opened);
   Task<std::int64_t> make_folder(std::string path, std::uint32_t rights);
   Task<std::int64_t> rename(std::string from, std::string to);
   Task<std::int64_t> remove(std::string path);
   Task<std::int64_t> sync_folder(std::string path);
-  // All files and folders below it.
-  Task<std::int64_t> sync_all(std::string folder);
+  Task<std::int64_t> sync_all();
 
  private:
-  Task<std::int64_t> make_folders_above(std::string path);
-
   Env& env_;
+  std::shared_ptr<OldFiles> old_;
 };
 
 void describe(const DiskEntry& entry, struct stat& into) noexcept;

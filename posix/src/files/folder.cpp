@@ -8,6 +8,8 @@
 #include <map>
 #include <memory>
 
+#include "files/host_file.hpp"
+
 namespace piccolo::posix {
 namespace {
 
@@ -37,9 +39,13 @@ FilePtr Folder::open(const Disk& disk, const std::string& path, int& error) {
   }
   if (host != nullptr) {
     static_cast<void>(::stat(path.c_str(), &made->status_));
+    hide_access_time(made->status_);
+    const std::string prefix = path == "/" ? path : path + "/";
     // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread uses this `host`
-    while (const dirent* const each = ::readdir(host.get()))
-      names[each->d_name] = {each->d_name, each->d_ino, each->d_type};
+    while (const dirent* const each = ::readdir(host.get())) {
+      if (!disk.old_files()->contains(prefix + each->d_name))
+        names[each->d_name] = {each->d_name, each->d_ino, each->d_type};
+    }
   }
   if (entry != nullptr) describe(*entry, made->status_);
   for (const auto& [name, child] : disk.list(path))

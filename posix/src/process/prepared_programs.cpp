@@ -26,7 +26,7 @@ PreparedPrograms& PreparedPrograms::of_thread() {
 }
 
 bool has_any(const Disk& disk, const std::vector<std::string>& files) {
-  return std::ranges::any_of(files, [&](const auto& each) { return disk.find(each) != nullptr; });
+  return std::ranges::any_of(files, [&](const auto& each) { return !disk.is_real(each); });
 }
 
 StartPlace PreparedPrograms::find(const std::string& program, const Disk& disk) {
