@@ -149,13 +149,13 @@ if(TARGET redis)
     EXIT_CODE 1 OUTPUT "failed `an acknowledged write is lost`")
   piccolo_command_test("examples:redis: always" COMMAND redis sim --world always --seeds 1..30 --shard none --keep-going
     EXIT_CODE 0 3 OUTPUT "all 30 seeds passed|[^0-9][1-6] of 30 seeds FAILED")
-  set_tests_properties("examples:redis: always" PROPERTIES FAIL_REGULAR_EXPRESSION "acknowledged write;exception")
+  set_tests_properties("examples:redis: always" PROPERTIES FAIL_REGULAR_EXPRESSION "acknowledged write;exception;`crash`")
 endif()
 
 if(TARGET theatre AND NOT PICCOLO_SANITIZE)
   piccolo_command_test("examples:threads" COMMAND piccolo-run --node "theatre=$<TARGET_FILE:theatre>"
-    --client "python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --shard none
-    EXIT_CODE 1 OUTPUT "SIGABRT in Seats::sell")
+    --client "/usr/bin/python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --shard none
+    EXIT_CODE 1 OUTPUT "aborted .SIGABRT. in Seats::sell")
 endif()
 
 # Boost.Asio programs that know nothing of Piccolo. The mistakes of the first ones are found, and corrected in the others.
@@ -179,7 +179,7 @@ if(TARGET sqlite)
       EXIT_CODE ${exit_code} OUTPUT "${output}")
   endfunction()
   sqlite_test(default 1 "failed `a committed order is lost`")
-  set_tests_properties("examples:sqlite: default" PROPERTIES FAIL_REGULAR_EXPRESSION "damaged;exception")
+  set_tests_properties("examples:sqlite: default" PROPERTIES FAIL_REGULAR_EXPRESSION "damaged;exception;`crash`")
   sqlite_test(extra 0 "all 20 seeds passed")
   sqlite_test(wal 0 "all 20 seeds passed")
   sqlite_test(off 1 "failed `the database is damaged`")

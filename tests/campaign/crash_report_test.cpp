@@ -59,7 +59,7 @@ TEST_CASE("a crash and a hang report the process, the time and the last log line
   death.place = "process p on host h";
   death.log = "a line\nanother\n";
   const std::string where =
-      "\nin process p on host h at 1.5s, in event 12\nlast log lines:\n  a line\n  another"
+      "\nin process p on host h at 1.5s, after event 11\nlast log lines:\n  a line\n  another"
       "\nstandard error:\n  some words\n  and more";
   const auto crashed = sim::crashed_run(7, death);
   CHECK(crashed.seed == 7);

@@ -3,10 +3,11 @@ import re
 from support import CliTest, main, piccolo
 
 WORLD = {"--world": "piccolo", "--clients": "random", "--administrators": "random", "--nodes": "random", "--duration": "random",
-         "--faults": "all,-clock-step", "--swarm": "off", "--order": "mixed", "--heal": "drawn", "--buggify": "on", "--events-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
+         "--faults": "all,-clock-step", "--swarm": "off", "--order": "mixed", "--heal": "drawn", "--buggify": "on", "--iterations-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
 SIZES = ("--clients", "--administrators", "--nodes", "--duration")  # drawn by the seed, so no value means the same
 STORY = ("--log-level", "--report")  # options for the log of a single run
-LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none"}
+LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none",
+          "--recovery-timeout": None, "--stop-timeout": None, "--file-system": None}
 CAMPAIGN = {"--seed": "none", "--seeds": "1..100", "--seed-from": "none", "--jobs": "0", "--shard": None,
             "--time-budget": "none", "--max-failures": "10", "--check": "1%", "--seed-patience": "60s", "--jsonl": "none",
             "--junit": "none"}  # fmt: skip
@@ -36,7 +37,7 @@ class Help(CliTest):
             text = self.succeed(command, "--help")
             for option, default in options.items():
                 shown = r"[^]\n]+" if default is None else re.escape(default)
-                self.assertRegex(text, rf"(?m)^ .*{option} \S+?(={shown}| \[{shown}\])(\s|$)", command)
+                self.assertRegex(text, rf"(?m)^ .*{option}(,--\S+)? \S+?(={shown}| \[{shown}\])(\s|$)", command)
             for flag in FLAGS[command]:
                 self.assertRegex(text, rf"(?m)^ .*{flag}\s", command)
 

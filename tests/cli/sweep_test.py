@@ -41,7 +41,7 @@ class Sweep(CliTest):
         self.assertRegex(done.err, r"\d+/20 seeds")
 
     def test_a_range_can_have_one_seed(self):
-        self.assertRegex(self.sweep("--seeds", "7", *SMALL), r"\Aall 1 seeds passed")
+        self.assertRegex(self.sweep("--seeds", "7", *SMALL), r"(?s)\A1 seed passed.*`--seeds 1..7` runs 7 seeds")
         self.assertEqual(self.totals("--seeds", "7", *SMALL), self.totals("--seeds", "7..7", *SMALL))
 
     def test_the_range_can_end_at_the_largest_seed(self):

@@ -11,6 +11,7 @@
 #include "node_process.hpp"
 #include "piccolo/node/world/cluster.hpp"
 #include "piccolo/sim/run.hpp"
+#include "piccolo/sim/simulation.hpp"
 #include "store_processes.hpp"
 
 using namespace piccolo;
@@ -45,5 +46,12 @@ int main(int argc, char** argv) {
   program.name = "node_cluster";
   program.about = "Clusters of `piccolo node`, with Boost.Asio and system calls.";
   program.worlds = {world("one-thread", 1), world("three-threads", 3), test::store_processes()};
+  // Other existing programs may be slow to stop, but ours must not.
+  for (sim::WorldDescription& each : program.worlds) {
+    each.build = [build = each.build](sim::Simulation& sim) {
+      sim.set_stop_patience(std::chrono::seconds(1));
+      build(sim);
+    };
+  }
   return sim::run(argc, argv, program);
 }

@@ -59,7 +59,7 @@ class Repro(RunTest):
     def test_it_says_which_file_has_changed(self):
         self.write("client.sh", "true # changed\n")
         self.expect(1, ["replay", "repros/r.toml"], "warning: `client.sh` has changed since the repro file", STILL)
-        self.write("bin/server", "#!/bin/sh\nexec sleep 1000\n")
+        self.write("bin/server", "#!/bin/sh\nexec sleep 1000 3> open\n")
         warning = "warning: `bin/server` has changed since the repro file was written\n"
         self.expect(0, ["replay", "repros/r.toml"], warning, "no longer fails `crash`")
         self.expect(0, ["replay", "repros/r.toml", "--json"], warning)

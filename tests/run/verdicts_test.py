@@ -80,7 +80,7 @@ class Nodes(RunTest):
 
     def test_a_node_that_recovers_from_errors_passes_with_a_warning(self):
         self.write("node", "#!/bin/sh\necho x >> starts\n"
-                   "case $(wc -l < starts) in 2|3) echo locked; exit 1;; esac\nexec sleep 1000\n")
+                   "case $(wc -l < starts) in 2|3) echo locked; exit 1;; esac\nexec sleep 1000 3> open\n")
         self.expect(0, ["--node", "b=./node", *RESTART, *FEW], "all 3 seeds passed",
                     "warning: b ended with exit code 1, 6 times in 3 of 3 seeds; last line in seed 1: `locked`")
 

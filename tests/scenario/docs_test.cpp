@@ -44,13 +44,15 @@ TEST_CASE("docs: the table lists all keys with their defaults") {
   }
 }
 
-TEST_CASE("docs: the examples are valid scenarios") {
+TEST_CASE("docs: the examples are valid scenarios for any world") {
   const auto all = examples(text_of_file(page));
   CHECK(all.size() == 2);
   for (const std::string& example : all) {
     INFO(example);
     const LoadedScenario loaded = read_text(example);
     CHECK(complaint_about(*loaded.world, loaded.scenario) == std::nullopt);
+    const LoadedScenario toy = read_text(example, two_worlds().last(1));
+    CHECK(complaint_about(*toy.world, toy.scenario) == std::nullopt);
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
       CHECK_FALSE(run_world(*loaded.world, loaded.scenario, seed).violation.has_value());
     }

@@ -62,10 +62,12 @@ TEST_CASE("scenario errors: invalid sections and lists of sections") {
         "2:1: `hup` must be a section, not an integer; write `[faults.hup]` and its keys below it");
 }
 
-TEST_CASE("scenario errors: unknown or missing worlds") {
-  CHECK(error_of("", two_worlds()) ==
-        "scenario.toml:1:1: there are several worlds; set the key `world`; available: `piccolo` "
-        "and `toy`");
+TEST_CASE("scenario errors: unknown worlds") {
+  CHECK(error("world = 'programs'") ==
+        "1:9: unknown world `programs`; use `piccolo run` for this file");
+  CHECK(error("[node.a]\nrun = 'true'") ==
+        "1:2: the world `piccolo` runs no commands; use `piccolo run` for this file, or remove "
+        "`node`");
   CHECK(error("world = 'picolo'") == "1:9: unknown world `picolo`; did you mean `piccolo`?");
   CHECK(error("world = 4") ==
         "1:9: `world` must be a string, not an integer; for example `world = \"piccolo\"`");

@@ -50,7 +50,8 @@ TEST_CASE("scenario: heal and order accept their documented values") {
   CHECK(read("order = 'random'").order == ReadyOrder::random);
 }
 
-TEST_CASE("scenario: a program with several worlds needs the name of the world") {
+TEST_CASE("scenario: it is for the world that it names, or else for the first") {
+  CHECK(read_text("", two_worlds()).world == two_worlds().data());
   const LoadedScenario toy = read_text("world = 'toy'\nparameters.lease = '1s'", two_worlds());
   CHECK(toy.world == &two_worlds()[1]);
   CHECK_FALSE(toy.scenario.duration);

@@ -131,6 +131,15 @@ Scenario any_scenario(const WorldDescription& world) {
   scenario.order = any_order();
   scenario.buggify = *rc::gen::arbitrary<bool>();
   scenario.events_max = *rc::gen::inRange<std::uint64_t>(0, 1ULL << 62U);
+  if (*rc::gen::arbitrary<bool>()) {
+    scenario.recovery_timeout = any_time(1ns, 24h);
+    scenario.stop_timeout = any_time(1ns, 24h);
+    scenario.file_system = *rc::gen::element(FileSystem::ext4_xfs, FileSystem::posix);
+  }
+  if (scenario.repro) {
+    scenario.repro->cause = any_line();
+    scenario.repro->digests = {{any_line(), any_line()}, {"bin/server", any_line()}};
+  }
   choose_parameters(scenario);
   choose_links(scenario);
   choose_faults(scenario);
@@ -184,7 +193,7 @@ duration = "7s"
 heal = "drawn"
 order = "mixed"
 buggify = true
-events_max = 20000000
+iterations_max = 20000000
 
 [parameters]
 clients = 3

@@ -53,19 +53,20 @@ TEST_CASE("built-in scenarios: all pass, and their faults take effect") {
   }
 }
 
-TEST_CASE("built-in scenarios: those that name no hosts work with any world") {
-  int general = 0;
+TEST_CASE("built-in scenarios: all work with any world") {
   for (const BuiltInScenario& scenario : built_in_scenarios()) {
     INFO(scenario.name);
     const std::span toy = two_worlds().last(1);
     const auto loaded = load_scenario(scenario.name, toy);
-    const bool names_hosts = scenario.text.find("[faults]\nlist") != std::string::npos;
-    CHECK(loaded.has_value() != names_hosts);
-    if (!loaded) continue;
-    ++general;
+    REQUIRE(loaded);
     CHECK(complaint_about(*loaded->world, loaded->scenario) == std::nullopt);
   }
-  CHECK(general == 6);
+}
+
+TEST_CASE("built-in scenarios: numbered hosts set the number of nodes") {
+  CHECK(load_scenario("split-brain", only_piccolo())->scenario.parameters.count("nodes") == 5);
+  CHECK(read_text("hosts = 3").scenario.parameters.count("nodes") == 3);
+  CHECK(read_text("hosts = 3\nparameters.nodes = 2").scenario.parameters.count("nodes") == 2);
 }
 
 TEST_CASE("built-in scenarios: without swarm, a rate applies to every seed") {

@@ -17,7 +17,7 @@ heal = "all"
 kernels = "usual"
 order = "fifo"
 buggify = false
-events_max = 20000000
+iterations_max = 20000000
 
 [parameters]
 replicas = 3
