@@ -60,7 +60,90 @@ std::string requests(std::initializer_list<std::initializer_list<std::string_vie
   return bytes;
 }
 
+// The first word of each reply, and "run" for each command that reaches the database.
+std::string answers_in_pieces(std::string_view bytes, std::size_t piece,
+                              const std::string& password) {
+  test::BareDatabase database;
+  ClientOptions options;
+  options.password = password;
+  ClientConnection connection(options, database, 1);
+  for (; !bytes.empty(); bytes.remove_prefix(std::min(piece, bytes.size()))) {
+    receive(connection, bytes.substr(0, piece));
+    for (Run run = connection.next_run(); run.count > 0; run = connection.next_run()) {
+      for (; run.count > 0; --run.count) connection.reply().simple("run");
+    }
+  }
+  const std::string replies = text_of(connection.replies());
+  std::string words;
+  for (std::string_view rest = replies; !rest.empty();) {
+    ReplyValue reply;
+    const std::size_t length = parse_reply(rest, reply).value();
+    REQUIRE(length > 0);
+    words += (words.empty() ? "" : " ") + reply.text.substr(0, reply.text.find(' '));
+    rest.remove_prefix(length);
+  }
+  return words;
+}
+
+// Checks that the answers do not depend on the form of the commands, or on how they arrive.
+std::string answers_to(const Lines& commands, const std::string& password = "") {
+  std::string inline_form;
+  std::string array_form;
+  for (const std::string& command : commands) {
+    const std::string line = command + "\r\n";
+    RequestParser request;
+    REQUIRE(request.parse(line, {}) == RequestParser::Status::complete);
+    inline_form += line;
+    array_form += request.encoded();
+  }
+  std::string whole = answers_in_pieces(array_form, array_form.size(), password);
+  for (const std::size_t piece : {1U, 7U, 30U, 1000U}) {
+    CHECK(answers_in_pieces(array_form, piece, password) == whole);
+    CHECK(answers_in_pieces(inline_form, piece, password) == whole);
+  }
+  return whole;
+}
+
 }  // namespace
+
+TEST_CASE("connection: nothing is executed between MULTI and its end") {
+  CHECK(answers_to({"SET a 1", "MULTI", "SET a 2", "GET a", "EXEC", "GET a"}) ==
+        "run ERR ERR ERR EXECABORT run");
+  CHECK(answers_to({"multi", "del a", "discard", "del a"}) == "ERR ERR OK run");
+  CHECK(answers_to({"WATCH a", "GET a", "MULTI", "INCR a", "Exec"}) == "ERR run ERR ERR EXECABORT");
+  CHECK(answers_to({"MULTI now", "DEL a", "EXEC"}) == "ERR ERR EXECABORT");
+  CHECK(answers_to({"MULTI", "MULTI", "DEL a", "EXEC", "DEL a"}) == "ERR ERR ERR EXECABORT run");
+  CHECK(answers_to({"MULTI", "DISCARD it", "DEL a", "EXEC it", "DEL a"}) ==
+        "ERR ERR ERR EXECABORT run");
+  CHECK(answers_to({"MULTI", "PING", "INFO", "BACKUP", "HELLO 3", "SELECT 0", "NOSUCH", "DEL a"}) ==
+        "ERR ERR ERR ERR ERR ERR ERR ERR");
+  CHECK(answers_to({"EXEC", "DISCARD", "DEL a"}) == "ERR ERR run");
+}
+
+TEST_CASE("connection: RESET and QUIT end a refused transaction") {
+  CHECK(answers_to({"MULTI", "DEL a", "RESET", "DEL a"}) == "ERR ERR RESET run");
+  CHECK(answers_to({"MULTI", "RESET it", "DEL a"}) == "ERR ERR ERR");
+  CHECK(answers_to({"MULTI", "QUIT", "EXEC", "DEL a"}) == "ERR OK");
+}
+
+TEST_CASE("connection: a login does not revive a refused transaction") {
+  CHECK(answers_to({"MULTI", "AUTH secret", "DEL a", "EXEC", "DEL a", "AUTH secret", "DEL a"},
+                   "secret") == "NOAUTH ERR ERR EXECABORT NOAUTH OK run");
+  CHECK(answers_to({"MULTI", "HELLO 2 AUTH default secret", "DEL a", "DISCARD"}, "secret") ==
+        "NOAUTH ERR ERR OK");
+}
+
+TEST_CASE("connection: commands for another database are not executed") {
+  CHECK(answers_to({"GET a", "SELECT 1", "FLUSHDB", "GET a", "PING", "select 0", "GET a"}) ==
+        "run ERR ERR ERR PONG OK run");
+  for (const char* const select : {"select x", "SELECT", "SELECT 0 1", "SELECT -1"}) {
+    CHECK(answers_to({select, "DEL a", "RESET", "DEL a"}) == "ERR ERR RESET run");
+  }
+  CHECK(answers_to({"SELECT 1", "MULTI", "SELECT 0", "EXEC", "DEL a"}) ==
+        "ERR ERR ERR EXECABORT ERR");
+  CHECK(answers_to({"SELECT 1", "AUTH secret", "DEL a"}, "secret") == "NOAUTH OK ERR");
+  CHECK(answers_to({"SELECT 0", "AUTH secret", "DEL a"}, "secret") == "NOAUTH OK run");
+}
 
 TEST_CASE("connection: requests with the same access are one run") {
   CHECK(runs_of(requests(

@@ -11,12 +11,6 @@ constexpr std::size_t longest_read_run = 64;
 // Until a client has given the password. As in Redis.
 const RequestLimits limits_before_login{16 << 10, 10};
 
-bool is_allowed_before_login(const Command* command) noexcept {
-  if (command == nullptr) return false;
-  return command->id == CommandId::auth || command->id == CommandId::hello ||
-         command->id == CommandId::quit || command->id == CommandId::reset;
-}
-
 // The beginning of an HTTP request. A web page can make a browser send one to the store, with
 // commands in its body.
 bool is_http(const RequestParser& request) noexcept {
@@ -51,11 +45,7 @@ bool ClientConnection::handle_request(Run& run) {
   if (request_.size() == 0) return run.count == 0;
   const std::size_t before = replies_.size();
   Reply replies = reply();
-  if (!session_.is_authenticated() && !is_allowed_before_login(find_command(request_[0]))) {
-    replies.error("NOAUTH Authentication required.");
-    return true;
-  }
-  const Command* const command = check_request(request_, replies);
+  const Command* const command = session_.admit(request_, replies);
   if (command != nullptr && command->access != Access::connection) {
     return add_to(run, command->access);
   }

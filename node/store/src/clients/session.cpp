@@ -13,6 +13,20 @@ constexpr const char* wrong_password =
     "WRONGPASS invalid username-password pair or user is disabled.";
 constexpr const char* bad_name =
     "ERR Client names cannot contain spaces, newlines or special characters.";
+constexpr const char* needs_login = "NOAUTH Authentication required.";
+constexpr const char* no_transactions =
+    "ERR MULTI is not supported: the store has no transactions. No command is executed until EXEC "
+    "or DISCARD.";
+constexpr const char* in_transaction =
+    "ERR not executed, because MULTI was refused. Send DISCARD, then the commands without MULTI.";
+constexpr const char* in_other_database =
+    "ERR not executed, because SELECT was refused: the store has only database 0. Send SELECT 0.";
+
+bool is_allowed_before_login(const Command* command) noexcept {
+  if (command == nullptr) return false;
+  return command->id == CommandId::auth || command->id == CommandId::hello ||
+         command->id == CommandId::quit || command->id == CommandId::reset;
+}
 
 // Takes the same time wherever the texts differ, so that nobody can guess the secret bit by bit.
 bool is_secret(std::string_view guess, std::string_view secret) noexcept {
@@ -60,6 +74,44 @@ void reply_greeting(Reply& reply, std::uint64_t id) {
 }
 
 }  // namespace
+
+const Command* Session::admit(const RequestParser& request, Reply& reply) {
+  if (refuse_transaction(request, reply)) return nullptr;
+  if (is_word(request[0], "select"))
+    wants_other_database_ = request.size() != 2 || request[1] != "0";
+  if (!is_authenticated_ && !is_allowed_before_login(find_command(request[0]))) {
+    reply.error(needs_login);
+    return nullptr;
+  }
+  const Command* const command = check_request(request, reply);
+  if (command != nullptr && command->access != Access::connection && wants_other_database_) {
+    reply.error(in_other_database);
+    return nullptr;
+  }
+  return command;
+}
+
+// Answers MULTI and everything up to its end. Returns false for other requests, and for QUIT and
+// RESET, which also end a transaction in Redis.
+bool Session::refuse_transaction(const RequestParser& request, Reply& reply) {
+  const std::string_view name = request[0];
+  if (is_word(name, "multi")) {
+    is_in_transaction_ = true;
+    reply.error(is_authenticated_ ? no_transactions : needs_login);
+    return true;
+  }
+  if (!is_in_transaction_ || is_word(name, "quit") || is_word(name, "reset")) return false;
+  if (is_word(name, "exec")) {
+    is_in_transaction_ = false;
+    reply.error("EXECABORT Transaction discarded because of previous errors.");
+  } else if (is_word(name, "discard") && request.size() == 1) {
+    is_in_transaction_ = false;
+    reply.ok();
+  } else {
+    reply.error(in_transaction);
+  }
+  return true;
+}
 
 void Session::execute(const Command& command, const RequestParser& request, std::string& replies) {
   Reply reply(replies, protocol_);

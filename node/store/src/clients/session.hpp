@@ -23,10 +23,15 @@ class Session {
   bool has_ended() const noexcept { return has_ended_; }
   void end() noexcept { has_ended_ = true; }
 
+  // Returns the command if it may be executed, or null after it has appended the reply. Call it for
+  // each request, in their order. A request that follows an admitted one may be passed twice.
+  const Command* admit(const RequestParser& request, Reply& reply);
+
   // Executes a command with `Access::connection`, except INFO, and appends its reply.
   void execute(const Command& command, const RequestParser& request, std::string& replies);
 
  private:
+  bool refuse_transaction(const RequestParser& request, Reply& reply);
   void authenticate(const RequestParser& request, Reply& reply);
   void greet(const RequestParser& request, std::string& replies);
   void client(const RequestParser& request, Reply& reply);
@@ -38,6 +43,9 @@ class Session {
   int protocol_ = 2;
   bool is_authenticated_;
   bool has_ended_ = false;
+  // A client that pipelines has sent the next commands before it sees the refusal.
+  bool is_in_transaction_ = false;     // after MULTI, which is always refused
+  bool wants_other_database_ = false;  // after a SELECT of anything but 0
 };
 
 }  // namespace piccolo::store
