@@ -95,6 +95,14 @@ TEST_CASE("resp: errors have the words of Redis") {
   CHECK(parse("ECHO 'a\r\n") == error("unbalanced quotes in request"));
 }
 
+TEST_CASE("resp: a length with any number of digits is refused if it is too large") {
+  for (std::size_t digits = 10; digits < 30; ++digits) {
+    const std::string length = std::string(digits, '1') + "\r\nPING\r\n";
+    CHECK(parse("*" + length) == error("invalid multibulk length"));
+    CHECK(parse("*1\r\n$" + length) == error("invalid bulk length"));
+  }
+}
+
 TEST_CASE("resp: large requests are refused before they arrive") {
   const RequestLimits limits{100, 3};
   CHECK(parse("*4\r\n", limits) == error("invalid multibulk length"));

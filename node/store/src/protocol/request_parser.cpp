@@ -92,11 +92,9 @@ Status RequestParser::parse_argument(const RequestLimits& limits) {
 // Parses "5\r\n", and sets `at_` behind it.
 Status RequestParser::parse_number(std::size_t from, std::int64_t& number, const char* what) {
   const std::string_view rest = encoded_.substr(from, longest_number + line_end);
-  const std::size_t size = rest.find('\r');
-  if (size == std::string_view::npos) {
-    return rest.size() < longest_number + line_end ? Status::incomplete : refuse(what);
-  }
-  if (size + 1 == rest.size()) return Status::incomplete;
+  const std::size_t size = std::min(rest.find('\r'), rest.size());
+  if (size > longest_number) return refuse(what);
+  if (size + line_end > rest.size()) return Status::incomplete;
   if (rest[size + 1] != '\n' || !parse_integer(rest.substr(0, size), number)) return refuse(what);
   at_ = from + size + line_end;
   return Status::complete;
