@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "keyspace/slice.hpp"
 #include "piccolo/core/error.hpp"
 #include "property.hpp"
 
@@ -215,6 +216,17 @@ TEST_CASE("keyspace: damaged slices are refused") {
     CHECK(copy.restore(slice.substr(0, place)) == failure(Errc::damaged_data));
   }
   CHECK(copy.size() == 0);
+}
+
+TEST_CASE("keyspace: an intact slice with other content than keys is from another version") {
+  const auto restored = [](std::string_view entries) {
+    std::string slice = std::string(slice_header, '\0') + std::string(entries);
+    seal_slice(slice, 0);
+    return Keyspace().restore(slice);
+  };
+  CHECK(restored("\x02\x01kv"));
+  CHECK(restored("\x03\x01kv") == failure(Errc::unknown_version));  // a flag
+  CHECK(restored("\x02\x01kv\x07") == failure(Errc::unknown_version));
 }
 
 TEST_CASE("keyspace: replies are limited") {

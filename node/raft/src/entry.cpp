@@ -43,6 +43,7 @@ std::optional<Configuration> configuration_from(std::string_view text) {
     const auto id = next_word(' ');
     const auto address = next_word('\n');
     if (!kind || !id || !address || (*kind != "voter" && *kind != "learner")) return std::nullopt;
+    if (address->contains(' ')) return std::nullopt;  // a further field
     Server server;
     const char* const end = id->data() + id->size();
     const auto parsed = std::from_chars(id->data(), end, server.id);

@@ -29,11 +29,12 @@ struct EntryHeader {
   std::uint64_t kind = 0;
 };
 
+// The record has passed its checksum. So if it is not an entry, another version wrote it.
 std::optional<raft::Entry> entry_from(std::span<const std::byte> record) {
   EntryHeader header;
   if (record.size() < sizeof header) return std::nullopt;
   std::memcpy(&header, record.data(), sizeof header);
-  if (header.kind > static_cast<std::uint64_t>(raft::Entry::Kind::no_op)) return std::nullopt;
+  if (header.kind > UINT8_MAX) return std::nullopt;
   const auto content = record.subspan(sizeof header);
   auto data = std::make_shared<std::string>(content.size(), ' ');
   std::ranges::copy(content, std::as_writable_bytes(std::span(*data)).begin());
@@ -195,7 +196,8 @@ Task<Result<bool>> ServerFiles::log_continues_snapshot() {
   const Result<std::vector<std::byte>> record = co_await log_.read(last.index);
   if (!record) co_return failure(record.error());
   const std::optional<raft::Entry> entry = entry_from(*record);
-  co_return entry && entry->term == last.term;
+  if (!entry) co_return failure(Errc::unknown_version);
+  co_return entry->term == last.term;
 }
 
 // An entry that the snapshot contains can be the base: all that is needed of it is its term.
@@ -210,7 +212,7 @@ Task<Result<raft::Log>> ServerFiles::read_log() {
     if (!records) co_return failure(records.error());
     for (const std::vector<std::byte>& record : *records) {
       std::optional<raft::Entry> entry = entry_from(record);
-      if (!entry) co_return failure(Errc::damaged_data);
+      if (!entry) co_return failure(Errc::unknown_version);
       if (!std::exchange(has_base, true)) {
         log = raft::Log({index, entry->term});
       } else {

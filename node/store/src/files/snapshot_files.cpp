@@ -169,7 +169,7 @@ Task<Result<void>> SnapshotReader::read_beginning() {
   const Result<std::vector<std::byte>> description = co_await next();
   if (!description) co_return failure(description.error());
   auto snapshot = snapshot_from(*description);
-  if (!snapshot) co_return failure(Errc::damaged_data);
+  if (!snapshot) co_return failure(Errc::unknown_version);  // its checksum is right
   snapshot_ = std::move(*snapshot);
   co_return Result<void>();
 }

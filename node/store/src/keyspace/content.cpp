@@ -112,7 +112,7 @@ Result<void> Content::restore(std::string_view slice) {
   std::string_view rest = slice.substr(slice_header);
   while (!rest.empty()) {
     const auto size = Entry::parse(rest);
-    if (!size) return failure(Errc::damaged_data);
+    if (!size) return failure(Errc::unknown_version);
     set(rest.substr(size->header, size->key), rest.substr(size->header + size->key, size->value));
     rest.remove_prefix(size->total());
   }

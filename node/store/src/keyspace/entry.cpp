@@ -92,7 +92,7 @@ std::optional<Entry::Sizes> Entry::parse(std::string_view bytes) noexcept {
   const std::string_view header = bytes.substr(0, longest_header);
   const auto ends = std::ranges::count_if(
       header, [](char digit) { return static_cast<unsigned char>(digit) < more_digits; });
-  if (ends < 2) return std::nullopt;
+  if (ends < 2 || (bytes.front() & 1) != 0) return std::nullopt;
   const Sizes size = read_sizes(bytes.data());
   const std::size_t rest = bytes.size() - size.header;
   if (size.key > rest || size.value > rest - size.key) return std::nullopt;

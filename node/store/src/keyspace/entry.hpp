@@ -44,7 +44,7 @@ class Entry {
   // The last owner frees the block.
   void release() noexcept;
 
-  // The entry at the start of `bytes`; empty if they do not contain a whole one.
+  // The entry at the start of `bytes`; empty if they do not contain a whole one with `shared` = 0.
   static std::optional<Sizes> parse(std::string_view bytes) noexcept;
 
  private:

@@ -152,7 +152,7 @@ void fields(auto& codec, Is<raft::Position> auto& position) {
 void fields(auto& codec, Is<raft::Entry> auto& entry) {
   auto& [term, kind, data] = entry;
   codec.number(term);
-  codec.choice(kind, raft::Entry::Kind::no_op);
+  codec.choice(kind, raft::Entry::Kind{UINT8_MAX});  // the receiver reports an unknown one
   codec.shared_text(data);
 }
 

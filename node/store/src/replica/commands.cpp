@@ -1,7 +1,12 @@
 // Where the commands of clients are executed: by the leader. Other members forward them.
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/with_timeout.hpp"
+#include "replica/entry_check.hpp"
 #include "replica/replica.hpp"
 
 namespace piccolo::store {
@@ -17,6 +22,16 @@ constexpr std::string_view unknown =
 
 void add_errors(std::string_view text, std::size_t count, Reply& replies) {
   for (std::size_t reply = 0; reply < count; ++reply) replies.error(text);
+}
+
+// A newer member can forward writes that this version does not know. In the log, they would stop
+// every member of this version.
+bool refuse_unknown_writes(const ForwardedRequest& request, Reply& replies) {
+  const std::string what = request.writes ? unknown_in_writes(request.requests) : "";
+  if (what.empty()) return false;
+  add_errors(fmt::format("ERR The leader got {}. Nothing was changed. Upgrade all members.", what),
+             std::min<std::size_t>(request.count, request.requests.size()), replies);
+  return true;
 }
 
 }  // namespace
@@ -63,6 +78,9 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
   std::string text;
   Reply replies(text, request.resp_version);
+  if (refuse_unknown_writes(request, replies)) {
+    co_return ForwardResult(Outcome::answered, std::move(text));
+  }
   const Outcome outcome =
       co_await execute_once(request.writes, request.requests, request.count, replies);
   co_return ForwardResult(outcome, std::move(text));

@@ -44,6 +44,8 @@ Task<Result<void>> Replica::open() {
     co_return failure(stored.error());
   }
   raft_.emplace(files_.id(), std::move(*stored), limits_for(env_.probes));
+  const Result<void> understood = check_entries_after(raft_->commit_index());
+  if (!understood) co_return understood;
   introduce();
   LinkOptions options;
   options.versions = versions_;

@@ -39,7 +39,8 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
 
   // Reads the files. Then call `run` once.
   Task<Result<void>> open();
-  // Takes part in the cluster until canceled, or until the disk fails.
+  // Takes part in the cluster until canceled, until the disk fails, or until it meets an entry that
+  // it does not understand.
   Task<Result<void>> run(Listener members);
 
   // If it is the leader, makes another member the leader, so that clients need not wait for an
@@ -59,7 +60,9 @@ class Replica final : public Database, private LinkHandler, private WaitingComma
   Task<Result<void>> step(raft::Event event);
   bool complete(raft::Event& event);
   void perform(const raft::Actions& actions);
-  void apply_committed();
+  Result<void> check_entries_after(raft::Index index);
+  Result<void> refuse_entry(raft::Index index, std::string_view what);
+  Result<void> apply_committed();
   void apply(raft::Index index);
   Task<void> watch_log();
   void wake() { events_.try_send(raft::Durable()); }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "piccolo/core/error.hpp"
+#include "replica/entry_check.hpp"
 #include "replica/replica.hpp"
 
 namespace piccolo::store {
@@ -64,7 +65,8 @@ Task<Result<void>> Replica::step(raft::Event event) {
   const bool is_leader_timeout = std::holds_alternative<raft::LeaderTimeout>(event);
   const raft::Actions actions = raft_->step(std::move(event));
   if (is_proposal) waiting_.proposed({actions.proposed, raft_->term()});
-  if (actions.vote) done = co_await files_.write_vote(*actions.vote);
+  done = check_entries_after(raft_->log().last_index() - actions.appended);
+  if (done && actions.vote) done = co_await files_.write_vote(*actions.vote);
   if (done && actions.restore) {
     env_.probes.reached("snapshot installed");
     done = co_await content->finish();
@@ -72,8 +74,8 @@ Task<Result<void>> Replica::step(raft::Event event) {
   }
   if (!done) co_return done;
   perform(actions);
-  apply_committed();
-  if (is_leader_timeout) {
+  done = apply_committed();
+  if (done && is_leader_timeout) {
     waiting_.expire(env_.clock.now() - config_.store.request_timeout);
     adjust_members();
     check_removed();
@@ -123,18 +125,39 @@ void Replica::check_role() {
   leader_known_.set(raft_->leader() != 0);
 }
 
-void Replica::apply_committed() {
-  if (is_loading_) return;
+Result<void> Replica::check_entries_after(raft::Index index) {
+  while (index < raft_->log().last_index()) {
+    const std::string what = unknown_in_entry(raft_->log()[++index]);
+    if (!what.empty()) return refuse_entry(index, what);
+  }
+  return {};
+}
+
+Result<void> Replica::refuse_entry(raft::Index index, std::string_view what) {
+  env_.log.error(
+      "Entry {} of the log has {}. This member stops, because its data would differ from that of "
+      "the others. Upgrade it to their version of Piccolo",
+      index, what);
+  return failure(Errc::unknown_version);
+}
+
+Result<void> Replica::apply_committed() {
+  if (is_loading_) return {};
   const raft::Log& log = raft_->log();
   for (std::size_t bytes = 0; applied_ < raft_->commit_index() && bytes < apply_bytes;) {
-    ++applied_;
-    bytes += log[applied_].bytes();
-    apply(applied_);
+    const raft::Entry& entry = log[applied_ + 1];
+    if (entry.kind == raft::Entry::Kind::command) {
+      const std::string what = unknown_in_writes(*entry.data);
+      if (!what.empty()) return refuse_entry(applied_ + 1, what);
+    }
+    bytes += entry.bytes();
+    apply(++applied_);
   }
   waiting_.execute_reads(applied_, keyspace_);
   waiting_.continue_writes();
   if (applied_ < raft_->commit_index()) wake();
   snapshot_if_due();
+  return {};
 }
 
 void Replica::apply(raft::Index index) {

@@ -66,7 +66,8 @@ class Keyspace {
   // Removes all keys.
   void clear();
   // Adds the keys of a slice. To restore a snapshot, `clear`, then restore all slices, in any
-  // order. A missing slice shows in `digest`. Fails with `damaged_data`.
+  // order. A missing slice shows in `digest`. Fails with `damaged_data`, or with `unknown_version`
+  // if the slice is intact but has something other than keys and values.
   Result<void> restore(std::string_view slice);
 
  private:

@@ -37,9 +37,10 @@ class StoreObserver {
 // Runs until canceled: then a leader first lets another member lead, for a second at most. Or runs
 // until it fails: `address_in_use` and other errors of `Network::listen`;
 // `damaged_data`, `unknown_version`, `folder_in_use` and other errors of `Storage`. The log has a
-// line that says what is wrong. After a failed `sync`, the node ends with `io_error`, and can be
-// started again. `ready` (may be empty) is called when clients can connect, with the endpoint for
-// them. `versions`: others than the default are for tests.
+// line that says what is wrong. An entry that the node does not understand is `unknown_version`.
+// After a failed `sync`, the node ends with `io_error`, and can be started again. `ready` (may be
+// empty) is called when clients can connect, with the endpoint for them. `versions`: others than
+// the default are for tests.
 Task<Result<void>> run_store(Env& env, NodeConfig config,
                              std::function<void(const Endpoint&)> ready = nullptr,
                              StoreObserver* observer = nullptr,

@@ -1,0 +1,21 @@
+#pragma once
+
+// Finds entries that this version cannot apply exactly as their author did, such as those of a
+// newer version. Each function returns what is not understood, "the unknown command `EXPIRE`", or
+// an empty string.
+
+#include <string>
+#include <string_view>
+
+#include "piccolo/node/raft/entry.hpp"
+
+namespace piccolo::store {
+
+// Everything but the commands. A configuration takes effect as soon as it is in the log, and so
+// might an unknown kind of entry: check this before the entry is stored.
+std::string unknown_in_entry(const raft::Entry& entry);
+
+// The content of an entry with commands.
+std::string unknown_in_writes(std::string_view requests);
+
+}  // namespace piccolo::store
