@@ -23,6 +23,16 @@ constexpr std::size_t thread_count = 4;
   throw std::system_error(code, "folder `" + path + "`: " + what);
 }
 
+// Makes the directory's own name durable. It is needed at each start: whoever created the directory
+// may not have done it.
+void sync_name(const std::string& path, int folder) {
+  const FileDescriptor parent(::openat(folder, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const int synced = parent.valid() ? ::fsync(parent.get()) : ::syncfs(folder);
+  // The parent of a mount point can be on a read-only file system, which has nothing to sync.
+  if (synced == 0 || errno == EINVAL || errno == EROFS) return;
+  refuse(path, system_error(errno), "cannot sync its parent directory");
+}
+
 FileDescriptor open_folder(const std::string& path) {
   if (::mkdir(path.c_str(), 0777) != 0 && errno != EEXIST && errno != EROFS) {
     refuse(path, system_error(errno), "cannot create it");
@@ -37,6 +47,7 @@ FileDescriptor open_folder(const std::string& path) {
       refuse(path, make_error_code(Errc::folder_in_use), "another process uses it");
     refuse(path, system_error(errno), "cannot lock it");
   }
+  sync_name(path, folder.get());
   return folder;
 }
 
