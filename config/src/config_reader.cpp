@@ -2,6 +2,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/suggest.hpp"
+#include "toml_causes.hpp"
 
 namespace piccolo {
 
@@ -50,6 +51,18 @@ void ConfigValue::duration(Duration& into, Duration low, Duration high,
                               limits, for_example()));
   }
   into = *parsed;
+}
+
+void ConfigValue::path(std::string& into) const {
+  const std::string* const text = string();
+  if (text == nullptr) return;
+  if (has_control_characters(*text)) {
+    return report(fmt::format(
+        "`{}` has a control character: `{}`; a backslash in double quotes begins an escape "
+        "sequence, so {}",
+        key_, printable(*text), detail::backslash_fix));
+  }
+  into = *text;
 }
 
 const std::string* ConfigValue::string(std::string_view expected) const {

@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/config/text_input.hpp"
+#include "toml_causes.hpp"
 #include "toml_keys.hpp"
 
 namespace piccolo {
@@ -64,6 +66,19 @@ TomlValue converted(const toml::node& node) {
   return value;
 }
 
+TextError syntax_error(std::string_view text, const toml::parse_error& error) {
+  const TextPosition at = position(error.source());
+  std::string what = printable(error.description(), 200);
+  if (what.starts_with('E')) what[0] = 'e';
+  if (what.contains("utf-8")) return {at, what + "; save the file as UTF-8"};
+  return detail::find_cause(text, at).value_or(
+      TextError{at, what + "; write `[section]` lines, and `key = value` lines below them"});
+}
+
+std::unexpected<TextError> not_toml(const TextError& error) {
+  return std::unexpected(TextError{error.at, "not valid TOML: " + error.what});
+}
+
 }  // namespace
 
 const TomlValue* TomlValue::find(std::string_view name) const noexcept {
@@ -96,23 +111,19 @@ std::string_view with_article(TomlValue::Type type) noexcept {
   return "nothing";
 }
 
-std::expected<TomlValue, TextError> parse_toml(std::string_view text) {
-  if (const auto deep = detail::find_deep_key(text, toml_key_parts_max)) {
+std::expected<TomlValue, TextError> parse_toml(std::string_view bytes) {
+  const auto text = clean_text(bytes);
+  if (!text) return not_toml({TextPosition(), text.error()});
+  if (const auto deep = detail::find_deep_key(*text, toml_key_parts_max)) {
     return std::unexpected(
         TextError(*deep, fmt::format("a key has more than {} parts; write `[section]` lines, and "
                                      "`key = value` lines below them",
                                      toml_key_parts_max)));
   }
   try {
-    return converted(toml::parse(text));
+    return converted(toml::parse(std::string_view(*text)));
   } catch (const toml::parse_error& error) {
-    std::string what = printable(error.description(), 200);
-    if (what.starts_with('E')) what[0] = 'e';
-    return std::unexpected(
-        TextError(position(error.source()),
-                  fmt::format("not valid TOML: {}; write `[section]` lines, and `key = value` "
-                              "lines below them",
-                              what)));
+    return not_toml(syntax_error(*text, error));
   }
 }
 

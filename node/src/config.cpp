@@ -133,9 +133,7 @@ constexpr std::array keys{
           value.integer(config.limits.connections_max, 1, 1'000'000);
         }},
     Key{"store", "folder", R"("/var/lib/piccolo")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_text(value, config.store.folder);
-        }},
+        [](const ConfigValue& value, NodeConfig& config) { value.path(config.store.folder); }},
     Key{"store", "client_host", R"("127.0.0.1")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_host(value, config.store.client_host);

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <cstdlib>
 
+#include "piccolo/config/text_input.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
@@ -19,12 +20,14 @@ constexpr const char* password_variable = "REDISCLI_AUTH";
 std::string password_from(const StoreOptions& options, const StoreConfig& store) {
   if (options.password_file) {
     const std::string& path = *options.password_file;
-    const auto text = read_small_file(path, "use a readable file with --password-file");
-    if (!text) {
+    const auto bytes = read_small_file(path, "use a readable file with --password-file");
+    if (!bytes) {
       throw sim::UsageError(
           fmt::format("--password-file: no such file: {}; its first line is the password", path));
     }
-    return text->substr(0, text->find_first_of("\r\n"));
+    const auto text = clean_text(*bytes);
+    if (!text) throw sim::UsageError(fmt::format("--password-file: {}: {}", path, text.error()));
+    return text->substr(0, text->find('\n'));
   }
   const char* const variable = std::getenv(password_variable);  // NOLINT(concurrency-mt-unsafe)
   return variable != nullptr ? variable : store.password;

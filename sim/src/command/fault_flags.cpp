@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <fstream>
 
+#include "piccolo/config/text_input.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
@@ -15,28 +15,26 @@ constexpr std::size_t most_faults = 10'000;
 
 // The limits also end the reading of devices and endless pipes.
 void read_fault_list(const std::string& name, std::vector<ListedFault>& faults) {
-  std::ifstream file(name);
-  std::array<char, fault_line_max + 2> buffer{};
-  for (std::size_t number = 1; file.getline(buffer.data(), buffer.size()); ++number) {
-    const auto extracted = static_cast<std::size_t>(file.gcount());
-    const std::string line(buffer.data(), file.eof() ? extracted : extracted - 1);
-    const std::size_t begin = line.find_first_not_of(" \t\r");
+  constexpr const char* fix = "use a file with one fault per line";
+  std::ifstream file(name, std::ios::binary);
+  if (file) file.peek();  // a directory can be opened, but not read
+  if (!file.is_open() || file.bad()) {
+    throw UsageError(fmt::format("--fault-list: cannot read `{}`; {}", name, fix));
+  }
+  LineReader lines(file, fault_line_max,
+                   fmt::format("the line is longer than {} characters; {}", fault_line_max, fix));
+  for (std::string line;;) {
+    const auto has_line = lines.next(line);
+    const std::string place = fmt::format("{}:{}", name, lines.number());
+    if (!has_line) throw UsageError(fmt::format("--fault-list: {}: {}", place, has_line.error()));
+    if (!*has_line) return;
+    const std::size_t begin = line.find_first_not_of(" \t");
     if (begin == std::string::npos || line[begin] == '#') continue;
     if (faults.size() == most_faults) {
       throw UsageError(
           fmt::format("--fault-list: `{}` has more than {} faults; use fewer", name, most_faults));
     }
-    faults.push_back({fmt::format("{}:{}", name, number), line});
-  }
-  if (file.gcount() > static_cast<std::streamsize>(fault_line_max)) {
-    throw UsageError(
-        fmt::format("--fault-list: `{}` has a line longer than {} characters; use a file with one "
-                    "fault per line",
-                    name, fault_line_max));
-  }
-  if (!file.eof()) {
-    throw UsageError(
-        fmt::format("--fault-list: cannot read `{}`; use a file with one fault per line", name));
+    faults.push_back({place, line});
   }
 }
 

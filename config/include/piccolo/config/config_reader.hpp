@@ -51,6 +51,8 @@ class ConfigValue {
   void boolean(bool& into) const;
   // Both limits are included; `limits` describes them: "0s to 24h".
   void duration(Duration& into, Duration low, Duration high, std::string_view limits) const;
+  // Refuses control characters: they come from backslashes, as in "C:\temp\new".
+  void path(std::string& into) const;
   // If the value is not a string, reports this and returns null. `expected` includes the article.
   const std::string* string(std::string_view expected = "a string") const;
 

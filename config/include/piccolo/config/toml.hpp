@@ -58,8 +58,9 @@ struct TextError {
   std::string what;  // one line
 };
 
-// Returns the root section. A key must not have more than `toml_key_parts_max` parts.
+// Returns the root section of a file, which may have any form that `clean_text` accepts. A key must
+// not have more than `toml_key_parts_max` parts.
 inline constexpr unsigned toml_key_parts_max = 8;
-std::expected<TomlValue, TextError> parse_toml(std::string_view text);
+std::expected<TomlValue, TextError> parse_toml(std::string_view bytes);
 
 }  // namespace piccolo
