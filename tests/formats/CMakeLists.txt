@@ -19,5 +19,5 @@ foreach(name diff files)
 endforeach()
 
 piccolo_test(formats_tests
-  SOURCES jsonl_test.cpp mermaid_test.cpp perfetto_test.cpp trace_difference_test.cpp
-  LIBRARIES piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json)
+  SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp perfetto_test.cpp trace_difference_test.cpp
+  LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json)

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 
@@ -13,6 +14,7 @@
 #include "command/report_json.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "trace/json_lines.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -30,29 +32,32 @@ class ShardLog {
     try {
       return call();
     } catch (const std::exception& error) {
-      refuse(path_, line_, fmt::format("not written by `sim --jsonl`: {}", error.what()));
+      refuse(path_, lines_.line(), fmt::format("not written by `sim --jsonl`: {}", error.what()));
     }
   }
 
  public:
-  explicit ShardLog(const std::string& path) : path_(path), file_(path, std::ios::binary) {
-    if (!file_) {
+  explicit ShardLog(const std::string& path)
+      : path_(path),
+        file_(std::make_unique<std::ifstream>(path, std::ios::binary)),
+        lines_(*file_, "use a file written by `sim --jsonl`") {
+    if (!*file_) {
       throw UsageError(
           one_line(fmt::format("cannot read `{}`; use files written by `sim --jsonl`", path)));
     }
     const Json json = next_record();
     if (kind_of(json) != "campaign") {
       refuse(
-          path_, line_,
+          path_, lines_.line(),
           "the file does not begin with a `campaign` record; use a file written by `sim --jsonl`");
     }
     if (read([&json] { return json.at("format").get<int>(); }) != 2) {
-      refuse(path_, line_,
+      refuse(path_, lines_.line(),
              "unsupported format version; merge with the program that wrote the file");
     }
     head_ = read([&json] { return head_in(json); });
     if (!are_shell_words(head_.flags)) {
-      refuse(path_, line_, "`flags` are not valid options; run the shard again");
+      refuse(path_, lines_.line(), "`flags` are not valid options; run the shard again");
     }
     advance();
   }
@@ -73,7 +78,7 @@ class ShardLog {
     } else if (record == "summary") {
       read_summary(json);
     } else {
-      refuse(path_, line_, fmt::format("unknown record `{}`", record));
+      refuse(path_, lines_.line(), fmt::format("unknown record `{}`", record));
     }
   }
 
@@ -86,7 +91,7 @@ class ShardLog {
     const std::uint64_t seed = failure_->seed;
     const auto& [first, last] = head_.seeds;
     if (seed < first || seed > last || seed % head_.shard.count != head_.shard.index) {
-      refuse(path_, line_,
+      refuse(path_, lines_.line(),
              fmt::format("seed {} does not belong to this shard; run the shard again", seed));
     }
     std::string& invariant = failure_->violation->invariant;
@@ -94,13 +99,14 @@ class ShardLog {
   }
 
   Json next_record() {
-    std::string text;
-    ++line_;
-    if (!std::getline(file_, text) || file_.eof()) {
-      refuse(path_, line_,
-             "the log ends without a `summary`: the shard did not finish; run it again");
-    }
-    return read([&text] { return Json::parse(text); });
+    const std::size_t next_line = lines_.line() + 1;
+    Json json;
+    const auto has_line = lines_.next(json);
+    if (has_line && *has_line) return json;
+    if (!has_line && !has_line.error().is_truncated)
+      refuse(path_, lines_.line(), has_line.error().what);
+    refuse(path_, next_line,
+           "the log ends without a `summary`: the shard did not finish; run it again");
   }
 
   void read_summary(const Json& json) {
@@ -116,20 +122,21 @@ class ShardLog {
     const std::uint64_t runs = summary_.totals.runs;
     if (summary_.planned > head_.shard.size(head_.seeds) || runs > summary_.planned ||
         summary_.failed > runs) {
-      refuse(path_, line_,
+      refuse(path_, lines_.line(),
              "the `summary` reports more seeds than the shard has; run the shard again");
     }
     for (NamedCount& each : summary_.totals.counters) each.name = one_line(each.name);
     for (NamedCount& each : summary_.totals.sometimes) each.name = one_line(each.name);
     for (SiteCount& each : summary_.totals.sites) each.site = one_line(each.site);
-    if (file_.peek() != std::ifstream::traits_type::eof()) {
-      refuse(path_, line_ + 1, "there is data after the `summary`; use one file per shard");
+    Json more;
+    if (lines_.next(more).value_or(true)) {
+      refuse(path_, lines_.line(), "there is data after the `summary`; use one file per shard");
     }
   }
 
   std::string path_;
-  std::ifstream file_;
-  std::size_t line_ = 0;
+  std::unique_ptr<std::ifstream> file_;  // `lines_` refers to it, and logs are moved
+  JsonLines lines_;
   CampaignHead head_;
   std::optional<RunResult> failure_;
   CampaignResult summary_;

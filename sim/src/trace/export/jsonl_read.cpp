@@ -8,11 +8,12 @@
 #include <stdexcept>
 
 #include "trace/export/export.hpp"
+#include "trace/json_lines.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-using Json = nlohmann::json;
+using Json = nlohmann::ordered_json;
 
 struct FormatError : std::runtime_error {
   using std::runtime_error::runtime_error;
@@ -76,10 +77,8 @@ constexpr std::size_t line_kinds = static_cast<std::size_t>(LineKind::storage) +
 
 class Reader {
  public:
-  void take(const std::string& line) {
+  void take(const Json& json) {
     if (ended_) throw FormatError("there is data after the result");
-    const Json json = Json::parse(line, nullptr, false);
-    if (!json.is_object()) throw FormatError("this is not a JSON object");
     const Fields fields(json);
     const std::string type = fields.text("type");
     if (begun_ == (type == "run")) {
@@ -230,17 +229,17 @@ const std::array<Reader::TypeReader, 8> Reader::readers{{{"run", &Reader::run},
 
 std::expected<Recording, std::string> read_jsonl(std::istream& from, std::string_view name) {
   Reader reader;
-  std::size_t number = 0;
+  JsonLines lines(from, "use a file written by `replay --jsonl`");
   try {
-    for (std::string line; std::getline(from, line);) {
-      ++number;
-      reader.take(line);
+    for (Json json;; reader.take(json)) {
+      const auto has_line = lines.next(json);
+      if (!has_line) throw FormatError(has_line.error().what);
+      if (!*has_line) break;
     }
-    if (from.bad()) throw FormatError("cannot be read");
     reader.end();
   } catch (const FormatError& error) {
     return std::unexpected(
-        fmt::format("{}:{}: {}", name, std::max<std::size_t>(number, 1), error.what()));
+        fmt::format("{}:{}: {}", name, std::max<std::size_t>(lines.line(), 1), error.what()));
   }
   return std::move(reader.recording);
 }
