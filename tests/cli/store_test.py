@@ -1,18 +1,41 @@
 """`piccolo node` with a store, and `piccolo status`."""
 
 import contextlib
+import ctypes
 import os
 import re
 import resource
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import threading
 import time
 
+import support
 from store_support import StoreTest, free_ports, redis
-from support import main, piccolo
+from support import PATIENCE, main, piccolo
+
+
+def change_entry(segment, marker, change):
+    """Changes the record of the log that contains `marker`, and gives it the right checksums."""
+    checksum = ctypes.CDLL("libxxhash.so.0").XXH3_64bits_withSeed
+    checksum.restype = ctypes.c_uint64
+    checksum.argtypes = (ctypes.c_char_p, ctypes.c_size_t, ctypes.c_uint64)
+    content = bytearray(segment.read_bytes())
+    header = 16
+    while True:
+        begin = header + 32
+        end = begin + struct.unpack_from("<I", content, header + 24)[0]
+        if end > content.index(marker):
+            break
+        header = (end + 7) & ~7
+    record = change(bytes(content[begin:end]))
+    content[begin:end] = record
+    struct.pack_into("<Q", content, header + 16, checksum(record, len(record), 0))
+    struct.pack_into("<Q", content, header, checksum(bytes(content[header + 8:begin]), 24, header ^ (1 << 40)))
+    segment.write_bytes(content)
 
 
 class Node(StoreTest):
@@ -21,12 +44,66 @@ class Node(StoreTest):
         words = ["--folder", str(self.folder / folder), "--bind-port", str(port), "--client-port", str(client_port)]
         self.refuse(["node", "--log-level", "off", *words], *expected)
 
+    def fail_for_now(self, words, *expected):
+        """The exit code lets systemd start the node again."""
+        done = piccolo("node", "--log-level", "off", "--folder", "other", *words, cwd=self.folder)
+        self.assertEqual((done.code, done.out), (1, ""), done.err)
+        self.assertRegex(done.err, r"\Apiccolo node: [^\n]+\n\Z")
+        for word in expected:
+            self.assertIn(word, done.err)
+
     def test_what_another_node_uses(self):
         _, port, client_port = self.start_node()
         free = free_ports(2)
         self.refuse_node("data", free, free + 1, "data`: another process uses it", "--folder")
-        self.refuse_node("other", port, free, f"127.0.0.1:{port} for members", "address_in_use", "`bind_port`")
-        self.refuse_node("other", free, client_port, f"127.0.0.1:{client_port} for clients", "address_in_use", "`client_port`")
+        self.fail_for_now(["--bind-port", str(port), "--client-port", str(free)],
+                          f"127.0.0.1:{port} for members", "address_in_use", "`bind_port`")  # fmt: skip
+        self.fail_for_now(["--bind-port", str(free), "--client-port", str(client_port)],
+                          f"127.0.0.1:{client_port} for clients", "address_in_use", "`client_port`")  # fmt: skip
+
+    def test_an_address_that_the_machine_does_not_have_yet(self):
+        port = free_ports(2)
+        ports = ["--bind-port", str(port), "--client-port", str(port + 1)]
+        self.fail_for_now([*ports, "--bind-host", "203.0.113.1"], "203.0.113.1", "address_not_available")
+        (self.folder / "config.toml").write_text('[store]\nclient_host = "203.0.113.1"\npassword = "x"\n', encoding="utf-8")
+        self.fail_for_now(ports, f"203.0.113.1:{port + 1} for clients", "address_not_available")
+
+    def test_the_name_of_a_new_directory_is_durable(self):
+        if not shutil.which("strace"):
+            self.skipTest("no strace: install it")
+        with socket.create_server(("127.0.0.1", 0)) as busy:  # so that the node ends by itself
+            words = ["node", "--folder", "data", "--bind-port", str(busy.getsockname()[1])]
+            done = subprocess.run(["strace", "-y", "-e", "trace=fsync", support.PICCOLO, *words], cwd=self.folder,
+                                  capture_output=True, text=True, timeout=PATIENCE, check=False)  # fmt: skip
+        self.assertRegex(done.stderr, rf"fsync\(\d+<{re.escape(str(self.folder.resolve()))}>\) += 0")
+
+    def test_entries_of_a_newer_version(self):
+        node, port, client_port = self.start_node()
+        with socket.create_connection(("127.0.0.1", client_port), PATIENCE) as client, client.makefile("rb") as replies:
+            client.sendall(b"*2\r\n$4\r\nDECR\r\n$6\r\nsecret\r\n")
+            self.assertEqual(replies.readline(), b":-1\r\n")
+        node.terminate()
+        self.assertEqual(node.wait(), 0)
+        shutil.copytree(self.folder / "data", self.folder / "intact")
+        for marker, change, expected in (
+            (b"DECR", lambda record: record.replace(b"DECR", b"LPOP"), "Entry 3 of the log has the unknown command `LPOP`"),
+            (b"DECR", lambda record: record.replace(b"DECR", b"MSET"), "the command `MSET` with unknown arguments"),
+            (b"DECR", lambda record: record.replace(b"$6", b"$7"), "bytes that are not a command"),
+            (b"DECR", lambda record: record[:8] + b"\x07" + record[9:], "Entry 3 of the log has the unknown kind 7"),
+            (b"DECR", lambda record: record[:9] + b"\x01" + record[10:], "log: unknown_version"),
+            (b"voter", lambda record: record.replace(b"voter", b"judge"), "Entry 1 of the log has an invalid list of members"),
+        ):
+            with self.subTest(expected):
+                shutil.rmtree(self.folder / "data")
+                shutil.copytree(self.folder / "intact", self.folder / "data")
+                change_entry(min((self.folder / "data/log").iterdir()), marker, change)
+                ports = ["--bind-port", str(port), "--client-port", str(client_port)]
+                done = piccolo("node", "--folder", "data", *ports, "--log-level", "trace", cwd=self.folder)
+                self.assertEqual(done.code, 2, done.err)
+                self.assertIn(expected, done.err)
+                self.assertIn("use the version of Piccolo that wrote it", done.err.splitlines()[-1])
+                self.assertNotIn("Applied entry 3", done.err)
+                self.assertNotIn("secret", done.err)
 
     def test_a_copy_of_the_folder_of_a_node_that_runs(self):
         _, _, client_port = self.start_node()
@@ -128,6 +205,12 @@ class Status(StoreTest):
         secret = self.folder / "secret"
         secret.write_text("correct horse\n", encoding="utf-8")
         self.assertEqual(piccolo("status", node, "--password-file", str(secret)).code, 0)
+        for content in ("\ufeffcorrect horse\r\n", "correct horse\rmore", "\ufeffcorrect horse"):
+            secret.write_bytes(content.encode())
+            self.assertEqual(piccolo("status", node, "--password-file", str(secret)).code, 0, content)
+        for encoding in ("utf-16", "utf-16-le", "utf-16-be"):
+            secret.write_bytes("correct horse\n".encode(encoding))
+            self.refuse(["status", node, "--password-file", str(secret)], str(secret), "UTF-16; save it as UTF-8")
         for password, code, text in (("correct horse", 0, "leader"), ("wrong", 1, "no answer: wrong password")):
             done = piccolo("status", node, env=os.environ | {"REDISCLI_AUTH": password})
             self.assertEqual(done.code, code)

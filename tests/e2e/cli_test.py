@@ -39,8 +39,6 @@ WRONG = [
     (["node", "--config", "/"], ["cannot read /: Is a directory"]),
     (["node", "--config", "/dev/zero"], ["cannot read /dev/zero", "1 MiB"]),
     (["node", "--config", "a", "--config", "b"], ["--config", "piccolo node --help"]),
-    (["node", "--log-level", "off", "--bind-host", "203.0.113.1"], ["203.0.113.1", "address_not_available", "--bind-host"]),
-    (["node", "--log-level", "off", "--bind-host", "no-such-host.invalid"], ["no-such-host.invalid", "--bind-host"]),
 ]  # fmt: skip
 
 # (configuration, expected text after the file name)
@@ -60,14 +58,17 @@ WRONG_CONFIG = [
     ("timing = 1\n", [":1:", "`timing` must be a section"]),
     ("[discovery\n", [":1:", "not valid TOML"]),
     ("[\n(\0", [":1:", "not valid TOML"]),
-    ("\xff\xfe", [":1:", "not valid TOML"]),
+    ("\xff\xfe", [":1:", "not valid TOML", "UTF-16"]),
+    ('[store]\nfolder = "C:\\data"\n', [":2:10:", "backslash", "single quotes"]),
+    ('[store]\nfolder = "C:\\temp\\new"\n', [":2:10:", "`folder` has a control character", "backslash", "single quotes"]),
+    ('[store]\nfolder = "data\\new"\n', [":2:10:", "`folder` has a control character"]),
 ]
 
 
 class Errors(unittest.TestCase):
-    def check(self, done, wanted):
+    def check(self, done, wanted, wanted_code=2):
         code, out, err = done
-        self.assertEqual(code, 2, err)
+        self.assertEqual(code, wanted_code, err)
         self.assertEqual(out, "")
         self.assertEqual(err.count("\n"), 1, err)
         self.assertTrue(err.startswith("piccolo") and err.endswith("\n"), err)
@@ -79,6 +80,12 @@ class Errors(unittest.TestCase):
             for arguments, wanted in WRONG:
                 with self.subTest(arguments):
                     self.check(run(*arguments, cwd=folder), wanted)
+
+    def test_what_can_change_by_itself_lets_systemd_start_the_node_again(self):
+        with tempfile.TemporaryDirectory() as folder:
+            for host, wanted in (("203.0.113.1", ["address_not_available"]), ("no-such-host.invalid", [])):
+                done = run("node", "--log-level", "off", "--bind-host", host, cwd=folder)
+                self.check(done, [host, "--bind-host", *wanted], wanted_code=1)
 
     def test_configuration(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -131,7 +138,7 @@ class Precedence(unittest.TestCase):
     def test_without_a_file_the_defaults_are_used(self):
         with tempfile.TemporaryDirectory() as folder:
             code, out, err = run("node", "--bind-host", "203.0.113.1", cwd=folder)
-        self.assertEqual((code, out), (2, ""))
+        self.assertEqual((code, out), (1, ""))
         self.assertIn("[info] [piccolo] No config.toml found, using built-in defaults\n", err)
         self.assertIn("Binding 203.0.113.1:19919", err)
 

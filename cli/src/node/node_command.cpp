@@ -7,12 +7,12 @@
 #include <memory>
 #include <utility>
 
+#include "node/node_failure.hpp"
 #include "node/store_node.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/node.hpp"
-#include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 
 namespace piccolo::cli {
@@ -65,7 +65,8 @@ int run_node_command(const NodeOptions& options) {
   world.run();
   if (outcome || is_canceled(outcome.error())) return 0;
   const DiscoveryConfig& discovery = config.discovery;
-  throw sim::UsageError(
+  return end_failed_start(
+      outcome.error(),
       fmt::format("cannot bind {}, port {}: {}; use an address of this machine and a free port "
                   "that you may bind (bind_host and bind_port, or --bind-host and --bind-port)",
                   discovery.bind_host, discovery.bind_port, error_name(outcome.error())));

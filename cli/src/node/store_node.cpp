@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <optional>
 #include <string_view>
 #include <system_error>
 
+#include "node/node_failure.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/store.hpp"
@@ -47,20 +47,6 @@ Task<void> run_whole_store(Env& env, NodeConfig config, Outcome* outcome) {
   outcome->result = ended;
 }
 
-void open_world(std::optional<RealWorld>& world, const NodeSettings& settings) {
-  RealOptions real;
-  real.log_level = settings.log_level;
-  real.folder = settings.config.store.folder;
-  try {
-    world.emplace(real);
-  } catch (const std::system_error& error) {
-    throw sim::UsageError(
-        fmt::format("{}; use a folder that this node can write to, and that no other one uses "
-                    "(`folder` in [store], or --folder)",
-                    error.what()));
-  }
-}
-
 // What to do about a store that did not start.
 std::string explain(const std::error_code& why, const NodeConfig& config) {
   const StoreConfig& store = config.store;
@@ -75,11 +61,17 @@ std::string explain(const std::error_code& why, const NodeConfig& config) {
         "of this machine (`bind_host` and `bind_port`, `client_host` and `client_port`)",
         members, clients, error_name(why));
   }
+  if (why == Errc::unknown_version) {
+    return fmt::format(
+        "this version does not understand the data of the store in `{}`: {} (the log says more); "
+        "use the version of Piccolo that wrote it, or a newer one",
+        store.folder, error_name(why));
+  }
   std::string_view advice = "make its files readable and writable";
   if (why == Errc::damaged_data) {
     advice = "if the other members work, move the folder away and start again: they send the data";
-  } else if (why == Errc::unknown_version) {
-    advice = "use the version of Piccolo that wrote it, or a newer one";
+  } else if (why == std::errc::no_space_on_device) {
+    advice = "free some space";
   }
   return fmt::format("cannot open the data in `{}`: {}; {}", store.folder, error_name(why), advice);
 }
@@ -90,7 +82,18 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
   Outcome outcome;
   {
     std::optional<RealWorld> world;
-    open_world(world, settings);
+    RealOptions real;
+    real.log_level = settings.log_level;
+    real.folder = settings.config.store.folder;
+    try {
+      world.emplace(real);
+    } catch (const std::system_error& error) {
+      return end_failed_start(
+          error.code(),
+          fmt::format("{}; use a folder that this node can write to, and that no other one uses "
+                      "(`folder` in [store], or --folder)",
+                      error.what()));
+    }
     world->env(0).log.info("{}", settings.origin);
     if (!first_warning.empty()) world->env(0).log.warn("{}", first_warning);
     world->start(0, [&](Env& env) { return run_whole_store(env, settings.config, &outcome); });
@@ -104,16 +107,14 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
                     "make this node a member, start it with an empty folder",
                     settings.config.store.folder));
   }
-  // The content of a snapshot is read after the start. Starting again would not repair it.
+  // Snapshots and entries are also read after the start. Starting again would not repair them.
   const bool is_unreadable = why == Errc::damaged_data || why == Errc::unknown_version;
   if (is_unreadable || (!outcome.has_started && why != std::errc::io_error)) {
-    throw sim::UsageError(explain(why, settings.config));
+    return end_failed_start(why, explain(why, settings.config));
   }
-  const std::string line = fmt::format(
-      "piccolo node: the disk failed: {}; check the disk of `{}`, then start the node again\n",
-      error_name(why), settings.config.store.folder);
-  static_cast<void>(std::fputs(line.c_str(), stderr));
-  return sim::exit_failed;
+  return end_for_restart(
+      fmt::format("the disk failed: {}; check the disk of `{}`, then start the node again",
+                  error_name(why), settings.config.store.folder));
 }
 
 }  // namespace piccolo::cli
