@@ -91,6 +91,14 @@ TEST_CASE("names and texts may contain any characters") {
   CHECK(read->result.violation->liveness);
 }
 
+TEST_CASE("a trace file with very long texts can be read again") {
+  Recording recording = recorded(1, {.events = 3, .packets = 0, .lines = 1});
+  const std::string text(3 << 20, '\x01');  // six bytes each in JSON
+  recording.lines[0].text = text;
+  recording.result.violation = Violation{"rule", text, Duration(5), false};
+  CHECK(complaint_of(jsonl_of(recording)) == "none");
+}
+
 TEST_CASE("an invalid trace file is refused with the line number") {
   const Recording recording = recorded(2, {.events = 5, .packets = 2, .lines = 2});
   const std::string text = jsonl_of(recording);

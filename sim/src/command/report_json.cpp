@@ -172,7 +172,7 @@ RunTotals totals_in(const Json& json) {
 Json json_of_failure(const CampaignHead& head, const RunResult& run) {
   return {{"seed", run.seed},
           {"invariant", run.violation->invariant},
-          {"detail", run.violation->detail},
+          {"detail", clipped(run.violation->detail)},
           {"cause", run.violation->cause},
           {"signature", signature(*run.violation)},
           {"liveness", run.violation->liveness},

@@ -10,4 +10,9 @@ std::string json_text(const nlohmann::ordered_json& json, int indent) {
 
 std::string json_string(std::string_view text) { return json_text(text); }
 
+std::string clipped(std::string_view text) {
+  constexpr std::size_t bytes_max = 512 << 10;
+  return std::string(text.substr(0, bytes_max)) + (text.size() > bytes_max ? "..." : "");
+}
+
 }  // namespace piccolo::sim

@@ -63,7 +63,7 @@ std::string line_line(const LogLine& line) {
   }
   if (line.process) text += fmt::format(R"(,"process":{})", *line.process);
   if (line.connection) text += fmt::format(R"(,"connection":{})", *line.connection);
-  return text + fmt::format(R"(,"text":{}}})", json_string(line.text));
+  return text + fmt::format(R"(,"text":{}}})", json_string(clipped(line.text)));
 }
 
 std::string tcp_fields(const TcpView& tcp) {
@@ -119,10 +119,10 @@ std::string result_line(const Recording& recording) {
   const RunResult& result = recording.result;
   std::string violation = "null";
   if (result.violation) {
-    violation =
-        fmt::format(R"({{"invariant":{},"detail":{},"at_ns":{},"liveness":{}}})",
-                    json_string(result.violation->invariant), json_string(result.violation->detail),
-                    result.violation->at.count(), result.violation->liveness);
+    violation = fmt::format(R"({{"invariant":{},"detail":{},"at_ns":{},"liveness":{}}})",
+                            json_string(result.violation->invariant),
+                            json_string(clipped(result.violation->detail)),
+                            result.violation->at.count(), result.violation->liveness);
   }
   return fmt::format(
       R"({{"type":"result","trace_hash":"{:016x}","events":{},"virtual_ns":{},"violation":{}}})",
