@@ -133,18 +133,6 @@ TEST_CASE("connection: a login does not revive a refused transaction") {
         "NOAUTH ERR ERR OK");
 }
 
-TEST_CASE("connection: commands for another database are not executed") {
-  CHECK(answers_to({"GET a", "SELECT 1", "FLUSHDB", "GET a", "PING", "select 0", "GET a"}) ==
-        "run ERR ERR ERR PONG OK run");
-  for (const char* const select : {"select x", "SELECT", "SELECT 0 1", "SELECT -1"}) {
-    CHECK(answers_to({select, "DEL a", "RESET", "DEL a"}) == "ERR ERR RESET run");
-  }
-  CHECK(answers_to({"SELECT 1", "MULTI", "SELECT 0", "EXEC", "DEL a"}) ==
-        "ERR ERR ERR EXECABORT ERR");
-  CHECK(answers_to({"SELECT 1", "AUTH secret", "DEL a"}, "secret") == "NOAUTH OK ERR");
-  CHECK(answers_to({"SELECT 0", "AUTH secret", "DEL a"}, "secret") == "NOAUTH OK run");
-}
-
 TEST_CASE("connection: requests with the same access are one run") {
   CHECK(runs_of(requests(
             {{"SET", "a", "1"}, {"DEL", "a"}, {"GET", "a"}, {"EXISTS", "a"}, {"INCR", "a"}})) ==

@@ -23,9 +23,9 @@ PING a b
 ECHO
 ECHO 'it\'s'
 ECHO "a\x00\r\nb\"\\"
+SELECT 0
 SELECT 1
 SELECT x
-SELECT 0
 GET
 GET missing
 SET a

@@ -19,8 +19,6 @@ constexpr const char* no_transactions =
     "or DISCARD.";
 constexpr const char* in_transaction =
     "ERR not executed, because MULTI was refused. Send DISCARD, then the commands without MULTI.";
-constexpr const char* in_other_database =
-    "ERR not executed, because SELECT was refused: the store has only database 0. Send SELECT 0.";
 
 bool is_allowed_before_login(const Command* command) noexcept {
   if (command == nullptr) return false;
@@ -77,18 +75,11 @@ void reply_greeting(Reply& reply, std::uint64_t id) {
 
 const Command* Session::admit(const RequestParser& request, Reply& reply) {
   if (refuse_transaction(request, reply)) return nullptr;
-  if (is_word(request[0], "select"))
-    wants_other_database_ = request.size() != 2 || request[1] != "0";
   if (!is_authenticated_ && !is_allowed_before_login(find_command(request[0]))) {
     reply.error(needs_login);
     return nullptr;
   }
-  const Command* const command = check_request(request, reply);
-  if (command != nullptr && command->access != Access::connection && wants_other_database_) {
-    reply.error(in_other_database);
-    return nullptr;
-  }
-  return command;
+  return check_request(request, reply);
 }
 
 // Answers MULTI and everything up to its end. Returns false for other requests, and for QUIT and

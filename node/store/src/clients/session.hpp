@@ -44,8 +44,7 @@ class Session {
   bool is_authenticated_;
   bool has_ended_ = false;
   // A client that pipelines has sent the next commands before it sees the refusal.
-  bool is_in_transaction_ = false;     // after MULTI, which is always refused
-  bool wants_other_database_ = false;  // after a SELECT of anything but 0
+  bool is_in_transaction_ = false;  // after MULTI, which is always refused
 };
 
 }  // namespace piccolo::store
