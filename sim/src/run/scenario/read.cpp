@@ -108,14 +108,12 @@ constexpr std::array of_top{
            "deprecated name of `iterations_max`"},
     TopKey{"", "directory", R"("..")",
            [](const ConfigValue& value, Scenario& scenario) {
-             if (const auto* const text = plain_text(value)) scenario.programs.directory = *text;
+             value.path(scenario.programs.directory);
            },
            "a path from the file's directory", "the file's directory",
            "for `piccolo-run`: the directory in which the programs start"},
     TopKey{"", "path", R"("/usr/bin:/bin")",
-           [](const ConfigValue& value, Scenario& scenario) {
-             if (const auto* const text = plain_text(value)) scenario.programs.path = *text;
-           },
+           [](const ConfigValue& value, Scenario& scenario) { value.path(scenario.programs.path); },
            "directories, separated by `:`", "your `PATH`",
            "for `piccolo-run`: the `PATH` of the programs"},
 };
