@@ -37,7 +37,9 @@ std::string files_after(std::uint64_t seed, const Workload& workload, std::size_
   Draws draws(seed);
   const bool has_next = steps < workload.steps.size() && workload.steps[steps].front() != "mark";
   Run run{workload, steps, has_next && draws.chance(1, 2), false, {}};
-  World world(seed, WorldOptions());
+  WorldOptions options;
+  options.file_system = FileSystem::ext4_xfs;  // POSIX leaves all of its states, too
+  World world(seed, options);
   const HostId host = world.add_host("machine");
   const ProcessId process =
       world.add_process(host, "program", [&run](Env& env) { return program(env, &run); });
