@@ -10,6 +10,7 @@ piccolo_test(storage_tests
     atomic_file_test.cpp
     crash_states_test.cpp
     disk_fault_test.cpp
+    file_system_test.cpp
     power_loss_test.cpp
     real_storage_test.cpp
     record_log_crash_test.cpp
