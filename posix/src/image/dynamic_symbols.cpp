@@ -23,7 +23,8 @@ void for_each_dynamic_symbol(int file, const std::function<void(const DynamicSym
       if (gelf_getsym(data, static_cast<int>(index), &symbol) == nullptr) break;
       const char* const name = elf_strptr(elf.get(), header.sh_link, symbol.st_name);
       if (name == nullptr) continue;
-      use({name, symbol.st_shndx != SHN_UNDEF, header.sh_offset + index * sizeof(Elf64_Sym),
+      use({name, symbol.st_shndx != SHN_UNDEF, GELF_ST_TYPE(symbol.st_info) == STT_FUNC,
+           header.sh_offset + index * sizeof(Elf64_Sym),
            symbol.st_value - header.sh_addr + header.sh_offset});
     }
   }

@@ -11,7 +11,8 @@ namespace piccolo::posix {
 
 struct DynamicSymbol {
   std::string_view name;
-  bool is_defined = false;   // here, and not only used
+  bool is_defined = false;  // here, and not only used
+  bool is_function = false;
   std::uint64_t entry = 0;   // offset of the Elf64_Sym in the file
   std::uint64_t offset = 0;  // of what it names, from the beginning of the file in memory
 };

@@ -1,37 +1,53 @@
 #pragma once
 
-// Tells instructions from bytes that only look like them, such as a constant inside of another one.
+// Tells instructions from bytes that only look like them: a constant inside of another instruction,
+// or data between or in functions.
 //
 // Instructions of x86 have different lengths, so they can only be decoded from a place where one is
-// known to begin. The unwind tables of a file (`.eh_frame`) name such places in every function.
-
-#include <elfutils/libdw.h>
+// known to begin. Decoding starts at the beginning of a function (functions.hpp), and follows its
+// jumps.
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
+#include <vector>
+
+#include "machine/functions.hpp"
 
 namespace piccolo::posix {
 
+// All places are offsets in the code.
+struct Instruction {
+  std::size_t begin = 0;
+  std::size_t opcode = 0;  // after its prefixes
+  std::size_t end = 0;
+  bool is_unrepeatable = false;  // rdtsc, rdtscp, rdpid, rdrand or rdseed
+};
+
 class Disassembler {
  public:
-  // `code` has the content of the open file from `offset` on. Both must outlive this object.
+  // `code` has the content of the open file from `offset` on, and must outlive this object.
   Disassembler(std::span<const std::byte> code, int file, std::uint64_t offset);
+  ~Disassembler();
+  Disassembler(const Disassembler&) = delete;
+  Disassembler& operator=(const Disassembler&) = delete;
 
-  // Whether the opcode of an instruction begins at `code[at]`; prefixes may come before it. Empty
-  // if that is unknown: for data between functions, and for code without unwind tables.
-  [[nodiscard]] std::optional<bool> is_opcode(std::size_t at) const;
+  // The instruction of a known function that `code[at]` is a part of. Empty for data and for other
+  // code. Ascending places are fastest.
+  [[nodiscard]] std::optional<Instruction> in_function(std::size_t at);
+  // The instructions at those of these ascending places that a known function calls or jumps to, or
+  // that follow soon after such a target. This finds assembler code without symbols and unwind
+  // tables, but reads all of the code.
+  [[nodiscard]] std::vector<Instruction> after_jumps(std::span<const std::size_t> places);
 
  private:
-  [[nodiscard]] std::optional<std::uint64_t> address_of(std::size_t at) const;
-  [[nodiscard]] std::optional<std::size_t> instruction_before(std::size_t at) const;
+  class Walk;
 
   std::span<const std::byte> code_;
-  std::uint64_t offset_;
-  std::unique_ptr<Elf, decltype(&elf_end)> elf_{nullptr, &elf_end};
-  std::unique_ptr<Dwarf_CFI, decltype(&dwarf_cfi_end)> tables_{nullptr, &dwarf_cfi_end};
+  std::vector<FunctionRange> functions_;  // ascending, as offsets in `code_`
+  std::unique_ptr<Walk> walk_;            // through the function of the last question
 };
 
 }  // namespace piccolo::posix

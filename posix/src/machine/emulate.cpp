@@ -4,27 +4,37 @@
 #include <bit>
 #include <cstdint>
 
+#include "machine/patch.hpp"
+
 namespace piccolo::posix {
 namespace {
 
-constexpr std::uint8_t two_byte_opcode = 0x0f;
+struct Prefixes {
+  bool is_short = false;  // the operand has 16 bits
+  bool repeats = false;   // makes rdpid of rdseed
+  unsigned rex = 0;
+  const std::uint8_t* end = nullptr;
+};
 
-PICCOLO_SIGNAL_SAFE const std::uint8_t* code_at(const greg_t* registers) noexcept {
-  return std::bit_cast<const std::uint8_t*>(registers[REG_RIP]);
+PICCOLO_SIGNAL_SAFE Prefixes read_prefixes(const std::uint8_t* code) noexcept {
+  Prefixes found;
+  for (;; ++code) {
+    const unsigned byte = *code;
+    const bool is_rex = (byte & 0xf0U) == 0x40U;
+    // Assemblers pad instructions with prefixes of segments.
+    const bool is_segment = (byte & 0xe7U) == 0x26U || (byte & 0xfeU) == 0x64U;
+    if (!is_rex && !is_segment && byte != 0x66 && byte != 0xf3) break;
+    found.is_short = found.is_short || byte == 0x66;
+    found.repeats = found.repeats || byte == 0xf3;
+    found.rex = is_rex ? byte : 0;
+  }
+  found.end = code;
+  return found;
 }
 
-// The number of bytes of rdtsc or rdtscp; 0 for other instructions.
-PICCOLO_SIGNAL_SAFE int time_stamp_bytes(const std::uint8_t* code) noexcept {
-  if (code[0] != two_byte_opcode || code[1] != 0xb9) return 0;  // see `PatchSites::time_stamps`
-  return code[2] == 0xf9 ? 3 : 2;
-}
-
-PICCOLO_SIGNAL_SAFE void set_time_stamp(greg_t* registers, std::uint64_t value,
-                                        int bytes) noexcept {
+PICCOLO_SIGNAL_SAFE void set_time_stamp(greg_t* registers, std::uint64_t value) noexcept {
   registers[REG_RAX] = static_cast<greg_t>(value & 0xffff'ffffU);
   registers[REG_RDX] = static_cast<greg_t>(value >> 32U);
-  if (bytes == 3) registers[REG_RCX] = 0;  // the number of the processor
-  registers[REG_RIP] += bytes;
 }
 
 // SplitMix64.
@@ -36,45 +46,47 @@ PICCOLO_SIGNAL_SAFE std::uint64_t next_random(std::uint64_t& state) noexcept {
   return mixed ^ (mixed >> 31U);
 }
 
-// See `PatchSites::random_numbers`.
-PICCOLO_SIGNAL_SAFE bool emulate_random(greg_t* registers, CpuState& cpu) noexcept {
+// rdrand, rdseed or rdpid.
+PICCOLO_SIGNAL_SAFE void set_number(greg_t* registers, const Prefixes& prefixes,
+                                    CpuState& cpu) noexcept {
   // By their numbers in instructions.
   static constexpr std::array<int, 16> numbered{
       REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP, REG_RSI, REG_RDI,
       REG_R8,  REG_R9,  REG_R10, REG_R11, REG_R12, REG_R13, REG_R14, REG_R15};
-  const std::uint8_t* const begin = code_at(registers);
-  const std::uint8_t* code = begin;
-  unsigned rex = 0;
-  const bool is_short = *code == 0x66;
-  const bool is_rdpid = *code == 0xf3;
-  if (is_short || is_rdpid) ++code;
-  if ((*code & 0xf0U) == 0x40U) rex = *code++;
-  if (code[0] != two_byte_opcode || code[1] != 0x0b || code[2] < 0xf0) return false;
-  greg_t& target = registers[numbered[(code[2] & 7U) | ((rex & 1U) << 3U)]];
-  registers[REG_RIP] += code + 3 - begin;
-  if (is_rdpid) {
+  const unsigned rex = prefixes.rex;
+  greg_t& target = registers[numbered[(prefixes.end[2] & 7U) | ((rex & 1U) << 3U)]];
+  if (prefixes.repeats) {
     target = 0;  // the number of the processor
-    return true;
+    return;
   }
   const std::uint64_t drawn = next_random(cpu.random_number);
   const auto before = static_cast<std::uint64_t>(target);
   std::uint64_t value = (rex & 8U) != 0 ? drawn : drawn & 0xffff'ffffU;
-  if (is_short) value = (before & ~std::uint64_t{0xffff}) | (drawn & 0xffffU);
+  if (prefixes.is_short) value = (before & ~std::uint64_t{0xffff}) | (drawn & 0xffffU);
   target = static_cast<greg_t>(value);
   constexpr greg_t carry = 1;  // there was a number
   constexpr greg_t other_flags = 0x8d4;
   registers[REG_EFL] = (registers[REG_EFL] & ~other_flags) | carry;
-  return true;
 }
 
 }  // namespace
 
 bool emulate(greg_t* registers, CpuState& cpu) noexcept {
-  if (const int bytes = time_stamp_bytes(code_at(registers)); bytes != 0) {
-    set_time_stamp(registers, cpu.time_stamp, bytes);
-    return true;
+  const Prefixes prefixes = read_prefixes(std::bit_cast<const std::uint8_t*>(registers[REG_RIP]));
+  const std::uint8_t* const code = prefixes.end;
+  if (code[0] != invalid_opcode) return false;
+  const bool is_rdtsc = code[1] == 0x31;
+  const bool is_rdtscp = code[1] == 0x01 && code[2] == 0xf9;
+  if (is_rdtsc || is_rdtscp) {
+    set_time_stamp(registers, cpu.time_stamp);
+    if (is_rdtscp) registers[REG_RCX] = 0;  // the number of the processor
+  } else if (code[1] == 0xc7 && code[2] >= 0xf0) {
+    set_number(registers, prefixes, cpu);
+  } else {
+    return false;
   }
-  return emulate_random(registers, cpu);
+  registers[REG_RIP] = reinterpret_cast<greg_t>(code + (is_rdtsc ? 2 : 3));
+  return true;
 }
 
 }  // namespace piccolo::posix

@@ -1,9 +1,13 @@
 #include "machine/patch.hpp"
 
+#include <emmintrin.h>
+
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
-#include <initializer_list>
+#include <iterator>
+#include <optional>
 
 #include "machine/cpu.hpp"
 #include "machine/disassembler.hpp"
@@ -15,18 +19,28 @@ constexpr std::size_t stub_bytes = 17;
 constexpr std::size_t mov_bytes = 5;
 constexpr std::size_t pattern_bytes = mov_bytes + 2;
 
-// The offsets of a pattern.
+// The offsets of a pattern of at least two bytes. Compares its last two at 16 places at once, which
+// is several times as fast as memmem(3) for patterns this short.
 std::vector<std::uint32_t> find_all(std::span<const std::byte> code,
                                     std::span<const std::uint8_t> pattern) {
   std::vector<std::uint32_t> found;
-  for (std::size_t at = 0; at < code.size();) {
-    const auto rest = code.subspan(at);
-    const void* const next = ::memmem(rest.data(), rest.size(), pattern.data(), pattern.size());
-    if (next == nullptr) break;
-    at = static_cast<std::size_t>(static_cast<const std::byte*>(next) - code.data());
-    found.push_back(static_cast<std::uint32_t>(at));
-    ++at;
+  const auto check = [&](std::size_t at) {
+    if (std::memcmp(&code[at], pattern.data(), pattern.size()) == 0)
+      found.push_back(static_cast<std::uint32_t>(at));
+  };
+  const auto matches = [&](std::size_t at, std::size_t index) {
+    const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(&code[at + index]));
+    return _mm_movemask_epi8(
+        _mm_cmpeq_epi8(bytes, _mm_set1_epi8(static_cast<char>(pattern[index]))));
+  };
+  const std::size_t last = pattern.size() - 1;
+  std::size_t at = 0;
+  for (; at + last + sizeof(__m128i) <= code.size(); at += sizeof(__m128i)) {
+    auto places = static_cast<unsigned>(matches(at, last - 1) & matches(at, last));
+    for (; places != 0; places &= places - 1)
+      check(at + static_cast<std::size_t>(std::countr_zero(places)));
   }
+  for (; at + last < code.size(); ++at) check(at);
   return found;
 }
 
@@ -86,72 +100,64 @@ void CallStubs::patch(std::span<std::byte> code, const PatchSites& sites) noexce
     if (left_.size() < stub_bytes) break;
     add(&code[at]);
   }
-  constexpr std::byte ud2{0x0b};
-  for (const std::uint32_t at : sites.random_numbers) code[at] = ud2;
-  constexpr std::byte ud1{0xb9};
-  for (const std::uint32_t at : sites.time_stamps) code[at] = ud1;
+  for (const std::uint32_t at : sites.unrepeatable) code[at] = std::byte{invalid_opcode};
 }
 
 namespace {
 
-bool has(std::span<const std::byte> code, std::size_t at,
-         std::initializer_list<std::uint8_t> bytes) noexcept {
-  return at < code.size() && code.size() - at >= bytes.size() &&
-         std::ranges::equal(
-             bytes, code.subspan(at, bytes.size()),
-             [](std::uint8_t a, std::byte b) { return std::byte{a} == b; });
+// ---- places that may have an instruction, in ascending order ----
+
+std::vector<std::uint32_t> possible_calls(std::span<const std::byte> code) {
+  // syscall(2) gets the number from its caller. The instruction before the call is as long as a
+  // jump.
+  constexpr std::array<std::uint8_t, pattern_bytes> any_call{0x4c, 0x8b, 0x4c, 0x24, 8, 0x0f, 0x05};
+  std::vector<std::uint32_t> found = find_all(code, any_call);
+  // Numbers of system calls are below 512, so two bytes of them are 0.
+  constexpr std::array<std::uint8_t, 4> end_of_call{0, 0, 0x0f, 0x05};
+  constexpr std::uint32_t before = 3;
+  for (const std::uint32_t at : find_all(code, end_of_call)) {
+    if (at >= before && code[at - before] == std::byte{0xb8} && code[at - 1] <= std::byte{1})
+      found.push_back(at - before);
+  }
+  std::ranges::sort(found);
+  return found;
 }
 
-// ---- guesses, for code without unwind tables ----
-
-// Distances between places in the code can have the same bytes, but they are below 16 MiB, so 00 or
-// ff follows.
-bool looks_like_rdrand(std::span<const std::byte> code, std::size_t at) noexcept {
-  return !has(code, at + 3, {0x00}) && !has(code, at + 3, {0xff});
-}
-
-// The instruction is too short to be found alone, but others are next to it.
-bool looks_like_rdtsc(std::span<const std::byte> code, std::size_t at) noexcept {
-  const std::size_t next = at + 2;
-  const bool is_after_lfence = at >= 3 && has(code, at - 3, {0x0f, 0xae, 0xe8});  // as in Go
-  const bool is_before_shift = has(code, next, {0x48, 0xc1, 0xe2, 0x20});         // of rdx
-  const bool is_before_move = has(code, next, {0x48, 0x89}) || has(code, next, {0x49, 0x89});
-  const bool is_then_shifted = has(code, next + 6, {0x20});  // shl $32, of the other register
-  return is_after_lfence || is_before_shift || (is_before_move && is_then_shifted);
+std::vector<std::uint32_t> possibly_unrepeatable(std::span<const std::byte> code) {
+  // 0f c7 f0 to 0f c7 ff are rdrand, rdseed and rdpid, with the register in the last byte.
+  constexpr std::array<std::uint8_t, 2> rdrand{0x0f, 0xc7};
+  std::vector<std::uint32_t> found = find_all(code, rdrand);
+  std::erase_if(found, [&](std::size_t at) {
+    return at + 2 >= code.size() || code[at + 2] < std::byte{0xf0};
+  });
+  constexpr std::array<std::uint8_t, 2> rdtsc{0x0f, 0x31};
+  constexpr std::array<std::uint8_t, 3> rdtscp{0x0f, 0x01, 0xf9};
+  std::ranges::copy(find_all(code, rdtsc), std::back_inserter(found));
+  std::ranges::copy(find_all(code, rdtscp), std::back_inserter(found));
+  std::ranges::sort(found);
+  return found;
 }
 
 }  // namespace
 
 PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint64_t offset) {
   PatchSites sites;
-  // Numbers of system calls are below 512, so two bytes of them are 0.
-  constexpr std::array<std::uint8_t, 4> end_of_call{0, 0, 0x0f, 0x05};
-  constexpr std::uint32_t before = 3;
-  for (const std::uint32_t at : find_all(code, end_of_call)) {
-    if (at < before || code[at - before] != std::byte{0xb8} || code[at - 1] > std::byte{1})
-      continue;
-    sites.calls.push_back(at - before);
+  const std::vector<std::uint32_t> calls = possible_calls(code);
+  const std::vector<std::uint32_t> unrepeatable = possibly_unrepeatable(code);
+  if (calls.empty() && unrepeatable.empty()) return sites;
+  Disassembler disassembler(code, file, offset);
+  for (const std::uint32_t at : calls) {
+    const std::optional<Instruction> found = disassembler.in_function(at);
+    if (found && found->begin == at) sites.calls.push_back(at);
   }
-  // syscall(2) gets the number from its caller. The instruction before the call is as long as a
-  // jump.
-  constexpr std::array<std::uint8_t, pattern_bytes> any_call{0x4c, 0x8b, 0x4c, 0x24, 8, 0x0f, 0x05};
-  for (const std::uint32_t at : find_all(code, any_call)) sites.calls.push_back(at);
-  const Disassembler disassembler(code, file, offset);
-  // 0f c7 f0 to 0f c7 ff are the instructions, with the register in the last byte.
-  constexpr std::array<std::uint8_t, 2> opcode{0x0f, 0xc7};
-  for (const std::uint32_t at : find_all(code, opcode)) {
-    if (at + 3 >= code.size() || code[at + 2] < std::byte{0xf0}) continue;
-    if (disassembler.is_opcode(at).value_or(looks_like_rdrand(code, at)))
-      sites.random_numbers.push_back(at + 1);
+  std::vector<std::size_t> elsewhere;
+  for (const std::uint32_t at : unrepeatable) {
+    const std::optional<Instruction> found = disassembler.in_function(at);
+    if (!found) elsewhere.push_back(at);
+    if (found && found->is_unrepeatable && found->opcode == at) sites.unrepeatable.push_back(at);
   }
-  constexpr std::array<std::uint8_t, 2> rdtsc{0x0f, 0x31};
-  constexpr std::array<std::uint8_t, 3> rdtscp{0x0f, 0x01, 0xf9};
-  for (const std::uint32_t at : find_all(code, rdtsc)) {
-    if (disassembler.is_opcode(at).value_or(looks_like_rdtsc(code, at)))
-      sites.time_stamps.push_back(at + 1);
-  }
-  for (const std::uint32_t at : find_all(code, rdtscp)) {
-    if (disassembler.is_opcode(at).value_or(true)) sites.time_stamps.push_back(at + 1);
+  for (const Instruction& each : disassembler.after_jumps(elsewhere)) {
+    if (each.is_unrepeatable) sites.unrepeatable.push_back(static_cast<std::uint32_t>(each.opcode));
   }
   return sites;
 }

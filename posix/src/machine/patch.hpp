@@ -4,6 +4,7 @@
 //
 // This makes their system calls fast: without it, the kernel stops each of them, which takes
 // microseconds. And the processor stops at instructions that give random numbers (`emulate`).
+// Only bytes that were decoded as these instructions are changed (disassembler.hpp).
 
 #include <cstddef>
 #include <cstdint>
@@ -17,12 +18,14 @@ struct PatchSites {
   // mov $number, %eax   or   mov 8(%rsp), %r9
   // syscall                  syscall
   std::vector<std::uint32_t> calls;
-  // rdrand or rdseed: the byte that makes it one. Also rdpid, which is rdseed with a prefix.
-  std::vector<std::uint32_t> random_numbers;
-  // rdtsc or rdtscp, likewise. prctl(PR_SET_TSC) cannot replace this: some virtual machines ignore
-  // it, and elsewhere it also stops the clocks of this process and of all its children.
-  std::vector<std::uint32_t> time_stamps;
+  // The first byte of the opcode of rdtsc, rdtscp, rdpid, rdrand or rdseed, which becomes
+  // `invalid_opcode`. prctl(PR_SET_TSC) cannot replace this: some virtual machines ignore it, and
+  // elsewhere it also stops the clocks of this process and of all its children.
+  std::vector<std::uint32_t> unrepeatable;
 };
+
+// `push %es`, which 64-bit code does not have. Unlike `ud2`, compilers never use it for a trap.
+inline constexpr std::uint8_t invalid_opcode = 0x06;
 
 // `code` has the content of the open file from `offset` on.
 PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint64_t offset);
