@@ -55,7 +55,8 @@ Task<std::int64_t> carry_out(RequestPtr request) {
   }
   if (is_write(request->block)) {
     int how = request->block.aio_rw_flags & (RWF_SYNC | RWF_DSYNC);
-    if ((request->file->flags & O_DSYNC) != 0) how |= RWF_DSYNC;  // O_SYNC includes it
+    if ((request->file->flags & O_DSYNC) != 0) how |= RWF_DSYNC;
+    if ((request->file->flags & O_SYNC) == O_SYNC) how |= RWF_SYNC;
     co_return co_await request->file->write_now(request->data, offset, how);
   }
   std::vector<std::byte> buffer = buffer_for(*request->file, request->parts);

@@ -71,6 +71,7 @@ std::int64_t open_at(const Call& call, int folder, std::uint64_t name, int flags
   const auto path = path_at(call, folder, name);
   if (!path) return path.error();
   FilePtr file = open_device(*path, flags, process.random);
+  if (file != nullptr) process.can_be_prepared = false;  // it may read random numbers
   if (file == nullptr) file = open_text_file(*path);
   if (file == nullptr) file = open_process_file(process, *path);
   if (file == nullptr) {

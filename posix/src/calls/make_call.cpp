@@ -1,6 +1,7 @@
 #include "calls/make_call.hpp"
 
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
@@ -105,15 +106,35 @@ bool is_part_of_linking(const CpuState& cpu) noexcept {
   return std::ranges::find(known, static_cast<int>(cpu.rax)) != known.end();
 }
 
+// The same for a call that is part of linking, but may use what the program shares with others: an
+// inherited descriptor, or memory.
+bool uses_only_its_own(const Process& process, const CpuState& cpu) noexcept {
+  constexpr std::array with_descriptor{SYS_close,  SYS_fstat,   SYS_lseek, SYS_newfstatat,
+                                       SYS_openat, SYS_pread64, SYS_read};
+  const auto is_own = [&](std::uint64_t argument) {
+    const auto descriptor = static_cast<int>(argument);
+    return !std::ranges::binary_search(process.link_inputs.descriptors, descriptor);
+  };
+  if (cpu.rax == SYS_mmap)
+    return (cpu.r10 & MAP_ANONYMOUS) != 0 ? (cpu.r10 & MAP_SHARED) == 0 : is_own(cpu.r8);
+  return std::ranges::find(with_descriptor, static_cast<int>(cpu.rax)) == with_descriptor.end() ||
+         is_own(cpu.rdi);
+}
+
 std::int64_t make_call(Process& process, Thread& thread) {
   static const Table table = all_calls();
   const CpuState& cpu = thread.cpu;
   if (cpu.rax >= table.size() || table[cpu.rax] == nullptr) {
     throw NotSimulated(fmt::format("made the system call {} (not simulated)", call_name(cpu.rax)));
   }
-  if (process.is_linking() && cpu.rax != end_of_linking && !is_part_of_linking(cpu))
+  const bool is_of_linker = process.is_linking() && cpu.rax != end_of_linking;
+  if (is_of_linker && !(is_part_of_linking(cpu) && uses_only_its_own(process, cpu)))
     process.can_be_prepared = false;
-  return table[cpu.rax]({process, thread, {cpu.rdi, cpu.rsi, cpu.rdx, cpu.r10, cpu.r8, cpu.r9}});
+  const std::int64_t result =
+      table[cpu.rax]({process, thread, {cpu.rdi, cpu.rsi, cpu.rdx, cpu.r10, cpu.r8, cpu.r9}});
+  const bool takes_time = result == call_waits || result == call_continues;
+  if (is_of_linker && takes_time) process.can_be_prepared = false;
+  return result;
 }
 
 }  // namespace piccolo::posix

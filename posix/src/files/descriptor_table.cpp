@@ -12,6 +12,14 @@ int DescriptorTable::lowest_free(int least) const noexcept {
 
 bool DescriptorTable::is_full() const noexcept { return lowest_free(0) >= most; }
 
+std::vector<int> DescriptorTable::all_open() const {
+  std::vector<int> open;
+  for (std::size_t i = 0; i < entries_.size(); ++i) {
+    if (entries_[i].file != nullptr) open.push_back(static_cast<int>(i));
+  }
+  return open;
+}
+
 int DescriptorTable::add(FilePtr file, bool close_on_exec, int least) {
   const int descriptor = lowest_free(least);
   if (descriptor >= most) return -EMFILE;

@@ -22,6 +22,7 @@ class DescriptorTable {
     return entries_.at(static_cast<std::size_t>(descriptor)).file;
   }
   bool is_full() const noexcept;
+  std::vector<int> all_open() const;  // ascending
   // The lowest free number from `least` on, or -EMFILE.
   int add(FilePtr file, bool close_on_exec, int least = 0);
   void replace(int descriptor, FilePtr file, bool close_on_exec);

@@ -101,7 +101,8 @@ void load_segment(AddressSpace& space, const OpenFile& file, const Elf64_Phdr& s
 // Writes what a new program finds on its stack (System V ABI for x86-64, "Initial Stack").
 class StackWriter {
  public:
-  StackWriter(AddressSpace& space, std::uint64_t top) noexcept : space_(space), at_(top) {}
+  StackWriter(AddressSpace& space, std::uint64_t top) noexcept
+      : space_(space), top_(top), at_(top) {}
 
   std::uint64_t put(std::span<const std::byte> bytes) {
     at_ -= bytes.size();
@@ -112,6 +113,11 @@ class StackWriter {
   std::uint64_t put(const std::string& text) {
     return put(std::as_bytes(std::span(text.c_str(), text.size() + 1)));
   }
+  // Leaves a gap, so that the addresses below do not depend on the lengths of paths above.
+  void skip_to_round_size() noexcept {
+    constexpr std::uint64_t step = 32 << 10;
+    at_ = top_ - (top_ - at_ + step - 1) / step * step;
+  }
   // The stack pointer must be a multiple of 16 at the start.
   std::uint64_t put_words(std::span<const std::uint64_t> words) {
     at_ = (at_ - words.size_bytes()) / 16 * 16 + words.size_bytes();
@@ -120,6 +126,7 @@ class StackWriter {
 
  private:
   AddressSpace& space_;
+  std::uint64_t top_;
   std::uint64_t at_;
 };
 
@@ -175,8 +182,9 @@ StartState load_program(AddressSpace& space, const StartInfo& info) {
   for (const std::string& variable : info.environment) words.push_back(writer.put(variable));
   words.push_back(0);
   constexpr std::array<std::uint64_t, 2> random{0x243f'6a88'85a3'08d3U, 0x1319'8a2e'0370'7344U};
-  const std::uint64_t random_at = writer.put(std::as_bytes(std::span(random)));
   const std::uint64_t path_at = writer.put(info.path);
+  writer.skip_to_round_size();
+  const std::uint64_t random_at = writer.put(std::as_bytes(std::span(random)));
   constexpr std::uint64_t user = 1000;
   // No AT_SYSINFO_EHDR: that is the kernel's own code for clocks.
   const std::array<std::pair<std::uint64_t, std::uint64_t>, 18> auxiliary{{

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "image/dynamic_symbols.hpp"
+#include "memory/file_version.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -22,7 +23,8 @@ bool locks(std::string_view function) noexcept {
 std::vector<LockFunction> find_lock_functions(int file) {
   std::vector<LockFunction> found;
   for_each_dynamic_symbol(file, [&found](const DynamicSymbol& each) {
-    if (each.is_defined && locks(each.name)) found.push_back({each.entry, each.offset});
+    if (each.is_defined && each.is_function && locks(each.name))
+      found.push_back({each.entry, each.offset});
   });
   return found;
 }
@@ -30,11 +32,10 @@ std::vector<LockFunction> find_lock_functions(int file) {
 }  // namespace
 
 const std::vector<LockFunction>& lock_functions_of(int file) {
-  using Key = std::array<std::uint64_t, 3>;
-  thread_local std::map<Key, std::vector<LockFunction>> known;
+  thread_local std::map<FileVersion, std::vector<LockFunction>> known;
   struct stat status{};
   ::fstat(file, &status);
-  const Key key{status.st_dev, status.st_ino, static_cast<std::uint64_t>(status.st_mtim.tv_sec)};
+  const FileVersion key = version_of(status);
   const auto found = known.find(key);
   return found != known.end() ? found->second
                               : known.emplace(key, find_lock_functions(file)).first->second;

@@ -149,6 +149,40 @@ piccolo_posix_return_to_host:
 // clang-format on
 
 namespace piccolo::posix {
+namespace {
+
+// The rounding mode and the exceptions of `long double` and of fenv(3) are in the x87 unit. Saving
+// all of it is slow, so this only happens for programs that use it.
+constexpr std::uint16_t initial_x87_control = 0x37f;
+
+std::uint16_t x87_control() noexcept {
+  std::uint16_t control = 0;
+  asm volatile("fnstcw %0" : "=m"(control));
+  return control;
+}
+
+bool is_x87_initial() noexcept {
+  std::uint16_t status = 0;
+  asm volatile("fnstsw %0" : "=a"(status));
+  return status == 0 && x87_control() == initial_x87_control;
+}
+
+void load_x87(const CpuState& cpu) noexcept {
+  if (cpu.uses_x87) {
+    asm volatile("fninit\n\tfrstor %0" : : "m"(cpu.x87));
+  } else if (!is_x87_initial()) {
+    asm volatile("fninit");
+  }
+}
+
+// After a fault, the registers can be in use although the status is 0.
+void save_x87(CpuState& cpu, bool has_fault, std::uint16_t host_control) noexcept {
+  cpu.uses_x87 = has_fault || !is_x87_initial();
+  if (cpu.uses_x87) asm volatile("fnsave %0" : "=m"(cpu.x87));  // also initialises the unit
+  if (host_control != initial_x87_control) asm volatile("fldcw %0" : : "m"(host_control));
+}
+
+}  // namespace
 
 std::optional<CpuFault> run_until_call(CpuState& cpu) noexcept {
   RunningCpu& running = running_cpu();
@@ -156,7 +190,10 @@ std::optional<CpuFault> run_until_call(CpuState& cpu) noexcept {
   cpu.has_avx512 = __builtin_cpu_supports("avx512f") != 0 ? 1 : 0;
   running.state = &cpu;
   running.fault = {};
+  const std::uint16_t host_control = x87_control();
+  load_x87(cpu);
   piccolo_posix_enter_program(&cpu);
+  save_x87(cpu, running.fault.signal != 0, host_control);
   running.state = nullptr;
   if (running.fault.signal != 0) return running.fault;
   return std::nullopt;

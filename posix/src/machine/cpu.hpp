@@ -47,6 +47,10 @@ struct CpuState {
   // What instructions that are not the same in each run give instead.
   std::uint64_t time_stamp = 0;     // rdtsc
   std::uint64_t random_number = 0;  // rdrand and rdseed; each changes it
+
+  // The x87 unit as `fnsave` stores it, unless it is in its initial state.
+  bool uses_x87 = false;
+  std::array<std::byte, 108> x87{};
 };
 
 // Why a program cannot continue.

@@ -1,5 +1,6 @@
 #include "memory/address_range.hpp"
 
+#include <initializer_list>
 #include <stdexcept>
 
 #include "machine/guard.hpp"
@@ -13,11 +14,16 @@ std::shared_ptr<AddressRange> AddressRange::at(int place) {
   return std::shared_ptr<AddressRange>(new AddressRange(begin));
 }
 
+thread_local void (*AddressRange::free_cached)() = nullptr;
+
 std::unique_ptr<AddressRange> AddressRange::any() {
-  for (std::uint64_t begin = programs_begin + places * bytes; begin < programs_end;
-       begin += bytes) {
-    if (reserve_free(begin, bytes) >= 0)
-      return std::unique_ptr<AddressRange>(new AddressRange(begin));
+  for (const bool is_second_try : {false, true}) {
+    if (is_second_try && free_cached != nullptr) free_cached();
+    for (std::uint64_t begin = programs_begin + places * bytes; begin < programs_end;
+         begin += bytes) {
+      if (reserve_free(begin, bytes) >= 0)
+        return std::unique_ptr<AddressRange>(new AddressRange(begin));
+    }
   }
   throw std::runtime_error("too many simulated processes run at the same time");
 }

@@ -22,6 +22,8 @@ class AddressRange {
   // Any addresses, for memory that no program sees there. These and the next throw
   // std::runtime_error if there are none left.
   static std::unique_ptr<AddressRange> any();
+  // Frees ranges that only a cache holds. `any` calls it before it gives up; may be null.
+  static thread_local void (*free_cached)();
   // Only one program at a time can have it.
   static std::shared_ptr<AddressRange> for_thread_sanitizer();
   ~AddressRange();

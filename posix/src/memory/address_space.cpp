@@ -10,10 +10,14 @@
 #include <array>
 #include <bit>
 #include <cerrno>
+#include <iterator>
 #include <map>
 #include <span>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
+
+#include "memory/file_version.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -42,6 +46,8 @@ void copy_pages(std::uint64_t begin, std::uint64_t end) noexcept {
 std::shared_ptr<const MappedFile> describe_file(int file) {
   struct stat status{};
   if (file < 0 || ::fstat(file, &status) != 0) return nullptr;
+  // The number of a `MappedContent` depends on what the real machine has done before.
+  if (status.st_nlink == 0) return nullptr;
   std::array<char, 4096> path{};
   const ssize_t length =
       ::readlink(fmt::format("/proc/self/fd/{}", file).c_str(), path.data(), path.size());
@@ -53,10 +59,9 @@ std::shared_ptr<const MappedFile> describe_file(int file) {
 // Searches each part of a file once for this thread.
 const PatchSites& sites_of(int descriptor, const struct stat& file, std::uint64_t offset,
                            std::span<const std::byte> code) {
-  using Key = std::array<std::uint64_t, 5>;
+  using Key = std::tuple<FileVersion, std::uint64_t, std::size_t>;
   thread_local std::map<Key, PatchSites> known;
-  const Key key{file.st_dev, file.st_ino, static_cast<std::uint64_t>(file.st_mtim.tv_sec), offset,
-                code.size()};
+  const Key key{version_of(file), offset, code.size()};
   const bool can_change = file.st_nlink == 0;  // it has no name, so others reuse its number
   if (can_change) known.erase(key);
   const auto found = known.find(key);
@@ -226,8 +231,16 @@ std::int64_t AddressSpace::madvise(std::uint64_t address, std::uint64_t size, in
   if (address % page_bytes != 0) return -EINVAL;
   if (!contains(address, size)) return -ENOMEM;
   move_in();
+  if (advice == MADV_FREE) advice = MADV_DONTNEED;  // or the real kernel would choose the time
   if (advice == MADV_DONTNEED) copy_common(address, address + size);
   return ::madvise(std::bit_cast<void*>(address), size, advice) == 0 ? 0 : -errno;
+}
+
+void AddressSpace::clear_stack_below(std::uint64_t pointer) {
+  const std::uint64_t begin = std::prev(areas_.map().upper_bound(pointer))->first;
+  const std::uint64_t page = pointer / page_bytes * page_bytes;
+  madvise(begin, page - begin, MADV_DONTNEED);
+  std::ranges::fill(bytes_at(page, pointer - page), std::byte{0});
 }
 
 std::string AddressSpace::describe() const {

@@ -33,6 +33,8 @@ class AddressSpace {
                       std::uint64_t wanted);
   std::int64_t madvise(std::uint64_t address, std::uint64_t size, int advice);
   std::int64_t brk(std::uint64_t end);
+  // Fills the unused part of the stack with zeros.
+  void clear_stack_below(std::uint64_t pointer);
   // A copy with the same addresses.
   std::shared_ptr<AddressSpace> fork();
   // The same for memory in which nothing runs, while its addresses are free.
@@ -40,6 +42,8 @@ class AddressSpace {
   // Its memory as text, with the files that it comes from: see /proc/pid/maps in proc(5).
   std::string describe() const;
   bool has_outside_memory() const noexcept { return !outside_.is_empty(); }
+  // Whether it got its own copy of code or constants, because a relative has changed them.
+  bool has_lost_common() const noexcept { return has_lost_common_; }
   const std::shared_ptr<AddressRange>& home() const noexcept { return home_; }
   // See `CallStubs::add_call`.
   std::uint64_t add_call(std::uint32_t number) noexcept { return stubs_.add_call(number); }
@@ -91,6 +95,7 @@ class AddressSpace {
   Areas areas_;
   OutsideMemory outside_;
   bool has_common_ = false;
+  bool has_lost_common_ = false;
   std::uint64_t heap_end_ = home_->begin() + layout::heap;
   CallStubs stubs_;
   CallStubs low_stubs_;

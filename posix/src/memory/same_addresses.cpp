@@ -120,6 +120,7 @@ void AddressSpace::copy_common(std::uint64_t begin, std::uint64_t end) {
       if (other == this) continue;
       copy(each->first, other->parked(each->first), area.end - each->first, area);
       other->areas_.add(each->first, area);
+      other->has_lost_common_ = true;
     }
   }
 }

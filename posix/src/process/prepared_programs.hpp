@@ -6,16 +6,19 @@
 //
 // A run cannot tell whether a program was copied. Until its first instruction, all programs get the
 // same time and random numbers, and one that asks for anything else that can differ is not kept.
+// One that is kept continues in a copy at its first start, too.
 
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "files/descriptor_table.hpp"
 #include "files/disk.hpp"
 #include "image/elf_image.hpp"
 #include "machine/cpu.hpp"
 #include "memory/address_space.hpp"
+#include "memory/file_version.hpp"
 #include "process/lock_delays.hpp"
 
 namespace piccolo::posix {
@@ -27,6 +30,21 @@ struct PreparedProgram {
   std::uint64_t random_at = 0;     // see AT_RANDOM in getauxval(3)
   LockDelays lock_delays;
   std::vector<std::string> files;  // that the linker has looked for
+};
+
+// Everything that the linker depends on, apart from the files that it reads.
+struct LinkInputs {
+  LinkInputs() = default;
+  LinkInputs(const StartInfo& program, const std::string& in_folder, const DescriptorTable& files);
+  bool operator==(const LinkInputs&) const = default;
+
+  std::string path;
+  FileVersion version{};
+  std::vector<std::string> arguments;
+  std::vector<std::string> environment;
+  std::string folder;
+  std::vector<int> descriptors;  // that are open
+  int most_descriptors = 0;
 };
 
 // The addresses for a new process, and the program that is ready there, if any.
@@ -42,12 +60,12 @@ class PreparedPrograms {
 
   // The place depends only on the program and on the places that other processes have. Libraries
   // on the simulated disk are not those of the real machine.
-  StartPlace find(const std::string& program, const Disk& disk);
-  void keep(const std::string& program, PreparedProgram prepared);
+  StartPlace find(const LinkInputs& program, const Disk& disk);
+  std::shared_ptr<const PreparedProgram> keep(const LinkInputs& program, PreparedProgram prepared);
 
  private:
   struct Entry {
-    std::string name;
+    LinkInputs inputs;
     std::shared_ptr<const PreparedProgram> program;
 
     const std::shared_ptr<AddressRange>& range() const noexcept { return program->memory->home(); }
@@ -56,8 +74,5 @@ class PreparedPrograms {
 };
 
 bool has_any(const Disk& disk, const std::vector<std::string>& files);
-
-// Everything that the linker depends on.
-std::string describe(const StartInfo& program, const std::string& folder);
 
 }  // namespace piccolo::posix

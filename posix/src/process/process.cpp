@@ -81,11 +81,12 @@ void Process::execute(Thread& thread, StartInfo program) {
   thread.restart();
   thread.id = id;
   const bool is_sanitized = has_thread_sanitizer(started_with.path);
+  link_inputs = LinkInputs(started_with, folder, files);
   StartPlace place;
   if (is_sanitized) {
     place.range = AddressRange::for_thread_sanitizer();
   } else {
-    place = PreparedPrograms::of_thread().find(describe(started_with, folder), disk);
+    place = PreparedPrograms::of_thread().find(link_inputs, disk);
   }
   if (place.program != nullptr) return copy_prepared(thread, *place.program);
   auto loaded = std::make_shared<AddressSpace>(std::move(place.range));
@@ -111,13 +112,19 @@ void Process::copy_prepared(Thread& thread, const PreparedProgram& prepared) {
 
 void Process::finish_linking(Thread& thread) {
   thread.cpu.rip = std::exchange(entry_, 0);
-  if (can_be_prepared && threads_.size() == 1 && !memory->has_outside_memory() &&
-      !has_any(disk, linked_files)) {
-    PreparedPrograms::of_thread().keep(describe(started_with, folder),
-                                       {memory->fork(), thread.cpu, thread.clear_at_end, random_at_,
-                                        lock_delays, std::move(linked_files)});
+  // The id of the thread may be left there, which is another one at the next start.
+  memory->clear_stack_below(thread.cpu.rsp);
+  thread.cpu.rax = thread.cpu.rdi = thread.cpu.rsi = 0;
+  thread.cpu.r8 = thread.cpu.r9 = thread.cpu.r10 = 0;
+  if (!can_be_prepared || threads_.size() > 1 || memory->has_outside_memory() ||
+      has_any(disk, linked_files) || link_inputs != LinkInputs(started_with, folder, files)) {
+    return begin(thread, random_at_);
   }
-  begin(thread, random_at_);
+  const auto prepared = PreparedPrograms::of_thread().keep(
+      link_inputs, {memory->fork(), thread.cpu, thread.clear_at_end, random_at_, lock_delays,
+                    std::move(linked_files)});
+  memory.reset();
+  copy_prepared(thread, *prepared);
 }
 
 void Process::begin(Thread& thread, std::uint64_t random_at) {

@@ -116,6 +116,7 @@ class Process {
   std::string folder;                 // that relative paths begin at
   int umask = 022;
   bool can_be_prepared = false;           // see `PreparedPrograms`
+  LinkInputs link_inputs;                 // as they were at the start
   std::vector<std::string> linked_files;  // that the linker has looked for
   std::shared_ptr<void> record_locks;     // ends the locks of fcntl(2)
   std::vector<EndedChild> ended_children;
