@@ -4,7 +4,14 @@ add_executable(posix_subject subject.cpp subject_edges.cpp subject_files.cpp sub
 add_executable(posix_locks locks.cpp)
 add_executable(posix_sanitized_address sanitized_program.cpp)
 add_executable(posix_sanitized_thread sanitized_program.cpp)
-set(programs posix_subject posix_locks posix_sanitized_address posix_sanitized_thread)
+add_executable(posix_loaded_code loaded_code.cpp)
+add_executable(posix_stripped_code loaded_code.cpp)
+target_link_options(posix_stripped_code PRIVATE -s)
+add_library(posix_history_library SHARED history_library.cpp)
+add_executable(posix_history history.cpp)
+target_link_libraries(posix_history PRIVATE posix_history_library)
+set(programs posix_subject posix_locks posix_sanitized_address posix_sanitized_thread posix_loaded_code
+  posix_stripped_code posix_history_library posix_history)
 foreach(program IN LISTS programs)
   target_link_libraries(${program} PRIVATE piccolo_options)
   target_compile_options(${program} PRIVATE -fno-sanitize=all -g -fno-optimize-sibling-calls)
@@ -15,9 +22,12 @@ foreach(sanitizer address thread)
   target_link_options(posix_sanitized_${sanitizer} PRIVATE -fsanitize=${sanitizer})
 endforeach()
 
-piccolo_test(posix_tests SOURCES executable_test.cpp host_test.cpp kernel_test.cpp lock_test.cpp
-  sanitizer_test.cpp LIBRARIES piccolo::posix)
+piccolo_test(posix_tests SOURCES disk_test.cpp executable_test.cpp history_test.cpp host_test.cpp kernel_test.cpp
+  loader_test.cpp lock_test.cpp sanitizer_test.cpp LIBRARIES piccolo::posix)
 target_compile_definitions(posix_tests PRIVATE PICCOLO_SUBJECT="$<TARGET_FILE:posix_subject>"
+  PICCOLO_HISTORY="$<TARGET_FILE:posix_history>"
+  PICCOLO_LOADED_CODE="$<TARGET_FILE:posix_loaded_code>"
+  PICCOLO_STRIPPED_CODE="$<TARGET_FILE:posix_stripped_code>"
   PICCOLO_LOCKS="$<TARGET_FILE:posix_locks>"
   PICCOLO_SANITIZED="$<TARGET_FILE_DIR:posix_locks>/posix_sanitized_")
 add_dependencies(posix_tests ${programs})

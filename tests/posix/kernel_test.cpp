@@ -7,28 +7,11 @@
 #include <memory>
 
 #include "catch.hpp"
+#include "empty_folder.hpp"
 #include "running.hpp"
 
 namespace piccolo::posix {
 namespace {
-
-// An empty folder, in which both runs begin.
-class EmptyFolder {
- public:
-  EmptyFolder() {
-    REQUIRE(::mkdtemp(path_.data()) != nullptr);
-    std::filesystem::current_path(path_);
-  }
-  EmptyFolder(const EmptyFolder&) = delete;
-  EmptyFolder& operator=(const EmptyFolder&) = delete;
-  ~EmptyFolder() {
-    std::filesystem::current_path("/");
-    std::filesystem::remove_all(path_);
-  }
-
- private:
-  std::string path_ = "/var/tmp/piccolo-test-XXXXXX";
-};
 
 std::string for_real(const std::string& subject) {
   const std::string command = PICCOLO_SUBJECT " '" + subject + "'";

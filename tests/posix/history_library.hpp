@@ -1,0 +1,12 @@
+#pragma once
+
+#include <cstdint>
+
+struct Remembered {
+  int descriptor = -1;
+  std::uint64_t number = 0;
+  int* shared = nullptr;
+};
+
+// What the constructor of the library has found, as the first argument of the program tells it.
+Remembered& from_constructor();
