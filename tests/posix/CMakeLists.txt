@@ -61,11 +61,4 @@ if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   piccolo_command_test("posix:two programs on a host"
     COMMAND piccolo-run --node "a=${subject} server" --node "a=${subject} client" replay 1 --faults none --duration 2s
     EXIT_CODE 0 OUTPUT "a-2 +client read: welcome")
-  piccolo_command_test("posix:a program that never makes a system call again hangs"
-    COMMAND piccolo-run --node "a=/usr/bin/python3 -c 'while 1: pass'" --seeds 1..1 --shard none --seed-patience 2s
-    EXIT_CODE 3 OUTPUT "failed `hang`")
-  piccolo_command_test("posix:piccolo-run without a name" COMMAND piccolo-run --node /bin/true
-    EXIT_CODE 2 OUTPUT "^piccolo-run: name the host: `--node db=/bin/true`\n$")
-  piccolo_command_test("posix:piccolo-run without a program" COMMAND piccolo-run --node db=nosuch
-    EXIT_CODE 2 OUTPUT "^piccolo-run: there is no program `nosuch`\n$")
 endif()

@@ -71,6 +71,10 @@ class Commands(RunTest):
         for name, line in (("sh", "script x"), ("env", "env x"), ("plain", "plain x")):
             self.printed(f"./{name} x", line)
 
+    def test_a_program_that_is_started_by_a_link_knows_its_file(self):
+        os.symlink("/usr/bin/readlink", "link")
+        self.printed("./link /proc/self/exe", "/usr/bin/readlink")
+
     def test_assignments(self):
         self.printed("A='x y' B=z HOME=/h sh -c 'echo $A $B $HOME' C=no", "x y z /h")
         self.printed("HOME=/h printenv HOME", "/h")

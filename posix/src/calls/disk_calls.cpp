@@ -63,6 +63,13 @@ std::uint32_t new_rights(const Call& call, std::uint64_t mode) noexcept {
   return static_cast<std::uint32_t>(mode & 07777) & ~static_cast<std::uint32_t>(call.process.umask);
 }
 
+// The descriptor that the path stands for, or -1.
+int standard_stream_at(const std::string& path) noexcept {
+  if (path == "/dev/stdin") return STDIN_FILENO;
+  if (path == "/dev/stdout") return STDOUT_FILENO;
+  return path == "/dev/stderr" ? STDERR_FILENO : -1;
+}
+
 std::int64_t open_at(const Call& call, int folder, std::uint64_t name, int flags,
                      std::uint64_t mode) {
   Process& process = call.process;
@@ -72,6 +79,10 @@ std::int64_t open_at(const Call& call, int folder, std::uint64_t name, int flags
   if (!path) return path.error();
   FilePtr file = open_device(*path, flags, process.random);
   if (file != nullptr) process.can_be_prepared = false;  // it may read random numbers
+  if (const int standard = standard_stream_at(*path); standard >= 0) {
+    if (process.files.find(standard) == nullptr) return -ENOENT;
+    file = process.files.share(standard);
+  }
   if (file == nullptr) file = open_text_file(*path);
   if (file == nullptr) file = open_process_file(process, *path);
   if (file == nullptr) {

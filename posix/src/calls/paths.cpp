@@ -29,7 +29,11 @@ std::expected<std::string, std::int64_t> path_at(const Call& call, int folder,
   std::string path = (base / name).lexically_normal();
   if (path.size() > 1 && path.ends_with('/')) path.pop_back();
   if (call.process.is_linking()) call.process.linked_files.push_back(path);
-  if (path == "/proc/self/exe") return call.process.started_with.path;
+  if (path == "/proc/self/exe") {  // without links, or `$ORIGIN` would be the directory of the link
+    std::error_code error;
+    const std::string real = std::filesystem::canonical(call.process.started_with.path, error);
+    return error ? call.process.started_with.path : real;
+  }
   if (is_process_file(path)) return path;
   if (path.starts_with("/proc/") || path.starts_with("/sys/")) return std::unexpected(-ENOENT);
   return path;

@@ -171,8 +171,8 @@ std::int64_t DiskFile::status(struct stat& into) const {
 
 // ---- names ----
 
-Disk::Disk(Env& env) : env_(env) {
-  use_files_of_host(env, in_storage(std::filesystem::current_path()));
+Disk::Disk(Env& env, const std::string& working_directory) : env_(env) {
+  use_files_of_host(env, in_storage(working_directory));
   std::shared_ptr<void>& state = disk_state(env);
   if (state == nullptr) state = std::make_shared<OldFiles>();
   old_ = std::static_pointer_cast<OldFiles>(state);

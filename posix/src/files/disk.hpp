@@ -86,7 +86,8 @@ class DiskFile final : public File {
 
 class Disk {
  public:
-  explicit Disk(Env& env);
+  // Messages show paths relative to `working_directory`, which is absolute.
+  Disk(Env& env, const std::string& working_directory);
 
   // Null if the disk has nothing there. After a power loss, only the owner has rights.
   DiskEntryPtr find(const std::string& path) const;

@@ -12,7 +12,7 @@ ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
                          const Executable& with_settings, std::uint64_t start)
     : env(environment),
       settings(with_settings),
-      disk(environment),
+      disk(environment, settings.directory),
       random(environment.random.stream("getrandom", start)),
       lock_delays(environment.random.stream("lock delays", start), settings.lock_delay_max),
       run_thread_(run_thread),
