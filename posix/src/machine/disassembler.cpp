@@ -163,7 +163,7 @@ class Disassembler::Walk {
 Disassembler::Disassembler(std::span<const std::byte> code, int file, std::uint64_t offset)
     : code_(code) {
   std::vector<FunctionRange> all = functions_of(file);
-  std::ranges::stable_sort(all, {}, &FunctionRange::begin);
+  std::ranges::sort(all, {}, &FunctionRange::begin);
   for (FunctionRange each : all) {
     each.begin -= offset;
     if (each.begin >= code.size()) continue;
