@@ -107,7 +107,7 @@ std::uint64_t WorldImpl::tie(std::uint64_t coordinate) noexcept {
 void WorldImpl::fail(std::string_view rule, std::string detail, std::string cause) {
   if (failure) return;
   failure = WorldFailure{std::string(rule), std::move(detail), now, std::move(cause)};
-  observe([](Observer& observer) { observer.failed(); });
+  observe([](Observer& observer) { observer.run_failed(); });
 }
 
 void WorldImpl::at(TimePoint when, std::function<void()> action) {

@@ -5,9 +5,22 @@
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::posix {
+namespace {
 
-std::optional<FailLine> parse_fail_line(std::string_view line) {
-  constexpr std::string_view keyword = "@fail";
+constexpr std::string_view keyword = "@fail";
+
+// Without the ANSI control sequences, such as "ESC [ 31 m".
+std::string without_colours(std::string_view line) {
+  std::string text;
+  for (std::size_t at = line.find("\x1b["); at != std::string_view::npos; at = line.find("\x1b[")) {
+    text += line.substr(0, at);
+    const std::size_t last = line.find_first_not_of("0123456789;?", at + 2);
+    line.remove_prefix(last == std::string_view::npos ? line.size() : last + 1);
+  }
+  return text.append(line);
+}
+
+std::optional<FailLine> parse_plain_line(std::string_view line) {
   constexpr std::size_t name_max = 100;  // characters
   constexpr std::size_t text_max = 1000;
   line = without_blanks(line);
@@ -18,6 +31,19 @@ std::optional<FailLine> parse_fail_line(std::string_view line) {
   const std::string_view name = without_blanks(line.substr(0, colon));
   const std::string_view text = without_blanks(line.substr(std::min(colon + 1, line.size())));
   return FailLine{printable(name.empty() ? keyword : name, name_max), printable(text, text_max)};
+}
+
+}  // namespace
+
+std::optional<FailLine> parse_fail_line(std::string_view line) {
+  if (!line.contains(keyword)) return std::nullopt;
+  const std::string plain = without_colours(line);
+  for (std::string_view rest = plain;;) {
+    const std::size_t end = rest.find('\r');
+    if (auto found = parse_plain_line(rest.substr(0, end))) return found;
+    if (end == std::string_view::npos) return std::nullopt;
+    rest.remove_prefix(end + 1);
+  }
 }
 
 std::string_view without_blanks(std::string_view text) noexcept {

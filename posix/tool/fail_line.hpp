@@ -15,6 +15,7 @@ struct FailLine {
 };
 
 // Each line whose first word is `@fail` is one, so that a mistake in the rest hides no failure.
+// As on a terminal, colours are no text, and a carriage return begins a line.
 std::optional<FailLine> parse_fail_line(std::string_view line);
 
 // Without spaces, tabs and carriage returns at its ends.

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <span>
 #include <sstream>
 #include <string_view>
 
@@ -46,9 +47,10 @@ std::expected<std::string, std::string> look_up(const std::string& name, const s
     if (can_execute(directory / entry / name)) return fs::path(entry) / name;
   }
   const bool is_here = fs::is_regular_file(directory / name, ignored);
-  return std::unexpected(
-      fmt::format("there is no program `{}` in PATH; {}", name,
-                  is_here ? fmt::format("write `./{}`", name) : "install it, or give its path"));
+  return std::unexpected(fmt::format(
+      "there is no program `{}` in PATH; {}", name,
+      is_here ? fmt::format("write `./{}`", name)
+              : "install it, or give its path; for a command of the shell, write sh -c '...'"));
 }
 
 // As much as Linux looks at.
@@ -80,16 +82,16 @@ std::string complaint_about_script(std::string_view bytes, const fs::path& direc
 
 }  // namespace
 
-std::expected<Executable, std::string> find_executable(std::span<const std::string> words,
-                                                       const sim::Programs& programs) {
-  const fs::path directory = programs.directory;
+std::expected<Executable, std::string> find_executable(const sim::ProgramCommand& command) {
+  std::span words(command.words);
+  const fs::path directory = command.directory;
   if (std::error_code ignored; !fs::is_directory(directory / ".", ignored)) {
     return std::unexpected(
-        fmt::format("there is no directory `{}`; correct the key `directory`", programs.directory));
+        fmt::format("there is no directory `{}`; correct the key `directory`", command.directory));
   }
   Executable found;
-  found.directory = programs.directory;
-  std::string path = programs.path;
+  found.directory = command.directory;
+  std::string path = command.path;
   found.environment = {"PATH=" + path};
   for (; !words.empty() && is_assignment(words.front()); words = words.subspan(1)) {
     found.environment.push_back(words.front());

@@ -3,7 +3,6 @@
 // Finds the program that a shell would start for a command.
 
 #include <expected>
-#include <span>
 #include <string>
 
 #include "piccolo/posix/executable.hpp"
@@ -11,9 +10,7 @@
 
 namespace piccolo::posix {
 
-// `words`: as in `ProgramCommand`. The error is one line that says why the program cannot start,
-// and the fix.
-std::expected<Executable, std::string> find_executable(std::span<const std::string> words,
-                                                       const sim::Programs& programs);
+// The error is one line that says why the program cannot start, and the fix.
+std::expected<Executable, std::string> find_executable(const sim::ProgramCommand& command);
 
 }  // namespace piccolo::posix

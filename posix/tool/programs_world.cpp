@@ -22,13 +22,15 @@ void unbuffer(Executable& client) {
 
 void build(sim::Simulation& sim) {
   const sim::Programs& programs = sim.scenario().programs;
+  if (programs.nodes.empty() && sim.scenario().repro)
+    return sim.refuse("the repro file has no programs; add `--node NAME=COMMAND`, and the clients");
   if (programs.nodes.empty())
     return sim.refuse("give a program with `--node NAME=COMMAND`; see `piccolo-run --help`");
   auto& supervisor = sim.keep<Supervisor>(sim, sim.scenario().recovery_timeout.value_or(60s));
   std::map<std::string, HostId> hosts;
   for (const auto* const commands : {&programs.nodes, &programs.clients}) {
     for (const sim::ProgramCommand& command : *commands) {
-      auto found = find_executable(command.words, programs);
+      auto found = find_executable(command);
       if (!found) return sim.refuse(command.name + ": " + found.error());
       found->restarts_after = 1s;
       if (commands == &programs.clients) {
@@ -36,6 +38,7 @@ void build(sim::Simulation& sim) {
         supervisor.add_client(sim.add_client(command.name, executable(std::move(*found))));
         continue;
       }
+      found->may_daemonize = true;
       const auto [host, is_new] = hosts.try_emplace(command.host);
       if (is_new) host->second = sim.add_host(command.host);
       supervisor.add_node(sim.add_node(host->second, command.name, executable(std::move(*found))));

@@ -62,9 +62,12 @@ void Supervisor::program_printed(ProcessId process, std::string_view line) {
   if (const std::string_view text = without_blanks(line); !text.empty())
     program.last_line = text.substr(0, utf8_bytes_max * (last_line_max + 1));
   if (!program.is_client) return;
+  const std::string& name = world_.process_name(process);
   if (const auto failure = parse_fail_line(line)) {
-    const std::string& name = world_.process_name(process);
     simulation_.violated(failure->name, failure->text.empty() ? name : name + ": " + failure->text);
+  } else if (line.contains("@fail ")) {
+    simulation_.warn(name +
+                     " printed `@fail` inside a line; only at its start does it fail a seed");
   }
 }
 

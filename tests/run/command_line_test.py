@@ -56,6 +56,10 @@ class Options(RunTest):
         self.refuse([*IDLE, "--durration", "3s"], "did you mean `--duration`")
         self.refuse(["--node", "/bin/true"], "name the host", "`--node 'db=/bin/true'`")
         self.refuse(["--node", "server --port=1"], "name the host")
+        self.refuse(["--node", "db=sleep", "1000"], "in quotes: --node 'db=sleep 1000'")
+        self.refuse([*IDLE, "--client", "sh", "-c", "true"], "in quotes")
+        self.refuse([*IDLE, "--client", "--version"], "no program `--version`")
+        self.refuse(["repro.toml"], "use `replay repro.toml`")
         self.refuse([*IDLE, "--stop-timeout", "10"], "--stop-timeout", "a unit")
         self.refuse([*IDLE, "--file-system", "ntfs"], "--file-system", "ext4-xfs")
 

@@ -34,7 +34,7 @@ TEST_CASE("any command is split, or refused in one line") {
 
 TEST_CASE("a line that begins with the word @fail is a failure, whatever follows") {
   rc::prop("any rest", [] {
-    const auto line = posix::parse_fail_line("@fail " + *rc::gen::arbitrary<std::string>());
+    const auto line = posix::parse_fail_line("\x1b[0m@fail " + *rc::gen::arbitrary<std::string>());
     RC_ASSERT(line.has_value());
     RC_ASSERT(!line->name.empty());
     RC_ASSERT(!has_control_characters(line->name + line->text));

@@ -4,12 +4,12 @@ import os
 import shutil
 from pathlib import Path
 
-from support import main
+from support import main, piccolo
 from workspace import RunTest
 
 SERVER = "#!/bin/sh\n[ -e started ] && kill -ABRT $$\n: > started; exec sleep 1000\n"
 STILL = "still fails `crash` at "
-# As version 0.1 writes it.
+# As commit b283275 writes it.
 OLD = """world = "programs"
 duration = "1s"
 heal = "all"
@@ -34,7 +34,7 @@ class Repro(RunTest):
         os.chdir("project")
         self.expect(0, ["--node", "db=MODE='a b' $START /", "--node", "db=sleep 1000", "--client", "sh client.sh",
                         "shrink", "1", "--fault", "2s kill db, restart in 1s", "-o", "repros/r.toml"],
-                    "no simpler run fails", env={"PATH": "bin:/usr/bin", "START": "./start"})
+                    "no simpler run fails", env={"PATH": "repros:bin:/usr/bin", "START": "./start"})
 
     def test_it_replays_alone_from_any_directory(self):
         first = self.expect(1, ["replay", "repros/r.toml"], STILL)
@@ -71,7 +71,26 @@ class Repro(RunTest):
         self.expect(0, ["replay", "repros/r.toml", "--node", "db=/bin/true"], "no longer fails",
                     "warning: the nodes have changed since the repro file was written: `db=/bin/true`, not `db=MODE=")
 
-    def test_a_file_of_version_0_1_still_works(self):
+    def test_and_which_program_takes_the_place_of_another(self):
+        self.write("repros/server", "#!/bin/sh\nexec sleep 1000\n")
+        self.expect(0, ["replay", "repros/r.toml"], "no longer fails", "`repros/server`, not `bin/server`")
+
+    def test_programs_of_the_file_keep_their_directory_and_path(self):
+        os.chdir("..")
+        self.write("mine", "#!/bin/sh\n")
+        self.expect(1, ["replay", "project/repros/r.toml", "--client", "./mine"], STILL, "the clients have changed")
+
+    def test_standard_output_can_be_saved_anywhere(self):
+        self.write("../saved.toml", piccolo("shrink", "repros/r.toml").out)
+        os.chdir("..")
+        self.expect(1, ["replay", "saved.toml"], STILL)
+
+    def test_a_command_that_is_not_utf_8_stays_out_of_the_file(self):
+        node = ["--node", b"a=bin/server \xe9"]
+        self.expect(0, [*node, "shrink", "1", "--fault", "2s kill a, restart in 1s", "-o", "r.toml"], "not UTF-8")
+        self.expect(1, [*node, "replay", "r.toml"], STILL)
+
+    def test_a_file_without_programs_still_works(self):
         self.write("old.toml", OLD)
         self.expect(1, ["--node", "a=bin/server", "replay", "old.toml"], "still fails `exception` at ")
         self.expect(0, ["--node", "a=bin/server", "shrink", "old.toml", "-o", "new.toml"], "no simpler run fails")
@@ -83,7 +102,7 @@ class Repro(RunTest):
                                 ('[node]\nrun = "true"\n', "[node.NAME]"), ('[node.a]\nrun = "a | b"\n', "2:7", "sh -c"),
                                 ('[node."a b"]\nrun = "true"\n', "name of a host"),
                                 ('[node.a]\nrun = "true"\n[client.a]\nrun = "true"\n', "rename the client"),
-                                ('directory = "gone"\n[node.a]\nrun = "true"\n', "no directory `gone`")):
+                                ('[node.a]\nrun = "true"\ndirectory = "gone"\n', "no directory `gone`")):
             with self.subTest(text):
                 self.write("wrong.toml", text)
                 self.refuse(["--scenario", "wrong.toml"], *expected)

@@ -1,6 +1,7 @@
 """What fails a seed, and what does not."""
 
 import os
+from pathlib import Path
 
 from support import main
 from workspace import CALM, FEW, IDLE, RunTest
@@ -17,6 +18,7 @@ class Clients(RunTest):
     def test_however_the_line_is_written(self):
         for command in ("echo '@fail x: y' >&2", "printf '@fail x: y'", r"printf '@fail x: y\r\n'",
                         "echo '@fail x: y' > /dev/stderr", "echo '@fail x: y' > /dev/stdout",
+                        r"printf '10%%\r@fail x: y\n'", r"printf '\033[1;31m@fail x\033[0m: y\n'",
                         "(echo '@fail x: y') | cat", "echo '@fail x'", "echo '  @fail  x : y'"):
             with self.subTest(command):
                 self.write("client", f"#!/bin/sh\n{command}\n")
@@ -30,7 +32,8 @@ class Clients(RunTest):
 
     def test_other_lines_and_the_lines_of_nodes_are_no_verdict(self):
         self.expect(0, ["--node", "a=sh -c 'echo @fail x: y; exec sleep 1000'",
-                        "--client", "sh -c 'echo @failed 7; echo no @fail x: y'", *CALM, *FEW], "all 3 seeds passed")
+                        "--client", "sh -c 'echo @failed 7; echo no @fail x: y'", *CALM, *FEW], "all 3 seeds passed",
+                    "warning: c1 printed `@fail` inside a line")
 
     def test_an_error_during_the_faults_is_a_warning(self):
         self.write("client", "#!/bin/sh\necho x >> starts\ncase $(wc -l < starts) in\n"
@@ -57,13 +60,22 @@ class Clients(RunTest):
 class Nodes(RunTest):
     def test_a_node_that_never_works_is_a_mistake_in_the_set_up(self):
         for script in ("echo no configuration; exit 78", "sleep 2; echo no configuration; exit 78",
-                       "sleep 1000 & echo no configuration; exit 78"):
+                       "sleep 1000 & echo no configuration; exit 78", "(sleep 1; echo no configuration; exit 78) &"):
             for more in ([], ["--client", "false"], ["--no-fork"]):
                 with self.subTest(script=script, more=more):
-                    output = self.expect(2, [*IDLE, "--node", f"b=sh -c '{script}'", *more, "--seeds", "1..100000"],
-                                         "seed ", "`b keeps running` even without faults", "exit code was 78",
-                                         "\nlast lines of b ", "  no configuration")
-                    self.assertNotIn("seeds FAILED", output)
+                    self.expect(2, [*IDLE, "--node", f"b=sh -c '{script}'", *more, "--seeds", "1..100000",
+                                    "--shard", "none"],
+                                "`b keeps running` fails even without faults: its last exit code was 78",
+                                "| last lines of b", "  no configuration", "stopped after 1 of 100,000 seeds")
+
+    def test_all_outputs_say_so(self):
+        result = self.result(2, ["--node", "b=false", *FEW, "--junit", "junit", "--jsonl", "log"])
+        self.assertEqual(result["end"], "wrong_setup")
+        self.assertIn('failures="1"', Path("junit").read_text())
+        self.expect(2, ["merge", "log"], "fails even without faults")
+
+    def test_a_client_cannot_claim_it(self):
+        self.expect(1, [*IDLE, "--client", "echo @fail a keeps running", *CALM, *FEW], "3 of 3 seeds FAILED")
 
     def test_a_node_that_cannot_start_again_fails_the_seed(self):
         for delay in (0, 3):

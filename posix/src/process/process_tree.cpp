@@ -79,7 +79,8 @@ Task<void> ProcessTree::end(Process* process) {
   }
   const EndedChild ended{process->id, process->group, process->status()};
   Process* const parent = find(process->parent);
-  if (ended.id == first_id) first_status_ = ended.status;
+  const bool is_daemon = settings.may_daemonize && parent == nullptr && find(first_id) == nullptr;
+  if (ended.id == first_id || (is_daemon && first_status_ == 0)) first_status_ = ended.status;
   processes_.remove_if([process](const Process& each) { return &each == process; });
   if (parent != nullptr) parent->child_ended(ended);
   // Otherwise a helper that lives on would hide that the server has failed.

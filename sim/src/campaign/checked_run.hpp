@@ -21,7 +21,7 @@ bool is_checked_elsewhere(std::uint64_t seed, const CampaignOptions& options) no
 std::optional<std::string> first_difference(const RunResult& one, const RunResult& other);
 
 // A difference violates `deterministic`, and replaces any other violation. A failing seed also gets
-// its control runs (control_runs.hpp), so this can throw SetupError.
+// its control runs (control_runs.hpp).
 RunResult checked_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                       const CampaignOptions& options, RunWatch& watch);
 

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "piccolo/sim/usage.hpp"
-
 namespace piccolo::sim {
 
 void note_posix_only(RunResult& run, const Scenario& scenario, const Rerun& rerun) {
@@ -27,7 +25,7 @@ void note_posix_only(RunResult& run, const Scenario& scenario, const Rerun& reru
   detail.insert(end, (end == 0 ? "only with strict POSIX" : " (only with strict POSIX)") + note);
 }
 
-void check_setup(const RunResult& run, const WorldDescription& world, const Scenario& scenario,
+void check_setup(RunResult& run, const WorldDescription& world, const Scenario& scenario,
                  const Rerun& rerun) {
   if (!run.violation || !run.is_precondition) return;
   Scenario calm = settled(world, scenario, run.seed);
@@ -36,8 +34,12 @@ void check_setup(const RunResult& run, const WorldDescription& world, const Scen
   calm.heal = Heal::all;
   const RunResult control = rerun(calm);
   if (!control.is_precondition) return;
-  throw SetupError(fmt::format("seed {} fails `{}` even without faults; fix the set-up first\n{}",
-                               run.seed, control.violation->invariant, control.violation->detail));
+  run.is_wrong_setup = true;
+  const std::string& other = control.violation->detail;
+  std::string& detail = run.violation->detail;
+  detail.insert(std::min(detail.find('\n'), detail.size()),
+                fmt::format("\nwithout faults, `{}` fails, too: {}", control.violation->invariant,
+                            other.substr(0, other.find('\n'))));
 }
 
 }  // namespace piccolo::sim

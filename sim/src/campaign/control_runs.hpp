@@ -16,8 +16,8 @@ using Rerun = std::function<RunResult(const Scenario& scenario)>;
 // Says so in the detail if the seed does not fail in this way on ext4 and XFS.
 void note_posix_only(RunResult& run, const Scenario& scenario, const Rerun& rerun);
 
-// Throws SetupError if the run failed a precondition, and fails it without faults, too.
-void check_setup(const RunResult& run, const WorldDescription& world, const Scenario& scenario,
+// Sets `is_wrong_setup` if the run failed a precondition, and fails it without faults, too.
+void check_setup(RunResult& run, const WorldDescription& world, const Scenario& scenario,
                  const Rerun& rerun);
 
 }  // namespace piccolo::sim

@@ -61,11 +61,12 @@ void SeedLedger::account(const RunResult& run) {
   result_.add(run);
   if (!run.violation) return;
   if (options_.failed) options_.failed(run);
-  if (options_.failures_max == 0 || result_.failed < options_.failures_max) return;
+  const bool are_enough = options_.failures_max > 0 && result_.failed >= options_.failures_max;
+  if (!are_enough && !run.is_wrong_setup) return;
   closed_ = true;
   // This reason replaces any earlier one.
   ended_ = true;
-  result_.end = CampaignEnd::failures_max;
+  result_.end = run.is_wrong_setup ? CampaignEnd::wrong_setup : CampaignEnd::failures_max;
 }
 
 }  // namespace piccolo::sim

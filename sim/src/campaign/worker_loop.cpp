@@ -10,7 +10,6 @@
 #include <stdexcept>
 
 #include "campaign/worker_process.hpp"
-#include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -80,9 +79,6 @@ class Worker {
       reply.threw = false;
     } catch (const std::invalid_argument& error) {
       reply.bad_argument = true;
-      reply.exception = error.what();
-    } catch (const SetupError& error) {
-      reply.bad_setup = true;
       reply.exception = error.what();
     } catch (const std::exception& error) {
       reply.exception = error.what();

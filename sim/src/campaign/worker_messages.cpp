@@ -144,6 +144,7 @@ void pass_run(auto& way, auto& run) {
   way(run.violation->cause);
   if (has_value(way, run.violation->event)) way(*run.violation->event);
   way(run.is_precondition);
+  way(run.is_wrong_setup);
   for (auto* const texts : {&run.posix_only_losses, &run.program_files}) {
     size_of(way, *texts);
     for (auto& text : *texts) way(text);
@@ -158,7 +159,6 @@ void pass(auto& way, auto& message)
   way(message.errors);
   way(message.threw);
   way(message.bad_argument);
-  way(message.bad_setup);
   way(message.exception);
   pass_run(way, message.result);
 }

@@ -36,7 +36,6 @@ struct ReplyMessage {
   RunResult result;    // empty if the run threw an exception
   bool threw = false;
   bool bad_argument = false;  // the exception was a `std::invalid_argument`
-  bool bad_setup = false;     // it was a `SetupError`
   std::string exception;      // text of the exception
 };
 

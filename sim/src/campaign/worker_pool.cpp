@@ -12,7 +12,6 @@
 #include "campaign/worker_signals.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
-#include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -31,7 +30,6 @@ void forward_errors(const std::string& errors) {
 
 std::exception_ptr exception_in(const ReplyMessage& reply) {
   if (!reply.threw) return nullptr;
-  if (reply.bad_setup) return std::make_exception_ptr(SetupError(reply.exception));
   if (reply.bad_argument) return std::make_exception_ptr(std::invalid_argument(reply.exception));
   return std::make_exception_ptr(std::runtime_error(reply.exception));
 }
@@ -50,8 +48,9 @@ RunWork runs_of(const WorldDescription& world, const Scenario& scenario) {
       return result;
     };
     if (request.scenario.empty()) return run_and_explain(scenario);
-    const auto loaded = parse_scenario(request.scenario, "scenario", {&world, 1});
+    auto loaded = parse_scenario(request.scenario, "scenario", {&world, 1});
     if (!loaded) throw std::invalid_argument(loaded.error());
+    loaded->scenario.programs = scenario.programs;
     return run_and_explain(loaded->scenario);
   };
 }

@@ -46,8 +46,8 @@ class RunsAhead {
   Duration average_ = 2 * long_run;
 };
 
-// Runs one world, in this scenario unless a request contains another one. Both must outlive the
-// result.
+// Runs one world, in this scenario unless a request contains another one; that gets its programs.
+// Both must outlive the result.
 RunWork runs_of(const WorldDescription& world, const Scenario& scenario);
 
 class WorkerPool {

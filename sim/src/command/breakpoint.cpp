@@ -94,7 +94,7 @@ void Breakpoint::storage_begun(ProcessId /*process*/, const StorageRequest& /*re
   if (++operations_ == operation_) stop_in_debugger();
 }
 
-void Breakpoint::failed() {
+void Breakpoint::run_failed() {
   if (event_) return;
   note(failure_note(*world().failure()));
   stop_in_debugger();

@@ -25,7 +25,7 @@ class Breakpoint final : public LogPrinter, private TraceSink {
  private:
   void recorded(std::uint64_t number, const TraceEvent& event) noexcept override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
-  void failed() override;
+  void run_failed() override;
 
   const std::optional<std::uint64_t> event_;
   const std::uint64_t operation_;  // counts calls of `storage_begun` from 1; 0: another event

@@ -10,6 +10,7 @@
 #include <system_error>
 #include <vector>
 
+#include "command/default_command.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 
@@ -68,12 +69,11 @@ std::string explain_leftover(const CLI::App& app) {
 }
 
 // For `piccolo nodd`, CLI11 would only report "A subcommand is required".
-void refuse_unknown_command(const CLI::App& app, int argc, char** argv) {
+void refuse_unknown_command(const CLI::App& app, std::string_view word) {
   std::vector<std::string_view> known;
   const auto commands = app.get_subcommands([](const CLI::App*) { return true; });
   known.reserve(commands.size());
   for (const CLI::App* const command : commands) known.emplace_back(command->get_name());
-  const std::string_view word = argc > 1 ? argv[1] : "";
   if (word.empty()) {
     throw UsageError(fmt::format("missing command: use `{}`; see `{} --help`",
                                  fmt::join(known, "` or `"), app.get_name()));
@@ -93,10 +93,14 @@ void print_aside(std::string_view text) {
   static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
 }
 
-int run_commands(CLI::App& app, int argc, char** argv, const int& exit_code) {
+int run_commands(CLI::App& app, std::vector<std::string> arguments,
+                 const std::string& default_command, const int& exit_code) {
   try {
-    refuse_unknown_command(app, argc, argv);
-    app.parse(argc, argv);
+    if (arguments.empty()) arguments.push_back(app.get_name());
+    if (!default_command.empty())
+      arguments = with_command_first(app, std::move(arguments), default_command);
+    refuse_unknown_command(app, arguments.size() > 1 ? arguments[1] : "");
+    app.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend() - 1));
     return deliver(app, exit_code);
   } catch (const CLI::Success& request) {  // help and version
     return deliver(app, app.exit(request));
@@ -106,9 +110,6 @@ int run_commands(CLI::App& app, int argc, char** argv, const int& exit_code) {
     if (!app.remaining(true).empty()) return complain(app, exit_usage, explain_leftover(app));
     return complain(app, exit_usage,
                     fmt::format("{}; see `{} --help`", error.what(), command_name(app)));
-  } catch (const SetupError& error) {
-    print_aside(fmt::format("{}: {}\n", command_name(app), printable_lines(error.what())));
-    return exit_usage;
   } catch (const UsageError& error) {
     return complain(app, exit_usage, error.what());
   } catch (const std::exception& error) {

@@ -1,6 +1,12 @@
 #include "command/default_command.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <string_view>
+
+#include "piccolo/config/suggest.hpp"
+#include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -36,6 +42,38 @@ std::size_t first_positional(const CLI::App& app, const std::vector<std::string>
   return from;
 }
 
+bool asks_for_version(const CLI::App& app, const std::vector<std::string>& arguments) {
+  for (std::size_t index = 1; index < arguments.size(); ++index) {
+    if (arguments[index] == "--version") return true;
+    const bool has_value = arguments[index].starts_with('-') && index + 1 < arguments.size() &&
+                           is_followed_by_value(app, arguments[index], arguments[index + 1]);
+    if (has_value) ++index;
+  }
+  return false;
+}
+
+// Both would be reported as an unknown command or option, which does not help.
+void refuse_common_mistakes(const CLI::App& app, const std::vector<std::string>& arguments) {
+  std::vector<std::string_view> names;
+  for (const CLI::App* const command : commands_of(app)) names.emplace_back(command->get_name());
+  const auto looks_like_command = [&names](const std::string& word) {
+    return std::ranges::count(names, word) > 0 || (word.size() > 3 && closest_name(word, names));
+  };
+  if (std::any_of(arguments.begin() + 1, arguments.end(), looks_like_command)) return;
+  const std::size_t positional = first_positional(app, arguments, 1);
+  if (positional < arguments.size() && arguments[positional].ends_with(".toml")) {
+    throw UsageError(fmt::format("missing command: use `replay {0}`, or `--scenario {0}`",
+                                 arguments[positional]));
+  }
+  for (std::size_t index = 1; index + 2 < arguments.size(); ++index) {
+    const std::string& next = arguments[index + 2];
+    if (arguments[index] != "--node" && arguments[index] != "--client") continue;
+    if (next.starts_with("--") || next == "-h") continue;
+    throw UsageError(fmt::format("unexpected `{2}`; put the whole command in quotes: {0} '{1} {2}'",
+                                 arguments[index], arguments[index + 1], next));
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std::string> arguments,
@@ -43,8 +81,8 @@ std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std
   const auto at = [&arguments](std::size_t index) {
     return arguments.begin() + static_cast<std::ptrdiff_t>(index);
   };
-  if (std::find(at(1), arguments.end(), "--version") != arguments.end())
-    return {arguments.front(), "--version"};
+  if (asks_for_version(app, arguments)) return {arguments.front(), "--version"};
+  refuse_common_mistakes(app, arguments);
   if (arguments.size() == 2 && app.get_option_no_throw(arguments[1]) != nullptr) return arguments;
   if (first_positional(app, arguments, 1) == arguments.size()) {
     arguments.insert(at(1), by_default);

@@ -9,7 +9,7 @@
 namespace piccolo::sim {
 
 // Moves the name of the command before all options, or puts `by_default` there if there is none.
-// `arguments` begins with the name of the program.
+// `arguments` begins with the name of the program. Throws UsageError.
 std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std::string> arguments,
                                             const std::string& by_default);
 

@@ -215,7 +215,8 @@ Report merge_logs(std::span<const std::string> paths) {
     result.planned += part.planned;
     result.failed += part.failed;
     result.wall_time = std::max(result.wall_time, part.wall_time);
-    if (result.end == CampaignEnd::all_seeds) result.end = part.end;
+    if (result.end == CampaignEnd::all_seeds || part.end == CampaignEnd::wrong_setup)
+      result.end = part.end;
     report.head.strict = report.head.strict || log.head().strict;
   }
   if (failures != result.failed) {

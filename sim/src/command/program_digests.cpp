@@ -9,7 +9,9 @@
 #include <optional>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/config/toml.hpp"
 #include "piccolo/core/checksum.hpp"
+#include "piccolo/sim/scenario_file.hpp"
 #include "run/scenario/command_text.hpp"
 
 namespace piccolo::sim {
@@ -45,33 +47,51 @@ std::string commands_of(const std::vector<ProgramCommand>& programs) {
   return texts.empty() ? "none" : fmt::format("{}", fmt::join(texts, ", "));
 }
 
+std::vector<ProgramCommand*> commands_in(Programs& programs) {
+  std::vector<ProgramCommand*> all;
+  for (auto* const commands : {&programs.nodes, &programs.clients}) {
+    for (ProgramCommand& each : *commands) all.push_back(&each);
+  }
+  return all;
+}
+
+// `path` is absolute.
+void record_digest(const std::filesystem::path& path, const std::filesystem::path& base,
+                   Repro& repro) {
+  const std::filesystem::path normal = path.lexically_normal();
+  const std::filesystem::path inside = normal.lexically_relative(base);
+  const std::string name = !inside.empty() && *inside.begin() != ".." ? inside : normal;
+  if (has_control_characters(name)) return;
+  if (const auto digest = digest_of(normal)) repro.digests[name] = *digest;
+}
+
+std::string warning(std::string_view text) { return fmt::format("warning: {}\n", one_line(text)); }
+
 }  // namespace
 
-void record_programs(Scenario& scenario, std::span<const std::string> loaded,
-                     const std::string& file) {
-  Programs& programs = scenario.programs;
-  if (programs.nodes.empty()) return;
-  const std::filesystem::path directory = real_directory(programs.directory);
-  std::vector<std::string> paths(loaded.begin(), loaded.end());
-  for (const auto* const commands : {&programs.nodes, &programs.clients}) {
-    for (const ProgramCommand& each : *commands)
-      paths.insert(paths.end(), each.words.begin(), each.words.end());
+bool record_programs(Scenario& scenario, std::span<const std::string> loaded,
+                     const std::optional<std::string>& file) {
+  if (scenario.programs.nodes.empty()) return true;
+  const std::filesystem::path base = real_directory(scenario.programs.nodes.front().directory);
+  for (const std::string& path : loaded) record_digest(path, base, *scenario.repro);
+  for (ProgramCommand* const program : commands_in(scenario.programs)) {
+    std::filesystem::path directory = real_directory(program->directory);
+    for (const std::string& word : program->words)
+      record_digest(directory / word, base, *scenario.repro);
+    if (file) {
+      directory = std::filesystem::relative(
+          directory, real_directory(std::filesystem::path(*file).parent_path()));
+    }
+    program->directory = directory == "." ? "" : directory;
   }
-  for (const std::string& each : paths) {
-    const std::filesystem::path path = (directory / each).lexically_normal();
-    const std::filesystem::path inside = path.lexically_relative(directory);
-    const bool is_inside = !inside.empty() && *inside.begin() != "..";
-    if (has_control_characters(each)) continue;
-    if (const auto digest = digest_of(path))
-      scenario.repro->digests[is_inside ? inside : path] = *digest;
-  }
-  programs.directory = std::filesystem::relative(
-      directory, real_directory(std::filesystem::path(file).parent_path()));
-  if (programs.directory == ".") programs.directory.clear();
+  if (parse_toml(to_toml(scenario, ""))) return true;
+  scenario.programs = {};
+  scenario.repro->digests.clear();
+  return false;
 }
 
 void find_moved_programs(Scenario& scenario) {
-  if (!scenario.repro) return;
+  if (!scenario.repro || scenario.programs.nodes.empty()) return;
   const auto files_in = [&scenario](const std::filesystem::path& directory) {
     std::error_code ignored;
     if (!std::filesystem::is_directory(directory / ".", ignored)) return std::ptrdiff_t{-1};
@@ -79,28 +99,53 @@ void find_moved_programs(Scenario& scenario) {
       return std::filesystem::exists(directory / each.first, ignored);
     });
   };
-  if (files_in(".") > files_in(scenario.programs.directory)) scenario.programs.directory.clear();
+  const std::string recorded = scenario.programs.nodes.front().directory;
+  if (files_in(".") <= files_in(recorded)) return;
+  for (ProgramCommand* const program : commands_in(scenario.programs)) {
+    if (program->directory == recorded) program->directory.clear();
+  }
 }
 
-std::vector<std::string> program_changes(const Scenario& scenario, const Programs& recorded) {
-  std::vector<std::string> changes;
-  if (!scenario.repro || recorded.nodes.empty()) return changes;
-  const auto compare = [&changes](std::string_view what, const std::vector<ProgramCommand>& then,
-                                  const std::vector<ProgramCommand>& now) {
+std::string program_changes(const Scenario& scenario, const Programs& recorded) {
+  std::string text;
+  if (!scenario.repro || recorded.nodes.empty()) return text;
+  const auto compare = [&text](std::string_view what, const std::string& then,
+                               const std::string& now) {
     if (then == now) return;
-    changes.push_back(
-        fmt::format("the {} have changed since the repro file was written: {}, not {}", what,
-                    commands_of(now), commands_of(then)));
+    text += warning(fmt::format("the {} have changed since the repro file was written: {}, not {}",
+                                what, now, then));
   };
-  compare("nodes", recorded.nodes, scenario.programs.nodes);
-  compare("clients", recorded.clients, scenario.programs.clients);
+  compare("nodes", commands_of(recorded.nodes), commands_of(scenario.programs.nodes));
+  compare("clients", commands_of(recorded.clients), commands_of(scenario.programs.clients));
+  const std::filesystem::path base = recorded.nodes.front().directory;
   for (const auto& [path, digest] : scenario.repro->digests) {
-    const auto now = digest_of(std::filesystem::path(scenario.programs.directory) / path);
+    const auto now = digest_of(base / path);
     if (now == digest) continue;
-    changes.push_back(fmt::format("`{}` has {} since the repro file was written", path,
-                                  now ? "changed" : "been removed"));
+    text += warning(fmt::format("`{}` has {} since the repro file was written", path,
+                                now ? "changed" : "been removed"));
   }
-  return changes;
+  return text;
+}
+
+std::string replaced_files(const Scenario& scenario, std::span<const std::string> loaded) {
+  std::string text;
+  if (!scenario.repro || scenario.programs.nodes.empty()) return text;
+  Repro now;
+  const std::filesystem::path base = real_directory(scenario.programs.nodes.front().directory);
+  for (const std::string& path : loaded) record_digest(path, base, now);
+  const auto& recorded = scenario.repro->digests;
+  for (const auto& file : now.digests) {
+    const auto was_replaced = [&file](const auto& old) {
+      return old.second != file.second && std::filesystem::path(old.first).filename() ==
+                                              std::filesystem::path(file.first).filename();
+    };
+    const auto old = std::ranges::find_if(recorded, was_replaced);
+    if (recorded.contains(file.first) || old == recorded.end()) continue;
+    text += warning(
+        fmt::format("a program has changed since the repro file was written: `{}`, not `{}`",
+                    file.first, old->first));
+  }
+  return text;
 }
 
 }  // namespace piccolo::sim

@@ -101,8 +101,11 @@ void set_programs(const ProgramFlags& flags, Programs& programs) {
   for (const std::string& text : flags.clients)
     programs.clients.push_back({{}, {}, command_words("--client", text)});
   give_names(programs, has_nodes, has_clients);
-  if (has_nodes || has_clients) programs.directory.clear();
-  if (has_nodes || has_clients || programs.path.empty()) programs.path = search_path();
+  for (auto* const commands : {&programs.nodes, &programs.clients}) {
+    for (ProgramCommand& each : *commands) {
+      if (each.path.empty()) each.path = search_path();
+    }
+  }
 }
 
 }  // namespace piccolo::sim

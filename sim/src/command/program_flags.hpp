@@ -22,8 +22,8 @@ bool any_runs_programs(std::span<const WorldDescription> worlds) noexcept;
 // `group`: the heading in the help; empty hides the options.
 void add_program_flags(CLI::App& command, ProgramFlags& flags, const std::string& group);
 
-// --node replaces all nodes, and --client all clients. With one of them, the programs start in the
-// working directory and with the `PATH` of this process, as in a shell. Throws UsageError.
+// --node replaces all nodes, and --client all clients. These start in the working directory and
+// with the `PATH` of this process, as in a shell. Throws UsageError.
 void set_programs(const ProgramFlags& flags, Programs& programs);
 
 }  // namespace piccolo::sim

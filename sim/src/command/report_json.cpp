@@ -14,7 +14,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::array end_names{"all_seeds", "failures_max", "time_budget", "interrupted"};
+constexpr std::array end_names{"all_seeds", "failures_max", "time_budget", "interrupted",
+                               "wrong_setup"};
 
 Json counts_by_name(const std::vector<NamedCount>& counts) {
   Json object = Json::object();

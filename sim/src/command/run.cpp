@@ -6,7 +6,6 @@
 #include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
-#include "command/default_command.hpp"
 #include "command/program_flags.hpp"
 #include "piccolo/core/assert.hpp"
 
@@ -47,13 +46,7 @@ int run_program(int argc, char** argv, const Application& program) {
   add_merge_command(app, exit_code);
   ProgramFlags ignored;
   if (any_runs_programs(program.worlds)) ignore_program_flags(app, ignored);
-  if (program.default_command.empty() || argc == 0) return run_commands(app, argc, argv, exit_code);
-  std::vector<std::string> arguments =
-      with_command_first(app, {argv, argv + argc}, program.default_command);
-  std::vector<char*> words;
-  words.reserve(arguments.size());
-  for (std::string& each : arguments) words.push_back(each.data());
-  return run_commands(app, static_cast<int>(words.size()), words.data(), exit_code);
+  return run_commands(app, {argv, argv + argc}, program.default_command, exit_code);
 }
 
 }  // namespace

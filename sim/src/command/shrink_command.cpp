@@ -80,9 +80,12 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   }();
   if (!result) throw UsageError(one_line(result.error()));
   print_aside(summary(*result));
-  // A test case has no directory of its own.
-  record_programs(result->scenario, result->program_files,
-                  flags.emit_test ? "" : flags.output.value_or(""));
+  // Nobody knows where a test case, or what goes to standard output, will be stored.
+  const bool stays = !flags.emit_test && flags.output && *flags.output != "-" &&
+                     !flags.output->starts_with("/dev/");
+  if (!record_programs(result->scenario, result->program_files,
+                       stays ? flags.output : std::nullopt))
+    print_aside("warning: a command is not UTF-8, so the file needs --node and --client\n");
   const std::string text = flags.emit_test ? repro_test_case(*result, chosen.world->name, called)
                                            : repro_toml(*result, chosen.world->name, called,
                                                         flags.output.value_or("repro.toml"));

@@ -98,14 +98,16 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   std::optional<CampaignLog> log;
   if (flags.jsonl) log.emplace(*flags.jsonl, report.head);
   if (flags.junit) check_writable("--junit", *flags.junit);
+  std::optional<Violation> wrong_setup;
   {
     const Interruption interruption;
     Progress progress;
     options.interrupted = &interruption.flag();
     options.progress = [&progress](const CampaignProgress& now) { progress.show(now); };
-    options.failed = [&log, &found, &flags](const RunResult& run) {
+    options.failed = [&log, &found, &flags, &wrong_setup](const RunResult& run) {
       if (flags.report) found.add(run);
       if (log) log->failed(run);
+      if (run.is_wrong_setup) wrong_setup = run.violation;
     };
     report.result = run_campaign(*chosen.world, chosen.scenario, options);
   }
@@ -114,6 +116,11 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   print(flags.json ? json_report(report) : text_report(report));
   (flags.json ? print_aside : print)(chosen.warnings + note_on_single_seed(flags));
   found.write_page(flags, report);
+  if (wrong_setup) {
+    static_cast<void>(std::fflush(stdout));
+    throw UsageError(fmt::format("`{}` fails even without faults: {}", wrong_setup->invariant,
+                                 wrong_setup->detail.substr(0, wrong_setup->detail.find('\n'))));
+  }
   return exit_code_of(report);
 }
 

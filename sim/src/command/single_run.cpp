@@ -11,6 +11,7 @@
 #include "command/breakpoint.hpp"
 #include "command/command_line.hpp"
 #include "command/crash_guard.hpp"
+#include "command/program_digests.hpp"
 #include "command/repro_run.hpp"
 #include "command/stepper.hpp"
 #include "piccolo/sim/run_world.hpp"
@@ -104,10 +105,11 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   };
   RunResult run = silent ? without_log(chosen.scenario)
                          : run_with_log(chosen, seed, options, flags.log.break_at);
-  if (silent) print_aside(chosen.warnings);
+  const std::string warnings = chosen.warnings + replaced_files(chosen.scenario, run.program_files);
+  if (silent) print_aside(warnings);
   if (flags.quiet) return exit_code_of_run(head, run);
   note_posix_only(run, chosen.scenario, without_log);
-  print(flags.json ? json_of_run(head, run) : text_of_run(head, run) + chosen.warnings);
+  print(flags.json ? json_of_run(head, run) : text_of_run(head, run) + warnings);
   write_run_page(flags, head, chosen, seed, options.level);
   const auto& repro = chosen.scenario.repro;
   if (repro && repro->seed == seed && !flags.json) print(repro_verdict(*repro, run));

@@ -31,6 +31,9 @@ std::string why_not_all(const CampaignResult& result) {
       return fmt::format("time budget used up {}\n", of);
     case CampaignEnd::interrupted:
       return fmt::format("interrupted {}\n", of);
+    case CampaignEnd::wrong_setup:
+      return fmt::format("stopped {}: a program fails even without faults; fix its set-up first\n",
+                         of);
   }
   return {};
 }
@@ -161,6 +164,7 @@ std::vector<Shortfall> shortfalls(const Report& report) {
 
 int exit_code_of(const Report& report) {
   const CampaignResult& result = report.result;
+  if (result.end == CampaignEnd::wrong_setup) return exit_usage;
   if (result.failed > 0) {
     // Safety violations take precedence.
     if (std::ranges::all_of(result.groups, is_of_liveness)) return exit_liveness;

@@ -263,8 +263,7 @@ void choose_programs(const ProgramFlags& flags, ChosenWorld& chosen) {
   find_moved_programs(chosen.scenario);
   const Programs recorded = chosen.scenario.programs;
   set_programs(flags, chosen.scenario.programs);
-  for (const std::string& change : program_changes(chosen.scenario, recorded))
-    chosen.warnings += fmt::format("warning: {}\n", one_line(change));
+  chosen.warnings = program_changes(chosen.scenario, recorded);
 }
 
 }  // namespace

@@ -58,7 +58,9 @@ void ProgramOutput::exited(ProcessId process, int code, const World& world, std:
 
 std::string ProgramOutput::describe(const std::string& name, const Program& program) {
   std::string exit;
-  if (program.last_exit && program.last_exit->code != 0) {
+  const bool has_printed_since = program.last_exit && !program.lines.empty() &&
+                                 program.lines.back().at > program.last_exit->at;
+  if (program.last_exit && program.last_exit->code != 0 && !has_printed_since) {
     exit = fmt::format(" (exit code {} at {} s)", program.last_exit->code,
                        format_seconds(program.last_exit->at.time_since_epoch()));
   }

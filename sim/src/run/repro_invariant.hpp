@@ -1,6 +1,6 @@
 #pragma once
 
-// Repro files of version 0.1 call the crash of an executable `exception`. Tests compare the
+// Older repro files call the crash of an executable `exception`. Tests compare the
 // invariant of a run with that of its file, so the runs of such a file keep that name.
 
 #include <string>

@@ -88,8 +88,8 @@ void RunWarning::add(const RunWarning& other) {
     const auto alike = std::ranges::find(last_lines, pattern(line), pattern);
     if (alike == last_lines.end()) {
       last_lines.push_back(line);
-    } else {
-      *alike = std::min(*alike, line);
+    } else if (line.seed <= alike->seed) {  // of one seed, the later line
+      *alike = line;
     }
   }
   std::ranges::sort(last_lines);

@@ -149,6 +149,8 @@ void Simulation::counter(std::string name, std::function<std::uint64_t()> value)
   impl_.counters.push_back({std::move(name), std::move(value)});
 }
 
+void Simulation::warn(std::string text) { impl_.warn(std::move(text), false); }
+
 bool Simulation::is_logging() const noexcept { return impl_.is_logging(); }
 
 void Simulation::note(std::string_view text) const { impl_.note(text); }

@@ -206,7 +206,7 @@ void Simulation::Impl::program_exited(ProcessId process, int code) {
   if (watching) output.exited(process, code, *the_world, seed);
 }
 
-void Simulation::Impl::failed() { events_before_failure = the_world->trace().count(); }
+void Simulation::Impl::run_failed() { events_before_failure = the_world->trace().count(); }
 
 bool Simulation::Impl::any_running() const {
   return std::ranges::any_of(processes, [this](ProcessId id) { return the_world->running(id); });
@@ -281,6 +281,7 @@ RunResult Simulation::Impl::result() const {
   }
   if (!used_network && !used_storage)
     totals.warnings.push_back({"no program sent a packet", 1, true});
+  result.program_files = output.files();
   if (const auto& failure = the_world->failure()) add_violation(*failure, result);
   return result;
 }
@@ -290,9 +291,8 @@ void Simulation::Impl::add_violation(const WorldFailure& failure, RunResult& to)
                            failure.at.time_since_epoch(), liveness, one_line(failure.cause)};
   if (events_before_failure > 0) to.violation->event = events_before_failure - 1;
   if (scenario.repro) to.violation->invariant = invariant_in(*scenario.repro, *to.violation);
-  to.is_precondition = std::ranges::count(preconditions, failure.rule) > 0;
+  to.is_precondition = liveness && std::ranges::count(preconditions, failure.rule) > 0;
   to.posix_only_losses = the_world->posix_only_losses();
-  to.program_files = output.files();
 }
 
 }  // namespace piccolo::sim

@@ -53,6 +53,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   // Whether notes are printed or recorded.
   bool is_logging() const noexcept { return watcher != nullptr && watcher->listens(); }
   void note(std::string_view text);
+  void warn(std::string text, bool only_if_always);
   RunResult result() const;
 
   // ---- invariants ----
@@ -101,7 +102,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void program_loaded(ProcessId, std::string_view path) override { output.loaded(path); }
   void program_printed(ProcessId process, std::string_view line) override;
   void program_exited(ProcessId process, int code) override;
-  void failed() override;
+  void run_failed() override;
   void settled() override;
   bool any_running() const;
 
@@ -150,7 +151,6 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<RunWarning> warnings;
 
  private:
-  void warn(std::string text, bool only_if_always);
   void check_invariants();
   void check_eventuals();
   std::optional<std::string> apply_links();

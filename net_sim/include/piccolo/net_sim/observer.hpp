@@ -82,7 +82,7 @@ class Observer {
   // It was not killed by the simulation. After a signal, `code` is 128 plus its number.
   virtual void program_exited(ProcessId, int /*code*/) {}
   // The run has failed; the code that found the failure is on the stack. Called at most once.
-  virtual void failed() {}
+  virtual void run_failed() {}
   // Called after an event and all its immediate consequences, if a program ran or was affected.
   virtual void settled() {}
 };

@@ -42,6 +42,9 @@ struct Executable {
   // The GNU C library writes standard output line by line, as it does to a terminal, so no line is
   // left in its buffer when the program is killed. `isatty` is still false.
   bool line_buffered = false;
+  // If the first process exits with 0 and leaves others, as a daemon does, an error of one of them
+  // becomes the exit code of the program.
+  bool may_daemonize = false;
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes, and

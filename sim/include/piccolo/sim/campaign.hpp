@@ -49,6 +49,7 @@ enum class CampaignEnd : std::uint8_t {
   failures_max,
   time_budget,
   interrupted,
+  wrong_setup,  // the last seed fails a `Simulation::precondition` even without faults
 };
 
 struct CampaignProgress {
@@ -107,8 +108,7 @@ struct CampaignOptions {
 };
 
 // Throws the exception that `run_world` throws for one of the seeds. From a worker process it
-// arrives as a `std::runtime_error` or `std::invalid_argument` with the same text. Throws
-// `SetupError` if a seed fails a `Simulation::precondition` even without faults.
+// arrives as a `std::runtime_error` or `std::invalid_argument` with the same text.
 CampaignResult run_campaign(const WorldDescription& world, const Scenario& scenario,
                             const CampaignOptions& options);
 

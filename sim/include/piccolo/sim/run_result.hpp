@@ -66,7 +66,7 @@ struct RunWarning {
   std::uint64_t exits = 0;
   std::vector<LastLine> last_lines = {};
 
-  // Adds a warning with the same text. The result does not depend on the order.
+  // Adds a warning with the same text. The result does not depend on the order of seeds.
   void add(const RunWarning& other);
   bool operator==(const RunWarning&) const = default;
 };
@@ -93,11 +93,12 @@ struct RunResult {
   std::uint64_t seed = 0;
   std::uint64_t trace_hash = 0;
   std::optional<Violation> violation;
-  RunTotals totals;  // of this run
+  RunTotals totals;                             // of this run
+  std::vector<std::string> program_files = {};  // see `Observer::program_loaded`
   // The rest is only set for a violation.
-  bool is_precondition = false;                     // see `Simulation::precondition`
   std::vector<std::string> posix_only_losses = {};  // see `World::posix_only_losses`
-  std::vector<std::string> program_files = {};      // see `Observer::program_loaded`
+  bool is_precondition = false;                     // see `Simulation::precondition`
+  bool is_wrong_setup = false;  // set by campaigns: a precondition also fails without faults
 };
 
 }  // namespace piccolo::sim

@@ -45,6 +45,8 @@ struct ProgramCommand {
   std::string host;  // nodes can share one; a client has its own, with its name
   // As a shell has split and expanded them: `NAME=value` assignments, the program, its arguments.
   std::vector<std::string> words;
+  std::string directory = {};  // in which it starts; empty: the working directory
+  std::string path = {};       // its `PATH`
 
   bool operator==(const ProgramCommand&) const = default;
 };
@@ -52,8 +54,6 @@ struct ProgramCommand {
 struct Programs {
   std::vector<ProgramCommand> nodes;
   std::vector<ProgramCommand> clients;
-  std::string directory;  // in which they start; empty: the working directory
-  std::string path;       // their `PATH`
 
   bool operator==(const Programs&) const = default;
 };
@@ -65,7 +65,7 @@ struct Repro {
   bool breaks = false;     // expected in regression tests: true if it must still fail
   std::string cause = {};  // as in `Violation`
   // Of the files that existing programs were loaded from, by their paths. Relative paths begin at
-  // `Programs::directory`.
+  // the directory of the first node.
   std::map<std::string, std::string> digests = {};
 
   bool operator==(const Repro&) const = default;

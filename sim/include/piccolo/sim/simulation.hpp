@@ -102,13 +102,13 @@ class Simulation {
   // Should be true in at least one run of a campaign; otherwise the campaign prints a warning.
   // Programs can also report it with `Probes::reached`; `happens` may then be null.
   void sometimes(std::string name, Condition happens = nullptr);
-  // Called after everything has stopped. Returns an empty string, or what is wrong.
+  // Called after all programs have stopped. Returns an empty string, or what is wrong.
   void at_end(std::string name, std::function<std::string()> complaint);
   // The process must not have more sockets than `most`: streams, listeners and datagram sockets.
   void limit_sockets(ProcessId process, std::size_t most);
 
-  // Declares that the set-up is wrong if this invariant fails even without faults. A campaign then
-  // stops with a `SetupError`.
+  // Declares that the set-up is wrong if this `eventually` condition fails even without faults. A
+  // campaign then stops with exit code 2.
   void precondition(std::string invariant);
 
   // For observers: reports that an invariant has failed, with the state to print. The run ends.
@@ -138,6 +138,8 @@ class Simulation {
 
   // A number for reports, summed over all runs of a campaign. `value` is called after the run.
   void counter(std::string name, std::function<std::uint64_t()> value);
+  // Adds a warning of one line to reports, which count the runs that have it.
+  void warn(std::string text);
   // Adds a line to the log of the run.
   void note(std::string_view text) const;
   // Whether the log is printed or recorded. In a campaign it is not, so you can skip the work of

@@ -22,10 +22,4 @@ class UsageError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// The programs under test fail even without faults. The text has several lines, with their output.
-class SetupError : public UsageError {
- public:
-  using UsageError::UsageError;
-};
-
 }  // namespace piccolo::sim

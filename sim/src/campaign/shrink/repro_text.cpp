@@ -55,7 +55,7 @@ constexpr std::string_view test_case =
 
 TEST_CASE("repro: {name}") {{
   const auto all = worlds();
-  const auto loaded = piccolo::sim::parse_scenario(R"toml({toml})toml",
+  const auto loaded = piccolo::sim::parse_scenario(R"{mark}({toml}){mark}",
                                                    "repro.toml", all);
   REQUIRE(loaded.has_value());
   const auto& [world, scenario] = *loaded;
@@ -85,8 +85,12 @@ std::string repro_test_case(const ShrinkResult& result, std::string_view world,
                             std::string_view program) {
   const std::string name =
       fmt::format("{} shrunk from seed {}", world, result.scenario.repro->seed);
+  const std::string toml = repro_toml(result, world, program, "repro.toml");
+  std::string mark = "toml";  // the text of a failure could end the literal
+  for (unsigned number = 1; toml.contains(")" + mark + '"'); ++number)
+    mark = fmt::format("toml{}", number);
   return fmt::format(fmt::runtime(test_case), fmt::arg("name", name), fmt::arg("program", program),
-                     fmt::arg("toml", repro_toml(result, world, program, "repro.toml")));
+                     fmt::arg("mark", mark), fmt::arg("toml", toml));
 }
 
 }  // namespace piccolo::sim

@@ -180,7 +180,7 @@ class Shrinker {
     constexpr unsigned others_tried = 20;
     std::ranges::sort(now_.plan, {}, [](const Fault& fault) { return fault.at; });
     ShrinkResult result{now_.whole(), violation_, before_, size_now()};
-    if (violation_.invariant != "hang") {  // that would take as long again
+    if (violation_.invariant != "hang" || !violation_.liveness) {  // that would take as long again
       RunResult last = trials_.explain(result.scenario);
       if (last.violation) result.violation = std::move(*last.violation);
       result.program_files = std::move(last.program_files);

@@ -20,6 +20,12 @@ std::optional<Duration> budget_of(const ShrinkOptions& options) {
   return options.time_budget;
 }
 
+// Without the programs, which are the same for all candidates and need not be UTF-8.
+std::string request_text(Scenario scenario, std::string_view world) {
+  scenario.programs = {};
+  return to_toml(scenario, world);
+}
+
 }  // namespace
 
 // `ahead` is false, because the results of running candidates can make the next ones unnecessary.
@@ -33,8 +39,8 @@ Trials::Trials(const WorldDescription& world, const Scenario& scenario, std::uin
             {.jobs = options.jobs, .fork = options.fork, .ahead = false}) {}
 
 const RunResult& Trials::run_original(const Scenario& scenario) {
-  original_ =
-      pool_.run_alone({.seed = seed_, .scenario = to_toml(scenario, world_), .explained = false});
+  original_ = pool_.run_alone(
+      {.seed = seed_, .scenario = request_text(scenario, world_), .explained = false});
   if (original_.violation) events_max_ = most_events(original_);
   return original_;
 }
@@ -46,10 +52,10 @@ RunResult Trials::explain(const Scenario& scenario) {
 
 std::string Trials::text_of(const Scenario& scenario) const {
   const bool has_less = scenario.events_max > 0 && scenario.events_max <= events_max_;
-  if (has_less || events_max_ == 0) return to_toml(scenario, world_);
+  if (has_less || events_max_ == 0) return request_text(scenario, world_);
   Scenario capped = scenario;
   capped.events_max = events_max_;
-  return to_toml(capped, world_);
+  return request_text(std::move(capped), world_);
 }
 
 // A run that throws does not count: the scenario is not valid with this seed.

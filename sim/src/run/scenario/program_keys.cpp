@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 
 #include "piccolo/config/printable.hpp"
 #include "run/scenario/command_text.hpp"
@@ -29,6 +30,12 @@ void read_on(const ConfigValue& value, ProgramCommand& program) {
   program.host = *text;
 }
 
+void read_directory(const ConfigValue& value, ProgramCommand& program) {
+  value.path(program.directory);
+}
+
+void read_path(const ConfigValue& value, ProgramCommand& program) { value.path(program.path); }
+
 using ProgramKey = Key<ProgramCommand>;
 
 constexpr std::array of_node{
@@ -36,10 +43,20 @@ constexpr std::array of_node{
                "for `piccolo-run`: a program under test, as with `--node`"},
     ProgramKey{"node.NAME", "on", R"("db")", read_on, "a name", "NAME",
                "its host, which several nodes can share"},
+    ProgramKey{"node.NAME", "directory", R"("..")", read_directory,
+               "a path from the file's directory", "the file's directory",
+               "the directory in which it starts"},
+    ProgramKey{"node.NAME", "path", R"("/usr/bin:/bin")", read_path,
+               "directories, separated by `:`", "your `PATH`", "its `PATH`"},
 };
 constexpr std::array of_client{
     ProgramKey{"client.NAME", "run", R"("./client db")", read_run, "a command", "",
                "for `piccolo-run`: a client, as with `--client`"},
+    ProgramKey{"client.NAME", "directory", R"("..")", read_directory,
+               "a path from the file's directory", "the file's directory",
+               "the directory in which it starts"},
+    ProgramKey{"client.NAME", "path", R"("/usr/bin:/bin")", read_path,
+               "directories, separated by `:`", "your `PATH`", "its `PATH`"},
 };
 
 ProgramCommand read_program(const TomlValue& section, std::span<const ProgramKey> keys,
@@ -91,6 +108,14 @@ void check_program_names(const TomlValue& root, const Scenario& scenario, Readin
     reading.problems.report(client.key_at,
                             fmt::format("`{}` is the name of a node or its host; rename the client",
                                         printable(client.key)));
+  }
+}
+
+void resolve_directories(Programs& programs, std::string_view file) {
+  const std::filesystem::path of_file = std::filesystem::path(file).parent_path();
+  for (auto* const commands : {&programs.nodes, &programs.clients}) {
+    for (ProgramCommand& each : *commands)
+      each.directory = each.directory.empty() ? of_file : of_file / each.directory;
   }
 }
 

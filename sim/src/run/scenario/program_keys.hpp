@@ -17,6 +17,9 @@ void read_programs(const TomlValue& section, Scenario& scenario, Reading& readin
 // After all sections: checks that no client has the name of a node or its host.
 void check_program_names(const TomlValue& root, const Scenario& scenario, Reading& reading);
 
+// Makes the directories relative to the working directory instead of the file.
+void resolve_directories(Programs& programs, std::string_view file);
+
 // Whether faults, links and logs can use this name for a host or a program.
 bool is_program_name(std::string_view name) noexcept;
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
@@ -106,16 +105,6 @@ constexpr std::array of_top{
            "20000000", "iterations of the event loop after which a run fails as endless"},
     TopKey{"", "events_max", "20000000", read_iterations_max, "a count, 0 for no limit", "20000000",
            "deprecated name of `iterations_max`"},
-    TopKey{"", "directory", R"("..")",
-           [](const ConfigValue& value, Scenario& scenario) {
-             value.path(scenario.programs.directory);
-           },
-           "a path from the file's directory", "the file's directory",
-           "for `piccolo-run`: the directory in which the programs start"},
-    TopKey{"", "path", R"("/usr/bin:/bin")",
-           [](const ConfigValue& value, Scenario& scenario) { value.path(scenario.programs.path); },
-           "directories, separated by `:`", "your `PATH`",
-           "for `piccolo-run`: the `PATH` of the programs"},
 };
 
 // Not in `of_top`, because it needs the file name for the places of its lines.
@@ -252,13 +241,6 @@ void read_root(const TomlValue& root, const WorldDescription* world, Scenario& s
   check_program_names(root, scenario, reading);
 }
 
-// Relative to the working directory instead of the file.
-void resolve_directory(Programs& programs, std::string_view source_name) {
-  if (programs.nodes.empty() && programs.clients.empty()) return;
-  const std::filesystem::path of_file = std::filesystem::path(source_name).parent_path();
-  programs.directory = programs.directory.empty() ? of_file : of_file / programs.directory;
-}
-
 std::string name_of(std::string_view source_name) {
   std::string_view name = source_name.substr(source_name.find_last_of('/') + 1);
   constexpr std::string_view ending = ".toml";
@@ -283,7 +265,7 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   scenario.name = name_of(source_name);
   read_root(*root, world, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));
-  resolve_directory(scenario.programs, source_name);
+  resolve_directories(scenario.programs, source_name);
   return LoadedScenario{world, std::move(scenario)};
 }
 

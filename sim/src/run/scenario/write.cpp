@@ -77,18 +77,14 @@ std::string toml_key(std::string_view key) {
   return is_bare ? std::string(key) : toml_string(key);
 }
 
-// Begins with keys that precede all sections.
-void write_programs(Writer& out, const Programs& programs) {
-  if (!programs.directory.empty()) out.line("directory", toml_string(programs.directory));
-  if (!programs.path.empty()) out.line("path", toml_string(programs.path));
-  for (const ProgramCommand& node : programs.nodes) {
-    out.section(fmt::format("[node.{}]", toml_key(node.name)));
-    if (node.host != node.name) out.line("on", toml_string(node.host));
-    out.line("run", toml_string(join_command(node.words)));
-  }
-  for (const ProgramCommand& client : programs.clients) {
-    out.section(fmt::format("[client.{}]", toml_key(client.name)));
-    out.line("run", toml_string(join_command(client.words)));
+void write_programs(Writer& out, std::string_view section,
+                    const std::vector<ProgramCommand>& programs) {
+  for (const ProgramCommand& each : programs) {
+    out.section(fmt::format("[{}.{}]", section, toml_key(each.name)));
+    if (each.host != each.name) out.line("on", toml_string(each.host));
+    out.line("run", toml_string(join_command(each.words)));
+    if (!each.directory.empty()) out.line("directory", toml_string(each.directory));
+    if (!each.path.empty()) out.line("path", toml_string(each.path));
   }
 }
 
@@ -198,7 +194,8 @@ void write_drawn(Writer& out, const Scenario& scenario) {
 std::string to_toml(const Scenario& scenario, std::string_view world) {
   Writer out;
   write_top(out, scenario, world);
-  write_programs(out, scenario.programs);
+  write_programs(out, "node", scenario.programs.nodes);
+  write_programs(out, "client", scenario.programs.clients);
   write_parameters(out, scenario.parameters);
   write_links(out, scenario);
   if (scenario.listed) {
