@@ -43,7 +43,10 @@ void play_in_namespaces(const Setup& setup, const Role& at_a, const Role& at_b) 
 bool may_repeat() { return Attempt::current != nullptr && Attempt::current->stalls.has_stalled(); }
 
 void repeat_unless(bool passed, const char* check) {
-  if (passed) return;
+  if (passed) {
+    SUCCEED(check);
+    return;
+  }
   WARN("repeating the run, because this check failed after the machine stalled: " << check);
   Attempt::current->must_repeat = true;
 }
