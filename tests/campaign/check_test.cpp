@@ -145,6 +145,23 @@ TEST_CASE("the first seeds and some later ones are compared with a new process")
   CHECK(later < 140);
 }
 
+TEST_CASE("a new process only records a seed if its hash differs") {
+  const auto world = mischief(on_every(1, Deed::nothing));
+  auto options = checking(1'000'000);
+  std::uint64_t hash = check(world, 1, options).trace_hash;
+  std::uint64_t recorded = 0;
+  options.hash_elsewhere = [&hash](std::uint64_t) { return hash; };
+  options.record_elsewhere = [&](std::uint64_t seed) {
+    ++recorded;
+    return std::optional(sim::record_world(world, sim::Scenario(world), seed + 1));
+  };
+  CHECK_FALSE(check(world, 1, options).violation);
+  CHECK(recorded == 0);
+  ++hash;
+  CHECK(check(world, 1, options).violation);
+  CHECK(recorded == 1);
+}
+
 TEST_CASE("a campaign checks the same seeds with and without workers") {
   for (const bool fork : {false, true}) {
     auto options = options_for(200, 2, fork);

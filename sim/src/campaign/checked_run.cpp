@@ -133,6 +133,8 @@ RunResult compared_run(const WorldDescription& world, const Scenario& scenario, 
   }
   if (!is_checked_elsewhere(seed, options)) return run;
   watch.begin();
+  if (options.hash_elsewhere && options.hash_elsewhere(seed) == run.trace_hash) return run;
+  watch.begin();
   const auto elsewhere = options.record_elsewhere(seed);
   if (!elsewhere) {
     run.totals.warnings.push_back({"the seed could not be replayed in a new process", 1, false});

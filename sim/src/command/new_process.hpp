@@ -13,5 +13,8 @@ namespace piccolo::sim {
 // than `patience` (real time; 0 for no limit).
 std::optional<Recording> record_in_new_process(const CampaignHead& head, std::uint64_t seed,
                                                Duration patience);
+// The same, but only its trace hash.
+std::optional<std::uint64_t> hash_in_new_process(const CampaignHead& head, std::uint64_t seed,
+                                                 Duration patience);
 
 }  // namespace piccolo::sim

@@ -89,8 +89,11 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   report.head = head_of(called, chosen, options.seeds, flags.strict);
   report.head.shard = options.shard;
   // Half of the campaign's own limit, so that a slow replay does not count as a run that hangs.
-  options.record_elsewhere = [head = report.head,
-                              patience = options.seed_patience / 2](std::uint64_t seed) {
+  const Duration patience = options.seed_patience / 2;
+  options.hash_elsewhere = [&head = report.head, patience](std::uint64_t seed) {
+    return hash_in_new_process(head, seed, patience);
+  };
+  options.record_elsewhere = [&head = report.head, patience](std::uint64_t seed) {
     return record_in_new_process(head, seed, patience);
   };
   check_report(flags);

@@ -105,6 +105,9 @@ struct CampaignOptions {
   // Set this flag, for example in a signal handler, to end the campaign early. Running seeds get
   // two more seconds. May be null.
   const std::atomic<bool>* interrupted = nullptr;
+  // Like `record_elsewhere`, but only returns the trace hash, which is far cheaper for a long run.
+  // If set, a seed is only recorded if its hashes differ.
+  std::function<std::optional<std::uint64_t>(std::uint64_t seed)> hash_elsewhere = nullptr;
 };
 
 // Throws the exception that `run_world` throws for one of the seeds. From a worker process it
