@@ -72,6 +72,7 @@ TEST_CASE("a nondeterministic run still reports its other violation") {
   const auto run = check(world, 7);
   REQUIRE(run.violation);
   CHECK(run.violation->invariant == "impossible");  // it failed before the traces differed
+  world.duration = std::chrono::milliseconds(20);   // the traces differ while the programs run
   world.build = [build = forgetful_world().build](sim::Simulation& sim) {
     build(sim);
     sim.at_end("never content", [] { return std::string("as ever"); });

@@ -42,7 +42,9 @@ class Sweep(CliTest):
 
     def test_a_range_can_have_one_seed(self):
         self.assertRegex(self.sweep("--seeds", "7", *SMALL), r"(?s)\A1 seed passed.*`--seeds 1..7` runs 7 seeds")
-        self.assertEqual(self.totals("--seeds", "7", *SMALL), self.totals("--seeds", "7..7", *SMALL))
+        alone = piccolo("sim", "--json", "--seeds", "7", *SMALL)
+        self.assertIn("runs only one seed", alone.err)
+        self.assertEqual(json.loads(alone.out)["fingerprint"], self.totals("--seeds", "7..7", *SMALL)["fingerprint"])
 
     def test_the_range_can_end_at_the_largest_seed(self):
         found = self.totals("--seeds", "18446744073709551614..18446744073709551615", *SMALL)
@@ -55,7 +57,7 @@ class Sweep(CliTest):
 
     def test_totals_are_the_sums_of_single_runs(self):
         both = self.totals("--seeds", "3..4", *SMALL)
-        parts = [self.totals("--seeds", seed, *SMALL) for seed in ("3", "4")]
+        parts = [self.totals("--seeds", seed, *SMALL) for seed in ("3..3", "4..4")]
         for key in ("seeds", "events", "virtual_ns", "failed"):
             self.assertEqual(both[key], parts[0][key] + parts[1][key], key)
         for name, value in both["counters"].items():

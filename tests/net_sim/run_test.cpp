@@ -80,7 +80,7 @@ TEST_CASE("a run that reaches its limit of events is endless and reports all tas
     REQUIRE(lab.world.failure());
     CHECK(lab.world.failure()->rule == "endless");
     CHECK_THAT(lab.world.failure()->detail,
-               contains_text("after " + std::to_string(most) + " events"));
+               contains_text("after " + std::to_string(most) + " iterations"));
     CHECK_THAT(lab.world.failure()->detail, contains_text("ticks"));
     CHECK(lab.world.events() == most);
     CHECK(lab.world.now() == at(seconds(static_cast<int>(most))));

@@ -22,7 +22,7 @@ TEST_CASE("ThreadSanitizer finds a race in a simulation, with the same report ea
   if (const char* const why = reason_to_skip()) return test::skip(why);
   const Ended race = run(with_thread, {"race"});
   INFO(race.failure);
-  CHECK(race.failure.contains("ended itself with SIGABRT in add at sanitized_program.cpp:"));
+  CHECK(race.failure.contains("aborted (SIGABRT) in add at sanitized_program.cpp:"));
   CHECK(race.output.contains("WARNING: ThreadSanitizer: data race"));
   const Ended again = run(with_thread, {"race"});
   CHECK(again.output == race.output);
@@ -34,7 +34,7 @@ TEST_CASE("AddressSanitizer finds an overflow in a simulation") {
   if (const char* const why = reason_to_skip()) return test::skip(why);
   const Ended overflow = run(with_address, {"overflow"});
   INFO(overflow.failure);
-  CHECK(overflow.failure.contains("SIGABRT in read_behind_end at sanitized_program.cpp:"));
+  CHECK(overflow.failure.contains("(SIGABRT) in read_behind_end at sanitized_program.cpp:"));
   CHECK(overflow.output.contains("AddressSanitizer: heap-buffer-overflow"));
   CHECK(run(with_address, {"no race"}).output == "done\n");
 }

@@ -6,7 +6,7 @@
 
 TEST_CASE("repro: register.stale-read shrunk from seed 2") {
   const auto all = worlds();
-  const auto loaded = piccolo::sim::parse_scenario(R"toml(# `linearizable` fails at 61.1707384s: not linearizable: key 0: no order explains the operation marked >
+  const auto loaded = piccolo::sim::parse_scenario(R"toml(# `linearizable` fails at 1.1687384s: not linearizable: key 0: no order explains the operation marked >
 # Shrunk from seed 2 of the world register.stale-read: 39 faults to 1, 4 hosts to 3, 15s to 1s.
 # Fails with 16 of 20 other seeds.
 # Run it: zoo replay repro.toml

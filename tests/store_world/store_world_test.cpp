@@ -41,6 +41,7 @@ sim::RunTotals check_survives(const sim::WorldDescription& world, const sim::Sce
     FAIL_CHECK("seed " << run.seed << ": " << run.violation->invariant << ": "
                        << run.violation->detail);
   }
+  CHECK(result.totals.runs == seeds);
   return result.totals;
 }
 

@@ -31,7 +31,10 @@ void is_found_and_replayed(const Specimen& specimen) {
   const sim::RunResult again =
       sim::run_world(specimen.broken, sim::Scenario(specimen.broken), first.seed);
   REQUIRE(again.violation);
-  CHECK(again.violation->detail == first.violation->detail);
+  // A campaign can add that the failure needs strict POSIX.
+  CHECK(first.violation->detail.starts_with(again.violation->detail));
+  if (specimen.broken.name == "storage.unsynced-folder")
+    CHECK(first.violation->detail.contains("only strict POSIX allows"));
   CHECK(again.trace_hash == first.trace_hash);
 
   const sim::RunResult twin =

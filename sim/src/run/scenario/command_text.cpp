@@ -14,14 +14,20 @@ std::string single_quoted(std::string_view word) {
   constexpr std::string_view plain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+.,:/@=%";
   const std::size_t special = word.find_first_not_of(plain);
-  if (!word.empty() && special == std::string_view::npos) return std::string(word);
+  if (word.empty()) return "''";
+  if (special == std::string_view::npos) return std::string(word);
   // To a shell, `'NAME=a b'` is no assignment, but `NAME='a b'` is.
   const std::size_t equals = word.find('=');
   const std::size_t kept = equals < special ? equals + 1 : 0;
-  std::string text = std::string(word.substr(0, kept)) + '\'';
-  for (const char c : word.substr(kept))
-    text += c == '\'' ? std::string_view("'\\''") : std::string_view(&c, 1);
-  return text + '\'';
+  std::string text(word.substr(0, kept));
+  // Never an empty pair of quotes, which `wordexp` can take for a word of its own.
+  bool is_open = false;
+  for (const char c : word.substr(kept)) {
+    if (is_open == (c == '\'')) text += '\'';
+    is_open = c != '\'';
+    text += is_open ? std::string_view(&c, 1) : std::string_view("\\'");
+  }
+  return is_open ? text + '\'' : text;
 }
 
 }  // namespace
