@@ -46,6 +46,14 @@ class Sweep(CliTest):
         self.assertIn("runs only one seed", alone.err)
         self.assertEqual(json.loads(alone.out)["fingerprint"], self.totals("--seeds", "7..7", *SMALL)["fingerprint"])
 
+    def test_one_seed_need_not_draw_all_faults_of_a_scenario(self):
+        words = ["--scenario", "wan", "--duration", "1s"]
+        self.assertIn("warning: these faults had no effect", self.sweep("--seeds", "1..1", *words))
+        for more in (["--seeds", "1..2"], ["--seeds", "1..1", "--strict"]):
+            done = piccolo("sim", *more, *words)
+            self.assertEqual(done.code, 6)
+            self.assertIn("partition had no effect", done.out)
+
     def test_the_range_can_end_at_the_largest_seed(self):
         found = self.totals("--seeds", "18446744073709551614..18446744073709551615", *SMALL)
         self.assertEqual((found["seeds"], found["last_seed"]), (2, 18446744073709551615))

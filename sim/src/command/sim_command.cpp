@@ -88,6 +88,9 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   Report report;
   report.head = head_of(called, chosen, options.seeds, flags.strict);
   report.head.shard = options.shard;
+  // As with --seed: one run rarely draws all the random faults of a scenario, so it only warns.
+  if (flags.scenario && !flags.faults && !chosen.scenario.listed && options.seeds.size() == 1)
+    report.head.demanded = FaultSet::none();
   // Half of the campaign's own limit, so that a slow replay does not count as a run that hangs.
   const Duration patience = options.seed_patience / 2;
   options.hash_elsewhere = [&head = report.head, patience](std::uint64_t seed) {
