@@ -32,16 +32,13 @@ TEST_CASE("block pool: a freed block is reused for the next allocation of its si
 TEST_CASE("block pool: a block is as large as the largest size of its class") {
   constexpr std::size_t smallest = 15'041;  // a size class that hardly anything else uses
   constexpr std::size_t largest = 15'104;
+  if (!block_pool::recycling) return test::skip("this build has no size classes");
   void* const block = block_pool::allocate(smallest);
-  if (block_pool::recycling) {
-    CHECK(::malloc_usable_size(block) >= largest);
-    block_pool::deallocate(block, smallest);
-    void* const next = block_pool::allocate(largest);
-    CHECK(next == block);
-    block_pool::deallocate(next, largest);
-  } else {
-    block_pool::deallocate(block, smallest);
-  }
+  CHECK(::malloc_usable_size(block) >= largest);
+  block_pool::deallocate(block, smallest);
+  void* const next = block_pool::allocate(largest);
+  CHECK(next == block);
+  block_pool::deallocate(next, largest);
 }
 
 TEST_CASE("block pool: blocks above the largest class come from the system") {
