@@ -10,9 +10,9 @@
 
 #include "piccolo/node/world/cluster.hpp"
 #include "piccolo/sim/campaign.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario.hpp"
-#include "trace/log/log_printer.hpp"
 
 namespace piccolo::test {
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "campaign/shrink/shrink.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "zoo.hpp"
 

@@ -74,7 +74,7 @@ if(FOLDER)
   return()
 endif()
 
-set(source "#include \"trace/page/page_files.hpp\"\n#include \"trace/page/report_page.hpp\"\n\n")
+set(source "#include \"trace/page/page_files.hpp\"\n#include \"piccolo/sim/detail/report_page.hpp\"\n\n")
 string(APPEND source "namespace piccolo::sim {\n\n")
 string(APPEND source "std::string_view page_lacks() noexcept { return \"${LACKS}\"; }\n")
 foreach(name run campaign)

@@ -3,9 +3,9 @@
 #include "campaign/checked_run.hpp"
 #include "catch.hpp"
 #include "mischief.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "summary.hpp"
-#include "trace/recording.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

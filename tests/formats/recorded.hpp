@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "cluster.hpp"
-#include "trace/export/export.hpp"
+#include "piccolo/sim/detail/export.hpp"
 
 namespace piccolo::test {
 

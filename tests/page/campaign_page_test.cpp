@@ -4,7 +4,7 @@
 
 #include "catch.hpp"
 #include "page_data.hpp"
-#include "trace/page/report_page.hpp"
+#include "piccolo/sim/detail/report_page.hpp"
 
 namespace piccolo::sim {
 

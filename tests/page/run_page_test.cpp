@@ -5,9 +5,9 @@
 #include "catch.hpp"
 #include "cluster.hpp"
 #include "page_data.hpp"
+#include "piccolo/sim/detail/recording.hpp"
+#include "piccolo/sim/detail/report_page.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "trace/page/report_page.hpp"
-#include "trace/recording.hpp"
 
 namespace piccolo::sim {
 namespace {

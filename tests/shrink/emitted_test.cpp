@@ -4,8 +4,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "campaign/shrink/shrink.hpp"
 #include "catch.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 #include "zoo.hpp"
 
 namespace {

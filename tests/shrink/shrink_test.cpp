@@ -1,6 +1,6 @@
 // The result of shrinking a seed, and whether it still fails after changes of the world.
 
-#include "campaign/shrink/shrink.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // A scenario with all choices of a seed written out gives the same run.
 
-#include "campaign/shrink/shrink.hpp"
 #include "catch.hpp"
 #include "cluster.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "zoo.hpp"
 

@@ -1,7 +1,7 @@
 // Finding the decisive moment, in worlds where one random draw at a known time decides whether they
 // fail.
 
-#include "campaign/decision.hpp"
+#include "piccolo/sim/detail/decision.hpp"
 
 #include <array>
 #include <stdexcept>

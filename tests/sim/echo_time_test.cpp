@@ -12,8 +12,8 @@
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/node/config.hpp"
 #include "piccolo/node/world/cluster.hpp"
+#include "piccolo/sim/detail/network_shape.hpp"
 #include "piccolo/sim/run_world.hpp"
-#include "run/network_shape.hpp"
 #include "run_to_end.hpp"
 
 namespace piccolo::test {

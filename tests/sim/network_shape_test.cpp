@@ -1,6 +1,6 @@
 // Random settings of kernels and links.
 
-#include "run/network_shape.hpp"
+#include "piccolo/sim/detail/network_shape.hpp"
 
 #include <algorithm>
 

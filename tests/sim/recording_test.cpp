@@ -1,4 +1,4 @@
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 #include <algorithm>
 

@@ -8,10 +8,10 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "trace/log/log_printer.hpp"
 
 namespace piccolo::test {
 

@@ -4,7 +4,7 @@
 
 #include "campaign/control_runs.hpp"
 #include "piccolo/core/random.hpp"
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 #include "trace/trace_difference.hpp"
 
 namespace piccolo::sim {

@@ -1,4 +1,4 @@
-#include "campaign/decision.hpp"
+#include "piccolo/sim/detail/decision.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "campaign/decision.hpp"
 #include "campaign/time_limit.hpp"
 #include "campaign/worker_pool.hpp"
+#include "piccolo/sim/detail/decision.hpp"
 
 namespace piccolo::sim {
 

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "trace/log/log_printer.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 
 namespace piccolo::sim {
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "piccolo/net_sim/trace.hpp"
-#include "trace/log/log_printer.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 
 namespace piccolo::sim {
 

@@ -13,8 +13,8 @@
 #include "command/seed_flags.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "trace/event_text.hpp"
-#include "trace/export/export.hpp"
 #include "trace/trace_difference.hpp"
 
 namespace piccolo::sim {

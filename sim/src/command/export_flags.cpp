@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "command/whole_file.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "trace/export/export.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "command/world_flags.hpp"
-#include "trace/log/log_printer.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 
 namespace piccolo::sim {
 

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "command/seed_flags.hpp"
-#include "trace/export/export.hpp"
+#include "piccolo/sim/detail/export.hpp"
 
 namespace piccolo::sim {
 namespace {

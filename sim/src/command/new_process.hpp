@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "command/report.hpp"
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

@@ -9,7 +9,7 @@
 
 #include "command/report.hpp"
 #include "command/world_flags.hpp"
-#include "trace/page/report_page.hpp"
+#include "piccolo/sim/detail/report_page.hpp"
 
 namespace piccolo::sim {
 

@@ -4,7 +4,6 @@
 
 #include <memory>
 
-#include "campaign/shrink/shrink.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
@@ -16,6 +15,7 @@
 #include "command/shrink_progress.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 
 namespace piccolo::sim {
 namespace {

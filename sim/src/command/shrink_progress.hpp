@@ -2,7 +2,7 @@
 
 // Shows the progress of `shrink` on standard error, in the same way as `Progress`.
 
-#include "campaign/shrink/shrink.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 
 namespace piccolo::sim {
 

@@ -15,7 +15,7 @@
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
 #include "command/whole_file.hpp"
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 namespace {

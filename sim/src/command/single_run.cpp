@@ -14,8 +14,8 @@
 #include "command/program_digests.hpp"
 #include "command/repro_run.hpp"
 #include "command/stepper.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
-#include "trace/log/log_printer.hpp"
 
 namespace piccolo::sim {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "trace/log/log_printer.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 
 namespace piccolo::sim {
 

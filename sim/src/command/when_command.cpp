@@ -4,7 +4,6 @@
 
 #include <memory>
 
-#include "campaign/decision.hpp"
 #include "campaign/worker_process.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
@@ -16,8 +15,9 @@
 #include "command/single_run.hpp"
 #include "command/when_report.hpp"
 #include "piccolo/config/quantities.hpp"
+#include "piccolo/sim/detail/decision.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
-#include "trace/log/log_printer.hpp"
 
 namespace piccolo::sim {
 namespace {

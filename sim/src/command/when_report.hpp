@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "campaign/decision.hpp"
 #include "campaign/worker_messages.hpp"
 #include "command/report.hpp"
+#include "piccolo/sim/detail/decision.hpp"
 
 namespace piccolo::sim {
 

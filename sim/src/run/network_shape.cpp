@@ -1,4 +1,4 @@
-#include "run/network_shape.hpp"
+#include "piccolo/sim/detail/network_shape.hpp"
 
 #include <fmt/format.h>
 

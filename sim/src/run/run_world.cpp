@@ -27,7 +27,10 @@ class Run {
  private:
   bool inject_faults() {
     FaultPlan plan = sim_.plan(sim_.seed);
-    if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
+    if (sim_.is_logging()) {
+      sim_.watcher->started(sim_.scene());
+      sim_.watcher->planned(plan, sim_.scene());
+    }
     if (reseed_) plan_ = plan;
     sim_.schedules.emplace_back(world_, std::move(plan), sim_.scene(), &sim_);
     return run_until(TimePoint(*sim_.scenario.duration));

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "piccolo/core/assert.hpp"
-#include "run/network_shape.hpp"
+#include "piccolo/sim/detail/network_shape.hpp"
 #include "run/simulation_impl.hpp"
 
 namespace piccolo::sim {

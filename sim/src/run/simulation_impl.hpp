@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "faults/fault_schedule.hpp"
+#include "piccolo/sim/run_observer.hpp"
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "run/program_output.hpp"
-#include "run/run_observer.hpp"
 
 namespace piccolo::sim {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

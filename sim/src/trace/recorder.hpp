@@ -6,8 +6,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "trace/log/log_observer.hpp"
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/log_observer.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

@@ -1,4 +1,4 @@
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"

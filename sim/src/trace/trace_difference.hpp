@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

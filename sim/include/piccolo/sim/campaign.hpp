@@ -16,7 +16,7 @@
 
 namespace piccolo::sim {
 
-struct Recording;  // in trace/recording.hpp, which is not public
+struct Recording;  // in detail/recording.hpp
 
 struct SeedRange {
   std::uint64_t first = 1;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "campaign/shrink/shrink.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/fault_plan.hpp"
 #include "run/core_liveness.hpp"
 

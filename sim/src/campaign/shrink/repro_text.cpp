@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "campaign/shell_word.hpp"
-#include "campaign/shrink/shrink.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 
 namespace piccolo::sim {

@@ -1,4 +1,4 @@
-#include "campaign/shrink/shrink.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 
 #include <fmt/format.h>
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "campaign/shrink/shrink.hpp"
 #include "campaign/time_limit.hpp"
 #include "campaign/worker_pool.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
 
 namespace piccolo::sim {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "piccolo/sim/detail/recording.hpp"
 #include "trace/export/ip_bytes.hpp"
-#include "trace/recording.hpp"
 
 namespace piccolo::sim {
 

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
-#include "trace/export/export.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "trace/json_lines.hpp"
 
 namespace piccolo::sim {

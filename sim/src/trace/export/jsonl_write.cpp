@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "trace/export/export.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "trace/json_text.hpp"
 
 namespace piccolo::sim {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "trace/export/export.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "trace/export/packet_words.hpp"
 
 namespace piccolo::sim {

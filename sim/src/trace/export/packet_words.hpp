@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

@@ -6,8 +6,8 @@
 #include <unordered_set>
 
 #include "piccolo/core/random.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "trace/export/datagram_bytes.hpp"
-#include "trace/export/export.hpp"
 #include "trace/export/tcp_bytes.hpp"
 
 namespace piccolo::sim {

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "trace/export/export.hpp"
+#include "piccolo/sim/detail/export.hpp"
 #include "trace/export/packet_words.hpp"
 #include "trace/json_text.hpp"
 

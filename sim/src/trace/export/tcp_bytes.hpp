@@ -8,7 +8,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

@@ -1,4 +1,4 @@
-#include "trace/log/log_line.hpp"
+#include "piccolo/sim/detail/log_line.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "trace/log/log_observer.hpp"
+#include "piccolo/sim/detail/log_observer.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "trace/log/log_printer.hpp"
+#include "piccolo/sim/detail/log_printer.hpp"
 
 #include <fmt/format.h>
 
@@ -108,7 +108,8 @@ std::string tcp_text(const PacketView& packet) {
   return text;
 }
 
-// "SYN 10.0.0.1:40000 > 10.0.0.2:19919", "datagram ...", "port unreachable ...".
+}  // namespace
+
 std::string packet_text(const PacketView& packet) {
   switch (packet.protocol) {
     case PacketProtocol::tcp:
@@ -122,8 +123,6 @@ std::string packet_text(const PacketView& packet) {
   }
   return {};
 }
-
-}  // namespace
 
 LogPrinter::LogPrinter(Sink sink, LogOptions options)
     : LogObserver(options.level), sink_(std::move(sink)), options_(std::move(options)) {}

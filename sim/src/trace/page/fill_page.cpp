@@ -2,9 +2,9 @@
 
 #include <stdexcept>
 
+#include "piccolo/sim/detail/report_page.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "trace/json_text.hpp"
-#include "trace/page/report_page.hpp"
 
 namespace piccolo::sim {
 

@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <unordered_set>
 
+#include "piccolo/sim/detail/report_page.hpp"
 #include "trace/page/fill_page.hpp"
 #include "trace/page/page_files.hpp"
-#include "trace/page/report_page.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "run/run_observer.hpp"
-#include "trace/log/log_line.hpp"
+#include "piccolo/sim/detail/log_line.hpp"
+#include "piccolo/sim/run_observer.hpp"
 
 namespace piccolo::sim {
 

@@ -16,7 +16,7 @@
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/world_description.hpp"
-#include "trace/log/log_line.hpp"
+#include "piccolo/sim/detail/log_line.hpp"
 
 namespace piccolo::sim {
 

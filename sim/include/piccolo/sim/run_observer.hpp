@@ -7,7 +7,7 @@
 
 #include "piccolo/net_sim/observer.hpp"
 #include "piccolo/net_sim/world.hpp"
-#include "piccolo/sim/fault.hpp"
+#include "piccolo/sim/fault_plan.hpp"
 
 namespace piccolo {
 
@@ -23,11 +23,17 @@ class RunObserver : public Observer {
   virtual void follow(World& /*world*/) {}
   // Called before the first fault, after all processes were started.
   virtual void started(const FaultScene& /*scene*/) {}
+  // Called after `started`, with the faults of the run.
+  virtual void planned(const FaultPlan& /*plan*/, const FaultScene& /*scene*/) {}
   // Text about the whole run.
   virtual void note(std::string_view /*text*/) {}
-  // `until`: now, if the fault is over at once.
-  virtual void fault_began(const Fault&, const FaultScene&, TimePoint /*until*/) {}
-  virtual void fault_ended(const Fault&, const FaultScene&) {}
+  // `until`: now, if the fault is over at once. By default, both are passed to `note`.
+  virtual void fault_began(const Fault& fault, const FaultScene& scene, TimePoint /*until*/) {
+    note("fault: " + describe(fault, scene));
+  }
+  virtual void fault_ended(const Fault& fault, const FaultScene& scene) {
+    note("fault: over: " + describe(fault, scene));
+  }
 };
 
 // The line of the log that reports the failure.

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "piccolo/net_sim/packet_tap.hpp"
-#include "trace/log/log_observer.hpp"
+#include "piccolo/sim/detail/log_observer.hpp"
 
 namespace piccolo::sim {
 
@@ -67,5 +67,8 @@ class LogPrinter : public LogObserver, public PacketTap {
   LogOptions options_;
   TraceSink* trace_sink_ = nullptr;
 };
+
+// "SYN 10.0.0.1:40000 > 10.0.0.2:19919", "datagram ...", "port unreachable ...".
+std::string packet_text(const PacketView& packet);
 
 }  // namespace piccolo::sim
