@@ -1,8 +1,9 @@
-find_package(CLI11 REQUIRED)
-find_package(nlohmann_json REQUIRED)
-
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*.cpp)
 add_executable(piccolo ${sources})
+add_executable(piccolo::piccolo ALIAS piccolo)
+if(NOT PROJECT_IS_TOP_LEVEL)
+  set_target_properties(piccolo PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
 target_include_directories(piccolo PRIVATE src)
 target_compile_definitions(piccolo PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 target_link_libraries(piccolo PRIVATE

@@ -1,11 +1,7 @@
-find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers)
-find_package(spdlog REQUIRED)
-find_package(fmt REQUIRED)
-find_package(Threads REQUIRED)
-
 # Asio. It consists of headers, so all parts of a program must compile it with the same settings.
 add_library(piccolo_asio INTERFACE)
 target_link_libraries(piccolo_asio INTERFACE Boost::headers Threads::Threads)
+find_package(Boost CONFIG QUIET)  # for its version
 if(Boost_VERSION VERSION_GREATER_EQUAL 1.84)
   message(WARNING "watch.hpp uses internals of Boost.Asio, and fits those of Boost 1.81 to 1.83. This is "
     "Boost ${Boost_VERSION}: run the tests (ctest -L real).")

@@ -1,6 +1,2 @@
 piccolo_component(node DEPENDS piccolo::core PRIVATE_DEPENDS piccolo::config)
 piccolo_in_pieces(piccolo_node 64)
-
-add_subdirectory(raft)
-add_subdirectory(store)
-add_subdirectory(world)

@@ -7,25 +7,12 @@ list(TRANSFORM defines REPLACE "^#define __NR_([a-z0-9_]+) ([0-9]+)$" "{\\2, \"\
 list(JOIN defines "" names)
 configure_file(cmake/call_names.cpp.in call_names.cpp @ONLY)
 
-# elfutils: reads executables, their debug information and stacks.
-find_library(PICCOLO_LIBDW dw REQUIRED)
-find_library(PICCOLO_LIBELF elf REQUIRED)
-mark_as_advanced(PICCOLO_LIBDW PICCOLO_LIBELF)
-# Decodes instructions.
-find_package(zydis 4 REQUIRED)
-
+# libdw reads executables, their debug information and stacks. Zydis decodes instructions.
 piccolo_component(posix
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/call_names.cpp
   DEPENDS piccolo::net_sim
-  PRIVATE_DEPENDS ${PICCOLO_LIBDW} ${PICCOLO_LIBELF} Zydis::Zydis)
+  PRIVATE_DEPENDS piccolo_libdw Zydis::Zydis)
 piccolo_in_pieces(piccolo_posix 14)
 # Their functions have the names of system calls, so several files have the same ones.
 file(GLOB apart src/calls/*.cpp)
 set_source_files_properties(${apart} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-
-if(PROJECT_IS_TOP_LEVEL)
-  file(GLOB tool CONFIGURE_DEPENDS tool/*.cpp)
-  add_executable(piccolo-run ${tool})
-  target_compile_definitions(piccolo-run PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
-  target_link_libraries(piccolo-run PRIVATE piccolo_options piccolo::config piccolo::posix piccolo::sim)
-endif()

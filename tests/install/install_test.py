@@ -76,7 +76,7 @@ class Install(unittest.TestCase):
         for command in theirs:
             self.assertIn(" -O2 ", command)
             self.assertNotIn("-Werror", command)
-            self.assertRegex(command, r" -o \S*piccolo_(core|config|net_real|net_sim|posix|sim)\.dir/")
+            self.assertRegex(command, r" -o \S*/piccolo[a-z_-]*\.dir/")
 
 
 if __name__ == "__main__":

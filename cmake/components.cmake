@@ -1,0 +1,77 @@
+# Chooses the components that can be built on this machine, and has the functions that define them.
+include(${CMAKE_CURRENT_LIST_DIR}/dependencies.cmake)
+
+# In the order of their dependencies.
+set(piccolo_libraries core config net_real net_sim sim posix node raft store node_world)
+set(piccolo_programs piccolo-run piccolo)
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  list(REMOVE_ITEM piccolo_libraries posix)
+  list(REMOVE_ITEM piccolo_programs piccolo-run)
+endif()
+
+set(piccolo_find_scope GLOBAL)  # a project that adds this directory sees the targets too
+set(left_out)
+set(missing_packages)
+foreach(name IN LISTS piccolo_libraries piccolo_programs)
+  piccolo_find_dependencies(${name} links compiles)
+  if(piccolo_${name}_missing)
+    list(APPEND left_out ${name})
+    list(APPEND missing_packages ${piccolo_${name}_missing})
+    piccolo_add_placeholder(${name})
+  endif()
+endforeach()
+if(left_out)
+  list(REMOVE_ITEM piccolo_libraries ${left_out})
+  list(REMOVE_ITEM piccolo_programs ${left_out})
+  list(JOIN left_out ", " left_out)
+  if("core" IN_LIST piccolo_libraries AND NOT (PICCOLO_BUILD_TESTS OR PICCOLO_BUILD_EXAMPLES OR PICCOLO_BUILD_BENCH))
+    piccolo_explain_missing(explanation "Piccolo leaves out ${left_out}. Building them" ${missing_packages})
+    if(PROJECT_IS_TOP_LEVEL)
+      message(WARNING "${explanation}")
+    else()
+      message(STATUS "${explanation}")
+    endif()
+  else()
+    piccolo_explain_missing(explanation "Piccolo" ${missing_packages})
+    message(FATAL_ERROR "${explanation}")
+  endif()
+endif()
+
+# Adds the directory of a library or program, unless that is left out.
+function(piccolo_add_directory directory component)
+  if(component IN_LIST piccolo_libraries OR component IN_LIST piccolo_programs)
+    add_subdirectory(${directory})
+  endif()
+endfunction()
+
+# piccolo_component(name [SOURCES generated-file...] [DEPENDS public-target...] [PRIVATE_DEPENDS target...]
+#                        [BUILD_DEPENDS target...])
+# makes the static library piccolo::name of this directory: public headers in include/, all else in src/.
+# BUILD_DEPENDS only have headers, which only src/ includes: who uses the installed library does not need them.
+function(piccolo_component name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS;PRIVATE_DEPENDS;BUILD_DEPENDS")
+  if(arg_UNPARSED_ARGUMENTS)
+    message(FATAL_ERROR "piccolo_component(${name}): unknown argument ${arg_UNPARSED_ARGUMENTS}; use SOURCES, DEPENDS, PRIVATE_DEPENDS and BUILD_DEPENDS")
+  endif()
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*.cpp)
+  add_library(piccolo_${name} STATIC ${sources} ${arg_SOURCES})
+  add_library(piccolo::${name} ALIAS piccolo_${name})
+  if(NOT PROJECT_IS_TOP_LEVEL)  # built when something links it
+    set_target_properties(piccolo_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+  target_compile_features(piccolo_${name} PUBLIC cxx_std_23)
+  target_include_directories(piccolo_${name} PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> PRIVATE src)
+  list(TRANSFORM arg_BUILD_DEPENDS REPLACE "(.+)" "$<BUILD_INTERFACE:\\1>")
+  target_link_libraries(piccolo_${name} PUBLIC ${arg_DEPENDS}
+    PRIVATE $<BUILD_INTERFACE:piccolo_options> ${arg_PRIVATE_DEPENDS} ${arg_BUILD_DEPENDS})
+endfunction()
+
+# piccolo_in_pieces(target of): compiles a target as a few large sources of so many files each: in half the
+# time, and calls between the files can be inlined.
+function(piccolo_in_pieces target of)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${PICCOLO_UNITY} UNITY_BUILD_BATCH_SIZE ${of}
+    UNITY_BUILD_CODE_BEFORE_INCLUDE "// NOLINTNEXTLINE(bugprone-suspicious-include)")
+  # What is in a source's own namespace, g++ takes for something that other sources might see.
+  target_compile_options(${target} PRIVATE
+    $<$<AND:$<BOOL:${PICCOLO_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
+endfunction()

@@ -1,0 +1,5 @@
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+add_executable(piccolo-run ${sources})
+add_executable(piccolo::piccolo-run ALIAS piccolo-run)
+target_compile_definitions(piccolo-run PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
+target_link_libraries(piccolo-run PRIVATE piccolo_options piccolo::config piccolo::posix piccolo::sim)
