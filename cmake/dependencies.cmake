@@ -19,6 +19,8 @@ set(piccolo_posix_links libdw zydis)
 set(piccolo_node_uses config)
 set(piccolo_store_uses node raft)
 set(piccolo_node_world_uses store sim)
+set(piccolo_compat_uses net_sim)
+set(piccolo_compat_sim_uses compat node_world)
 set(piccolo_piccolo-run_uses sim posix)
 set(piccolo_piccolo_uses net_real node_world)
 

@@ -29,7 +29,8 @@ list(JOIN public_components ", " public_components)
 configure_file(cmake/piccolo-config.cmake.in piccolo-config.cmake @ONLY)
 # A program written against a release works with all later ones.
 write_basic_package_version_file(piccolo-config-version.cmake COMPATIBILITY AnyNewerVersion)
-install(FILES cmake/dependencies.cmake ${PROJECT_BINARY_DIR}/piccolo-config.cmake ${PROJECT_BINARY_DIR}/piccolo-config-version.cmake
+install(FILES cmake/dependencies.cmake compat/attach.cmake
+  ${PROJECT_BINARY_DIR}/piccolo-config.cmake ${PROJECT_BINARY_DIR}/piccolo-config-version.cmake
   DESTINATION ${package} COMPONENT development)
 file(GLOB checks CONFIGURE_DEPENDS lint/*.cmake lint/*.py)
 install(FILES ${checks} DESTINATION ${package}/lint COMPONENT development)

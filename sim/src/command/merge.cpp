@@ -9,6 +9,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <utility>
 
 #include "campaign/shell_word.hpp"
 #include "command/report_json.hpp"
@@ -23,6 +24,23 @@ using Json = nlohmann::ordered_json;
 
 [[noreturn]] void refuse(const std::string& path, std::size_t line, std::string_view why) {
   throw UsageError(one_line(fmt::format("{}:{}: {}", path, line, why)));
+}
+
+// Records of format 1, as format 2 has them. It had no faults of disks, so its `all` has none.
+Json upgraded_head(Json head) {
+  if (auto kinds = FaultSet::parse(head.at("kinds_of_faults").get<std::string>())) {
+    for (auto kind = std::size_t{std::to_underlying(FaultKind::slow_disk)}; kind < fault_kinds;
+         ++kind)
+      kinds->remove(static_cast<FaultKind>(kind));
+    head["kinds_of_faults"] = kinds->to_string();
+  }
+  head["demanded_faults"] = "none";
+  return head;
+}
+
+Json upgraded_summary(Json summary) {
+  summary["warnings"] = Json::array();
+  return summary;
 }
 
 // Reads the log of one shard, line by line.
@@ -51,11 +69,12 @@ class ShardLog {
           path_, lines_.line(),
           "the file does not begin with a `campaign` record; use a file written by `sim --jsonl`");
     }
-    if (read([&json] { return json.at("format").get<int>(); }) != 2) {
+    format_ = read([&json] { return json.at("format").get<int>(); });
+    if (format_ != 1 && format_ != 2) {
       refuse(path_, lines_.line(),
              "unsupported format version; merge with the program that wrote the file");
     }
-    head_ = read([&json] { return head_in(json); });
+    head_ = read([&] { return head_in(format_ == 1 ? upgraded_head(json) : json); });
     if (!are_shell_words(head_.flags)) {
       refuse(path_, lines_.line(), "`flags` are not valid options; run the shard again");
     }
@@ -111,7 +130,7 @@ class ShardLog {
 
   void read_summary(const Json& json) {
     read([&] {
-      summary_.totals = totals_in(json);
+      summary_.totals = totals_in(format_ == 1 ? upgraded_summary(json) : json);
       for (RunWarning& each : summary_.totals.warnings) each.text = one_line(each.text);
       json.at("seeds_planned").get_to(summary_.planned);
       json.at("failed").get_to(summary_.failed);
@@ -137,6 +156,7 @@ class ShardLog {
   std::string path_;
   std::unique_ptr<std::ifstream> file_;  // `lines_` refers to it, and logs are moved
   JsonLines lines_;
+  int format_ = 0;
   CampaignHead head_;
   std::optional<RunResult> failure_;
   CampaignResult summary_;

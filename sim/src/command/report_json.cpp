@@ -14,8 +14,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::array end_names{"all_seeds", "failures_max", "time_budget", "interrupted",
-                               "wrong_setup"};
+constexpr std::array end_names{"all_seeds",   "failures_max", "time_budget",
+                               "interrupted", "wrong_setup",  "hang"};
 
 Json counts_by_name(const std::vector<NamedCount>& counts) {
   Json object = Json::object();
@@ -238,6 +238,7 @@ std::string json_report(const Report& report) {
   json["wall_ns"] = result.wall_time.count();
   json.update(json_of_totals(result.totals));
   json["without_effect"] = json_of_idle_faults(report.head, result.totals);
+  json["never_bit"] = json.value("without_effect", Json());  // deprecated
   json["never_seen"] = never_seen(result.totals);
   json["not_tested"] = json_of_not_tested(report);
   Json failures = Json::array();
@@ -254,6 +255,7 @@ std::string json_of_run(const CampaignHead& head, const RunResult& run) {
   json["failed"] = run.violation ? 1 : 0;
   json.update(json_of_totals(run.totals));
   json["without_effect"] = json_of_idle_faults(head, run.totals);
+  json["never_bit"] = json.value("without_effect", Json());  // deprecated
   json["not_tested"] = json_of_not_tested(report_of(head, run));
   json["violation"] = run.violation ? json_of_failure(head, run) : Json();
   json["trace_hash"] = hex(run.trace_hash);

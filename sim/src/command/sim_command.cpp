@@ -185,6 +185,10 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
   command.add_flag("--strict", flags.strict,
                    "Fail with exit code 6 if a kind of fault had no effect or a `sometimes` "
                    "condition was never seen");
+  const auto warn = [] {
+    fmt::print(stderr, "warning: --isolate is deprecated: worker processes are the default\n");
+  };
+  command.add_flag_callback("--isolate", warn)->group("");  // not in the help
 }
 
 }  // namespace

@@ -34,8 +34,9 @@ std::string why_not_all(const CampaignResult& result) {
     case CampaignEnd::wrong_setup:
       return fmt::format("stopped {}: a program fails even without faults; fix its set-up first\n",
                          of);
+    default:  // `hang`, from a log of format 1
+      return fmt::format("stopped {}: a run hung\n", of);
   }
-  return {};
 }
 
 bool is_of_determinism(const FailureGroup& group) {

@@ -30,7 +30,8 @@ Json json_of(const DecisionStep& step, const std::vector<PrintedLine>& log) {
           {"to_ns", json_of(step.after.at)},
           {"share_before_ppm", step.before.share_ppm()},
           {"share_after_ppm", step.after.share_ppm()},
-          {"log", lines}};
+          {"log", lines},
+          {"story", lines}};  // deprecated
 }
 
 }  // namespace

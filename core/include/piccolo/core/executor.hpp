@@ -88,6 +88,10 @@ class Executor {
   // parents.
   std::string task_tree() const;
 
+#if __has_include("piccolo/compat/executor.inc")
+#include "piccolo/compat/executor.inc"
+#endif
+
  private:
   friend class Fiber;
   friend struct PromiseBase;
@@ -197,3 +201,7 @@ inline std::coroutine_handle<> PromiseBase::finished() noexcept {
 }
 
 }  // namespace piccolo
+
+#if __has_include("piccolo/compat/executor.hpp")
+#include "piccolo/compat/executor.hpp"
+#endif

@@ -70,6 +70,10 @@ class Fiber : public HeapHook {
   static void* operator new(std::size_t bytes);
   static void operator delete(void* memory, std::size_t bytes) noexcept;
 
+#if __has_include("piccolo/compat/fiber.inc")
+#include "piccolo/compat/fiber.inc"
+#endif
+
  private:
   friend class Executor;
   friend class Operation;

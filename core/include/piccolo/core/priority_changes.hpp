@@ -40,6 +40,10 @@ class PriorityChanges {
   // independent of the moments: of two lowered fibers, either one may run later.
   std::optional<std::uint64_t> take_due_change() noexcept;
 
+#if __has_include("piccolo/compat/priority_changes.inc")
+#include "piccolo/compat/priority_changes.inc"
+#endif
+
  private:
   struct Change {
     std::uint64_t decision;

@@ -42,6 +42,10 @@ class Probes {
     if (backend_ != nullptr) backend_->reached(name);
   }
 
+#if __has_include("piccolo/compat/probes.inc")
+#include "piccolo/compat/probes.inc"
+#endif
+
  private:
   ProbeBackend* backend_ = nullptr;
 };

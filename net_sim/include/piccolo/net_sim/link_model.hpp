@@ -124,6 +124,10 @@ class LinkModel {
   // Puts a packet into the queue, even if that is full. Returns the time when it leaves the queue.
   TimePoint depart(TimePoint now, std::uint32_t bytes) noexcept;
 
+#if __has_include("piccolo/compat/link_model.inc")
+#include "piccolo/compat/link_model.inc"
+#endif
+
  private:
   std::uint64_t rate() const noexcept;  // bytes per second; 0: unlimited
   bool queue_has_room(TimePoint now, std::uint32_t bytes) const noexcept;

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -165,6 +166,10 @@ class World {
   // The current state of a host as text: power, faults, processes with their tasks, streams.
   std::string tell_host(HostId host) const;
   std::uint64_t seed() const noexcept;  // the current one, see `reseed`
+
+#if __has_include("piccolo/compat/world.inc")
+#include "piccolo/compat/world.inc"
+#endif
 
  private:
   std::shared_ptr<WorldImpl> impl_;  // the only owner; handles of faults have weak pointers

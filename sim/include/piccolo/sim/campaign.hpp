@@ -50,6 +50,7 @@ enum class CampaignEnd : std::uint8_t {
   time_budget,
   interrupted,
   wrong_setup,  // the last seed fails a `Simulation::precondition` even without faults
+  hang [[deprecated("a run that hangs violates `hang`, and the campaign continues")]],
 };
 
 struct CampaignProgress {
@@ -70,6 +71,23 @@ struct CampaignResult {
 
   // Adds the result of a run. Add runs in the order of their seeds.
   void add(const RunResult& run);
+
+#if __has_include("piccolo/compat/campaign_result.inc")
+#include "piccolo/compat/campaign_result.inc"
+#endif
+};
+
+// The type of `CampaignOptions::isolate`. A deprecated field would cause a warning in every copy.
+class DeprecatedIsolate {
+ public:
+  DeprecatedIsolate() noexcept = default;
+  // NOLINTBEGIN(google-explicit-constructor): stands for a bool
+  [[deprecated("use fork")]] DeprecatedIsolate(bool value) noexcept : value_(value) {}
+  [[deprecated("use fork")]] operator bool() const noexcept { return value_; }
+  // NOLINTEND(google-explicit-constructor)
+
+ private:
+  bool value_ = false;
 };
 
 struct CampaignOptions {
@@ -91,6 +109,7 @@ struct CampaignOptions {
   // violates `deterministic`. The seed alone decides whether it is checked. Unless this is 0, the
   // first ten seeds of the range are always checked.
   std::uint32_t check_ppm = 0;
+  DeprecatedIsolate isolate = {};  // has no effect
   // Runs a seed in a new process, where memory addresses differ, and returns its recording, or
   // nothing if that process cannot run. The first two seeds, and one in 64 of the other checked
   // ones, are compared with it. Called in workers. May be empty.

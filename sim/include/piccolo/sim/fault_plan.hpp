@@ -43,3 +43,7 @@ bool contradict(const Fault& earlier, const Fault& later, const FaultScene& scen
 std::string contradiction(const Fault& earlier, const Fault& later, const FaultScene& scene);
 
 }  // namespace piccolo
+
+#if __has_include("piccolo/compat/fault_plan.hpp")
+#include "piccolo/compat/fault_plan.hpp"
+#endif

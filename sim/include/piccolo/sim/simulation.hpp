@@ -149,6 +149,10 @@ class Simulation {
   class Impl;
   explicit Simulation(Impl& impl) noexcept : impl_(impl) {}  // for `run_world` only
 
+#if __has_include("piccolo/compat/simulation.inc")
+#include "piccolo/compat/simulation.inc"
+#endif
+
  private:
   void keep_object(std::shared_ptr<void> object);
 

@@ -23,3 +23,7 @@ class UsageError : public std::runtime_error {
 };
 
 }  // namespace piccolo::sim
+
+#if __has_include("piccolo/compat/usage.hpp")
+#include "piccolo/compat/usage.hpp"
+#endif

@@ -81,6 +81,10 @@ class ClusterInvariants final : public Observer {
   void stream_failed(const StreamEnd& end, const std::error_code& code) override;
   void closed(const StreamEnd& end) override;
 
+#if __has_include("piccolo/compat/cluster_invariants.inc")
+#include "piccolo/compat/cluster_invariants.inc"
+#endif
+
  private:
   struct Watched {
     ProcessId client = 0;

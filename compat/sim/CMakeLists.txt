@@ -1,0 +1,2 @@
+piccolo_component(compat_sim DEPENDS piccolo::compat piccolo::node_world)
+target_include_directories(piccolo_compat_sim PRIVATE ${PROJECT_SOURCE_DIR}/sim/src)
