@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <utility>
 
 #include "piccolo/compat/deprecated_header.hpp"
@@ -23,23 +22,24 @@ class [[deprecated("use the command `replay`")]] Narration {
 
   const LogOptions& options() const noexcept { return options_; }
   bool is_told(const World& world, const LogLine& line) const {
-    return printer(world).selects(line);
+    return Printer(*this, world).selects(line);
   }
-  void tell(const World& world, const LogLine& line) const { printer(world).line(line); }
-  void tell(const World& world, const PacketView& packet) const { printer(world).packet(packet); }
+  void tell(const World& world, const LogLine& line) const { Printer(*this, world).line(line); }
+  void tell(const World& world, const PacketView& packet) const {
+    Printer(*this, world).packet(packet);
+  }
 
  private:
   struct Printer final : LogPrinter {
+    Printer(const Narration& narration, const World& world)
+        : LogPrinter([&narration](std::string_view text) { narration.sink_(text); },
+                     narration.options_) {
+      // Not the override, which would tap the world. This one only keeps it, to read its names.
+      LogObserver::follow(const_cast<World&>(world));  // NOLINT(bugprone-parent-virtual-call)
+    }
     using LogPrinter::line;
-    using LogPrinter::LogPrinter;
     using LogPrinter::selects;
   };
-
-  Printer printer(const World& world) const {
-    Printer result(std::cref(sink_), options_);
-    result.LogObserver::follow(const_cast<World&>(world));  // it only reads names
-    return result;
-  }
 
   Sink sink_;
   LogOptions options_;
