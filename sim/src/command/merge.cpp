@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <fstream>
+#include <iomanip>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <sstream>
 #include <utility>
 
 #include "campaign/shell_word.hpp"
@@ -35,6 +37,10 @@ Json upgraded_head(Json head) {
     head["kinds_of_faults"] = kinds->to_string();
   }
   head["demanded_faults"] = "none";
+  std::istringstream flags(head.at("flags").get<std::string>());  // with double quotes
+  std::vector<std::string> words;
+  for (std::string word; flags >> std::quoted(word, '"', '\0');) words.push_back(shell_word(word));
+  head["flags"] = fmt::format("{}", fmt::join(words, " "));
   return head;
 }
 
@@ -168,11 +174,21 @@ std::string identity(const CampaignHead& head) {
                      head.seeds.first, head.seeds.last, head.shard.count);
 }
 
+// `--world` is only among the flags of a program with several worlds, which can change with its
+// version.
+bool is_same_campaign(CampaignHead one, CampaignHead other) {
+  for (CampaignHead* const head : {&one, &other}) {
+    const std::string flag = fmt::format("--world {} ", shell_word(head->world));
+    if (head->flags.starts_with(flag)) head->flags.erase(0, flag.size());
+  }
+  return identity(one) == identity(other);
+}
+
 void check_completeness(const std::vector<ShardLog>& logs) {
   const CampaignHead& first = logs.front().head();
   std::map<std::uint32_t, const std::string*> seen;
   for (const ShardLog& log : logs) {
-    if (identity(log.head()) != identity(first)) {
+    if (!is_same_campaign(log.head(), first)) {
       throw UsageError(
           one_line(fmt::format("{} and {} are from different campaigns ({}; {})", log.path(),
                                logs.front().path(), identity(log.head()), identity(first))));
