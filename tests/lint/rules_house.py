@@ -7,6 +7,7 @@ from pathlib import Path
 
 RULES = {
     "arrow": "this folder must not include that one: docs/architecture.md has the order",
+    "deprecated-header": "a header of an earlier release: include its replacement (docs/upgrading.md)",
     "boost": "Boost only in net_real/src and in an asio_interop header: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in cli and sim/src/command: let the command line fill an options struct",
@@ -37,12 +38,14 @@ _ROOMS = {
 # The folders of sim/src: each may include itself and those before it.
 _SIM_FOLDERS = ("faults", "run", "check", "trace", "campaign", "command")
 _ROOT = Path(__file__).resolve().parent.parent.parent
-_DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/")
+_DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "compat/")
 # (files, rules, reason why this is safe)
 _ALLOWED = [
     ("node/*", {"det-float"}, "the node does not use it for decisions"),
     ("core/*", {"det-float"}, "the runtime does not use it for decisions"),
     ("sim/include/piccolo/sim/campaign.hpp", {"det-thread"}, "a flag that ends the campaign early"),
+    ("sim/include/piccolo/sim/detail/decision.hpp", {"det-thread"}, "a flag that ends the search early"),
+    ("sim/include/piccolo/sim/detail/shrink.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/src/campaign/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "runs complete simulations in parallel and measures them from outside"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static"}, "the command line, which is outside of the runs"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
@@ -83,7 +86,7 @@ def check_text(path, text):
 
 
 def check_cxx(source):
-    findings = _includes(source) + _functions(source, 0, len(source.tokens))
+    findings = _includes(source) + _deprecated_includes(source) + _functions(source, 0, len(source.tokens))
     findings += [(token.line, "simulated") for token in source.tokens if token.text == "is_simulated"]
     findings += [(source.code.count("\n", 0, found.start()) + 1, "log-words") for found in _LOG_WORDS.finditer(source.code)]
     is_header = source.path.endswith((".hpp", ".h"))
@@ -142,6 +145,19 @@ def _includes(source):
         elif target.startswith("CLI/") and not source.path.startswith(("cli/", "sim/src/command/")):
             findings.append((line, "cli11"))
     return findings
+
+
+def _deprecated_includes(source):
+    """Public headers include their deprecated members from piccolo/compat. All else in compat is for old programs."""
+    if source.path.startswith(("compat/", "tests/compat/")):
+        return []
+    return [
+        (line, "deprecated-header")
+        for line, target in includes(source)
+        if target.startswith("piccolo/")
+        and any((_ROOT / directory / target).is_file() for directory in ("compat/include", "compat/sim/include"))
+        and not (target.startswith("piccolo/compat/") and "/include/" in source.path)
+    ]
 
 
 def _functions(source, here, end):
