@@ -107,7 +107,7 @@ macro(piccolo_test_of_cases target name cases)
 endmacro()
 
 set(folders harness netns unit config node raft store store_files store_links store_world net_sim conformance storage sim formats
-  scenario campaign determinism guards real e2e cli page lint install compilers bench)
+  scenario campaign determinism guards real e2e cli page lint install compilers bench compat)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
 endif()

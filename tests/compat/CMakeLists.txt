@@ -1,0 +1,50 @@
+# The promises of docs/upgrading.md. Each directory that is named after a commit has programs, command lines and files of it.
+
+function(compat_test name script)
+  add_test(NAME "compat:${name}" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
+  set_tests_properties("compat:${name}" PROPERTIES LABELS compat TIMEOUT ${default_timeout})
+endfunction()
+
+function(compat_program target source)
+  add_executable(${target} ${source})
+  target_link_libraries(${target} PRIVATE piccolo_options ${ARGN})
+  target_compile_options(${target} PRIVATE -O0 -Wno-deprecated-declarations)
+endfunction()
+
+# compat_release(commit program...) builds COMMIT/PROGRAM.cpp, and tests the command lines and samples of the commit.
+function(compat_release commit)
+  file(STRINGS ${commit}/headers.txt headers)
+  list(TRANSFORM headers REPLACE "(.+)" "#include \"\\1\"\n")
+  string(JOIN "" includes ${headers})
+  file(CONFIGURE OUTPUT ${commit}/all_headers.hpp CONTENT "${includes}")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${commit}/headers.txt)
+  set(programs piccolo=$<TARGET_FILE:piccolo>)
+  if(TARGET piccolo-run)
+    list(APPEND programs piccolo-run=$<TARGET_FILE:piccolo-run>)
+  endif()
+  foreach(name IN LISTS ARGN)
+    compat_program(compat_${commit}_${name} ${commit}/${name}.cpp ${libraries})
+    target_include_directories(compat_${commit}_${name} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${commit})
+    list(APPEND programs ${name}=$<TARGET_FILE:compat_${commit}_${name}>)
+  endforeach()
+  compat_test("programs, command lines and files of ${commit}" release_test.py ${commit} ${programs})
+endfunction()
+
+compat_test("each format has a sample" formats_test.py)
+if(PICCOLO_SANITIZE)
+  return()
+endif()
+
+compat_program(compat_world_faults world_faults.cpp piccolo::compat)
+piccolo_command_test("compat:fault functions of World" COMMAND compat_world_faults EXIT_CODE 0 OUTPUT "checks passed, 0 failed")
+
+set(libraries piccolo::compat_sim piccolo::config piccolo::net_real)
+compat_release(61efcb3 world)
+if(TARGET piccolo_posix)
+  set(libraries piccolo::sim piccolo::posix piccolo::config piccolo::net_real)
+  compat_release(b283275 embed files node world)
+endif()
+
+compat_test("data directories and backups" store_test.py $<TARGET_FILE:piccolo>)
+compat_test("a project links the same targets" project_test.py ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR}
+  -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} "-DCMAKE_PREFIX_PATH=${CMAKE_PREFIX_PATH}")

@@ -1,0 +1,107 @@
+"""write_store.py COMMIT PICCOLO: writes COMMIT/samples/store.tar.gz with the `piccolo` of that commit.
+
+The archive has the data directories n1, n2 and n3, `backup`, and their content in expected.json. Each directory has a snapshot
+and later entries: of several terms, with all kinds of writes and with changes of the members. n3 got its snapshot from a
+leader. n2 ends with SIGKILL."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+from store import ErrorReply, Store, Word, address, ask, digest, encode, temporary_store
+
+
+def pattern(size: int, text: bytes) -> bytes:
+    return (text * (size // len(text) + 1))[:size]
+
+
+class Data:
+    """Writes to the store, and knows what it must contain."""
+
+    def __init__(self) -> None:
+        self.values: dict[bytes, bytes] = {}
+
+    def do(self, *words: Word, **changes: bytes) -> None:
+        reply = ask(1, *words)
+        assert not isinstance(reply, ErrorReply), reply
+        self.values.update({key.encode(): value for key, value in changes.items()})
+
+    def put(self, key: bytes, value: bytes) -> None:
+        self.do("SET", key, value)
+        self.values[key] = value
+
+    def put_all_kinds(self, prefix: bytes) -> None:
+        for key, value in [(b"small", b"green"), (b"empty", b""), (b"\0\xff\r\n", bytes(range(256))),
+                           (b"resp", encode("DEL", "a")), (pattern(200, b"long key "), "gr\u00fcn".encode())]:
+            self.put(prefix + key, value)
+        for size in (63, 64, 127, 128, 16383, 16384, 65537):  # around the sizes at which a length takes another byte
+            self.put(prefix + b"size%d" % size, pattern(size, b"%d." % size))
+
+    def described(self) -> dict[str, str]:
+        return {key.hex(): digest(value) for key, value in self.values.items()}
+
+
+def write_until_compacted(store: Store, data: Data) -> None:
+    data.put(b"", b"the empty key")
+    data.put_all_kinds(b"early:")
+    many = {b"key:%02d" % number: b"%d" % (number * number) for number in range(20)}
+    data.do("MSET", *[word for pair in many.items() for word in pair])
+    data.values.update(many)
+
+    def is_compacted() -> bool:
+        data.put(b"large", pattern(300_000, b"large "))
+        return not any((store.root / f"n{member}/log/0000000001").exists() for member in store.nodes)
+    store.wait_until("the first segment of the log was removed", is_compacted)
+
+
+def write_all_commands(store: Store, data: Data) -> None:
+    data.put_all_kinds(b"late:")
+    data.put(b"early:small", b"overwritten")
+    data.do("set", "nx", "first", "nx", nx=b"first")
+    data.do("SET", "nx", "second", "NX", "GET")
+    data.do("SET", "absent", "x", "XX")
+    data.do("MSET", "xx", "a", "text", "b", "xx", "c", xx=b"c", text=b"b")
+    data.do("SET", "xx", "d", "XX", "GET", xx=b"d")
+    store.administer(1, "member", "lead", address(1))
+    for command in ("INCR n", "INCRBY n 100", "DECR n", "DECRBY n 142"):
+        data.do(*command.split(), n=b"-42")
+    data.do("INCRBY", "most", 2**63 - 1, most=b"%d" % (2**63 - 1))
+    for key in ("most", "text"):  # these fail, but are in the log
+        assert isinstance(ask(1, "INCR", key), ErrorReply)
+    data.do("DEL", "key:07", "key:08", "absent")
+    del data.values[b"key:07"], data.values[b"key:08"]
+
+
+def main(commit: str, piccolo: str) -> None:
+    data = Data()
+    with temporary_store(piccolo) as store:
+        for member in (0, 1, 2):
+            store.start(member, [0, 1, 2])
+        store.wait_until_settled()
+        data.do("SET", "flushed", 1)
+        data.do("FLUSHALL")
+        write_until_compacted(store, data)
+        store.administer(1, "backup", "-o", "backup")
+        in_backup = data.described()
+        store.start(3, [0, 1, 2, 3])
+        store.administer(1, "member", "add", address(3))
+        store.administer(1, "member", "lead", address(2))
+        store.administer(1, "member", "remove", address(0))
+        store.stop(0, kill=False)
+        write_all_commands(store, data)
+        store.wait_until_settled()
+        for member in (2, 3, 1):
+            store.stop(member, kill=member == 2)
+        assert "Sending a snapshot" in store.logs()
+        assert all(any((store.root / f"n{member}/snapshots").iterdir()) for member in (1, 2, 3))
+        expected = {"members": [1, 2, 3], "store": data.described(), "backup": in_backup}
+        (store.root / "expected.json").write_text(json.dumps(expected))
+        archive = Path(__file__).resolve().parent / commit / "samples/store.tar.gz"
+        archive.parent.mkdir(exist_ok=True)
+        subprocess.run(["tar", "czf", archive, "--owner=0", "--group=0", "--numeric-owner",
+                        "n1", "n2", "n3", "backup", "expected.json"], cwd=store.root, check=True)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
