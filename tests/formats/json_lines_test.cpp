@@ -49,7 +49,8 @@ TEST_CASE("json lines: objects are read as they were written, and parts of them 
   for (std::uint64_t seed = 1; seed <= 500; ++seed) {
     Draws draws(seed);
     const std::string line = random_value(draws, 0).dump();
-    REQUIRE(read_all(line + "\n\n \t\r\n" + line) == line + line);
+    const std::string with_blank_lines = line + "\n\n \t\r\n";
+    REQUIRE(read_all(with_blank_lines + line) == line + line);
     const std::string part = line.substr(0, draws.between(1, line.size() - 1));
     CAPTURE(part);
     REQUIRE(read_all(part) == "1: the file ends in the middle of a line: it is incomplete; fix");

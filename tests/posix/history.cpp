@@ -83,6 +83,7 @@ void map_file() {
 void fork_many() {
   long children = 0;
   for (; children < 100; ++children) {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): the child has one thread
     if (fork() == 0) _exit(static_cast<int>(sleep(1)));
   }
   show("children", children);

@@ -22,6 +22,7 @@ std::uint64_t read_number(int from) {
 
 // As the linker's locks do.
 [[gnu::noinline]] void leave_traces_on_stack() {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): the loop writes every byte
   std::array<volatile std::uint8_t, 32 << 10> bytes;
   for (auto& each : bytes) each = 1;
 }
