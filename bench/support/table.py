@@ -14,32 +14,32 @@ from pathlib import Path
 BEGIN = "<!-- table -->\n"
 END = "<!-- end of table -->"
 
-# (names, goal: a time for the work or a plain number for the ratio, meaning of an item)
-GOALS = [
-    (r"echo/1", "<= 0.40 us a round trip; <= 2", "a simulated 64-byte round trip, one connection"),
-    (r"echo/64", "<= 2", "the same, 64 connections"),
-    (r"echo/1000", "<= 2", "the same, 1,000 connections"),
-    (r"timers/\d+", "<= 100 ns (10 M/s)", "a timer that fires"),
-    (r"yields/\d+", "<= 50 ns (20 M/s)", "a yield"),
-    (r"seeds/no_fault", "<= 100 us (10,000/s)", "a seed of 3 nodes for 60 s"),
-    (r"seeds/every_fault", "<= 333 us (3,000/s)", "the same with every fault"),
-    (r"clusters/.*", "", "an event of the default clusters"),
-    (r"storage_seed", "<= 2", "a record on the disks of 3 nodes, relative to one that is only sent"),
-    (r"posix_echo", "<= 0.12", "a question and its answer over Boost.Asio in an unchanged program, relative to the real kernel"),
-    (r"posix_threads", "<= 0.02", "a turn of a thread in an unchanged program, relative to the real kernel"),
-    (r"posix_starts", "", "a start of another program, relative to the real kernel"),
-    (r"idle", "<= 20 us", "an hour of 10 idle hosts"),
-    (r"bulk", "<= 0.46 ns (2 GiB/s)", "a byte through a stream"),
-    (r"scale_hosts/\d+", "<= 1", "an event, growth from 10 hosts"),
-    (r"scale_messages/\d+", "<= 1", "an event, growth from 100 messages in flight"),
-    (r"threads", ">= 1.9", "a seed on 2 cores, compared to 1, in real time"),
-    (r"always_on/(?:hash|ring)_\w+", "<= 1.03", "cost with the trace's hash or ring, relative to without"),
-    (r"always_on_invariants/\w+", "<= 1.10", "cost with Piccolo's invariants, relative to without"),
-    (r"memory/world_\w+", "", "largest memory of a world; resident includes the program itself"),
-    (r"memory/growth_\w+", "none", "memory growth over many seeds"),
-    (r"memory/bulk_\w+", "the window sizes", "largest memory during a transfer of this size"),
-    (r"headers/node", "<= 2 s", "compiling a file with a node's headers, compared to <fmt/format.h>"),
-    (r"headers/\w+", "", "compiling a file with these headers, compared to <fmt/format.h>"),
+# (names, meaning of an item)
+CASES = [
+    (r"echo/1", "a simulated 64-byte round trip, one connection"),
+    (r"echo/64", "the same, 64 connections"),
+    (r"echo/1000", "the same, 1,000 connections"),
+    (r"timers/\d+", "a timer that fires"),
+    (r"yields/\d+", "a yield"),
+    (r"seeds/no_fault", "a seed of the benchmark world, 3 nodes for 60 s"),
+    (r"seeds/every_fault", "the same with every fault"),
+    (r"clusters/.*", "an event of the default clusters"),
+    (r"storage_seed", "a record on the disks of 3 nodes, relative to one that is only sent"),
+    (r"posix_echo", "a question and its answer over Boost.Asio in an unchanged program, relative to the real kernel"),
+    (r"posix_threads", "a turn of a thread in an unchanged program, relative to the real kernel"),
+    (r"posix_starts", "a start of another program, relative to the real kernel"),
+    (r"idle", "an hour of 10 idle hosts"),
+    (r"bulk", "a byte through a stream"),
+    (r"scale_hosts/\d+", "an iteration, growth from 10 hosts"),
+    (r"scale_messages/\d+", "an iteration, growth from 100 messages in flight"),
+    (r"threads", "a seed on 2 cores, compared to 1, in real time"),
+    (r"always_on/(?:hash|ring)_\w+", "cost with the trace's hash or ring, relative to without"),
+    (r"always_on_invariants/\w+", "cost with Piccolo's invariants, relative to without"),
+    (r"memory/world_\w+", "largest memory of a world; resident includes the program itself"),
+    (r"memory/growth_\w+", "memory growth over many seeds"),
+    (r"memory/bulk_\w+", "largest memory during a transfer of this size"),
+    (r"headers/node", "compiling a file with a node's headers, compared to <fmt/format.h>"),
+    (r"headers/\w+", "compiling a file with these headers, compared to <fmt/format.h>"),
 ]
 
 
@@ -72,12 +72,12 @@ def command(name):
 
 
 def place(name):
-    """The position among the goals. Names without a goal come last."""
-    return next((number for number, goal in enumerate(GOALS) if re.fullmatch(goal[0], name)), len(GOALS))
+    """The position in `CASES`. Other names come last."""
+    return next((number for number, known in enumerate(CASES) if re.fullmatch(known[0], name)), len(CASES))
 
 
 def row(name, case):
-    _, goal, meaning = [*GOALS, ("", "", "")][place(name)]
+    _, meaning = [*CASES, ("", "")][place(name)]
     if "KiB" in case:
         ours, baseline = f"{case['KiB']:.0f} KiB", ""
     elif "ours_ns" in case:
@@ -93,14 +93,14 @@ def row(name, case):
     ratio = f"{case['ratio']:.2f}" if "ratio" in case else ""
     if "cpu_ratio" in case:
         ratio += f" ({case['cpu_ratio']:.2f} by CPU time, {case['busy_with_others']:.1f} cores busy with others)"
-    cells = (f"`{name}`", meaning, goal, ours, baseline, ratio, f"`{command(name)}`")
+    cells = (f"`{name}`", meaning, ours, baseline, ratio, f"`{command(name)}`")
     return "| " + " | ".join(cells) + " |"
 
 
 def table(cases):
     whole = [name for name, case in cases.items() if not case.get("error_occurred")]
     rows = [row(name, cases[name]) for name in sorted(whole, key=place)]
-    head = ["| case | unit | goal | ours | baseline | ratio | command |", "| --- | --- | --- | --- | --- | --- | --- |"]
+    head = ["| case | unit | ours | baseline | ratio | command |", "| --- | --- | --- | --- | --- | --- |"]
     return "\n".join(head + rows) + "\n"
 
 

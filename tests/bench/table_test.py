@@ -33,20 +33,20 @@ class Table(unittest.TestCase):
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         return [[cell.strip() for cell in line.strip("|").split("|")] for line in done.stdout.splitlines()]
 
-    def test_one_row_per_case_in_the_order_of_the_goals(self):
+    def test_one_row_per_case_in_a_fixed_order(self):
         rows = self.table(self.file("a.json", MEASURED))
-        self.assertEqual(rows[0], ["case", "unit", "goal", "ours", "baseline", "ratio", "command"])
+        self.assertEqual(rows[0], ["case", "unit", "ours", "baseline", "ratio", "command"])
         self.assertEqual([row[0] for row in rows[2:]], ["`echo/1`", "`idle`", "`scale_hosts/100`", "`memory/growth_heap`"])
-        self.assertEqual(rows[2][3:], ["431 ns", "200 ns", "2.15", "`./dev bench echo/1`"])
-        self.assertEqual(rows[3][3:6], ["21.3 us", "", ""])
-        self.assertEqual(rows[4][3:6], ["2 us (x 1.20)", "3 ms (x 1.33)", "0.90"])
-        self.assertEqual(rows[5][3:], ["12 KiB", "", "", "`./dev bench memory`"])
-        self.assertTrue(all(len(row) == 7 for row in rows))
+        self.assertEqual(rows[2][2:], ["431 ns", "200 ns", "2.15", "`./dev bench echo/1`"])
+        self.assertEqual(rows[3][2:5], ["21.3 us", "", ""])
+        self.assertEqual(rows[4][2:5], ["2 us (x 1.20)", "3 ms (x 1.33)", "0.90"])
+        self.assertEqual(rows[5][2:], ["12 KiB", "", "", "`./dev bench memory`"])
+        self.assertTrue(all(len(row) == 6 for row in rows))
 
     def test_the_last_of_several_files_wins(self):
         newer = self.file("b.json", [{"name": "echo/1", "ours_ns": 300, "baseline_ns": 200, "ratio": 1.5}])
         rows = self.table(self.file("a.json", MEASURED), newer)
-        self.assertEqual([row[3] for row in rows if row[0] == "`echo/1`"], ["300 ns"])
+        self.assertEqual([row[2] for row in rows if row[0] == "`echo/1`"], ["300 ns"])
 
     def test_the_table_replaces_the_text_between_two_marks(self):
         page = self.folder / "page.md"
