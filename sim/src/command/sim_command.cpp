@@ -15,7 +15,7 @@
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
 #include "command/whole_file.hpp"
-#include "trace/recording.hpp"
+#include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -185,6 +185,10 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
   command.add_flag("--strict", flags.strict,
                    "Fail with exit code 6 if a kind of fault had no effect or a `sometimes` "
                    "condition was never seen");
+  const auto warn = [] {
+    fmt::print(stderr, "warning: --isolate is deprecated: worker processes are the default\n");
+  };
+  command.add_flag_callback("--isolate", warn)->group("");  // not in the help
 }
 
 }  // namespace
