@@ -3,9 +3,7 @@
 
 #include <array>
 #include <functional>
-#include <stdexcept>
 #include <string>
-#include <vector>
 
 #include "check.hpp"
 #include "piccolo/core/scope.hpp"
@@ -59,6 +57,7 @@ Task<void> call(Env& env, const char* peer) {
 }
 
 struct Outcome {
+  bool passed = false;
   std::uint64_t hash = 0;
   FaultCounts faults;
 };
@@ -73,8 +72,8 @@ Outcome run(const Action& begin, const Action& end) {
   world.start(world.add_process(2, "server c", &serve));
   world.at(TimePoint(250ms), [&] { begin(world); });
   if (end) world.at(TimePoint(1s), [&] { end(world); });
-  if (!world.run_until(TimePoint(2s))) throw std::runtime_error(world.failure()->detail);
-  return {world.trace().hash(), world.fault_counts()};
+  const bool passed = world.run_until(TimePoint(2s));
+  return {passed, world.trace().hash(), world.fault_counts()};
 }
 
 class Comparison {
@@ -99,6 +98,7 @@ class Comparison {
  private:
   void compare(const std::string& name, FaultKind kind, const Outcome& old,
                const Outcome& current) {
+    check(old.passed, name + " does not fail the world");
     check(old.faults[kind].observed > 0, name + " has an effect");
     check(old.faults[kind].observed == current.faults[kind].observed,
           name + " has the same effect");
