@@ -9,11 +9,13 @@ int main(int argc, char** argv) {
   program.about =
       "Tests programs of this machine, unchanged, in simulated worlds with faults.\n"
       "\n"
-      "  piccolo-run --node 'db=./server --port 80' --client './client db' --seeds 1..100\n"
+      "  piccolo-run --node 'db=./server' --client './client db'\n"
       "\n"
-      "  --node NAME=COMMAND  a program under test, on a host with this name; repeatable\n"
-      "  --client COMMAND     a program that must exit with 0 after the faults have ended, and\n"
-      "                       fails the seed by printing `@fail NAME: text`; repeatable\n"
+      "  --node NAME=COMMAND  a program under test, on a host with this name;\n"
+      "                       repeatable\n"
+      "  --client COMMAND     a program that must exit with 0 after the faults\n"
+      "                       have ended, and fails the seed by printing\n"
+      "                       `@fail NAME: text`; repeatable\n"
       "\n"
       "The default command is `sim`; `piccolo-run sim --help` lists its options. Options can\n"
       "stand before or after the command.\n";

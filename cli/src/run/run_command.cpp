@@ -36,6 +36,7 @@ namespace {
 
 void add_run_command(CLI::App& app, std::span<char*> arguments) {
   app.add_subcommand("run", "Test existing programs, unchanged; starts `piccolo-run`")
+      ->prefix_command()
       ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments); });
 }
 

@@ -52,6 +52,14 @@ bool asks_for_version(const CLI::App& app, const std::vector<std::string>& argum
   return false;
 }
 
+// An option of the program itself, such as `--help`, with nothing but its value.
+bool is_one_option_of(const CLI::App& app, const std::vector<std::string>& arguments) {
+  if (arguments.size() < 2) return false;
+  const CLI::Option* const option =
+      app.get_option_no_throw(arguments[1].substr(0, arguments[1].find('=')));
+  return option != nullptr && arguments.size() <= (option->get_items_expected_max() > 0 ? 3U : 2U);
+}
+
 // Both would be reported as an unknown command or option, which does not help.
 void refuse_common_mistakes(const CLI::App& app, const std::vector<std::string>& arguments) {
   std::vector<std::string_view> names;
@@ -82,8 +90,8 @@ std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std
     return arguments.begin() + static_cast<std::ptrdiff_t>(index);
   };
   if (asks_for_version(app, arguments)) return {arguments.front(), "--version"};
+  if (is_one_option_of(app, arguments)) return arguments;
   refuse_common_mistakes(app, arguments);
-  if (arguments.size() == 2 && app.get_option_no_throw(arguments[1]) != nullptr) return arguments;
   if (first_positional(app, arguments, 1) == arguments.size()) {
     arguments.insert(at(1), by_default);
     return arguments;

@@ -6,6 +6,7 @@
 #include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
+#include "command/generate/generate_option.hpp"
 #include "command/program_flags.hpp"
 #include "piccolo/core/assert.hpp"
 
@@ -33,6 +34,7 @@ int run_program(int argc, char** argv, const Application& program) {
     app.set_version_flag("--version", program.name + " " + program.version, "Print the version");
   }
   app.set_help_flag("-h,--help", "Print this help");
+  add_generate_option(app, program);
   app.require_subcommand(1);
   const std::string called = call_of(argc, argv, program);
   for (const AddCommand& add : program.commands) add(app, exit_code);

@@ -1,0 +1,56 @@
+#include "command/generate/command_tree.hpp"
+
+#include <utility>
+
+namespace piccolo::sim {
+namespace {
+
+OptionSpec option_spec(const CLI::Option& option) {
+  OptionSpec spec;
+  for (const std::string& name : option.get_snames()) spec.names.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) spec.names.push_back("--" + name);
+  spec.about = option.get_description();
+  if (option.get_items_expected_max() == 0) return spec;
+  // After a colon, CLI11 describes the validator.
+  const std::string type = option.get_type_name();
+  const bool has_validator = type.contains(' ');
+  spec.value = has_validator ? type.substr(0, type.find(':')) : type;
+  if (option.get_default_str() != "none") spec.default_value = option.get_default_str();
+  if (spec.names.empty()) {
+    const bool repeats = option.get_items_expected_max() > 1;
+    const std::string name = option.get_name(true) + (repeats ? "..." : "");
+    spec.names.push_back(option.get_required() ? name : "[" + name + "]");
+  } else if (spec.value.empty()) {
+    spec.value = "VALUE";
+  }
+  return spec;
+}
+
+void add_command_specs(const CLI::App& app, const std::string& path,
+                       std::vector<CommandSpec>& tree) {
+  CommandSpec spec;
+  spec.path = path;
+  spec.about = app.get_description();
+  spec.is_external = app.get_prefix_command();
+  for (const CLI::Option* const option : app.get_options()) {
+    if (option->get_group().empty()) continue;
+    (option->nonpositional() ? spec.options : spec.positionals).push_back(option_spec(*option));
+  }
+  const auto below =
+      app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
+  for (const CLI::App* const each : below)
+    spec.commands.push_back({{each->get_name()}, {}, {}, each->get_description()});
+  tree.push_back(std::move(spec));
+  for (const CLI::App* const each : below)
+    add_command_specs(*each, path + " " + each->get_name(), tree);
+}
+
+}  // namespace
+
+std::vector<CommandSpec> command_tree(const CLI::App& app) {
+  std::vector<CommandSpec> tree;
+  add_command_specs(app, "", tree);
+  return tree;
+}
+
+}  // namespace piccolo::sim

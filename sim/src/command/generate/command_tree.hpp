@@ -1,0 +1,32 @@
+#pragma once
+
+// The commands and options of a program as plain data, for its man page and shell completions.
+
+#include <CLI/CLI.hpp>
+#include <string>
+#include <vector>
+
+namespace piccolo::sim {
+
+struct OptionSpec {
+  std::vector<std::string> names;  // "-o", "--output"; or the name of a positional argument
+  std::string value;               // "FILE"; empty for a flag
+  std::string default_value;
+  std::string about;
+};
+
+struct CommandSpec {
+  std::string path;  // the words after the program's name, each after a space: " member add"
+  std::string about;
+  std::vector<OptionSpec> positionals;
+  std::vector<OptionSpec> options;
+  std::vector<OptionSpec> commands;  // those directly below, each with its one name
+  // Passes its arguments to the program PROGRAM-COMMAND, as `piccolo run` does.
+  bool is_external = false;
+};
+
+// `app` itself, then all commands below it in the order of `--help`. What `--help` hides is left
+// out.
+std::vector<CommandSpec> command_tree(const CLI::App& app);
+
+}  // namespace piccolo::sim

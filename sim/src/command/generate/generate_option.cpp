@@ -1,0 +1,31 @@
+#include "command/generate/generate_option.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "command/command_line.hpp"
+#include "command/generate/completions.hpp"
+#include "command/generate/man_page.hpp"
+#include "piccolo/config/find_name.hpp"
+
+namespace piccolo::sim {
+
+void add_generate_option(CLI::App& app, const Application& program) {
+  const auto generate = [&app, &program](const std::string& format) {
+    constexpr std::array<std::string_view, 4> formats = {"man", "bash", "zsh", "fish"};
+    constexpr std::array writers = {&man_page, &bash_completion, &zsh_completion, &fish_completion};
+    const auto found = find_name(format, formats);
+    if (!found)
+      throw UsageError(fmt::format("--generate: unknown format `{}`; {}", format, found.error()));
+    print(writers.at(*found)(program, command_tree(app)));
+    throw CLI::Success();
+  };
+  app.add_option_function<std::string>(
+         "--generate", generate, "Print the man page or a shell completion: man, bash, zsh or fish")
+      ->type_name("FORMAT");
+}
+
+}  // namespace piccolo::sim
