@@ -10,6 +10,25 @@ include_directories(${PROJECT_SOURCE_DIR}/sim/src)
 # The main function of all test programs.
 add_library(piccolo_test_main OBJECT main.cpp)
 target_link_libraries(piccolo_test_main PRIVATE piccolo_options Catch2::Catch2)
+target_compile_options(piccolo_test_main PRIVATE -O1)
+
+# Most of the time to compile a test goes into its headers and into optimising it, and the speed of its own code does not matter.
+# So tests share a precompiled header, and are not optimised; the libraries are. g++ does optimise the tests that are marked
+# OPTIMISED, which exercise the coroutines of the public headers: that is how users build them.
+function(piccolo_test_settings name)
+  add_library(${name}_options INTERFACE)
+  target_include_directories(${name}_options INTERFACE . $<TARGET_PROPERTY:piccolo_net_sim,INTERFACE_INCLUDE_DIRECTORIES>)
+  target_link_libraries(${name}_options INTERFACE piccolo_options fmt::fmt Catch2::Catch2 rapidcheck_catch)
+  target_compile_options(${name}_options INTERFACE ${ARGN})
+  file(CONFIGURE OUTPUT ${name}.cpp CONTENT "")
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
+  target_link_libraries(${name} PRIVATE ${name}_options)
+  target_precompile_headers(${name} PRIVATE precompiled.hpp)
+endfunction()
+piccolo_test_settings(plain_tests -O0)
+# GCC PR 105651 and similar: false warnings about optimised copies of std::string.
+piccolo_test_settings(optimised_tests
+  "$<$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
 
 # ctest reports a test as skipped if its program ends with this exit code.
 set(skip_code 4)
@@ -38,14 +57,14 @@ function(piccolo_command_test name)
   set_tests_properties("${name}" PROPERTIES LABELS ${label} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
 endfunction()
 
-# piccolo_test(target SOURCES file... [LIBRARIES target...] [LABELS word] [WORLDS word...] [COST seconds])
+# piccolo_test(target SOURCES file... [LIBRARIES target...] [LABELS word] [WORLDS word...] [COST seconds] [OPTIMISED])
 # builds one executable from the tests of a folder. Each TEST_CASE becomes a ctest test, named "folder:name of the case".
 # All tests have the label (default: the name of the folder).
 # Under the sanitizers, all cases of a file are one test, "folder:file_test". With `WORLDS`, all cases whose names begin with
 # the same world and a colon are one test instead, "folder:world". `COST` is the approximate run time of the longest of these
 # tests: ctest starts the longest tests first, so that all cores are busy until the end.
 function(piccolo_test target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "LABELS;COST" "SOURCES;LIBRARIES;WORLDS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "OPTIMISED" "LABELS;COST" "SOURCES;LIBRARIES;WORLDS")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES)
     message(FATAL_ERROR "piccolo_test(${target}): give SOURCES, then LIBRARIES and one LABELS word")
   endif()
@@ -54,21 +73,12 @@ function(piccolo_test target)
     set(arg_LABELS ${folder})
   endif()
   add_executable(${target} ${arg_SOURCES})
-  target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR})
-  target_link_libraries(${target} PRIVATE
-    piccolo_options ${arg_LIBRARIES} piccolo_test_main Catch2::Catch2 rapidcheck_catch)
-  # GCC PR 105651 and similar: false warnings about optimised copies of std::string.
-  target_compile_options(${target} PRIVATE
-    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>)
-  # The speed of a test's own code does not matter, and optimising it takes half of the compile time. Only g++ optimises it:
-  # that is how users build, and where coroutines are miscompiled.
-  if(PICCOLO_SANITIZE)
-    target_compile_options(${target} PRIVATE -O0)
-  elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    target_compile_options(${target} PRIVATE -O1)
+  set(settings plain_tests)
+  if(arg_OPTIMISED AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set(settings optimised_tests)
   endif()
-  # Catch2 2 is one large header: this parses it once per folder, not once per file.
-  target_precompile_headers(${target} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/property.hpp)
+  target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo_test_main)
+  target_precompile_headers(${target} REUSE_FROM ${settings})
   set(properties LABELS ${arg_LABELS} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
   if(PICCOLO_SANITIZE)
     if(arg_COST)

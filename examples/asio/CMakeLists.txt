@@ -5,7 +5,12 @@ find_package(OpenSSL REQUIRED)
 foreach(program IN ITEMS echo_server echo_client echo_server_fixed echo_client_fixed https_server)
   add_executable(${program} ${program}.cpp)
   target_link_libraries(${program} PRIVATE Threads::Threads)
-  target_compile_options(${program} PRIVATE -O1)  # compiles faster
+  target_compile_options(${program} PRIVATE -O0)  # compiles faster
+  if(program STREQUAL "echo_server")
+    target_precompile_headers(${program} PRIVATE <boost/asio.hpp>)
+  else()
+    target_precompile_headers(${program} REUSE_FROM echo_server)
+  endif()
 endforeach()
 target_link_libraries(https_server PRIVATE OpenSSL::SSL)
 

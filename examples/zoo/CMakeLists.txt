@@ -34,6 +34,7 @@ add_library(piccolo::zoo ALIAS piccolo_zoo)
 target_compile_features(piccolo_zoo PUBLIC cxx_std_23)
 target_include_directories(piccolo_zoo PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(piccolo_zoo PUBLIC piccolo::sim PRIVATE piccolo_options fmt::fmt)
+target_precompile_headers(piccolo_zoo PRIVATE <fmt/format.h> twins.hpp)
 
 add_executable(zoo main.cpp)
 target_link_libraries(zoo PRIVATE piccolo_options piccolo::zoo)

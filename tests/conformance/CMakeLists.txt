@@ -30,4 +30,5 @@ piccolo_test(conformance_tests
     worlds.cpp
   LIBRARIES piccolo::core piccolo::net_real piccolo::net_sim piccolo_netns
   WORLDS sim real netns
-  COST 50)
+  COST 50
+  OPTIMISED)

@@ -25,7 +25,8 @@ piccolo_test(unit_tests
     unregister_test.cpp
     with_timeout_test.cpp
   LIBRARIES piccolo::core
-  COST 15)
+  COST 15
+  OPTIMISED)
 
 # A dropped task must fail to compile with this project's warnings. The same file compiles if the task is awaited, so the error
 # has no other cause.

@@ -1,20 +1,20 @@
-"""Each correct twin of the zoo passes 10,000 seeds."""
+"""Each correct twin of the zoo passes a campaign: twins.py ZOO SEEDS"""
 
 import re
 import subprocess
 import sys
 
-zoo = sys.argv[1]
+zoo, seeds = sys.argv[1], int(sys.argv[2])
 worlds = re.findall(r"(?m)^(\S+\.fixed)$", subprocess.run([zoo, "list"], capture_output=True, text=True, check=True).stdout)
 if len(worlds) < 32:
     sys.exit(f"the zoo lists {len(worlds)} twins only")
 failed = []
 for world in worlds:
     done = subprocess.run(
-        [zoo, "sim", "--world", world, "--seeds", "1..10000", "--shard", "none", "--strict"],
+        [zoo, "sim", "--world", world, "--seeds", f"1..{seeds}", "--shard", "none", "--strict"],
         stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, check=False,
     )  # fmt: skip
-    passed = done.returncode == 0 and "all 10,000 seeds passed" in done.stdout
+    passed = done.returncode == 0 and f"all {seeds:,} seeds passed" in done.stdout
     print(f"{world}: {done.stdout.splitlines()[0] if passed else done.stdout}", flush=True)
     if not passed:
         failed.append(world)
