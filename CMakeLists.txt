@@ -21,9 +21,10 @@ if(PROJECT_IS_TOP_LEVEL)
   find_program(PICCOLO_CCACHE ccache)
   mark_as_advanced(PICCOLO_CCACHE)
   if(PICCOLO_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
-    # Clones and worktrees share what ccache knows, precompiled headers included.
+    # Clones and worktrees share what ccache knows, precompiled headers included. In depend mode, a miss costs no extra run of
+    # the preprocessor.
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
-      CCACHE_BASEDIR=${CMAKE_CURRENT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+      CCACHE_BASEDIR=${CMAKE_CURRENT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${PICCOLO_CCACHE})
   endif()
 elseif(PICCOLO_SANITIZE)
@@ -71,6 +72,7 @@ piccolo_add_directory(cli piccolo)
 
 if(PROJECT_IS_TOP_LEVEL)
   include(cmake/install.cmake)
+  include(packaging/debian.cmake)
 else()
   list(TRANSFORM piccolo_libraries PREPEND piccolo_ OUTPUT_VARIABLE own_targets)
   set_target_properties(${own_targets} ${piccolo_programs} PROPERTIES PICCOLO_OWN_TARGET ON)

@@ -10,3 +10,13 @@ if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
   add_subdirectory(sqlite)
   add_subdirectory(threads)
 endif()
+
+# The target `examples` builds them all.
+add_custom_target(examples)
+get_directory_property(directories SUBDIRECTORIES)
+foreach(directory IN LISTS directories)
+  get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
+  if(targets)
+    add_dependencies(examples ${targets})
+  endif()
+endforeach()

@@ -1,4 +1,4 @@
-"""Builds the project of docs/install.md with an installed Piccolo and as a subproject: install_test.py BUILD_TREE [words of CMake]"""
+"""The projects of docs/install.md, with an installed Piccolo and as a subproject: install_test.py BUILD_TREE [words of CMake]"""
 
 import json
 import os
@@ -11,59 +11,132 @@ import unittest
 from pathlib import Path
 
 PICCOLO = Path(__file__).resolve().parent.parent.parent
-FETCH = """include(FetchContent)
-FetchContent_Declare(piccolo URL nowhere)
-FetchContent_MakeAvailable(piccolo)
-add_library(other STATIC other.cpp)
-"""
+PAGE = (PICCOLO / "docs/install.md").read_text(encoding="utf-8")
+PROJECT, _, FETCH = re.findall(r"```cmake\n(.*?)```", PAGE, re.DOTALL)
+FIND = re.search(r"find_package.*\n", PROJECT)[0]
+HEAD = PROJECT[: PROJECT.index(FIND)]
+RUN_TEST = "enable_testing()\nadd_test(NAME version COMMAND piccolo::piccolo-run --version)\n"
+# The CMake package of each Debian package that has one.
+CMAKE_NAMES = {"libfmt-dev": "fmt", "libtomlplusplus-dev": "tomlplusplus", "libspdlog-dev": "spdlog", "libzydis-dev": "zydis",
+               "libboost1.81-dev": "Boost", "libcli11-dev": "CLI11", "nlohmann-json3-dev": "nlohmann_json"}  # fmt: skip
+HAS_POSIX = os.uname().machine == "x86_64"
 for _name in ("CXXFLAGS", "CMAKE_BUILD_TYPE"):
     os.environ.pop(_name, None)
 
 
-class Install(unittest.TestCase):
+def documented_packages(component, to_build):
+    """The packages of CMAKE_NAMES that the table gives for a component and those that it uses."""
+    cells = re.search(rf"(?m)^\| `piccolo::{component}` \|(.*)\|$", PAGE)[1].split("|")
+    used, linked, built = (re.findall(r"`([^`]+)`", cell) for cell in cells[1:])
+    own = set(linked + built * to_build) & set(CMAKE_NAMES)
+    return own.union(*(documented_packages(each, to_build) for each in used))
+
+
+def only(packages):
+    """Words that make CMake miss all other packages."""
+    return [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}={int(debian not in packages)}" for debian, name in CMAKE_NAMES.items()]
+
+
+class UserProject(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name).resolve()
         shutil.copy(PICCOLO / "examples/hello/main.cpp", self.root)
-        text = (PICCOLO / "docs/install.md").read_text(encoding="utf-8")
-        self.project = re.search(r"```cmake\n(.*?)```", text, re.DOTALL)[1]
 
-    def run_all(self, *words, **more):
+    def run_all(self, *words, code=0, **more):
         done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, **more)
-        self.assertEqual(done.returncode, 0, done.stdout)
-        return done.stdout
+        self.assertEqual(done.returncode, code, done.stdout)
+        return " ".join(done.stdout.split())  # CMake wraps its messages
 
-    def configure(self, project, *words):
+    def configure(self, project, *words, code=0):
         (self.root / "CMakeLists.txt").write_text(project, encoding="utf-8")
-        return self.run_all("cmake", "-S", self.root, "-B", self.root / "build", *sys.argv[2:], *words)
+        return self.run_all("cmake", "-S", self.root, "-B", self.root / "build", *sys.argv[2:], *words, code=code)
 
-    def test_with_find_package(self):
-        prefix = self.root / "prefix"
-        self.run_all("cmake", "--install", sys.argv[1], "--prefix", prefix)
-        self.check_headers(prefix / "include")
-        self.run_all(prefix / "bin/piccolo", "--version")
-        self.configure(self.project, f"-DCMAKE_PREFIX_PATH={prefix}")
+    def check_components(self, find, to_build, *words):
+        """Each component needs the packages that the page lists, and no others. `find` gives the lines that provide it."""
+        for component in ["core", "config", "net_real", "net_sim", "sim"] + ["posix"] * HAS_POSIX:
+            project = f"{HEAD}{find}add_executable(user main.cpp)\ntarget_link_libraries(user PRIVATE piccolo::{component})\n"
+            needed = documented_packages(component, to_build)
+            with self.subTest(component):
+                self.configure(project, *words, *only(needed))
+                absent = needed - {"libfmt-dev"} or needed
+                told = self.configure(project, *words, *only(needed - absent), code=1)
+                named = re.search(r"CMake Error.*? On Debian: apt-get satisfy '([^']*)'", told)[1]
+                self.assertEqual(set(re.findall(r"[\w.-]+", named)) & set(CMAKE_NAMES), absent)
+
+
+class Installed(UserProject):
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(folder.cleanup)
+        subprocess.run(["cmake", "--install", sys.argv[1], "--prefix", Path(folder.name) / "first"], check=True,
+                       stdout=subprocess.DEVNULL)  # fmt: skip
+        cls.prefix = (Path(folder.name) / "first").rename(Path(folder.name) / "moved here")
+        cls.path = f"-DCMAKE_PREFIX_PATH={cls.prefix}"
+
+    def test_the_project_builds_and_runs(self):
+        self.run_all(self.prefix / "bin/piccolo", "--version")
+        self.configure(PROJECT + RUN_TEST if HAS_POSIX else PROJECT.replace(" piccolo-run", ""), self.path)
         self.run_all("cmake", "--build", self.root / "build")
         hello = self.root / "build/hello"
         self.assertIn("all 20 seeds passed", self.run_all(hello, "sim", "--seeds", "1..20", "--shard", "none"))
         self.run_all(sys.executable, "-B", PICCOLO / "tests/e2e/hello_test.py", env=os.environ | {"HELLO": str(hello)})
+        if HAS_POSIX:
+            self.assertIn("piccolo-run 0.", self.run_all("ctest", "--test-dir", self.root / "build", "--verbose"))
 
-    def check_headers(self, include):
-        """Installed headers include only installed headers."""
+    def test_headers_include_only_installed_headers(self):
+        include = self.prefix / "include"
         headers = list(include.rglob("*.hpp"))
         self.assertGreater(len(headers), 50)
         for header in headers:
             for name in re.findall(r'^#include "(.*)"', header.read_text(encoding="utf-8"), re.MULTILINE):
                 self.assertTrue((include / name).is_file(), f"{header} includes {name}")
 
-    def test_as_a_subproject(self):
-        """Piccolo is optimised, and the user's project is compiled with its own settings."""
+    def test_the_package_names_no_file_of_this_machine(self):
+        files = list(self.prefix.glob("lib*/**/cmake/piccolo/*.cmake"))
+        self.assertGreater(len(files), 5)
+        for file in files:
+            self.assertNotRegex(file.read_text(encoding="utf-8"), rf"/usr/(lib|include)/\w+-|{re.escape(str(PICCOLO))}/", file)
+
+    def test_it_satisfies_all_earlier_versions(self):
+        for version in ("", "0.1", "0.1.0", "0.2"):
+            self.configure(HEAD + f"find_package(piccolo {version} REQUIRED)\n" * 2, self.path)
+        self.assertIn("compatible", self.configure(f"{HEAD}find_package(piccolo 99 REQUIRED)\n", self.path, code=1))
+
+    def test_a_component_needs_only_its_packages(self):
+        self.check_components("find_package(piccolo REQUIRED)\n", False, self.path)
+
+    def test_components_can_be_required_or_optional(self):
+        def find(words, code):
+            project = f'{HEAD}find_package(piccolo {words})\nmessage("found: ${{piccolo_net_sim_FOUND}} ${{piccolo_sim_FOUND}}")\n'
+            return self.configure(project, self.path, *only({"libfmt-dev"}), code=code)
+
+        self.assertIn("found: TRUE FALSE", find("REQUIRED COMPONENTS net_sim OPTIONAL_COMPONENTS sim", 0))
+        self.assertIn("apt-get satisfy 'libtomlplusplus-dev'", find("REQUIRED COMPONENTS net_sim sim", 1))
+        self.assertIn("no component `simm`. It has: core, config,", find("REQUIRED COMPONENTS simm", 1))
+
+
+class Subproject(UserProject):
+    def test_a_component_needs_only_its_packages(self):
+        self.check_components(f'add_subdirectory("{PICCOLO}" piccolo EXCLUDE_FROM_ALL)\n', True)
+
+    def repository(self):
+        """The address of a git repository with the files of this checkout, committed or not."""
+        copy = self.root / "piccolo.git"
+        shutil.copytree(PICCOLO, copy, ignore=lambda folder, _: ["build", ".git"] if Path(folder) == PICCOLO else [])
+        git = ["git", "-C", copy, "-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"]
+        for words in (["init", "--initial-branch=main"], ["add", "."], ["commit", "--message=All files"]):
+            self.run_all(*git, *words)
+        return copy.as_uri()
+
+    def test_fetch_content(self):
+        """Piccolo is optimised, and the user's project has its own settings. `./dev test-install fetch` also builds it."""
         (self.root / "other.cpp").touch()
-        project = self.project.replace("find_package(piccolo REQUIRED)\n", FETCH)
-        told = self.configure(
-            project, f"-DFETCHCONTENT_SOURCE_DIR_PICCOLO={PICCOLO}", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "-DCMAKE_CXX_STANDARD=20"
-        )
+        fetch = re.sub(r"https://\S+", self.repository(), FETCH) + "add_library(other STATIC other.cpp)\n"
+        project = PROJECT.replace(FIND, fetch) + RUN_TEST * HAS_POSIX
+        told = self.configure(project, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "-DCMAKE_CXX_STANDARD=20")
         self.assertIn("Piccolo's own sources are compiled with -O2", told)
         commands = json.loads((self.root / "build/compile_commands.json").read_text(encoding="utf-8"))
         own = {Path(each["file"]).name: each["command"] for each in commands if Path(each["file"]).parent == self.root}
@@ -72,6 +145,7 @@ class Install(unittest.TestCase):
             self.assertNotRegex(command, " -O| -W")
         self.assertIn("-std=gnu++20", own["other.cpp"])
         theirs = [each["command"] for each in commands if Path(each["file"]).parent != self.root]
+        self.assertEqual(any("/piccolo-run.dir/" in command for command in theirs), HAS_POSIX)
         self.assertGreater(len(theirs), 5)
         for command in theirs:
             self.assertIn(" -O2 ", command)

@@ -1,0 +1,27 @@
+# CPack runs this on the installed files before it packs them. It does what Debian Policy asks of a package.
+string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
+
+function(compress)
+  execute_process(COMMAND gzip -9n ${ARGN} COMMAND_ERROR_IS_FATAL ANY)
+endfunction()
+
+foreach(component IN ITEMS programs development)
+  string(TOUPPER ${component} upper)
+  set(doc ${CPACK_TEMPORARY_DIRECTORY}/${component}/usr/share/doc/${CPACK_DEBIAN_${upper}_PACKAGE_NAME})
+  file(CONFIGURE OUTPUT ${doc}/changelog @ONLY CONTENT [[
+piccolo (@CPACK_DEBIAN_PACKAGE_VERSION@) unstable; urgency=medium
+
+  * See /usr/share/doc/piccolo/docs/upgrading.md.
+
+ -- @CPACK_PACKAGE_CONTACT@  @date@
+]])
+  compress(${doc}/changelog)
+  configure_file(${CMAKE_CURRENT_LIST_DIR}/copyright ${doc}/copyright COPYONLY NO_SOURCE_PERMISSIONS)
+  file(REMOVE ${doc}/LICENSE)  # the copyright file names the system's copy
+  file(CHMOD ${doc} DIRECTORY_PERMISSIONS ${CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS})
+endforeach()
+
+set(share ${CPACK_TEMPORARY_DIRECTORY}/programs/usr/share)
+file(GLOB pages ${share}/man/man1/*.1)
+compress(${pages})
+file(RENAME ${share}/zsh/site-functions ${share}/zsh/vendor-completions)
