@@ -13,10 +13,10 @@
 
 #include "piccolo/net_sim/packet_tap.hpp"
 #include "piccolo/net_sim/trace.hpp"
+#include "piccolo/sim/detail/log_line.hpp"
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/world_description.hpp"
-#include "piccolo/sim/detail/log_line.hpp"
 
 namespace piccolo::sim {
 
