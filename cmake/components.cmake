@@ -66,11 +66,21 @@ function(piccolo_component name)
     PRIVATE $<BUILD_INTERFACE:piccolo_options> ${arg_PRIVATE_DEPENDS} ${arg_BUILD_DEPENDS})
 endfunction()
 
-# piccolo_in_pieces(target of): compiles a target as a few large sources of so many files each: in half the
-# time, and calls between the files can be inlined.
-function(piccolo_in_pieces target of)
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ${PICCOLO_UNITY} UNITY_BUILD_BATCH_SIZE ${of}
+# piccolo_in_pieces(target [PIECE source...]...)
+# compiles the sources of a target as one (a unity build): in half the time, and calls between the files can be inlined. Each PIECE
+# is compiled apart from the rest, for sources that use the same local names as others.
+function(piccolo_in_pieces target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${PICCOLO_UNITY} UNITY_BUILD_MODE GROUP
     UNITY_BUILD_CODE_BEFORE_INCLUDE "// NOLINTNEXTLINE(bugprone-suspicious-include)")
+  get_target_property(sources ${target} SOURCES)
+  set(piece 0)
+  foreach(word IN LISTS sources ARGN)
+    if(word STREQUAL "PIECE")
+      math(EXPR piece "${piece} + 1")
+    else()
+      set_source_files_properties(${word} PROPERTIES UNITY_GROUP ${piece})
+    endif()
+  endforeach()
   # What is in a source's own namespace, g++ takes for something that other sources might see.
   target_compile_options(${target} PRIVATE
     $<$<AND:$<BOOL:${PICCOLO_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)

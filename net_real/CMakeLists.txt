@@ -8,4 +8,4 @@ if(Boost_VERSION VERSION_GREATER_EQUAL 1.84)
 endif()
 
 piccolo_component(net_real DEPENDS piccolo::core PRIVATE_DEPENDS spdlog::spdlog Threads::Threads BUILD_DEPENDS piccolo_asio)
-piccolo_in_pieces(piccolo_net_real 64)
+piccolo_in_pieces(piccolo_net_real)

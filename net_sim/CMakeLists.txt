@@ -1,2 +1,2 @@
 piccolo_component(net_sim DEPENDS piccolo::core)
-piccolo_in_pieces(piccolo_net_sim 64)
+piccolo_in_pieces(piccolo_net_sim)

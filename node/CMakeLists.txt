@@ -1,2 +1,2 @@
 piccolo_component(node DEPENDS piccolo::core PRIVATE_DEPENDS piccolo::config)
-piccolo_in_pieces(piccolo_node 64)
+piccolo_in_pieces(piccolo_node)

@@ -12,7 +12,7 @@ piccolo_component(posix
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/call_names.cpp
   DEPENDS piccolo::net_sim
   PRIVATE_DEPENDS piccolo_libdw Zydis::Zydis)
-piccolo_in_pieces(piccolo_posix 64)
+piccolo_in_pieces(piccolo_posix)
 # Their functions have the names of system calls, so several files have the same ones.
 file(GLOB apart src/calls/*.cpp)
 set_source_files_properties(${apart} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -14,15 +14,13 @@ piccolo_component(sim
   DEPENDS piccolo::net_sim
   PRIVATE_DEPENDS piccolo::config Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
-piccolo_in_pieces(piccolo_sim 64)
+
 # A piece for each folder, whose sources include much the same headers.
-set_target_properties(piccolo_sim PROPERTIES UNITY_BUILD_MODE GROUP)
+set(pieces)
 foreach(folder IN ITEMS faults run check trace trace/export campaign command)
   file(GLOB_RECURSE sources src/${folder}/*.cpp)
-  string(MAKE_C_IDENTIFIER ${folder} group)
-  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${group})
+  list(APPEND pieces PIECE ${sources})
 endforeach()
-# Other sources of their folders use the same local names.
-set_source_files_properties(src/command/stepper.cpp src/command/when_report.cpp src/trace/export/tcp_bytes.cpp
-  PROPERTIES UNITY_GROUP apart)
-# The generated sources are in no piece: they only exist after a build, and clang-tidy does not check them.
+piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/command/when_report.cpp src/trace/export/tcp_bytes.cpp)
+# Generated sources are long and only exist after a build. clang-tidy does not check them.
+set_source_files_properties(${built_in} ${report_pages} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -10,7 +10,7 @@ include_directories(${PROJECT_SOURCE_DIR}/sim/src)
 # The main function of all test programs.
 add_library(piccolo_test_main OBJECT main.cpp)
 target_link_libraries(piccolo_test_main PRIVATE piccolo_options Catch2::Catch2)
-target_compile_options(piccolo_test_main PRIVATE -O1)
+target_compile_options(piccolo_test_main PRIVATE -O0)
 
 # Most of the time to compile a test goes into its headers and into optimising it, and the speed of its own code does not matter.
 # So tests share a precompiled header, and are not optimised; the libraries are. g++ does optimise the tests that are marked
@@ -57,14 +57,15 @@ function(piccolo_command_test name)
   set_tests_properties("${name}" PROPERTIES LABELS ${label} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
 endfunction()
 
-# piccolo_test(target SOURCES file... [LIBRARIES target...] [LABELS word] [WORLDS word...] [COST seconds] [OPTIMISED])
+# piccolo_test(target SOURCES file... [LIBRARIES target...] [LABELS word] [WORLDS word...] [COST seconds] [OPTIMISED]
+#              [PIECES PIECE file...])
 # builds one executable from the tests of a folder. Each TEST_CASE becomes a ctest test, named "folder:name of the case".
 # All tests have the label (default: the name of the folder).
 # Under the sanitizers, all cases of a file are one test, "folder:file_test". With `WORLDS`, all cases whose names begin with
 # the same world and a colon are one test instead, "folder:world". `COST` is the approximate run time of the longest of these
-# tests: ctest starts the longest tests first, so that all cores are busy until the end.
+# tests: ctest starts the longest tests first, so that all cores are busy until the end. `PIECES` are as for piccolo_in_pieces.
 function(piccolo_test target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "OPTIMISED" "LABELS;COST" "SOURCES;LIBRARIES;WORLDS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "OPTIMISED" "LABELS;COST" "SOURCES;LIBRARIES;WORLDS;PIECES")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES)
     message(FATAL_ERROR "piccolo_test(${target}): give SOURCES, then LIBRARIES and one LABELS word")
   endif()
@@ -73,6 +74,7 @@ function(piccolo_test target)
     set(arg_LABELS ${folder})
   endif()
   add_executable(${target} ${arg_SOURCES})
+  piccolo_in_pieces(${target} ${arg_PIECES})
   set(settings plain_tests)
   if(arg_OPTIMISED AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set(settings optimised_tests)

@@ -1,2 +1,2 @@
 piccolo_component(raft)
-piccolo_in_pieces(piccolo_raft 64)
+piccolo_in_pieces(piccolo_raft)

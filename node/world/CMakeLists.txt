@@ -1,2 +1,2 @@
 piccolo_component(node_world DEPENDS piccolo::node piccolo::store piccolo::sim)
-piccolo_in_pieces(piccolo_node_world 64)
+piccolo_in_pieces(piccolo_node_world)

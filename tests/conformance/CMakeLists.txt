@@ -31,4 +31,8 @@ piccolo_test(conformance_tests
   LIBRARIES piccolo::core piccolo::net_real piccolo::net_sim piccolo_netns
   WORLDS sim real netns
   COST 50
-  OPTIMISED)
+  OPTIMISED
+  PIECES
+    PIECE accept_test.cpp connect_test.cpp network.cpp network_ack_test.cpp network_end_test.cpp network_stream_test.cpp
+      talk.cpp
+    PIECE datagram_peer_test.cpp)

@@ -20,4 +20,6 @@ endforeach()
 
 piccolo_test(formats_tests
   SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp perfetto_test.cpp trace_difference_test.cpp
-  LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json)
+  LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json
+  PIECES
+    PIECE perfetto_test.cpp)

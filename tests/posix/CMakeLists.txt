@@ -23,7 +23,9 @@ foreach(sanitizer address thread)
 endforeach()
 
 piccolo_test(posix_tests SOURCES disk_test.cpp executable_test.cpp history_test.cpp host_test.cpp kernel_test.cpp
-  loader_test.cpp lock_test.cpp sanitizer_test.cpp LIBRARIES piccolo::posix)
+  loader_test.cpp lock_test.cpp sanitizer_test.cpp LIBRARIES piccolo::posix
+  PIECES
+    PIECE loader_test.cpp lock_test.cpp)
 target_compile_definitions(posix_tests PRIVATE PICCOLO_SUBJECT="$<TARGET_FILE:posix_subject>"
   PICCOLO_HISTORY="$<TARGET_FILE:posix_history>"
   PICCOLO_LOADED_CODE="$<TARGET_FILE:posix_loaded_code>"

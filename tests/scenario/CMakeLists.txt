@@ -9,5 +9,7 @@ piccolo_test(scenario_tests
     shipped_test.cpp
     worlds.cpp
   LIBRARIES piccolo::node_world
-  COST 40)
+  COST 40
+  PIECES
+    PIECE loading_test.cpp)
 target_compile_definitions(scenario_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

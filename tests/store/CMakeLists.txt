@@ -4,7 +4,9 @@ piccolo_test(store_tests
     keyspace_test.cpp
     resp_test.cpp
     waiting_commands_test.cpp
-  LIBRARIES piccolo::store)
+  LIBRARIES piccolo::store
+  PIECES
+    PIECE waiting_commands_test.cpp)
 target_include_directories(store_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/store/src ../unit)
 
 add_executable(store_bare_server bare_server.cpp)

@@ -26,7 +26,10 @@ piccolo_test(unit_tests
     with_timeout_test.cpp
   LIBRARIES piccolo::core
   COST 15
-  OPTIMISED)
+  OPTIMISED
+  PIECES
+    PIECE cancellation_test.cpp executor_test.cpp unregister_test.cpp
+    PIECE stream_test.cpp)
 
 # A dropped task must fail to compile with this project's warnings. The same file compiles if the task is awaited, so the error
 # has no other cause.
