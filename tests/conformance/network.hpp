@@ -75,10 +75,10 @@ inline std::mutex& check_mutex() {
   TEST_CASE("sim: " name, sim_tags) { function(piccolo::conformance::Backend::sim); } \
   TEST_CASE("netns: " name) { function(piccolo::conformance::Backend::netns); }       \
   static void function([[maybe_unused]] piccolo::conformance::Backend backend)
-#define PICCOLO_NETWORK_CASE_AT(line, name, sim_tags) \
-  PICCOLO_NETWORK_CASE(PICCOLO_CONFORMANCE_NAME(line), name, sim_tags)
-#define NETWORK_CASE(name) PICCOLO_NETWORK_CASE_AT(__LINE__, name, "")
+#define PICCOLO_NETWORK_CASE_AT(number, name, sim_tags) \
+  PICCOLO_NETWORK_CASE(PICCOLO_CONFORMANCE_NAME(number), name, sim_tags)
+#define NETWORK_CASE(name) PICCOLO_NETWORK_CASE_AT(__COUNTER__, name, "")
 // For behaviour of the kernel that the simulator lacks. The test fails as soon as the simulator has
 // it.
 #define NETWORK_CASE_NOT_YET_SIMULATED(name) \
-  PICCOLO_NETWORK_CASE_AT(__LINE__, name, "[!shouldfail]")
+  PICCOLO_NETWORK_CASE_AT(__COUNTER__, name, "[!shouldfail]")

@@ -51,7 +51,7 @@ void run_two(Backend backend, const std::function<TwoPrograms(const Address& add
   TEST_CASE("real: " name) { function(piccolo::conformance::Backend::real); }   \
   TEST_CASE("netns: " name) { function(piccolo::conformance::Backend::netns); } \
   static void function([[maybe_unused]] piccolo::conformance::Backend backend)
-#define PICCOLO_CONFORMANCE_NAME(line) conformance_case_at_line_##line
-#define PICCOLO_CONFORMANCE_AT(line, name) \
-  PICCOLO_CONFORMANCE_CASE(PICCOLO_CONFORMANCE_NAME(line), name)
-#define CONFORMANCE(name) PICCOLO_CONFORMANCE_AT(__LINE__, name)
+#define PICCOLO_CONFORMANCE_NAME(number) conformance_case_##number
+#define PICCOLO_CONFORMANCE_AT(number, name) \
+  PICCOLO_CONFORMANCE_CASE(PICCOLO_CONFORMANCE_NAME(number), name)
+#define CONFORMANCE(name) PICCOLO_CONFORMANCE_AT(__COUNTER__, name)

@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 from collections import defaultdict
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 TIDY = "clang-tidy-19"
@@ -57,16 +58,16 @@ def read_database(path: Path) -> list[Command]:
     return [Command(Path(entry["file"]).resolve(), entry["directory"], shlex.split(entry["command"])) for entry in entries]
 
 
-def files_read_by(commands: list[Command]) -> set[Path]:
-    """The sources of these commands, and all that they include. A source that cannot be preprocessed is left out."""
+def files_read_by_each(commands: list[Command]) -> dict[Path, set[Path]]:
+    """For the source of each command: itself and all that it includes. A source that cannot be preprocessed is left out."""
     entries = [{"file": str(each.file), "directory": each.directory, "arguments": each.arguments} for each in commands]
     with tempfile.NamedTemporaryFile("w", suffix=".json", encoding="utf-8") as database:
         json.dump(entries, database)
         database.flush()
         scan = _run([SCANNER, "-format=experimental-full", f"-compilation-database={database.name}"])
     units = json.loads(scan.stdout)["translation-units"]
-    names = {name for unit in units for command in unit["commands"] for name in command["file-deps"]}
-    return {Path(name).resolve() for name in names}
+    resolve = cache(lambda name: Path(name).resolve())
+    return {resolve(each["input-file"]): set(map(resolve, each["file-deps"])) for unit in units for each in unit["commands"]}
 
 
 def groups(files: list[Path]) -> list[list[Path]]:

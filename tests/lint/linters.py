@@ -88,7 +88,7 @@ def cxx_jobs(root: Path, build: Path, names: list[str], exempt: set[str], tidied
         command for command in database for directory in tidied
         if command.file.is_relative_to(root / directory) and command.output().is_relative_to(build / directory)
     ]
-    ignored = {root / name for name in exempt} | clang_tidy.files_read_by(elsewhere)
+    ignored = {root / name for name in exempt}.union(*clang_tidy.files_read_by_each(elsewhere).values())
     files = [root / name for name in names if root / name not in ignored]
     return [partial(clang_tidy.check, group, database, ignored) for group in clang_tidy.groups(files)]
 

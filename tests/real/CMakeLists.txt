@@ -16,7 +16,8 @@ piccolo_test(test_real
     world_test.cpp
   LIBRARIES piccolo::node piccolo::net_real
   PIECES
-    PIECE allocations.cpp forget_test.cpp resolver_test.cpp share_test.cpp stream_test.cpp)
+    PIECE allocations.cpp
+    PIECE forget_test.cpp resolver_test.cpp share_test.cpp stream_test.cpp)
 target_compile_definitions(test_real PRIVATE PICCOLO_SANITIZE="${PICCOLO_SANITIZE}")
 if(PICCOLO_SANITIZE)
   target_compile_definitions(test_real PRIVATE PICCOLO_SANITIZED)

@@ -38,8 +38,10 @@ piccolo_test(sim_tests
   LIBRARIES piccolo::node_world fmt::fmt
   COST 40
   PIECES
-    PIECE core_test.cpp eventually_test.cpp fault_plan_test.cpp fault_text_test.cpp leaks_test.cpp mistakes_test.cpp
+    PIECE eventually_test.cpp fault_plan_test.cpp fault_text_test.cpp leaks_test.cpp mistakes_test.cpp
       reseed_test.cpp shard_test.cpp
+    PIECE core_test.cpp linearizability_docs_test.cpp
+    PIECE fault_lines_test.cpp
     PIECE parameters_test.cpp)
 # For the internal function that computes how long a link takes for a message.
 target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)

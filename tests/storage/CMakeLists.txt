@@ -20,7 +20,8 @@ piccolo_test(storage_tests
   LIBRARIES piccolo::core piccolo::net_real piccolo::net_sim storage_states
   PIECES
     PIECE file_system_test.cpp record_log_crash_test.cpp record_log_progress_test.cpp
-    PIECE disk_fault_test.cpp record_log_test.cpp
+    PIECE disk_fault_test.cpp
+    PIECE record_log_test.cpp
     PIECE atomic_file_crash_test.cpp atomic_file_test.cpp)
 
 if(NOT PICCOLO_SANITIZE)  # these tests take a minute, most of it in the kernel
