@@ -14,7 +14,7 @@ target_compile_options(piccolo_test_main PRIVATE -O0)
 
 # Most of the time to compile a test goes into its headers and into optimising it, and the speed of its own code does not matter.
 # So tests share a precompiled header, and are not optimised; the libraries are. g++ does optimise the tests that are marked
-# OPTIMISED, which exercise the coroutines of the public headers: that is how users build them.
+# OPTIMISED, which exercise the coroutines of the public headers: users build them that way.
 function(piccolo_test_settings name)
   add_library(${name}_options INTERFACE)
   target_include_directories(${name}_options INTERFACE . $<TARGET_PROPERTY:piccolo_net_sim,INTERFACE_INCLUDE_DIRECTORIES>)
@@ -27,7 +27,7 @@ function(piccolo_test_settings name)
 endfunction()
 piccolo_test_settings(plain_tests -O0)
 # GCC PR 105651 and similar: false warnings about optimised copies of std::string.
-piccolo_test_settings(optimised_tests
+piccolo_test_settings(optimised_tests -O1 -Wno-maybe-uninitialized
   "$<$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
 
 # ctest reports a test as skipped if its program ends with this exit code.

@@ -8,3 +8,6 @@ add_test(NAME zoo:canary COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE
 add_test(NAME zoo:twins COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/twins.py $<TARGET_FILE:zoo> 1000)
 set_tests_properties("zoo:canary" PROPERTIES LABELS zoo TIMEOUT 300)
 set_tests_properties("zoo:twins" PROPERTIES LABELS "zoo;slow" TIMEOUT 600 COST 40)
+if(PICCOLO_SANITIZE)  # campaigns of minutes, for `./dev test-long`
+  set_tests_properties("zoo:zoo_test" PROPERTIES LABELS "zoo;slow;long")
+endif()
