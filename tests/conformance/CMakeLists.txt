@@ -34,5 +34,4 @@ piccolo_test(conformance_tests
   OPTIMISED
   PIECES
     PIECE accept_test.cpp connect_test.cpp network.cpp network_ack_test.cpp network_end_test.cpp network_stream_test.cpp
-      talk.cpp
-    PIECE datagram_peer_test.cpp)
+    PIECE datagram_peer_test.cpp talk.cpp)
