@@ -84,7 +84,7 @@ class Generated(CliTest):
             self.assertGreater(len(commands), 10)
             for words, _, options in commands[1:]:
                 section = re.search(rf"(?ms)^   {program.name} {' '.join(words)} [\[A-Z].*?(?=^ {{0,3}}\S)", page.stdout)[0]
-                listed = {name for names in re.findall(r"(?m)^ {7}(-[-\w]+(?:, -[-\w]+)*)", section) for name in names.split(", ")}
+                listed = set(", ".join(re.findall(r"(?m)^ {7}(-[-\w]+(?:, -[-\w]+)*)", section)).split(", "))
                 self.assertLessEqual(options, listed, words)
 
     def test_each_shell_completes_every_command_and_option(self):

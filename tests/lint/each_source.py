@@ -17,8 +17,9 @@ sys.dont_write_bytecode = True
 
 from clang_tidy import Command, files_read_by_each, read_database  # noqa: E402
 
-LARGE_HEADERS = ("string", "functional", "chrono", "fmt/format.h", "CLI/CLI.hpp", "nlohmann/json.hpp", "boost/asio/io_context.hpp",
-                 "piccolo/core/env.hpp", "piccolo/net_sim/world.hpp", "piccolo/sim/world_description.hpp", "replica/replica.hpp")
+LARGE_HEADERS = ("string", "functional", "chrono", "fmt/format.h", "CLI/CLI.hpp", "nlohmann/json.hpp",
+                 "boost/asio/io_context.hpp", "piccolo/core/env.hpp", "piccolo/net_sim/world.hpp",
+                 "piccolo/sim/world_description.hpp", "replica/replica.hpp")
 MIN_USERS = 3  # of a precompiled header; for fewer, it costs more than it saves
 Headers = frozenset[str]
 
@@ -30,8 +31,8 @@ def large_headers(files: set[Path]) -> Headers:
 
 def compile_like(command: Command, *words: str) -> str:
     """Runs the compiler with the flags of a command, and returns its findings."""
-    compiler = command.arguments[:command.arguments.index("-o")]
-    done = subprocess.run([*compiler, *words], cwd=command.directory, capture_output=True, text=True, errors="replace", check=False)
+    arguments = [*command.arguments[:command.arguments.index("-o")], *words]
+    done = subprocess.run(arguments, cwd=command.directory, capture_output=True, text=True, errors="replace", check=False)
     return f"{done.stderr}{words[-1]}: exit code {done.returncode}\n" if done.returncode else ""
 
 
