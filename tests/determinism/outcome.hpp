@@ -9,8 +9,8 @@
 
 namespace piccolo::determinism {
 
-// Unoptimised and sanitized builds are ten times slower and run only some of the seeds.
-#if defined(PICCOLO_SANITIZED) || !defined(__OPTIMIZE__)
+// Debug and sanitized builds are ten times slower and run only some of the seeds.
+#if defined(PICCOLO_SANITIZED) || !defined(NDEBUG)
 inline constexpr std::uint64_t slowdown = 10;
 #else
 inline constexpr std::uint64_t slowdown = 1;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""each_source.py BUILD DIRECTORY...: checks that each source of these directories compiles by itself.
+"""each_source.py BUILD DIRECTORY...: checks that each source of these directories compiles by itself. Run it in the checkout.
 
 In a unity build, another source of its piece might include what it lacks. BUILD is a configured tree without unity build.
 To save time, large headers are precompiled, but a source only gets those that it includes anyway.
@@ -58,10 +58,10 @@ def check(commands: list[Command], directory: Path) -> str:
 
 
 def main() -> int:
-    build, *directories = (Path(word).resolve() for word in sys.argv[1:])
+    build, directories = Path(sys.argv[1]).resolve(), sys.argv[2:]
     by_file = {
         command.file: command for command in read_database(build / "compile_commands.json") for directory in directories
-        if command.file.is_relative_to(directory) and command.output().is_relative_to(build / directory.name)
+        if command.file.is_relative_to(Path.cwd() / directory) and command.output().is_relative_to(build / directory)
     }
     if not by_file:
         sys.exit(f"each_source.py: {build} compiles no source of these directories")

@@ -15,9 +15,9 @@ namespace piccolo::sim {
 
 void add_generate_option(CLI::App& app, const Application& program) {
   const auto generate = [&app, &program](const std::string& format) {
-    constexpr std::array<std::string_view, 4> formats = {"man", "bash", "zsh", "fish"};
+    constexpr std::array<std::string_view, 4> names = {"man", "bash", "zsh", "fish"};
     constexpr std::array writers = {&man_page, &bash_completion, &zsh_completion, &fish_completion};
-    const auto found = find_name(format, formats);
+    const auto found = find_name(format, names);
     if (!found)
       throw UsageError(fmt::format("--generate: unknown format `{}`; {}", format, found.error()));
     print(writers.at(*found)(program, command_tree(app)));
