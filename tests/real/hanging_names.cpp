@@ -48,7 +48,11 @@ int HangingNames::lookups(const std::string& name) const {
 extern "C" int getaddrinfo(const char* host, const char* service, const addrinfo* hints,
                            addrinfo** result) {
   using Lookup = decltype(&::getaddrinfo);
-  static const auto real = reinterpret_cast<Lookup>(::dlsym(RTLD_NEXT, "getaddrinfo"));
+  // This function also hides the wrapper of a sanitizer. Without that, ThreadSanitizer reports
+  // races on memory that the C library protects with locks of its own.
+  static void* const wrapper = ::dlsym(RTLD_DEFAULT, "__interceptor_getaddrinfo");
+  static const auto real =
+      reinterpret_cast<Lookup>(wrapper != nullptr ? wrapper : ::dlsym(RTLD_NEXT, "getaddrinfo"));
   if (host != nullptr && std::string_view(host).ends_with(".hangs.test")) {
     piccolo::test::hang(host);
     host = "localhost";
