@@ -58,16 +58,16 @@ class DiskFile {
  private:
   using Page = std::array<std::byte, page_bytes>;
   struct PageChange {
-    std::uint64_t page;
-    std::uint32_t at;      // in the page
-    std::uint32_t bytes;   // how many there were changed,
-    std::size_t position;  // and where they are in `before_`
+    std::uint64_t page = 0;
+    std::uint32_t at = 0;      // in the page
+    std::uint32_t bytes = 0;   // how many there were changed,
+    std::size_t position = 0;  // and where they are in `before_`
     ChangeStamp stamp;
   };
   struct SizeChange {
-    std::uint64_t before;
+    std::uint64_t before = 0;
     ChangeStamp stamp;
-    bool is_by_write;  // or by `resize`
+    bool is_by_write = false;  // or by `resize`
   };
   struct PageLoss;
   using PageLosses = std::map<std::uint64_t, PageLoss>;  // by the number of the page

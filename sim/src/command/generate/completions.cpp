@@ -133,10 +133,11 @@ std::string function_for(std::string program) {
 std::string candidates(const Shell& shell, const std::vector<OptionSpec>& specs) {
   std::string out;
   for (const OptionSpec& spec : specs) {
-    const std::string clause = spec.about.substr(0, spec.about.find(';'));
+    const std::string suffix =
+        shell.separator == 0 ? "" : shell.separator + spec.about.substr(0, spec.about.find(';'));
     for (const std::string& name : spec.names) {
       if (!out.empty()) out += ' ';
-      out += quoted_for(shell, shell.separator == 0 ? name : name + shell.separator + clause);
+      out += quoted_for(shell, name + suffix);
     }
   }
   return out;
