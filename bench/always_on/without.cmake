@@ -26,7 +26,7 @@ function(piccolo_budget_work_without part)
   target_include_directories(net_sim_without_${part} BEFORE PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/without_${part})
   target_include_directories(net_sim_without_${part} PRIVATE
     ${PROJECT_SOURCE_DIR}/net_sim/include ${PROJECT_SOURCE_DIR}/net_sim/src)
-  target_compile_options(net_sim_without_${part} PRIVATE -Wno-unused -Wno-subobject-linkage)
+  target_compile_options(net_sim_without_${part} PRIVATE -Wno-unused $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   target_link_libraries(net_sim_without_${part} PRIVATE piccolo_options piccolo::core fmt::fmt)
   set_target_properties(net_sim_without_${part} PROPERTIES
     UNITY_BUILD ${PICCOLO_UNITY} UNITY_BUILD_BATCH_SIZE 64)
