@@ -89,8 +89,10 @@ std::string man_page(const Application& program, const std::vector<CommandSpec>&
   std::ranges::transform(title, title.begin(),
                          [](unsigned char each) { return static_cast<char>(std::toupper(each)); });
   const std::string name = roff(program.name);
-  std::string out = fmt::format(".TH \"{}\" 1 \"\" \"{} {}\" \"User Commands\"\n.nh\n.ad l\n",
-                                roff(title), name, roff(program.version));
+  std::string out = fmt::format(".TH \"{}\" 1 \"\" \"{} {}\" \"User Commands\"\n", roff(title),
+                                name, roff(program.version));
+  // No hyphenation, and a ragged right margin. groff 1.23 resets both from HY and AD.
+  out += ".nh\n.ad l\n.nr HY 0\n.ds AD l\n";
   out += fmt::format(".SH NAME\n{} \\- {}\n", name,
                      roff(program.about.substr(0, program.about.find('\n'))));
   out += fmt::format(".SH SYNOPSIS\n.B \"{}\"\n{} [OPTION...]\n", name,
