@@ -318,9 +318,11 @@ Task<Result<void>> RecordLog::begin_segment() {
   std::vector<std::byte> batch;
   append_entry(batch, LogEntry::segment, end(), {});
   add_checksums(batch, segment, log_format.size());
+  Result<void> done;
+  if (!segments_.empty()) done = co_await check_last_batch();
+  if (!done) co_return done;
   Result<File> file = co_await create_segment(batch);
   if (!file) co_return failure(file.error());
-  Result<void> done;
   if (!segments_.empty()) {
     File& last = segments_.rbegin()->second;
     done = co_await last.truncate(last_segment_bytes_);
@@ -335,6 +337,22 @@ Task<Result<void>> RecordLog::begin_segment() {
   segments_.emplace(segment, std::move(*file));
   reserved_ = last_segment_bytes_ + reserve_bytes_;
   co_return done;
+}
+
+// A truncation erases a write that was misdirected into the reserve. If a power loss then restored
+// the old size, the gap would look like a batch that was never written.
+Task<Result<void>> RecordLog::check_last_batch() {
+  auto& [segment, file] = *segments_.rbegin();
+  std::vector<std::byte> batch(last_segment_bytes_ - last_batch_);
+  const Result<std::uint64_t> got = co_await file.read_at(last_batch_, batch);
+  if (!got) co_return failure(got.error());
+  for (std::uint64_t offset = last_batch_; offset < last_segment_bytes_;) {
+    const auto rest = std::span(batch).subspan(offset - last_batch_);
+    const auto entry = intact_entry_at(rest, segment, offset);
+    if (!entry) co_return failure(damaged(segment, offset));
+    offset += bytes_of(entry->size);
+  }
+  co_return Result<void>();
 }
 
 // Without its name, and with the reserve.

@@ -187,6 +187,28 @@ TEST_CASE("what is left of a torn batch does not come back") {
   run_in_either_world(forgets_a_torn_batch);
 }
 
+// Such a gap is left by a write that went to another offset.
+Task<void> keeps_a_segment_with_a_gap(Env& env) {
+  RecordLog log(env, "log", 64, 4096);
+  Result<void> done = co_await log.open();
+  log.add(std::as_bytes(std::span("text")));
+  done = co_await log.sync();
+  Result<File> file = co_await env.storage.open("log/0000000001", OpenMode::write);
+  const std::vector<std::byte> gap(record_bytes);
+  done = co_await file->write_at(first_record, gap);
+  const Files before = co_await files(env);
+  log.add(std::as_bytes(std::span("more")));
+  done = co_await log.sync();
+  CHECK(outcome(done) == "damaged_data");
+  CHECK(log.damage() == "log/0000000001, offset 48");
+  const Files after = co_await files(env);
+  CHECK(after == before);
+}
+
+TEST_CASE("a segment is not truncated if its last batch is missing") {
+  run_in_either_world(keeps_a_segment_with_a_gap);
+}
+
 Task<void> reads_damage(Env& env) {
   RecordLog log(env, "log");
   Result<void> done = co_await log.open();

@@ -18,6 +18,7 @@
 // Damage. `open` reads the whole log. At its end, it removes changes that a power loss left
 // incomplete. If anything else is unreadable, it fails with `damaged_data` and modifies nothing. It
 // takes damage to the changes that were written last for a power loss: see log_segment.hpp.
+// Before it begins a segment, it reads those back, and fails with `damaged_data` if they differ.
 //
 // Errors. After a write or a sync has failed, all changes fail with the same error until the log is
 // opened again. Canceling a task that waits for a change does not cancel the change.
@@ -161,6 +162,7 @@ class RecordLog final : private FiberOwner {
   Task<Result<void>> get_space(std::uint64_t batch);
   Task<Result<void>> extend_segment(std::uint64_t needed);
   Task<Result<void>> begin_segment();
+  Task<Result<void>> check_last_batch();
   Task<Result<File>> create_segment(std::span<const std::byte> first_batch);
   void apply_batch(std::span<const std::byte> batch, std::uint32_t segment);
   void fiber_finished(Fiber& fiber) noexcept override;
