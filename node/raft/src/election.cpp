@@ -71,6 +71,10 @@ void Raft::receive(const Message& from, const RequestVote& request) {
   }
   const Term answered = granted ? from.term : term();
   send(from.from, answered, RequestVoteReply{request.is_pre_vote, granted});
+  // The candidate's log has promoted this learner, which has a later entry. Then no voter may be
+  // able to win. The learner can, and steps down when its first entry is committed.
+  const bool blocks = request.is_pre_vote && may_vote && !is_up_to_date;
+  if (blocks && configuration().find(self_) != nullptr && !may_lead()) ask_for_votes(true, false);
 }
 
 void Raft::receive(const Message& from, const RequestVoteReply& reply) {

@@ -61,6 +61,12 @@ void MemberChecks::check_vote(const Step& step, const raft::RequestVote& request
           "confuses a vote and a pre-vote");
   require(!request.is_pre_vote || raft_->vote() == vote, "elections",
           "changes its vote for a pre-vote");
+  if (request.is_pre_vote && is_newer && !is_up_to_date && !may_lead() &&
+      last_->members().find(id()) != nullptr) {
+    require(raft_->role() != raft::Role::follower, "elections",
+            "is a learner that blocks an election, and does not begin its own");
+    return;
+  }
   require(step.actions.restart_timers == (grants && !request.is_pre_vote), "elections",
           "must delay its own election if, and only if, it grants a vote");
 }
