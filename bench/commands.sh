@@ -96,7 +96,7 @@ bench_posix() {
     bench/posix/ratios build/release/bin/piccolo-run "$@"
 }
 
-# Where the time goes, as pictures for docs/performance.md.
+# Where the time goes, as pictures for docs/internals/performance.md.
 bench_flame() {
     (($# == 0)) || die "'bench flame' takes no further words"
     need "${build_packages[@]}" "${bench_packages[@]}" linux-perf python3

@@ -1,7 +1,7 @@
 # piccolo_lint(target [ALLOW rule...])
 #
 # Checks the target's sources and its own headers before it is linked. A finding fails the build. Call this in the folder that
-# creates the target. docs/lint.md describes the rules.
+# creates the target. docs/guide/lint.md describes the rules.
 function(piccolo_lint target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "ALLOW")
   if(arg_UNPARSED_ARGUMENTS)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Finds mistakes that compilers accept in programs for Piccolo: uses of co_await that g++ 12 miscompiles, and code that makes
-two runs of one seed differ. docs/lint.md explains the rules. Findings: exit code 1. Usage errors: 2.
+two runs of one seed differ. docs/guide/lint.md explains the rules. Findings: exit code 1. Usage errors: 2.
 
 piccolo_lint.py [-I DIR]... [--allow RULE]... FILE...
 

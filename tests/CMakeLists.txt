@@ -145,7 +145,7 @@ if(TARGET hello)
     LABELS examples TIMEOUT 300 ENVIRONMENT "HELLO=$<TARGET_FILE:hello>" RESOURCE_LOCK port_7000)
 endif()
 
-# The example of docs/storage-tutorial.md.
+# The example of docs/start/write-ahead-log.md.
 if(TARGET tickets)
   foreach(world IN ITEMS journal journal2)
     piccolo_command_test("examples:tickets: ${world}" COMMAND tickets sim --world ${world} --seeds 1..1000 --shard none --check all
@@ -219,7 +219,7 @@ if(TARGET raft)
   raft_test(nothing-is-committed 3 "failed `numbers are acknowledged`")
 endif()
 
-# The example of docs/worlds.md.
+# The example of docs/guide/worlds.md.
 if(TARGET counter)
   piccolo_command_test("examples:counter" COMMAND counter sim --seeds 1..200 --shard none --check all --strict
     EXIT_CODE 0 OUTPUT "all 200 seeds passed")

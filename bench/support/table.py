@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the table of docs/performance.md from measurements: table.py [--into docs/performance.md] FILE.json...
+"""Prints the table of docs/internals/performance.md from measurements: table.py [--into docs/internals/performance.md] FILE.json...
 
 With --into, replaces the table between the two marks in that file instead. The measurements come from `./dev bench --json FILE`,
 `./dev bench memory --json FILE` and `./dev bench headers --json FILE`. If several files contain a case, the last one counts.

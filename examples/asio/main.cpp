@@ -1,4 +1,4 @@
-// Tests unchanged Boost.Asio programs in simulated worlds. docs/existing-examples.md explains the
+// Tests unchanged Boost.Asio programs in simulated worlds. docs/guide/examples.md explains the
 // results.
 
 #include "piccolo/posix/executable.hpp"

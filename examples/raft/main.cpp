@@ -1,5 +1,5 @@
 // Do three servers on libraft agree? Runs them unchanged in a simulated network.
-// docs/existing-examples.md explains the results.
+// docs/guide/examples.md explains the results.
 
 #include <fmt/format.h>
 

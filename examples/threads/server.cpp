@@ -1,5 +1,5 @@
 // Sells the seats of a theatre, with a pool of threads. This program knows nothing of Piccolo.
-// docs/existing-programs.md finds its bug.
+// docs/guide/existing-programs.md finds its bug.
 
 #include <netinet/in.h>
 #include <sys/socket.h>

@@ -1,5 +1,5 @@
 // A program that gives out numbered tickets, and must never give out a number twice, not even after
-// a power loss. docs/storage-tutorial.md explains its three versions.
+// a power loss. docs/start/write-ahead-log.md explains its three versions.
 
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/record_log.hpp"

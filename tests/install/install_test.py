@@ -1,4 +1,4 @@
-"""The projects of docs/install.md, with an installed Piccolo and as a subproject: install_test.py BUILD_TREE [words of CMake]"""
+"""The projects of docs/start/install.md, with an installed Piccolo and as a subproject: install_test.py BUILD_TREE [words of CMake]"""
 
 import json
 import os
@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 PICCOLO = Path(__file__).resolve().parent.parent.parent
-PAGE = (PICCOLO / "docs/install.md").read_text(encoding="utf-8")
+PAGE = (PICCOLO / "docs/start/install.md").read_text(encoding="utf-8")
 PROJECT, _, FETCH = re.findall(r"```cmake\n(.*?)```", PAGE, re.DOTALL)
 FIND = re.search(r"find_package.*\n", PROJECT)[0]
 HEAD = PROJECT[: PROJECT.index(FIND)]

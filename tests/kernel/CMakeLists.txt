@@ -21,7 +21,7 @@ target_include_directories(kernel_reference PRIVATE ${PROJECT_SOURCE_DIR}/posix/
 target_link_libraries(kernel_reference PRIVATE piccolo_options piccolo::posix fmt::fmt)
 target_compile_options(kernel_reference PRIVATE -O0)
 piccolo_command_test("kernel:the reference page is up to date"
-  COMMAND sh -c "\"$0\" | diff \"$1\" - && echo equal" $<TARGET_FILE:kernel_reference> ${PROJECT_SOURCE_DIR}/docs/system-calls.md
+  COMMAND sh -c "\"$0\" | diff \"$1\" - && echo equal" $<TARGET_FILE:kernel_reference> ${PROJECT_SOURCE_DIR}/docs/reference/system-calls.md
   EXIT_CODE 0 OUTPUT "^equal")
 
 foreach(file IN LISTS cases)

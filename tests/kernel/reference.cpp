@@ -1,4 +1,4 @@
-// Prints docs/system-calls.md.
+// Prints docs/reference/system-calls.md.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -21,9 +21,9 @@ using Status = Row::Status;
 
 constexpr std::string_view introduction = R"(# System calls
 
-<!-- Generated from posix/src/calls/table.cpp: build/release/bin/kernel_reference > docs/system-calls.md -->
+<!-- Generated from posix/src/calls/table.cpp: build/release/bin/kernel_reference > docs/reference/system-calls.md -->
 
-[Existing programs](existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. A call, flag or option works, is harmless
+[Existing programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. A call, flag or option works, is harmless
 to ignore, or fails as on a Linux that lacks the feature. A number that is not listed here returns `ENOSYS`.
 
 **Refusals are reported** in the summary of a campaign and in each failure, because it may be the cause. With `--strict`, it makes

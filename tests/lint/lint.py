@@ -95,8 +95,8 @@ def self_test(root):
         problems += [f"{sample.name}:{line}: {rule} was not found" for line, rule in sorted(expected - found)]
         problems += [f"{sample.name}:{line}: {rule} is a false alarm" for line, rule in sorted(found - expected)]
     problems += [f"no planted offence for {rule}" for rule in sorted(set(RULES) - caught)]
-    explained = (root / "docs/lint.md").read_text(encoding="utf-8")
-    problems += [f"docs/lint.md does not explain {rule}" for rule in piccolo_lint.RULES if f"`{rule}`" not in explained]
+    explained = (root / "docs/guide/lint.md").read_text(encoding="utf-8")
+    problems += [f"docs/guide/lint.md does not explain {rule}" for rule in piccolo_lint.RULES if f"`{rule}`" not in explained]
     print("\n".join(problems) or f"lint: {len(samples)} samples, {len(caught)} rules tested")
     return 1 if problems else 0
 

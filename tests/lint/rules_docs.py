@@ -7,7 +7,7 @@ RULES = {
     "row-without-test": "this row of the truth table names no test, or an unknown one: use the name of a TEST_CASE",
 }
 
-TABLE = "docs/truth-table.md"
+TABLE = "docs/reference/truth-table.md"
 CASE = re.compile(r'\b(?:TEST_CASE|CONFORMANCE|NETWORK_CASE|NETWORK_CASE_NOT_YET_SIMULATED)\(\s*"((?:[^"\\]|\\.)*)"')
 
 

@@ -162,7 +162,7 @@ TEST_CASE("missing programs and actions and duplicate host names abort with a me
   all_say({[](Lab& in) { in.world.add_host("client"); }}, "two hosts have the same name");
 }
 
-// Overlapping faults that are allowed: docs/faults.md.
+// Overlapping faults that are allowed: docs/reference/faults.md.
 TEST_CASE("a host can be isolated, paused or lose power twice") {
   Lab lab;
   const ProcessId process = lab.run(lab.server, [&](Env& env) { return keeps(env, &lab); });

@@ -1,4 +1,4 @@
-"""The `@` lines of docs/checks.md: each check fails when it must, and only then."""
+"""The `@` lines of docs/guide/checks.md: each check fails when it must, and only then."""
 
 import json
 from pathlib import Path

@@ -138,7 +138,7 @@ class Init(RunTest):
         self.expect(0, lose)
 
     def test_the_docs_show_its_file(self):
-        for page in ("README.md", "docs/existing-programs.md"):
+        for page in ("README.md", "docs/guide/existing-programs.md"):
             shown = (SOURCE / page).read_text().partition("```toml\n")[2].partition("```")[0]
             self.assertEqual(tomllib.loads(shown), tomllib.loads(self.succeed("init", "-f", "-")), page)
 

@@ -1,4 +1,4 @@
-// docs/scenarios.md documents every key with its default, and its examples are valid.
+// docs/reference/scenario-file.md documents every key with its default, and its examples are valid.
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@ using namespace piccolo::test;
 
 namespace {
 
-const std::string page = "docs/scenarios.md";
+const std::string page = "docs/reference/scenario-file.md";
 
 // One row of the table of keys.
 std::string row(const ScenarioKey& key) {

@@ -1,4 +1,4 @@
-"""redis-py and redis-cli with their default settings, and the code of docs/store-recipes.md. No key expires during a test."""
+"""redis-py and redis-cli with their default settings, and the code of docs/store/recipes.md. No key expires during a test."""
 
 import re
 import subprocess
@@ -11,7 +11,7 @@ from support import PATIENCE, main
 from three_members import ThreeMembers
 
 HOUR = 3600
-PAGE = Path(__file__).resolve().parents[2] / "docs/store-recipes.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/store/recipes.md"
 recipes = types.ModuleType("recipes")
 exec("\n".join(re.findall(r"```python\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)), vars(recipes))
 

@@ -1,5 +1,5 @@
 // Every system call of Linux 6.1 on x86-64, in the order of their numbers. After a change, generate
-// docs/system-calls.md again.
+// docs/reference/system-calls.md again.
 
 #include <algorithm>
 #include <array>

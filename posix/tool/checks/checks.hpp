@@ -1,7 +1,7 @@
 #pragma once
 
-// Judges what programs say must be true (docs/checks.md): the `@` lines of clients, `setup` and
-// `final`, and the Antithesis assertions of all programs. Create it with `Simulation::keep`.
+// Judges what programs say must be true (docs/guide/checks.md): the `@` lines of clients, `setup`
+// and `final`, and the Antithesis assertions of all programs. Create it with `Simulation::keep`.
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 
-// Runs a check on every state that a crash of a command can leave (docs/crash-test.md).
+// Runs a check on every state that a crash of a command can leave (docs/guide/crash-test.md).
 
 #include "options.hpp"
 

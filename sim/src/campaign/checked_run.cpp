@@ -109,7 +109,7 @@ constexpr std::string_view usual_causes =
 constexpr std::string_view usual_causes_of_programs =
     "usual causes: a real file that changes during the campaign; see \"The same run everywhere\" "
     "in "
-    "docs/replay.md";
+    "docs/guide/replay.md";
 
 void add_violation(RunResult& run, std::string detail) {
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);

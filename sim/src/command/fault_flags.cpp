@@ -74,7 +74,7 @@ void add_fault_flags(CLI::App& command, WorldFlags& flags, const FaultSet& other
   command
       .add_option("--fault", flags.fault_lines,
                   "Inject this fault instead of random ones, for example `2s isolate n1 for 3s`; "
-                  "repeatable (syntax: docs/faults.md)")
+                  "repeatable (syntax: docs/reference/faults.md)")
       ->type_name("LINE")
       ->default_str("none")
       ->allow_extra_args(false)

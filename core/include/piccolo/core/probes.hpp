@@ -36,8 +36,8 @@ class Probes {
   bool buggify(std::string_view site, std::uint32_t ppm = fires_ppm) const noexcept {
     return backend_ != nullptr && backend_->fires(site, ppm);
   }
-  // Marks a moment in the code. Faults can begin at it (docs/faults.md), and a campaign counts the
-  // runs in which it was reached.
+  // Marks a moment in the code. Faults can begin at it (docs/reference/faults.md), and a campaign
+  // counts the runs in which it was reached.
   void reached(std::string_view name) const noexcept {
     if (backend_ != nullptr) backend_->reached(name);
   }

@@ -7,7 +7,7 @@
 //
 // Parameters are passed by value, except the environment and its parts, which outlive all tasks. A
 // capturing lambda must not be a coroutine. `co_await` stands alone in its statement, because
-// g++ 12 miscompiles it elsewhere (see docs/lint.md; the linter enforces this).
+// g++ 12 miscompiles it elsewhere (see docs/guide/lint.md; the linter enforces this).
 
 #include <coroutine>
 #include <exception>

@@ -49,7 +49,7 @@ class TlsPlatform;
 
 enum class TlsUse : std::uint8_t { off, optional, required };
 
-// [tls], for a store: docs/store-security.md. The three files are in PEM format.
+// [tls], for a store: docs/store/security.md. The three files are in PEM format.
 struct TlsConfig {
   TlsConfig() = default;    // needed: g++ 12 miscompiles aggregates in awaits
   std::string authority;    // the certificates that peers must be signed by

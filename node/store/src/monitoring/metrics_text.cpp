@@ -1,4 +1,4 @@
-// The metrics for Prometheus. docs/store-monitoring.md lists them.
+// The metrics for Prometheus. docs/store/monitoring.md lists them.
 
 #include <fmt/format.h>
 

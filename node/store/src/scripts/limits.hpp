@@ -1,7 +1,7 @@
 #pragma once
 
 // The limits of scripts. Every member must stop a script at the same point, so these numbers and
-// the steps that each function costs belong to the data version: see docs/store-scripts.md.
+// the steps that each function costs belong to the data version: see docs/store/scripts.md.
 
 #include <cstddef>
 #include <cstdint>

@@ -3,7 +3,7 @@
 // One fault of a run, as a value. It can be chosen by a seed, or read from a line of text:
 //     1.204s isolate n2 for 3s
 //     power off n1, back in 1s at its next sync
-// docs/faults.md lists all lines.
+// docs/reference/faults.md lists all lines.
 
 #include <cstdint>
 #include <expected>

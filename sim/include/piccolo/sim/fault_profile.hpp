@@ -60,20 +60,20 @@ struct FaultProfile {
   // True: each seed chooses some of the kinds, and a frequency and duration for each ("Swarm
   // testing", Groce and others, ISSTA 2012). Use it if faults hide each other's effects.
   // False: all kinds have a medium frequency; see also `steady`. This finds planted bugs sooner
-  // (docs/zoo.md).
+  // (docs/guide/zoo.md).
   bool swarm = false;
   // Half of the crashes, power losses and pauses begin at a step of the program (see `Moment`), or
   // up to 8 ms later. Bugs between two adjacent steps are rarely found at random times.
   bool at_steps = true;
   std::array<KindProfile, fault_kinds> kinds{};
   // At most this many hosts of nodes are faulty at a time; 0: no limit. It also applies to listed
-  // faults. docs/faults.md says when a host counts as faulty.
+  // faults. docs/reference/faults.md says when a host counts as faulty.
   std::uint32_t hosts_max = 0;
   static constexpr std::uint32_t minority = UINT32_MAX;   // for `hosts_max`: less than half of them
   std::optional<std::uint32_t> count_max = std::nullopt;  // of faults in one run, without upgrades
   FaultAim aim = {};
   // True: faults come at an even rate from time 0. False: most seeds wait until the system works,
-  // leave calm stretches, and add aimed incidents (docs/faults.md); a swarm only waits.
+  // leave calm stretches, and add aimed incidents (docs/reference/faults.md); a swarm only waits.
   bool steady = false;
 
   KindProfile& of(FaultKind kind) noexcept { return kinds[static_cast<std::size_t>(kind)]; }

@@ -5,7 +5,7 @@
 //   int main(int argc, char** argv) { return piccolo::sim::run(argc, argv, my_world()); }
 //
 // The program has the commands `sim`, `replay`, `debug`, `shrink`, `when`, `diff`, `list`,
-// `scenario` and `merge`, like `piccolo` itself. See `--help` and docs/campaigns.md.
+// `scenario` and `merge`, like `piccolo` itself. See `--help` and docs/guide/campaigns.md.
 
 #include <functional>
 #include <string>
@@ -36,7 +36,7 @@ struct Application {
   std::string default_command = {};
 };
 
-// Returns the exit code; docs/campaigns.md lists them. Prints results to standard output, and
+// Returns the exit code; docs/guide/campaigns.md lists them. Prints results to standard output, and
 // errors and progress to standard error. Call it once, from `main`.
 int run(int argc, char** argv, const Application& program);
 int run(int argc, char** argv, const WorldDescription& world);

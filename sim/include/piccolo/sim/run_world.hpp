@@ -1,6 +1,6 @@
 #pragma once
 
-// Runs one seed of a world through all phases; docs/worlds.md describes them.
+// Runs one seed of a world through all phases; docs/guide/worlds.md describes them.
 
 #include <cstdint>
 #include <optional>

@@ -17,8 +17,8 @@ Value draw_one_of(const std::array<Value, count>& values, Draws& draws) {
   return values[draws.below(count)];
 }
 
-// Each of the incidents that docs/faults.md lists, and not just any combination of conditions,
-// which would rarely select a packet.
+// Each of the incidents that docs/reference/faults.md lists, and not just any combination of
+// conditions, which would rarely select a packet.
 void draw_filter(Fault& fault, const FaultScene& scene, Draws& draws) {
   enum class FilterIncident : std::uint8_t { protocol, family, port, size, idle, one_end };
   // For most programs, a blocked family or port is just a partition, or nothing.

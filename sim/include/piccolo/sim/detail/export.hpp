@@ -1,6 +1,6 @@
 #pragma once
 
-// Writes recordings in formats for other programs. docs/formats.md describes all fields.
+// Writes recordings in formats for other programs. docs/reference/exports.md describes all fields.
 //
 // All writers call the sink with one piece after another. Exceptions of the sink are passed on. In
 // text from programs, bytes that are not UTF-8 become U+FFFD.

@@ -1,6 +1,6 @@
 #pragma once
 
-// TLS for the connections of a store: docs/store-security.md. The result of a handshake is an
+// TLS for the connections of a store: docs/store/security.md. The result of a handshake is an
 // ordinary `Stream`.
 //
 //   Tls tls(env, config);
