@@ -77,6 +77,10 @@ const char* own_name(Errc code) noexcept {
       return "unknown_version";
     case Errc::foreign_data:
       return "foreign_data";
+    case Errc::line_too_long:
+      return "line_too_long";
+    case Errc::message_too_long:
+      return "message_too_long";
   }
   return "unknown";
 }

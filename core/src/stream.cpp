@@ -1,6 +1,7 @@
 #include "piccolo/core/stream.hpp"
 
 #include "piccolo/core/assert.hpp"
+#include "read_ahead.hpp"
 
 namespace piccolo {
 
@@ -8,6 +9,9 @@ void ReadOperation::start() {
   if (backend_ == nullptr) return finish(failure(std::errc::bad_file_descriptor));
   if (backend_->reading_ != nullptr) return refuse(Errc::concurrent_read, *backend_->reading_);
   if (buffer_.empty()) return finish(0);
+  if (auto* const ahead = backend_->read_ahead_; ahead != nullptr && ahead->serves(buffer_)) {
+    return finish(ahead->take(buffer_));
+  }
   backend_->reading_ = this;
   backend_->start_read();
 }
@@ -55,6 +59,7 @@ void Stream::close() noexcept {
   if (backend->writing_ != nullptr) {
     backend->complete_write(failure(std::errc::operation_canceled));
   }
+  delete std::exchange(backend->read_ahead_, nullptr);
   backend->release();
 }
 

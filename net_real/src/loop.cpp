@@ -38,7 +38,7 @@ Loop::Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTab
       work_(io_.get_executor()),
       executor_(ReadyOrder::fifo, seed),
       clock_(io_),
-      network_(io_, ports, resolver),
+      network_(io_, clock_, ports, resolver),
       storage_(io_, folder),
       random_(seed),
       logger_(name, level, sink, clock_),

@@ -12,8 +12,9 @@ namespace piccolo::real {
 
 class RealNetwork final : public Network {
  public:
-  RealNetwork(boost::asio::io_context& io, PortTable& ports, Resolver& resolver) noexcept
-      : io_(io), ports_(ports), resolver_(resolver) {}
+  RealNetwork(boost::asio::io_context& io, Clock& clock, PortTable& ports,
+              Resolver& resolver) noexcept
+      : Network(clock), io_(io), ports_(ports), resolver_(resolver) {}
 
   using Network::listen;
   Result<Listener> listen(const Endpoint& local, const ListenOptions& options) override;

@@ -52,7 +52,7 @@ ProcessInstance::ProcessInstance(WorldImpl& in, Process& of, Host& on)
       host(on),
       random(in.random.child("process", of.id).child("start", of.starts).seed(), &in.salt),
       clock(in, on, random.stream("timer").next()),
-      network(in, *this, random.stream("network").next()),
+      network(in, *this, clock, random.stream("network").next()),
       storage(*this, random.stream("storage").next()),
       log(in, of.id),
       probes(in, of.id, random.stream("probes").next()),

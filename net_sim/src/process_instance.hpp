@@ -78,8 +78,8 @@ class SimProbes final : public ProbeBackend {
 class SimNetwork final : public Network {
  public:
   // Ports and the ids of connections and sockets are random. `draws` is the key of these draws.
-  SimNetwork(WorldImpl& world, ProcessInstance& holder, std::uint64_t draws) noexcept
-      : world_(world), holder_(holder), draws_(draws) {}
+  SimNetwork(WorldImpl& world, ProcessInstance& holder, Clock& clock, std::uint64_t draws) noexcept
+      : Network(clock), world_(world), holder_(holder), draws_(draws) {}
 
   void reseed(std::uint64_t draws) noexcept { draws_ = draws; }
   Result<Listener> listen(const Endpoint& local, const ListenOptions& options) override;

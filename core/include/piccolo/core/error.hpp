@@ -26,6 +26,8 @@ enum class Errc {
   damaged_data = 13,       // a file does not have the content that was written to it
   unknown_version = 14,    // another version of Piccolo wrote the file, in another format
   foreign_data = 15,       // the folder has the data of another server or cluster
+  line_too_long = 16,      // the peer sent a line above the limit of `Stream::read_line`
+  message_too_long = 17,   // the same for `Stream::read_message`
 };
 
 const std::error_category& piccolo_category() noexcept;

@@ -2,7 +2,10 @@
 
 // The network of an environment: creates streams and datagram sockets, and resolves names.
 
+#include <concepts>
+#include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,9 +14,11 @@
 #include "piccolo/core/listener.hpp"
 #include "piccolo/core/operation.hpp"
 #include "piccolo/core/stream.hpp"
+#include "piccolo/core/task.hpp"
 
 namespace piccolo {
 
+class Clock;
 class ConnectOperation;
 class ResolveOperation;
 
@@ -40,6 +45,12 @@ class Network {
   // IPv4, which is Linux's default. Does not wait.
   virtual Result<Listener> listen(const Endpoint& local, const ListenOptions& options) = 0;
   Result<Listener> listen(const Endpoint& local) { return listen(local, ListenOptions()); }
+  // Listens on all addresses: IPv4, and IPv6 if the machine has it. A port outside 0 to 65535 is
+  // `invalid_argument`.
+  template <std::integral Port>
+  Result<Listener> listen(Port port) {
+    return listen_on_wildcard(static_cast<std::int64_t>(port));
+  }
 
   // Binds a datagram socket. Its ports are independent of those of streams. Port 0, failures and
   // IPv6 wildcards: as for `listen`. Does not wait.
@@ -53,6 +64,11 @@ class Network {
   // `timed_out` (no answer; the kernel waits for about two minutes, so use `with_timeout`),
   // `network_unreachable`, `address_not_available` (no free local port).
   [[nodiscard]] Connect connect(const Endpoint& remote) noexcept;
+  // Resolves a name or an address, and returns the first connection that succeeds. It tries the
+  // next address as soon as an attempt fails or has waited for 250 ms (RFC 8305). Fails like
+  // `resolve` and `connect`; a port outside 1 to 65535 is `invalid_argument`. Copies `host` at
+  // once.
+  Task<Result<Stream>> connect(std::string_view host, int port);
 
   // `Result<std::vector<Endpoint>>`: the addresses of a name, or the address that `host` contains.
   // Best first, never empty. Fails with `host_not_found`, `resolve_again`.
@@ -68,10 +84,16 @@ class Network {
   virtual void forget_resolve(ResolveOperation& operation) noexcept = 0;
 
  protected:
-  Network() = default;
+  Network() = default;  // without a clock, `connect` tries one address at a time
+  explicit Network(Clock& clock) noexcept : attempt_clock_(&clock) {}
   ~Network() = default;
   Network(const Network&) = default;
   Network& operator=(const Network&) = default;
+
+ private:
+  Result<Listener> listen_on_wildcard(std::int64_t port);
+
+  Clock* attempt_clock_ = nullptr;
 };
 
 class ConnectOperation final : public BasicOperation<ConnectOperation, Stream> {

@@ -7,10 +7,13 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <type_traits>
+#include <utility>
 
 #include "piccolo/core/time.hpp"
 
@@ -119,9 +122,31 @@ class Random {
   }
   constexpr std::uint64_t seed() const noexcept { return seed_; }
 
+  // A new number in [low, high] at each call: `env.random.between(1, 6)`. All calls share one
+  // sequence, so a new call changes the later ones; a `stream` avoids that. Throws
+  // std::invalid_argument if `low` is above `high`, or negative with an unsigned result.
+  template <std::integral Low, std::integral High>
+  std::common_type_t<Low, High> between(Low low, High high) const& {
+    if (std::cmp_greater(+low, +high) || !std::in_range<decltype(low + high)>(+low))
+      refuse_bounds();
+    const auto first = static_cast<std::uint64_t>(low);
+    const std::uint64_t span = static_cast<std::uint64_t>(high) - first;
+    return static_cast<std::common_type_t<Low, High>>(first + next_up_to(span));
+  }
+  Duration between(Duration low, Duration high) const& {
+    return Duration(between(low.count(), high.count()));
+  }
+  // A temporary would return the same number each time.
+  template <class Low, class High>
+  void between(Low low, High high) const&& = delete;
+
  private:
+  std::uint64_t next_up_to(std::uint64_t most) const noexcept;
+  [[noreturn]] static void refuse_bounds();
+
   std::uint64_t seed_;
   const std::uint64_t* salt_;
+  mutable std::uint64_t calls_ = 0;  // of `between`
 };
 
 // Returns one of the values. A value that is listed twice is returned twice as often.

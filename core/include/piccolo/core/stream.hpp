@@ -5,16 +5,23 @@
 
 #include <cstddef>
 #include <span>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/core/operation.hpp"
+#include "piccolo/core/task.hpp"
 #include "piccolo/core/time.hpp"
 
 namespace piccolo {
 
 class ReadOperation;
 class WriteOperation;
+
+namespace detail {
+class ReadAhead;
+}
 
 // Detects that a silent peer is gone, like SO_KEEPALIVE: if the peer does not answer the probes,
 // the stream fails with `timed_out`. The defaults are those of Linux (tcp(7)).
@@ -58,6 +65,7 @@ class StreamBackend {
   friend class WriteOperation;
   ReadOperation* reading_ = nullptr;
   WriteOperation* writing_ = nullptr;
+  detail::ReadAhead* read_ahead_ = nullptr;  // owned by the handle; null until it is needed
 };
 
 class Stream {
@@ -88,6 +96,27 @@ class Stream {
   // after `shutdown_send` or if the stream is known to be broken.
   [[nodiscard]] WriteSome write_some(std::span<const std::byte> data) noexcept;
 
+  // Lines and messages. The stream must not be moved or destroyed before these tasks have ended.
+  //
+  // A read that fails or times out consumes nothing. Bytes that arrive with a line or a message
+  // stay in the stream for the next read of any kind. Reads fail like `read_some`, and with
+  // `end_of_stream` if the peer closes its direction first, also within a line or a message.
+
+  // The next line, without its "\n" or "\r\n". Fails with `line_too_long` if it has more than
+  // `bytes_max` bytes.
+  Task<Result<std::string>> read_line(std::size_t bytes_max = std::size_t{64} << 10U);
+  // The next message, without its prefix: four bytes with its length, big-endian. Fails with
+  // `message_too_long` as soon as the prefix is above `bytes_max`.
+  Task<Result<std::string>> read_message(std::size_t bytes_max = std::size_t{1} << 20U);
+
+  // These copy their argument at once, so it may be a temporary, and write all of it. They fail
+  // like `write_some`. A part may have been sent by then, so close the stream.
+  Task<Result<void>> write_text(std::string_view text);
+  Task<Result<void>> write_line(std::string_view text);  // adds "\n"
+  // Adds the prefix. Fails with `message_too_long` from 4 GiB on.
+  Task<Result<void>> write_message(std::string_view message);
+  Task<Result<void>> write_message(std::span<const std::byte> message);
+
   // Closes this direction after the data written so far (FIN). Reading still works. Does not wait.
   Result<void> shutdown_send() noexcept;
 
@@ -108,6 +137,9 @@ class Stream {
   Endpoint remote_endpoint() const noexcept;
 
  private:
+  // Reads from the backend until at least `bytes` wait in the stream.
+  Task<Result<void>> read_ahead(std::size_t bytes);
+
   StreamBackend* backend_ = nullptr;
 };
 
