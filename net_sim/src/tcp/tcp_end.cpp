@@ -160,8 +160,10 @@ std::optional<Result<std::size_t>> TcpEnd::write_now(std::span<const std::byte> 
   outgoing_.append(taken);
   world().record(EventKind::write, connection_.id, static_cast<std::uint64_t>(role_), taken.size(),
                  hash_bytes(taken));
-  world().observe(*this,
-                  [&](Observer& observer, const StreamEnd& end) { observer.wrote(end, taken); });
+  world().observe(*this, [&](Observer& observer, const StreamEnd& end) {
+    if (taken.size() < data.size()) observer.write_shortened(end, data);
+    observer.wrote(end, taken);
+  });
   transmit();
   return taken.size();
 }

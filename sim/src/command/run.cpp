@@ -8,6 +8,7 @@
 #include "command/commands.hpp"
 #include "command/generate/generate_option.hpp"
 #include "command/program_flags.hpp"
+#include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 
 namespace piccolo::sim {
@@ -75,3 +76,9 @@ int run(int argc, char** argv, const WorldDescription& world) {
 }
 
 }  // namespace piccolo::sim
+
+std::string piccolo::detail::executable_name(int argc, char** argv) {
+  const std::string_view path = argc > 0 ? argv[0] : "";
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  return name.empty() ? "world" : printable(name);
+}

@@ -229,6 +229,12 @@ void Simulation::export_operations(const std::vector<ClientOperation>& operation
   impl_.operations = &operations;
 }
 
+void Simulation::describe_messages(std::function<std::string(std::string_view)> text,
+                                   std::uint16_t port) {
+  PICCOLO_ASSERT(text != nullptr, "describe_messages needs a function that returns the text");
+  impl_.describers.push_back({std::move(text), port});
+}
+
 void Simulation::warn(std::string text) { impl_.warn(std::move(text), false); }
 
 bool Simulation::is_logging() const noexcept { return impl_.is_logging(); }

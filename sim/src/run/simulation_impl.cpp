@@ -55,6 +55,7 @@ std::optional<std::string> Simulation::Impl::build() {
   description.build(face);
   if (refusal) return refusal;
   world();
+  if (is_logging()) watcher->messages_described(describers);
   if (!cast.roles.empty()) {
     if (std::string complaint = complaint_about_roles(scene()); !complaint.empty())
       return complaint;

@@ -74,6 +74,9 @@ void Recorder::packet(const PacketView& packet) noexcept {
 
 void Recorder::begin(const PacketView& packet) {
   const bool again = sent_before(packet);
+  std::string message = message_texts().packet(packet);
+  text_bytes_ += message.size();
+  if (text_bytes_ > limits_.text_bytes) message.clear();
   if (recording_.packets.size() >= limits_.packets ||
       recording_.payloads.size() + packet.payload.size() > limits_.payload_bytes) {
     recording_.truncated = true;
@@ -88,6 +91,7 @@ void Recorder::begin(const PacketView& packet) {
   kept.duplicate = packet.step == PacketStep::duplicated;
   kept.retransmission = again && !kept.duplicate;
   kept.sent_event = last_event_;
+  kept.message = std::move(message);
   recording_.payloads.insert(recording_.payloads.end(), packet.payload.begin(),
                              packet.payload.end());
 }

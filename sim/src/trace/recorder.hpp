@@ -45,7 +45,7 @@ class Recorder final : public LogObserver, public TraceSink, public PacketTap {
   Recording& recording_;
   RecordLimits limits_;
   std::uint64_t last_event_ = 0;
-  std::size_t text_bytes_ = 0;                                // of all lines
+  std::size_t text_bytes_ = 0;                                // of all lines and messages
   std::unordered_map<std::uint64_t, std::size_t> in_flight_;  // index of each packet, by its id
   std::unordered_map<std::uint64_t, Sent> sent_;              // by direction
 };

@@ -113,6 +113,8 @@ class Observer {
   virtual void run_failed() {}
   // Called after an event and all its immediate consequences, if a program ran or was affected.
   virtual void settled() {}
+  // Precedes `wrote` if the kernel takes only the first part of these bytes.
+  virtual void write_shortened(const StreamEnd&, std::span<const std::byte> /*offered*/) {}
 };
 
 }  // namespace piccolo

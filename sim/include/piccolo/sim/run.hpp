@@ -2,7 +2,7 @@
 
 // Creates the whole command line for your own worlds:
 //
-//   int main(int argc, char** argv) { return piccolo::sim::run(argc, argv, my_world()); }
+//   int main(int argc, char** argv) { return piccolo::sim::run(argc, argv, build); }
 //
 // The program has the commands `sim`, `replay`, `debug`, `shrink`, `when`, `diff`, `list`,
 // `scenario` and `merge`, like `piccolo` itself. See `--help` and docs/guide/campaigns.md.
@@ -15,6 +15,10 @@
 
 namespace CLI {
 class App;
+}
+
+namespace piccolo::detail {
+std::string executable_name(int argc, char** argv);
 }
 
 namespace piccolo::sim {
@@ -40,5 +44,16 @@ struct Application {
 // errors and progress to standard error. Call it once, from `main`.
 int run(int argc, char** argv, const Application& program);
 int run(int argc, char** argv, const WorldDescription& world);
+
+// The default world around `build`, named after the executable. Use a `WorldDescription` for
+// parameters, other faults, or nodes that keep files.
+template <class = void>  // so that a program's own function of this name takes precedence
+int run(int argc, char** argv, const std::function<void(Simulation&)>& build) {
+  WorldDescription world;
+  world.name = piccolo::detail::executable_name(argc, argv);
+  world.about = "a world for the deterministic simulator Piccolo";
+  world.build = build;
+  return piccolo::sim::run(argc, argv, world);
+}
 
 }  // namespace piccolo::sim

@@ -2,6 +2,8 @@
 
 // An observer of one run: receives the events of the world, and information about the run itself.
 
+#include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +14,16 @@
 #include "piccolo/sim/fault_plan.hpp"
 
 namespace piccolo {
+
+namespace detail {
+
+// The arguments of `Simulation::describe_messages`.
+struct MessageDescriber {
+  std::function<std::string(std::string_view)> text;
+  std::uint16_t port = 0;
+};
+
+}  // namespace detail
 
 class RunObserver : public Observer {
  public:
@@ -38,6 +50,8 @@ class RunObserver : public Observer {
   virtual void fault_ended(const Fault& fault, const FaultScene& scene) {
     note("fault: over: " + describe(fault, scene));
   }
+  // Called after the world was built. The functions may only be called during the run.
+  virtual void messages_described(const std::vector<detail::MessageDescriber>& /*describers*/) {}
 };
 
 // The line of the log that reports the failure.

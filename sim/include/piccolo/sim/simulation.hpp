@@ -182,6 +182,15 @@ class Simulation {
   // Recordings get these operations after the run, for `--knossos` and `--elle`. The vector must
   // live as long as the objects of `keep`.
   void export_operations(const std::vector<ClientOperation>& operations) noexcept;
+  // Shows messages as text in the log, the report page and the exports. `text` gets all bytes of
+  // one write or datagram, even if the network splits them; for `Stream::write_message`, they begin
+  // with the four bytes of its prefix. It returns an empty string for bytes that it does not know.
+  // Longer results are cut off at 200 characters, and an exception is shown in place of the text.
+  // It must not change anything, and is only called for runs that are printed or recorded.
+  // With a `port`, it only gets the traffic of servers on that port. If a world has several
+  // functions, the first text counts. Call it in `build`.
+  void describe_messages(std::function<std::string(std::string_view bytes)> text,
+                         std::uint16_t port = 0);
   // Adds a line to the log of the run.
   void note(std::string_view text) const;
   // Whether the log is printed or recorded. In a campaign it is not, so you can skip the work of

@@ -108,7 +108,7 @@ class Diagram {
       const PacketView& view = packet.view;
       const bool lost = packet.end == PacketEnd::lost;
       if (is_plain_ack(view) && !lost) continue;
-      std::string text = packet_words(view);
+      std::string text = packet_words(packet);
       if (packet.retransmission) text += ", retransmitted";
       if (packet.duplicate) text += ", duplicated";
       add({view.at, packet.sent_event, {view.from, view.to}, std::move(text), true, lost});

@@ -16,16 +16,20 @@ std::string tcp_words(const PacketView& packet) {
 
 }  // namespace
 
-std::string packet_words(const PacketView& packet) {
+std::string packet_words(const RecordedPacket& recorded) {
+  const PacketView& packet = recorded.view;
+  const std::string& message = recorded.message;
   switch (packet.protocol) {
     case PacketProtocol::tcp:
-      return tcp_words(packet);
+      if (message.empty()) return tcp_words(packet);
+      return packet.tcp.flags.fin ? message + ", FIN" : message;
     case PacketProtocol::icmp:
       return "port unreachable";
     case PacketProtocol::udp:
       break;
   }
-  std::string words = fmt::format("datagram of {} bytes", packet.payload_bytes);
+  std::string words =
+      message.empty() ? fmt::format("datagram of {} bytes", packet.payload_bytes) : message;
   if (packet.udp.fragments <= 1) return words;
   return fmt::format("{}, part {} of {}", words, packet.udp.fragment + 1, packet.udp.fragments);
 }

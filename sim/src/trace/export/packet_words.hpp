@@ -8,8 +8,9 @@
 
 namespace piccolo::sim {
 
-// "SYN", "36 bytes", "datagram of 9 bytes, part 2 of 3", "port unreachable".
-std::string packet_words(const PacketView& packet);
+// "SYN", "36 bytes", "datagram of 9 bytes, part 2 of 3", "port unreachable". The text of a message
+// replaces its size.
+std::string packet_words(const RecordedPacket& recorded);
 
 // An acknowledgement without data.
 bool is_plain_ack(const PacketView& packet) noexcept;

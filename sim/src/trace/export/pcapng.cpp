@@ -161,6 +161,7 @@ class Capture {
       block.option(opt_comment, fmt::format("fault at {}: {}",
                                             format_seconds(line.at.time_since_epoch()), line.text));
     }
+    if (!packet.message.empty()) block.option(opt_comment, packet.message);
     if (duplicated_.contains(mix64(packet.view.id))) {
       block.option(opt_comment, "duplicated by the network");
     }

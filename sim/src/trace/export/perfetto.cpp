@@ -142,7 +142,7 @@ class Writer {
 
   void slice(const RecordedPacket& packet, HostId host, TimePoint at, std::string_view fate) {
     const bool lost = packet.end == PacketEnd::lost;
-    event((lost ? "lost: " : "") + packet_words(packet.view), 'X',
+    event((lost ? "lost: " : "") + packet_words(packet), 'X',
           fmt::format(R"("cat":"packet","pid":{},"tid":{},"ts":{},"dur":0.001,"args":{{)"
                       R"("from":"{}","to":"{}","flow":{},"fate":"{}","duplicate":{},)"
                       R"("retransmission":{}}})",

@@ -30,6 +30,27 @@ void LogObserver::add(LineKind kind, const StreamEnd& end, std::string text) {
   line(std::move(made));
 }
 
+void LogObserver::add_transfer(ProcessId process, std::optional<ConnectionId> connection,
+                               bool is_sent, const Endpoint& peer, std::size_t bytes,
+                               std::string_view message) {
+  const std::string_view verb =
+      connection ? (is_sent ? "wrote" : "read") : (is_sent ? "sent" : "received");
+  const std::string what =
+      message.empty() ? fmt::format("{}{} bytes", connection ? "" : "a datagram of ", bytes)
+                      : std::string(message);
+  LogLine made = line_now(connection ? LineKind::data : LineKind::datagram, process,
+                          fmt::format("{} {} {} {}", verb, what, is_sent ? "to" : "from",
+                                      peer.canonical().to_string()));
+  made.connection = connection;
+  made.has_message = !message.empty();
+  line(std::move(made));
+}
+
+void LogObserver::messages_described(
+    const std::vector<piccolo::detail::MessageDescriber>& describers) {
+  message_texts_ = piccolo::detail::MessageTexts(describers);
+}
+
 void LogObserver::note(std::string_view text) {
   add(LineKind::note, std::nullopt, std::string(text));
 }
@@ -72,45 +93,52 @@ void LogObserver::connect_failed(ProcessId process, const Endpoint& remote,
 }
 
 void LogObserver::connected(const StreamEnd& end) {
-  add(LineKind::connect, end, fmt::format("connected to {}", end.remote.to_string()));
+  add(LineKind::connect, end, fmt::format("connected to {}", end.remote.canonical().to_string()));
 }
 
 void LogObserver::accepted(const StreamEnd& end) {
-  add(LineKind::connect, end, fmt::format("accepted {}", end.remote.to_string()));
+  add(LineKind::connect, end, fmt::format("accepted {}", end.remote.canonical().to_string()));
 }
 
 void LogObserver::read(const StreamEnd& end, std::span<const std::byte> bytes) {
   if (bytes.empty()) {
-    return add(LineKind::stream, end, fmt::format("end of stream from {}", end.remote.to_string()));
+    return add(LineKind::stream, end,
+               fmt::format("end of stream from {}", end.remote.canonical().to_string()));
   }
-  add(LineKind::data, end,
-      fmt::format("read {} bytes from {}", bytes.size(), end.remote.to_string()));
+  add_transfer(end.process, end.connection, false, end.remote, bytes.size(),
+               message_texts_.read(end, bytes.size()));
+}
+
+void LogObserver::write_shortened(const StreamEnd& /*end*/, std::span<const std::byte> offered) {
+  message_texts_.write_shortened(offered);
 }
 
 void LogObserver::wrote(const StreamEnd& end, std::span<const std::byte> bytes) {
-  add(LineKind::data, end,
-      fmt::format("wrote {} bytes to {}", bytes.size(), end.remote.to_string()));
+  add_transfer(end.process, end.connection, true, end.remote, bytes.size(),
+               message_texts_.wrote(end, bytes));
 }
 
 void LogObserver::stream_failed(const StreamEnd& end, const std::error_code& code) {
   add(LineKind::stream, end,
-      fmt::format("stream with {} failed: {}", end.remote.to_string(), error_name(code)));
+      fmt::format("stream with {} failed: {}", end.remote.canonical().to_string(),
+                  error_name(code)));
 }
 
 void LogObserver::closed(const StreamEnd& end) {
-  add(LineKind::stream, end, fmt::format("closed the stream with {}", end.remote.to_string()));
+  add(LineKind::stream, end,
+      fmt::format("closed the stream with {}", end.remote.canonical().to_string()));
 }
 
-void LogObserver::datagram_sent(ProcessId process, const Endpoint& /*from*/, const Endpoint& to,
+void LogObserver::datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,
                                 std::span<const std::byte> bytes) {
-  add(LineKind::datagram, process,
-      fmt::format("sent a datagram of {} bytes to {}", bytes.size(), to.to_string()));
+  add_transfer(process, std::nullopt, true, to, bytes.size(),
+               message_texts_.datagram_sent(from, to, bytes));
 }
 
-void LogObserver::datagram_received(ProcessId process, const Endpoint& from, const Endpoint& /*to*/,
+void LogObserver::datagram_received(ProcessId process, const Endpoint& from, const Endpoint& to,
                                     std::span<const std::byte> bytes) {
-  add(LineKind::datagram, process,
-      fmt::format("received a datagram of {} bytes from {}", bytes.size(), from.to_string()));
+  add_transfer(process, std::nullopt, false, from, bytes.size(),
+               message_texts_.datagram(to, bytes));
 }
 
 void LogObserver::storage_used(ProcessId process, std::string_view path,

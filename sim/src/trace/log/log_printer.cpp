@@ -142,7 +142,8 @@ bool LogPrinter::selects_name(std::string_view name) const {
 
 bool LogPrinter::selects(const LogLine& line) const {
   const LogDetail detail = traces_calls() ? LogDetail::logs : options_.detail;
-  if (!in_time_span(line.at) || detail_of(line.kind) > detail) return false;
+  const LogDetail needed = line.has_message ? LogDetail::streams : detail_of(line.kind);
+  if (!in_time_span(line.at) || needed > detail) return false;
   if (line.kind == LineKind::log && line.level < options_.level) return false;
   if (options_.hosts.empty()) return true;
   if (line.process) {
@@ -179,9 +180,11 @@ void LogPrinter::packet(const PacketView& packet) noexcept {
   const std::string& from = world().host_name(packet.from);
   const std::string& to = world().host_name(packet.to);
   if (!in_time_span(packet.at) || !(selects_name(from) || selects_name(to))) return;
+  const std::string message = message_texts().packet(packet);
   const auto print_at = [&](HostId host, std::string_view step) {
-    print(packet.at, host, world().host_name(host),
-          fmt::format("{} {}", step, packet_text(packet)));
+    print(
+        packet.at, host, world().host_name(host),
+        fmt::format("{} {}{}{}", step, packet_text(packet), message.empty() ? "" : ": ", message));
   };
   switch (packet.step) {
     case PacketStep::sent:

@@ -101,11 +101,13 @@ class Packets {
     put("sequence", tcp ? view.tcp.sequence : view.udp.datagram);
     put("acknowledged", tcp ? view.tcp.acknowledged : view.udp.fragment);
     put("window", tcp ? view.tcp.limit - view.tcp.acknowledged : view.udp.fragments);
+    put("message", messages_.number(packet.message));
     last_at_ = nanoseconds(view.at);
     last_event_ = packet.sent_event;
   }
   Json json() && {
     columns_["endpoints"] = endpoints_.names();
+    columns_["messages"] = messages_.names();
     return std::move(columns_);
   }
 
@@ -117,6 +119,7 @@ class Packets {
 
   Json columns_ = Json::object();
   Numbering<std::string> endpoints_;
+  Numbering<std::string> messages_;
   Refusals refusals_;
   std::int64_t last_at_ = 0;
   std::uint64_t last_event_ = 0;

@@ -48,6 +48,7 @@ struct LogLine {
   std::optional<ConnectionId> connection;  // for `connect` (once it exists), `stream` and `data`
   std::string text;                        // one line
   LineMark mark = LineMark::none;
+  bool has_message = false;  // it shows a text of `Simulation::describe_messages`; not in files
 };
 
 // The text as it is printed: faults, warnings and errors have a prefix.

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "piccolo/sim/detail/log_line.hpp"
+#include "piccolo/sim/detail/message_texts.hpp"
 #include "piccolo/sim/run_observer.hpp"
 
 namespace piccolo::sim {
@@ -41,18 +42,24 @@ class LogObserver : public RunObserver {
   void disk_lost(ProcessId process, std::string_view what) final;
   void disk_damaged(ProcessId process, std::string_view what) final;
   void logged(ProcessId process, LogLevel level, std::string_view text) final;
+  void write_shortened(const StreamEnd& end, std::span<const std::byte> offered) final;
+  void messages_described(const std::vector<piccolo::detail::MessageDescriber>& describers) final;
 
  protected:
   virtual void line(LogLine line) = 0;
   World& world() const noexcept { return *world_; }
+  const piccolo::detail::MessageTexts& message_texts() const noexcept { return message_texts_; }
 
  private:
   LogLine line_now(LineKind kind, std::optional<ProcessId> process, std::string text) const;
   void add(LineKind kind, std::optional<ProcessId> process, std::string text);
   void add(LineKind kind, const StreamEnd& end, std::string text);
+  void add_transfer(ProcessId process, std::optional<ConnectionId> connection, bool is_sent,
+                    const Endpoint& peer, std::size_t bytes, std::string_view message);
 
   LogLevel level_;
   World* world_ = nullptr;
+  piccolo::detail::MessageTexts message_texts_;
 };
 
 }  // namespace piccolo::sim

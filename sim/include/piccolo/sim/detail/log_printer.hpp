@@ -19,7 +19,7 @@ namespace piccolo::sim {
 enum class LogDetail : std::uint8_t {
   faults,    // faults, processes, and notes about the run
   logs,      // lines logged by programs
-  streams,   // connects, their failures, ends of streams
+  streams,   // connects, their failures, ends of streams, described messages
   data,      // ports, reads, writes, datagrams
   packets,   // every packet: sent, duplicated, arrived, lost
   syscalls,  // `logs`, and the system calls of existing programs

@@ -45,6 +45,7 @@ struct RecordedPacket {
   std::uint64_t ended_event = 0;  // unless under way
   PacketEnd end = PacketEnd::under_way;
   TimePoint ended_at;
+  std::string message = {};  // from `Simulation::describe_messages`; one printable line
 };
 
 struct RecordedFault {
