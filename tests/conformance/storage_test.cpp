@@ -102,7 +102,7 @@ Task<void> refuses_paths(Env& env) {
 }
 
 CONFORMANCE(
-    "a path that leaves the folder, or has an empty name or a zero in it, is invalid_path") {
+    "a path that leaves the directory, or has an empty name or a zero in it, is invalid_path") {
   run(backend, [](Env& env) { return refuses_paths(env); });
 }
 
@@ -275,7 +275,7 @@ Task<void> renames_folders(Env& env) {
   CHECK(got == "y");
 }
 
-CONFORMANCE("a folder replaces only an empty folder") {
+CONFORMANCE("a directory replaces only an empty directory") {
   run(backend, [](Env& env) { return renames_folders(env); });
 }
 

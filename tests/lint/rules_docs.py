@@ -1,10 +1,10 @@
-"""Rules for documentation: each row of the truth table names existing tests."""
+"""Rules for documentation: each row of the truth table begins with the name of an existing test."""
 
 import re
 from functools import cache
 
 RULES = {
-    "row-without-test": "this row of the truth table names no test, or an unknown one: use the name of a TEST_CASE",
+    "row-without-test": "this row of the truth table does not begin with the name of a test: copy that of a TEST_CASE",
 }
 
 TABLE = "docs/reference/truth-table.md"
@@ -22,11 +22,9 @@ def check(root, path, text):
         return []
     findings = []
     for number, line in enumerate(text.split("\n"), 1):
-        cells = [cell.strip() for cell in line.strip().strip("|").split("|")]
-        if not line.startswith("|") or cells[0] in ("situation", "---"):
+        if not line.startswith("|"):
             continue
-        names = re.findall(r"`([^`]+)`", cells[-1])
-        impossible = cells[1].startswith("not possible")
-        if (not names and not impossible) or any(name not in cases(root) for name in names):
+        name = line.split("|")[1].strip()
+        if name not in ("behaviour", "---") and name not in cases(root):
             findings.append((number, "row-without-test"))
     return findings

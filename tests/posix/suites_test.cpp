@@ -33,7 +33,7 @@ TEST_CASE("the tests of real storage pass on the simulated kernel") {
          {
              // namespaces
              "a full disk is no_space_on_device",
-             "a folder on a read-only file system is refused",
+             "a directory on a read-only file system is refused",
          });
 }
 

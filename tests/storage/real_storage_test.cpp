@@ -36,7 +36,7 @@ std::string refusal(const std::string& folder) {
   return "none";
 }
 
-TEST_CASE("a folder that another world uses is refused, and free again afterwards") {
+TEST_CASE("a directory that another world uses is refused, and free again afterwards") {
   const TemporaryFolder folder;
   {
     const RealWorld first(options_with(folder.path()));
@@ -107,7 +107,7 @@ TEST_CASE("a full disk is no_space_on_device") {
   CHECK(outcome == "no_space_on_device");
 }
 
-TEST_CASE("a folder on a read-only file system is refused") {
+TEST_CASE("a directory on a read-only file system is refused") {
   const TemporaryFolder folder;
   std::string why;
   const bool ran = with_small_disk(folder.path(), MS_RDONLY, [&] { why = refusal(folder.path()); });
