@@ -4,8 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <cstring>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -23,11 +23,11 @@ constexpr std::string_view introduction = R"(# System calls
 
 <!-- Generated from posix/src/calls/table.cpp: build/release/bin/kernel_reference > docs/reference/system-calls.md -->
 
-[Existing programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. A call, flag or option works, is harmless
-to ignore, or fails as on a Linux that lacks the feature. A number that is not listed here returns `ENOSYS`.
+[Existing programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. What is not simulated fails as on
+a kernel that lacks the feature, and a call that is not listed here returns `ENOSYS`.
 
-**Refusals are reported** in the summary of a campaign and in each failure, because it may be the cause. With `--strict`, it makes
-the campaign exit with code 6. `replay SEED --detail syscalls` shows where it happened.
+A refusal can be the cause of a failure, so campaigns and failure reports list them. With `--strict`, the campaign exits with code 6.
+`replay SEED --detail syscalls` shows where it happened.
 
 ```text
 warning: db used what is not simulated: io_uring_setup(...) = ENOSYS
@@ -52,9 +52,12 @@ std::string names_of(const std::vector<const Row*>& rows) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
+void print_heading(std::string_view heading, Status status, std::string_view meaning) {
+  fmt::print("\n## {}\n\nThese {} calls {}\n\n", heading, rows_with(status).size(), meaning);
+}
+
 // Calls with the same note and error share a line.
-void print_table(std::string_view heading, std::string_view column, Status status) {
-  fmt::print("\n## {}\n\n| calls | {} |\n| --- | --- |\n", heading, column);
+void print_notes(Status status) {
   for (std::vector<const Row*> rest = rows_with(status); !rest.empty();) {
     const Row& first = *rest.front();
     std::vector<const Row*> alike;
@@ -64,57 +67,54 @@ void print_table(std::string_view heading, std::string_view column, Status statu
       return is_alike;
     });
     const std::string error =
-        first.error == 0 ? "" : fmt::format("`{}`: ", ::strerrorname_np(first.error));
-    fmt::print("| {} | {}{} |\n", names_of(alike), error, first.note);
+        first.error == 0 ? "" : fmt::format(" (`{}`)", ::strerrorname_np(first.error));
+    fmt::print("- {}{}: {}\n", names_of(alike), error, first.note);
   }
 }
 
-void print_socket_options() {
-  constexpr std::array statuses{"works", "harmless", "refused"};
-  fmt::print(
-      "\n## Socket options\n\nA harmless option is checked, stored and read back. A refused one "
-      "fails with `ENOPROTOOPT`, unless its note says otherwise.\n\n"
-      "| options | status | note |\n| --- | --- | --- |\n");
+// Options with the same note share a line.
+void print_options(SocketOption::Status status, std::string_view meaning) {
+  fmt::print("\n{}\n\n", meaning);
   std::vector<SocketOption> rest(socket_options().begin(), socket_options().end());
+  std::erase_if(rest, [status](const SocketOption& each) { return each.status != status; });
   std::ranges::sort(rest, {}, [](const SocketOption& each) {
-    return std::tuple(each.status, each.text, each.level);
+    return std::tuple(!each.note.empty(), each.text, each.level);
   });
   while (!rest.empty()) {
-    const SocketOption first = rest.front();
-    std::vector<std::string_view> names;
+    const std::string_view note = rest.front().note;
+    std::set<std::string_view> names;  // IPv4 and IPv6 share some
     std::erase_if(rest, [&](const SocketOption& each) {
-      const bool is_alike = each.status == first.status && each.note == first.note;
-      if (is_alike) names.push_back(each.text);
-      return is_alike;
+      if (each.note == note) names.insert(each.text);
+      return each.note == note;
     });
-    fmt::print("| `{}` | {} | {} |\n", fmt::join(names, "`, `"),
-               statuses.at(static_cast<std::size_t>(first.status)), first.note);
+    fmt::print("- `{}`{}{}\n", fmt::join(names, "`, `"), note.empty() ? "" : ": ", note);
   }
 }
 
-void print_counts() {
-  const auto line = [](std::string_view name, Status status, std::string_view meaning) {
-    fmt::print("| [{0}](#{0}) | {1} | {2} |\n", name, rows_with(status).size(), meaning);
-  };
-  fmt::print("\n| status | calls | meaning |\n| --- | --- | --- |\n");
-  line("complete", Status::complete, "as on Linux; a test runs each on both kernels");
-  line("partial", Status::partial, "the note says what is refused, or differs");
-  line("harmless", Status::harmless, "checks its arguments, and has no effect");
-  line("refused", Status::refused, "always fails");
+void print_page() {
+  fmt::print("{}", introduction);
+  print_heading("Complete", Status::complete,
+                "behave as on Linux. A test runs each on both kernels.");
+  fmt::print("{}\n", names_of(rows_with(Status::complete)));
+  print_heading("Partial", Status::partial, "differ from Linux as noted.");
+  print_notes(Status::partial);
+  print_heading("Harmless", Status::harmless, "validate their arguments, and have no effect.");
+  print_notes(Status::harmless);
+  print_heading("Refused", Status::refused, "always fail.");
+  print_notes(Status::refused);
+
+  fmt::print("\n## Socket options\n");
+  print_options(SocketOption::Status::works, "These options work:");
+  print_options(SocketOption::Status::harmless,
+                "These are validated and can be read back, but have no effect:");
+  print_options(SocketOption::Status::refused, "These fail with `ENOPROTOOPT`, or as noted:");
 }
 
 }  // namespace
 }  // namespace piccolo::posix
 
 int main() try {
-  using namespace piccolo::posix;
-  fmt::print("{}", introduction);
-  print_counts();
-  fmt::print("\n## Complete\n\n{}\n", names_of(rows_with(Status::complete)));
-  print_table("Partial", "note", Status::partial);
-  print_table("Harmless", "reason", Status::harmless);
-  print_table("Refused", "error and reason", Status::refused);
-  print_socket_options();
+  piccolo::posix::print_page();
   return 0;
 } catch (const std::exception& error) {
   std::fprintf(stderr, "kernel_reference: %s\n", error.what());
