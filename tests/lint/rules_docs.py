@@ -1,10 +1,11 @@
-"""Rules for documentation: each row of the truth table begins with the name of an existing test."""
+"""Rules for documentation: each row of the truth table begins with a test, and CONTRIBUTING.md lists all test directories."""
 
 import re
 from functools import cache
 
 RULES = {
     "row-without-test": "this row of the truth table does not begin with the name of a test: copy that of a TEST_CASE",
+    "unlisted-tests": "add this directory to the list `Test directories` in CONTRIBUTING.md",
 }
 
 TABLE = "docs/reference/truth-table.md"
@@ -17,7 +18,16 @@ def cases(root):
     return {re.sub(r"^(?:sim|real): ", "", name) for name in names}
 
 
+@cache
+def listed_directories(root):
+    section = (root / "CONTRIBUTING.md").read_text(encoding="utf-8").partition("\n## Test directories\n")[2].partition("\n## ")[0]
+    return set(re.findall(r"`(\w+)`", section))
+
+
 def check(root, path, text):
+    directory = re.match(r"tests/([^/]+)/", path)
+    if directory and directory[1] not in listed_directories(root):
+        return [(1, "unlisted-tests")]
     if path != TABLE:
         return []
     findings = []
