@@ -1,4 +1,11 @@
 // Compares the real node with the kernel and with Asio: echo servers over the loopback, in turns.
+//
+// Each server is a process of its own, so its CPU time and memory can be read from outside. Turns
+// last 200 ms. Both processes are replaced every six turns, because one can be a few per cent
+// faster than the next for as long as it lives. The load generator has the fastest core and never
+// sleeps, or the server would pay for waking it. Messages have 64 bytes; the stream has 16 blocks
+// of 64 KiB in flight. `real_idle_memory` is the growth of the proportional set size from one
+// connection to 10,001. `real_threads` needs more than two cores to show a gain.
 
 #include <benchmark/benchmark.h>
 

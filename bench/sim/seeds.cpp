@@ -1,4 +1,6 @@
-// CPU time per seed on one core, from building the world to tearing it down.
+// CPU time per seed on one core, from building the world to tearing it down. `seeds` has 3 nodes
+// with little traffic for 60 s; its baseline has as many coroutines, which sleep as often as the
+// nodes send packets. `clusters` runs the default world.
 
 #include "support/pair.hpp"
 #include "work/bare.hpp"

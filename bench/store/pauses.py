@@ -1,6 +1,7 @@
 """The longest time that a node with many keys is busy before it answers a PING, and its memory for each key.
 
 It is measured as the CPU time of the node's thread, because on a shared machine the clients also wait for other programs.
+The result is the median of several periods: when the host stops a virtual machine, that counts as CPU time there.
 """
 
 import socket

@@ -1,8 +1,12 @@
 #!/usr/bin/env python3
-"""Prints the table of docs/internals/performance.md from measurements: table.py [--into docs/internals/performance.md] FILE.json...
+"""Prints the table of docs/internals/performance.md from measurements: table.py [--into PAGE] [--only PATTERN] FILE.json...
 
 With --into, replaces the table between the two marks in that file instead. The measurements come from `./dev bench --json FILE`,
 `./dev bench memory --json FILE` and `./dev bench headers --json FILE`. If several files contain a case, the last one counts.
+
+The page has only the main cases:
+
+    bench/support/table.py --into docs/internals/performance.md --only 'echo/(1|1000)|seeds/.*' all.json
 """
 
 import argparse
@@ -115,9 +119,17 @@ def put_into(page, text):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--into", type=Path, metavar="FILE")
+    parser.add_argument("--only", default=".*", metavar="PATTERN", help="a regular expression for the whole name of a case")
     parser.add_argument("files", nargs="+", type=Path)
     arguments = parser.parse_args()
-    text = table(read(arguments.files))
+    try:
+        wanted = re.compile(arguments.only)
+    except re.error as error:
+        parser.error(f"--only is not a regular expression: {error}")
+    cases = {name: case for name, case in read(arguments.files).items() if wanted.fullmatch(name)}
+    if not cases:
+        parser.error(f"no measured case matches `{arguments.only}`")
+    text = table(cases)
     if arguments.into:
         put_into(arguments.into, text)
     else:

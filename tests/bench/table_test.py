@@ -48,6 +48,14 @@ class Table(unittest.TestCase):
         rows = self.table(self.file("a.json", MEASURED), newer)
         self.assertEqual([row[2] for row in rows if row[0] == "`echo/1`"], ["300 ns"])
 
+    def test_only_selects_cases_by_their_whole_names(self):
+        file = self.file("a.json", MEASURED)
+        self.assertEqual([row[0] for row in self.table("--only", "echo/.*|idle|memory", file)[2:]], ["`echo/1`", "`idle`"])
+        for pattern, cause in (("echo", "no measured case matches"), ("(", "not a regular expression")):
+            done = python("bench/support/table.py", "--only", pattern, file)
+            self.assertEqual((done.returncode, done.stdout), (2, ""))
+            self.assertIn(cause, done.stderr)
+
     def test_the_table_replaces_the_text_between_two_marks(self):
         page = self.folder / "page.md"
         page.write_text("before\n<!-- table -->\nold\n<!-- end of table -->\nafter\n", encoding="utf-8")

@@ -1,7 +1,12 @@
 """Seeded random requests get the same replies from the store and from Debian's Redis, for every command of the store.
 
 No reply depends on real time: a deadline has long passed, or is weeks away from the present and from every other one.
-SEEDS=100 runs more seeds.
+More seeds: SEEDS=100 SERVER=build/release/bin/store_bare_server python3 tests/store/differential_test.py
+
+Redis' own tests are not part of this. The count in docs/internals/store-tests.md is for the files type/string, type/incr,
+keyspace, expire, multi, scan and protocol of Redis 7.0.15, against one member, with --singledb --ignore-encoding
+--ignore-digest --durable, and a harness that reconnects after a failed test. It skips another 22, which need several
+databases or start their own server.
 """
 
 import os

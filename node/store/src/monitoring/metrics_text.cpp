@@ -1,4 +1,4 @@
-// The metrics for Prometheus. docs/store/monitoring.md lists them.
+// The metrics for Prometheus. See docs/store/monitoring.md.
 
 #include <fmt/format.h>
 
