@@ -121,7 +121,7 @@ macro(piccolo_test_of_cases target name cases)
 endmacro()
 
 set(folders harness netns unit config node raft store store_files store_fuzz store_links store_world net_sim conformance storage sim
-  formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients)
+  formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients docs)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
 endif()

@@ -3,13 +3,11 @@
 import json
 import os
 import subprocess
-import tomllib
 from pathlib import Path
 
 from support import main
 from workspace import CALM, FEW, IDLE, RunTest
 
-SOURCE = Path(__file__).resolve().parents[2]
 NODE = '[node.a]\nrun = "sleep 1000"\n'
 LOSES = """duration = "5s"
 setup = "true"
@@ -136,11 +134,6 @@ class Init(RunTest):
         safe = Path("piccolo.toml").read_text().replace("only yes", "only yes --appendfsync always")
         self.write("piccolo.toml", safe.replace("# known", "known"))
         self.expect(0, lose)
-
-    def test_the_docs_show_its_file(self):
-        for page in ("README.md", "docs/guide/existing-programs.md"):
-            shown = (SOURCE / page).read_text().partition("```toml\n")[2].partition("```")[0]
-            self.assertEqual(tomllib.loads(shown), tomllib.loads(self.succeed("init", "-f", "-")), page)
 
     def test_it_replaces_nothing(self):
         self.write("piccolo.toml", "mine")

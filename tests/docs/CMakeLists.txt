@@ -1,0 +1,28 @@
+# Debian's Python, because only that has Debian's markdown-it.
+set(python /usr/bin/python3 -B)
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+
+add_test(NAME "docs:links" COMMAND ${python} ${here}/links.py)
+add_test(NAME "docs:the checks can fail" COMMAND ${python} ${here}/checks_test.py)
+add_test(NAME "docs:commands that run elsewhere" COMMAND ${python} ${here}/elsewhere_test.py)
+set_tests_properties("docs:links" "docs:the checks can fail" "docs:commands that run elsewhere"
+  PROPERTIES LABELS lint TIMEOUT ${default_timeout})
+
+# A program must be sanitized if its libraries are, and nobody installs sanitized libraries.
+if(PICCOLO_SANITIZE OR NOT TARGET piccolo-run)
+  return()
+endif()
+
+set(prefix ${CMAKE_CURRENT_BINARY_DIR}/prefix)
+add_test(NAME "docs:install Piccolo" COMMAND ${CMAKE_COMMAND} --install ${PROJECT_BINARY_DIR} --prefix ${prefix})
+add_test(NAME "docs:remove Piccolo" COMMAND ${CMAKE_COMMAND} -E rm -rf ${prefix})
+set_tests_properties("docs:install Piccolo" PROPERTIES FIXTURES_SETUP installed LABELS docs)
+set_tests_properties("docs:remove Piccolo" PROPERTIES FIXTURES_CLEANUP installed LABELS docs)
+
+file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/start/*.md)
+foreach(page IN LISTS pages ITEMS ${PROJECT_SOURCE_DIR}/README.md)
+  cmake_path(GET page FILENAME name)
+  add_test(NAME "docs:${name}" COMMAND ${python} ${here}/run_page.py ${prefix} ${page})
+  set_tests_properties("docs:${name}" PROPERTIES FIXTURES_REQUIRED installed LABELS docs TIMEOUT 900 COST 20
+    ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER};CMAKE_GENERATOR=${CMAKE_GENERATOR}")
+endforeach()
