@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "piccolo/config/config_reader.hpp"
+#include "piccolo/config/old_keys.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo {
@@ -144,7 +145,7 @@ constexpr std::array keys{
         [](const ConfigValue& value, NodeConfig& config) {
           value.integer(config.limits.connections_max, 1, 1'000'000);
         }},
-    Key{"store", "folder", R"("/var/lib/piccolo")",
+    Key{"store", "directory", R"("/var/lib/piccolo")",
         [](const ConfigValue& value, NodeConfig& config) { value.path(config.store.folder); }},
     Key{"store", "client_host", R"("127.0.0.1")",
         [](const ConfigValue& value, NodeConfig& config) {
@@ -194,7 +195,7 @@ constexpr std::array keys{
         [](const ConfigValue& value, NodeConfig& config) {
           value.integer(config.store.quota_bytes, 0, std::int64_t{1} << 50U);
         }},
-    Key{"tls", "authority", R"("/etc/piccolo-tls/ca.crt")",
+    Key{"tls", "ca", R"("/etc/piccolo-tls/ca.crt")",
         [](const ConfigValue& value, NodeConfig& config) {
           value.path(config.store.tls.authority);
         }},
@@ -220,10 +221,14 @@ constexpr std::array keys{
 
 constexpr std::array<std::string_view, 5> sections{"discovery", "timing", "limits", "store", "tls"};
 
+constexpr std::array old_keys{OldKey{{"store", "folder"}, "directory"},
+                              OldKey{{"tls", "authority"}, "ca"}};
+
 std::vector<KnownKey> known_keys() {
   std::vector<KnownKey> known;
-  known.reserve(keys.size());
+  known.reserve(keys.size() + old_keys.size());
   for (const Key& key : keys) known.push_back({key.section, key.name});
+  for (const OldKey& key : old_keys) known.push_back(key.old);
   return known;
 }
 
@@ -311,7 +316,7 @@ void check_tls(const TomlValue& root, const TlsConfig& tls, Problems& problems) 
                                              "creates the files and prints these lines",
                                              name));
   };
-  if (tls.members != TlsUse::off || tls.client_certificates) require("authority", tls.authority);
+  if (tls.members != TlsUse::off || tls.client_certificates) require("ca", tls.authority);
   require("certificate", tls.certificate);
   require("key", tls.key);
 }
@@ -325,12 +330,13 @@ void raise(const Problems& problems, std::string_view source_name) {
 NodeConfig parse_config(std::string_view text, std::string_view source_name) {
   NodeConfig config;
   Problems problems;
-  const auto root = parse_toml(text);
+  auto root = parse_toml(text);
   if (!root) {
     problems.report(root.error().at, root.error().what);
     raise(problems, source_name);
     return config;
   }
+  rename_old_keys(*root, old_keys, problems);
   TlsConfig& tls = config.store.tls;
   if (root->find("tls") != nullptr) tls.members = tls.clients = TlsUse::required;
   for (const TomlValue& entry : root->items) {

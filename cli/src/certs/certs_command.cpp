@@ -232,7 +232,7 @@ void add_certs_command(CLI::App& app, int& exit_code) {
   command
       ->add_option("-o,--output", options->directory,
                    "Directory of the files; its authority is used if it has one")
-      ->type_name("DIRECTORY")
+      ->type_name("DIR")
       ->default_str(options->directory);
   command->add_option("--days", options->days, "How long the certificates are valid, 1..7300")
       ->type_name("N")

@@ -27,6 +27,7 @@
 #include "cluster/survivor.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
+#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::cli {
@@ -199,11 +200,12 @@ void add_backup_command(CLI::App& app, int& exit_code) {
       ->required();
   add_store_options(*command, options->store);
   command
-      ->add_option("--folder", options->directory,
+      ->add_option("--directory", options->directory,
                    "Read the directory of a stopped member instead; it may lack the latest writes")
-      ->type_name("FOLDER")
+      ->type_name("DIR")
       ->default_str("none")
       ->excludes("NODE");
+  sim::add_old_option(*command, "--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_backup_command(*options); });
 }

@@ -15,6 +15,7 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/server_files.hpp"
+#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 #include "settings/private_directory.hpp"
@@ -96,7 +97,7 @@ int run_restore_command(const RestoreOptions& options) {
   if (folder.empty()) throw sim::UsageError("say where the new data belongs, with --folder FOLDER");
   std::error_code error;
   if (fs::is_directory(options.file, error)) {
-    require_outside(folder, options.file, "--folder");
+    require_outside(folder, options.file, "--directory");
   } else if (!fs::is_regular_file(options.file, error)) {
     throw sim::UsageError(
         fmt::format("no such file: {}; use one that `piccolo backup` has written", options.file));
@@ -137,8 +138,8 @@ void add_restore_command(CLI::App& app, int& exit_code) {
       ->required();
   add("-c,--config", options->node.config_file, "Configuration file of the new node", "FILE")
       ->default_str(default_config_file);
-  add("--folder", options->node.folder, "Folder for its data, empty or new; overrides the file",
-      "FOLDER")
+  add("--directory", options->node.folder, "Folder for its data, empty or new; overrides the file",
+      "DIR")
       ->default_str("none")
       ->check(check_folder, "");
   add("--bind-host", options->node.bind_host,
@@ -148,6 +149,7 @@ void add_restore_command(CLI::App& app, int& exit_code) {
   add("--bind-port", options->node.bind_port, "Its port for them; overrides the file", "PORT")
       ->default_str("19919")
       ->check(check_port, "");
+  sim::add_old_option(*command, "--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_restore_command(*options); });
 }

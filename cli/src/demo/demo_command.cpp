@@ -10,6 +10,7 @@
 
 #include "demo/demo.hpp"
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 
@@ -43,12 +44,13 @@ void add_demo_command(CLI::App& app, int& exit_code, const std::string& program)
       app.add_subcommand("demo", "Run three nodes of the store on this machine, to try it");
   const auto folder = std::make_shared<std::string>();
   command
-      ->add_option("--folder", *folder,
+      ->add_option("--directory", *folder,
                    "Folder for data, configurations and logs, which is kept; the next demo "
                    "continues there")
-      ->type_name("FOLDER")
+      ->type_name("DIR")
       ->default_str("a temporary one")
       ->check(check_folder, "");
+  sim::add_old_option(*command, "--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback(
       [folder, program, &exit_code] { exit_code = run_demo_command(*folder, program); });

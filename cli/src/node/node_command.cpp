@@ -13,6 +13,7 @@
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/node.hpp"
+#include "piccolo/sim/detail/old_option.hpp"
 #include "settings/node_settings.hpp"
 #include "settings/small_file.hpp"
 
@@ -105,8 +106,8 @@ void add_node_command(CLI::App& app, int& exit_code) {
       ->default_str("none")
       ->allow_extra_args(false)
       ->check(check_peer, "");
-  add("--folder", options->folder,
-      "Run a member of the store, with its data in this folder; overrides the file", "FOLDER")
+  add("--directory", options->folder,
+      "Run a member of the store, with its data in this folder; overrides the file", "DIR")
       ->default_str("none")
       ->check(check_folder, "");
   add("--client-port", options->client_port,
@@ -117,6 +118,7 @@ void add_node_command(CLI::App& app, int& exit_code) {
       "Lowest level to log: trace, debug, info, warn, error or off", "LEVEL")
       ->default_str("info")
       ->check(check_log_level, "");
+  sim::add_old_option(*command, "--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_node_command(*options); });
 }

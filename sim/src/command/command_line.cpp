@@ -43,6 +43,7 @@ int deliver(const CLI::App& app, int code) {
 std::vector<std::string_view> option_names(const CLI::App& app) {
   std::vector<std::string_view> names;
   for (const CLI::Option* const option : app.get_options()) {
+    if (option->get_group().empty()) continue;  // not in the help, such as an old name
     for (const std::string& name : option->get_lnames()) names.emplace_back(name);
   }
   return names;

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "command/heal_flag.hpp"
 #include "piccolo/config/printable.hpp"
 #include "trace/json_text.hpp"
 
@@ -72,7 +73,7 @@ CampaignEnd end_in(const Json& json) {
 Json json_of_head(const CampaignHead& head) {
   return {{"program", head.program},
           {"world", head.world},
-          {"flags", head.flags},
+          {"flags", with_stored_heal(head.flags)},
           {"kinds_of_faults", head.faults.to_string()},
           {"demanded_faults", head.demanded.to_string()},
           {"first_seed", head.seeds.first},
@@ -197,7 +198,7 @@ CampaignHead head_in(const Json& json) {
   CampaignHead head;
   json.at("program").get_to(head.program);
   json.at("world").get_to(head.world);
-  json.at("flags").get_to(head.flags);
+  head.flags = with_current_heal(json.at("flags").get<std::string>());
   head.faults = fault_set_in(json.at("kinds_of_faults"));
   head.demanded = fault_set_in(json.at("demanded_faults"));
   json.at("first_seed").get_to(head.seeds.first);

@@ -18,6 +18,7 @@
 #include "command/single_run.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 
 namespace piccolo::sim {
@@ -70,7 +71,7 @@ CampaignOptions campaign_of(const SimFlags& flags) {
   options.check_ppm = parse_check_share(flags.check);
   options.fork = !flags.no_fork;
   if (flags.patience != "none") {
-    options.seed_patience = parse_budget("--seed-patience", flags.patience);
+    options.seed_patience = parse_budget("--seed-timeout", flags.patience);
   } else {
     options.seed_patience = Duration(0);
   }
@@ -241,12 +242,13 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
       .add_flag("--keep-going", flags.keep_going,
                 "Run all seeds, even if many fail; this is the default for shards")
       ->excludes(most);
-  add("--seed-patience", flags.patience,
+  add("--seed-timeout", flags.patience,
       "Real time after which a run counts as hung; `none` for no limit", "TIME", flags.patience);
+  add_old_option(command, "--seed-patience", "--seed-timeout");
   add("--check", flags.check,
       "Seeds to run twice, to check that runs are deterministic: none, all, or a percentage, which "
       "includes the first ten",
-      "SHARE", flags.check);
+      "PERCENT", flags.check);
   add("--jsonl", flags.jsonl,
       "Write a log as JSON Lines: each failure as soon as it is found, and a summary at the end; "
       "`merge` "

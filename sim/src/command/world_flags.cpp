@@ -7,10 +7,12 @@
 
 #include "campaign/shell_word.hpp"
 #include "command/fault_flags.hpp"
+#include "command/heal_flag.hpp"
 #include "command/program_digests.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/scenario/words.hpp"
@@ -68,10 +70,10 @@ ReadyOrder read_order(const std::string& text) {
 }
 
 Heal read_heal(const std::string& text) {
-  if (text == "drawn") return Heal::drawn;
-  if (text == "all") return Heal::all;
-  if (text == "core") return Heal::core;
-  throw UsageError(fmt::format("--heal: `{}` is not valid; use drawn, all or core", text));
+  for (const auto& names : {heal_terms, heal_names}) {
+    if (const auto found = find_name(text, names)) return static_cast<Heal>(*found);
+  }
+  throw UsageError(fmt::format("--heal: `{}` is not valid; use random, all or subset", text));
 }
 
 bool read_switch(const char* option, const std::string& text) {
@@ -162,7 +164,7 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   add("--recovery-timeout", flags.recovery_timeout);
   add("--stop-timeout", flags.stop_timeout);
   add("--file-system", flags.file_system);
-  return text;
+  return with_current_heal(text);
 }
 
 void add_parameter_flags(CLI::App& command, WorldFlags& flags,
@@ -241,14 +243,15 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
       "Hosts that recover after the fault phase: all; core (only some, which must make progress "
       "without "
       "the others); or drawn (each seed chooses one of these)",
-      "WHAT", "drawn");
+      "HOSTS", "random");
   add("--buggify", flags.buggify,
       "Enable the `buggify` probes, at which the programs under test take rare paths on purpose: "
       "on or "
       "off",
       "SWITCH", "on");
-  add("--iterations-max,--events-max", flags.events_max,
+  add("--iterations-max", flags.events_max,
       "Iterations of the event loop after which a run fails as endless", "N", "20000000");
+  add_old_option(command, "--events-max", "--iterations-max");
   command.set_help_flag("-h,--help", "Print this help");
 }
 

@@ -9,14 +9,16 @@
 #include "command/command_line.hpp"
 #include "command/generate/completions.hpp"
 #include "command/generate/man_page.hpp"
+#include "command/generate/tree_json.hpp"
 #include "piccolo/config/find_name.hpp"
 
 namespace piccolo::sim {
 
 void add_generate_option(CLI::App& app, const Application& program) {
   const auto generate = [&app, &program](const std::string& format) {
-    constexpr std::array<std::string_view, 4> names = {"man", "bash", "zsh", "fish"};
-    constexpr std::array writers = {&man_page, &bash_completion, &zsh_completion, &fish_completion};
+    constexpr std::array<std::string_view, 5> names = {"man", "bash", "zsh", "fish", "json"};
+    constexpr std::array writers = {&man_page, &bash_completion, &zsh_completion, &fish_completion,
+                                    &tree_json};
     const auto found = find_name(format, names);
     if (!found)
       throw UsageError(fmt::format("--generate: unknown format `{}`; {}", format, found.error()));
@@ -24,7 +26,8 @@ void add_generate_option(CLI::App& app, const Application& program) {
     throw CLI::Success();
   };
   app.add_option_function<std::string>(
-         "--generate", generate, "Print the man page or a shell completion: man, bash, zsh or fish")
+         "--generate", generate,
+         "Print the man page (man), a completion script (bash, zsh, fish) or all options (json)")
       ->type_name("FORMAT");
 }
 

@@ -37,10 +37,11 @@ const std::string* plain_text(const TomlValue& entry, const ConfigValue& list) {
   return nullptr;
 }
 
-std::optional<std::size_t> one_of(const ConfigValue& value,
-                                  std::span<const std::string_view> names) {
+std::optional<std::size_t> one_of(const ConfigValue& value, std::span<const std::string_view> names,
+                                  std::span<const std::string_view> old_names) {
   const std::string* const text = value.string();
   if (text == nullptr) return std::nullopt;
+  if (const auto old = find_name(*text, old_names)) return *old;
   const auto found = find_name(*text, names);
   if (found) return *found;
   value.report(

@@ -65,7 +65,8 @@ const std::string* plain_text(const ConfigValue& value);
 // The same for an entry of the list that the key holds.
 const std::string* plain_text(const TomlValue& entry, const ConfigValue& list);
 // The index of the value among `names`. Reports other values and returns nothing.
-std::optional<std::size_t> one_of(const ConfigValue& value,
-                                  std::span<const std::string_view> names);
+// `old_names`, in the same order, are accepted but not suggested.
+std::optional<std::size_t> one_of(const ConfigValue& value, std::span<const std::string_view> names,
+                                  std::span<const std::string_view> old_names = {});
 
 }  // namespace piccolo::sim

@@ -56,14 +56,14 @@ constexpr std::array of_links{
         [](const ConfigValue& value, LinkOptions& link) { read_time(value, link.latency.base); },
         "a time up to 1h", "100us", "minimum latency in one direction"},
     LinkKey{
-        "link", "spread", R"("300us")",
+        "link", "jitter", R"("300us")",
         [](const ConfigValue& value, LinkOptions& link) { read_time(value, link.latency.spread); },
-        "a time up to 1h", "0s", "random latency on top of it, distributed as `shape` says"},
+        "a time up to 1h", "0s", "random latency that is added to `latency`"},
     LinkKey{
-        "link", "shape", R"("uniform")",
+        "link", "distribution", R"("uniform")",
         [](const ConfigValue& value, LinkOptions& link) { read_shape(value, link.latency.shape); },
-        "constant, uniform, exponential or long-tailed", "uniform with a `spread`, else constant",
-        "distribution of the random latency"},
+        "constant, uniform, exponential or long-tailed",
+        "uniform with `jitter`, otherwise constant", "distribution of the jitter"},
     LinkKey{"link", "loss", R"("0.1%")",
             [](const ConfigValue& value, LinkOptions& link) { read_share(value, link.loss_ppm); },
             "a percentage", "0%", "lost packets"},
@@ -127,7 +127,8 @@ constexpr std::array of_ends{
 // Applies rules that depend on several keys. `header`: the place of the section.
 void settle(const TomlValue& section, TextPosition header, LinkOptions& link, Problems& problems) {
   LatencyModel& latency = link.latency;
-  const bool spread_alone = section.find("spread") != nullptr && section.find("shape") == nullptr;
+  const bool spread_alone =
+      section.find("jitter") != nullptr && section.find("distribution") == nullptr;
   if (spread_alone && latency.spread.count() > 0 &&
       latency.shape == LatencyModel::Shape::constant) {
     latency.shape = LatencyModel::Shape::uniform;

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "piccolo/config/find_name.hpp"
+#include "piccolo/config/old_keys.hpp"
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/config/printable.hpp"
 #include "run/scenario/disk_keys.hpp"
@@ -21,7 +22,8 @@ constexpr std::array<std::string_view, 8> sections{"parameters", "link",  "links
 constexpr std::int64_t numbered_hosts_max = 64;
 
 void read_heal(const ConfigValue& value, Scenario& scenario) {
-  if (const auto choice = one_of(value, heal_names)) scenario.heal = static_cast<Heal>(*choice);
+  if (const auto choice = one_of(value, heal_terms, heal_names))
+    scenario.heal = static_cast<Heal>(*choice);
 }
 
 void read_order(const ConfigValue& value, Scenario& scenario) {
@@ -65,11 +67,11 @@ void read_known(const ConfigValue& value, Scenario& scenario) {
 using TopKey = Key<Scenario>;
 
 constexpr std::array of_top{
-    TopKey{"", "about", R"("what it is for")",
+    TopKey{"", "description", R"("what it is for")",
            [](const ConfigValue& value, Scenario& scenario) {
              if (const std::string* const text = plain_text(value)) scenario.about = *text;
            },
-           "one line", "", "description, printed by `scenario list`"},
+           "one line", "", "printed by `scenario list`"},
     // Already read by `choose_world`.
     TopKey{"", "world", R"("piccolo")", [](const ConfigValue&, Scenario&) {}, "a name",
            "that of `--world`, or the first", "world to simulate"},
@@ -94,22 +96,22 @@ constexpr std::array of_top{
            },
            "ext4-xfs or posix", "ext4-xfs for existing programs, else posix",
            "the states that a power loss can leave"},
-    TopKey{"", "heal", R"("all")", read_heal, "drawn, all or core", "drawn",
-           "hosts that recover after that: all, a core of them, or drawn (each seed chooses)"},
+    TopKey{"", "heal", R"("all")", read_heal, "random, all or subset", "random",
+           "hosts that recover after the faults: all, a subset, or random (each seed chooses)"},
     TopKey{"", "layout", R"("named")",
            [](const ConfigValue& value, Scenario& scenario) {
-             const auto choice = one_of(value, layout_names);
+             const auto choice = one_of(value, layout_terms, layout_names);
              if (choice) scenario.layout_drawn = *choice == 1;
            },
-           "named or drawn", "named",
-           "drawn: each seed chooses how nodes share hosts, even if faults or links name hosts"},
-    TopKey{"", "kernels", R"("usual")",
+           "named or random", "named",
+           "random: each seed chooses how nodes share hosts, even if faults or links name hosts"},
+    TopKey{"", "kernels", R"("default")",
            [](const ConfigValue& value, Scenario& scenario) {
-             const auto choice = one_of(value, kernel_names);
+             const auto choice = one_of(value, kernel_terms, kernel_names);
              if (choice) scenario.usual_kernels = *choice == 1;
            },
-           "drawn or usual", "drawn",
-           "usual: Linux defaults for TCP; drawn: each seed chooses the settings"},
+           "random or default", "random",
+           "default: Linux defaults for TCP; random: each seed chooses the settings"},
     TopKey{"", "order", R"("mixed")", read_order, "mixed, fifo, random or pct(D), D from 1 to 16",
            "mixed", "order in which ready tasks run; mixed: each seed chooses one"},
     TopKey{"", "buggify", "true",
@@ -119,8 +121,12 @@ constexpr std::array of_top{
            "failures that are counted, but do not fail a campaign"},
     TopKey{"", "iterations_max", "20000000", read_iterations_max, "a count, 0 for no limit",
            "20000000", "iterations of the event loop after which a run fails as endless"},
-    TopKey{"", "events_max", "20000000", read_iterations_max, "a count, 0 for no limit", "20000000",
-           "deprecated name of `iterations_max`"},
+};
+
+constexpr std::array old_keys{
+    OldKey{{"", "about"}, "description"},    OldKey{{"", "events_max"}, "iterations_max"},
+    OldKey{{"link", "spread"}, "jitter"},    OldKey{{"link", "shape"}, "distribution"},
+    OldKey{{"[links]", "spread"}, "jitter"}, OldKey{{"[links]", "shape"}, "distribution"},
 };
 
 // Not in `of_top`, because it needs the file name for the places of its lines.
@@ -216,6 +222,7 @@ std::vector<KnownKey> known_keys(const WorldDescription* world) {
   known.insert(known.end(), programs_keys().begin(), programs_keys().end());
   known.insert(known.end(), node_keys().begin(), node_keys().end());
   known.insert(known.end(), client_keys().begin(), client_keys().end());
+  for (const OldKey& key : old_keys) known.push_back(key.old);
   if (world == nullptr) return known;
   for (const Parameter& parameter : world->parameters) {
     known.push_back({"parameters", parameter.name});
@@ -289,10 +296,11 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   if (worlds.empty())
     return std::unexpected(shown + ": there is no world to simulate; register one");
   Reading reading{shown, {}, {}};
-  const auto root = parse_toml(text);
+  auto root = parse_toml(text);
   if (!root) {
     return std::unexpected(place(shown, root.error().at) + ": " + root.error().what);
   }
+  rename_old_keys(*root, old_keys, reading.problems);
   const WorldDescription* const world = choose_world(*root, worlds, reading.problems);
   Scenario scenario(world != nullptr ? *world : worlds.front());
   scenario.name = name_of(source_name);
