@@ -5,7 +5,7 @@ option(PICCOLO_WERROR "Warnings are errors" ${PROJECT_IS_TOP_LEVEL})
 option(PICCOLO_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(PICCOLO_BUILD_BENCH "Build the benchmarks" OFF)
 option(PICCOLO_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
-option(PICCOLO_UNITY "Compile the rooms in a few large pieces; OFF for who works on them" ON)
+option(PICCOLO_UNITY "Compile the components as unity builds; OFF is faster for incremental builds" ON)
 set(PICCOLO_SANITIZE "" CACHE STRING "Sanitizers for the whole build: address,undefined or thread")
 
 # For Piccolo's targets only: nothing that is set here reaches the project that adds this folder.

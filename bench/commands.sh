@@ -98,7 +98,7 @@ bench_posix() {
 
 # Where the time goes, as pictures for docs/internals/performance.md.
 bench_flame() {
-    (($# == 0)) || die "'bench flame' takes no further words"
+    (($# == 0)) || die "'bench flame' takes no arguments"
     need "${build_packages[@]}" "${bench_packages[@]}" linux-perf python3
     build bench --target budget_work
     local flame=(python3 bench/flame/flame.py) work=build/bench/bin/budget_work

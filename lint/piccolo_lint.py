@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Finds mistakes that compilers accept in programs for Piccolo: uses of co_await that g++ 12 miscompiles, and code that makes
+"""Finds bugs that compilers accept in programs for Piccolo: uses of co_await that g++ 12 miscompiles, and code that makes
 two runs of one seed differ. docs/guide/lint.md explains the rules. Findings: exit code 1. Usage errors: 2.
 
 piccolo_lint.py [-I DIR]... [--allow RULE]... FILE...
 
-Headers that these files include by "..." are checked, too, if they are in the same folder or in a DIR.
+Headers that these files include by "..." are checked, too, if they are in the same directory or in a DIR.
 """
 
 import argparse
@@ -87,7 +87,7 @@ def main():
     arguments = parser.parse_args()
     for rule in arguments.allow:
         if rule not in RULES:
-            parser.error(f"--allow: `{rule}` is no rule; give one of {', '.join(sorted(RULES))}")
+            parser.error(f"--allow: `{rule}` is not a rule; use one of {', '.join(sorted(RULES))}")
     for file in arguments.files:
         if not file.is_file():
             parser.error(f"cannot read `{file}`; give C++ sources")

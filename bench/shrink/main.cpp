@@ -109,7 +109,7 @@ int run(int argc, char** argv) {
   app.add_option("SPECIMEN", options.specimens, "Prefixes of names; default: all");
   app.add_option("--jobs", options.jobs, "Threads")->check(CLI::Range(1, 1024));
   app.add_option("--seconds", options.seconds, "For each")->check(CLI::PositiveNumber);
-  app.add_option("--repros", options.repros, "A folder to keep the repros in");
+  app.add_option("--repros", options.repros, "Directory to keep the repro files in");
   CLI11_PARSE(app, argc, argv);
   run_table(options);
   return 0;

@@ -102,7 +102,7 @@ class Piccolo(Servers):
             data = Path(folder, f"piccolo-{member}")
             config.write_text(
                 f"[discovery]\nhosts = {hosts}\nbind_port = {member}\n"
-                f'[store]\nfolder = "{data}/data"\nclient_port = {client}\nlog_bytes = {log_bytes}\n{secure}\n',
+                f'[store]\ndirectory = "{data}/data"\nclient_port = {client}\nlog_bytes = {log_bytes}\n{secure}\n',
                 encoding="utf-8",
             )
             self.start(program, "node", "-c", config, folder=data)

@@ -15,7 +15,8 @@ struct Pattern::Compiled {
 };
 
 std::expected<Pattern, std::string> Pattern::parse(std::string_view text) {
-  if (text.empty()) return std::unexpected("an empty regular expression matches all; write one");
+  if (text.empty())
+    return std::unexpected("an empty regular expression matches everything; write a pattern");
   try {
     return Pattern(std::make_shared<const Compiled>(
         Compiled{std::string(text), boost::regex(text.data(), text.data() + text.size())}));
@@ -35,8 +36,7 @@ bool Pattern::is_in(std::string_view subject) const {
                                compiled_->expression);
   } catch (const std::runtime_error&) {
     throw std::runtime_error(fmt::format(
-        "the regular expression `{}` takes too long; avoid repetitions inside of repetitions",
-        printable(text())));
+        "the regular expression `{}` takes too long; avoid nested quantifiers", printable(text())));
   }
 }
 

@@ -26,7 +26,7 @@ std::optional<TextError> stray_character(std::string_view rest, TextPosition at)
   const auto is_next = [rest](std::string_view quote) { return rest.starts_with(quote); };
   if (std::ranges::any_of(curly_quotes, is_next)) return curly_quote_at(at);
   if (rest.starts_with('\\')) {
-    return TextError{at, std::string("a backslash outside of a string; ") + backslash_fix};
+    return TextError{at, std::string("a backslash outside a string; ") + backslash_fix};
   }
   if (rest.starts_with("\u00a0")) {
     return TextError{at, "a no-break space (U+00A0); replace it with an ordinary space"};

@@ -5,7 +5,7 @@
 #       deploy/slurm/campaign.sbatch --nodes 5 --faults all
 #   /opt/piccolo/bin/piccolo merge /shared/night/*.jsonl      # when all have ended
 #
-# Further words go to `piccolo sim`. A task whose shard has a failing seed is marked FAILED.
+# Further arguments go to `piccolo sim`. A task whose shard has a failing seed is marked FAILED.
 #SBATCH --job-name=piccolo
 #SBATCH --cpus-per-task=1
 #SBATCH --output=/dev/null

@@ -61,7 +61,7 @@ int main(int argc, char** argv) {
       world("echo", "an echo server and its client, as tutorials write them",
             {program(folder + "echo_server", {"7"}),
              program(folder + "echo_client", {"server", "7"})}),
-      world("echo-fixed", "the same with their mistakes corrected",
+      world("echo-fixed", "the same with their bugs fixed",
             {program(folder + "echo_server_fixed", {"7"}),
              program(folder + "echo_client_fixed", {"server", "7"})}),
       world("https", "a web server with coroutines and TLS, and curl",

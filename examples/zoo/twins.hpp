@@ -19,7 +19,7 @@ Specimen twins(sim::WorldDescription world, std::string invariant, Mistake mista
   Specimen specimen{world, world, std::move(invariant)};
   specimen.broken.build = [build, mistake](sim::Simulation& sim) { build(sim, mistake); };
   specimen.correct.name += ".fixed";
-  specimen.correct.about = "the twin of " + world.name + ", without its mistake";
+  specimen.correct.about = "the twin of " + world.name + ", without its bug";
   specimen.correct.build = [build](sim::Simulation& sim) { build(sim, Mistake::none); };
   return specimen;
 }

@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t thread_count = 4;
 
 [[noreturn]] void refuse(const std::string& path, std::error_code code, const char* what) {
-  throw std::system_error(code, "folder `" + path + "`: " + what);
+  throw std::system_error(code, "directory `" + path + "`: " + what);
 }
 
 // Makes the directory's own name durable. It is needed at each start: whoever created the directory
@@ -40,11 +40,11 @@ FileDescriptor open_folder(const std::string& path) {
   FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!folder.valid()) refuse(path, system_error(errno), "cannot open it");
   if (::faccessat(folder.get(), ".", W_OK | X_OK, AT_EACCESS) != 0)
-    refuse(path, system_error(errno), "cannot write in it");
+    refuse(path, system_error(errno), "cannot write to it");
   // The lock ends with the process, however that ends.
   if (::flock(folder.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK)
-      refuse(path, make_error_code(Errc::folder_in_use), "another process uses it");
+      refuse(path, make_error_code(Errc::folder_in_use), "another process is using it");
     refuse(path, system_error(errno), "cannot lock it");
   }
   sync_name(path, folder.get());

@@ -55,7 +55,7 @@ World::~World() = default;
 
 HostId World::add_host(std::string name) {
   const auto id = static_cast<HostId>(impl_->hosts.size());
-  PICCOLO_ASSERT(id < 65000, "a world has room for 65,000 hosts");
+  PICCOLO_ASSERT(id < 65000, "a world can have at most 65,000 hosts");
   PICCOLO_ASSERT(!impl_->host_by_name.contains(name) && !impl_->shared_names.contains(name),
                  "two hosts have the same name; give each its own, and use World::add_name");
   Host& host = impl_->hosts.emplace_back();
@@ -227,7 +227,7 @@ void World::at(TimePoint when, std::function<void()> action) {
 }
 
 bool World::run_until(TimePoint until) {
-  PICCOLO_ASSERT(!impl_->is_setting_up(), "the set-up must run first");
+  PICCOLO_ASSERT(!impl_->is_setting_up(), "setup must run first");
   return impl_->run_until(until + impl_->trace.origin().time_since_epoch(), false);
 }
 
@@ -236,7 +236,7 @@ bool World::run_until_idle() { return impl_->run_until(TimePoint(), true); }
 void World::interrupt() noexcept { impl_->interrupted = true; }
 
 void World::begin_set_up() {
-  PICCOLO_ASSERT(impl_->events == 0 && impl_->script.empty(), "the set-up must come first");
+  PICCOLO_ASSERT(impl_->events == 0 && impl_->script.empty(), "setup must come first");
   impl_->trace.set_origin(TimePoint::max());
 }
 

@@ -36,9 +36,9 @@ void WorldImpl::check(const TcpOptions& tcp) {
   PICCOLO_ASSERT(tcp.send_buffer > 0 && tcp.receive_buffer > 0 && tcp.segment_bytes_max > 0,
                  "buffers and segments need at least one byte");
   PICCOLO_ASSERT(tcp.retransmit_initial.count() > 0 && tcp.retransmit_min.count() > 0,
-                 "the retransmission time-out must be above 0");
+                 "the retransmission timeout must be above 0");
   PICCOLO_ASSERT(tcp.retransmit_max >= tcp.retransmit_min,
-                 "the longest retransmission time-out is below the shortest");
+                 "the longest retransmission timeout is below the shortest");
   PICCOLO_ASSERT(tcp.timer_tick.count() > 0, "the timer tick must be above 0");
   PICCOLO_ASSERT(tcp.ack_delay.count() >= 0, "the delay of acknowledgements cannot be negative");
   PICCOLO_ASSERT(tcp.wake_delay_max.count() >= 0, "the wake-up delay cannot be negative");
@@ -60,12 +60,12 @@ void WorldImpl::check(const LinkOptions& options) {
 }
 
 Host& WorldImpl::host(HostId id) {
-  PICCOLO_ASSERT(id < hosts.size(), "there is no such host in this world");
+  PICCOLO_ASSERT(id < hosts.size(), "no such host in this world");
   return hosts[id];
 }
 
 Process& WorldImpl::process(ProcessId id) {
-  PICCOLO_ASSERT(id < processes.size(), "there is no such process in this world");
+  PICCOLO_ASSERT(id < processes.size(), "no such process in this world");
   return processes[id];
 }
 
@@ -257,7 +257,7 @@ void WorldImpl::end(Process& process, bool killed) {
   std::erase(runnable, dying.get());
   if (const std::size_t open = dying->open_descriptors(); open > 0) {
     fail("no_leak",
-         fmt::format("{} has ended, but something outside of it still holds {} of its sockets",
+         fmt::format("{} has ended, but something outside it still holds {} of its sockets",
                      process.name, open));
     survivors.push_back(std::move(dying));
   }
@@ -308,7 +308,7 @@ Link& WorldImpl::link(HostId from, HostId to) {
   const std::uint64_t key = link_id(from, to);
   std::unique_ptr<Link>& link = links[key];
   if (!link) {
-    PICCOLO_ASSERT(from < hosts.size() && to < hosts.size(), "there is no such host in this world");
+    PICCOLO_ASSERT(from < hosts.size() && to < hosts.size(), "no such host in this world");
     link = std::make_unique<Link>(*this, from, to, from == to ? options.loopback : options.link,
                                   random.stream("link", key).next());
   }

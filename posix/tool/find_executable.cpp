@@ -63,17 +63,17 @@ std::string complaint_about_elf(std::string_view bytes) {
   Elf64_Ehdr header{};
   std::memcpy(&header, bytes.data(), std::min(bytes.size(), sizeof header));
   if (header.e_ident[EI_CLASS] == ELFCLASS64 && header.e_machine == EM_X86_64) return {};
-  return "is not a program for x86-64; build it for that";
+  return "is not an x86-64 program; rebuild it for x86-64";
 }
 
 std::string complaint_about_script(std::string_view bytes, const fs::path& directory) {
   std::string_view line = bytes.substr(2, bytes.find('\n') - 2);
-  if (line.contains('\r')) return "has Windows line ends, so Linux cannot start it; use `dos2unix`";
+  if (line.contains('\r'))
+    return "has Windows line endings, so Linux cannot start it; use `dos2unix`";
   line.remove_prefix(std::min(line.size(), line.find_first_not_of(" \t")));
   const std::string_view interpreter = line.substr(0, line.find_first_of(" \t"));
   if (can_execute(directory / interpreter)) return {};
-  return fmt::format("needs the interpreter `{}`; install it, or correct the `#!` line",
-                     interpreter);
+  return fmt::format("needs the interpreter `{}`; install it, or fix the `#!` line", interpreter);
 }
 
 // `found` has the directory and the environment.
@@ -99,7 +99,7 @@ std::expected<Executable, std::string> find_program_of(std::span<const std::stri
   } else if (bytes.starts_with("#!")) {
     complaint = complaint_about_script(bytes, directory);
   } else if (bytes.contains('\0')) {
-    complaint = "is neither an ELF file nor a script; name a program for Linux";
+    complaint = "is neither an ELF file nor a script; name a Linux program";
   } else {  // a shell runs other text as a script of its own
     found.arguments.insert(found.arguments.begin(), *file);
     found.path = found.called_as = "/bin/sh";
@@ -114,7 +114,7 @@ std::expected<Executable, std::string> find_executable(const std::string& text,
                                                        const CommandContext& context) {
   if (std::error_code ignored; !fs::is_directory(fs::path(context.directory) / ".", ignored)) {
     return std::unexpected(
-        fmt::format("there is no directory `{}`; correct the key `directory`", context.directory));
+        fmt::format("there is no directory `{}`; fix the key `directory`", context.directory));
   }
   Executable shell;
   shell.directory = context.directory;

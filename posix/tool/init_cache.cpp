@@ -75,7 +75,7 @@ std::optional<FinishedProgram> run_init(LoneHost& host, const InitCommand& init,
   }
   const Watchdog watchdog(
       std::max<Duration>(timeout, std::chrono::minutes(1)), sim::exit_usage,
-      fmt::format("piccolo-run: {}: `{}` keeps computing; correct it, or raise `setup_timeout`\n",
+      fmt::format("piccolo-run: {}: `{}` is stuck computing; fix it, or raise `setup_timeout`\n",
                   one_line(init.command.place), printable(init.command.text)));
   FinishedProgram finished = host.run(executable(init.executable), timeout);
   if (!finished.succeeded() || finished.used_network || finished.is_output_cut ||

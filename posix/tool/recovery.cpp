@@ -70,7 +70,7 @@ void Recovery::program_exited(ProcessId process, int code) {
   const bool is_first_start = process < processes_.nodes.size() && program.starts_of_command == 1;
   if ((has_no_disk_faults && code == exit_not_found) ||
       ((has_no_disk_faults || is_first_start) && program.lacks_program())) {
-    simulation_.reject(fmt::format("{} failed with exit code {}; correct the command",
+    simulation_.reject(fmt::format("{} failed with exit code {}; fix the command",
                                    program.describe_command(), program.describe_exit()));
   }
   if (!deadline_) return;

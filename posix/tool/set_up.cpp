@@ -79,10 +79,10 @@ void SetUp::reject_exit(ProcessId process) {
         return node.ready.has_value();
       });
   simulation_.reject(fmt::format(
-      "{} failed on {} in the set-up, with exit code {}; {}", program.describe_command(),
+      "{} failed on {} during setup, with exit code {}; {}", program.describe_command(),
       world_.host_name(world_.process_host(process)), program.describe_exit(),
-      may_be_early ? "correct it, or give the nodes a `ready`, so that it waits for them"
-                   : "correct the command"));
+      may_be_early ? "fix it, or give the nodes a `ready` command so that it waits for them"
+                   : "fix the command"));
 }
 
 // A node that fails is the likely cause of a `ready` that does.
@@ -91,16 +91,15 @@ std::string SetUp::explain_timeout() const {
   for (const RunProcesses::Node& node : processes_.nodes) {
     const ProgramState& program = states_.of(node.run);
     if (!program.has_failed() || (program.running_since && program.starts <= 2)) continue;
-    return fmt::format(
-        "{} keeps failing on {} in the set-up, with exit code {}; correct the command",
-        program.describe_command(), world_.host_name(world_.process_host(node.run)),
-        program.describe_exit());
+    return fmt::format("{} keeps failing on {} during setup, with exit code {}; fix the command",
+                       program.describe_command(), world_.host_name(world_.process_host(node.run)),
+                       program.describe_exit());
   }
   ProcessId late = processes_.setup.value_or(0);
   if (!awaited_.empty()) late = *awaited_.begin();
   if (!inits_.empty()) late = inits_.begin()->second.front();
   const ProgramState& program = states_.of(late);
-  return fmt::format("{} did not succeed on {} within {}: {}; correct it, or raise `setup_timeout`",
+  return fmt::format("{} did not succeed on {} within {}: {}; fix it, or raise `setup_timeout`",
                      program.describe_command(), world_.host_name(world_.process_host(late)),
                      within,
                      program.has_failed() ? "its last exit code was " + program.describe_exit()

@@ -28,7 +28,7 @@ function fillHead() {
 function endText() {
   return { all_seeds: 'completed', failures_max: 'stopped at the maximum number of failures', time_budget: 'stopped at the time budget',
            interrupted: 'interrupted', hang: 'stopped by a run that hung',
-           wrong_setup: 'stopped, because a program fails even without faults' }[report.end];
+           wrong_setup: 'stopped because a program fails even without faults' }[report.end];
 }
 
 function copyButton(text) {

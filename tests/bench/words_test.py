@@ -25,7 +25,7 @@ class Words(unittest.TestCase):
     def test_unexpected_words(self):
         self.refuse(["budget", "--upd"], "--update")
         self.refuse(["budget", "--update", "now"], "--update")
-        self.refuse(["bench", "flame", "echo"], "no further words")
+        self.refuse(["bench", "flame", "echo"], "no arguments")
 
 
 if __name__ == "__main__":

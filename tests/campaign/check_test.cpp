@@ -49,10 +49,10 @@ TEST_CASE("the report names the process and the task of the first different even
   const auto run = check(world, 7);
   REQUIRE(run.violation);
   const std::string& detail = run.violation->detail;
-  CHECK_THAT(detail, test::contains_text("the compared runs differ first in event "));
+  CHECK_THAT(detail, test::contains_text("the compared runs first differ at event "));
   CHECK_THAT(detail, test::contains_text("s sleeper resumes `"));
   CHECK_THAT(detail, test::contains_text("off to sleep"));
-  CHECK_THAT(detail, test::contains_text("usual causes: "));
+  CHECK_THAT(detail, test::contains_text("common causes: "));
 }
 
 TEST_CASE("runs with equal traces but different totals violate deterministic") {

@@ -27,9 +27,9 @@ class Backup(StoreTest):
         node.kill()
         node.wait()
         (self.folder / "new/lost+found").mkdir(parents=True)  # as on a new file system
-        words = ["--folder", str(self.folder / "new"), "--bind-port", str(port)]
+        words = ["--directory", str(self.folder / "new"), "--bind-port", str(port)]
         self.assertIn(f"127.0.0.1:{port}", self.succeed("restore", str(self.backup), *words))
-        self.refuse(["restore", str(self.backup), *words], "new` is not empty", "use a new folder")
+        self.refuse(["restore", str(self.backup), *words], "new` is not empty", "use a new directory")
         self.start("node", "-c", str(config), *words, "--client-port", str(client_port), "--log-level", "off")
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the new store has the data")
         self.assertEqual(redis(client_port, "SET", "color", "blue"), "OK")
@@ -41,11 +41,11 @@ class Backup(StoreTest):
         flipped = content[:50] + bytes([content[50] ^ 1]) + content[51:]
         for other in (content[:-1], content[:-16], flipped, b"", b"REDIS0010" + content):
             self.backup.write_bytes(other)
-            self.refuse(["restore", str(self.backup), "--folder", str(self.folder / "new")], "damaged", "piccolo backup")
+            self.refuse(["restore", str(self.backup), "--directory", str(self.folder / "new")], "damaged", "piccolo backup")
             self.assertEqual(os.listdir(self.folder / "new"), [])
-        self.refuse(["restore", "nope", "--folder", str(self.folder / "new")], "no such file: nope")
-        self.refuse(["restore", str(self.backup)], "--folder")
-        self.refuse(["restore", str(self.backup), "--folder", str(self.folder / "new"), "--bind-host", "0.0.0.0"], "--bind-host")
+        self.refuse(["restore", "nope", "--directory", str(self.folder / "new")], "no such file: nope")
+        self.refuse(["restore", str(self.backup)], "--directory")
+        self.refuse(["restore", str(self.backup), "--directory", str(self.folder / "new"), "--bind-host", "0.0.0.0"], "--bind-host")
 
     def test_an_interrupted_backup(self):
         _, _, client_port = self.start_node()

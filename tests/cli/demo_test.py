@@ -19,7 +19,7 @@ class DemoTest(StoreTest):
         others = [each for each in ports if each != port]
         os.kill(pid, signal.SIGKILL)
         self.assertEqual([redis(each, "GET", "color") for each in others], ["green"] * 2)
-        demo.read_until(f"{demo.leader} (process {pid}) was killed by SIGKILL. It starts again in 3 s.")
+        demo.read_until(f"{demo.leader} (process {pid}) was killed by SIGKILL. It restarts in 3 s.")
         status = piccolo("status", f"127.0.0.1:{others[0]}")
         self.assertEqual(status.code, 1)
         self.assertRegex(status.out, rf"127\.0\.0\.1:{port} +no answer: connection_refused\n")
@@ -35,12 +35,12 @@ class DemoTest(StoreTest):
         self.assertEqual(os.listdir(self.folder), [])
 
     def test_a_folder_is_kept(self):
-        demo = Demo(self, "--folder", "data")
+        demo = Demo(self, "--directory", "data")
         port, _ = demo.nodes["n1"]
         self.assertEqual(redis(port, "SET", "color", "green"), "OK")
-        self.refuse(["demo", "--folder", str(self.folder / "data")], "in use", "--folder")
+        self.refuse(["demo", "--directory", str(self.folder / "data")], "in use", "--directory")
         self.assertEqual(demo.end(signal.SIGTERM), 0)
-        again = Demo(self, "--folder", "data")
+        again = Demo(self, "--directory", "data")
         self.assertEqual(redis(port, "GET", "color"), "green")
         # Even a demo that cannot clean up leaves no process.
         again.end(signal.SIGKILL)
@@ -60,12 +60,12 @@ class DemoTest(StoreTest):
 
     def test_a_node_that_cannot_start(self):
         (self.folder / "n2").write_text("not a folder", encoding="utf-8")
-        self.refuse(["demo", "--folder", str(self.folder)], "n2 did not start: folder `n2`")
+        self.refuse(["demo", "--directory", str(self.folder)], "n2 did not start: directory `n2`")
 
     def test_wrong_words(self):
         self.refuse(["demo", "x"], "`x`", "piccolo demo --help")
-        self.refuse(["demo", "--folder", ""], "--folder", "empty")
-        self.refuse(["demo", "--folder", "/proc/x"], "--folder", "/proc/x")
+        self.refuse(["demo", "--directory", ""], "--directory", "empty")
+        self.refuse(["demo", "--directory", "/proc/x"], "--directory", "/proc/x")
 
 
 if __name__ == "__main__":

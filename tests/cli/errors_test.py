@@ -62,7 +62,7 @@ class Values(CliTest):
     def test_listed_faults(self):
         for line, cure in (("2s isolat n1 for 3s", "isolate HOST for TIME"), ("2s isolate n9 for 3s", "`n1`"),
                            ("2s isolate n1 for -3s", "negative"), ("29s isolate n1 for 3s", "at most 1s"),
-                           ("2s cut n1 -> n1 for 1s", "twice"), ("", "no fault here"), ("\x1b[31m", "such as")):  # fmt: skip
+                           ("2s cut n1 -> n1 for 1s", "twice"), ("", "missing fault"), ("\x1b[31m", "such as")):  # fmt: skip
             self.refuse(["sim", "--fault", line], "--fault 1", cure)
             self.refuse(["replay", "1", "--fault", "1s isolate n1 for 1s", "--fault", line], "--fault 2", cure)
         late = ["--fault", "1s delay n1 -> n2 by 2562047h for 1s"] * 2

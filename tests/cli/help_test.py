@@ -4,14 +4,14 @@ from support import CliTest, main, piccolo
 
 WORLD = {"--world": "piccolo", "--clients": "random", "--administrators": "random", "--audits": "1", "--tls": "0",
          "--nodes": "random", "--duration": "random",
-         "--faults": "all", "--swarm": "off", "--order": "mixed", "--heal": "drawn", "--buggify": "on", "--iterations-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
+         "--faults": "all", "--swarm": "off", "--order": "mixed", "--heal": "random", "--buggify": "on", "--iterations-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
 SIZES = ("--clients", "--administrators", "--audits", "--tls", "--nodes", "--duration")  # drawn by the seed, or of another world
 STORY = ("--log-level", "--report")  # options for the log of a single run
 LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none",
           "--targets": None, "--hosts-max": None, "--faults-max": "none",
           "--recovery-timeout": None, "--stop-timeout": None, "--file-system": None}
 CAMPAIGN = {"--seed": "none", "--seeds": "1..100", "--seed-from": "none", "--jobs": "0", "--shard": None,
-            "--time-budget": "none", "--max-failures": "10", "--check": "1%", "--seed-patience": "60s", "--jsonl": "none",
+            "--time-budget": "none", "--max-failures": "10", "--check": "1%", "--seed-timeout": "60s", "--jsonl": "none",
             "--junit": "none", "--out": "none", "--shrink-budget": "60s"}  # fmt: skip
 EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--jsonl": "none", "--mermaid": "none",
            "--knossos": "none", "--elle": "none", "--key": "all"}
@@ -27,8 +27,8 @@ OPTIONS = {
     "when": {option: default for option, default in (WORLD | LISTED).items() if option not in STORY}
     | {"--points": "12", "--continuations": "50", "--jobs": "0", "--time-budget": "60s"},
     "node": {"--config": "config.toml", "--threads": "1", "--bind-host": "127.0.0.1", "--bind-port": "19919",
-             "--peer": "none", "--folder": "none", "--client-port": "6379", "--log-level": None},
-    "demo": {"--folder": None},
+             "--peer": "none", "--directory": "none", "--client-port": "6379", "--log-level": None},
+    "demo": {"--directory": None},
     "status": {"--config": "config.toml", "--password-file": "none", "--cacert": "none", "--cert": "none", "--key": "none"},
     "certs": {"--client": "none", "--output": "certs", "--days": "730"},
 }  # fmt: skip

@@ -11,7 +11,7 @@ class Member(StoreTest):
     def join(self, name, port, *hosts):
         """A new node that knows these members."""
         peers = [word for host in (port, *hosts) for word in ("--peer", f"127.0.0.1:{host}")]
-        words = ["--folder", name, "--bind-port", str(port), "--client-port", str(port + 1), *peers]
+        words = ["--directory", name, "--bind-port", str(port), "--client-port", str(port + 1), *peers]
         log = (self.folder / f"{name}.log").open("w", encoding="utf-8")
         self.addCleanup(log.close)
         return self.start("node", *words, stderr=log)
@@ -103,7 +103,7 @@ class Member(StoreTest):
         other = free_ports(2)
         self.assertIn("was not added: connection_refused", self.member("add", other, client_port, "--timeout", "1", code=1))
         refusal = self.member("add", client_port, client_port, "--timeout", "1", code=1)
-        self.assertIn("its address for members", refusal)
+        self.assertIn("its peer address", refusal)
         self.assertNotIn("versions", refusal)
         self.assertEqual(len(self.members(client_port)), 1)
 

@@ -197,7 +197,7 @@ TEST_CASE("an incomplete campaign is reported as such") {
   Report report = report_of({});
   report.result.totals.runs = 60;
   report.result.end = CampaignEnd::time_budget;
-  CHECK_THAT(text_report(report), contains_text("time budget used up after 60 of 100 seeds"));
+  CHECK_THAT(text_report(report), contains_text("time budget exhausted after 60 of 100 seeds"));
   report.result.end = CampaignEnd::interrupted;
   CHECK_THAT(text_report(report), contains_text("interrupted after 60 of 100 seeds"));
   report.result.end = CampaignEnd::failures_max;

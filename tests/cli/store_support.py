@@ -72,7 +72,7 @@ class StoreTest(CliTest):
     def start_node(self, *words):
         """A store with one member, which has data in the folder `data`. Returns it and its ports."""
         port = free_ports(2)
-        node = self.start("node", "--folder", "data", "--bind-port", str(port), "--client-port", str(port + 1), *words,
+        node = self.start("node", "--directory", "data", "--bind-port", str(port), "--client-port", str(port + 1), *words,
                           stderr=subprocess.DEVNULL)  # fmt: skip
         self.wait_until(lambda: piccolo("status", f"127.0.0.1:{port + 1}").code == 0, "the node is the leader")
         return node, port, port + 1
@@ -89,7 +89,7 @@ class Demo:
     def __init__(self, test, *words):
         self.process = test.start("demo", *words, stdout=subprocess.PIPE, env=os.environ | {"TMPDIR": str(test.folder)})
         test.addCleanup(self.process.stdout.close)
-        self.text = self.read_until("Ctrl-C ends the demo.")
+        self.text = self.read_until("Ctrl-C stops the demo.")
         self.nodes = {  # name: (port, process)
             name: (int(port), int(pid))
             for name, port, pid in re.findall(r"^  (n\d) +127\.0\.0\.1:(\d+) +(\d+)$", self.text, re.MULTILINE)

@@ -41,12 +41,12 @@ def change_entry(segment, marker, change):
 class Node(StoreTest):
     def refuse_node(self, folder, port, client_port, *expected):
         """Like `refuse`, but without the log."""
-        words = ["--folder", str(self.folder / folder), "--bind-port", str(port), "--client-port", str(client_port)]
+        words = ["--directory", str(self.folder / folder), "--bind-port", str(port), "--client-port", str(client_port)]
         self.refuse(["node", "--log-level", "off", *words], *expected)
 
     def fail_for_now(self, words, *expected):
         """The exit code lets systemd start the node again."""
-        done = piccolo("node", "--log-level", "off", "--folder", "other", *words, cwd=self.folder)
+        done = piccolo("node", "--log-level", "off", "--directory", "other", *words, cwd=self.folder)
         self.assertEqual((done.code, done.out), (1, ""), done.err)
         self.assertRegex(done.err, r"\Apiccolo node: [^\n]+\n\Z")
         for word in expected:
@@ -58,7 +58,7 @@ class Node(StoreTest):
     def test_what_another_node_uses(self):
         _, port, client_port = self.start_node()
         free = free_ports(2)
-        self.refuse_node("data", free, free + 1, "data`: another process uses it", "--folder")
+        self.refuse_node("data", free, free + 1, "data`: another process is using it", "--directory")
         self.fail_for_now(["--bind-port", str(port), "--client-port", str(free)],
                           f"127.0.0.1:{port} for members", "address_in_use", "`bind_port`")  # fmt: skip
         self.fail_for_now(["--bind-port", str(free), "--client-port", str(client_port)],
@@ -75,7 +75,7 @@ class Node(StoreTest):
         if not shutil.which("strace"):
             self.skipTest("no strace: install it")
         with socket.create_server(("127.0.0.1", 0)) as busy:  # so that the node ends by itself
-            words = ["node", "--folder", "data", "--bind-port", str(busy.getsockname()[1])]
+            words = ["node", "--directory", "data", "--bind-port", str(busy.getsockname()[1])]
             done = subprocess.run(["strace", "-y", "-e", "trace=fsync", support.PICCOLO, *words], cwd=self.folder,
                                   capture_output=True, text=True, timeout=PATIENCE, check=False)  # fmt: skip
         self.assertRegex(done.stderr, rf"fsync\(\d+<{re.escape(str(self.folder.resolve()))}>\) += 0")
@@ -102,7 +102,7 @@ class Node(StoreTest):
                 shutil.copytree(self.folder / "intact", self.folder / "data")
                 change_entry(min((self.folder / "data/log").iterdir()), marker, change)
                 ports = ["--bind-port", str(port), "--client-port", str(client_port)]
-                done = piccolo("node", "--folder", "data", *ports, "--log-level", "trace", cwd=self.folder)
+                done = piccolo("node", "--directory", "data", *ports, "--log-level", "trace", cwd=self.folder)
                 self.assertEqual(done.code, 2, done.err)
                 self.assertIn(expected, done.err)
                 self.assertIn("use the version of Piccolo that wrote it", done.err.splitlines()[-1])
@@ -114,7 +114,7 @@ class Node(StoreTest):
         self.assertEqual(redis(client_port, "SET", "color", "green"), "OK")
         shutil.copytree(self.folder / "data", self.folder / "copy")
         free = free_ports(2)
-        self.refuse_node("copy", free, free + 1, "copy` belongs to another node or cluster", "with an empty folder")
+        self.refuse_node("copy", free, free + 1, "copy` belongs to another node or cluster", "with an empty directory")
         self.assertEqual(redis(client_port, "GET", "color"), "green")
 
     def test_the_folder_of_another_cluster(self):
@@ -124,7 +124,7 @@ class Node(StoreTest):
         peers = [word for port in members for word in ("--peer", f"127.0.0.1:{port}")]
         for cluster in ("old", "new"):
             nodes = [
-                self.start("node", "--folder", f"{cluster}-{port}", "--bind-port", str(port), "--client-port", str(port + 1),
+                self.start("node", "--directory", f"{cluster}-{port}", "--bind-port", str(port), "--client-port", str(port + 1),
                            *peers, "--log-level", "off")  # fmt: skip
                 for port in members
             ]
@@ -148,7 +148,7 @@ class Node(StoreTest):
         self.refuse_node("data", port, client_port, "damaged_data", "list them in `hosts`")
         content[20] ^= 1
         log.write_bytes(content)
-        self.start("node", "--folder", "data", "--bind-port", str(port), "--client-port", str(client_port), "--log-level", "off")
+        self.start("node", "--directory", "data", "--bind-port", str(port), "--client-port", str(client_port), "--log-level", "off")
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the repaired node answers")
 
     def test_a_directory_becomes_a_new_store(self):
@@ -156,14 +156,14 @@ class Node(StoreTest):
         for key, value in (("color", "green"), ("last", "precious")):
             self.assertEqual(redis(client_port, "SET", key, value), "OK")
         data, new, saved = (str(self.folder / name) for name in ("data", "new", "saved"))
-        self.assertIn("stop its node first", piccolo("backup", "--folder", data, "-o", saved).err)
+        self.assertIn("stop its node first", piccolo("backup", "--directory", data, "-o", saved).err)
         node.terminate()
         self.assertEqual(node.wait(), 0)
-        self.assertIn("has 2 keys", piccolo("backup", "--folder", data, "-o", saved).out)
-        self.assertIn("must not change; choose another place with --folder", piccolo("restore", data, "--folder", data).err)
-        self.assertIn("must not change", piccolo("restore", data, "--folder", data + "/new").err)
+        self.assertIn("has 2 keys", piccolo("backup", "--directory", data, "-o", saved).out)
+        self.assertIn("must not change; choose another location with --directory", piccolo("restore", data, "--directory", data).err)
+        self.assertIn("must not change", piccolo("restore", data, "--directory", data + "/new").err)
         (self.folder / "empty").mkdir()
-        self.assertIn("in a member's configuration", piccolo("backup", "--folder", str(self.folder / "empty"), "-o", saved).err)
+        self.assertIn("in a member's configuration", piccolo("backup", "--directory", str(self.folder / "empty"), "-o", saved).err)
         log = min((self.folder / "data/log").iterdir())
         log.write_bytes(log.read_bytes().replace(b"precious", b"qrecious"))
         self.refuse_node("data", port, client_port, "damaged_data", "piccolo restore")
@@ -172,11 +172,11 @@ class Node(StoreTest):
             return {path: path.read_bytes() for path in (self.folder / "data").rglob("*") if path.is_file()}
 
         before = content()
-        restored = piccolo("restore", data, "--folder", new, "--bind-port", str(port))
+        restored = piccolo("restore", data, "--directory", new, "--bind-port", str(port))
         self.assertRegex(restored.out, "(?s)has 1 key,.*log is damaged")
         self.assertEqual(content(), before)
         self.assertEqual(list(self.folder.rglob("*copy-*")), [])
-        self.start("node", "--folder", new, "--bind-port", str(port), "--client-port", str(client_port), "--log-level", "off")
+        self.start("node", "--directory", new, "--bind-port", str(port), "--client-port", str(client_port), "--log-level", "off")
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the new store answers")
 
     def test_a_deleted_log(self):
@@ -204,24 +204,24 @@ class Node(StoreTest):
         """The exit code lets systemd start the node again."""
         ignored = {"preexec_fn": lambda: signal.signal(signal.SIGXFSZ, signal.SIG_IGN)}
         port = free_ports(2)
-        words = ["node", "--folder", "data", "--bind-port", str(port), "--client-port", str(port + 1), "--log-level", "off"]
+        words = ["node", "--directory", "data", "--bind-port", str(port), "--client-port", str(port + 1), "--log-level", "off"]
         node = self.start(*words, stderr=subprocess.PIPE, **ignored)
         self.wait_until(lambda: redis(port + 1, "SET", "color", "green") == "OK", "the node is the leader")
         resource.prlimit(node.pid, resource.RLIMIT_FSIZE, (0, 0))
         self.assertNotEqual(redis(port + 1, "SET", "color", "red"), "OK")
         self.assertEqual(
             node.communicate()[1],
-            "piccolo node: the disk failed: file_too_large; check the disk of `data`, then start the node again\n",
+            "piccolo node: the disk failed: file_too_large; check the disk of `data`, then restart the node\n",
         )
         self.assertEqual(node.returncode, 1)
 
     def test_settings_that_exclude_each_other(self):
-        self.refuse(["node", "--folder", "x", "--threads", "2"], "--threads", "one thread")
-        self.refuse(["node", "--folder", "x", "--bind-port", "0"], "bind_port cannot be 0")
-        self.refuse(["node", "--folder", "x", "--bind-port", "7001", "--client-port", "7001"], "`client_port` are both 7001")
-        self.refuse(["node", "--client-port", "7001"], "--client-port", "--folder")
-        self.refuse(["node", "--folder", ""], "--folder", "empty")
-        self.refuse(["node", "--folder", str(self.folder / "a/b")], "a/b`: cannot create it")
+        self.refuse(["node", "--directory", "x", "--threads", "2"], "--threads", "one thread")
+        self.refuse(["node", "--directory", "x", "--bind-port", "0"], "bind_port cannot be 0")
+        self.refuse(["node", "--directory", "x", "--bind-port", "7001", "--client-port", "7001"], "`client_port` are both 7001")
+        self.refuse(["node", "--client-port", "7001"], "--client-port", "--directory")
+        self.refuse(["node", "--directory", ""], "--directory", "empty")
+        self.refuse(["node", "--directory", str(self.folder / "a/b")], "a/b`: cannot create it")
         self.assertEqual(os.listdir(self.folder), [])
 
 
@@ -231,7 +231,7 @@ class Status(StoreTest):
         config.write_text('[store]\npassword = "correct horse"\n', encoding="utf-8")
         port = free_ports(2)
         ports = ["--bind-port", str(port), "--client-port", str(port + 1)]
-        self.start("node", "-c", str(config), "--folder", "data", *ports, "--log-level", "off")
+        self.start("node", "-c", str(config), "--directory", "data", *ports, "--log-level", "off")
         node = f"127.0.0.1:{port + 1}"
         self.wait_until(lambda: piccolo("status", "-c", str(config), node).code == 0, "the node is the leader")
         self.assertIn("or in REDISCLI_AUTH\nNo node answers.", piccolo("status", node).out)
@@ -260,9 +260,9 @@ class Status(StoreTest):
 
     def test_a_store_that_has_not_begun(self):
         port = free_ports(3)
-        self.start("node", "--folder", "data", "--bind-port", str(port), "--client-port", str(port + 1), "--log-level", "off",
+        self.start("node", "--directory", "data", "--bind-port", str(port), "--client-port", str(port + 1), "--log-level", "off",
                    "--peer", f"127.0.0.1:{port}", "--peer", f"127.0.0.1:{port + 2}")  # fmt: skip
-        text = f"127.0.0.1:{port + 2}  -                no answer: connection_refused\nThe store begins when all members run"
+        text = f"127.0.0.1:{port + 2}  -                no answer: connection_refused\nThe store is created once all members are running"
         self.wait_until(lambda: text in piccolo("status", f"127.0.0.1:{port + 1}").out, "the node has tried to reach the other")
 
     def serve(self, reply_for):
@@ -336,7 +336,7 @@ class Status(StoreTest):
         for role, disk, state, code, expected in (
             ("follower", "ok", "connected", 0, "follower"),
             ("follower", "full", "connected", 1, "n2:1 has a full disk"),
-            ("removed", "ok", "connected", 1, "n2:1 has an old copy of its folder, or was removed"),
+            ("removed", "ok", "connected", 1, "n2:1 has an old copy of its data directory, or was removed"),
             ("leader", "ok", "belongs to cluster 7", 1, "belongs to another store"),
         ):
             with self.subTest(expected):
@@ -346,14 +346,14 @@ class Status(StoreTest):
                 done = piccolo("status", leader)
                 self.assertIn(expected, done.out)
                 self.assertEqual(done.code, code, done)
-        for data, expected in (("outvoted", "n2:1 has other data than the majority"), ("differs", "than another member")):
+        for data, expected in (("outvoted", "n2:1 has diverged from the majority"), ("differs", "from another member")):
             with self.subTest(data):
                 other = node("role:follower", f"data:{data}", "member0:address=n2:1,part=voter,state=self")
                 leader = node("role:leader", "data:differs", "member0:address=n1:1,part=voter,state=self",
                               f"member1:address=n2:1,client_address={other},part=voter,state=connected")  # fmt: skip
                 done = piccolo("status", leader)
                 self.assertIn(expected, done.out)
-                self.assertEqual(done.out.count("has other data"), 1 if data == "outvoted" else 2)
+                self.assertEqual(done.out.count("has diverged"), 1 if data == "outvoted" else 2)
                 self.assertEqual(done.code, 1, done)
 
     def test_wrong_words(self):

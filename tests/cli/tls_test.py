@@ -104,7 +104,7 @@ class Nodes(TlsTest):
         self.wait_for_status("another host; use a name that it has or add this one with `piccolo certs --renew`",
                              *trusting, f"localhost:{ports[0]}")
         self.certs("127.0.0.1", directory="other")
-        self.wait_for_status("another authority", "--cacert", self.folder / "other/ca.crt", node)
+        self.wait_for_status("another CA", "--cacert", self.folder / "other/ca.crt", node)
 
         def is_refused_as_member():
             try:
@@ -112,7 +112,7 @@ class Nodes(TlsTest):
                     self.assertEqual(stranger.recv(100), b"")
             except OSError:
                 pass  # an alert, or the timeout of a busy node
-            return "not that of a member" in (self.folder / "n0.log").read_text(encoding="utf-8")
+            return "not a member certificate" in (self.folder / "n0.log").read_text(encoding="utf-8")
 
         self.wait_until(is_refused_as_member, "a client is refused as a member")
 
@@ -142,22 +142,22 @@ class Nodes(TlsTest):
         node = ["node", "-c", str(config), "--bind-port", str(port)]
         for old, new, expected in [
             (f"{MEMBER}.key", "missing.key", "no such file"),
-            (f"{MEMBER}.key", "ca.key", "does not belong to the certificate"),
+            (f"{MEMBER}.key", "ca.key", "does not match the certificate"),
             (f"{MEMBER}.key", "ca.crt", "not a complete private key"),
             (f"{MEMBER}.key", "pipe", "not a regular file"),
             (f"{MEMBER}.crt", "half.crt", "damaged or incomplete"),
             (f"{MEMBER}.crt", "ca.key", "not a certificate"),
             ("ca.crt", "wide.crt", "UTF-16"),
-            ("ca.crt", "client-app.crt", "not the certificate of an authority"),
-            ("certs/ca.crt", "other/ca.crt", "not valid with the authority"),
-            (MEMBER, "client-app", "not the certificate of a member"),
+            ("ca.crt", "client-app.crt", "not a CA certificate"),
+            ("certs/ca.crt", "other/ca.crt", "not valid for the CA"),
+            (MEMBER, "client-app", "not a member certificate"),
             ("\nkey =", "\n# key =", "needs a file as `key`"),
             ("\nkey =", "\nkye =", "unknown key `kye`"),
             ("\nkey =", '\nmembers = "on"\nkey =', '"required", "optional" or "off"'),
             ("\nkey =", '\nclients = "optional"\nclient_certificates = true\nkey =', "has no certificate"),
         ]:
             config.write_text(section.replace(old, new), encoding="utf-8")
-            self.refuse([*node, "--folder", str(self.folder / "data"), "--client-port", str(port + 1)], expected)
+            self.refuse([*node, "--directory", str(self.folder / "data"), "--client-port", str(port + 1)], expected)
         config.write_text(section, encoding="utf-8")
         self.refuse(node, "only a store uses TLS")
         self.refuse(["status", "--tls", f"127.0.0.1:{port}"], "--cacert")
@@ -171,7 +171,7 @@ class PrivateFiles(TlsTest):
         self.assertEqual([path for path in paths if path.stat().st_mode & 0o077], [])
 
     def node_in(self, directory):
-        return ["node", "--log-level", "off", "--folder", str(directory), "--bind-port", str(free_ports(1)), "--client-port", "0"]
+        return ["node", "--log-level", "off", "--directory", str(directory), "--bind-port", str(free_ports(1)), "--client-port", "0"]
 
     def test_new_old_and_restored_data(self):
         self.addCleanup(os.umask, os.umask(0))
@@ -181,13 +181,13 @@ class PrivateFiles(TlsTest):
         node.wait(PATIENCE)
         self.assert_private("data")
         subprocess.run(["chmod", "-R", "go+rX", self.folder / "data", self.folder / "b"], check=True)
-        node = self.start("node", "--folder", "data", "--bind-port", str(members), "--client-port", str(port),
+        node = self.start("node", "--directory", "data", "--bind-port", str(members), "--client-port", str(port),
                           stderr=subprocess.DEVNULL)  # fmt: skip
         self.wait_until(lambda: redis(port, "PING") == "PONG", "the node has started")
         node.terminate()
         node.wait(PATIENCE)
         self.assert_private("data")
-        self.succeed("restore", str(self.folder / "b"), "--folder", str(self.folder / "restored"))
+        self.succeed("restore", str(self.folder / "b"), "--directory", str(self.folder / "restored"))
         self.assert_private("restored")
 
     def test_files_of_others_keep_their_modes(self):
@@ -204,7 +204,7 @@ class PrivateFiles(TlsTest):
             notes = self.folder / f"with-{name}" / name / "notes"
             notes.parent.mkdir(parents=True)
             notes.write_text("mine", encoding="utf-8")
-            self.refuse(self.node_in(notes.parent.parent), f"{name}/notes` is not a file of a store")
+            self.refuse(self.node_in(notes.parent.parent), f"{name}/notes` is not a store file")
             self.assertEqual(notes.parent.stat().st_mode & 0o777, 0o755)
 
     def test_a_link_whose_text_names_another_directory(self):

@@ -59,9 +59,9 @@ WRONG_CONFIG = [
     ("[discovery\n", [":1:", "not valid TOML"]),
     ("[\n(\0", [":1:", "not valid TOML"]),
     ("\xff\xfe", [":1:", "not valid TOML", "UTF-16"]),
-    ('[store]\nfolder = "C:\\data"\n', [":2:10:", "backslash", "single quotes"]),
-    ('[store]\nfolder = "C:\\temp\\new"\n', [":2:10:", "`folder` has a control character", "backslash", "single quotes"]),
-    ('[store]\nfolder = "data\\new"\n', [":2:10:", "`folder` has a control character"]),
+    ('[store]\ndirectory = "C:\\data"\n', [":2:13:", "backslash", "single quotes"]),
+    ('[store]\ndirectory = "C:\\temp\\new"\n', [":2:13:", "`directory` has a control character", "backslash", "single quotes"]),
+    ('[store]\ndirectory = "data\\new"\n', [":2:13:", "`directory` has a control character"]),
 ]
 
 

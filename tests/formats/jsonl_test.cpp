@@ -124,7 +124,7 @@ TEST_CASE("an invalid trace file is refused with the line number") {
   CHECK_THAT(complaint_with(text, "\"number\":1,", "\"number\":2,"),
              test::contains_text(": `number` is 2, but must be 1"));
   CHECK_THAT(complaint_with(text, "\"a\":", "\"a\":-"),
-             test::contains_text(": `a` is not a whole"));
+             test::contains_text(": `a` is not an integer"));
   CHECK_THAT(complaint_with(text, "\"b\":", "\"B\":"), test::contains_text(": `b` is missing"));
   CHECK_THAT(complaint_with(text, "\"events\":5", "\"events\":6"),
              test::contains_text(": `events` is 6, but the file has 5"));

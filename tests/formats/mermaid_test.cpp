@@ -85,13 +85,13 @@ TEST_CASE("a diagram has a limited number of arrows and prints how many were omi
   const Recording recording = test::recorded(2);
   const auto lines = diagram(recording);
   CHECK(arrows(lines) == 60);
-  CHECK(has(lines, " later arrows are left out"));
+  CHECK(has(lines, " later arrows omitted"));
   DiagramWindow all;
   all.arrows_max = 1'000'000;
   CHECK(arrows(diagram(recording, all)) > 60);
   DiagramWindow few;
   few.arrows_max = 2;
-  CHECK(has(diagram(tiny(), few), ": 1 later arrows are left out"));
+  CHECK(has(diagram(tiny(), few), ": 1 later arrows omitted"));
 }
 
 TEST_CASE("a diagram of a failed run ends with the violation") {
@@ -100,7 +100,7 @@ TEST_CASE("a diagram of a failed run ends with the violation") {
   DiagramWindow one;
   one.arrows_max = 1;
   const auto lines = diagram(recording, one);
-  CHECK(has(lines, ": 1 earlier arrows are left out"));
+  CHECK(has(lines, ": 1 earlier arrows omitted"));
   CHECK(has(lines, "h1-xh0: 0.002000"));
   CHECK_FALSE(has(lines, "0.003000"));
   CHECK(lines.back() == "  Note over h0,h2: 0.002000 violation of rule: why");

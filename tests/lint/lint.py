@@ -113,7 +113,7 @@ def main():
     names = []
     for file in arguments.files:
         if not file.is_file() or not file.resolve().is_relative_to(root):
-            parser.error(f"{file} is no file of {root}")
+            parser.error(f"{file} is not a file in {root}")
         names.append(str(file.resolve().relative_to(root)))
     return lint(root, names or project_files(root))
 

@@ -6,7 +6,7 @@ from functools import cache
 from pathlib import Path
 
 RULES = {
-    "arrow": "this folder must not include that one: docs/internals/architecture.md has the order",
+    "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
     "deprecated-header": "a header of an earlier release: include its replacement (docs/guide/upgrading.md)",
     "boost": "Boost only in net_real/src, an asio_interop header and pattern.cpp: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",

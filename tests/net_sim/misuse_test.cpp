@@ -52,9 +52,9 @@ void all_say(const std::vector<InstantFault>& faults, const std::string& expecte
 constexpr HostId client = 0;
 constexpr HostId server = 1;
 
-constexpr const char* unknown_host = "there is no such host in this world";
-constexpr const char* unknown_link = "there is no such host in this world";
-constexpr const char* unknown_process = "there is no such process in this world";
+constexpr const char* unknown_host = "no such host in this world";
+constexpr const char* unknown_link = "no such host in this world";
+constexpr const char* unknown_process = "no such process in this world";
 
 TEST_CASE("every call with an unknown host aborts with its number") {
   all_say(Misuses{[](Lab& in) { in.world.power_off(no_host); },

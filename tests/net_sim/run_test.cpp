@@ -186,7 +186,7 @@ TEST_CASE("a stream that outlives its program is a failure of the world") {
     REQUIRE(lab.world.failure());
     CHECK(lab.world.failure()->rule == "no_leak");
     CHECK(lab.world.failure()->detail ==
-          "program 1 has ended, but something outside of it still holds 1 of its sockets");
+          "program 1 has ended, but something outside it still holds 1 of its sockets");
     CHECK(lab.world.now() ==
           at(seconds(by_kill ? 1 : 10) + (by_kill ? Duration(0) : microseconds(200))));
   }

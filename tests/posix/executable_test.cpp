@@ -73,7 +73,8 @@ TEST_CASE("a program that never waits ends the world") {
   what.arguments = {"busy"};
   what.busy_max = std::chrono::seconds(1);
   const Ended ended = run(what);
-  CHECK(ended.failure.ends_with("without waiting; its last error was EBADF from `close`"));
+  CHECK(ended.failure.contains("` busy-looped for 1"));
+  CHECK(ended.failure.ends_with("s; its last error was EBADF from `close`"));
   CHECK(ended.took >= std::chrono::seconds(1));
 }
 

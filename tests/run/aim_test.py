@@ -104,10 +104,10 @@ damage.rate = "1 per second"
             self.write("piccolo.toml", f"{NODES}[faults]\n{faults}\n")
             self.assertEqual(self.expect(2, FEW, message).count("\n"), 1)
         self.write("piccolo.toml", NODES.replace("count = 3", "count = 2"))
-        self.expect(2, ["--hosts-max", "minority"], "a minority of 2 hosts is no host")
+        self.expect(2, ["--hosts-max", "minority"], "a minority of 2 hosts is empty")
         self.expect(2, ["--faults-max", "crsh=1"], "--faults-max: `crsh=1` is not a limit")
         self.expect(2, ["--faults", "all,-upgrade"], "--faults-max upgrade=0")
-        self.expect(2, ["--targets", "n1", "--fault", "1s isolate n1 for 1s"], "--targets: it is for random faults")
+        self.expect(2, ["--targets", "n1", "--fault", "1s isolate n1 for 1s"], "--targets: it applies to random faults")
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ class Acked(ChecksTest):
     def test_a_missing_value_is_shown_with_its_writer(self):
         self.system(lines("@acked s 1", "sleep 1", "@acked s 2"), lines("sleep 2", '@acked s "x y"', "@acked s 4"),
                     setup=lines("@acked s 0"), final=lines("@has s 1 x y", "@has s 4 5"))
-        self.expect(1, ONE, "failed `s` at 3.000000 s: `0` is missing, which setup acknowledged during the set-up\n",
+        self.expect(1, ONE, "failed `s` at 3.000000 s: `0` is missing, which setup acknowledged during setup\n",
                     "| `2` is missing, which a acknowledged at 1.0", "| `x y` is missing, which b acknowledged at 2.0",
                     "| final lacks 3 of 5 acknowledged values\n")
         self.write("final", "#!/bin/sh\n" + r"""printf '\033[32m@has\033[0m s 0 1\r 2\t"x y"\r\n@has s 4'""")
@@ -169,7 +169,7 @@ class Calls(ChecksTest):
         self.system(lines("@call 1 write k x", "sleep 2", "@return 1"), lines("sleep 1", "@call 1 read k", "@return 1 x"))
         self.passes()
         self.system("[ -e once ] && echo @return 1; : > once; echo @call 1 read k", again=True)
-        self.expect(2, ONE, "a printed `@return 1`: this start of the program has no open call with this ID")
+        self.expect(2, ONE, "a printed `@return 1`: this process has no open call with this ID")
 
     def test_many_lost_writes_do_not_hide_a_stale_read(self):
         self.system("for i in $(seq 300); do echo @call 1 write k lost$i; echo @call 1 write k $i; echo @return 1; done\n"
@@ -250,7 +250,7 @@ class BadInput(ChecksTest):
         for line, text in (("@aked s 1", "unknown check `@aked`; did you mean `@acked`?"),
                            ("@acked s", "a field is missing; print `@acked NAME VALUE`"),
                            ("@acked s a b", "too many fields; print `@acked NAME VALUE`, with double quotes"),
-                           ("@has s 1", "only `final` can say"), ("@rises n x", "`x` is not a number"),
+                           ("@has s 1", "only `final` can report"), ("@rises n x", "`x` is not a number"),
                            ("@call 1 get k", "unknown operation `get`")):
             with self.subTest(line):
                 self.system(lines(line))

@@ -107,7 +107,7 @@ class Commands(RunTest):
         self.write("arm", "\x7fELF\1" + "\0" * 60)
         for command, *texts in (("nosuch", "there is no program `nosuch` in PATH"), ("./nosuch", "no program `./nosuch`"),
                                 ("here", "write `./here`"), ("./data", "chmod +x ./data"), ("/tmp/", "directory"),
-                                ("./windows", "line ends"), ("./other", "`/no/such/shell`"), ("./binary", "neither"),
+                                ("./windows", "line endings"), ("./other", "`/no/such/shell`"), ("./binary", "neither"),
                                 ("./arm", "x86-64"), ("A=1", "add a program"), ("", "empty"), ("echo 'a", "unclosed")):
             with self.subTest(command):
                 self.refuse(["--node", "a=" + command], *texts)
@@ -145,7 +145,7 @@ class Scenarios(RunTest):
         self.write("s.toml", 'hosts = 4\nduration = "9s"\n[[links]]\nbetween = ["n1", "n2"]\nloss = "1%"\n[faults]\n'
                    'list = ["1s kill n2, restart in 1s", "3s pause n3 for 1s", "5s cut n1 -> n3 for 1s"]\n')
         self.expect(0, ["--node", "x=sleep 99", "--node", "y=sleep 99", "--scenario", "s.toml", "replay", "1"],
-                    "fault: kill y,", "fault: pause x for", "warning: `5s cut n1 -> n3 for 1s` was left out")
+                    "fault: kill y,", "fault: pause x for", "warning: `5s cut n1 -> n3 for 1s` was omitted")
 
 
 if __name__ == "__main__":

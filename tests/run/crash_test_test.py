@@ -42,13 +42,13 @@ class CrashTest(RunTest):
     def test_gzip_loses_the_file_unless_it_syncs(self):
         report = self.crash(1, [*LINES, "--", "gzip", "f"], "fails after a power loss", "f  removed", "| gzip: f.gz:",
                             "exhaustive")
-        self.assertRegex(report, r"step (\d) \(unlink `f`\) can be on the disk\s+before step 2 \(write `f.gz`.*\n"
+        self.assertRegex(report, r"step (\d) \(unlink `f`\) can be on disk\s+before step 2 \(write `f.gz`.*\n"
                                  r"  Missing sync: fsync of `f.gz` after step 2 and before step \1\.")
         self.crash(0, [*LINES, "--", "gzip", "--synchronous", "f"], "passed: ", "exhaustive")
 
     def test_sed_renames_too_early(self):
         report = self.crash(1, [*LINES, "--", "sed", "-i", "s/[0-9]/x/", "f"], "exhaustive")
-        self.assertRegex(report, r"(?s)\(rename `(sed\w+)` to `f`\) can be on the disk.*Missing sync: fsync of `\1`")
+        self.assertRegex(report, r"(?s)\(rename `(sed\w+)` to `f`\) can be on disk.*Missing sync: fsync of `\1`")
 
     def test_no_sync_helps_sort(self):
         report = self.crash(1, [*LINES, "--", "sort", "-o", "f", "f"], "fails after a kill after step 1 (truncate `f` to 0",
@@ -75,7 +75,7 @@ class CrashTest(RunTest):
         run = shlex.join([*PYTHON, "rows.py"])
         words = ["--setup", f"{run} OFF 1", "--check", f"{run} check $PICCOLO_OUTPUT", "--", *PYTHON, "-u", "rows.py"]
         self.crash(0, [*words, "EXTRA", "2"], "exhaustive")
-        self.crash(1, [*words, "FULL", "2"], "(unlink `db-journal`) is on the disk", "fsync of the directory `.`")
+        self.crash(1, [*words, "FULL", "2"], "(unlink `db-journal`) is on disk", "fsync of the directory `.`")
 
     def test_stores_to_a_mapping_are_steps(self):
         program = 'import mmap, os; m = mmap.mmap(os.open("f", os.O_RDWR), 0); m[:3] = b"new"; {}print("done")'
@@ -84,7 +84,7 @@ class CrashTest(RunTest):
 
     def test_a_mode_can_be_lost(self):
         words = ["--setup", ": > f", "--check", 'test -x f || ! test -s "$PICCOLO_OUTPUT"']
-        self.crash(1, [*words, *shell("chmod +x f; echo done")], "(set attributes of `f`) is on the disk")
+        self.crash(1, [*words, *shell("chmod +x f; echo done")], "(set attributes of `f`) is on disk")
         self.crash(0, [*words, *shell("chmod +x f; sync f; echo done")])
 
     def test_a_write_in_place_can_be_torn(self):

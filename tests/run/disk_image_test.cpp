@@ -101,7 +101,7 @@ TEST_CASE("a written image stays in its directory and within its limits") {
       "seq 9000 > large; echo x > /outside; chmod 4000 /outside");
   const auto left_out = write_image(image, "out", {.bytes = 10'000});
   REQUIRE(left_out);
-  CHECK(*left_out == std::vector<std::string>{"`large` has 43893 bytes, which is beyond the limit",
+  CHECK(*left_out == std::vector<std::string>{"`large` has 43893 bytes, which exceeds the limit",
                                               "`link` is a symbolic link to `/`",
                                               "`pipe` is a pipe, a socket or a device",
                                               "`real` was removed"});

@@ -118,12 +118,12 @@ class File(RunTest):
                 (NODE + 'count = 64\n[client.c]\nrun = "true"', "more than 64 hosts"),
                 ('final = "true"\n[node.final]\nrun = "true"', "two programs are called `final`"),
                 (NODE + '[client.c]\nrun = "true"\nready = "true"', "piccolo.toml:5:1", "`ready`"),
-                (NODE + '[disk]\nbandwidth = "unlimited"', "piccolo.toml:4:13", "a disk has a limit"),
+                (NODE + '[disk]\nbandwidth = "unlimited"', "piccolo.toml:4:13", "disk bandwidth cannot be unlimited"),
                 ('final = "true"', "[node.NAME]"), ("", "piccolo run init")):
             with self.subTest(text):
                 self.write("piccolo.toml", text)
                 self.refuse(FEW, *expected)
-        self.refuse(["-f", "none.toml"], "none.toml: there is no such file")
+        self.refuse(["-f", "none.toml"], "none.toml: no such file")
 
 
 class Init(RunTest):

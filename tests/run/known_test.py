@@ -107,7 +107,7 @@ class Known(RunTest):
 
     def test_mistakes(self):
         for text, *expected in (('known = "a"', "1:9", "a list"), ('known = ["a", "("]', "1:15", "not a regular expression"),
-                                ('known = [""]', "1:10", "matches all"), ("known = [1]", "1:10", "strings")):
+                                ('known = [""]', "1:10", "matches everything"), ("known = [1]", "1:10", "strings")):
             with self.subTest(text):
                 self.write("wrong.toml", text)
                 self.refuse([*IDLE, "--scenario", "wrong.toml"], *expected)

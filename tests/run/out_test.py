@@ -97,7 +97,7 @@ class Out(RunTest):
         self.expect(1, [*IDLE, "--client", "sh client.sh", *CALM, *ONE, "--check", "none", "--out", "out"])
         text = Path("out/seed-1-late/output/c1.log").read_text()
         self.assertLess(len(text), 4.1 * 2**20)
-        self.assertRegex(text[:100], r"^-- \d+ earlier lines are left out")
+        self.assertRegex(text[:100], r"^-- \d+ earlier lines omitted")
         self.assertIn("@fail late", text[-200:])
 
     def test_a_directory_that_cannot_be_written_is_refused_at_once(self):

@@ -33,7 +33,7 @@ class SetUp(PhasesTest):
             [client.c]
             run = "echo works; sleep 1000"
             """ + faults("1s pause a for 1s"))
-        self.in_order(log, "formatted", "a +started", "a-ready up", "setup set up", "set-up is done after 5[345]",
+        self.in_order(log, "formatted", "a +started", "a-ready up", "setup set up", "setup finished after 5[345]",
                       r" 0\.000\d+  c +works", r" 1\.000000  \* +fault: pause a")
 
     def test_its_network_and_disks_are_fast(self):
@@ -47,7 +47,7 @@ class SetUp(PhasesTest):
             run = "sleep 1000"
             ready = "test -e done || { bash -c ': </dev/tcp/a1/1' 2>&1 | grep refused && touch done; }"
             """ + NO_FAULTS)
-        self.assertRegex(log, r"set-up is done after [\d.]+[mu]s")
+        self.assertRegex(log, r"setup finished after [\d.]+[mu]s")
 
     def test_init_runs_once_and_its_files_are_durable(self):
         text = """[node.a]
@@ -138,7 +138,7 @@ class Clients(PhasesTest):
                               (0, "test -e f || { touch f; false; }"), (0, "echo @reached work; false")):
             with self.subTest(command):
                 self.write("piccolo.toml", TOP + NODE + f'[client.c]\nrun = "{command}"\n' + NO_FAULTS)
-                self.assertEqual("the client c only failed" in self.expect(code, FEW), code == 6)
+                self.assertEqual("the client c never succeeded" in self.expect(code, FEW), code == 6)
 
 
 class Nodes(PhasesTest):

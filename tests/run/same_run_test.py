@@ -93,7 +93,7 @@ class Check(RunTest):
         self.addCleanup(writer.join)
         self.addCleanup(has_ended.set)
         output = self.expect(4, [*self.WORDS, "--seeds", "1..50"], "failed `deterministic`", "a real file that changes")
-        found = re.search(r"differs first in line 2:\n.* 0\.5\d+ +a +version (\d+)\n.* 0\.5\d+ +a +version (\d+)\n", output)
+        found = re.search(r"first differs at line 2:\n.* 0\.5\d+ +a +version (\d+)\n.* 0\.5\d+ +a +version (\d+)\n", output)
         self.assertTrue(found, output)
         self.assertNotEqual(found[1], found[2])
 

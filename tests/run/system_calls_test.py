@@ -4,7 +4,7 @@ from support import main
 from workspace import CALM, FEW, IDLE, RunTest
 
 PYTHON = "/usr/bin/python3 -S"
-REFUSAL = "c1 used what is not simulated: io_uring_setup(...) = ENOSYS"
+REFUSAL = "c1 used an unsimulated feature: io_uring_setup(...) = ENOSYS"
 
 
 class Refusals(RunTest):
@@ -27,7 +27,7 @@ class Refusals(RunTest):
 
     def test_a_failure_names_the_refusals_of_its_run(self):
         self.expect(1, [*self.client("print('@fail x: y')"), *FEW],
-                    "c1 used what is not simulated, which may be the cause: io_uring_setup(...) = ENOSYS")
+                    "c1 used an unsimulated feature, which may be the cause: io_uring_setup(...) = ENOSYS")
 
     def test_protocols_that_linux_has_are_reported(self):
         self.write("client.py", """import ctypes, socket

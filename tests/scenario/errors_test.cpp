@@ -57,7 +57,7 @@ TEST_CASE("scenario errors: invalid sections and lists of sections") {
         "1:2: `links` must be a list of sections, not a section; write `[[links]]` and its keys "
         "below it, once for each pair");
   CHECK(error("links = [4]") ==
-        "1:10: `links` must hold sections, not an integer; write `[[links]]` and its keys below "
+        "1:10: `links` must contain sections, not an integer; write `[[links]]` and its keys below "
         "it, once for each pair");
   CHECK(error("[faults]\nhup = 4") ==
         "2:1: `hup` must be a section, not an integer; write `[faults.hup]` and its keys below it");
@@ -78,14 +78,15 @@ TEST_CASE("scenario errors: unknown worlds") {
 TEST_CASE("scenario errors: invalid words, counts and times") {
   CHECK(error("heal = 'al'") == "1:8: `heal` cannot be `al`; did you mean `all`?");
   CHECK(error("heal = 'some'") ==
-        "1:8: `heal` cannot be `some`; available: `drawn`, `all` and `core`");
+        "1:8: `heal` cannot be `some`; available: `random`, `all` and `subset`");
   CHECK(error("order = 'pct(99)'") ==
         "1:9: `order` cannot be `pct(99)`; use `mixed`, `fifo`, `random`, or `pct(D)` with a depth "
         "D from 1 to 16");
   CHECK(error("buggify = 1") ==
         "1:11: `buggify` must be true or false, not an integer; for example `buggify = true`");
-  CHECK(error("events_max = -1") ==
-        "1:14: `events_max` is -1; it must be 0 to 9223372036854775807, for example `events_max = "
+  CHECK(error("iterations_max = -1") ==
+        "1:18: `iterations_max` is -1; it must be 0 to 9223372036854775807, for example "
+        "`iterations_max = "
         "20000000`");
   CHECK(error("duration = '0s'") ==
         "1:12: `duration` is 0s; it must be more than 0s, up to 24h, for example `duration = "
@@ -93,16 +94,17 @@ TEST_CASE("scenario errors: invalid words, counts and times") {
   CHECK(error("duration = '3 days'") ==
         "1:12: `duration` is not a duration: `3 days`; write a number and a unit (ns, us, ms, s, m "
         "or h), for example `duration = \"30s\"`");
-  CHECK(error("about = 'x\\u0007'") == "no error");
-  CHECK(error("about = \"x\\u0007\"") ==
-        "1:9: `about` contains control characters: `x\\x07`; write one line of plain text, for "
-        "example `about = \"what it is for\"`");
+  CHECK(error("description = 'x\\u0007'") == "no error");
+  CHECK(error("description = \"x\\u0007\"") ==
+        "1:15: `description` contains control characters: `x\\x07`; write one line of plain text, "
+        "for "
+        "example `description = \"what it is for\"`");
 }
 
 TEST_CASE("scenario errors: invalid repros and other keys of shrunk scenarios") {
   CHECK(error("layout = 'name'") == "1:10: `layout` cannot be `name`; did you mean `named`?");
   CHECK(error("kernels = 4") ==
-        "1:11: `kernels` must be a string, not an integer; for example `kernels = \"usual\"`");
+        "1:11: `kernels` must be a string, not an integer; for example `kernels = \"default\"`");
   CHECK(error("broken = 'n3 cut off'") ==
         "1:10: `broken` must be a list of strings, not a string; for example `broken = [\"n3 cut "
         "off\"]`");
@@ -116,7 +118,7 @@ TEST_CASE("scenario errors: invalid repros and other keys of shrunk scenarios") 
   CHECK(error("[repro]\nseed = -1\ninvariant = 'x'") ==
         "2:8: `seed` is -1; it must be 0 to 9223372036854775807, for example `seed = 7`");
   CHECK(error("[repro]\nseed = '18446744073709551616'\ninvariant = 'x'") ==
-        "2:8: `seed` is not a seed: `18446744073709551616`; write a whole number from 0 to "
+        "2:8: `seed` is not a seed: `18446744073709551616`; write an integer from 0 to "
         "18446744073709551615, for example `seed = 7`");
   CHECK(error("[repro]\nseed = 7\ninvariant = ''") ==
         "3:13: `invariant` is empty; name the invariant that failed, for example `invariant = "
@@ -165,8 +167,9 @@ TEST_CASE("scenario errors: invalid percentages, sizes and rates of links") {
         "2:7: `mtu` is 100; it must be 576 to 65535, for example `mtu = 1500`");
   CHECK(error("[link]\nlatency = '2h'") ==
         "2:11: `latency` is 7200s; it must be 0s to 1h, for example `latency = \"1ms\"`");
-  CHECK(error("[link]\nshape = 'normal'") ==
-        "2:9: `shape` cannot be `normal`; available: `constant`, `uniform`, `exponential` and "
+  CHECK(error("[link]\ndistribution = 'normal'") ==
+        "2:16: `distribution` cannot be `normal`; available: `constant`, `uniform`, `exponential` "
+        "and "
         "`long-tailed`");
   CHECK(error("[link]\nbandwidth = '1kB/s'\nqueue = '1kB'") ==
         "3:9: a queue of 1000 bytes cannot hold a packet of 1500; make `queue` at least as large "
@@ -175,9 +178,8 @@ TEST_CASE("scenario errors: invalid percentages, sizes and rates of links") {
 
 TEST_CASE("scenario errors: invalid hosts of a link") {
   const std::string cure =
-      "; write `between = [\"n1\", \"n2\"]` for both ways, or `from = \"n1\"` and `to = \"n2\"` "
-      "for "
-      "one";
+      "; write `between = [\"n1\", \"n2\"]` for both directions, or `from = \"n1\"` and `to = "
+      "\"n2\"` for one";
   CHECK(error("[[links]]") == "1:1: it names no hosts" + cure);
   CHECK(error("[[links]]\nfrom = 'n1'") == "1:1: it names no hosts" + cure);
   CHECK(error("[[links]]\nbetween = ['n1', 'n2']\nto = 'n3'") ==
@@ -215,13 +217,13 @@ TEST_CASE("scenario errors: invalid settings for random faults") {
                                  "99999999999 per hour", " per minute"}) {
     CHECK(error("[faults.hup]\nrate = '" + text + "'") ==
           "2:8: `rate` is not a rate: `" + text +
-              "`; write a whole number, `per`, and second, minute, hour or a time such as 10s, for "
+              "`; write an integer, `per`, and second, minute, hour or a time such as 10s, for "
               "example `rate = \"2 per minute\"`");
   }
   CHECK(error("[faults.hup]\nrate = '200 per second'") ==
         "2:8: 200 faults in 1s are too many; use at most one per 10ms");
   CHECK(error("[faults.hup]\nfrom = '5s'\nuntil = '5s'") ==
-        "3:9: faults cannot begin from 5s on and before 5s; use a later end");
+        "3:9: faults cannot begin at or after 5s and before 5s; use a later end");
   CHECK(error("[faults]\nhup.rate = '1 per hour'\nkinds = 'crash'") ==
         "2:1: `hup` is not an enabled kind of fault; add it to `kinds`, or remove this section");
 }

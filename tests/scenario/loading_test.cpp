@@ -68,8 +68,9 @@ TEST_CASE("loading: a file in the directory overrides the built-in scenario with
   Scratch::write("scenarios/wan.toml", "about = 'mine'");
   CHECK(load("wan").about == "mine");
   CHECK(load("wan").name == "wan");
-  Scratch::write("scenarios/wan.toml", "abut = 'mine'");
-  CHECK(error("wan") == "./scenarios/wan.toml:1:1: unknown key `abut`; did you mean `about`?");
+  Scratch::write("scenarios/wan.toml", "descripton = 'mine'");
+  CHECK(error("wan") ==
+        "./scenarios/wan.toml:1:1: unknown key `descripton`; did you mean `description`?");
 }
 
 TEST_CASE("loading: text that looks like a path is a path") {
@@ -79,9 +80,8 @@ TEST_CASE("loading: text that looks like a path is a path") {
   CHECK(load("mine.toml").about == "one");
   CHECK(load("./some/where").about == "two");
   CHECK(load("some/where").name == "where");
-  CHECK(
-      error("wan.toml") ==
-      "wan.toml: there is no such file; use the path of a scenario, or the name of a built-in one");
+  CHECK(error("wan.toml") ==
+        "wan.toml: no such file; use the path of a scenario, or the name of a built-in one");
 }
 
 TEST_CASE("loading: an unknown name suggests the most similar one") {

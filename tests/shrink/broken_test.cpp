@@ -38,8 +38,9 @@ TEST_CASE("the hosts named by a scenario stay faulty, and the others must recove
   scenario.broken = {{"place", "n2 cut off"}, {"place", "n4 without power"}};
   const auto told = healing(cluster, scenario);
   REQUIRE(told.size() == 1);
-  CHECK_THAT(told.front(),
-             contains_text("core healed: n1, n3, n5; still faulty: n2 cut off, n4 without power;"));
+  CHECK_THAT(
+      told.front(),
+      contains_text("healthy subset: n1, n3, n5; still faulty: n2 cut off, n4 without power;"));
   CHECK_FALSE(run_world(cluster.world, scenario, 3).violation.has_value());
 }
 
@@ -51,8 +52,9 @@ TEST_CASE("invalid faulty hosts are refused on one line") {
   CHECK_THAT(complaint(cluster, {"n1"}), contains_text("`n1` does not say how"));
   CHECK_THAT(complaint(cluster, {""}), contains_text("`` is not a host"));
   CHECK_THAT(complaint(cluster, {"n1 paused", "n1 deaf"}), contains_text("named twice"));
-  CHECK_THAT(complaint(cluster, {"n1 paused", "n2 deaf", "n3 deaf", "n4 deaf"}),
-             contains_text("a core needs 2 hosts; of the 5 hosts, only 1 would be left"));
+  CHECK_THAT(
+      complaint(cluster, {"n1 paused", "n2 deaf", "n3 deaf", "n4 deaf"}),
+      contains_text("the healthy subset needs 2 hosts; of the 5 hosts, only 1 would be left"));
   CHECK_THAT(complaint(cluster, {"n1 paused"}, Heal::all), contains_text("heal = \"core\""));
 }
 

@@ -115,7 +115,7 @@ TEST_CASE("a limit of runs ends shrinking with the best result so far") {
     CHECK(result->after.faults < result->before.faults);
     CHECK(gives_up(plain(), result->scenario, fickle_seed()));
     files.push_back(file_of(*result));
-    CHECK_THAT(files.back(), contains_text("# Stopped at the limit of runs"));
+    CHECK_THAT(files.back(), contains_text("# Stopped at the run limit"));
   }
   CHECK(files.front() == files.back());
 }

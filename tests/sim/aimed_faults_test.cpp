@@ -366,7 +366,7 @@ TEST_CASE("aims that cannot work are refused with their place") {
   check("list = ['1s kill leeder, restart in 1s']", "no node `leeder`; did you mean `leader`?");
   check("list = ['1s upgrade n1, restart in 1s']", "`n1` has no second version");
   check("list = ['1s fill the disk of n1 for 1s in files a']", "full-disk cannot be limited");
-  check("list = ['isolate n1 for 1s when \"a\" of c3']", "no process, host or role `c3`");
+  check("list = ['isolate n1 for 1s when \"a\" of c3']", "no process, host or role is named `c3`");
   const auto clash = [](Simulation& sim) {
     sim.role("n1", [] { return std::vector<ProcessId>(); });
   };

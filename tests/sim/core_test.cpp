@@ -121,7 +121,7 @@ TEST_CASE("a core recovers while other hosts stay faulty, in five ways") {
     INFO("seed " << seed);
     CHECK(toy.verdict(seed) == "passed");
     for (const std::string& line : toy.story(seed)) {
-      if (line.find("core healed") == std::string::npos) continue;
+      if (line.find("healthy subset") == std::string::npos) continue;
       for (auto& [way, times] : ways) times += line.find(" " + way) != std::string::npos ? 1 : 0;
     }
   }

@@ -109,7 +109,7 @@ TEST_CASE("an invalid step of a program is refused") {
     INFO(text);
     return text.find(words) != std::string::npos;
   };
-  CHECK(says("pause n1 for 2s at its next synk", "`synk` is not an operation on files; did you"));
+  CHECK(says("pause n1 for 2s at its next synk", "`synk` is not a file operation; did you"));
   CHECK(says("pause n1 for 2s when vote", "put the name of a probe in quotes"));
   CHECK(says("pause n1 for 2s at its 2rd sync", "`2rd` does not say which one"));
   CHECK(says("pause n1 for 2s at its 0th sync", "`0th` does not say which one"));

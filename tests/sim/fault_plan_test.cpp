@@ -325,7 +325,7 @@ TEST_CASE("an invalid profile is refused with a fix") {
         "a rate of 1 in 0s is not valid; use a duration such as 1m");
   CHECK(complaint_about({.from = seconds(-1)}) == "faults cannot begin before 0s; use 0s or more");
   CHECK(complaint_about({.from = seconds(3), .until = seconds(3)}) ==
-        "faults cannot begin from 3s on and before 3s; use a later end");
+        "faults cannot begin at or after 3s and before 3s; use a later end");
 }
 
 TEST_CASE("every form of every kind of fault is drawn by some seed") {

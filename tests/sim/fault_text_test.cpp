@@ -240,8 +240,8 @@ TEST_CASE("an invalid line suggests the most similar form") {
   CHECK(says(wrong("2s hold n1 -> n2"), "use `hold HOST -> HOST for TIME`"));
   CHECK(says(wrong("2s lose 20 n1 <-> n2 for 3s"), "use `lose N% HOST <-> HOST for TIME`"));
   CHECK(says(wrong("2s xyzzy"), "is not a fault; use one such as"));
-  CHECK(says(wrong("2s"), "there is no fault here"));
-  CHECK(says(wrong(""), "there is no fault here"));
+  CHECK(says(wrong("2s"), "missing fault"));
+  CHECK(says(wrong(""), "missing fault"));
 }
 
 TEST_CASE("an unknown name suggests a similar one") {
@@ -263,8 +263,8 @@ TEST_CASE("invalid times are refused") {
 }
 
 TEST_CASE("a fault that ends after the run is refused") {
-  CHECK(says(wrong("29s isolate n1 for 2s"), "use at most 1s from 29s on"));
-  CHECK(says(wrong("29s isolate n1 for 2562047h"), "use at most 1s from 29s on"));
+  CHECK(says(wrong("29s isolate n1 for 2s"), "use at most 1s for a fault at 29s"));
+  CHECK(says(wrong("29s isolate n1 for 2562047h"), "use at most 1s for a fault at 29s"));
   CHECK(says(wrong("30s isolate n1 for 1s"), "use a time before 30s"));
   CHECK(says(wrong("2562047h step the wall clock of n1 by -3s"), "use a time before 30s"));
   CHECK(wrong("29s isolate n1 for 1s") == "");
@@ -285,7 +285,7 @@ TEST_CASE("amounts out of range are refused") {
   CHECK(says(wrong("7s take port 65536 of n1 for 1s"), "1 to 65535"));
   CHECK(says(wrong("5s throttle n1 -> n2 to 0B/s for 2s"), "such as 5000B/s"));
   CHECK(says(wrong("5s throttle n1 -> n2 to 99999999999999999999B/s for 2s"), "such as 5000B/s"));
-  CHECK(says(wrong("5s swizzle n1 for 2s #-1"), "a whole number"));
+  CHECK(says(wrong("5s swizzle n1 for 2s #-1"), "an integer"));
 }
 
 TEST_CASE("delays must be positive and at most an hour") {

@@ -88,7 +88,7 @@ TEST_CASE("sockets that outlive a killed program are leaks, too") {
       REQUIRE(violation);
       CHECK(violation->invariant == "no_leak");
       CHECK(violation->detail ==
-            "n2 has ended, but something outside of it still holds 1 of its sockets");
+            "n2 has ended, but something outside it still holds 1 of its sockets");
       CHECK(violation->at == milliseconds(500));
     }
   }
@@ -99,7 +99,7 @@ TEST_CASE("a task that is stored and never runs is a leak") {
     const auto violation = leaving(Left::task, ends).run().violation;
     REQUIRE(violation);
     CHECK(violation->invariant == "no_leak");
-    CHECK(violation->detail == "1 coroutine frames are left after all programs ended");
+    CHECK(violation->detail == "1 coroutine frames remain after all programs ended");
   }
 }
 

@@ -184,7 +184,7 @@ TEST_CASE("misuse of a simulation aborts with a message") {
          sim.sometimes("a");
        },
        "two invariants have the same name"},
-      {[](Simulation& sim) { sim.core_of(0); }, "a core needs at least one host"},
+      {[](Simulation& sim) { sim.core_of(0); }, "a healthy subset needs at least one host"},
       {[](Simulation& sim) { sim.counter("a", nullptr); },
        "a counter needs a function that returns its value"}};
   for (const Misuse& misuse : misuses) {

@@ -41,7 +41,7 @@ TEST_CASE("a directory that another world uses is refused, and free again afterw
   {
     const RealWorld first(options_with(folder.path()));
     CHECK(refusal(folder.path()) ==
-          "folder `" + folder.path() + "`: another process uses it: folder_in_use");
+          "directory `" + folder.path() + "`: another process is using it: directory in use");
   }
   CHECK(refusal(folder.path()) == "none");
 }
@@ -112,7 +112,7 @@ TEST_CASE("a directory on a read-only file system is refused") {
   std::string why;
   const bool ran = with_small_disk(folder.path(), MS_RDONLY, [&] { why = refusal(folder.path()); });
   if (!ran) return skip("mounting a file system takes root");
-  CHECK(why == "folder `" + folder.path() + "`: cannot write in it: Read-only file system");
+  CHECK(why == "directory `" + folder.path() + "`: cannot write to it: Read-only file system");
 }
 
 }  // namespace

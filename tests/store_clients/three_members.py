@@ -20,7 +20,7 @@ class ThreeMembers:
 
     def start(self, port):
         peers = [word for each in self.ports for word in ("--peer", f"127.0.0.1:{each - 1}")]
-        words = ["--folder", str(port), "--bind-port", str(port - 1), "--client-port", str(port), *peers]
+        words = ["--directory", str(port), "--bind-port", str(port - 1), "--client-port", str(port), *peers]
         self.processes[port] = self.test.start("node", *words, stderr=subprocess.DEVNULL)
 
     def leader(self):

@@ -185,7 +185,7 @@ TEST_CASE("links: servers of different clusters refuse each other, and both say 
   // Once for each direction.
   CHECK(lines_with(lines, "belongs to cluster 000000000000000a") == 2);
   CHECK(lines_with(lines, "belongs to cluster 000000000000000b") == 2);
-  CHECK(lines_with(lines, "correct the list of hosts") == 4);
+  CHECK(lines_with(lines, "fix `hosts`") == 4);
 }
 
 TEST_CASE("links: a server refuses one with a copy of its files") {
@@ -199,7 +199,7 @@ TEST_CASE("links: a server refuses one with a copy of its files") {
   CHECK_FALSE(n1.members[1].connected);
   CHECK(n1.members[1].conflict == store::Conflict::identity);
   CHECK(n1.changes == std::vector<std::string>{"n1:7000 up", "n2:7000 down"});
-  CHECK(lines_with(lines, "runs with a copy of the files of this server") == 4);
+  CHECK(lines_with(lines, "runs with a copy of this member's files") == 4);
 }
 
 TEST_CASE("links: a server can answer one that it does not know") {
@@ -369,8 +369,8 @@ TEST_CASE("links: whoever is not a member is disconnected, and the log says what
   const auto later = run_with_bytes(introduction(4), &end);
   CHECK(end == "closed after 1s");
   CHECK(lines_with(later,
-                   "speaks versions 4 to 4 of the protocol, this server 1 to 3; upgrade this "
-                   "server") == 1);
+                   "supports protocol versions 4 to 4, this member 1 to 3; upgrade this member") ==
+        1);
   run_with_bytes("", &end);
   CHECK(end == "closed after 2s");
 }

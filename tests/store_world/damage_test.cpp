@@ -197,7 +197,7 @@ TEST_CASE("members that are all damaged keep their files, and create no empty st
   CHECK(store.ask(0, {"GET", "key"}).starts_with("TRYAGAIN"));
   CHECK(has_damaged_directory(store, 1));
   CHECK(has_damaged_directory(store, 2));
-  CHECK(store.logs[2].contains("warn: The repair waits for a leader"));
+  CHECK(store.logs[2].contains("warn: The repair is waiting for a leader"));
 }
 
 TEST_CASE("a torn end on every member needs no repair, and a majority is enough") {

@@ -112,7 +112,7 @@ TEST_CASE("versions: a node that is too old cannot join") {
   store.run_for(3s);
   CHECK(store.info_number(2, "last_index") == 0);
   CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 2;"));
-  CHECK(store.logs[2].contains("upgrade this server"));
+  CHECK(store.logs[2].contains("upgrade this member"));
   restart_as(store, 2, store::ProtocolVersions());
   store.run_for(2s);
   CHECK(store.info_number(2, "data_version") == 2);

@@ -37,7 +37,7 @@ void restart_with_color(ScriptedStore& store, HostId node, const char* color) {
 }
 
 bool reports_difference(ScriptedStore& store, HostId node, HostId other) {
-  return store.logs[node].contains("warn: [" + store.member(other) + "] has other data than this");
+  return store.logs[node].contains("warn: [" + store.member(other) + "] has diverged from this");
 }
 
 bool is_outvoted(ScriptedStore& store, HostId node) {

@@ -77,7 +77,7 @@ TEST_CASE("a node is ready when a write through it succeeds") {
     CHECK(!is_ready(store, 0));
     CHECK(!is_ready(store, 1));
     CHECK(http_get(store, 0, "/livez").starts_with("HTTP/1.1 200 "));
-    CHECK(store.logs[0].contains("Writes wait: a majority answers"));
+    CHECK(store.logs[0].contains("Writes are stalled: a majority answers"));
     first.heal();
     store.run_for(5s);
     CHECK(is_ready(store, 0));

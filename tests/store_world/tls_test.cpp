@@ -339,7 +339,7 @@ TEST_CASE("tls: new files are used when they are complete") {
     site.run_for(5s);
     CHECK(echo(site, client) == "hello");
   }
-  CHECK(site.lines_with("does not belong to the certificate") == 1);
+  CHECK(site.lines_with("does not match the certificate") == 1);
   CHECK(site.lines_with("not a complete private key") == 1);
   CHECK(site.lines_with("Reloaded") == 0);
   key = new_key;
@@ -386,7 +386,7 @@ TEST_CASE("tls: strangers do not push out the connections of members") {
   // From the address of a member.
   site.finish(site.start(1, [port](Env& env) { return crowd(env, port, strangers); }));
   CHECK(site.connects == before + strangers);
-  CHECK(site.lines_with("The port for members has 64 connections") == 1);
+  CHECK(site.lines_with("The peer port has 64 connections") == 1);
 }
 
 TEST_CASE("tls: the handshake of a client has a deadline, also without a password") {

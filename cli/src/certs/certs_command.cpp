@@ -116,7 +116,7 @@ bool open_authority(CertsDirectory& directory, bool must_exist, CertificateReque
   const auto certificate = directory.find("ca.crt");
   if (certificate ? !directory.find("ca.key") : must_exist) {
     throw sim::UsageError(fmt::format(
-        "no such file: {}; use the directory in which the authority was created, with --output",
+        "no such file: {}; use the directory in which the CA was created, with --output",
         directory.path_of(certificate ? "ca.key" : "ca.crt")));
   }
   request.authority_key = directory.key("ca.key");
@@ -173,9 +173,8 @@ void print_use(const CertsDirectory& directory, const Holder& holder) {
   const std::string certificate = quoted_path(directory, holder.stem + ".crt");
   const std::string key = quoted_path(directory, holder.stem + ".key");
   if (holder.role == CertificateRole::member) {
-    fmt::print(
-        "\n# For the configuration of {}:\n[tls]\nauthority = {}\ncertificate = {}\nkey = {}\n",
-        fmt::join(holder.names, ", "), authority, certificate, key);
+    fmt::print("\n# For the configuration of {}:\n[tls]\nca = {}\ncertificate = {}\nkey = {}\n",
+               fmt::join(holder.names, ", "), authority, certificate, key);
   } else {
     fmt::print("\n# For the client {}:\n# redis-cli --tls --cacert {} --cert {} --key {}\n",
                holder.names.front(), authority, certificate, key);
@@ -195,7 +194,7 @@ int run_certs_command(CertsOptions options) {
   if (is_new && options.clients.empty()) options.clients = {"app"};
   const WallTime end = or_refuse(store::inspect_certificate(request.authority)).until;
   if (end <= now) {
-    throw sim::UsageError(fmt::format("{} expired on {}; create an authority in a new directory",
+    throw sim::UsageError(fmt::format("{} expired on {}; create a CA in a new directory",
                                       request.authority.name, store::date_of(end)));
   }
   const std::chrono::days days(parse_number(options.days, 1, days_max).value_or(1));
@@ -204,8 +203,8 @@ int run_certs_command(CertsOptions options) {
   for (Holder& holder : holders) certify(directory, holder, options.renew, request);
   directory.save();
   fmt::print(
-      "# {} the authority {}.\n# The certificates are valid until {}. Copy to each machine "
-      "its three files; no node needs ca.key.\n",
+      "# {} the CA {}.\n# The certificates are valid until {}. Copy each member's three files to "
+      "its machine; no node needs ca.key.\n",
       is_new ? "Created" : "Used", quoted_path(directory, "ca.crt"), store::date_of(request.until));
   for (const Holder& holder : holders) print_use(directory, holder);
   return sim::exit_passed;
@@ -214,32 +213,32 @@ int run_certs_command(CertsOptions options) {
 }  // namespace
 
 void add_certs_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command =
-      app.add_subcommand("certs", "Create an authority and TLS certificates for a store");
+  CLI::App* const command = app.add_subcommand(
+      "certs", "Create a certificate authority (CA) and TLS certificates for a store");
   const auto options = std::make_shared<CertsOptions>();
   command
       ->add_option("MEMBER", options->members,
-                   "Address or host name of a member; several of one member, with commas")
+                   "A member's addresses and host names, comma-separated")
       ->type_name("HOST")
       ->default_str("none");
   command
       ->add_option("--client", options->clients,
-                   "Client that gets a certificate; repeatable; `app` if the authority is new")
+                   "Client to issue a certificate to; repeatable; `app` if the CA is new")
       ->type_name("NAME")
       ->default_str("none")
       ->allow_extra_args(false)
       ->check(check_client_name, "");
   command
       ->add_option("-o,--output", options->directory,
-                   "Directory of the files; its authority is used if it has one")
+                   "Output directory; an existing CA in it is reused")
       ->type_name("DIR")
       ->default_str(options->directory);
-  command->add_option("--days", options->days, "How long the certificates are valid, 1..7300")
+  command->add_option("--days", options->days, "Validity in days, 1..7300")
       ->type_name("N")
       ->default_str(options->days)
       ->check(check_days, "");
   command->add_flag("--renew", options->renew,
-                    "Replace existing certificates; they keep their keys and host names");
+                    "Reissue existing certificates with the same keys and host names");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_certs_command(*options); });
 }

@@ -20,9 +20,8 @@ namespace piccolo::cli {
 namespace {
 
 [[noreturn]] void refuse_output(const std::string& path, int code) {
-  throw sim::UsageError(
-      fmt::format("cannot write {}: {}; use a directory that you can write to with --output", path,
-                  std::generic_category().message(code)));
+  throw sim::UsageError(fmt::format("cannot write {}: {}; name a writable directory with --output",
+                                    path, std::generic_category().message(code)));
 }
 
 // Returns 0 or an errno.

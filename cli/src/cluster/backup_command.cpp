@@ -86,10 +86,10 @@ class NewFile {
     if (file_ != nullptr) return;
     if (errno == EWOULDBLOCK) {
       throw sim::UsageError(
-          fmt::format("{}: another backup is writing it; wait until it ends", part_));
+          fmt::format("{}: another backup is writing it; wait for it to finish", part_));
     }
     throw sim::UsageError(
-        fmt::format("{}: {}; use a file that can be written with --output", part_, last_error()));
+        fmt::format("{}: {}; name a writable file with --output", part_, last_error()));
   }
   ~NewFile() {
     if (file_ == nullptr) return;
@@ -130,8 +130,8 @@ Task<void> fetch(Env& env, const StoreAccess* access, NewFile* file, std::string
   }
   if (leader == nullptr) {
     *problem =
-        "the store has no leader; see `piccolo status`. If its majority is lost for good, "
-        "stop a remaining node and use --folder";
+        "the store has no leader; see `piccolo status`. If its majority is lost for good, stop a "
+        "remaining node and use --directory";
     co_return;
   }
   const HostPort at = *leader->clients;
@@ -192,10 +192,9 @@ int run_backup_command(const BackupOptions& options) {
 }  // namespace
 
 void add_backup_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command =
-      app.add_subcommand("backup", "Save all data of a running store in a file");
+  CLI::App* const command = app.add_subcommand("backup", "Back up a running store to a file");
   const auto options = std::make_shared<BackupOptions>();
-  command->add_option("-o,--output", options->file, "The new file; replaced if it exists")
+  command->add_option("-o,--output", options->file, "Backup file; replaced if it exists")
       ->type_name("FILE")
       ->required();
   add_store_options(*command, options->store);

@@ -145,10 +145,10 @@ std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& r
     return row.info && row.info->data == "outvoted";
   };
   if (is_outvoted(member)) {
-    return "has other data than the majority; keep its directory, and start it with an empty one";
+    return "has diverged from the majority; keep its directory, and start it with an empty one";
   }
   if (member.info && member.info->data == "differs" && std::ranges::none_of(rows, is_outvoted)) {
-    return "has other data than another member; its log says which";
+    return "has diverged from another member; its log says which";
   }
   if (member.info && leader == nullptr && member.info->last_index == 0 && !is_new(rows)) {
     return "has no data and does not vote, so a majority without it must run";
@@ -159,7 +159,8 @@ std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& r
     return "is not a member; to add it, use `piccolo member add`";
   }
   if (member.info->role == "removed") {
-    return "has an old copy of its folder, or was removed; start it with an empty folder";
+    return "has an old copy of its data directory, or was removed; start it with an empty "
+           "directory";
   }
   if (member.info->disk == "full") return "has a full disk; free some space";
   if (!member.write_problem.value_or("").empty()) return "fails writes: " + *member.write_problem;

@@ -29,8 +29,8 @@ std::string explain_refusal(const MemberInfo* member) {
   if (state.contains("; upgrade ")) return "it " + state;
   if (state.contains("; ")) return state;
   return state +
-         "; start it with an empty directory and with all members in `hosts`, and give its address "
-         "for members (`bind_port`)";
+         "; start it with an empty directory and with all members in `hosts`, and give its peer "
+         "address (`bind_port`)";
 }
 
 // Another member that can lead.
@@ -103,7 +103,8 @@ void MemberChange::check(const NodeInfo& leader) const {
   }
   if (action_ == MemberAction::remove && leader.members.size() == 1) {
     throw sim::UsageError(fmt::format(
-        "{} is the last member, and cannot be removed; to end the store, stop the node", member_));
+        "{} is the last member, and cannot be removed; to shut down the store, stop the node",
+        member_));
   }
 }
 
@@ -172,7 +173,7 @@ Task<void> MemberChange::give_up(Env& env, const StatusRow* leader) {
   const HostPort at = *leader->clients;
   const std::string problem = co_await send(env, at, "REMOVE", member_);
   if (!problem.empty())
-    result_ += fmt::format("; the leader still tries to add it: {}", printable(problem));
+    result_ += fmt::format("; the leader is still trying to add it: {}", printable(problem));
 }
 
 std::string MemberChange::progress(const StatusRow* leader) const {
@@ -183,7 +184,8 @@ std::string MemberChange::progress(const StatusRow* leader) const {
       if (is_complete_) return fmt::format("{} is a member", member_);
       if (known != nullptr && known->part == "learner") {
         return fmt::format(
-            "{} still gets the data, and has {} of {} changes; it becomes a full member by itself",
+            "{} is still catching up, and has {} of {} changes; it will become a voter "
+            "automatically",
             member_, known->match_index, leader->info->last_index);
       }
       return fmt::format("{} was not added: {}", member_, explain_refusal(known));
@@ -195,8 +197,9 @@ std::string MemberChange::progress(const StatusRow* leader) const {
       break;
   }
   if (is_complete_) return fmt::format("{} is the leader", member_);
-  return fmt::format("{} is still the leader; {} must run and have all data; see `piccolo status`",
-                     leader->address, member_);
+  return fmt::format(
+      "{} is still the leader; {} must be running and caught up; see `piccolo status`",
+      leader->address, member_);
 }
 
 }  // namespace piccolo::cli

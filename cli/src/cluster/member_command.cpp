@@ -41,12 +41,12 @@ void add_action(CLI::App& member, int& exit_code, const char* name, MemberAction
   const auto options = std::make_shared<MemberOptions>();
   command
       ->add_option("MEMBER", options->member,
-                   "Its address for the other members, as `piccolo status` shows it")
+                   "The member's peer address, as `piccolo status` shows it")
       ->type_name("HOST:PORT")
       ->required()
       ->check(check_peer, "");
   add_store_options(*command, options->store);
-  command->add_option("--timeout", options->timeout_s, "How long to wait for the change, 1..86400")
+  command->add_option("--timeout", options->timeout_s, "Seconds to wait for the change, 1..86400")
       ->type_name("SECONDS")
       ->default_str("60")
       ->check(CLI::Range(1, 86400), "");
@@ -63,10 +63,10 @@ void add_member_command(CLI::App& app, int& exit_code) {
   member->set_help_flag("-h,--help", "Print this help");
   add_status_command(*member, exit_code, "list");
   add_action(*member, exit_code, "add", MemberAction::add,
-             "Add a node that runs with an empty folder, and wait until it has the data");
+             "Add a running node with an empty data directory, and wait until it catches up");
   add_action(*member, exit_code, "remove", MemberAction::remove,
-             "Remove a member, which may be the leader, or no longer run");
-  add_action(*member, exit_code, "lead", MemberAction::lead, "Make a member the leader");
+             "Remove a member, even the leader or one that is down");
+  add_action(*member, exit_code, "lead", MemberAction::lead, "Transfer leadership to a member");
 }
 
 }  // namespace piccolo::cli

@@ -57,7 +57,7 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
   real.folder = folder;
   RealWorld world(real);  // locks the folder
   if (std::ranges::any_of(fs::directory_iterator(folder), is_content)) {
-    throw sim::UsageError(fmt::format("`{}` is not empty; use a new folder", folder.string()));
+    throw sim::UsageError(fmt::format("`{}` is not empty; use a new directory", folder.string()));
   }
   const std::string not_private = make_private(folder);
   if (!not_private.empty()) fmt::print(stderr, "piccolo restore: {}\n", not_private);
@@ -83,7 +83,7 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
 
 std::string explain(const std::error_code& why) {
   if (why == Errc::damaged_data) {
-    return "is not a backup, or damaged or incomplete; use one that `piccolo backup` has written";
+    return "is not a backup, or is damaged or incomplete; use a file written by `piccolo backup`";
   }
   if (why == Errc::unknown_version) {
     return "was written by a newer version of Piccolo; use that version, or a newer one";
@@ -94,13 +94,13 @@ std::string explain(const std::error_code& why) {
 int run_restore_command(const RestoreOptions& options) {
   const NodeConfig config = load_settings(options.node).config;
   const std::string& folder = config.store.folder;
-  if (folder.empty()) throw sim::UsageError("say where the new data belongs, with --folder FOLDER");
+  if (folder.empty()) throw sim::UsageError("missing data directory; add --directory DIR");
   std::error_code error;
   if (fs::is_directory(options.file, error)) {
     require_outside(folder, options.file, "--directory");
   } else if (!fs::is_regular_file(options.file, error)) {
     throw sim::UsageError(
-        fmt::format("no such file: {}; use one that `piccolo backup` has written", options.file));
+        fmt::format("no such file: {}; use a file written by `piccolo backup`", options.file));
   }
   const HostPort address(config.discovery.bind_host, config.discovery.bind_port);
   if (const auto numeric = Address::parse(address.host); numeric && numeric->is_unspecified()) {
@@ -113,13 +113,13 @@ int run_restore_command(const RestoreOptions& options) {
   try {
     outcome = restore_into(folder, options, address.to_string(), report);
   } catch (const std::system_error& failed) {
-    throw sim::UsageError(fmt::format("{}; use a new folder, with --folder", failed.what()));
+    throw sim::UsageError(fmt::format("{}; name a new directory with --directory", failed.what()));
   }
   if (!outcome) throw sim::UsageError(fmt::format("{} {}", options.file, explain(outcome.error())));
   fmt::print("{}", report);
   fmt::print(
-      "`{}` has the data of a new store with one member, {}. Start it, then add others with "
-      "`piccolo member add`\n",
+      "`{}` now holds a new store with one member, {}. Start it, then add others with `piccolo "
+      "member add`\n",
       folder, address);
   return sim::exit_passed;
 }
@@ -128,25 +128,25 @@ int run_restore_command(const RestoreOptions& options) {
 
 void add_restore_command(CLI::App& app, int& exit_code) {
   CLI::App* const command =
-      app.add_subcommand("restore", "Begin a new store, with one member, from a backup");
+      app.add_subcommand("restore", "Create a single-member store from a backup");
   const auto options = std::make_shared<RestoreOptions>();
   const auto add = [&](const char* names, auto& value, const char* what, const char* type) {
     return command->add_option(names, value, what)->type_name(type);
   };
-  add("FILE", options->file, "Written by `piccolo backup`, or the directory of a stopped member",
-      "FILE")
+  add("FILE", options->file, "Backup file, or the data directory of a stopped member", "FILE")
       ->required();
   add("-c,--config", options->node.config_file, "Configuration file of the new node", "FILE")
       ->default_str(default_config_file);
-  add("--directory", options->node.folder, "Folder for its data, empty or new; overrides the file",
+  add("--directory", options->node.folder, "Data directory, empty or new; overrides the file",
       "DIR")
       ->default_str("none")
       ->check(check_folder, "");
-  add("--bind-host", options->node.bind_host,
-      "Its address for the other members; overrides the file", "HOST")
+  add("--bind-host", options->node.bind_host, "Peer address of the new member; overrides the file",
+      "HOST")
       ->default_str("127.0.0.1")
       ->check(check_host, "");
-  add("--bind-port", options->node.bind_port, "Its port for them; overrides the file", "PORT")
+  add("--bind-port", options->node.bind_port, "Peer port of the new member; overrides the file",
+      "PORT")
       ->default_str("19919")
       ->check(check_port, "");
   sim::add_old_option(*command, "--folder", "--directory");

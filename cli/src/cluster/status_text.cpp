@@ -41,13 +41,15 @@ Cells cells_of(const StatusRow& row, const StatusRow* leader) {
 // A line about the store as a whole. Empty if it has a leader and all members answer.
 const char* advice_for(const std::vector<StatusRow>& rows) {
   const auto answers = [](const StatusRow& row) { return row.info.has_value(); };
-  if (is_new(rows)) return "The store begins when all members run and can reach each other.\n";
+  if (is_new(rows))
+    return "The store is created once all members are running and can reach each other.\n";
   if (std::ranges::none_of(rows, answers)) {
-    return "No node answers. Check that it runs, its address for clients, the password and TLS.\n";
+    return "No node answers. Check that one is running, and check its client address, the password "
+           "and TLS.\n";
   }
   if (leader_of(rows) == nullptr) {
-    return "No leader answers. A majority of the members must run with their data, and reach each "
-           "other.\n";
+    return "No leader answers. A majority of the members must be running with their data, and able "
+           "to reach each other.\n";
   }
   if (std::ranges::all_of(rows, answers)) return "";
   return "The store has a leader. Check the members that do not answer.\n";

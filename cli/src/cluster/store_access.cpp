@@ -49,7 +49,7 @@ TlsConfig tls_from(const StoreOptions& options, const TlsConfig& node) {
   tls.clients = TlsUse::required;
   tls.authority = options.authority.value_or(node.authority);
   if (tls.authority.empty()) {
-    throw sim::UsageError("TLS needs the certificate of the store's authority; add --cacert FILE");
+    throw sim::UsageError("TLS needs the store's CA certificate; add --cacert FILE");
   }
   if (options.certificate || options.key) {
     tls.certificate = options.certificate.value_or("");
@@ -96,29 +96,30 @@ void run_client(const std::function<Task<void>(Env&)>& program) {
 void add_store_options(CLI::App& command, StoreOptions& options) {
   command
       .add_option("NODE", options.nodes,
-                  "Where a node serves clients; the other members are found from there")
+                  "Client address of any member; the others are discovered from it")
       ->type_name("HOST:PORT")
-      ->default_str("as in the configuration file")
+      ->default_str("from the configuration file")
       ->check(check_peer, "");
   command
       .add_option("-c,--config", options.config_file,
-                  "Configuration file of a node, for its client port, password and TLS files")
+                  "Node configuration to take the client port, password and TLS files from")
       ->type_name("FILE")
       ->default_str(default_config_file);
   command
-      .add_option("--password-file", options.password_file,
-                  fmt::format("File whose first line is the password; otherwise ${}, or the one "
-                              "in the configuration file",
-                              password_variable))
+      .add_option(
+          "--password-file", options.password_file,
+          fmt::format(
+              "File whose first line is the password; otherwise ${} or the configuration file",
+              password_variable))
       ->type_name("FILE")
       ->default_str("none");
-  command.add_flag("--tls", options.tls, "Use TLS; each of the next three options implies it");
+  command.add_flag("--tls", options.tls, "Use TLS; implied by --cacert, --cert and --key");
   const auto add_file = [&command](const char* name, auto& value, const char* what) {
     command.add_option(name, value, what)->type_name("FILE")->default_str("none");
   };
-  add_file("--cacert", options.authority, "Certificate of the authority that signs the nodes");
+  add_file("--cacert", options.authority, "CA certificate of the store");
   add_file("--cert", options.certificate, "Client certificate, if the store requires one");
-  add_file("--key", options.key, "Its private key");
+  add_file("--key", options.key, "Private key of the client certificate");
 }
 
 }  // namespace piccolo::cli

@@ -65,7 +65,7 @@ std::string explain_salvage(const std::error_code& why, const store::Salvaged& s
     std::error_code ignored;
     if (fs::exists(aside, ignored))
       return fmt::format("its node has moved the data aside; use `{}`", aside.string());
-    return "it has no data of a store; use the `folder` in a member's configuration";
+    return "it holds no store data; use the `directory` in a member's configuration";
   }
   const std::string what =
       salvaged.problem.empty() ? std::string(error_name(why)) : salvaged.problem;
@@ -78,7 +78,7 @@ std::string explain_salvage(const std::error_code& why, const store::Salvaged& s
 
 SurvivorBackup::Scratch::Scratch(const std::string& prefix) : path(prefix + "XXXXXX") {
   if (::mkdtemp(path.data()) != nullptr) return;
-  throw sim::UsageError(fmt::format("cannot create `{}`: {}; use a place that can be written",
+  throw sim::UsageError(fmt::format("cannot create `{}`: {}; use a writable location",
                                     one_line(path), error_name(errno_code())));
 }
 
@@ -121,13 +121,13 @@ void require_outside(const fs::path& target, const fs::path& directory, std::str
   std::error_code error;
   const fs::path outer = fs::canonical(directory, error);
   if (error) {
-    throw sim::UsageError(fmt::format("`{}`: {}; use the `folder` in a member's configuration",
+    throw sim::UsageError(fmt::format("`{}`: {}; use the `directory` in a member's configuration",
                                       one_line(directory.string()), error_name(error)));
   }
   const fs::path inner = fs::weakly_canonical(fs::absolute(target), error);
   if (std::ranges::mismatch(outer, inner).in1 != outer.end()) return;
   throw sim::UsageError(fmt::format(
-      "cannot write to `{}`, because `{}` must not change; choose another place with {}",
+      "cannot write to `{}`, because `{}` must not change; choose another location with {}",
       one_line(target.string()), one_line(directory.string()), option));
 }
 

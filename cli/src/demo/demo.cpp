@@ -87,8 +87,8 @@ Task<bool> Demo::wait_for_leader() {
 
 void Demo::introduce() const {
   std::string text = fmt::format(
-      "Three nodes of a replicated store run on this machine. Their files are in {}.\n\n"
-      "  node  clients         process\n",
+      "Three members of a replicated store are running on this machine. Their files are in {}.\n\n "
+      " node  clients         process\n",
       folder_.path().string());
   for (std::size_t index = 0; index < nodes_.size(); ++index) {
     text += fmt::format("  {:<6}127.0.0.1:{}  {}\n", demo_nodes[index], ports_.for_clients(index),
@@ -97,12 +97,9 @@ void Demo::introduce() const {
   const std::uint16_t port = ports_.for_clients(0);
   const std::size_t leader = leader_.value_or(0);
   text += fmt::format(
-      "\n{} is the leader. Try in another terminal:\n\n"
-      "  redis-cli -p {} SET color green\n"
-      "  redis-cli -p {} GET color\n"
-      "  {} status 127.0.0.1:{}\n"
-      "  kill -9 {}   # the leader; no data is lost\n\n"
-      "Ctrl-C ends the demo.",
+      "\n{} is the leader. Try in another terminal:\n\n  redis-cli -p {} SET color green\n  "
+      "redis-cli -p {} GET color\n  {} status 127.0.0.1:{}\n  kill -9 {}   # the leader; no data "
+      "is lost\n\nCtrl-C stops the demo.",
       demo_nodes[leader], port, ports_.for_clients(2), program_, port,
       nodes_[leader].process->id());
   say(text);
@@ -123,7 +120,7 @@ void Demo::restart_if_ended(std::size_t index) {
   node.start_at = env_.clock.now() + restart_delay;
   // A node that cannot run fails again and again.
   if (node.ending != ending)
-    say(fmt::format("{}. It starts again in {} s.", ending, restart_delay / seconds(1)));
+    say(fmt::format("{}. It restarts in {} s.", ending, restart_delay / seconds(1)));
   node.ending = std::move(ending);
 }
 

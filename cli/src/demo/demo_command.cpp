@@ -21,10 +21,10 @@ int run_demo_command(const std::string& path, const std::string& program) {
   // So that this function always reaches its end, and no process or folder is left.
   hold_signals();
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
-  std::string end = "\nAll nodes have ended.";
+  std::string end = "\nAll nodes have stopped.";
   {
     const DemoFolder folder(path);
-    end += folder.is_temporary() ? " Their data is removed.\n"
+    end += folder.is_temporary() ? " Their data was removed.\n"
                                  : fmt::format(" Their data is in {}.\n", folder.path().string());
     RealOptions real;
     real.log_level = LogLevel::off;
@@ -40,13 +40,11 @@ int run_demo_command(const std::string& path, const std::string& program) {
 }  // namespace
 
 void add_demo_command(CLI::App& app, int& exit_code, const std::string& program) {
-  CLI::App* const command =
-      app.add_subcommand("demo", "Run three nodes of the store on this machine, to try it");
+  CLI::App* const command = app.add_subcommand("demo", "Run a three-member store on this machine");
   const auto folder = std::make_shared<std::string>();
   command
       ->add_option("--directory", *folder,
-                   "Folder for data, configurations and logs, which is kept; the next demo "
-                   "continues there")
+                   "Keep data, configuration and logs here, and resume from them next time")
       ->type_name("DIR")
       ->default_str("a temporary one")
       ->check(check_folder, "");

@@ -23,7 +23,7 @@ constexpr std::size_t members_offset = 11;
 std::filesystem::path create_temporary_folder() {
   std::string path = std::filesystem::temp_directory_path() / "piccolo-demo-XXXXXX";
   if (::mkdtemp(path.data()) != nullptr) return path;
-  throw sim::UsageError(fmt::format("cannot create the folder {}: {}; use --folder", path,
+  throw sim::UsageError(fmt::format("cannot create the directory {}: {}; use --directory", path,
                                     std::generic_category().message(errno)));
 }
 
@@ -31,8 +31,8 @@ std::filesystem::path create_folder(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
   if (!error) return std::filesystem::absolute(path);
-  throw sim::UsageError(fmt::format(
-      "--folder: cannot create {}: {}; use a folder that you can write", path, error.message()));
+  throw sim::UsageError(fmt::format("--directory: cannot create {}: {}; use a writable directory",
+                                    path, error.message()));
 }
 
 bool is_free(Env& env, std::uint16_t port) {
@@ -67,8 +67,8 @@ DemoPorts::DemoPorts(Env& env, const DemoFolder& folder) {
     const unsigned base = load_config(first.string(), origin).store.client_port - 1U;
     if (take(env, base)) return;
     throw sim::UsageError(
-        fmt::format("the nodes in {} need the ports {} to {}, and one of them is in use; end the "
-                    "program that uses it, or use another --folder",
+        fmt::format("the nodes in {} need the ports {} to {}, and one of them is in use; stop the "
+                    "program that uses it, or use another --directory",
                     folder.path().string(), base, base + members_offset + demo_nodes.size() - 1));
   }
   unsigned base = first_base;
@@ -76,16 +76,16 @@ DemoPorts::DemoPorts(Env& env, const DemoFolder& folder) {
     base += base_step;
     if (base > last_base) {
       throw sim::UsageError(
-          fmt::format("found no free ports from {} to {}; end programs that use them", first_base,
-                      last_base + base_step));
+          fmt::format("found no free ports from {} to {}; stop the programs that use them",
+                      first_base, last_base + base_step));
     }
   }
   for (std::size_t node = 0; node < demo_nodes.size(); ++node) {
     std::ofstream out(file(demo_nodes[node]));
     out << configuration(node) << std::flush;
     if (!out) {
-      throw sim::UsageError(fmt::format("cannot write to {}; use a --folder that you can write",
-                                        folder.path().string()));
+      throw sim::UsageError(
+          fmt::format("cannot write to {}; use a writable --directory", folder.path().string()));
     }
   }
 }
@@ -104,13 +104,9 @@ bool DemoPorts::take(Env& env, unsigned base) {
 
 std::string DemoPorts::configuration(std::size_t node) const {
   return fmt::format(
-      "# A node of `piccolo demo`. To run it alone: piccolo node -c {0}.toml\n"
-      "[discovery]\n"
-      "hosts = [\"127.0.0.1:{1}\", \"127.0.0.1:{2}\", \"127.0.0.1:{3}\"]\n"
-      "bind_port = {4}\n\n"
-      "[store]\n"
-      "folder = \"{0}\"\n"
-      "client_port = {5}\n",
+      "# A node of `piccolo demo`. To run it alone: piccolo node -c {0}.toml\n[discovery]\nhosts = "
+      "[\"127.0.0.1:{1}\", \"127.0.0.1:{2}\", \"127.0.0.1:{3}\"]\nbind_port = "
+      "{4}\n\n[store]\ndirectory = \"{0}\"\nclient_port = {5}\n",
       demo_nodes[node], port(members_offset), port(members_offset + 1), port(members_offset + 2),
       port(members_offset + node), for_clients(node));
 }

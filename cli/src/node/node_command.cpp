@@ -90,7 +90,7 @@ void add_node_command(CLI::App& app, int& exit_code) {
   };
   add("-c,--config", options->config_file, "Configuration file; must exist if given here", "FILE")
       ->default_str(default_config_file);
-  add("-t,--threads", options->threads, "Number of threads that accept connections, 1..256", "N")
+  add("-t,--threads", options->threads, "Threads that accept connections, 1..256", "N")
       ->default_str("1")
       ->check(check_threads, "");
   add("--bind-host", options->bind_host, "Address or host name to listen on; overrides the file",
@@ -107,11 +107,11 @@ void add_node_command(CLI::App& app, int& exit_code) {
       ->allow_extra_args(false)
       ->check(check_peer, "");
   add("--directory", options->folder,
-      "Run a member of the store, with its data in this folder; overrides the file", "DIR")
+      "Run a store member with this data directory; overrides the file", "DIR")
       ->default_str("none")
       ->check(check_folder, "");
   add("--client-port", options->client_port,
-      "Port for clients of the store, or 0 for any free port; overrides the file", "PORT")
+      "Client port of the store, or 0 for any free port; overrides the file", "PORT")
       ->default_str("6379")
       ->check(check_port, "");
   add("--log-level", options->log_level,

@@ -69,8 +69,8 @@ std::string explain(const std::error_code& why, const NodeConfig& config) {
   }
   if (why == Errc::unknown_version) {
     return fmt::format(
-        "this version does not understand the data of the store in `{}`: {} (the log says more); "
-        "use the version of Piccolo that wrote it, or a newer one",
+        "this version cannot read the store data in `{}`: {} (see the log); use the version of "
+        "Piccolo that wrote it, or a newer one",
         store.folder, error_name(why));
   }
   std::string_view advice = "make its files readable and writable";
@@ -113,11 +113,10 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
     try {
       world.emplace(real);
     } catch (const std::system_error& error) {
-      return end_failed_start(
-          error.code(),
-          fmt::format("{}; use a folder that this node can write to, and that no other one uses "
-                      "(`folder` in [store], or --folder)",
-                      error.what()));
+      return end_failed_start(error.code(),
+                              fmt::format("{}; use a writable directory that no other node uses "
+                                          "(`directory` in [store], or --directory)",
+                                          error.what()));
     }
     NodeConfig config = settings.config;
     TlsConfig& tls = config.store.tls;
@@ -135,8 +134,8 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
   const std::error_code why = outcome.result.error();
   if (why == Errc::foreign_data) {
     throw sim::UsageError(
-        fmt::format("the data in `{}` belongs to another node or cluster (the log says more); to "
-                    "make this node a member, start it with an empty folder",
+        fmt::format("the data in `{}` belongs to another node or cluster (see the log); to make "
+                    "this node a member, start it with an empty directory",
                     settings.config.store.folder));
   }
   // Snapshots and entries are also read after the start. Starting again would not repair them.
@@ -148,7 +147,7 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
     return end_for_restart("out of memory; give the node more, or lower `quota_bytes` in [store]");
   }
   return end_for_restart(
-      fmt::format("the disk failed: {}; check the disk of `{}`, then start the node again",
+      fmt::format("the disk failed: {}; check the disk of `{}`, then restart the node",
                   error_name(why), settings.config.store.folder));
 }
 

@@ -35,7 +35,7 @@ namespace {
 }  // namespace
 
 void add_run_command(CLI::App& app, std::span<char*> arguments) {
-  app.add_subcommand("run", "Test existing programs, unchanged; starts `piccolo-run`")
+  app.add_subcommand("run", "Test existing programs, unmodified; starts `piccolo-run`")
       ->prefix_command()
       ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments, "run"); });
   app.add_subcommand("crash-test", "Test every crash point of a program; starts `piccolo-run`")

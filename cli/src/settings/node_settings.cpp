@@ -21,15 +21,15 @@ std::uint16_t port_from(const std::string& text) {
 void check_store(const NodeOptions& options, const NodeSettings& settings) {
   if (settings.config.store.folder.empty()) {
     if (settings.config.store.tls.is_used()) {
-      throw sim::UsageError("[tls]: only a store uses TLS; add `folder` to [store], or --folder");
+      throw sim::UsageError(
+          "[tls]: only a store uses TLS; add `directory` to [store], or --directory");
     }
     if (!options.client_port) return;
-    throw sim::UsageError("--client-port: only a store has clients; add --folder FOLDER");
+    throw sim::UsageError("--client-port: only a store has clients; add --directory DIR");
   }
   if (settings.threads != 1) {
-    throw sim::UsageError(
-        fmt::format("--threads: a node with a store has one thread, not {}; omit the option",
-                    settings.threads));
+    throw sim::UsageError(fmt::format(
+        "--threads: a store member has one thread, not {}; omit the option", settings.threads));
   }
   if (settings.config.discovery.bind_port == 0) {
     throw sim::UsageError(
@@ -70,7 +70,7 @@ std::string check_peer(const std::string& text) {
 }
 
 std::string check_folder(const std::string& text) {
-  return text.empty() ? "the path is empty; use a folder, such as data" : "";
+  return text.empty() ? "the path is empty; use a directory, such as data" : "";
 }
 
 std::string check_log_level(const std::string& text) {

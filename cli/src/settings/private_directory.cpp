@@ -56,17 +56,17 @@ std::string make_private(const std::string& directory) {
   try {
     const StoreTree tree(directory);
     if (tree.intruder && !exists(std::filesystem::path(directory) / "identity")) {
-      throw sim::UsageError(fmt::format(
-          "`{}` is not a file of a store, but in a directory that the store needs; use a directory "
-          "of its own (`folder` in [store], or --folder)",
-          one_line(tree.intruder->string())));
+      throw sim::UsageError(
+          fmt::format("`{}` is not a store file, but is in a directory that the store needs; use a "
+                      "dedicated directory (`directory` in [store], or --directory)",
+                      one_line(tree.intruder->string())));
     }
     for (const std::filesystem::path& path : tree.own) {
       if ((status(path).permissions() & others) == perms::none) continue;
       permissions(path, others, std::filesystem::perm_options::remove);
     }
   } catch (const std::filesystem::filesystem_error& error) {
-    return fmt::format("Cannot make `{}` private: {}; let its owner run `chmod go=` on it",
+    return fmt::format("Cannot make `{}` private: {}; have its owner run `chmod go=` on it",
                        error.path1().string(), error.code().message());
   }
   return {};

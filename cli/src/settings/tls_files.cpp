@@ -29,7 +29,7 @@ class SystemTls final : public store::TlsPlatform {
       return std::unexpected(error.what());
     }
     return std::unexpected(
-        fmt::format("no such file: {}; correct the path, or create it with `piccolo certs`", path));
+        fmt::format("no such file: {}; fix the path, or create it with `piccolo certs`", path));
   }
 };
 

@@ -99,7 +99,7 @@ void build(sim::Simulation& sim, Mistake mistake) {
 Specimen half_open() {
   sim::WorldDescription world;
   world.name = "echo.half-open";
-  world.about = "a server without an idle time-out keeps streams of clients that lost power";
+  world.about = "a server without an idle timeout keeps streams of clients that lost power";
   world.parameters = echo_parameters(1, 3);
   world.duration = std::chrono::seconds(20);
   return twins(std::move(world), "one session per client", Mistake::half_open, build);

@@ -117,7 +117,7 @@ void build(sim::Simulation& sim, Mistake mistake) {
 Specimen wall_clock() {
   sim::WorldDescription world;
   world.name = "echo.wall-clock";
-  world.about = "a time-out is measured with the wall clock, which can jump";
+  world.about = "a timeout is measured with the wall clock, which can jump";
   world.parameters = echo_parameters(1, 3);
   world.duration = std::chrono::seconds(20);
   return twins(std::move(world), "no time-out comes early", Mistake::wall_clock, build);

@@ -104,13 +104,13 @@ std::vector<Specimen> storage_specimens() {
   std::vector<Specimen> all;
   all.push_back(specimen("unsynced-rename", "a snapshot is renamed before it is synced",
                          Mistake::renames_unsynced));
-  all.push_back(specimen("unsynced-folder", "the folder is not synced after a rename",
+  all.push_back(specimen("unsynced-folder", "the directory is not synced after a rename",
                          Mistake::forgets_folder));
   all.push_back(specimen("early-answer", "an addition is answered before it is synced",
                          Mistake::answers_early));
   all.push_back(specimen("second-sync", "a sync that succeeds after a failed one is trusted",
                          Mistake::syncs_again));
-  all.push_back(specimen("unchecked-log", "zeros at the end of the log are taken for additions",
+  all.push_back(specimen("unchecked-log", "zeros at the end of the log are read as additions",
                          Mistake::trusts_size));
   all.push_back(specimen("divided-snapshot", "two files must agree, and are replaced one by one",
                          Mistake::divides_snapshot));

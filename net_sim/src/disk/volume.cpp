@@ -250,12 +250,10 @@ std::string Volume::tell_posix_only(const Change& change) const {
 void Volume::undo(Change& change, const Undoing::Cell& cell, Undoing& undoing) const {
   undoing.lost_changes.push_back(change.stamp.order);
   if (change.edits.empty()) {
-    undoing.lost(cell,
-                 fmt::format("`{}` has the attributes that it had before", shown(change.path)));
+    undoing.lost(cell, fmt::format("`{}` reverted to its earlier attributes", shown(change.path)));
     return change.undo_attributes(*change.node);
   }
-  undoing.lost(cell,
-               fmt::format("the name `{}` is as it was before", change.edits.back().place.name));
+  undoing.lost(cell, fmt::format("the name `{}` was rolled back", change.edits.back().place.name));
   for (Edit& edit : change.edits | std::views::reverse) put(edit.place, std::move(edit.before));
 }
 

@@ -75,8 +75,8 @@ std::string reason_to_leave_out(const ImageFile& each, WriteLimits& left) {
   std::uint64_t bytes = each.file.size;
   if (each.content != nullptr)
     bytes = std::min(bytes, each.content->used_pages() * DiskFile::page_bytes);
-  if (left.files == 0) return "is beyond the limit of files";
-  if (bytes > left.bytes) return fmt::format("has {} bytes, which is beyond the limit", bytes);
+  if (left.files == 0) return "exceeds the file count limit";
+  if (bytes > left.bytes) return fmt::format("has {} bytes, which exceeds the limit", bytes);
   --left.files;
   left.bytes -= bytes;
   return {};

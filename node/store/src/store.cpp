@@ -131,8 +131,8 @@ Task<Result<void>> run_store(Env& env, NodeConfig config,
       co_return done;
     env.probes.reached("damage found");
     env.log.warn(
-        "Repairing: the files of this member are damaged, and move to `{}`. It does not vote until "
-        "the other members have sent the data. Check the disk",
+        "Repairing: the files of this member are damaged, and are being moved to `{}`. It does not "
+        "vote until the other members have sent the data. Check the disk",
         ServerFiles::damaged_path);
     done = co_await ServerFiles::give_up(env.storage);
     // A disk that damages everything must not keep the others busy.

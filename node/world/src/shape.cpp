@@ -97,9 +97,8 @@ std::string describe(const ClusterShape& shape) {
   const TimingConfig& timing = shape.node.timing;
   return fmt::format(
       "{} nodes on {} hosts, bound to {}, listed by {}; {} messages of {} bytes, echo buffer {}, "
-      "{} connections at most, hold {}, retry {}..{} minus up to {}%, time-outs: connect {}, reply "
-      "{}, "
-      "idle {}",
+      "{} connections at most, hold {}, retry {}..{} minus up to {}%, timeouts: connect {}, reply "
+      "{}, idle {}",
       shape.host_of.size(), shape.hosts, binds[static_cast<std::size_t>(shape.bind)],
       listings[static_cast<std::size_t>(shape.listing)], limits.messages, limits.message_bytes,
       limits.buffer_bytes, limits.connections_max, format_duration(timing.hold),

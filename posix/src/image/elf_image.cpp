@@ -51,7 +51,7 @@ std::expected<ElfHeaders, std::string_view> read_headers(int descriptor) {
   if (std::memcmp(file.e_ident, ELFMAG, SELFMAG) != 0) return std::unexpected("not an ELF file");
   if (!has_header) return std::unexpected(incomplete);
   if (file.e_machine != EM_X86_64 || file.e_ident[EI_CLASS] != ELFCLASS64)
-    return std::unexpected("it is not for x86-64");
+    return std::unexpected("not an x86-64 file");
   if ((file.e_type != ET_DYN && file.e_type != ET_EXEC) || file.e_phentsize != sizeof(Elf64_Phdr))
     return std::unexpected("not an executable");
   headers.segments.resize(file.e_phnum);

@@ -68,9 +68,9 @@ void check_busy_time(const Process& process, const Thread& thread, Duration time
                      std::string_view detail) {
   const std::optional<Duration> longest = process.tree.settings.busy_max;
   if (!longest || time < *longest) return;
-  note_failure(process, thread.cpu, "the thread has not waited for too long");
-  throw std::runtime_error(fmt::format("`{}` has used a processor for {} without waiting{}",
-                                       process.started_with.path, format_duration(time), detail));
+  note_failure(process, thread.cpu, "the thread busy-looped");
+  throw std::runtime_error(fmt::format("`{}` busy-looped for {}{}", process.started_with.path,
+                                       format_duration(time), detail));
 }
 
 // A thread that has just left a loop often enters the next one, and the timer takes milliseconds.

@@ -46,7 +46,7 @@ class LineLog final : public PipeDrain {
     if (is_dropped) return program_events::wrote(env_, {line, end});
     env_.log.info("{}", line);
     if (end == ProgramLine::End::too_long)
-      env_.log.warn("the line was cut off after {} bytes", line.size());
+      env_.log.warn("the line was truncated after {} bytes", line.size());
     program_events::printed(env_, line, settings_.directory);
     program_events::wrote(env_, {line, end});
     if (settings_.printed && end == ProgramLine::End::newline) settings_.printed(line);

@@ -69,8 +69,8 @@ void Calls::returned(const LineOrigin& origin, std::span<const std::string> fiel
   ClientOperation* const operation = end(origin, fields[0]);
   if (operation == nullptr) {
     throw BadLine(
-        "this start of the program has no open call with this ID; print `@call ID ...` first, and "
-        "give calls that overlap different IDs");
+        "this process has no open call with this ID; print `@call ID ...` first, and give calls "
+        "that overlap different IDs");
   }
   ++returned_;
   has_observation_ |= operation->kind != ClientOperation::Kind::write;

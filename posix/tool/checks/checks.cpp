@@ -42,7 +42,7 @@ void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
   count_output(process, line);
   if (line.is_assertion) return take_assertion(process, line);
   if (line.end == ProgramLine::End::too_long)
-    simulation_.warn(judge_.who(process) + " printed a line of more than 4 MiB; it was cut off");
+    simulation_.warn(judge_.who(process) + " printed a line of more than 4 MiB; it was truncated");
   const auto found = printers_.find(process);
   if (found != printers_.end()) take_printed(process, found->second, line);
 }
@@ -56,8 +56,8 @@ void Checks::count_output(ProcessId process, const ProgramLine& line) {
       line.end == ProgramLine::End::too_long ? ProgramLine::bytes_max : line.text.size();
   if (++output.lines <= lines_max && output.bytes <= bytes_max) return;
   simulation_.reject(
-      fmt::format("{} printed more than {}, the limit for a program in a run; let it print less, "
-                  "or send its output to /dev/null",
+      fmt::format("{} printed more than {}, the limit for a program in a run; print less, or "
+                  "redirect its output to /dev/null",
                   judge_.who(process), output.lines > lines_max ? "3,000,000 lines" : "256 MiB"));
 }
 
@@ -152,7 +152,7 @@ void Checks::apply(const LineOrigin& origin, const Printer& printer, const Check
       return acked_.acked(origin, name, line.fields[1]);
     case CheckLine::Kind::has:
       if (printer.source != Source::final)
-        throw BadLine("only `final` can say what is there at the end; print `@has` there");
+        throw BadLine("only `final` can report the final state; print `@has` there");
       return acked_.has(name, std::span(line.fields).subspan(1));
     case CheckLine::Kind::rises:
       return numbers_.rises(origin, name, line.fields[1]);

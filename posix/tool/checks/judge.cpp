@@ -32,8 +32,8 @@ void Judge::count_text(std::size_t bytes) {
   stored_bytes_ += bytes;
   if (stored_ <= stored_max && stored_bytes_ <= stored_bytes_max) return;
   throw BadLine(
-      "a run can have 1,000,000 acknowledged values and calls, with 64 MiB of text; let the "
-      "clients sleep between their operations, or print shorter values");
+      "a run can have 1,000,000 acknowledged values and calls, with 64 MiB of text; make the "
+      "clients sleep between operations, or print shorter values");
 }
 
 const std::string& Judge::who(ProcessId process) const {
@@ -41,7 +41,7 @@ const std::string& Judge::who(ProcessId process) const {
 }
 
 std::string Judge::when(const LineOrigin& origin) {
-  if (origin.phase == CheckPhase::set_up) return "during the set-up";
+  if (origin.phase == CheckPhase::set_up) return "during setup";
   return fmt::format("at {} s", format_seconds(origin.at.time_since_epoch()));
 }
 

@@ -70,7 +70,7 @@ Options read_flags(const Flags& flags, std::span<char*> arguments) {
   options.check = flags.check;
   if (flags.check.find_first_not_of(" \t\n") == std::string::npos)
     throw sim::UsageError(
-        "missing `--check CMD`: a command that exits with 0 if the files are good");
+        "missing `--check CMD`: a command that exits with 0 if the files are valid");
   constexpr std::array<std::string_view, 2> file_systems{"ext4-xfs", "posix"};
   const auto file_system = find_name(flags.file_system, file_systems);
   if (!file_system) refuse_value("--file-system", flags.file_system, file_system.error());
@@ -122,7 +122,7 @@ std::string without_state(const CLI::App& command, const char* program) {
 
 void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
   CLI::App* const command = app.add_subcommand(
-      "crash-test", "Check the files that a command leaves after a crash at each of its steps");
+      "crash-test", "Crash a command at every step, and check the files that it leaves");
   const auto flags = std::make_shared<Flags>();
   const auto add = [command](const char* name, const char* type, std::string& value,
                              const char* about) {
@@ -130,20 +130,20 @@ void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
         ->type_name(type)
         ->default_str(value.empty() ? "none" : value);
   };
-  add("--setup", "CMD", flags->setup, "Runs first, as with `sh -c`; its files are durable");
+  add("--setup", "CMD", flags->setup, "Shell command to run first; its files are durable");
   add("--check", "CMD", flags->check,
-      "Must exit with 0 on each state; the file $PICCOLO_OUTPUT has what the command had printed");
+      "Shell command that must succeed in every crash state; the file $PICCOLO_OUTPUT holds the "
+      "command's output so far");
   add("--file-system", "NAME", flags->file_system,
-      "Which states a power loss can leave: `ext4-xfs`, or `posix` for more");
+      "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)");
   command->add_flag("--torn-writes", flags->tears,
-                    "A power loss can also keep only the first sectors of a write to a page");
-  add("--max-states", "N", flags->states_max, "Check all states if there are at most so many");
-  add("--samples", "N", flags->samples, "How many states to check if there are more");
-  add("--seed", "N", flags->seed,
-      "Chooses the sample, random numbers, and the order of threads and processes");
-  add("--timeout", "TIME", flags->timeout, "Real time for each run of a command");
-  add("--state", "ID", flags->state, "Check and show only this state, as a report names it");
-  add("--out", "DIR", flags->out, "Write the files of the state that is shown to a new directory");
+                    "Let a power loss keep only the first sectors of a page write");
+  add("--max-states", "N", flags->states_max, "Check all states if there are at most N");
+  add("--samples", "N", flags->samples, "States to sample if there are more");
+  add("--seed", "N", flags->seed, "Seed for the sample, random numbers and scheduling");
+  add("--timeout", "TIME", flags->timeout, "Real time allowed for each run of a command");
+  add("--state", "ID", flags->state, "Check and show only this state, named as in a report");
+  add("--out", "DIR", flags->out, "Write the files of the reported state to a new directory");
   command->add_flag("--json", flags->json,
                     "Print the result as JSON, and the text to standard error");
   command->add_option("COMMAND", flags->words, "After `--`: the program and its arguments")

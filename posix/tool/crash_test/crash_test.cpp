@@ -41,8 +41,8 @@ class CrashTest {
     }
     require_success(recording_.after, recording_.output, "without any crash", "");
     require_success(recording_.before, "", "before the command has started",
-                    " to accept the old files too, unless $PICCOLO_OUTPUT shows that the "
-                    "command has promised the new ones");
+                    " to accept the old files too, unless $PICCOLO_OUTPUT shows that the command "
+                    "has acknowledged the new ones");
     const Findings findings = options_.state ? check_one(*options_.state) : check_all();
     if (options_.json)
       fmt::print("{}", result_json(options_, recording_, findings, shown_, runner_.refused()));
@@ -61,11 +61,11 @@ class CrashTest {
                        std::string_view advice) {
     const FinishedProgram check = runner_.check(
         files, output, sim::exit_usage,
-        fmt::format("{}: {}, the check did not end within {} of real time; correct it, or raise "
-                    "`--timeout`\n",
-                    options_.called, when, format_duration(options_.timeout)));
+        fmt::format(
+            "{}: {}, the check did not end within {} of real time; fix it, or raise `--timeout`\n",
+            options_.called, when, format_duration(options_.timeout)));
     if (check.succeeded()) return;
-    throw sim::UsageError(fmt::format("{}, the check {}; correct it{}{}", when,
+    throw sim::UsageError(fmt::format("{}, the check {}; fix it{}{}", when,
                                       describe_end_in_line(check), advice,
                                       describe_refusals(runner_.refused())));
   }
@@ -74,7 +74,7 @@ class CrashTest {
     const auto exists = [&] { return states_.make(id).id.to_string() == id.to_string(); };
     if (!recording_.points.contains(id.step) || !exists()) {
       throw sim::UsageError(fmt::format(
-          "--state: this command has no state `{}`; use the whole command line of the report",
+          "--state: this command has no state `{}`; use the full command line from the report",
           id.to_string()));
     }
     const CheckedState& checked = shown_.emplace_back(search_.examine(id));

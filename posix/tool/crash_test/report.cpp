@@ -118,9 +118,9 @@ std::string explain_power_loss(const Recording& recording, const CheckedState& c
   }
   const auto& [lost, kept, sync] = *reordering;
   return fmt::format(
-      "  Order not guaranteed: {} can {}\n  before {} is on the disk.\n"
-      "  Missing sync: {} after step {} and before step {}.\n",
-      name_step(recording, kept), recording.step(kept).operation ? "be on the disk" : "happen",
+      "  Order not guaranteed: {} can {}\n  before {} is on disk.\n  Missing sync: {} after step "
+      "{} and before step {}.\n",
+      name_step(recording, kept), recording.step(kept).operation ? "be on disk" : "happen",
       name_step(recording, lost), sync, lost, kept);
 }
 

@@ -74,12 +74,12 @@ Runner::Runner(const Options& options) : options_(options), boot_time_(WorldOpti
 FinishedProgram Runner::run_to_success(LoneHost& host, Program program, std::string_view what) {
   const Watchdog watchdog(
       options_.timeout, sim::exit_usage,
-      fmt::format("{}: {} did not end within {} of real time; correct it, or raise `--timeout`\n",
+      fmt::format("{}: {} did not end within {} of real time; fix it, or raise `--timeout`\n",
                   options_.called, what, format_duration(options_.timeout)));
   FinishedProgram finished = host.run(std::move(program), virtual_time_max);
   refused_.merge(finished.refused);
   if (!finished.succeeded()) {
-    throw sim::UsageError(fmt::format("{} {}; correct it{}", what, describe_end_in_line(finished),
+    throw sim::UsageError(fmt::format("{} {}; fix it{}", what, describe_end_in_line(finished),
                                       describe_refusals(refused_)));
   }
   boot_time_ += finished.took + time_to_boot;

@@ -103,13 +103,12 @@ std::optional<std::string> first_difference(const RunResult& one, const RunResul
 namespace {
 
 constexpr std::string_view usual_causes =
-    "usual causes: a real clock, random numbers or threads from outside the environment; a static "
+    "common causes: a real clock, random numbers or threads from outside the environment; a static "
     "variable; the order of pointers or of an unordered container";
 
 constexpr std::string_view usual_causes_of_programs =
-    "usual causes: a real file that changes during the campaign; see \"The same run everywhere\" "
-    "in "
-    "docs/guide/replay.md";
+    "common causes: a real file that changes during the campaign; see \"The same run everywhere\" "
+    "in docs/guide/replay.md";
 
 void add_violation(RunResult& run, std::string detail) {
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);

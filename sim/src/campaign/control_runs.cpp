@@ -38,7 +38,7 @@ void check_setup(RunResult& run, const WorldDescription& world, const Scenario& 
   const std::string& other = control.violation->detail;
   std::string& detail = run.violation->detail;
   detail.insert(std::min(detail.find('\n'), detail.size()),
-                fmt::format("\nwithout faults, `{}` fails, too: {}", control.violation->invariant,
+                fmt::format("\nwithout faults, `{}` fails too: {}", control.violation->invariant,
                             other.substr(0, other.find('\n'))));
 }
 

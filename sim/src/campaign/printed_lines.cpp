@@ -44,7 +44,7 @@ std::optional<std::string> PrintedLines::first_difference(const PrintedLines& ot
   if (!has_here && !has_there) return std::nullopt;
   const auto index = static_cast<std::size_t>(here - lines_.begin());
   const std::size_t from = has_here && has_there ? shown_from(here->text, there->text) : 0;
-  return fmt::format("the output of the programs differs first in line {}:\n{}\n{}", index + 1,
+  return fmt::format("the output of the programs first differs at line {}:\n{}\n{}", index + 1,
                      tell(index, from), other.tell(index, from));
 }
 

@@ -266,7 +266,7 @@ void WorkerPool::handle_crash(Worker& worker, Run run) {
 void WorkerPool::handle_early_exit(const Worker& worker) {
   if (++early_exits_ < early_exits_max) return;
   const RunResult last = crashed_run(0, WorkerDeath(*worker.process));
-  throw std::runtime_error("worker processes end before they run a seed: " +
+  throw std::runtime_error("worker processes exit before running a seed: " +
                            last.violation->detail);
 }
 

@@ -34,7 +34,7 @@ bool is_crash(int signal) {
 
 void add_no_fork_flag(CLI::App& command, bool& no_fork) {
   command.add_flag("--no-fork", no_fork,
-                   "Run in this process instead of child processes, for debuggers");
+                   "Run in this process instead of forking workers, for debuggers");
 }
 
 CrashGuard::CrashGuard(bool fork) {

@@ -49,11 +49,10 @@ constexpr std::array<Format, 6> formats{
       &write_all<write_perfetto>},
      {"--jsonl", "Write the whole run as JSON Lines, for `diff` and scripts", &ExportFlags::jsonl,
       &write_all<write_jsonl>},
-     {"--mermaid", "Write a Mermaid sequence diagram, for example for a GitHub issue",
-      &ExportFlags::mermaid, &write_diagram},
-     {"--knossos", "Write the history of the `@call` lines for Knossos: JSON, or EDN for FILE.edn",
+     {"--mermaid", "Write a Mermaid sequence diagram", &ExportFlags::mermaid, &write_diagram},
+     {"--knossos", "Write the `@call` history for Knossos: JSON, or EDN for FILE.edn",
       &ExportFlags::knossos, &write_history<write_knossos>},
-     {"--elle", "Write that history as transactions for Elle", &ExportFlags::elle,
+     {"--elle", "Write the `@call` history as transactions for Elle", &ExportFlags::elle,
       &write_history<write_elle>}}};
 
 // All files are opened before the run, so that a wrong name is reported at once.
@@ -97,7 +96,7 @@ void check_history(const ExportFlags& flags, const Recording& recording) {
   if (!flags.knossos && !flags.elle) return;
   const std::vector<ClientOperation>& all = recording.operations;
   if (all.empty()) {
-    throw UsageError(fmt::format("{}: the run has no history; let clients print `@call` lines",
+    throw UsageError(fmt::format("{}: the run has no history; have the clients print `@call` lines",
                                  flags.knossos ? "--knossos" : "--elle"));
   }
   if (flags.key && std::ranges::count(all, *flags.key, &ClientOperation::key) == 0) {
@@ -119,7 +118,7 @@ void add_export_flags(CLI::App& command, ExportFlags& flags) {
         ->type_name("FILE")
         ->default_str("none");
   }
-  command.add_option("--key", flags.key, "Write only the calls with this key to those histories")
+  command.add_option("--key", flags.key, "Limit those histories to this key")
       ->type_name("KEY")
       ->default_str("all");
 }

@@ -66,14 +66,14 @@ std::vector<ListedFault> sorted_by_time(std::vector<ListedFault> faults) {
 void add_fault_flags(CLI::App& command, WorldFlags& flags, const FaultSet& otherwise) {
   CLI::Option* const drawn = command
                                  .add_option("--faults", flags.faults,
-                                             "Kinds of random faults: all, none, a list "
-                                             "(loss,hup), or all except some (all,-hup). Kinds: " +
+                                             "Random fault kinds: all, none, a list (loss,hup), or "
+                                             "exclusions (all,-hup). Kinds: " +
                                                  FaultSet::known())
                                  ->type_name("KINDS")
                                  ->default_str(otherwise.to_string());
   command
       .add_option("--fault", flags.fault_lines,
-                  "Inject this fault instead of random ones, for example `2s isolate n1 for 3s`; "
+                  "Inject this fault instead of random ones, such as `2s isolate n1 for 3s`; "
                   "repeatable (syntax: docs/reference/faults.md)")
       ->type_name("LINE")
       ->default_str("none")
@@ -81,26 +81,25 @@ void add_fault_flags(CLI::App& command, WorldFlags& flags, const FaultSet& other
       ->excludes(drawn);
   command
       .add_option("--fault-list", flags.fault_list,
-                  "Inject the faults in this file instead of random ones; one per line, comments "
-                  "start with #")
+                  "Inject the faults in this file, one per line, instead of random ones")
       ->type_name("FILE")
       ->default_str("none")
       ->excludes(drawn);
   command
-      .add_option("--targets", flags.targets,
-                  "What random faults hit: nodes, clients, all (at once), a role such as leader, "
-                  "or names, with commas")
+      .add_option(
+          "--targets", flags.targets,
+          "Comma-separated targets of random faults: nodes, clients, all (at once), roles or names")
       ->type_name("LIST")
-      ->default_str("nodes, and roles");
+      ->default_str("nodes and roles");
   command
       .add_option("--hosts-max", flags.hosts_max,
-                  "Hosts that can be faulty at a time: a number, or minority")
+                  "Maximum number of hosts that are faulty at once, or minority")
       ->type_name("N")
       ->default_str("all");
   command
       .add_option("--faults-max", flags.faults_max,
-                  "Most random faults in a run: in total (3), of a kind (power-loss=1), or both, "
-                  "with commas")
+                  "Maximum random faults per run: in total (3), per kind (power-loss=1), or both "
+                  "(3,power-loss=1)")
       ->type_name("LIMITS")
       ->default_str("none");
 }
@@ -115,9 +114,9 @@ void set_fault_aims(const WorldFlags& flags, Scenario& scenario) {
     profile.hosts_max = *count;
   }
   if (scenario.listed && (flags.targets || flags.faults_max)) {
-    throw UsageError(
-        fmt::format("{}: it is for random faults, but the faults are listed; remove one of the two",
-                    flags.targets ? "--targets" : "--faults-max"));
+    throw UsageError(fmt::format(
+        "{}: it applies to random faults, but the faults are listed; remove one of the two",
+        flags.targets ? "--targets" : "--faults-max"));
   }
   if (flags.faults_max) {
     if (const auto wrong = set_counts_max(*flags.faults_max, profile))

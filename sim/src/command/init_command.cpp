@@ -38,7 +38,7 @@ ready = "redis-cli -e PING"       # until it exits with 0, before and after the 
 # never_prints = "panic|corrupt"  # a line that fails the seed
 # env = { LOG_LEVEL = "info" }
 
-[client.writer]                   # runs during the faults, and starts again when it ends
+[client.writer]                   # runs during the faults, and is restarted when it exits
 count = 2
 run = """
 n=$(shuf -i 1-1000000000 -n 1)
@@ -53,7 +53,7 @@ reply=$(timeout 2 redis-cli -e -h db SADD numbers $n) && echo @acked writes $n
 
 [faults]
 kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists them
-# hosts_max = 1                   # at most so many hosts are faulty at a time
+# hosts_max = 1                   # at most this many hosts are faulty at once
 )toml";
 
 void write_first_file(const ProgramFlags& flags, const std::string& called) {
@@ -66,9 +66,8 @@ void write_first_file(const ProgramFlags& flags, const std::string& called) {
   }
   write_whole_file("-f", file, first_file);
   if (file == "-") return;
-  print(
-      fmt::format("wrote {}; put the commands of your server into it, and run: {}{} --out found\n",
-                  shell_word(file), called, flags.file ? " -f " + shell_word(file) : ""));
+  print(fmt::format("wrote {}; put your server's commands in it, then run: {}{} --out found\n",
+                    shell_word(file), called, flags.file ? " -f " + shell_word(file) : ""));
 }
 
 }  // namespace

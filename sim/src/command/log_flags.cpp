@@ -55,16 +55,15 @@ void check_hosts(const LogFlags& flags, const ChosenWorld& chosen, std::uint64_t
 TimePoint time_in(std::string_view option, std::string_view text) {
   const auto time = parse_duration(text);
   if (time && time->count() >= 0) return TimePoint(*time);
-  throw UsageError(fmt::format("{}: `{}` is not a time of a run; use one such as 12.3s or 1500ms",
-                               option, text));
+  throw UsageError(
+      fmt::format("{}: `{}` is not a valid time; use one such as 12.3s or 1500ms", option, text));
 }
 
 void add_log_level_flag(CLI::App& command, LogFlags& flags) {
   command
       .add_option(
           "--log-level", flags.log_level,
-          "Lowest level of program logs to print for a single run: trace, debug, info, warn, "
-          "error or off")
+          "Lowest log level to print for a single run: trace, debug, info, warn, error or off")
       ->type_name("LEVEL")
       ->default_str(flags.log_level);
 }
@@ -72,24 +71,19 @@ void add_log_level_flag(CLI::App& command, LogFlags& flags) {
 void add_log_selection_flags(CLI::App& command, LogFlags& flags) {
   add_log_level_flag(command, flags);
   command
-      .add_option(
-          "--detail", flags.detail,
-          "Amount of detail to print: faults, logs, streams, data or packets; each includes "
-          "those before it. Or syscalls: logs, and the system calls of existing programs")
+      .add_option("--detail", flags.detail,
+                  "What to print: faults, logs, streams, data or packets, each including the "
+                  "previous ones; or syscalls (logs and system calls)")
       ->type_name("DETAIL")
       ->default_str(flags.detail);
-  command
-      .add_option("--around", flags.around,
-                  "Print only what happens within one second of this time")
+  command.add_option("--around", flags.around, "Print only events within one second of this time")
       ->type_name("TIME")
       ->default_str("none");
   command.add_option("--until", flags.until, "Print nothing after this time")
       ->type_name("TIME")
       ->default_str("none");
   command
-      .add_option("--host", flags.hosts,
-                  "Print only lines about this host or process, and lines about no host in "
-                  "particular; repeatable")
+      .add_option("--host", flags.hosts, "Hide lines about other hosts or processes; repeatable")
       ->type_name("NAME")
       ->default_str("none");
 }
@@ -101,7 +95,7 @@ void add_log_flags(CLI::App& command, LogFlags& flags) {
   command
       .add_option_function<std::string>(
           "--break", [&flags](const std::string& text) { flags.break_at = break_in(text); },
-          "Raise SIGTRAP at the event with this number, or at the `failure`, to stop in a debugger")
+          "Raise SIGTRAP for a debugger at this event number, or at the `failure`")
       ->type_name("EVENT")
       ->default_str("none");
 }

@@ -19,7 +19,7 @@ void add_merge_command(CLI::App& app, int& exit_code) {
   command->add_option("LOG", flags->logs, "Logs of all shards, written by `sim --jsonl`")
       ->type_name("")
       ->required();
-  command->add_flag("--json", flags->json, "Print the result as a JSON object instead of text");
+  command->add_flag("--json", flags->json, "Print the result as JSON");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([flags, &exit_code] {
     const Report report = merge_logs(flags->logs);

@@ -120,13 +120,13 @@ void add_program_flags(CLI::App& command, ProgramFlags& flags, const std::string
   };
   command.add_option("-f,--file", flags.file, "File with the nodes and clients; `init` writes one")
       ->type_name("FILE")
-      ->default_str(fmt::format("{}, unless there is a --node", default_program_file))
+      ->default_str(fmt::format("{}, unless --node is given", default_program_file))
       ->group(group);
   add("--node", flags.nodes, "NAME=COMMAND",
-      "Program under test, on a host with this name; repeatable, also for the same host");
+      "Program under test, on the host NAME; repeatable, even for one host");
   add("--client", flags.clients, "COMMAND",
-      "Program that must exit with 0 after the faults have ended, and fails the seed by printing "
-      "`@fail NAME: text`; repeatable");
+      "Program that must exit with 0 once the faults end; printing `@fail NAME: text` fails the "
+      "seed; repeatable");
 }
 
 void set_programs(const ProgramFlags& flags, Programs& programs) {

@@ -11,17 +11,15 @@ namespace piccolo::sim {
 
 void add_replay_command(CLI::App& app, int& exit_code, const Application& program,
                         const std::string& called) {
-  CLI::App* const command = app.add_subcommand(
-      "replay", "Run one seed again and print its log; the run is identical every time");
+  CLI::App* const command =
+      app.add_subcommand("replay", "Rerun one seed deterministically and print its log");
   struct Flags : SingleRunFlags {
     std::string seed;
     ExportFlags exports;
   };
   const auto flags = std::make_shared<Flags>();
   command
-      ->add_option("SEED", flags->seed,
-                   "Seed to run, with the same options as the campaign that found it; or a file "
-                   "written by `shrink`")
+      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
       ->type_name("")
       ->required();
   add_world_flags(*command, *flags, program.worlds);

@@ -10,11 +10,7 @@
 namespace piccolo::sim {
 
 void add_report_flag(CLI::App& command, ReportFlags& flags) {
-  command
-      .add_option(
-          "--report", flags.report,
-          "Write an HTML report: for a single run, with all packets, faults and log lines; for a "
-          "campaign, with all failures and statistics")
+  command.add_option("--report", flags.report, "Write an HTML report of the run or the campaign")
       ->type_name("FILE")
       ->default_str("none");
 }

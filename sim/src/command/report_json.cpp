@@ -67,7 +67,7 @@ CampaignEnd end_in(const Json& json) {
   for (std::size_t index = 0; index < end_names.size(); ++index) {
     if (name == end_names[index]) return static_cast<CampaignEnd>(index);
   }
-  throw std::invalid_argument("`" + name + "` is not a valid end of a campaign");
+  throw std::invalid_argument("`" + name + "` is not a valid reason for a campaign to end");
 }
 
 Json json_of_head(const CampaignHead& head) {

@@ -32,8 +32,8 @@ std::optional<std::uint64_t> number_in(std::string_view text, int base) {
 std::uint64_t parse_seed(std::string_view option, std::string_view text) {
   if (const auto seed = seed_in(text)) return *seed;
   throw UsageError(fmt::format(
-      "{}: `{}` is not a seed; use a whole number from 0 to {}, or 0x and hexadecimal digits",
-      option, text, UINT64_MAX));
+      "{}: `{}` is not a seed; use an integer from 0 to {}, or 0x and hexadecimal digits", option,
+      text, UINT64_MAX));
 }
 
 SeedRange parse_seeds(std::string_view text) {
@@ -46,8 +46,8 @@ SeedRange parse_seeds(std::string_view text) {
   const auto last = seed_in(text.substr(dots + 2));
   if (!first || !last) {
     throw UsageError(
-        fmt::format("--seeds: `{}` is not a range of seeds; use A..B, such as 1..1000, with whole "
-                    "numbers from 0 to {}",
+        fmt::format("--seeds: `{}` is not a range of seeds; use A..B, such as 1..1000, with "
+                    "integers from 0 to {}",
                     text, UINT64_MAX));
   }
   const SeedRange range{*first, *last};
@@ -77,9 +77,9 @@ SeedRange seeds_from_commit(std::string_view commit, const SeedRange& seeds) {
 unsigned parse_jobs(std::string_view text) {
   const auto jobs = parse_number(text, 0, most_jobs);
   if (!jobs) {
-    throw UsageError(fmt::format(
-        "--jobs: `{}` is not a valid number of jobs; use 0..{}, 0 for one per processor", text,
-        most_jobs));
+    throw UsageError(
+        fmt::format("--jobs: `{}` is not a valid number of jobs; use 0..{}, 0 for one per CPU",
+                    text, most_jobs));
   }
   return *jobs > 0 ? *jobs : std::max(std::thread::hardware_concurrency(), 1U);
 }

@@ -93,13 +93,10 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
 void add_shrink_command(CLI::App& app, int& exit_code, const Application& program,
                         const std::string& called) {
   CLI::App* const command = app.add_subcommand(
-      "shrink",
-      "Reduce a failing seed to the few faults that matter, and write them as a scenario file");
+      "shrink", "Reduce a failing seed to the faults that matter, and write a repro file");
   const auto flags = std::make_shared<ShrinkFlags>();
   command
-      ->add_option("SEED", flags->seed,
-                   "Seed to shrink, with the same options as the campaign that found it; or a file "
-                   "written by `shrink`")
+      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
       ->type_name("")
       ->required();
   command->add_option("-o,--output", flags->output, "File to write")
@@ -107,16 +104,16 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
       ->default_str("standard output");
   command
       ->add_option("--time-budget", flags->time_budget,
-                   "Real time after which `shrink` stops and writes its best result")
+                   "Real time after which to write the best result so far")
       ->type_name("TIME")
       ->default_str(flags->time_budget);
-  command->add_option("--jobs", flags->jobs, "Number of worker processes, 0 for one per processor")
+  command->add_option("--jobs", flags->jobs, "Worker processes; 0 for one per CPU")
       ->type_name("N")
       ->default_str(flags->jobs);
   command
       ->add_option("--out", flags->out,
-                   "Write the result to a new directory in DIR, with its report page, the output "
-                   "of each program and the files of each host")
+                   "Write the repro file, report page, program output and host files to a new "
+                   "directory in DIR")
       ->type_name("DIR")
       ->default_str("none");
   command->add_flag("--emit-test", flags->emit_test,

@@ -25,7 +25,7 @@ std::string_view end_text(ShrinkEnd end) {
     case ShrinkEnd::smallest:
       return "no simpler run fails";
     case ShrinkEnd::runs_max:
-      return "stopped at the limit of runs";
+      return "stopped at the run limit";
     case ShrinkEnd::time_budget:
       return "stopped at the time budget";
     case ShrinkEnd::interrupted:

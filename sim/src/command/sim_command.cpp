@@ -99,7 +99,7 @@ std::string note_on_single_seed(const SimFlags& flags) {
   }
   if (with_details) {
     if (end < detail.size()) print_aside(printable_lines(detail.substr(end + 1)) + "\n");
-    print_aside(fmt::format("the whole log: {} replay {}{}{}\n", head.program, run.seed,
+    print_aside(fmt::format("full log: {} replay {}{}{}\n", head.program, run.seed,
                             head.flags.empty() ? "" : " ", head.flags));
   }
   throw UsageError(why);
@@ -207,17 +207,15 @@ void add_seed_flags(CLI::App& command, SimFlags& flags) {
       command.add_option("--seed", flags.seed, "Run this seed only, and print its log")
           ->type_name("N")
           ->default_str("none");
-  auto* const seeds =
-      command.add_option("--seeds", flags.seeds, "Run the seeds A to B, both included")
-          ->type_name("A..B")
-          ->default_str(flags.seeds)
-          ->excludes(seed);
+  auto* const seeds = command.add_option("--seeds", flags.seeds, "Run seeds A to B inclusive")
+                          ->type_name("A..B")
+                          ->default_str(flags.seeds)
+                          ->excludes(seed);
   static_cast<void>(seeds);
   command
       .add_option(
           "--seed-from", flags.seed_from,
-          "Shift the seeds by a number derived from this commit hash, so that each commit runs "
-          "different seeds")
+          "Derive a seed offset from this commit hash, so that each commit runs different seeds")
       ->type_name("COMMIT")
       ->default_str("none")
       ->excludes(seed);
@@ -228,42 +226,36 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
                               const std::string& otherwise) {
     return command.add_option(name, value, what)->type_name(type)->default_str(otherwise);
   };
-  add("--jobs", flags.jobs, "Number of worker processes, 0 for one per processor", "N", "0");
+  add("--jobs", flags.jobs, "Worker processes; 0 for one per CPU", "N", "0");
   add("--shard", flags.shard,
-      "Run only part I of N of the seeds, for example 1/8; `none` runs all seeds, even if "
-      "environment "
-      "variables select a part",
-      "I/N", "from Slurm, Bazel, GoogleTest, Kubernetes or GitLab");
+      "Run shard I of N, such as 1/8; `none` ignores the environment and runs all seeds", "I/N",
+      "from Slurm, Bazel, GoogleTest, Kubernetes or GitLab");
   add("--time-budget", flags.time_budget, "Real time after which no new seeds are started", "TIME",
       "none");
   auto* const most =
       add("--max-failures", flags.failures_max, "Stop after N failing seeds", "N", "10");
   command
       .add_flag("--keep-going", flags.keep_going,
-                "Run all seeds, even if many fail; this is the default for shards")
+                "Run all seeds, however many fail; the default for shards")
       ->excludes(most);
   add("--seed-timeout", flags.patience,
       "Real time after which a run counts as hung; `none` for no limit", "TIME", flags.patience);
   add_old_option(command, "--seed-patience", "--seed-timeout");
   add("--check", flags.check,
-      "Seeds to run twice, to check that runs are deterministic: none, all, or a percentage, which "
-      "includes the first ten",
+      "Seeds to run twice as a determinism check: none, all, or a percentage, which includes the "
+      "first ten",
       "PERCENT", flags.check);
-  add("--jsonl", flags.jsonl,
-      "Write a log as JSON Lines: each failure as soon as it is found, and a summary at the end; "
-      "`merge` "
-      "reads these files",
+  add("--jsonl", flags.jsonl, "Write the campaign log as JSON Lines, for `merge` and scripts",
       "FILE", "none");
   add("--junit", flags.junit, "Write the result as JUnit XML", "FILE", "none");
   add("--out", flags.out,
-      "Shrink one seed of each group of failures, and write its repro file, its report page, the "
-      "output of each program and the files of each host to a new directory in DIR",
-      "DIR", "none");
-  add("--shrink-budget", flags.shrink_budget, "Real time that --out takes to shrink each group",
+      "Shrink one seed per failure group, and save the results as `shrink --out` does", "DIR",
+      "none");
+  add("--shrink-budget", flags.shrink_budget, "Real time that --out spends shrinking each group",
       "TIME", flags.shrink_budget);
   command.add_flag("--strict", flags.strict,
-                   "Fail with exit code 6 if a kind of fault had no effect, a `sometimes` "
-                   "condition was never seen, or a program used what is not simulated");
+                   "Exit with 6 if a fault kind had no effect, a `sometimes` condition never held, "
+                   "or a program used an unsimulated feature");
   const auto warn = [] {
     fmt::print(stderr, "warning: --isolate is deprecated: worker processes are the default\n");
   };

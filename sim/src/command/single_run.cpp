@@ -35,7 +35,7 @@ void print_at_once(std::string_view text) {
 }  // namespace
 
 void add_output_flags(CLI::App& command, SingleRunFlags& flags) {
-  command.add_flag("--json", flags.json, "Print the result as a JSON object instead of text");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
   add_report_flag(command, flags);
   add_no_fork_flag(command, flags.no_fork);
 }

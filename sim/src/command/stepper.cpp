@@ -11,13 +11,10 @@ namespace piccolo::sim {
 namespace {
 
 constexpr std::string_view help =
-    "  n         go to the next line; an empty line repeats the last command\n"
-    "  f         go to the next fault\n"
-    "  e [N]     go to the next event of the trace, or to event N\n"
-    "  t TIME    go to a time of the run, such as 12.3s\n"
-    "  h NAME    show the current state of a host\n"
-    "  c         continue to the end\n"
-    "  q         quit\n";
+    "  n         go to the next line; an empty line repeats the last command\n  f         go to "
+    "the next fault\n  e [N]     go to the next event of the trace, or to event N\n  t TIME    go "
+    "to a virtual time, such as 12.3s\n  h NAME    show the current state of a host\n  c         "
+    "continue to the end\n  q         quit\n";
 
 struct Words {
   std::string_view first;

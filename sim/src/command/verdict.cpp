@@ -30,7 +30,7 @@ std::string why_not_all(const CampaignResult& result) {
       return fmt::format("stopped {}, with {} failing seed{} (--keep-going runs all seeds)\n", of,
                          grouped(result.failed), result.failed == 1 ? "" : "s");
     case CampaignEnd::time_budget:
-      return fmt::format("time budget used up {}\n", of);
+      return fmt::format("time budget exhausted {}\n", of);
     case CampaignEnd::interrupted:
       return fmt::format("interrupted {}\n", of);
     case CampaignEnd::wrong_setup:

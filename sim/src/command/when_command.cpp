@@ -127,14 +127,13 @@ void add_flags(CLI::App& command, WhenFlags& flags) {
     command.add_option(name, value, what)->type_name(type)->default_str(value);
   };
   add("--points", flags.points,
-      "Number of moments to test first; then, more moments are tested where the failure rate rises",
-      "N");
+      "Moments to test first; more are added where the failure rate rises", "N");
   add("--continuations", flags.continuations,
-      "Number of runs that continue from each moment with new random choices", "N");
-  add("--jobs", flags.jobs, "Number of worker processes, 0 for one per processor", "N");
+      "Runs that continue from each moment with new random choices", "N");
+  add("--jobs", flags.jobs, "Worker processes; 0 for one per CPU", "N");
   add("--time-budget", flags.time_budget,
       "Real time after which no new runs are started; `none` for no limit", "TIME");
-  command.add_flag("--json", flags.json, "Print the result as a JSON object instead of text");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
   add_no_fork_flag(command, flags.no_fork);
 }
 
@@ -145,9 +144,7 @@ void add_when_command(CLI::App& app, int& exit_code, const Application& program,
   CLI::App* const command = app.add_subcommand("when", "Find the moment that decided a failure");
   const auto flags = std::make_shared<WhenFlags>();
   command
-      ->add_option("SEED", flags->seed,
-                   "Failing seed, with the same options as the campaign that found it; or a file "
-                   "written by `shrink`")
+      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
       ->type_name("")
       ->required();
   add_flags(*command, *flags);

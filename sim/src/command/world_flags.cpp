@@ -183,7 +183,7 @@ void add_parameter_flags(CLI::App& command, WorldFlags& flags,
                                   each.drawn.empty() ? "" : "; by default, each seed chooses"))
           ->type_name(each.kind == Parameter::Kind::time ? "TIME" : "N")
           ->default_str(each.drawn.empty() ? value_text(each) : "random")
-          ->group(worlds.size() > 1 ? "Parameters of worlds" : "Parameters of the world");
+          ->group(worlds.size() > 1 ? "World parameters" : "World parameters");
     }
   }
 }
@@ -209,48 +209,39 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
         ->default_str(otherwise);
   };
   add_world_choice_flags(command, flags, worlds);
-  add("--scenario", flags.scenario,
-      "Scenario file, or a name printed by `scenario list`; other options override it", "FILE",
-      "none");
+  add("--scenario", flags.scenario, "Scenario file or built-in scenario; other options override it",
+      "FILE", "none");
   add_parameter_flags(command, flags, worlds);
   const bool runs_programs = any_runs_programs(worlds);
   add("--duration", flags.duration,
-      fmt::format(
-          "Virtual time during which faults occur, followed by a recovery phase; by default, "
-          "each seed chooses up to {}",
-          format_duration(worlds.front().duration)),
+      fmt::format("Virtual duration of the fault phase; each seed chooses up to {}",
+                  format_duration(worlds.front().duration)),
       "TIME", "random");
   add("--recovery-timeout", flags.recovery_timeout,
-      "Virtual time that the programs have to recover after the faults have ended", "TIME",
+      "Virtual time allowed for recovery after the faults end", "TIME",
       runs_programs ? "60s" : "the world's");
   add("--stop-timeout", flags.stop_timeout,
-      "Virtual time that the programs have to stop at the end; an existing program is then killed",
-      "TIME", runs_programs ? "10s" : "the world's");
+      "Virtual time allowed for shutdown; an existing program is then killed", "TIME",
+      runs_programs ? "10s" : "the world's");
   add_fault_flags(command, flags, worlds.front().faults);
   add("--file-system", flags.file_system,
       "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)", "MODEL",
       runs_programs ? "ext4-xfs" : "posix; ext4-xfs for existing programs");
   add("--swarm", flags.swarm,
-      "Let each seed use only some kinds of faults, each with its own frequency and duration: on "
-      "or off",
+      "Let each seed use a random subset of the fault kinds, with random rates: on or off",
       "SWITCH", "off");
   add("--order", flags.order,
       "Order in which ready tasks run: fifo, random, pct(DEPTH) (random priorities), or mixed "
-      "(each "
-      "seed chooses one of these)",
+      "(each seed chooses)",
       "POLICY", "mixed");
   add("--heal", flags.heal,
-      "Hosts that recover after the fault phase: all; core (only some, which must make progress "
-      "without "
-      "the others); or drawn (each seed chooses one of these)",
+      "Hosts that recover after the faults: all, subset (which must make progress alone), or "
+      "random (each seed chooses)",
       "HOSTS", "random");
-  add("--buggify", flags.buggify,
-      "Enable the `buggify` probes, at which the programs under test take rare paths on purpose: "
-      "on or "
-      "off",
+  add("--buggify", flags.buggify, "Enable `buggify` probes, which force rare code paths: on or off",
       "SWITCH", "on");
   add("--iterations-max", flags.events_max,
-      "Iterations of the event loop after which a run fails as endless", "N", "20000000");
+      "Event-loop iterations after which a run fails as endless", "N", "20000000");
   add_old_option(command, "--events-max", "--iterations-max");
   command.set_help_flag("-h,--help", "Print this help");
 }

@@ -27,8 +27,8 @@ std::string complaint_about_time(const Fault& fault, const FaultScene& scene) {
   if (fault.lasting.count() == 0) return "a fault of 0s has no effect; use a duration such as 3s";
   if (fault.lasting > scene.duration - fault.at) {
     return fmt::format(
-        "it would last longer than the fault phase of {}; use at most {} from {} on, or a longer "
-        "run",
+        "it would last longer than the fault phase of {}; use at most {} for a fault at {}, or a "
+        "longer run",
         duration, format_duration(scene.duration - fault.at), format_duration(fault.at));
   }
   return {};
@@ -103,7 +103,7 @@ std::string complaint_about_moment(const Fault& fault, const FaultScene& scene) 
   }
   const auto found = find_name(of, names);
   if (found) return {};
-  return fmt::format("there is no process, host or role `{}`; {}", of, found.error());
+  return fmt::format("no process, host or role is named `{}`; {}", of, found.error());
 }
 
 std::string complaint_about_hosts_max(const Fault& fault, const FaultScene& scene) {

@@ -25,7 +25,7 @@ std::string complaint_about(const FaultRate& rate) {
 std::string complaint_about(const KindProfile& profile) {
   if (profile.from.count() < 0) return "faults cannot begin before 0s; use 0s or more";
   if (profile.until <= profile.from) {
-    return fmt::format("faults cannot begin from {} on and before {}; use a later end",
+    return fmt::format("faults cannot begin at or after {} and before {}; use a later end",
                        format_duration(profile.from),
                        format_duration(std::max(profile.until, Duration(0))));
   }

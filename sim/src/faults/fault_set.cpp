@@ -32,21 +32,20 @@ std::string misplaced(std::string_view word) {
                        FaultSet::known());
   }
   return fmt::format(
-      "`all` must come first and can only be followed by kinds to leave out, as in all,-hup; use "
+      "`all` must come first and can only be followed by kinds to exclude, as in all,-hup; use "
       "all, none, or some of {}",
       FaultSet::known());
 }
 
 std::string mixed(std::string_view word, bool without) {
   if (without && word == fault_kind_name(FaultKind::upgrade)) {
-    return "upgrades are added to all other kinds; to leave them out, use `--faults-max "
-           "upgrade=0`, "
+    return "upgrades are added to all other kinds; to exclude them, use `--faults-max upgrade=0`, "
            "or `max = 0` in `[faults.upgrade]`";
   }
   if (without) {
     return fmt::format(
-        "`-{0}` leaves out a kind that was not included; use all,-{0} for all but {0}, none, or "
-        "some of {1}",
+        "`-{0}` excludes a kind that was not included; use all,-{0} for all but {0}, none, or some "
+        "of {1}",
         word, FaultSet::known());
   }
   return fmt::format(

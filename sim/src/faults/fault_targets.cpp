@@ -151,7 +151,7 @@ std::string complaint_about_aims(const FaultProfile& profile, const FaultSet& ki
                                  const FaultScene& scene) {
   if (scene.hosts_max == 0U && !kinds.empty()) {
     return fmt::format(
-        "hosts_max: a minority of {} host{} is no host; use `hosts_max = 1`, or at least 3 hosts",
+        "hosts_max: a minority of {} host{} is empty; use `hosts_max = 1`, or at least 3 hosts",
         scene.node_hosts(), scene.node_hosts() == 1 ? "" : "s");
   }
   for (std::size_t index = 0; index < fault_kinds; ++index) {

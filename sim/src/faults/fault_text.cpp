@@ -152,12 +152,12 @@ std::expected<Fault, std::string> parse_fault(std::string_view line, const Fault
   }
   if (line.contains("in files \"")) {
     return std::unexpected(
-        "a pattern of files has no quotes; write `in files *.wal`, with `?` for a blank");
+        "a file pattern takes no quotes; write `in files *.wal`, with `?` for a space");
   }
   auto moment = take_moment(line);
   if (!moment) return std::unexpected(moment.error());
   Words words = words_of(line);
-  constexpr const char* missing = "there is no fault here; use one such as `2s isolate n1 for 3s`";
+  constexpr const char* missing = "missing fault; use one such as `2s isolate n1 for 3s`";
   if (words.empty()) return std::unexpected(missing);
   auto at = read_time(words.front());
   if (!at && !*moment) return std::unexpected("a fault must begin with its time: " + at.error());

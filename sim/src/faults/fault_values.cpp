@@ -180,14 +180,14 @@ std::optional<std::string> read_value(std::string_view placeholder, std::string_
   if (placeholder == "selector") return read_selector(text, fault);
   if (placeholder == "pick") {
     const auto pick = whole<std::uint64_t>(text);
-    if (!pick) return wrong_number(text, "a whole number, such as 17");
+    if (!pick) return wrong_number(text, "an integer, such as 17");
     fault.pick = *pick;
     return std::nullopt;
   }
   const auto amount = whole<std::int64_t>(text);
   fault.amount = amount.value_or(0);
   if (placeholder == "ppm") {
-    return amount ? Complaint() : wrong_number(text, "a whole number of ppm, such as 20000ppm");
+    return amount ? Complaint() : wrong_number(text, "an integer of ppm, such as 20000ppm");
   }
   if (placeholder == "port") {
     const bool fits = amount && *amount > 0 && *amount <= UINT16_MAX;
@@ -202,7 +202,7 @@ std::optional<std::string> read_value(std::string_view placeholder, std::string_
 std::expected<Duration, std::string> read_time(std::string_view text) {
   if (text.starts_with('-')) {
     return std::unexpected(
-        fmt::format("`{}` is negative; use a time from 0s on, such as 3s or 150ms", text));
+        fmt::format("`{}` is negative; use 0s or more, such as 3s or 150ms", text));
   }
   const auto time = parse_duration(text);
   if (time) return *time;

@@ -67,8 +67,8 @@ std::optional<std::string> read_step(std::string_view text, Moment& moment) {
     known.push_back(storage_call_name(static_cast<StorageRequest::Kind>(kind)));
   const auto found = find_name(text, known);
   if (!found) {
-    return fmt::format("`{}` is not an operation on files; {}; put the name of a probe in quotes",
-                       text, found.error());
+    return fmt::format("`{}` is not a file operation; {}; put the name of a probe in quotes", text,
+                       found.error());
   }
   if (text != any_step) moment.name = text;
   return std::nullopt;

@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 2> family_words{"ipv4", "ipv6"};
 
 std::string given_twice(std::string_view what) {
   return fmt::format(
-      "a packet must meet all conditions, so give {} once; list a second fault for another", what);
+      "a packet must match all conditions, so give {} once; list a second fault for another", what);
 }
 
 template <class Value, class Words>
@@ -71,7 +71,7 @@ std::optional<std::string> read_condition(std::string_view word, Fault& fault) {
   if (word.starts_with("idle>")) return read_idle_time(word.substr(5), packets.idle);
   return fmt::format(
       "`{}` does not select packets; use `all`, or some of tcp, udp, icmp, ipv4, ipv6, port=N, "
-      "size>BYTES, size<BYTES and idle>TIME, with commas and no blanks between them",
+      "size>BYTES, size<BYTES and idle>TIME, separated by commas without spaces",
       printable(word));
 }
 

@@ -41,13 +41,13 @@ std::string complaint_about(const std::vector<BrokenHost>& broken,
   std::set<HostId> hosts;
   for (const BrokenHost& each : broken) hosts.insert(each.host);
   if (simulation.scenario.heal != Heal::core)
-    return "hosts stay broken only with `heal = \"core\"`";
+    return "hosts stay broken only with `heal = \"subset\"`";
   if (hosts.size() < broken.size()) return "a host is named twice; name each host once";
-  if (!simulation.core_min) return "this world has no core; remove `broken`";
+  if (!simulation.core_min) return "this world does not check a healthy subset; remove `broken`";
   if (hosts.size() + *simulation.core_min <= simulation.hosts.size()) return {};
-  return fmt::format("a core needs {} hosts; of the {} hosts, only {} would be left; name fewer",
-                     *simulation.core_min, simulation.hosts.size(),
-                     simulation.hosts.size() - hosts.size());
+  return fmt::format(
+      "the healthy subset needs {} hosts; of the {} hosts, only {} would be left; name fewer",
+      *simulation.core_min, simulation.hosts.size(), simulation.hosts.size() - hosts.size());
 }
 
 }  // namespace
@@ -167,7 +167,7 @@ void CoreLiveness::heal() {
 std::string CoreLiveness::description() const {
   std::vector<std::string_view> names;
   for (const HostId host : *sim_.core) names.emplace_back(sim_.world().host_name(host));
-  return fmt::format("core healed: {}; still faulty: {}; checking `eventually` conditions",
+  return fmt::format("healthy subset: {}; still faulty: {}; checking `eventually` conditions",
                      fmt::join(names, ", "), rest_);
 }
 

@@ -60,7 +60,7 @@ bool place_link(LinkRule& rule, const FaultScene& numbered, const FaultScene& sc
 }
 
 std::string left_out(std::string_view what) {
-  return fmt::format("{} was left out, because the world has too few hosts", what);
+  return fmt::format("{} was omitted because the world has too few hosts", what);
 }
 
 }  // namespace

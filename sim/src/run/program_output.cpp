@@ -82,7 +82,7 @@ std::string ProgramOutput::refusals(const World& world) const {
   std::string text;
   for (const auto& [process, program] : programs_) {
     if (program.refused.empty()) continue;
-    text += fmt::format("\n{} used what is not simulated, which may be the cause: {}",
+    text += fmt::format("\n{} used an unsimulated feature, which may be the cause: {}",
                         world.process_name(process), fmt::join(program.refused, "; "));
   }
   return text;
@@ -133,7 +133,7 @@ std::vector<RunWarning> ProgramOutput::warnings(const World& world) const {
   for (const auto& [process, program] : programs_) {
     for (const auto& [code, warning] : program.errors) all.push_back(warning);
     for (const std::string& call : program.refused) {
-      all.push_back({.text = fmt::format("{} used what is not simulated: {}",
+      all.push_back({.text = fmt::format("{} used an unsimulated feature: {}",
                                          world.process_name(process), call),
                      .runs = 1,
                      .is_refusal = true});

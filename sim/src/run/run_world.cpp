@@ -43,7 +43,7 @@ class Run {
  private:
   bool set_up() {
     const Simulation::Impl::SetUp& phase = *sim_.set_up;
-    sim_.note("set-up begins; time stays at 0 until it is done");
+    sim_.note("setup begins; time stays at 0 until it finishes");
     world_.at(TimePoint(), phase.begin);
     const Duration took = world_.run_set_up(phase.within);
     if (!world_.failure() && !phase.is_done()) sim_.reject(Simulation::Impl::tell(phase.state));
@@ -52,7 +52,7 @@ class Run {
       return false;
     }
     sim_.set_up.reset();
-    if (sim_.is_logging()) sim_.note(fmt::format("set-up is done after {}", format_duration(took)));
+    if (sim_.is_logging()) sim_.note(fmt::format("setup finished after {}", format_duration(took)));
     return true;
   }
 
@@ -66,8 +66,8 @@ class Run {
     }
     sim_.awaits_work = false;
     earliest_ = world_.now().time_since_epoch() + Duration(1);
-    sim_.note(sim_.is_working() ? "the system works; faults can begin"
-                                : "the system does not work yet, but faults can begin");
+    sim_.note(sim_.is_working() ? "the system is up; faults can begin"
+                                : "the system is not up yet, but faults can begin");
     return true;
   }
 
@@ -214,7 +214,7 @@ class Run {
       }
     }
     if (const std::int64_t frames = frame_pool::live_blocks() - sim_.frames_before; frames != 0) {
-      report_leak(fmt::format("{} coroutine frames are left after all programs ended", frames));
+      report_leak(fmt::format("{} coroutine frames remain after all programs ended", frames));
     }
     return !world_.failure();
   }

@@ -91,9 +91,8 @@ HostId Simulation::add_helper_host(std::string name) {
 
 void Simulation::set_up(Duration within, std::function<void()> begin, Condition is_done,
                         State state) {
-  PICCOLO_ASSERT(begin != nullptr && is_done != nullptr,
-                 "a set-up needs an action and a condition");
-  PICCOLO_ASSERT(!impl_.set_up, "a world has only one set-up");
+  PICCOLO_ASSERT(begin != nullptr && is_done != nullptr, "a setup needs an action and a condition");
+  PICCOLO_ASSERT(!impl_.set_up, "a world has only one setup");
   world().begin_set_up();
   impl_.set_up = {within, std::move(begin), std::move(is_done), std::move(state)};
 }
@@ -187,7 +186,7 @@ void Simulation::violated(std::string_view invariant, std::string detail) {
 void Simulation::reject(std::string why) { impl_.reject(std::move(why)); }
 
 void Simulation::core_of(std::size_t hosts_min) {
-  PICCOLO_ASSERT(hosts_min > 0, "a core needs at least one host");
+  PICCOLO_ASSERT(hosts_min > 0, "a healthy subset needs at least one host");
   impl_.core_min = hosts_min;
 }
 

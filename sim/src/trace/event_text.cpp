@@ -151,7 +151,7 @@ std::string EventText::datagram_text(const TraceEvent& event) const {
     case EventKind::datagram_dropped:
       return fmt::format("datagram {} {} port {} is dropped: {}", event.a,
                          event.c == 0 ? "of " + here + " for" : "for " + here + " at", event.b,
-                         event.c == 0 ? "no socket has the port" : "the buffer is full");
+                         event.c == 0 ? "no socket is bound to the port" : "the buffer is full");
     default:
       return fmt::format("{} closes its socket; {} datagrams were not received", here, event.a);
   }

@@ -137,7 +137,7 @@ std::string tell_difference(const Recording& one, const Recording& other) {
   }
   if (found.equal()) return "the compared runs have equal traces";
   return fmt::format(
-      "the compared runs differ first in event {}:\n  {}\n  {}\nthe last line before it:\n  {}",
+      "the compared runs first differ at event {}:\n  {}\n  {}\nthe last line before it:\n  {}",
       found.alike, tell(one, found.alike), tell(other, found.alike), last_line(one, found.alike));
 }
 

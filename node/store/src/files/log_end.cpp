@@ -81,7 +81,7 @@ Task<Result<void>> ServerFiles::check_log_end() {
     co_return failed(place, Errc::damaged_data);
   if (state->end == SegmentState::End::torn) {
     env_.probes.reached("torn end dropped");
-    env_.log.warn("{}: dropping the torn end of the log, a write that was interrupted", place);
+    env_.log.warn("{}: dropping the torn tail of the log, left by an interrupted write", place);
   }
   co_return Result<void>();
 }

@@ -96,7 +96,7 @@ Task<Result<void>> ServerFiles::open_identity() {
 
 Task<Result<void>> ServerFiles::create_identity() {
   const Result<std::vector<FolderEntry>> entries = co_await env_.storage.list(".");
-  if (!entries) co_return failed("the folder", entries.error());
+  if (!entries) co_return failed("the directory", entries.error());
   const auto is_used = [](const FolderEntry& entry) {
     return entry.name == log_directory || entry.name == snapshots_folder;
   };

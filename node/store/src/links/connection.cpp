@@ -60,25 +60,25 @@ std::string Connection::describe_conflict() const {
       break;
     case Conflict::versions:
       if (peer.server != 0 && peer.data_version < self_.health.used_version) {
-        return fmt::format("knows only data version {} but the store uses {}; upgrade that server",
+        return fmt::format("knows only data version {} but the store uses {}; upgrade that member",
                            peer.data_version, self_.health.used_version);
       }
       if (self_.data_version < peer.health.used_version) {
         return fmt::format(
-            "uses data version {} but this server knows only {}; upgrade this server",
+            "uses data version {} but this member knows only {}; upgrade this member",
             peer.health.used_version, self_.data_version);
       }
       return fmt::format(
-          "speaks versions {} to {} of the protocol, this server {} to {}; upgrade {} server",
+          "supports protocol versions {} to {}, this member {} to {}; upgrade {} member",
           peer_.versions.oldest, peer_.versions.newest, own.oldest, own.newest,
           peer_.versions.newest < own.oldest ? "that" : "this");
     case Conflict::clusters:
       return fmt::format(
-          "belongs to cluster {:016x}, this server to {:016x}; correct the list of hosts, or let "
-          "one of them join the other cluster with an empty folder",
+          "belongs to cluster {:016x}, this member to {:016x}; fix `hosts`, or have one of them "
+          "join the other cluster with an empty directory",
           peer_.hello.cluster, self_.cluster);
     case Conflict::identity:
-      return "runs with a copy of the files of this server; start one of them with an empty folder";
+      return "runs with a copy of this member's files; start one of them with an empty directory";
   }
   return {};
 }

@@ -39,7 +39,7 @@ Task<void> Links::Impl::accept_forever(Listener listener) {
       }
       if (is_canceled(stream.error())) break;
       const LogLevel level = not_accepted_.count(env_.clock.now());
-      env_.log.log(level, "Accepting a connection of a member failed: {} (failed so far: {})",
+      env_.log.log(level, "Accepting a peer connection failed: {} (failed so far: {})",
                    in_words(stream.error()), not_accepted_.times());
       const auto slept = co_await env_.clock.sleep_for(accept_pause);
       if (!slept) break;
@@ -54,7 +54,7 @@ Task<void> Links::Impl::accept_forever(Listener listener) {
 // A member loses its connection only if members have all of them.
 bool Links::Impl::make_room() {
   const LogLevel level = crowded_.count(env_.clock.now());
-  env_.log.log(level, "The port for members has {} connections: closing one (closed so far: {})",
+  env_.log.log(level, "The peer port has {} connections: closing one (closed so far: {})",
                options_.connections, crowded_.times());
   if (strangers_.make_room()) return true;
   return introduced_.size() >= options_.connections && accepted_.make_room();
@@ -107,7 +107,7 @@ void Links::Impl::refused(const Endpoint& from, const std::string& conflict) {
                  "members use TLS or none (refused so far: {})",
                  from, self_.client_address, unwelcome_.times());
   } else {
-    env_.log.log(level, "The server at [{}] {} (refused so far: {})", from.address, conflict,
+    env_.log.log(level, "The node at [{}] {} (refused so far: {})", from.address, conflict,
                  unwelcome_.times());
   }
 }

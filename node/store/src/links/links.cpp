@@ -100,7 +100,7 @@ bool Links::Impl::send_on(Connection& connection, const raft::Message& message) 
   if (connection.add(FrameKind::raft, message)) return true;
   const LogLevel level = too_large_.count(env_.clock.now());
   env_.log.log(level,
-               "A message to server {} is larger than {} bytes and was not sent (so far: {})",
+               "A message to member {} is larger than {} bytes and was not sent (so far: {})",
                message.to, options_.frame_bytes, too_large_.times());
   return false;
 }

@@ -136,7 +136,7 @@ Task<std::string> Links::Impl::converse(Member& member, Stream stream) {
   if (conflict == Conflict::none) co_return report(member, ended.error());
   std::string problem = connection->describe_conflict();
   const LogLevel level = member.unwelcome.count(env_.clock.now());
-  env_.log.log(level, "The server at [{}] {} (refused so far: {})", member.status.address, problem,
+  env_.log.log(level, "The node at [{}] {} (refused so far: {})", member.status.address, problem,
                member.unwelcome.times());
   co_return problem;
 }

@@ -79,7 +79,7 @@ Task<std::string> answer_http(HttpPort& port, std::string_view head) {
   }
   if (port.status().is_outvoted) {
     co_return http_response("503 Service Unavailable",
-                            "A majority of the members has other data.\n");
+                            "This member has diverged from the majority.\n");
   }
   const std::string problem = co_await port.readiness.check();
   if (problem.empty()) co_return http_response("200 OK", "ok\n");

@@ -62,7 +62,7 @@ void write_members(const NodeStatus& status, MetricsWriter& metrics) {
     metrics.sample("member", member.address, is_connected ? 1 : 0);
   }
   if (!is_leader) return;
-  metrics.describe("member_lag_entries", "Entries of the leader that the member has not stored.");
+  metrics.describe("member_lag_entries", "Log entries by which the member lags behind the leader.");
   for (const MemberView& member : status.members) {
     metrics.sample("member", member.address,
                    status.last_index - std::min(status.last_index, member.match_index));
@@ -71,28 +71,28 @@ void write_members(const NodeStatus& status, MetricsWriter& metrics) {
 
 void write_data(const NodeStatus& status, MetricsWriter& metrics) {
   metrics.number("data_version", "The version of the data.", status.data_version);
-  metrics.flag("data_differs", "Whether another member has other data.", status.data_differs);
+  metrics.flag("data_differs", "Whether the data of another member has diverged.",
+               status.data_differs);
   metrics.number("keys", "Keys in the store.", status.keys);
-  metrics.number("expiring_keys", "Keys with a deadline.", status.keys_with_deadline);
+  metrics.number("expiring_keys", "Keys with an expiry time.", status.keys_with_deadline);
   metrics.number("data_bytes", "The size of the data, as the quota counts it.", status.data_bytes);
-  metrics.number("quota_bytes", "The quota for data, or 0 if there is none.", status.quota_bytes);
+  metrics.number("quota_bytes", "The data quota, or 0 if there is none.", status.quota_bytes);
   metrics.number("snapshot_bytes", "The size of the last snapshot.", status.snapshot_bytes);
   metrics.flag("disk_full", "Whether the disk of this node is full.", status.is_disk_full);
 }
 
 void write_clients(const NodeStatus& status, MetricsWriter& metrics) {
   const ClientCounters& clients = status.clients;
-  metrics.number("clients", "Open connections of clients.", clients.connected);
-  metrics.number("client_buffer_bytes", "The memory of all buffers of clients.",
-                 clients.buffer_bytes);
-  metrics.number("connections_total", "Accepted connections of clients.", clients.accepted);
-  metrics.number("rejected_connections_total", "Connections of clients that a limit has ended.",
+  metrics.number("clients", "Open client connections.", clients.connected);
+  metrics.number("client_buffer_bytes", "Memory used by all client buffers.", clients.buffer_bytes);
+  metrics.number("connections_total", "Accepted client connections.", clients.accepted);
+  metrics.number("rejected_connections_total", "Client connections closed by a limit.",
                  clients.rejected);
   metrics.number("commands_total", "Commands that clients have sent to this node.",
                  clients.commands);
   metrics.number("failed_commands_total", "Commands that got TRYAGAIN, UNKNOWN or DISKFULL.",
                  status.failed_commands);
-  metrics.number("failed_logins_total", "Wrong passwords.", clients.failed_logins);
+  metrics.number("failed_logins_total", "Failed logins.", clients.failed_logins);
   metrics.number("subscribers", "Connections with a subscription.", clients.subscribers);
   metrics.number("disconnected_subscribers_total",
                  "Subscribers that were disconnected, because they could have missed a change.",

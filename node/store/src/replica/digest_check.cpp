@@ -68,7 +68,7 @@ void DigestCheck::compare(raft::ServerId server, Other& other, const Digest& the
                   membership_.address_of(server), index);
   } else if (!is_same && before != Verdict::differs) {
     env_.log.error(
-        "[{}] has other data than this member after entry {}: digest {:016x}, here {:016x}",
+        "[{}] has diverged from this member after entry {}: digest {:016x}, here {:016x}",
         membership_.address_of(server), index, theirs.value, own.value);
     if (observer_ != nullptr) observer_->data_differs(server, own.at);
   }

@@ -75,13 +75,13 @@ void EventLog::review() {
         reached, members.voters(), members.majority());
   }
   const bool has_moved = std::exchange(commit_index_, raft_.commit_index()) != raft_.commit_index();
-  if (has_moved && stalled_ >= lasting) env_.log.info("Entries are committed again");
+  if (has_moved && stalled_ >= lasting) env_.log.info("Entries are being committed again");
   if (has_moved || role_ != raft::Role::leader || commit_index_ == raft_.log().last_index()) {
     stalled_ = 0;
   } else if (++stalled_ == lasting) {
     env_.log.warn(
-        "Writes wait: a majority answers, but has not stored entry {}. Check the disks of the "
-        "members",
+        "Writes are stalled: a majority answers, but has not stored entry {}. Check the disks of "
+        "the members",
         commit_index_ + 1);
   }
 }

@@ -135,11 +135,10 @@ void Membership::warn_if_lost() {
     return server.votes && is_reachable(server.id);
   });
   if (std::cmp_greater_equal(reached, members.majority())) return;
-  env_.log.log(
-      lost_.count(env_.clock.now()),
-      "This member is no longer at [{}], and finds only {} of {} voters. Start the others, "
-      "and list the present addresses of all members in `hosts`",
-      address_of(raft_.self()), reached, members.voters());
+  env_.log.log(lost_.count(env_.clock.now()),
+               "This member is no longer at [{}], and finds only {} of {} voters. Start the "
+               "others, and list the current addresses of all members in `hosts`",
+               address_of(raft_.self()), reached, members.voters());
 }
 
 }  // namespace piccolo::store

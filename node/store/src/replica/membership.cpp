@@ -82,7 +82,7 @@ void Membership::found_if_possible() {
     if (!member.connected && id != raft_.self()) return;
     if (all.servers.empty() && id != raft_.self()) return;
     if (all.find(id) != nullptr) {
-      env_.log.error("Two addresses in `hosts` lead to the same node: [{}] and [{}]",
+      env_.log.error("Two addresses in `hosts` resolve to the same node: [{}] and [{}]",
                      all.find(id)->address, member.address);
       return;
     }
@@ -154,7 +154,7 @@ void Membership::check_removed() {
   const bool is_new = !was_removed_;
   was_removed_ = is_removed();
   if (was_removed_ && is_new) {
-    env_.log.warn("This node was removed from the store. Stop it, and remove its folder");
+    env_.log.warn("This node was removed from the store. Stop it, and remove its data directory");
   }
 }
 
@@ -184,7 +184,7 @@ std::optional<raft::Configuration> Membership::next_configuration() {
   for (raft::Server& server : next.servers) {
     const MemberStatus* const member = connected_at(members, server.address);
     if (member != nullptr && is_successor(*member, server)) {
-      env_.log.warn("[{}] has lost its data, and gets it again from the other members",
+      env_.log.warn("[{}] has lost its data, and is recovering it from the other members",
                     server.address);
       server.id = member->hello->server;
       server.votes = false;
@@ -207,8 +207,7 @@ bool Membership::is_successor(const MemberStatus& member, const raft::Server& se
   if (is_misled(member)) {
     env_.log.log(
         misled_.count(env_.clock.now()),
-        "[{}] leads to a node that calls itself [{}]. Correct the name, or `hosts` of that "
-        "node",
+        "[{}] resolves to a node that calls itself [{}]. Fix the name, or `hosts` of that node",
         member.address, printable(hello.address));
     return false;
   }

@@ -24,8 +24,8 @@ Task<void> watch_repair(Env& env, ServerFiles* files, const raft::Raft* raft, Du
     without_leader = raft->leader() == 0 ? without_leader + 1 : 0;
     if (without_leader < patient_checks) continue;
     env.log.log(waiting.count(env.clock.now()),
-                "The repair waits for a leader, which needs a majority without this member. Start "
-                "the others. If they are lost, `piccolo restore` can read the directory `{}`",
+                "The repair is waiting for a leader, which needs a majority without this member. "
+                "Start the others. If they are lost, `piccolo restore` can read the directory `{}`",
                 ServerFiles::damaged_path);
   }
   env.probes.reached("member repaired");

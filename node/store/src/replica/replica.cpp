@@ -83,7 +83,8 @@ Task<Result<void>> Replica::run(Listener members) {
   tasks.spawn(links_->run(std::move(members)));
   timers_.restart();
   if (membership_->is_fresh() && !files_.is_repairing() && links_->members().size() > 1) {
-    env_.log.info("Waiting until all members run, or until `piccolo member add` adds this one");
+    env_.log.info(
+        "Waiting until all members are running, or until `piccolo member add` adds this one");
   }
   co_await tasks.join();
   tasks_ = nullptr;

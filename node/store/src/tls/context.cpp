@@ -23,9 +23,8 @@ Checked trust_authority(SSL_CTX* context, const TlsConfig& config, const Files& 
   X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);
   for (const Certificate& certificate : *certificates) {
     if (X509_check_ca(certificate.get()) == 0) {
-      return std::unexpected(
-          fmt::format("{}: not the certificate of an authority; use `ca.crt` from `piccolo certs`",
-                      config.authority));
+      return std::unexpected(fmt::format(
+          "{}: not a CA certificate; use `ca.crt` from `piccolo certs`", config.authority));
     }
     if (X509_STORE_add_cert(trusted, certificate.get()) != 1) throw std::bad_alloc();
   }
@@ -36,10 +35,10 @@ Checked trust_authority(SSL_CTX* context, const TlsConfig& config, const Files& 
 Checked check_as_member(SSL_CTX* context, const TlsConfig& config, WallTime at) {
   X509* const own = SSL_CTX_get0_certificate(context);
   if (!is_member(*own)) {
-    return std::unexpected(fmt::format(
-        "{}: not the certificate of a member, whose subject has `OU={}`; create one with `piccolo "
-        "certs HOST`",
-        config.certificate, member_unit));
+    return std::unexpected(
+        fmt::format("{}: not a member certificate, whose subject has `OU={}`; create one with "
+                    "`piccolo certs HOST`",
+                    config.certificate, member_unit));
   }
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
@@ -56,10 +55,10 @@ Checked check_as_member(SSL_CTX* context, const TlsConfig& config, WallTime at) 
     ERR_clear_error();
     const int why = X509_STORE_CTX_get_error(check.get());
     if (why == X509_V_ERR_CERT_NOT_YET_VALID) continue;
-    return std::unexpected(fmt::format(
-        "{}: not valid with the authority {} ({}); use a certificate that this authority has "
-        "signed, for both servers and clients",
-        config.certificate, config.authority, X509_verify_cert_error_string(why)));
+    return std::unexpected(
+        fmt::format("{}: not valid for the CA {} ({}); use a certificate signed by this CA, for "
+                    "both servers and clients",
+                    config.certificate, config.authority, X509_verify_cert_error_string(why)));
   }
   return {};
 }
@@ -87,7 +86,7 @@ Checked use_certificate(Context& context, const TlsConfig& config, const Files& 
       SSL_CTX_use_PrivateKey(handle, key->get()) != 1 ||
       !std::all_of(chain->begin() + 1, chain->end(), add)) {
     return std::unexpected(
-        fmt::format("{}: OpenSSL refuses it ({}); create another one with `piccolo certs`",
+        fmt::format("{}: OpenSSL rejects it ({}); create another one with `piccolo certs`",
                     config.certificate, take_error()));
   }
   return config.members == TlsUse::off ? Checked() : check_as_member(handle, config, now);

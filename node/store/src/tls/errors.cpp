@@ -21,15 +21,15 @@ class TlsCategory final : public std::error_category {
       case TlsError::expired:
         return "the peer's certificate has expired; renew it with `piccolo certs --renew`";
       case TlsError::not_yet_valid:
-        return "the peer's certificate is not valid yet; correct the clock of this machine";
+        return "the peer's certificate is not valid yet; fix the clock of this machine";
       case TlsError::unknown_authority:
-        return "the peer's certificate is from another authority; use the same one on both sides";
+        return "the peer's certificate is from another CA; use the same one on both sides";
       case TlsError::wrong_name:
         return "the peer's certificate is for another host; use a name that it has or add this "
                "one with `piccolo certs --renew`";
       case TlsError::not_a_member:
-        return "the peer's certificate is not that of a member; a member needs one for its host "
-               "from `piccolo certs`";
+        return "the peer's certificate is not a member certificate; a member needs one for its "
+               "host from `piccolo certs`";
       case TlsError::unsuitable:
         return "the peer's certificate is damaged or weak or made for another use; replace it";
       case TlsError::own_missing:
@@ -38,10 +38,9 @@ class TlsCategory final : public std::error_category {
         return "the peer says that our certificate has expired; renew it with `piccolo certs "
                "--renew`";
       case TlsError::own_unknown_authority:
-        return "the peer does not trust the authority of our certificate; use the same one on "
-               "both sides";
+        return "the peer does not trust the CA of our certificate; use the same one on both sides";
       case TlsError::own_refused:
-        return "the peer refuses our certificate; check its host names and its role and the clocks";
+        return "the peer rejects our certificate; check its host names and its role and the clocks";
     }
     return "TLS failed: damaged data or no cipher in common; the peer needs TLS 1.2 or later";
   }

@@ -95,7 +95,7 @@ std::expected<PrivateKey, std::string> read_key(const PemFile& file, const X509*
   std::string_view why =
       "not a complete private key in PEM format; use a file with a line `BEGIN PRIVATE KEY`";
   if (key) {
-    why = "this key does not belong to the certificate; use the two files of the same name";
+    why = "this key does not match the certificate; use the two files of the same name";
   } else if (file.text.contains("ENCRYPTED")) {
     why = "the key has a passphrase; remove it with `openssl pkey -in FILE -out NEW`";
   }

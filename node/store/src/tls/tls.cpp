@@ -151,7 +151,7 @@ Task<Result<Stream>> Tls::Impl::accept(Stream stream, ssl::Entrance* entrance) {
   RareLine& line =
       entrance->refusals.try_emplace(done.error().value(), LogLevel::warn).first->second;
   const LogLevel level = line.count(env_.clock.now());
-  env_.log.log(level, "Refused [{}] as a {}: {} (refused for this so far: {})", from,
+  env_.log.log(level, "Refused [{}] as a {}: {} (refused for this reason so far: {})", from,
                entrance->role, in_words(done.error()), line.times());
   const std::string_view reply = *is_tls ? std::string_view() : entrance->reply_without_tls;
   co_await channel->refuse(reply);

@@ -101,10 +101,9 @@ StoreConfig draw_store(Simulation& sim) {
 }
 
 std::string describe(const StoreConfig& store) {
-  return fmt::format(
-      "heartbeats every {}, leader time-out {}, request time-out {}, log of {} bytes",
-      format_duration(store.heartbeat), format_duration(store.leader_timeout),
-      format_duration(store.request_timeout), store.log_bytes);
+  return fmt::format("heartbeats every {}, leader timeout {}, request timeout {}, log of {} bytes",
+                     format_duration(store.heartbeat), format_duration(store.leader_timeout),
+                     format_duration(store.request_timeout), store.log_bytes);
 }
 
 StoreService add_nodes(Simulation& sim, const StorePlan& plan, StoreMachines& machines) {
@@ -287,12 +286,13 @@ WorldDescription store_world_of(StoreProgram program) {
   world.name = "store";
   world.about = "the replicated store and its clients: no acknowledged write is lost";
   world.parameters = {
-      Parameter::count("nodes", "Nodes of the store", 3, 1, 9)
+      Parameter::count("nodes", "Members of the store", 3, 1, 9)
           .drawn_from({3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 4, 4, 2, 1}),
       Parameter::count("clients", "Clients", 4, 1, 16).drawn_from({3, 4, 5}),
       Parameter::count("administrators", "Clients that change the members", 1, 0, 1)
           .drawn_from({0, 1, 1, 1}),
-      Parameter::count("audits", "1: check what a power loss would leave, without one", 1, 0, 1),
+      Parameter::count("audits", "1: also check what a power loss would leave on each disk", 1, 0,
+                       1),
       Parameter::count("tls", "1: members and clients use TLS", 0, 0, 1)};
   world.build = [program = std::move(program)](Simulation& sim) { build(sim, program, nullptr); };
   world.duration = seconds(6);

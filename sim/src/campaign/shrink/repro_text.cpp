@@ -37,11 +37,11 @@ std::string cut_short(const ShrinkResult& result) {
     case ShrinkEnd::smallest:
       return {};
     case ShrinkEnd::runs_max:
-      return "# Stopped at the limit of runs: a simpler run may fail as well.\n";
+      return "# Stopped at the run limit: a simpler run may fail as well.\n";
     case ShrinkEnd::time_budget:
-      return "# Stopped when the time budget was used up: a simpler run may fail as well.\n";
+      return "# Stopped at the time budget: a simpler run may fail as well.\n";
     case ShrinkEnd::interrupted:
-      return "# Stopped by an interruption: a simpler run may fail as well.\n";
+      return "# Interrupted: a simpler run may fail as well.\n";
   }
   return {};
 }

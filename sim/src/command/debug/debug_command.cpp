@@ -55,7 +55,7 @@ std::vector<std::string> arguments_of_process() {
   std::ifstream file("/proc/self/cmdline", std::ios::binary);
   std::vector<std::string> words;
   for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
-  if (words.empty()) throw UsageError("cannot read /proc/self/cmdline; gdb needs /proc, too");
+  if (words.empty()) throw UsageError("cannot read /proc/self/cmdline; gdb needs /proc too");
   return {words.begin() + 1, words.end()};
 }
 
@@ -68,7 +68,7 @@ std::vector<std::string> arguments_of_process() {
   start.arguments.emplace_back("--inside-gdb");
   if (mark != words.end()) start.options.assign(mark + 1, words.end());
   if (flags.gdb_options.size() > start.options.size()) {
-    throw UsageError(fmt::format("unexpected argument `{}`; put options of gdb after `--`",
+    throw UsageError(fmt::format("unexpected argument `{}`; put gdb options after `--`",
                                  flags.gdb_options.front()));
   }
   if (std::ranges::find(words.begin(), mark, flags.seed) == mark)
@@ -107,25 +107,22 @@ int debug(DebugFlags& flags, std::span<const WorldDescription> worlds, const std
 void add_debug_command(CLI::App& app, int& exit_code, const Application& program,
                        const std::string& called) {
   CLI::App* const command = app.add_subcommand(
-      "debug", "Run one seed in gdb, and stop at a time, at a breakpoint or at the failure");
+      "debug", "Run one seed in gdb, stopping at a time, a breakpoint or the failure");
   const auto flags = std::make_shared<DebugFlags>();
   command
-      ->add_option("SEED", flags->seed,
-                   "Seed to run, with the same options as the campaign that found it; or a file "
-                   "written by `shrink`")
+      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
       ->type_name("")
       ->required();
   command
       ->add_option("GDB_OPTION", flags->gdb_options,
-                   "After `--`: options of gdb, such as `-batch -ex backtrace`")
+                   "After `--`: gdb options, such as `-batch -ex backtrace`")
       ->type_name("");
   command->add_option("--at", flags->at, "Stop at this virtual time")
       ->type_name("TIME")
       ->default_str("none");
   command
       ->add_option("--break", flags->breaks,
-                   "Stop at FILE:LINE or a function, as gdb's `break` does, or at the event with "
-                   "this number; repeatable")
+                   "Stop at FILE:LINE, a function or an event number; repeatable")
       ->type_name("PLACE")
       ->default_str("none")
       ->allow_extra_args(false);

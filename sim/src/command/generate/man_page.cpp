@@ -17,7 +17,7 @@ namespace {
 constexpr std::array<std::pair<int, std::string_view>, 8> exit_meanings = {{
     {exit_passed, "Success: all seeds passed."},
     {exit_failed, "A seed or the command failed."},
-    {exit_usage, "Wrong usage or configuration."},
+    {exit_usage, "Usage or configuration error."},
     {exit_liveness, "Only liveness checks failed: something did not happen in time."},
     {exit_not_deterministic, "A seed gave two different runs."},
     {exit_internal, "An internal error, or the output could not be written."},

@@ -55,7 +55,7 @@ class Evidence {
     if (ends_its_process(request_.violation)) {
       recording.result.violation = request_.violation;
       remark(
-          "the failure ends the simulator, so the report, the output and the files stop just "
+          "the failure terminates the simulator, so the report, the output and the files stop just "
           "before it");
     } else if (!violation || !is_same_failure(*violation, request_.violation)) {
       remark("the repro did not fail in the same way when it was recorded");
@@ -83,7 +83,7 @@ class Evidence {
       world.add_observer(disks_.emplace(world));
       if (!ends_its_process(request_.violation)) return;
       world.at(TimePoint(request_.violation.at),
-               [&world] { world.report_failure("stopped", "the failure follows at this time"); });
+               [&world] { world.report_failure("stopped", "the failure occurs at this time"); });
     };
     return record_world(watched, request_.scenario, request_.scenario.repro->seed);
   }
@@ -142,7 +142,7 @@ std::vector<std::string> save_evidence(const EvidenceRequest& request, bool fork
   } catch (const std::runtime_error& error) {  // a worker's exception loses its type
     throw UsageError(error.what());
   }
-  if (result.violation) return {"no report, output or files: the run ends the simulator"};
+  if (result.violation) return {"no report, output or files: the run terminates the simulator"};
   std::vector<std::string> remarks;
   remarks.reserve(result.totals.warnings.size());
   for (RunWarning& each : result.totals.warnings) remarks.push_back(std::move(each.text));

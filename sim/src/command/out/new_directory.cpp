@@ -47,9 +47,8 @@ std::filesystem::path create_new_directory(const std::filesystem::path& parent,
 }
 
 void refuse_directory(const std::filesystem::path& path, const std::error_code& why) {
-  throw UsageError(
-      fmt::format("--out: cannot write to `{}`: {}; use a directory that you can write to",
-                  path.string(), why.message()));
+  throw UsageError(fmt::format("--out: cannot write to `{}`: {}; use a writable directory",
+                               path.string(), why.message()));
 }
 
 }  // namespace piccolo::sim

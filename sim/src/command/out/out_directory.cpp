@@ -64,7 +64,7 @@ void OutDirectory::shrink_and_save(const FailureGroup& group, std::span<const Fa
   const Violation& violation = *run.violation;
   if (violation.invariant == "deterministic") return save_unshrunk(run, "its runs differ");
   if (violation.invariant == "hang" && violation.liveness)
-    return save_unshrunk(run, "each try would wait for the timeout");
+    return save_unshrunk(run, "each attempt would wait for the timeout");
   Scenario scenario = chosen_.scenario;
   scenario.repro.reset();  // it is about another seed
   const bool runs_programs = chosen_.world->runs_programs;

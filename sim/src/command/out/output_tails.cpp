@@ -28,8 +28,8 @@ std::string OutputTails::text_of(ProcessId process) const {
   const Tail& tail = found->second;
   std::string text;
   if (tail.dropped > 0) {
-    text = fmt::format("-- {} earlier lines are left out: this file has the last {} MiB\n",
-                       tail.dropped, bytes_max >> 20U);
+    text = fmt::format("-- {} earlier lines omitted: this file has the last {} MiB\n", tail.dropped,
+                       bytes_max >> 20U);
   }
   for (const std::string& line : tail.lines) text += line;
   return text;

@@ -53,10 +53,10 @@ std::expected<std::vector<std::string>, std::string> parse_targets(std::string_v
   constexpr std::size_t targets_max = 100;
   const std::vector<std::string_view> words = comma_items(text);
   if (words.size() > targets_max || std::ranges::any_of(words, &std::string_view::empty)) {
-    return std::unexpected(fmt::format(
-        "`{}` is not a list of 1 to {} targets; use nodes, clients, all, a role or a name, with "
-        "commas between them",
-        printable(text), targets_max));
+    return std::unexpected(
+        fmt::format("`{}` is not a list of 1 to {} targets; use nodes, clients, all, a role or a "
+                    "name, separated by commas",
+                    printable(text), targets_max));
   }
   return std::vector<std::string>(words.begin(), words.end());
 }
@@ -107,7 +107,7 @@ void read_files(const ConfigValue& value, FaultAim& aim) {
   const std::string* const text = short_text(value);
   if (text == nullptr) return;
   if (text->find_first_of(" \t\"") != std::string::npos)
-    return value.report("`files` is one pattern, without blanks or quotes; write `?` for these");
+    return value.report("`files` is one pattern, without spaces or quotes; write `?` for these");
   aim.files = *text;
 }
 

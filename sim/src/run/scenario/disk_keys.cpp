@@ -15,18 +15,19 @@ void read_disk_time(const ConfigValue& value, DiskOptions& disk) {
 void read_disk_bandwidth(const ConfigValue& value, DiskOptions& disk) {
   read_bandwidth(value, disk.bytes_per_second);
   if (disk.bytes_per_second > 0) return;
-  value.report(fmt::format("a disk has a limit; give one, {}", value.for_example()));
+  value.report(
+      fmt::format("disk bandwidth cannot be unlimited; give a rate, {}", value.for_example()));
 }
 
 using DiskKey = Key<DiskOptions>;
 
 constexpr std::array of_disk{
     DiskKey{"disk", "sync", R"("2ms")", read_disk_time<&DiskOptions::sync>, "a time up to 1m",
-            "500us", "typical time of a sync; without `[disk]`, each seed chooses the disks"},
+            "500us", "typical duration of a sync; without `[disk]`, each seed chooses the disks"},
     DiskKey{"disk", "bandwidth", R"("100MB/s")", read_disk_bandwidth, "a size and `/s`", "500MB/s",
             "speed at which a sync writes"},
     DiskKey{"disk", "latency", R"("10us")", read_disk_time<&DiskOptions::call>, "a time up to 1m",
-            "10us", "time of an operation that the page cache answers"},
+            "10us", "latency of an operation served from the page cache"},
 };
 
 }  // namespace

@@ -67,7 +67,7 @@ using FaultKey = Key<FaultTarget>;
 
 constexpr std::array of_faults{
     FaultKey{"faults", "kinds", R"("all,-hup")", read_kinds,
-             "all, none, KIND,KIND or all,-KIND; or a list of these", "those of the world",
+             "all, none, KIND,KIND or all,-KIND; or a list of these", "the world's",
              "kinds of random faults"},
     FaultKey{
         "faults", "swarm", "true",
@@ -87,29 +87,29 @@ constexpr std::array of_faults{
                value.boolean(into.scenario.profile.steady);
              },
              "true or false", "false",
-             "true: faults come at an even rate from time 0, without calm stretches and incidents"},
+             "true: faults come at an even rate from time 0, without quiet periods or incidents"},
     FaultKey{"faults", "hosts_max", "1",
              [](const ConfigValue& value, FaultTarget& into) {
                read_hosts_max(value, into.scenario.profile);
              },
              "a number, or minority", "",
-             "at most this many hosts are faulty at a time; also with `list`"},
+             "at most this many hosts are faulty at once; also with `list`"},
     FaultKey{"faults", "max", "1",
              [](const ConfigValue& value, FaultTarget& into) {
                read_count_max(value, into.scenario.profile.count_max);
              },
-             "a number", "", "at most this many faults in a run, besides upgrades"},
+             "a number", "", "at most this many faults in a run, not counting upgrades"},
     FaultKey{"faults", "targets", R"("leader,clients")",
              [](const ConfigValue& value, FaultTarget& into) {
                read_targets(value, into.scenario.profile.aim);
              },
-             "nodes, clients, all, roles and names, with commas", "nodes, and roles",
+             "nodes, clients, all, roles and names, comma-separated", "nodes and roles",
              "what the faults hit"},
     FaultKey{"faults", "files", R"("*.wal")",
              [](const ConfigValue& value, FaultTarget& into) {
                read_files(value, into.scenario.profile.aim);
              },
-             "a pattern, as for a shell", "all", "faults of disks only hit these files"},
+             "a glob pattern", "all", "disk faults hit only these files"},
     FaultKey{"faults", "when", R"("locked")",
              [](const ConfigValue& value, FaultTarget& into) {
                read_probe(value, into.scenario.profile.aim);
@@ -152,8 +152,8 @@ void read_rate(const ConfigValue& value, KindProfile& profile) {
   const auto rate = parse_rate(*text);
   if (!rate) {
     return value.report(
-        fmt::format("`{}` is not a rate: `{}`; write a whole number, `per`, and second, minute, "
-                    "hour or a time such as 10s, {}",
+        fmt::format("`{}` is not a rate: `{}`; write an integer, `per`, and second, minute, hour "
+                    "or a time such as 10s, {}",
                     value.key(), printable(*text), value.for_example()));
   }
   KindProfile alone;
@@ -187,12 +187,11 @@ constexpr std::array of_kinds{
     KindKey{
         "faults.KIND", "targets", R"("leader,clients")",
         [](const ConfigValue& value, KindProfile& profile) { read_targets(value, profile.aim); },
-        "nodes, clients, all, roles and names, with commas", "as in `[faults]`",
+        "nodes, clients, all, roles and names, comma-separated", "as in `[faults]`",
         "what the faults hit"},
     KindKey{"faults.KIND", "files", R"("*.wal")",
             [](const ConfigValue& value, KindProfile& profile) { read_files(value, profile.aim); },
-            "a pattern, as for a shell", "as in `[faults]`",
-            "faults of disks only hit these files"},
+            "a glob pattern", "as in `[faults]`", "disk faults hit only these files"},
     KindKey{"faults.KIND", "when", R"("locked")",
             [](const ConfigValue& value, KindProfile& profile) { read_probe(value, profile.aim); },
             "the name of a probe", "as in `[faults]`", "each fault begins just after this probe"},
@@ -200,7 +199,7 @@ constexpr std::array of_kinds{
             [](const ConfigValue& value, KindProfile& profile) {
               if (const std::string* const text = plain_text(value)) profile.form = *text;
             },
-            "a part of a line of the kind", "all", "only faults with this text in their line"},
+            "a substring of a fault line", "all", "only faults with this text in their line"},
     KindKey{"faults.KIND", "lasts", R"("2s..8s")", read_lasts, "TIME or TIME..TIME",
             "10ms to 10s, mostly short", "how long each fault lasts"},
 };

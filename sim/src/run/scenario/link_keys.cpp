@@ -164,8 +164,8 @@ bool read_pair_entry(const TomlValue& entry, LinkOptions& link, LinkEnds& ends, 
 // Checks the hosts of a link; returns an empty string if they are valid.
 std::string complaint_about_ends(const TomlValue& entry, const LinkEnds& ends) {
   constexpr std::string_view fix =
-      "write `between = [\"n1\", \"n2\"]` for both ways, or `from = \"n1\"` and `to = \"n2\"` for "
-      "one";
+      "write `between = [\"n1\", \"n2\"]` for both directions, or `from = \"n1\"` and `to = "
+      "\"n2\"` for one";
   const bool between = entry.find("between") != nullptr;
   const bool from = entry.find("from") != nullptr;
   const bool to = entry.find("to") != nullptr;
@@ -241,7 +241,7 @@ void read_links(const TomlValue& list, Scenario& scenario, Reading& reading) {
     if (entry.is_section()) {
       read_pair_of(entry, base, scenario, reading);
     } else {
-      reading.problems.report(entry.at, fmt::format("`links` must hold sections, not {}; {}",
+      reading.problems.report(entry.at, fmt::format("`links` must contain sections, not {}; {}",
                                                     with_article(entry.type), fix));
     }
   }

@@ -27,7 +27,7 @@ std::string complaint_about(const fs::path& path) {
     case fs::file_type::regular:
       return {};
     case fs::file_type::not_found:
-      return "there is no such file; use the path of a scenario, or the name of a built-in one";
+      return "no such file; use the path of a scenario, or the name of a built-in one";
     case fs::file_type::directory:
       return "it is a directory; use the path of a file";
     case fs::file_type::none:

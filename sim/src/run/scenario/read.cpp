@@ -74,27 +74,28 @@ constexpr std::array of_top{
            "one line", "", "printed by `scenario list`"},
     // Already read by `choose_world`.
     TopKey{"", "world", R"("piccolo")", [](const ConfigValue&, Scenario&) {}, "a name",
-           "that of `--world`, or the first", "world to simulate"},
+           "`--world`, or the first world", "world to simulate"},
     TopKey{"", "hosts", "5",
            [](const ConfigValue& value, Scenario& scenario) {
              value.integer(scenario.hosts, 1, numbered_hosts_max);
            },
-           "1 to 64", "", "faults and links are written for so many hosts, n1 to nN, of any world"},
+           "1 to 64", "",
+           "faults and links are written for this many hosts, n1 to nN, of any world"},
     TopKey{"", "duration", R"("30s")", read_time<&Scenario::duration>, "a time up to 24h",
            "random, up to the world's",
            "virtual time during which faults occur, followed by a recovery phase"},
     TopKey{"", "recovery_timeout", R"("2m")", read_time<&Scenario::recovery_timeout>,
            "a time up to 24h", "the world's; 60s for `piccolo-run`",
-           "virtual time that the programs have to recover"},
+           "virtual time allowed for recovery"},
     TopKey{"", "stop_timeout", R"("30s")", read_time<&Scenario::stop_timeout>, "a time up to 24h",
            "the world's; 10s for existing programs",
-           "virtual time that the programs have to stop at the end of a run"},
+           "virtual time allowed for shutdown at the end of a run"},
     TopKey{"", "file_system", R"("posix")",
            [](const ConfigValue& value, Scenario& scenario) {
              const auto choice = one_of(value, file_system_names);
              if (choice) scenario.file_system = static_cast<FileSystem>(*choice);
            },
-           "ext4-xfs or posix", "ext4-xfs for existing programs, else posix",
+           "ext4-xfs or posix", "ext4-xfs for existing programs, otherwise posix",
            "the states that a power loss can leave"},
     TopKey{"", "heal", R"("all")", read_heal, "random, all or subset", "random",
            "hosts that recover after the faults: all, a subset, or random (each seed chooses)"},
@@ -139,7 +140,7 @@ constexpr Key<FaultTarget> broken_key{
     },
     "a list of hosts and how: without power, cut off, paused, unheard or deaf",
     "",
-    "with `heal = \"core\"`: the hosts that do not recover, instead of random ones"};
+    "with `heal = \"subset\"`: the hosts that do not recover, instead of random ones"};
 
 std::span<const TopKey> top_keys() { return of_top; }
 

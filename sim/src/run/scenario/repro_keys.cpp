@@ -14,12 +14,12 @@ void read_seed(const ConfigValue& value, std::uint64_t& seed) {
   if (value.value().type == TomlValue::Type::integer) {
     return value.integer(seed, 0, INT64_MAX);
   }
-  const std::string* const text = value.string("a whole number");
+  const std::string* const text = value.string("an integer");
   if (text == nullptr) return;
   const char* const end = text->data() + text->size();
   const auto [stop, error] = std::from_chars(text->data(), end, seed);
   if (error == std::errc() && stop == end) return;
-  value.report(fmt::format("`{}` is not a seed: `{}`; write a whole number from 0 to {}, {}",
+  value.report(fmt::format("`{}` is not a seed: `{}`; write an integer from 0 to {}, {}",
                            value.key(), printable(*text), UINT64_MAX, value.for_example()));
 }
 
@@ -45,7 +45,7 @@ using ReproKey = Key<Repro>;
 constexpr std::array of_repro{
     ReproKey{"repro", "seed", "7",
              [](const ConfigValue& value, Repro& repro) { read_seed(value, repro.seed); },
-             "a whole number, in quotes above 9223372036854775807", "",
+             "an integer, in quotes above 9223372036854775807", "",
              "seed for everything that the file does not fix"},
     ReproKey{"repro", "invariant", R"("linearizable")",
              [](const ConfigValue& value, Repro& repro) { read_invariant(value, repro.invariant); },
@@ -54,10 +54,10 @@ constexpr std::array of_repro{
              [](const ConfigValue& value, Repro& repro) {
                if (const std::string* const text = plain_text(value)) repro.cause = *text;
              },
-             "one line", "", "for the crash of an executable: program, signal and place"},
+             "one line", "", "for the crash of an executable: program, signal and location"},
     ReproKey{"repro", "digests", R"({ server = "xxh3:0123456789abcdef" })", read_digests,
              "a section of paths and digests", "",
-             "the files of the programs when the file was written"},
+             "digests of the programs when the file was written"},
     ReproKey{"repro", "expect", R"("holds")",
              [](const ConfigValue& value, Repro& repro) {
                if (const auto choice = one_of(value, expectation_names))

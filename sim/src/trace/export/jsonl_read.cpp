@@ -41,7 +41,7 @@ class Fields {
   std::uint64_t number(const char* name, std::uint64_t most = UINT64_MAX) const {
     const Json& field = at(name);
     if (!field.is_number_unsigned() || field.get<std::uint64_t>() > most) {
-      throw FormatError(fmt::format("`{}` is not a whole number from 0 to {}", name, most));
+      throw FormatError(fmt::format("`{}` is not an integer from 0 to {}", name, most));
     }
     return field.get<std::uint64_t>();
   }
@@ -203,7 +203,7 @@ class Reader {
     if (json.is_number_unsigned() && json.get<std::uint64_t>() < recording.hosts.size()) {
       return json.get<HostId>();
     }
-    throw FormatError("there is no such host");
+    throw FormatError("no such host");
   }
 
   static LogLevel level_in(const Fields& fields, const char* name) {

@@ -61,9 +61,9 @@ class Diagram {
       sink(fmt::format("  participant h{} as {}\n", host, escaped(recording_.hosts[host].name)));
     }
     if (participants_.empty()) return;
-    if (earlier_ > 0) sink(note({}, fmt::format("{} earlier arrows are left out", earlier_)));
+    if (earlier_ > 0) sink(note({}, fmt::format("{} earlier arrows omitted", earlier_)));
     for (const Item& item : items_) sink(item.arrow ? arrow(item) : note(item.hosts, timed(item)));
-    if (later_ > 0) sink(note({}, fmt::format("{} later arrows are left out", later_)));
+    if (later_ > 0) sink(note({}, fmt::format("{} later arrows omitted", later_)));
     if (to_the_violation_) tell_violation(sink);
   }
 

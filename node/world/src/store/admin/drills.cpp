@@ -98,7 +98,7 @@ Task<void> StoreInspection::silence_member() {
   co_await pause(link_timeout + leader_timeout);
   const std::string info = co_await console_.info(leader());
   require(!info_of_member(info, store_.machines.address(silent)).contains(",state=connected,"),
-          "the leader takes a silent member for connected");
+          "the leader reports a silent member as connected");
   co_await expect_service(leader());
   require(store_.replicas.latest_term() == term, "a silent follower causes an election");
   co_await pause(2 * leader_timeout);
@@ -219,7 +219,7 @@ Task<void> StoreInspection::fill_disk() {
             "a full disk fails commands, other than writes that no majority can store");
   }
   require(full != leader() || outcome.failed > 0,
-          "the leader accepts writes without end, although its disk is full");
+          "the leader keeps accepting writes, although its disk is full");
   co_await expect_info(full, "disk", "full");
   co_await console_.back_up(leader());  // it fails, or it is complete
   co_await pause(end - env_.clock.now() + std::chrono::seconds(1));

@@ -99,7 +99,7 @@ Task<std::string> check_snapshot_data(store::ServerFiles* files, std::uint64_t d
   if (is_restored && lowest_fencing_number(keyspace) < revision_before + changes_max)
     co_return name + " would repeat fencing numbers of the old store";
   if ((is_restored ? digest_before : keyspace.digest()) == data) co_return std::string();
-  co_return name + " has other data than the members had after that entry";
+  co_return name + " differs from the data that the members had after that entry";
 }
 
 }  // namespace piccolo::sim

@@ -13,7 +13,7 @@ namespace piccolo::sim {
 bool MemberChecks::check_log(const Step& step) {
   if (step.is<raft::Found>() != nullptr && step.actions.appended > 0) {
     if (!require(ledger_.commit_index() == 0 && last_->at.index == 0, "members",
-                 "founds a second cluster"))
+                 "creates a second cluster"))
       return false;
     if (!ledger_.lost.empty()) ledger_.begin_again();
   }
@@ -26,7 +26,7 @@ bool MemberChecks::check_log(const Step& step) {
   if (is_leader()) ledger_.terms[raft_->term()].last = last_;
   if (const auto* const durable = step.is<raft::Durable>()) {
     require(ledger_.in_log_of(*last_, durable->last.index).at == durable->last, "promises",
-            "takes entry {} of term {} for durable, which is not in its log", durable->last.index,
+            "treats entry {} of term {} as durable, but it is not in its log", durable->last.index,
             durable->last.term);
   }
   return require(raft_->log().last() == last_->at, "replication",
@@ -105,7 +105,7 @@ void MemberChecks::check_commit() {
   const LoggedEntry& entry = ledger_.in_log_of(*last_, index);
   if (!was_leader() || !has_same_term()) {
     require(ledger_.is_committed(entry), "commits",
-            "takes entry {} of term {} for committed, which no leader has committed", index,
+            "treats entry {} of term {} as committed, but no leader has committed it", index,
             entry.at.term);
     return;
   }
