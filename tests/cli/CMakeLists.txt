@@ -11,6 +11,12 @@ endforeach()
 set_tests_properties(cli_errors PROPERTIES COST 150)  # starts hundreds of processes
 set_tests_properties(cli_fault_kinds PROPERTIES LABELS "cli;slow")  # runs 1,000 seeds
 
+if(TARGET piccolo-run)
+  add_test(NAME "docs:the command reference is current"
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_page.py $<TARGET_FILE:piccolo>)
+  set_tests_properties("docs:the command reference is current" PROPERTIES LABELS cli TIMEOUT ${default_timeout})
+endif()
+
 piccolo_test(cli_tests
   SOURCES memory_limit_test.cpp merge_test.cpp report_test.cpp seed_flags_test.cpp shell_word_test.cpp
     ${PROJECT_SOURCE_DIR}/cli/src/settings/memory_limit.cpp
