@@ -61,7 +61,7 @@ endif()
 include(cmake/components.cmake)
 include(lint/piccolo_lint.cmake)
 
-foreach(name IN ITEMS core config net_real net_sim sim posix node)
+foreach(name IN ITEMS core config os net_real net_sim sim posix node)
   piccolo_add_directory(${name} ${name})
 endforeach()
 piccolo_add_directory(node/raft raft)

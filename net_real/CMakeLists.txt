@@ -8,4 +8,6 @@ if(Boost_VERSION VERSION_GREATER_EQUAL 1.84)
 endif()
 
 piccolo_component(net_real DEPENDS piccolo::core PRIVATE_DEPENDS spdlog::spdlog Threads::Threads BUILD_DEPENDS piccolo_asio)
+# os::FileDescriptor is only a header. Linking piccolo::os would make real programs depend on libdw.
+target_include_directories(piccolo_net_real PRIVATE ${PROJECT_SOURCE_DIR}/os/include)
 piccolo_in_pieces(piccolo_net_real)

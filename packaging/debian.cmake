@@ -22,7 +22,6 @@ set(CPACK_DEBIAN_PACKAGE_VERSION ${PROJECT_VERSION}+${system})
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME piccolo)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PROGRAMS_PACKAGE_RECOMMENDS binutils)  # addr2line names the functions in the stack of a crashed world
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SUGGESTS gdb)  # for the command `debug`
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_CONTROL_EXTRA
   ${CMAKE_CURRENT_LIST_DIR}/postinst ${CMAKE_CURRENT_LIST_DIR}/prerm ${CMAKE_CURRENT_LIST_DIR}/postrm)
@@ -36,10 +35,10 @@ a replicated key-value store with its systemd unit.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpiccolo-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # The static libraries need the shared ones that the programs were linked with. piccolo_lint needs Python.
-set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libfmt-dev liblua5.1-0-dev libspdlog-dev libssl-dev libtomlplusplus-dev
-  python3)
+set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libdw-dev libfmt-dev liblua5.1-0-dev libspdlog-dev libssl-dev
+  libtomlplusplus-dev python3)
 if(TARGET piccolo_posix)
-  list(APPEND depends libdw-dev libzydis-dev)
+  list(APPEND depends libzydis-dev)
 endif()
 list(JOIN depends ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "cmake, g++")

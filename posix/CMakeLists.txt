@@ -11,7 +11,7 @@ configure_file(cmake/call_names.cpp.in call_names.cpp @ONLY)
 piccolo_component(posix
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/call_names.cpp
   DEPENDS piccolo::net_sim
-  PRIVATE_DEPENDS piccolo_libdw Zydis::Zydis)
+  PRIVATE_DEPENDS piccolo::os piccolo_libdw Zydis::Zydis)
 piccolo_in_pieces(piccolo_posix)
 # A translation unit for each directory.
 get_target_property(sources piccolo_posix SOURCES)

@@ -21,7 +21,7 @@ add_custom_command(OUTPUT ${gdb_script}
 piccolo_component(sim
   SOURCES ${built_in} ${report_pages} ${gdb_script}
   DEPENDS piccolo::config piccolo::net_sim
-  PRIVATE_DEPENDS Threads::Threads
+  PRIVATE_DEPENDS piccolo::os Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 # A piece for each folder, whose sources include much the same headers.

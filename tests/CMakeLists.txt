@@ -4,8 +4,8 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 list(APPEND CMAKE_MODULE_PATH ${Catch2_DIR})
 include(Catch)
 
-# Tests may use the internal headers of sim.
-include_directories(${PROJECT_SOURCE_DIR}/sim/src)
+# Tests may use the internal headers of sim and os.
+include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/os/include)
 
 # The main function of all test programs.
 add_library(piccolo_test_main OBJECT main.cpp)

@@ -12,9 +12,9 @@ namespace piccolo::real {
 namespace {
 
 // A socket that is connected or connecting.
-Result<FileDescriptor> begin_connect(const Endpoint& remote) {
+Result<os::FileDescriptor> begin_connect(const Endpoint& remote) {
   const int family = remote.address.is_v4() ? AF_INET : AF_INET6;
-  FileDescriptor socket(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  os::FileDescriptor socket(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket.valid()) return errno_failure();
   const SocketAddress address(remote);
   // After EINTR, too, the kernel continues to connect.

@@ -26,18 +26,18 @@ constexpr std::size_t thread_count = 4;
 // Makes the directory's own name durable. It is needed at each start: whoever created the directory
 // may not have done it.
 void sync_name(const std::string& path, int folder) {
-  const FileDescriptor parent(::openat(folder, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const os::FileDescriptor parent(::openat(folder, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   const int synced = parent.valid() ? ::fsync(parent.get()) : ::syncfs(folder);
   // The parent of a mount point can be on a read-only file system, which has nothing to sync.
   if (synced == 0 || errno == EINVAL || errno == EROFS) return;
   refuse(path, system_error(errno), "cannot sync its parent directory");
 }
 
-FileDescriptor open_folder(const std::string& path) {
+os::FileDescriptor open_folder(const std::string& path) {
   if (::mkdir(path.c_str(), 0777) != 0 && errno != EEXIST && errno != EROFS) {
     refuse(path, system_error(errno), "cannot create it");
   }
-  FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  os::FileDescriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!folder.valid()) refuse(path, system_error(errno), "cannot open it");
   if (::faccessat(folder.get(), ".", W_OK | X_OK, AT_EACCESS) != 0)
     refuse(path, system_error(errno), "cannot write to it");

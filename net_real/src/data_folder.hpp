@@ -7,7 +7,7 @@
 #include <boost/asio/thread_pool.hpp>
 #include <string>
 
-#include "file_descriptor.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::real {
 
@@ -32,7 +32,7 @@ class DataFolder {
   void stop() noexcept;
 
  private:
-  FileDescriptor folder_;
+  os::FileDescriptor folder_;
   boost::asio::thread_pool threads_;
   Strand changes_;
 };

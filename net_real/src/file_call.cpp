@@ -112,7 +112,7 @@ void FileCall::perform() {
 }
 
 int FileCall::open_file() noexcept {
-  opened = FileDescriptor(uninterrupted(
+  opened = os::FileDescriptor(uninterrupted(
       [&] { return ::openat(folder_, path_.c_str(), flags_of(mode_) | always, permissions); }));
   if (!opened.valid()) return -1;
   struct stat status{};
@@ -128,7 +128,8 @@ void FileCall::remove() noexcept {
 }
 
 void FileCall::list() {
-  FileDescriptor descriptor(::openat(folder_, path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  os::FileDescriptor descriptor(
+      ::openat(folder_, path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!descriptor.valid()) return check(-1);
   const std::unique_ptr<DIR, CloseFolder> folder(::fdopendir(descriptor.get()));
   if (folder == nullptr) return check(-1);
@@ -152,7 +153,8 @@ void FileCall::list() {
 }
 
 void FileCall::sync_folder() noexcept {
-  const FileDescriptor folder(::openat(folder_, path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const os::FileDescriptor folder(
+      ::openat(folder_, path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   check(folder.valid() ? uninterrupted([&] { return ::fsync(folder.get()); }) : -1);
 }
 

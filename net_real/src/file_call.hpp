@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "file_descriptor.hpp"
 #include "piccolo/core/storage.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::real {
 
@@ -23,7 +23,7 @@ class FileCall {
   // Afterwards: an error, or what the request asked for.
   std::error_code error;
   std::uint64_t number = 0;
-  FileDescriptor opened;
+  os::FileDescriptor opened;
   std::vector<FolderEntry> entries;
   // Of `read`: `number` bytes.
   const std::byte* bytes() const noexcept { return bytes_.get(); }

@@ -16,11 +16,11 @@ void PortTable::remove(int fd) noexcept {
   std::erase_if(ports_, [fd](const Port& port) { return port.fd == fd; });
 }
 
-Result<FileDescriptor> PortTable::duplicate(const Endpoint& local) const {
+Result<os::FileDescriptor> PortTable::duplicate(const Endpoint& local) const {
   const std::lock_guard lock(mutex_);
   for (const Port& port : ports_) {
     if (port.local != local.canonical()) continue;
-    FileDescriptor copy(::fcntl(port.fd, F_DUPFD_CLOEXEC, 0));
+    os::FileDescriptor copy(::fcntl(port.fd, F_DUPFD_CLOEXEC, 0));
     if (!copy.valid()) return errno_failure();
     return copy;
   }

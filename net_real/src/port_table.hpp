@@ -5,8 +5,8 @@
 #include <mutex>
 #include <vector>
 
-#include "file_descriptor.hpp"
 #include "piccolo/core/endpoint.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::real {
 
@@ -16,7 +16,7 @@ class PortTable {
   // Call it before you close the descriptor, because its number may be reused afterwards.
   void remove(int fd) noexcept;
   // Fails with `address_not_available` if this world does not listen there.
-  Result<FileDescriptor> duplicate(const Endpoint& local) const;
+  Result<os::FileDescriptor> duplicate(const Endpoint& local) const;
 
  private:
   struct Port {

@@ -17,9 +17,9 @@ bool set_option(int fd, int level, int name, int value) noexcept {
 
 // Does not set SO_REUSEADDR, which would let any number of UDP sockets share a port. It is not
 // needed, because a closed UDP socket leaves nothing behind that uses the port.
-Result<FileDescriptor> open_bound(const Endpoint& local, const DatagramOptions& options) {
+Result<os::FileDescriptor> open_bound(const Endpoint& local, const DatagramOptions& options) {
   const int family = local.address.is_v4() ? AF_INET : AF_INET6;
-  FileDescriptor socket(::socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  os::FileDescriptor socket(::socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket.valid()) return errno_failure();
   if (!set_option(socket.get(), SOL_SOCKET, SO_REUSEPORT, options.share_port ? 1 : 0)) {
     return errno_failure();

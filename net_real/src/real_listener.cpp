@@ -11,9 +11,9 @@
 namespace piccolo::real {
 namespace {
 
-Result<FileDescriptor> open_listening(const Endpoint& local, const ListenOptions& options) {
+Result<os::FileDescriptor> open_listening(const Endpoint& local, const ListenOptions& options) {
   const int family = local.address.is_v4() ? AF_INET : AF_INET6;
-  FileDescriptor socket(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  os::FileDescriptor socket(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!socket.valid()) return errno_failure();
   // Without this option, a restart within a minute fails, because the program's old connections in
   // TIME_WAIT still use the port. The option does not let two listeners share a port.
@@ -76,7 +76,7 @@ Result<Listener> RealListener::share(boost::asio::io_context& io, PortTable& por
 }
 
 Result<Listener> RealListener::make(boost::asio::io_context& io, PortTable& ports,
-                                    FileDescriptor socket) {
+                                    os::FileDescriptor socket) {
   const auto local = local_endpoint_of(socket.get());
   if (!local) return failure(local.error());
   auto watched = watch(io, std::move(socket));
@@ -98,7 +98,7 @@ void RealListener::try_accept() {
   if (accepting() == nullptr) return;  // forgotten while waiting
   for (;;) {
     SocketAddress remote;
-    FileDescriptor socket(
+    os::FileDescriptor socket(
         ::accept4(fd(), remote.data(), remote.size(), SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (socket.valid()) return complete_accept(adopt(std::move(socket), remote.endpoint()));
     if (would_block(errno)) return wait(Event::read);
@@ -106,7 +106,7 @@ void RealListener::try_accept() {
   }
 }
 
-Result<Stream> RealListener::adopt(FileDescriptor socket, const Endpoint& remote) {
+Result<Stream> RealListener::adopt(os::FileDescriptor socket, const Endpoint& remote) {
   const auto local = local_endpoint_of(socket.get());
   if (!local) return failure(local.error());
   try {

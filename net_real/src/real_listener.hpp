@@ -24,12 +24,12 @@ class RealListener final : public ListenerBackend, public Waiter {
 
  private:
   static Result<Listener> make(boost::asio::io_context& io, PortTable& ports,
-                               FileDescriptor socket);
+                               os::FileDescriptor socket);
   RealListener(boost::asio::io_context& io, PortTable& ports, WatchedSocket socket,
                const Endpoint& local);
   void ready(Event event) override;
   void try_accept();
-  Result<Stream> adopt(FileDescriptor socket, const Endpoint& remote);
+  Result<Stream> adopt(os::FileDescriptor socket, const Endpoint& remote);
 
   boost::asio::io_context& io_;
   PortTable& ports_;

@@ -21,10 +21,10 @@ struct Work;
 
 // Shared by the program's handle and the threads that still work on the file.
 struct OpenFile {
-  explicit OpenFile(FileDescriptor descriptor);
+  explicit OpenFile(os::FileDescriptor descriptor);
   ~OpenFile();
 
-  FileDescriptor fd;
+  os::FileDescriptor fd;
   // The loop's thread only: a call of `fdatasync` is running, and these wait for the next one.
   bool syncing = false;
   std::vector<std::unique_ptr<Work>> next_syncs;
@@ -32,7 +32,7 @@ struct OpenFile {
 
 class RealFile final : public FileBackend {
  public:
-  RealFile(Storage& storage, DataFolder& in, FileDescriptor fd)
+  RealFile(Storage& storage, DataFolder& in, os::FileDescriptor fd)
       : FileBackend(storage), file(std::make_shared<OpenFile>(std::move(fd))), folder_(in) {}
 
   // Closing the last handle of a removed file frees its space, which takes time.
@@ -77,7 +77,7 @@ struct Work {
 template <class Executor>
 void launch(const Executor& executor, std::unique_ptr<Work> work);
 
-OpenFile::OpenFile(FileDescriptor descriptor) : fd(std::move(descriptor)) {}
+OpenFile::OpenFile(os::FileDescriptor descriptor) : fd(std::move(descriptor)) {}
 OpenFile::~OpenFile() = default;
 
 void Work::finish() noexcept {

@@ -6,7 +6,7 @@
 
 namespace piccolo::real {
 
-Result<WatchedSocket> watch(boost::asio::io_context& io, FileDescriptor socket) {
+Result<WatchedSocket> watch(boost::asio::io_context& io, os::FileDescriptor socket) {
   auto& reactor = boost::asio::use_service<boost::asio::detail::reactor>(io);
   reactor.init_task();
   WatchedSocket watched(reactor, std::move(socket));
@@ -20,7 +20,7 @@ void WatchedSocket::close() noexcept {
   // `closing` is false, so that the reactor unregisters the socket itself: closing the descriptor
   // does not, if another loop shares the socket.
   reactor_.deregister_descriptor(get(), state_, false);
-  static_cast<void>(FileDescriptor(std::move(socket_)));
+  static_cast<void>(os::FileDescriptor(std::move(socket_)));
   reactor_.cleanup_descriptor_data(state_);
 }
 

@@ -15,8 +15,8 @@
 #include <boost/asio/detail/reactor_op.hpp>
 
 #include "event.hpp"
-#include "file_descriptor.hpp"
 #include "piccolo/core/result.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::real {
 
@@ -37,19 +37,19 @@ class WatchedSocket {
   void close() noexcept;
 
  private:
-  friend Result<WatchedSocket> watch(boost::asio::io_context& io, FileDescriptor socket);
+  friend Result<WatchedSocket> watch(boost::asio::io_context& io, os::FileDescriptor socket);
   friend class Watch;
   using Reactor = boost::asio::detail::reactor;
 
-  WatchedSocket(Reactor& reactor, FileDescriptor socket) noexcept
+  WatchedSocket(Reactor& reactor, os::FileDescriptor socket) noexcept
       : reactor_(reactor), socket_(std::move(socket)) {}
 
   Reactor& reactor_;
-  FileDescriptor socket_;
+  os::FileDescriptor socket_;
   Reactor::per_descriptor_data state_ = nullptr;
 };
 
-Result<WatchedSocket> watch(boost::asio::io_context& io, FileDescriptor socket);
+Result<WatchedSocket> watch(boost::asio::io_context& io, os::FileDescriptor socket);
 
 // The socket of a waiter, with its operations in the reactor. Not movable, because the reactor
 // stores its address.

@@ -24,16 +24,17 @@ RULES = {
 _ROOMS = {
     "core": {"core"},
     "config": {"core", "config"},
-    "net_real": {"core", "net_real"},
+    "os": {"core", "os"},
+    "net_real": {"core", "os", "net_real"},
     "net_sim": {"core", "net_sim"},
-    "sim": {"core", "config", "net_sim", "sim"},
-    "posix": {"core", "net_sim", "posix"},
-    "posix/tool": {"core", "config", "net_sim", "sim", "posix"},
+    "sim": {"core", "config", "os", "net_sim", "sim"},
+    "posix": {"core", "os", "net_sim", "posix"},
+    "posix/tool": {"core", "config", "os", "net_sim", "sim", "posix"},
     "node": {"core", "config", "node"},
     "node/raft": {"node/raft"},
     "node/store": {"core", "config", "node", "node/raft", "node/store"},
     "node/world": {"core", "config", "net_sim", "sim", "node", "node/raft", "node/store", "node/world"},
-    "cli": {"core", "config", "net_real", "net_sim", "sim", "node", "node/raft", "node/store", "node/world", "cli"},
+    "cli": {"core", "config", "os", "net_real", "net_sim", "sim", "node", "node/raft", "node/store", "node/world", "cli"},
 }
 # The folders of sim/src: each may include itself and those before it.
 _SIM_FOLDERS = ("faults", "run", "check", "trace", "campaign", "command")

@@ -2,6 +2,6 @@
 # bench/fidelity.
 add_library(piccolo_netns STATIC
   firewall.cpp guarded.cpp namespace.cpp relay.cpp route.cpp wire.cpp wire_netns.cpp wire_sim.cpp)
-target_include_directories(piccolo_netns PUBLIC . ${PROJECT_SOURCE_DIR}/net_real/src PRIVATE ..)
+target_include_directories(piccolo_netns PUBLIC . PRIVATE ..)
 target_link_libraries(piccolo_netns
-  PUBLIC piccolo::core piccolo::net_sim PRIVATE piccolo::net_real piccolo_options)
+  PUBLIC piccolo::core piccolo::net_sim piccolo::os PRIVATE piccolo::net_real piccolo_options)

@@ -9,12 +9,12 @@
 #include <string>
 #include <string_view>
 
-#include "file_descriptor.hpp"
 #include "piccolo/core/endpoint.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::netns {
 
-using real::FileDescriptor;
+using os::FileDescriptor;
 
 // The reason why this machine does not permit namespaces with TUN devices. Empty if it does.
 const std::string& why_unavailable();

@@ -16,13 +16,13 @@
 #include <unordered_map>
 #include <vector>
 
-#include "file_descriptor.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/link_model.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::netns {
 
-using real::FileDescriptor;
+using os::FileDescriptor;
 
 // Any thread may call the members. The hosts are 0 and 1. A direction has the number of its sender.
 class Relay {

@@ -14,12 +14,12 @@
 #include <system_error>
 #include <vector>
 
-#include "file_descriptor.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::netns {
 namespace {
 
-using real::FileDescriptor;
+using os::FileDescriptor;
 
 [[noreturn]] void fail(int number, const char* what) {
   throw std::system_error(number, std::generic_category(), what);

@@ -4,15 +4,13 @@
 #include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
 #include <filesystem>
-#include <string_view>
 #include <system_error>
 #include <utility>
 
+#include "piccolo/os/file_replacement.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/small_file.hpp"
 
@@ -24,31 +22,15 @@ namespace {
                                     path, std::generic_category().message(code)));
 }
 
-// Returns 0 or an errno.
-int write_new_file(const std::string& path, std::string_view text, mode_t mode) {
-  static_cast<void>(::unlink(path.c_str()));  // left by a command that was interrupted
-  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (file < 0) return errno;
-  ssize_t written = 0;
-  while (!text.empty() && (written = ::write(file, text.data(), text.size())) > 0) {
-    text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  const int code = written < 0 || ::fsync(file) != 0 ? errno : 0;
-  ::close(file);
-  return code;
-}
-
 }  // namespace
 
 CertsDirectory::CertsDirectory(std::string path) : path_(std::move(path)) {
   if (::mkdir(path_.c_str(), S_IRWXU) != 0 && errno != EEXIST) refuse_output(path_, errno);
-  descriptor_ = ::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor_ < 0) refuse_output(path_, errno);
+  lock_ = os::FileDescriptor(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!lock_.valid()) refuse_output(path_, errno);
   // Waits for another `piccolo certs`. Some network file systems have no such locks.
-  static_cast<void>(::flock(descriptor_, LOCK_EX));
+  static_cast<void>(::flock(lock_.get(), LOCK_EX));
 }
-
-CertsDirectory::~CertsDirectory() { ::close(descriptor_); }
 
 std::string CertsDirectory::path_of(const std::string& name) const {
   return (std::filesystem::path(path_) / name).string();
@@ -78,13 +60,14 @@ store::PemFile CertsDirectory::put(const std::string& name, std::string certific
 
 void CertsDirectory::save() const {
   for (const auto& [file, is_key] : changes_) {
-    const std::string part = file.name + ".part";
-    int code = write_new_file(part, file.text, is_key ? 0600 : 0644);
-    if (code == 0 && std::rename(part.c_str(), file.name.c_str()) != 0) code = errno;
-    if (code == 0 && ::fsync(descriptor_) != 0) code = errno;
-    if (code == 0) continue;
-    static_cast<void>(::unlink(part.c_str()));
-    refuse_output(file.name, code);
+    try {
+      os::FileReplacement replacement(file.name,
+                                      {.mode = is_key ? 0600U : 0644U, .is_exclusive = true});
+      replacement.write(file.text);
+      replacement.commit();
+    } catch (const std::system_error& error) {
+      refuse_output(file.name, error.code().value());
+    }
   }
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "piccolo/node/store/certificates.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::cli {
 
@@ -15,9 +16,6 @@ namespace piccolo::cli {
 class CertsDirectory {
  public:
   explicit CertsDirectory(std::string path);
-  ~CertsDirectory();
-  CertsDirectory(const CertsDirectory&) = delete;
-  CertsDirectory& operator=(const CertsDirectory&) = delete;
 
   std::string path_of(const std::string& name) const;
   std::optional<store::PemFile> find(const std::string& name) const;
@@ -35,7 +33,7 @@ class CertsDirectory {
   };
 
   std::string path_;
-  int descriptor_ = -1;
+  os::FileDescriptor lock_;
   std::vector<Change> changes_;
 };
 

@@ -1,14 +1,9 @@
 #include "cluster/backup_command.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
@@ -27,6 +22,7 @@
 #include "cluster/survivor.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
+#include "piccolo/os/file_replacement.hpp"
 #include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -45,76 +41,45 @@ struct BackupOptions {
   std::optional<std::string> directory;
 };
 
-std::string last_error() {
-  return std::string(error_name(std::error_code(errno, std::generic_category())));
+[[noreturn]] void refuse_special_file(const std::string& path) {
+  throw sim::UsageError(fmt::format("--output: {} is not a regular file; use another name", path));
 }
 
-// Opens the file and locks it, until it is closed. Its name is still free if another process has
-// completed it meanwhile. Null and `errno` after a failure; EWOULDBLOCK: another process writes it.
-std::FILE* open_locked(const std::string& path) {
-  const mode_t mask = ::umask(S_IRWXG | S_IRWXO);  // it has all data: only for its owner
-  std::FILE* const file = std::fopen(path.c_str(), "ab");
-  ::umask(mask);
-  if (file == nullptr) return nullptr;
-  struct stat open{};
-  struct stat named{};
-  if (::flock(::fileno(file), LOCK_EX | LOCK_NB) == 0 && ::fstat(::fileno(file), &open) == 0 &&
-      ::stat(path.c_str(), &named) == 0 && open.st_ino == named.st_ino &&
-      ::ftruncate(::fileno(file), 0) == 0) {
-    return file;
+// It has all data, so only its owner may read it.
+os::FileReplacement create_backup(const std::string& path) {
+  if (fs::exists(path) && !fs::is_regular_file(path)) refuse_special_file(path);
+  try {
+    return os::FileReplacement(path, {.mode = 0600U, .is_exclusive = true});
+  } catch (const std::system_error& error) {
+    if (error.code() == std::errc::operation_would_block) {
+      throw sim::UsageError(
+          fmt::format("{}.part: another backup is writing it; wait for it to finish", path));
+    }
+    throw sim::UsageError(fmt::format("{}.part: {}; name a writable file with --output", path,
+                                      error_name(error.code())));
   }
-  static_cast<void>(std::fclose(file));
-  errno = EWOULDBLOCK;
-  return nullptr;
 }
 
-// Makes the name of the file durable.
-bool sync_folder_of(const std::string& path) {
-  const int folder = ::open(fs::absolute(path).parent_path().c_str(), O_RDONLY | O_CLOEXEC);
-  if (folder < 0) return false;
-  const bool is_synced = ::fsync(folder) == 0;
-  ::close(folder);
-  return is_synced;
-}
-
-// A file that gets its name only when it is complete and on the disk. What an interrupted backup
-// has left is overwritten.
 class NewFile {
  public:
-  explicit NewFile(std::string path)
-      : path_(std::move(path)), part_(path_ + ".part"), file_(open_locked(part_)) {
-    if (file_ != nullptr) return;
-    if (errno == EWOULDBLOCK) {
-      throw sim::UsageError(
-          fmt::format("{}: another backup is writing it; wait for it to finish", part_));
-    }
-    throw sim::UsageError(
-        fmt::format("{}: {}; name a writable file with --output", part_, last_error()));
+  explicit NewFile(const std::string& path) : file_(create_backup(path)) {
+    if (file_.is_direct()) refuse_special_file(path);
   }
-  ~NewFile() {
-    if (file_ == nullptr) return;
-    static_cast<void>(std::fclose(file_));
-    static_cast<void>(std::remove(part_.c_str()));
-  }
-  NewFile(const NewFile&) = delete;
-  NewFile& operator=(const NewFile&) = delete;
 
-  bool write(const std::string& bytes) {
-    size_ += bytes.size();
-    return std::fwrite(bytes.data(), 1, bytes.size(), file_) == bytes.size();
-  }
-  bool finish() {
-    if (std::fflush(file_) != 0 || ::fsync(::fileno(file_)) != 0) return false;
-    if (std::rename(part_.c_str(), path_.c_str()) != 0) return false;
-    static_cast<void>(std::fclose(std::exchange(file_, nullptr)));
-    return sync_folder_of(path_);
+  // An empty part completes the file. Returns the problem, or an empty text.
+  std::string add(const std::string& part) {
+    size_ += part.size();
+    try {
+      part.empty() ? file_.commit() : file_.write(part);
+      return {};
+    } catch (const std::system_error& error) {
+      return fmt::format("cannot write the file: {}", error_name(error.code()));
+    }
   }
   std::uint64_t size() const noexcept { return size_; }
 
  private:
-  std::string path_;
-  std::string part_;
-  std::FILE* file_;
+  os::FileReplacement file_;
   std::uint64_t size_ = 0;
 };
 
@@ -136,11 +101,7 @@ Task<void> fetch(Env& env, const StoreAccess* access, NewFile* file, std::string
   }
   const HostPort at = *leader->clients;
   const std::function<bool(ReplyValue)> use = [file, problem](const ReplyValue& part) {
-    if (part.type != ReplyValue::Type::bulk) {
-      *problem = printable(part.text);
-    } else if (part.text.empty() ? !file->finish() : !file->write(part.text)) {
-      *problem = fmt::format("cannot write the file: {}", last_error());
-    }
+    *problem = part.type == ReplyValue::Type::bulk ? file->add(part.text) : printable(part.text);
     return problem->empty() && !part.text.empty();
   };
   std::string request;
@@ -154,24 +115,18 @@ Task<void> fetch(Env& env, const StoreAccess* access, NewFile* file, std::string
 std::string save_survivor(const std::string& directory, const std::string& path, NewFile& file) {
   const SurvivorBackup survivor(directory, path + ".copy-");
   std::ifstream from(survivor.file(), std::ios::binary);
-  for (std::string part(std::size_t{1} << 20U, ' '); from;) {
+  for (std::string part(std::size_t{1} << 20U, ' '); !part.empty();) {
     from.read(part.data(), std::ssize(part));
+    if (!from && !from.eof()) return fmt::format("cannot read {}", survivor.file().string());
     part.resize(static_cast<std::size_t>(from.gcount()));
-    if (!file.write(part)) return fmt::format("cannot write the file: {}", last_error());
+    if (std::string problem = file.add(part); !problem.empty()) return problem;
   }
-  if (!from.eof()) return fmt::format("cannot read {}", survivor.file().string());
-  if (!file.finish()) return fmt::format("cannot write the file: {}", last_error());
   fmt::print("{}", survivor.report());
   return {};
 }
 
 int run_backup_command(const BackupOptions& options) {
   if (options.file == "-") throw sim::UsageError("--output: `-` is not supported; use a file");
-  // A device would be replaced as well.
-  if (fs::exists(options.file) && !fs::is_regular_file(options.file)) {
-    throw sim::UsageError(
-        fmt::format("--output: {} is not a regular file; use another name", options.file));
-  }
   if (options.directory) require_outside(options.file, *options.directory, "--output");
   NewFile file(options.file);
   std::string problem;

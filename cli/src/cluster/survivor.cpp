@@ -17,6 +17,7 @@
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/salvage.hpp"
 #include "piccolo/node/store/server_files.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::cli {
@@ -28,9 +29,9 @@ std::error_code errno_code() { return {errno, std::generic_category()}; }
 
 // Holds the lock of a running node meanwhile.
 void copy_stopped_member(const fs::path& directory, const fs::path& to) {
-  const int lock = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const os::FileDescriptor lock(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   std::error_code error;
-  if (lock < 0 || ::flock(lock, LOCK_SH | LOCK_NB) != 0) error = errno_code();
+  if (!lock.valid() || ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0) error = errno_code();
   constexpr std::array<std::string_view, 3> names{"log", "snapshots",
                                                   store::ServerFiles::log_end_path};
   for (const std::string_view name : names) {
@@ -38,7 +39,6 @@ void copy_stopped_member(const fs::path& directory, const fs::path& to) {
     if (fs::is_directory(directory / name, error)) fs::create_directory(to / name, error);
     if (!error) fs::copy(directory / name, to / name, fs::copy_options::recursive, error);
   }
-  if (lock >= 0) ::close(lock);
   if (error == std::errc::operation_would_block) {
     throw sim::UsageError(
         fmt::format("`{}` is in use; stop its node first", one_line(directory.string())));

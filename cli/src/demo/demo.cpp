@@ -1,13 +1,20 @@
 #include "demo/demo.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/wait.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "cluster/cluster_status.hpp"
+#include "piccolo/os/descriptor_io.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::cli {
@@ -18,6 +25,7 @@ using std::chrono::seconds;
 
 constexpr Duration tick = milliseconds(200);
 constexpr Duration start_patience = seconds(30);
+constexpr milliseconds stop_timeout = seconds(5);
 constexpr Duration restart_delay = seconds(3);
 
 // Nobody may read it, and then the demo goes on.
@@ -26,22 +34,53 @@ void say(const std::string& text) {
   static_cast<void>(std::fflush(stdout));
 }
 
+// By its real path, so that tools such as ps show its name, unless the file has been replaced.
+std::string own_program() {
+  constexpr const char* link = "/proc/self/exe";
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::canonical(link, error);
+  return error ? link : path.string();
+}
+
+std::string ending_of(int status) {
+  if (!WIFSIGNALED(status)) return fmt::format("ended with exit code {}", WEXITSTATUS(status));
+  return fmt::format("was killed by SIG{}", ::sigabbrev_np(WTERMSIG(status)));
+}
+
 }  // namespace
 
 Demo::Demo(Env& env, const DemoFolder& folder, std::string program)
     : env_(env), folder_(folder), program_(std::move(program)), ports_(env, folder) {}
 
 Demo::~Demo() {
-  // All at once, then the destructors wait for one after the other.
+  // All at once. The destructors kill those that do not end in time.
+  for (const Node& node : nodes_) {
+    if (!node.process) continue;
+    node.process->signal(SIGTERM);
+    node.process->signal(SIGCONT);  // somebody may have paused it
+  }
   for (Node& node : nodes_) {
-    if (node.process) node.process->stop();
+    if (node.process) node.process->ends_within(stop_timeout);
   }
 }
 
 void Demo::start(std::size_t index) {
   const std::string name = demo_nodes[index];
-  nodes_[index].process.emplace(std::vector<std::string>{"node", "-c", name + ".toml"},
-                                folder_.path(), folder_.log(name));
+  const std::string log = folder_.log(name);
+  try {
+    const os::FileDescriptor output(
+        ::open(log.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666));
+    if (!output.valid()) os::throw_errno(log);
+    nodes_[index].process.emplace(
+        os::Command{.arguments = {"piccolo", "node", "-c", name + ".toml"},
+                    .program = own_program(),
+                    .directory = folder_.path(),
+                    .output = output.get(),
+                    .errors = output.get(),
+                    .has_own_group = true});
+  } catch (const std::system_error& error) {
+    throw sim::UsageError(fmt::format("{} cannot run: {}", name, error.what()));
+  }
 }
 
 // Why the node ended by itself: the error that it printed last.
@@ -112,9 +151,10 @@ void Demo::restart_if_ended(std::size_t index) {
     return;
   }
   if (!node.process->has_ended()) return;
-  std::string ending = fmt::format("{} (process {}) {}", demo_nodes[index], node.process->id(),
-                                   node.process->ending());
-  if (node.process->has_failed())
+  const int status = node.process->status();
+  std::string ending =
+      fmt::format("{} (process {}) {}", demo_nodes[index], node.process->id(), ending_of(status));
+  if (WIFEXITED(status) && WEXITSTATUS(status) != 0)
     ending = fmt::format("{} cannot run: {}", demo_nodes[index], reason(index));
   node.process.reset();
   node.start_at = env_.clock.now() + restart_delay;

@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "demo/child_process.hpp"
 #include "demo/demo_files.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::cli {
 
@@ -25,7 +25,7 @@ class Demo {
 
  private:
   struct Node {
-    std::optional<ChildProcess> process;
+    std::optional<os::ChildProcess> process;
     TimePoint start_at;  // if it has no process
     std::string ending;  // what was said about its end; empty while it works
     bool answers = false;

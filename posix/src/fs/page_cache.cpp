@@ -56,26 +56,24 @@ Duration time_between_comparisons(std::uint64_t pages) noexcept {
 
 PageCache::~PageCache() {
   if (node_.names > 0) collect_stores();
-  if (original_ >= 0) ::close(original_);
-  if (memfd_ >= 0) ::close(memfd_);
 }
 
 // ---- originals ----
 
 std::int64_t PageCache::open_original() {
-  if (!is_original() || original_ >= 0) return 0;
+  if (!is_original() || original_.valid()) return 0;
   // It was a regular file when it was looked up. The flags are for one that was replaced since.
-  original_ = open_beyond_soft_limit([&path = metadata_.origin.path] {
+  original_ = os::FileDescriptor(open_beyond_soft_limit([&path = metadata_.origin.path] {
     return ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
-  });
-  return original_ < 0 ? -errno : 0;
+  }));
+  return original_.valid() ? 0 : -errno;
 }
 
 std::int64_t PageCache::copy_original() {
   if (!is_original()) return 0;
   if (const std::int64_t opened = open_original(); opened < 0) return opened;
   std::vector<std::byte> content(metadata_.origin.size);
-  const std::int64_t got = read_real(original_, 0, content);
+  const std::int64_t got = read_real(original_.get(), 0, content);
   if (got < 0) return got;
   store_.disk.add_old_content(node_, std::span(content).first(static_cast<std::size_t>(got)));
   metadata_.origin.is_copied = true;
@@ -104,7 +102,7 @@ std::int64_t PageCache::read(Env* env, std::uint64_t offset, std::span<std::byte
   into = into.first(std::min<std::uint64_t>(into.size(), size() - offset));
   if (is_original()) {
     if (env != nullptr && store_.disk.fails_reads(*env)) return -EIO;
-    return read_real(original_, offset, into);
+    return read_real(original_.get(), offset, into);
   }
   collect_stores({offset, offset + into.size()});
   if (env == nullptr) return static_cast<std::int64_t>(HostDisk::peek(node_, offset, into));
@@ -130,8 +128,8 @@ std::int64_t PageCache::resize(Env& env, std::uint64_t new_size) {
 std::int64_t PageCache::punch_hole(Env& env, Extent extent) {
   collect_stores(extent);
   const std::int64_t punched = store_.disk.punch_hole(env, node_, extent);
-  if (punched == 0 && memfd_ >= 0) {
-    ::fallocate(memfd_, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+  if (punched == 0 && memfd_.valid()) {
+    ::fallocate(memfd_.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
                 static_cast<off_t>(extent.begin), static_cast<off_t>(extent.end - extent.begin));
   }
   return punched;
@@ -140,9 +138,9 @@ std::int64_t PageCache::punch_hole(Env& env, Extent extent) {
 // ---- mappings ----
 
 void PageCache::update_memfd(std::uint64_t size_before, Extent changed) {
-  if (memfd_ < 0) return;
+  if (!memfd_.valid()) return;
   const std::uint64_t end = size();
-  if (end != size_before && ::ftruncate(memfd_, static_cast<off_t>(end)) != 0) return;
+  if (end != size_before && ::ftruncate(memfd_.get(), static_cast<off_t>(end)) != 0) return;
   // A program may have stored something after the old end, which is no part of the file.
   if (end > size_before) update_memfd(end, {size_before, round_up_to_page(size_before)});
   changed.end = std::min(changed.end, end);
@@ -152,25 +150,26 @@ void PageCache::update_memfd(std::uint64_t size_before, Extent changed) {
     const auto part =
         std::span(chunk).first(std::min<std::uint64_t>(chunk.size(), changed.end - at));
     HostDisk::peek(node_, at, part);
-    if (::pwrite(memfd_, part.data(), part.size(), static_cast<off_t>(at)) < 0) return;
+    if (::pwrite(memfd_.get(), part.data(), part.size(), static_cast<off_t>(at)) < 0) return;
   }
 }
 
 std::int64_t PageCache::host_descriptor() {
   if (is_original()) {
     const std::int64_t opened = open_original();
-    return opened < 0 ? opened : original_;
+    return opened < 0 ? opened : original_.get();
   }
-  if (memfd_ >= 0) return memfd_;
-  memfd_ = open_beyond_soft_limit([] { return ::memfd_create("page cache", MFD_CLOEXEC); });
-  if (memfd_ < 0) return -ENOMEM;
+  if (memfd_.valid()) return memfd_.get();
+  memfd_ = os::FileDescriptor(
+      open_beyond_soft_limit([] { return ::memfd_create("page cache", MFD_CLOEXEC); }));
+  if (!memfd_.valid()) return -ENOMEM;
   update_memfd(0, {0, 0});
   for (std::uint64_t at = HostDisk::next_data(node_, 0); at < size();) {
     const std::uint64_t hole = HostDisk::next_hole(node_, at);
     update_memfd(size(), {at, hole});
     at = HostDisk::next_data(node_, hole);
   }
-  return memfd_;
+  return memfd_.get();
 }
 
 void PageCache::begin_stores() {
@@ -203,8 +202,8 @@ void PageCache::collect_stores(Extent extent) {
   if (extent.end <= extent.begin + chunk_bytes) return collect_all_of(extent);
   // The holes of the memfd were never touched.
   while (extent.begin < extent.end) {
-    const off_t data = ::lseek(memfd_, static_cast<off_t>(extent.begin), SEEK_DATA);
-    const off_t hole = data < 0 ? data : ::lseek(memfd_, data, SEEK_HOLE);
+    const off_t data = ::lseek(memfd_.get(), static_cast<off_t>(extent.begin), SEEK_DATA);
+    const off_t hole = data < 0 ? data : ::lseek(memfd_.get(), data, SEEK_HOLE);
     if (hole < 0) return;
     extent.begin = std::min(static_cast<std::uint64_t>(hole), extent.end);
     collect_all_of({static_cast<std::uint64_t>(data), extent.begin});
@@ -217,7 +216,7 @@ void PageCache::collect_all_of(Extent extent) {
   for (std::uint64_t at = extent.begin; at < extent.end; at += chunk.size()) {
     const auto part =
         std::span(chunk).first(std::min<std::uint64_t>(chunk.size(), extent.end - at));
-    if (read_real(memfd_, at, part) != static_cast<std::int64_t>(part.size())) return;
+    if (read_real(memfd_.get(), at, part) != static_cast<std::int64_t>(part.size())) return;
     const bool differs = store_.disk.write_changes(node_, at, part, since_.value_or(TimePoint()));
     if (differs && is_earlier(metadata_.modified, wall_since_))
       metadata_.modified = metadata_.changed = wall_since_;

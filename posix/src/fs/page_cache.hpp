@@ -19,6 +19,7 @@
 
 #include "fs/metadata.hpp"
 #include "fs/store.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::posix {
 
@@ -69,8 +70,8 @@ class PageCache {
   Store& store_;
   DiskNode& node_;
   Metadata& metadata_;
-  int original_ = -1;
-  int memfd_ = -1;
+  os::FileDescriptor original_;
+  os::FileDescriptor memfd_;
   int writable_mappings_ = 0;
   bool may_have_stores_ = false;
   // The stores that are not collected were made from `since_` on, and before `next_comparison_`.

@@ -17,7 +17,6 @@ MappedObject::MappedObject(Kind of_kind, Name with_name) noexcept
     : kind(of_kind), name(std::move(with_name)) {}
 
 MappedObject::~MappedObject() {
-  if (descriptor_ >= 0 && pages_ == nullptr) ::close(descriptor_);
   if (segment_address_ != 0) unmap_pages(segment_address_, segment_bytes_);
 }
 
@@ -36,7 +35,8 @@ std::shared_ptr<const MappedObject> MappedObject::private_file(Name name, int de
   auto object = std::make_shared<MappedObject>(Kind::file, std::move(name));
   struct stat status{};
   if (::fstat(descriptor, &status) == 0 && status.st_nlink == 0) {
-    object->descriptor_ = ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
+    object->own_descriptor_ = os::FileDescriptor(::fcntl(descriptor, F_DUPFD_CLOEXEC, 0));
+    object->descriptor_ = object->own_descriptor_.get();
   } else {
     object->host_path_ = std::move(host_path);
   }
@@ -75,11 +75,8 @@ std::int64_t MappedObject::map(std::uint64_t address, std::uint64_t size, int pr
     return shared < 0 ? shared : protect_pages(address, size, protection);
   }
   if (descriptor_ >= 0) return map_pages(address, size, protection, flags, descriptor_, offset);
-  const int file = open();
-  if (file < 0) return -errno;
-  const std::int64_t mapped = map_pages(address, size, protection, flags, file, offset);
-  ::close(file);
-  return mapped;
+  const os::FileDescriptor file(open());
+  return file.valid() ? map_pages(address, size, protection, flags, file.get(), offset) : -errno;
 }
 
 }  // namespace piccolo::posix

@@ -6,6 +6,8 @@
 #include <memory>
 #include <string>
 
+#include "piccolo/os/file_descriptor.hpp"
+
 namespace piccolo::posix {
 
 class MappedObject {
@@ -55,7 +57,8 @@ class MappedObject {
  private:
   std::shared_ptr<void> pages_;
   std::string host_path_;
-  int descriptor_ = -1;  // its own, unless `pages_` has it
+  os::FileDescriptor own_descriptor_;
+  int descriptor_ = -1;  // its own, or that of `pages_`
   std::uint64_t segment_address_ = 0;
   std::uint64_t segment_bytes_ = 0;
 };

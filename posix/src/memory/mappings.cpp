@@ -15,6 +15,7 @@
 #include "machine/guard.hpp"
 #include "memory/address_space.hpp"
 #include "memory/parking.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -82,24 +83,23 @@ std::int64_t AddressSpace::map_anonymous(Extent addresses, int protection) {
 
 std::int64_t AddressSpace::map_code(Entry& entry) {
   auto& [begin, area] = entry;
-  const int file = area.object->open();
-  if (file < 0) return -errno;
+  const os::FileDescriptor file(area.object->open());
+  if (!file.valid()) return -errno;
   const std::uint64_t size = area.end - begin;
   struct stat status{};
   const std::int64_t mapped =
-      ::fstat(file, &status) != 0
+      ::fstat(file.get(), &status) != 0
           ? -errno
-          : map_pages(begin, size, all_access, MAP_PRIVATE, file, area.offset);
+          : map_pages(begin, size, all_access, MAP_PRIVATE, file.get(), area.offset);
   if (mapped >= 0) {
     const auto file_end = static_cast<std::uint64_t>(status.st_size);
     const auto code = bytes_at(begin, std::min(size, file_end - std::min(file_end, area.offset)));
-    const PatchSites& sites = sites_of(file, status, area.offset, code);
+    const PatchSites& sites = sites_of(file.get(), status, area.offset, code);
     constexpr std::size_t many = 20;
     if (sites.calls.size() > many)
       copy_at_once(begin + sites.calls.front().at, begin + sites.calls.back().at);
     (begin < layout::low_end ? low_stubs_ : stubs_).patch(code, sites);
   }
-  ::close(file);
   return mapped < 0 ? mapped : protect_pages(begin, size, area.real_protection());
 }
 

@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "fs/resolve.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 #include "process/process.hpp"
 
 namespace piccolo::posix {
@@ -47,10 +48,9 @@ std::int64_t check_loadable(const Caller& caller, const ExecutableFile& file) {
 int executable_descriptor(const Process& process) {
   if (process.executable.content != nullptr) return process.executable.content->host_descriptor;
   const std::string& path = process.started_with.path;
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (file < 0) throw std::system_error(errno, std::generic_category(), path);
-  const auto interpreter = interpreter_of(file);
-  ::close(file);
+  const os::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (!file.valid()) throw std::system_error(errno, std::generic_category(), path);
+  const auto interpreter = interpreter_of(file.get());
   std::string why = "it is not executable";
   if (!interpreter) {
     why = interpreter.error();

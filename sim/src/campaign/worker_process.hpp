@@ -3,36 +3,16 @@
 // The parent's side of a forked worker process: a socket for messages, the worker's record, and its
 // standard error.
 
-#include <sys/types.h>
-#include <unistd.h>
-
 #include <csignal>
 #include <functional>
 #include <string>
-#include <utility>
+#include <string_view>
 
 #include "campaign/worker_record.hpp"
+#include "piccolo/os/child_process.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::sim {
-
-// Owns a file descriptor.
-class Descriptor {
- public:
-  Descriptor() = default;
-  explicit Descriptor(int number) noexcept : number_(number) {}
-  Descriptor(Descriptor&& other) noexcept : number_(std::exchange(other.number_, -1)) {}
-  Descriptor& operator=(Descriptor&& other) noexcept {
-    std::swap(number_, other.number_);
-    return *this;
-  }
-  ~Descriptor() {
-    if (number_ != -1) ::close(number_);
-  }
-  int get() const noexcept { return number_; }
-
- private:
-  int number_ = -1;
-};
 
 // Returns false if the other end is closed.
 bool send_all(int socket, std::string_view bytes) noexcept;
@@ -57,7 +37,7 @@ class WorkerProcess {
   using Work = std::function<void(int socket, WorkerRecord& record, RunWatch& watch)>;
   explicit WorkerProcess(const Work& work);
   // Kills the process if it still runs.
-  ~WorkerProcess();
+  ~WorkerProcess() = default;
   WorkerProcess(const WorkerProcess&) = delete;
   WorkerProcess& operator=(const WorkerProcess&) = delete;
 
@@ -78,20 +58,19 @@ class WorkerProcess {
   void trim_errors() const;
 
   // Whether it has ended. `status` is that of `waitpid`.
-  bool dead();
-  int status() const noexcept { return status_; }
-  void signal(int number) const noexcept;
+  bool dead() noexcept { return process_.has_ended(); }
+  int status() const noexcept { return process_.status(); }
+  void signal(int number) const noexcept { process_.signal(number); }
 
  private:
+  os::ChildProcess start(const Work& work);
   [[noreturn]] void be_the_worker(const Work& work, int socket);
-  void reap(int options) noexcept;
 
   SharedRecord record_;
-  Descriptor socket_;
-  Descriptor errors_;   // a file in memory
-  pid_t process_ = -1;  // -1 after it has ended
-  int status_ = 0;
+  os::FileDescriptor socket_;
+  os::FileDescriptor errors_;  // a file in memory
   bool hung_up_ = false;
+  os::ChildProcess process_;  // last, because the child uses the members above
 };
 
 // Called in a worker: returns its standard error and clears it.

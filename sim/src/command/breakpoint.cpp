@@ -1,15 +1,16 @@
 #include "command/breakpoint.hpp"
 
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
-#include <system_error>
+#include <cstring>
+#include <string>
 #include <utility>
 #include <vector>
+
+#include "piccolo/os/child_process.hpp"
+#include "piccolo/os/descriptor_io.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -50,24 +51,19 @@ class OperationFinder final : public RunObserver, private TraceSink {
 
 // In another process, so that the debugger sees only one run.
 std::uint64_t operation_of(std::uint64_t event, const Breakpoint::Run& run) {
-  std::array<int, 2> ends{};
-  const pid_t child = ::pipe(ends.data()) == 0 ? ::fork() : -1;
-  if (child < 0) throw std::system_error(errno, std::generic_category(), "--break");
-  if (child == 0) {
-    OperationFinder finder(event, ends[1]);
+  os::Pipe pipe = os::make_pipe();
+  const os::ChildProcess child([&] {
+    OperationFinder finder(event, pipe.writer.get());
     try {
       run(finder);
     } catch (...) {
       ::_exit(1);  // the parent meets the same exception, and reports it
     }
-    ::_exit(0);
-  }
-  ::close(ends[1]);
+  });
+  const std::string written = os::drain(std::move(pipe));
   std::uint64_t number = 0;
-  const bool is_found = ::read(ends[0], &number, sizeof number) > 0;
-  ::close(ends[0]);
-  ::waitpid(child, nullptr, 0);
-  return is_found ? number : 0;
+  if (written.size() == sizeof number) std::memcpy(&number, written.data(), sizeof number);
+  return number;
 }
 
 void stop_in_debugger() noexcept {

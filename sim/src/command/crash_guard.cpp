@@ -1,18 +1,15 @@
 #include "command/crash_guard.hpp"
 
-#include <sys/prctl.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <csignal>
-#include <cstdio>
 #include <cstdlib>
-#include <system_error>
+#include <optional>
 
 #include "campaign/worker_process.hpp"
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -40,25 +37,14 @@ void add_no_fork_flag(CLI::App& command, bool& no_fork) {
 CrashGuard::CrashGuard(bool fork) {
   if (!fork) return;
   const ChildSignal child_signal;
-  static_cast<void>(std::fflush(nullptr));
   record_->run = 0;
-  const pid_t parent = getpid();
-  const pid_t process = ::fork();
-  if (process == -1) throw std::system_error(errno, std::generic_category(), "fork");
-  if (process > 0) {
-    wait_for(process);
-    return;
-  }
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != parent) std::_Exit(0);
-}
-
-CrashGuard::~CrashGuard() { record_->run = WorkerRecord::none; }
-
-void CrashGuard::wait_for(int process) {
-  while (waitpid(process, &status_, 0) == -1 && errno == EINTR) continue;
+  std::optional<os::ChildProcess> child = os::ChildProcess::fork();
+  if (!child) return;
+  status_ = child->wait();
   crashed_ = WIFSIGNALED(status_) ? is_crash(WTERMSIG(status_)) : record_->run == 0;
   if (!crashed_) end_likewise(status_);
 }
+
+CrashGuard::~CrashGuard() { record_->run = WorkerRecord::none; }
 
 }  // namespace piccolo::sim

@@ -28,8 +28,6 @@ class CrashGuard {
   int status() const noexcept { return status_; }
 
  private:
-  void wait_for(int process);
-
   SharedRecord record_;  // its `run` is 0 while the new process executes the command
   int status_ = 0;
   bool crashed_ = false;

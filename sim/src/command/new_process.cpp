@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <system_error>
 
 #include "command/seed_flags.hpp"
+#include "piccolo/os/child_process.hpp"
 #include "piccolo/sim/detail/export.hpp"
 
 namespace piccolo::sim {
@@ -17,18 +17,15 @@ namespace {
 std::string replay_output(const CampaignHead& head, std::uint64_t seed, Duration patience,
                           std::string_view options) {
   const auto limit = std::chrono::ceil<std::chrono::milliseconds>(patience).count();
-  const std::string command =
-      fmt::format("timeout {}.{:03} {} --no-fork {} </dev/null 2>/dev/null", limit / 1000,
-                  limit % 1000, replay_command(head, seed), options);
-  std::string text;
-  FILE* const output = popen(command.c_str(), "r");
-  if (output == nullptr) return text;
-  std::array<char, std::size_t{64} * 1024> buffer{};
-  while (const std::size_t got = std::fread(buffer.data(), 1, buffer.size(), output))
-    text.append(buffer.data(), got);
+  const std::string command = fmt::format("timeout {}.{:03} {} --no-fork {}", limit / 1000,
+                                          limit % 1000, replay_command(head, seed), options);
   // The exit code only says whether the run passed.
-  pclose(output);
-  return text;
+  try {
+    return os::run({.arguments = {"/bin/sh", "-c", command}, .errors = os::Command::discard})
+        .output;
+  } catch (const std::system_error&) {
+    return {};
+  }
 }
 
 }  // namespace

@@ -1,39 +1,30 @@
 #pragma once
 
-// Replaces a file atomically: writes a temporary file in the same directory and renames it.
+// The output file of an option, which appears completely or not at all.
 
-#include <cstdio>
-#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "piccolo/os/file_replacement.hpp"
 
 namespace piccolo::sim {
 
 class WholeFile {
  public:
-  // `-` is standard output. Pipes and devices cannot be replaced and are written directly. All
-  // functions throw UsageError, which names the option and the file.
+  // `-` is standard output. All functions throw UsageError, which names the option and the file.
   WholeFile(std::string option, std::string path);
-  ~WholeFile();
-  WholeFile(const WholeFile&) = delete;
-  WholeFile& operator=(const WholeFile&) = delete;
 
   void write(std::string_view bytes);
   void commit();
 
  private:
-  struct Close {
-    void operator()(std::FILE* file) const noexcept { static_cast<void>(std::fclose(file)); }
-  };
-
-  void open_beside();
-  [[noreturn]] void fail(int error) const;
+  template <class Action>
+  void attempt(Action action);
 
   std::string option_;
   std::string path_;
-  std::string place_;   // `path_` without symbolic links
-  std::string beside_;  // the temporary file; empty if `path_` is written directly
-  std::unique_ptr<std::FILE, Close> file_;
+  std::optional<os::FileReplacement> file_;  // none for standard output
 };
 
 // Checks before a long run whether the file can be written. Does not change an existing file.

@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
-#include "file_descriptor.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::crash {
 
-using real::FileDescriptor;
+using os::FileDescriptor;
 
 // All functions here throw std::system_error.
 

@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdint>
 #include <cstdio>
@@ -17,6 +15,7 @@
 
 #include "command/debug/gdb_breakpoint.hpp"
 #include "command/debug/gdb_script.hpp"
+#include "piccolo/os/child_process.hpp"
 #include "piccolo/sim/usage.hpp"
 
 // Only defined if `posix` is linked: see posix/src/debug/debugger.cpp.
@@ -29,20 +28,26 @@ extern "C" {
 namespace piccolo::sim {
 namespace {
 
+// Whether its Python API is "new" or "old"; empty without Python.
+std::string gdb_generation() {
+  const char* const question =
+      R"(python print("new" if hasattr(gdb, "BreakpointLocation") else "old"))";
+  try {
+    return os::run({.arguments = {"gdb", "-nx", "-batch", "-ex", question},
+                    .errors = os::Command::discard})
+        .output;
+  } catch (const std::system_error& error) {
+    if (error.code() != std::errc::no_such_file_or_directory &&
+        error.code() != std::errc::permission_denied)
+      throw;
+    throw UsageError("gdb is not in PATH; on Debian: apt-get install gdb");
+  }
+}
+
 void check_gdb() {
-  constexpr int not_found = 127;  // by the shell
-  FILE* const output = popen(
-      "gdb -nx -batch -ex 'python print(\"new\" if hasattr(gdb, \"BreakpointLocation\") else "
-      "\"old\")' </dev/null 2>/dev/null",
-      "r");
-  if (output == nullptr) throw std::system_error(errno, std::generic_category(), "gdb");
-  std::array<char, 64> buffer{};
-  const std::string_view answer(buffer.data(), std::fread(buffer.data(), 1, buffer.size(), output));
-  const int status = pclose(output);
+  const std::string answer = gdb_generation();
   if (answer == "new\n") return;
   if (answer == "old\n") throw UsageError("the gdb in PATH is too old; install gdb 13 or later");
-  if (WIFEXITED(status) && WEXITSTATUS(status) == not_found)
-    throw UsageError("gdb is not in PATH; on Debian: apt-get install gdb");
   throw UsageError(
       "the gdb in PATH cannot run Python; on Debian, install `gdb` instead of `gdb-minimal`");
 }

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace piccolo::real {
+namespace piccolo::os {
 
 class FileDescriptor {
  public:
@@ -35,4 +35,4 @@ class FileDescriptor {
   int fd_ = -1;
 };
 
-}  // namespace piccolo::real
+}  // namespace piccolo::os

@@ -1,0 +1,3 @@
+# Only for Piccolo's own components: the library is installed, its headers are not.
+piccolo_component(os PRIVATE_DEPENDS piccolo::core piccolo_libdw)
+piccolo_in_pieces(piccolo_os)
