@@ -81,7 +81,7 @@ function(piccolo_test target)
   if(arg_OPTIMISED AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set(settings optimised_tests)
   endif()
-  target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo_test_main)
+  target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo::os piccolo_test_main)
   target_precompile_headers(${target} REUSE_FROM ${settings})
   set(properties LABELS ${arg_LABELS} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
   if(PICCOLO_SANITIZE)
@@ -120,7 +120,7 @@ macro(piccolo_test_of_cases target name cases)
   set_tests_properties("${name}" PROPERTIES ${properties} FAIL_REGULAR_EXPRESSION "No tests ran")
 endmacro()
 
-set(folders harness netns unit config node raft store store_files store_fuzz store_links store_world net_sim conformance storage sim
+set(folders harness netns unit config os node raft store store_files store_fuzz store_links store_world net_sim conformance storage sim
   formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients docs)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
