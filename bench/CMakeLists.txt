@@ -23,7 +23,7 @@ add_executable(piccolo_bench
   real/echo.cpp real/load.cpp real/server_process.cpp real/storage.cpp
   sim/always_on.cpp sim/bulk.cpp sim/echo.cpp sim/scale.cpp sim/seeds.cpp sim/storage.cpp sim/tasks.cpp sim/threads.cpp)
 target_link_libraries(piccolo_bench PRIVATE
-  piccolo_options bench_work piccolo::net_real benchmark::benchmark benchmark::benchmark_main)
+  piccolo_options bench_work piccolo::net_real piccolo::os benchmark::benchmark benchmark::benchmark_main)
 
 # The same, but without a part of the trace in the simulated network, to measure the cost of that part.
 include(always_on/without.cmake)
@@ -38,7 +38,7 @@ add_dependencies(piccolo_bench budget_work)
 
 # memory_bench measures the memory of a world, and checks that it does not grow.
 add_executable(memory_bench memory/heap.cpp memory/main.cpp)
-target_link_libraries(memory_bench PRIVATE piccolo_options bench_work fmt::fmt)
+target_link_libraries(memory_bench PRIVATE piccolo_options bench_work fmt::fmt nlohmann_json::nlohmann_json)
 
 # The echo servers that real/echo.cpp compares, each in its own process.
 add_executable(bench_echo_server

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <string>
 #include <string_view>
 
 #include "heap.hpp"
@@ -27,15 +29,12 @@ struct Row {
   std::string_view unit;
 };
 
-bool tell(const Row& row, std::FILE* json, bool last) {
+bool tell(const Row& row, nlohmann::ordered_json& rows) {
   const bool bad = row.limit > 0 && row.ours > row.limit;
   fmt::print("{:<28} {:>12.1f} {}{}{}\n", row.name, row.ours, row.unit,
              row.limit > 0 ? fmt::format(", at most {:.1f}", row.limit) : "",
              bad ? ": FAILED" : "");
-  if (json != nullptr) {
-    fmt::print(json, "    {{\"name\": \"memory/{}\", \"{}\": {:.3f}}}{}\n", row.name, row.unit,
-               row.ours, last ? "" : ",");
-  }
+  rows.push_back({{"name", fmt::format("memory/{}", row.name)}, {std::string(row.unit), row.ours}});
   return !bad;
 }
 
@@ -73,14 +72,15 @@ int measure(std::uint64_t seeds, std::FILE* json) {
   const double long_bulk = bulk_peak(std::uint64_t{1} << 30U);
 
   bool good = true;
-  if (json != nullptr) fmt::print(json, "{{\n  \"benchmarks\": [\n");
-  good &= tell({"world_of_3_nodes_heap", world_heap, 0, "KiB"}, json, false);
-  good &= tell({"world_of_3_nodes_resident", world_resident, 0, "KiB"}, json, false);
-  good &= tell({"growth_heap", heap_growth, 64, "KiB"}, json, false);
-  good &= tell({"growth_resident", resident_growth, 1024, "KiB"}, json, false);
-  good &= tell({"bulk_16_MiB_peak", short_bulk, 0, "KiB"}, json, false);
-  good &= tell({"bulk_1_GiB_peak", long_bulk, 1.1 * short_bulk, "KiB"}, json, true);
-  if (json != nullptr) fmt::print(json, "  ]\n}}\n");
+  nlohmann::ordered_json rows;
+  good &= tell({"world_of_3_nodes_heap", world_heap, 0, "KiB"}, rows);
+  good &= tell({"world_of_3_nodes_resident", world_resident, 0, "KiB"}, rows);
+  good &= tell({"growth_heap", heap_growth, 64, "KiB"}, rows);
+  good &= tell({"growth_resident", resident_growth, 1024, "KiB"}, rows);
+  good &= tell({"bulk_16_MiB_peak", short_bulk, 0, "KiB"}, rows);
+  good &= tell({"bulk_1_GiB_peak", long_bulk, 1.1 * short_bulk, "KiB"}, rows);
+  if (json != nullptr)
+    fmt::print(json, "{}\n", nlohmann::ordered_json{{"benchmarks", rows}}.dump(2));
   if (!good) fmt::print("memory: FAILED: what grows is kept somewhere; {} seeds\n", seeds);
   return good ? 0 : 1;
 }

@@ -52,7 +52,7 @@ double percentile(std::vector<std::uint32_t>& sorted, double part) {
 }  // namespace
 
 struct Load::Connection {
-  int fd = -1;
+  os::FileDescriptor fd;
   std::size_t to_send = 0;                // rest of the message that is being written
   std::size_t received = 0;               // of the message that is being read
   std::deque<Clock::time_point> sent_at;  // for messages under way
@@ -61,25 +61,22 @@ struct Load::Connection {
 
 Load::Load(std::uint16_t port, const LoadOptions& options)
     : options_(options), message_(options.message_bytes), buffer_(std::size_t{64} * 1024) {
-  epoll_ = static_cast<int>(checked(::epoll_create1(EPOLL_CLOEXEC)));
+  epoll_ = os::FileDescriptor(static_cast<int>(checked(::epoll_create1(EPOLL_CLOEXEC))));
   connections_.reserve(options.connections);
   for (std::size_t number = 0; number < options.connections; ++number) {
     connections_.push_back(std::make_unique<Connection>());
-    connections_.back()->fd = connect_to(port, number);
+    connections_.back()->fd = os::FileDescriptor(connect_to(port, number));
     watch(EPOLL_CTL_ADD, *connections_.back(), EPOLLIN);
   }
 }
 
-Load::~Load() {
-  for (const auto& connection : connections_) ::close(connection->fd);
-  ::close(epoll_);
-}
+Load::~Load() = default;
 
 void Load::watch(int how, Connection& connection, std::uint32_t events) const {
   epoll_event event{};
   event.events = events;
   event.data.ptr = &connection;
-  checked(::epoll_ctl(epoll_, how, connection.fd, &event));
+  checked(::epoll_ctl(epoll_.get(), how, connection.fd.get(), &event));
 }
 
 LoadResult Load::run(std::chrono::nanoseconds duration) {
@@ -97,7 +94,7 @@ LoadResult Load::run(std::chrono::nanoseconds duration) {
     // Polls instead of sleeping: the server would pay for waking this thread, and the more often
     // the slower it is.
     const auto count =
-        checked(::epoll_wait(epoll_, events.data(), events.size(), options_.sleeps ? -1 : 0));
+        checked(::epoll_wait(epoll_.get(), events.data(), events.size(), options_.sleeps ? -1 : 0));
     now_ = Clock::now();
     for (const auto& event : std::span(events).first(static_cast<std::size_t>(count))) {
       handle(event);
@@ -127,7 +124,8 @@ void Load::write(Connection& connection) {
       ++under_way_;
     }
     const auto rest = std::span(message_).last(connection.to_send);
-    const auto taken = ::send(connection.fd, rest.data(), rest.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    const auto taken =
+        ::send(connection.fd.get(), rest.data(), rest.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
     if (taken < 0 && errno == EAGAIN) {
       if (!std::exchange(connection.blocked, true)) {
         watch(EPOLL_CTL_MOD, connection, EPOLLIN | EPOLLOUT);
@@ -140,7 +138,7 @@ void Load::write(Connection& connection) {
 }
 
 void Load::read(Connection& connection) {
-  const auto got = ::recv(connection.fd, buffer_.data(), buffer_.size(), MSG_DONTWAIT);
+  const auto got = ::recv(connection.fd.get(), buffer_.data(), buffer_.size(), MSG_DONTWAIT);
   if (got < 0 && errno == EAGAIN) return;
   if (checked(got) == 0) throw std::system_error(ECONNRESET, std::generic_category());
   connection.received += static_cast<std::size_t>(got);

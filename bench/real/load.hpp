@@ -12,6 +12,8 @@
 #include <memory>
 #include <vector>
 
+#include "piccolo/os/file_descriptor.hpp"
+
 namespace piccolo::bench {
 
 struct LoadOptions {
@@ -58,7 +60,7 @@ class Load {
   Clock::time_point now_;
   Clock::time_point end_;
   std::size_t under_way_ = 0;
-  int epoll_ = -1;
+  os::FileDescriptor epoll_;
 };
 
 // Each connection needs a descriptor.

@@ -1,17 +1,11 @@
 #include "server_process.hpp"
 
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <array>
-#include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
 
+#include "piccolo/os/descriptor_io.hpp"
 #include "support/core.hpp"
 
 namespace piccolo::bench {
@@ -29,31 +23,18 @@ std::uint16_t read_port(int pipe) {
 }  // namespace
 
 ServerProcess::ServerProcess(const ServerOptions& options) {
-  std::array<int, 2> pipe{};
-  if (::pipe2(pipe.data(), O_CLOEXEC) != 0) throw std::runtime_error("no pipe");
+  os::Pipe pipe = os::make_pipe();
   const auto program =
       std::filesystem::read_symlink("/proc/self/exe").parent_path() / "bench_echo_server";
-  std::string path = program.string();
-  std::string kind = options.kind;
-  std::string buffer = std::to_string(options.buffer_bytes);
-  std::string threads = std::to_string(options.threads);
-  std::array<char*, 5> arguments{path.data(), kind.data(), buffer.data(), threads.data(), nullptr};
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, pipe[1], STDOUT_FILENO);
-  const int error =
-      ::posix_spawn(&pid_, path.c_str(), &actions, nullptr, arguments.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::close(pipe[1]);
-  if (error != 0) throw std::runtime_error("cannot start " + path);
-  if (options.threads == 1) pin(pid_, another_core());
-  port_ = read_port(pipe[0]);
-  if (::clock_getcpuclockid(pid_, &clock_) != 0) throw std::runtime_error("no clock of a server");
-}
-
-ServerProcess::~ServerProcess() {
-  ::kill(pid_, SIGKILL);
-  ::waitpid(pid_, nullptr, 0);
+  process_.emplace(os::Command{
+      .arguments = {program.string(), options.kind, std::to_string(options.buffer_bytes),
+                    std::to_string(options.threads)},
+      .output = pipe.writer.get()});
+  pipe.writer = {};
+  if (options.threads == 1) pin(process_->id(), another_core());
+  port_ = read_port(pipe.reader.release());
+  if (::clock_getcpuclockid(process_->id(), &clock_) != 0)
+    throw std::runtime_error("no clock of a server");
 }
 
 double ServerProcess::cpu_seconds() const {
@@ -63,7 +44,7 @@ double ServerProcess::cpu_seconds() const {
 }
 
 std::size_t ServerProcess::memory_bytes() const {
-  std::ifstream file("/proc/" + std::to_string(pid_) + "/smaps_rollup");
+  std::ifstream file("/proc/" + std::to_string(process_->id()) + "/smaps_rollup");
   for (std::string word; file >> word;) {
     std::size_t kibibytes = 0;
     if (word == "Pss:" && file >> kibibytes) return kibibytes * 1024;

@@ -2,12 +2,13 @@
 
 // An echo server in its own process.
 
-#include <sys/types.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <ctime>
+#include <optional>
 #include <string>
+
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::bench {
 
@@ -23,9 +24,6 @@ class ServerProcess {
  public:
   // Returns when the server listens. Throws std::runtime_error if it does not.
   explicit ServerProcess(const ServerOptions& options);
-  ~ServerProcess();  // kills it
-  ServerProcess(const ServerProcess&) = delete;
-  ServerProcess& operator=(const ServerProcess&) = delete;
 
   std::uint16_t port() const noexcept { return port_; }
   double cpu_seconds() const;
@@ -34,7 +32,7 @@ class ServerProcess {
   std::size_t memory_bytes() const;
 
  private:
-  pid_t pid_ = -1;
+  std::optional<os::ChildProcess> process_;
   clockid_t clock_{};
   std::uint16_t port_ = 0;
 };

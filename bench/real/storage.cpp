@@ -14,6 +14,7 @@
 #include "piccolo/core/record_log.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 #include "support/pair.hpp"
 
 namespace piccolo::bench {
@@ -72,17 +73,16 @@ Cost with_record_log(std::uint64_t writers, std::uint64_t records) {
 
 Cost with_plain_loop(std::uint64_t records) {
   const Folder folder;
-  const int file = ::open((folder.path() + "/log").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600);
+  const os::FileDescriptor file(
+      ::open((folder.path() + "/log").c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600));
   const Clock::time_point begin = Clock::now();
   for (std::uint64_t each = 0; each < records; ++each) {
     const auto offset = static_cast<off_t>(each * record.size());
-    const ssize_t written = ::pwrite(file, record.data(), record.size(), offset);
-    if (written != static_cast<ssize_t>(record.size()) || ::fdatasync(file) != 0)
+    const ssize_t written = ::pwrite(file.get(), record.data(), record.size(), offset);
+    if (written != static_cast<ssize_t>(record.size()) || ::fdatasync(file.get()) != 0)
       throw std::runtime_error("cannot write to " + folder.path());
   }
-  const double seconds = seconds_since(begin);
-  ::close(file);
-  return {seconds, records};
+  return {seconds_since(begin), records};
 }
 
 void storage_appends(benchmark::State& state) {

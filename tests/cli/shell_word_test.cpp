@@ -2,12 +2,11 @@
 
 #include "campaign/shell_word.hpp"
 
-#include <array>
-#include <cstdio>
 #include <string>
 #include <vector>
 
 #include "catch.hpp"
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -23,15 +22,9 @@ const std::vector<std::string> texts{"",          "plain",    "2s isolate n1 for
                                      "{a,b} [c]", "$'x'"};
 
 std::string output_of(const std::string& command) {
-  std::FILE* const pipe = ::popen(command.c_str(), "r");
-  REQUIRE(pipe != nullptr);
-  std::string text;
-  std::array<char, 256> buffer{};
-  while (const std::size_t size = std::fread(buffer.data(), 1, buffer.size(), pipe)) {
-    text.append(buffer.data(), size);
-  }
-  REQUIRE(::pclose(pipe) == 0);
-  return text;
+  const os::CommandResult shell = os::run({.arguments = {"/bin/sh", "-c", command}});
+  REQUIRE(shell.status == 0);
+  return shell.output;
 }
 
 }  // namespace

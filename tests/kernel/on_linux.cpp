@@ -3,16 +3,17 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
-#include <system_error>
 
+#include "piccolo/os/child_process.hpp"
+#include "piccolo/os/descriptor_io.hpp"
 #include "sandbox.hpp"
 
 namespace piccolo::test {
@@ -22,6 +23,7 @@ constexpr int silence_timeout_ms = 30'000;
 
 [[noreturn]] void become_case(const std::string& name, const Sandbox& sandbox, uid_t user,
                               int output) {
+  ::prctl(PR_SET_PDEATHSIG, 0);  // a case could see it
   // The other user may not be able to reach the build directory.
   const int program = ::open(PICCOLO_CASES, O_RDONLY | O_CLOEXEC);
   ::dup2(::open("/dev/null", O_RDWR | O_CLOEXEC), STDIN_FILENO);
@@ -50,27 +52,24 @@ constexpr int silence_timeout_ms = 30'000;
 std::string run_on_linux(const std::string& name) {
   const uid_t user = ::geteuid() == 0 ? 1000 : ::geteuid();
   const Sandbox sandbox(user);
-  std::array<int, 2> ends{};
-  const pid_t child = ::pipe2(ends.data(), O_CLOEXEC) == 0 ? ::fork() : -1;
-  if (child < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  if (child == 0) become_case(name, sandbox, user, ends[1]);
-  ::close(ends[1]);
+  os::Pipe pipe = os::make_pipe();
+  os::ChildProcess child([&] { become_case(name, sandbox, user, pipe.writer.get()); });
+  pipe.writer = {};
   std::string output;
   std::array<char, 4096> buffer{};
-  pollfd readable{ends[0], POLLIN, 0};
+  pollfd readable{pipe.reader.get(), POLLIN, 0};
   while (true) {
     if (::poll(&readable, 1, silence_timeout_ms) == 0) {
-      ::kill(-child, SIGKILL);
+      ::kill(-child.id(), SIGKILL);
       output += "the case does not end on Linux\n";
       break;
     }
-    const ssize_t size = ::read(ends[0], buffer.data(), buffer.size());
+    const ssize_t size = ::read(pipe.reader.get(), buffer.data(), buffer.size());
     if (size <= 0) break;
     output.append(buffer.data(), static_cast<std::size_t>(size));
   }
-  ::close(ends[0]);
-  int status = 0;
-  ::waitpid(child, &status, 0);
+  pipe.reader = {};
+  const int status = child.wait();
   const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   return code == 0 ? output : output + "exit code " + std::to_string(code) + '\n';
 }

@@ -1,13 +1,10 @@
 #include "firewall.hpp"
 
-#include <spawn.h>
-#include <sys/wait.h>
-
-#include <array>
 #include <stdexcept>
 #include <string>
 
 #include "namespace.hpp"
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::netns {
 namespace {
@@ -37,18 +34,11 @@ bool has_firewall() {
 }
 
 void add_firewall_rule(const PacketSelector& packets, Filter::Action action) {
-  std::string program = "/usr/sbin/nft";
-  std::string commands =
+  const std::string commands =
       "add table inet test; add chain inet test in { type filter hook input priority 0; }; "
       "add rule inet test in " +
       firewall_rule(packets, action);
-  const std::array<char*, 3> arguments{program.data(), commands.data(), nullptr};
-  const std::array<char*, 1> environment{nullptr};
-  pid_t child = 0;
-  int status = 0;
-  if (::posix_spawn(&child, program.c_str(), nullptr, nullptr, arguments.data(),
-                    environment.data()) != 0 ||
-      ::waitpid(child, &status, 0) != child || status != 0)
+  if (os::run({.arguments = {"/usr/sbin/nft", commands}}).status != 0)
     throw std::runtime_error("nft failed: " + commands);
 }
 

@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "catch.hpp"
+#include "piccolo/os/child_process.hpp"
 #include "running.hpp"
 
 namespace piccolo::posix {
@@ -153,17 +154,10 @@ TEST_CASE("constants in the code that look like instructions stay as they are") 
 }
 
 TEST_CASE("a program cannot send a signal to a real process") {
-  const pid_t victim = ::fork();
-  REQUIRE(victim >= 0);
-  if (victim == 0) {
-    ::pause();
-    ::_exit(0);
-  }
-  const Ended ended = run(PICCOLO_SUBJECT, {"kill", std::to_string(victim)});
+  os::ChildProcess victim([] { ::pause(); });
+  const Ended ended = run(PICCOLO_SUBJECT, {"kill", std::to_string(victim.id())});
   CHECK(ended.output == "kill: -1 ESRCH\n");
-  CHECK(::waitpid(victim, nullptr, WNOHANG) == 0);
-  ::kill(victim, SIGKILL);
-  ::waitpid(victim, nullptr, 0);
+  CHECK(!victim.has_ended());
 }
 
 TEST_CASE("what cannot run is refused with the reason") {

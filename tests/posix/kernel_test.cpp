@@ -8,18 +8,14 @@
 
 #include "catch.hpp"
 #include "empty_folder.hpp"
+#include "piccolo/os/child_process.hpp"
 #include "running.hpp"
 
 namespace piccolo::posix {
 namespace {
 
 std::string for_real(const std::string& subject) {
-  const std::string command = PICCOLO_SUBJECT " '" + subject + "'";
-  const std::unique_ptr<FILE, int (*)(FILE*)> output(::popen(command.c_str(), "r"), &::pclose);
-  std::string text;
-  for (int letter = std::fgetc(output.get()); letter != EOF; letter = std::fgetc(output.get()))
-    text += static_cast<char>(letter);
-  return text;
+  return os::run({.arguments = {PICCOLO_SUBJECT, subject}}).output;
 }
 
 void compare(const std::string& subject) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "piccolo/os/file_descriptor.hpp"
 #include "support.hpp"
 
 namespace piccolo::test {
@@ -45,18 +46,15 @@ class RawListener {
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof address;
     auto* const generic = static_cast<sockaddr*>(static_cast<void*>(&address));
-    REQUIRE(::bind(fd_, generic, size) == 0);
-    REQUIRE(::listen(fd_, 1) == 0);
-    REQUIRE(::getsockname(fd_, generic, &size) == 0);
+    REQUIRE(::bind(fd_.get(), generic, size) == 0);
+    REQUIRE(::listen(fd_.get(), 1) == 0);
+    REQUIRE(::getsockname(fd_.get(), generic, &size) == 0);
     at_ = Endpoint(Address::loopback(Address::Family::v4), ntohs(address.sin_port));
   }
-  ~RawListener() { static_cast<void>(::close(fd_)); }
-  RawListener(const RawListener&) = delete;
-  RawListener& operator=(const RawListener&) = delete;
 
   const Endpoint& at() const noexcept { return at_; }
   void accept_and_reset() const {
-    const int accepted = ::accept(fd_, nullptr, nullptr);
+    const int accepted = ::accept(fd_.get(), nullptr, nullptr);
     REQUIRE(accepted >= 0);
     const linger at_once{1, 0};
     REQUIRE(::setsockopt(accepted, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once) == 0);
@@ -64,7 +62,7 @@ class RawListener {
   }
 
  private:
-  int fd_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  os::FileDescriptor fd_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   Endpoint at_;
 };
 

@@ -2,11 +2,10 @@
 
 #include "simple_command.hpp"
 
-#include <array>
-#include <cstdio>
 #include <string>
 #include <vector>
 
+#include "piccolo/os/child_process.hpp"
 #include "property.hpp"
 #include "run/scenario/command_text.hpp"
 
@@ -14,13 +13,7 @@ namespace piccolo {
 namespace {
 
 std::string output_of_shell(const std::string& command) {
-  std::FILE* const pipe = ::popen(
-      command.c_str(), "r");  // NOLINT(*-command-processor, cert-env33-c): it is the reference
-  REQUIRE(pipe != nullptr);
-  std::array<char, 4096> bytes{};
-  const std::size_t size = std::fread(bytes.data(), 1, bytes.size(), pipe);
-  ::pclose(pipe);
-  return {bytes.data(), size};
+  return os::run({.arguments = {"/bin/sh", "-c", command}}).output;
 }
 
 TEST_CASE("a simple command is split as by the shell") {

@@ -2,19 +2,16 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include <array>
-#include <cerrno>
 #include <csignal>
 #include <fstream>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 #include "piccolo/core/error.hpp"
+#include "piccolo/os/descriptor_io.hpp"
 #include "store/connection.hpp"
 
 namespace piccolo::store_real {
@@ -38,16 +35,6 @@ request_timeout = "2s"
 log_bytes = 5000
 )";
 
-// In the child, where only system calls are safe.
-[[noreturn]] void execute(const char* program, const char* config, const char* log) noexcept {
-  std::array<const char*, 5> words{program, "node", "-c", config, nullptr};
-  const int output = ::open(log, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
-  const bool is_ready = ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
-                        ::dup2(output, STDOUT_FILENO) >= 0 && ::dup2(output, STDERR_FILENO) >= 0;
-  if (is_ready) ::execv(program, const_cast<char* const*>(words.data()));
-  ::_exit(127);
-}
-
 }  // namespace
 
 Cluster::Cluster(std::string program, std::vector<Machine> machines, const netns::Namespace* home)
@@ -65,10 +52,6 @@ Cluster::Cluster(std::string program, std::vector<Machine> machines, const netns
   }
 }
 
-Cluster::~Cluster() {
-  for (std::size_t node = 0; node < size(); ++node) kill(node);
-}
-
 std::vector<Endpoint> Cluster::for_clients() const {
   std::vector<Endpoint> all;
   for (const Machine& machine : machines_) all.emplace_back(machine.address, client_port);
@@ -84,42 +67,38 @@ std::string Cluster::file(std::size_t node, const char* type) const {
 }
 
 void Cluster::start(std::size_t node) {
-  if (processes_[node] != 0) return;
-  const std::string config = file(node, "toml");
-  const std::string log = file(node, "log");
+  if (processes_[node]) return;
+  const os::FileDescriptor log(
+      ::open(file(node, "log").c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666));
+  if (!log.valid()) os::throw_errno("the log of a member");
   const netns::Namespace* const net = machines_[node].net;
   if (net != nullptr) net->enter();
-  const pid_t process = ::fork();
-  if (process == 0) execute(program_.c_str(), config.c_str(), log.c_str());
+  processes_[node].emplace(os::Command{.arguments = {program_, "node", "-c", file(node, "toml")},
+                                       .output = log.get(),
+                                       .errors = log.get()});
   if (net != nullptr) home_->enter();
-  if (process < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  processes_[node] = process;
 }
 
-void Cluster::kill(std::size_t node) {
-  const pid_t process = std::exchange(processes_[node], 0);
-  if (process == 0) return;
-  static_cast<void>(::kill(process, SIGKILL));
-  static_cast<void>(::waitpid(process, nullptr, 0));
-}
+void Cluster::kill(std::size_t node) { processes_[node].reset(); }
 
 void Cluster::pause(std::size_t node) const {
-  if (processes_[node] != 0) static_cast<void>(::kill(processes_[node], SIGSTOP));
+  if (processes_[node]) processes_[node]->signal(SIGSTOP);
 }
 
 bool Cluster::is_paused(std::size_t node) const {
+  if (!processes_[node]) return false;
   siginfo_t state{};
-  const auto process = static_cast<id_t>(processes_[node]);
+  const auto process = static_cast<id_t>(processes_[node]->id());
   return ::waitid(P_PID, process, &state, WSTOPPED | WNOHANG | WNOWAIT) == 0 && state.si_pid != 0;
 }
 
 void Cluster::resume(std::size_t node) const {
-  if (processes_[node] != 0) static_cast<void>(::kill(processes_[node], SIGCONT));
+  if (processes_[node]) processes_[node]->signal(SIGCONT);
 }
 
 std::string Cluster::failure(std::size_t node) {
-  if (processes_[node] == 0 || ::waitpid(processes_[node], nullptr, WNOHANG) == 0) return {};
-  processes_[node] = 0;
+  if (!processes_[node] || !processes_[node]->has_ended()) return {};
+  processes_[node].reset();
   std::ifstream log(file(node, "log"));
   std::string last = "no log";
   for (std::string line; std::getline(log, line);) last = line;

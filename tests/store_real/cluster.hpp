@@ -2,9 +2,8 @@
 
 // A store whose members are processes of `piccolo node`. They end with this process.
 
-#include <sys/types.h>
-
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +13,7 @@
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/node/store/resp.hpp"
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::store_real {
 
@@ -31,7 +31,7 @@ class Cluster {
  public:
   // `home` is the network of the calling thread; null if all machines are in it.
   Cluster(std::string program, std::vector<Machine> machines, const netns::Namespace* home);
-  ~Cluster();
+  ~Cluster() = default;
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
@@ -54,7 +54,7 @@ class Cluster {
   const std::vector<Machine> machines_;
   const netns::Namespace* const home_;
   const TemporaryFolder files_;
-  std::vector<pid_t> processes_;  // 0: it does not run
+  std::vector<std::optional<os::ChildProcess>> processes_;
 };
 
 // Sends a command to a node. Null if there was no reply within the time-out of requests.

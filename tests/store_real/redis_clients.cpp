@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "cluster.hpp"
+#include "piccolo/os/child_process.hpp"
 
 namespace piccolo::store_real {
 namespace {
@@ -78,10 +79,7 @@ RedisClient redis_cli(Endpoint node) {
     const std::string line =
         fmt::format("REDISCLI_AUTH={} timeout -s KILL {} redis-cli --no-raw -h {} -p {} {} 2>&1",
                     password, patience.tv_sec, node.address.to_string(), node.port, command);
-    const std::unique_ptr<FILE, int (*)(FILE*)> output(::popen(line.c_str(), "re"), &::pclose);
-    if (!output) return reply_of(Type::error, "cannot start redis-cli");
-    std::array<char, 1000> buffer{};
-    std::string text(buffer.data(), std::fread(buffer.data(), 1, buffer.size(), output.get()));
+    std::string text = os::run({.arguments = {"/bin/sh", "-c", line}}).output;
     if (text.ends_with('\n')) text.pop_back();
     return parse_output(text);
   };

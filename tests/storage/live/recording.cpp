@@ -11,6 +11,7 @@
 #include <stdexcept>
 
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/os/child_process.hpp"
 #include "system_call.hpp"
 
 namespace piccolo::crash {
@@ -111,7 +112,8 @@ FileDescriptor make_file_system(const std::string& type) {
       (is_xfs ? "mkfs.xfs -q -f "
               : "mkfs.ext4 -q -F -b 4096 -E lazy_itable_init=0,lazy_journal_init=0 ") +
       ("/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(image.get()));
-  if (std::system(command.c_str()) != 0) throw std::runtime_error("failed: " + command);
+  if (os::run({.arguments = {"/bin/sh", "-c", command}}).status != 0)
+    throw std::runtime_error("failed: " + command);
   const FileDescriptor root = mount_image(type, image.get());
   require(::mkdirat(root.get(), program_folder, 0700), "mkdir");
   return image;
