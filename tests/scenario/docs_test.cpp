@@ -1,8 +1,14 @@
-// docs/reference/scenario-file.md documents every key with its default, and its examples are valid.
+// The reference pages document every key of a scenario and every line of a fault, and their
+// examples are valid.
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+#include <sstream>
+
 #include "catch.hpp"
+#include "piccolo/sim/fault.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "worlds.hpp"
 
@@ -14,17 +20,24 @@ namespace {
 
 const std::string page = "docs/reference/scenario-file.md";
 
-// One row of the table of keys.
-std::string row(const ScenarioKey& key) {
-  const std::string section = key.section.empty() ? "" : fmt::format("`[{}]`", key.section);
-  return fmt::format("| {} | `{}` | {} | {} | {} |\n", section, key.name, key.value,
-                     key.by_default.empty() ? "none" : key.by_default, key.about);
+bool is_key_of_programs(const ScenarioKey& key) {
+  constexpr std::array<std::string_view, 6> of_top{"setup", "final",     "setup_timeout",
+                                                   "env",   "directory", "path"};
+  if (key.section.empty()) return std::ranges::find(of_top, key.name) != of_top.end();
+  return key.section == "node.NAME" || key.section == "client.NAME";
 }
 
-// The ```toml blocks.
-std::vector<std::string> examples(const std::string& text) {
+// The text under the heading of the key's section; empty if there is no such heading.
+std::string text_about_section(const std::string& text, const ScenarioKey& key) {
+  const std::size_t at =
+      text.find(key.section.empty() ? "## Top level\n" : fmt::format("## `[{}]`\n", key.section));
+  return at == std::string::npos ? "" : text.substr(at, text.find("\n## ", at) - at);
+}
+
+// The fenced blocks in this language.
+std::vector<std::string> examples(const std::string& text, std::string_view language) {
   std::vector<std::string> all;
-  const std::string open = "```toml\n";
+  const std::string open = fmt::format("```{}\n", language);
   for (std::size_t at = text.find(open); at != std::string::npos; at = text.find(open, at)) {
     at += open.size();
     all.push_back(text.substr(at, text.find("```", at) - at));
@@ -32,21 +45,45 @@ std::vector<std::string> examples(const std::string& text) {
   return all;
 }
 
+// Without the variants that the page describes in words.
+std::string without_variants(std::string text) {
+  for (std::size_t at = 0; (at = text.find("<->")) != std::string::npos;) text.erase(at, 1);
+  for (std::size_t at = 0; (at = text.find("(FIN)")) != std::string::npos;)
+    text.replace(at, 5, "(RST)");
+  return text;
+}
+
+std::string pages_about_faults() {
+  return text_of_file("docs/reference/faults.md") + text_of_file("docs/reference/disks.md") +
+         text_of_file("docs/reference/fault-list.md");
+}
+
 }  // namespace
 
-TEST_CASE("docs: the table lists all keys with their defaults") {
+TEST_CASE("docs: every key is listed in its section, with its default if that is a value") {
   const std::string text = text_of_file(page);
-  std::size_t at = 0;
+  const std::string of_programs = text_of_file("docs/reference/piccolo-toml.md");
+  const std::string of_repros = text_of_file("docs/reference/repro-file.md");
   for (const ScenarioKey& key : scenario_keys()) {
-    INFO(row(key));
-    at = text.find(row(key), at);
-    CHECK(at != std::string::npos);
+    std::string entry = fmt::format("`{}`", key.name);
+    INFO(fmt::format("[{}] {}, default: {}", key.section, key.name, key.by_default));
+    if (is_key_of_programs(key)) {
+      CHECK(of_programs.contains(entry));
+      continue;
+    }
+    if (key.section == "repro") {
+      CHECK(of_repros.contains("`" + key.name));  // some are shown with a value
+      continue;
+    }
+    if (!key.by_default.empty() && !key.by_default.contains(' '))
+      entry += fmt::format(" ({})", key.by_default);
+    CHECK(text_about_section(text, key).contains(entry));
   }
 }
 
 TEST_CASE("docs: the examples are valid scenarios for any world") {
-  const auto all = examples(text_of_file(page));
-  CHECK(all.size() == 2);
+  const auto all = examples(text_of_file(page), "toml");
+  CHECK_FALSE(all.empty());
   for (const std::string& example : all) {
     INFO(example);
     const LoadedScenario loaded = read_text(example);
@@ -63,7 +100,39 @@ TEST_CASE("docs: every built-in scenario is documented") {
   const std::string text = text_of_file(page);
   for (const BuiltInScenario& scenario : built_in_scenarios()) {
     INFO(scenario.name);
-    CHECK(text.find(fmt::format("| `{}` | {} |\n", scenario.name, scenario.about)) !=
-          std::string::npos);
+    CHECK(text.contains(fmt::format("`{}`", scenario.name)));
+  }
+}
+
+TEST_CASE("docs: every kind of fault is listed with the syntax of all its lines") {
+  const std::string text = without_variants(pages_about_faults());
+  CHECK(text.contains(fmt::format("the {} kinds", fault_kinds)));
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    INFO(fault_kind_name(kind));
+    CHECK(text.contains(fmt::format("\n- `{}`", fault_kind_name(kind))));
+    for (const std::string& line : fault_lines(kind)) {
+      INFO(line);
+      CHECK(text.contains(fmt::format("`{}`", without_variants(line))));
+    }
+  }
+}
+
+TEST_CASE("docs: the examples of faults are valid") {
+  FaultScene scene;
+  scene.hosts = {"n1", "n2", "n3", "c1"};
+  scene.clients = 1;
+  scene.processes = {"n1", "n2", "n3"};
+  scene.host_of = {0, 1, 2};
+  scene.duration = std::chrono::seconds(30);
+  scene.roles = {"leader"};
+  for (const std::string& example : examples(pages_about_faults(), "text")) {
+    std::istringstream lines(example);
+    for (std::string line; std::getline(lines, line);) {
+      if (line.starts_with('#')) continue;
+      const auto fault = parse_fault(line, scene);
+      INFO(line << ": " << (fault ? "" : fault.error()));
+      CHECK(fault.has_value());
+    }
   }
 }
