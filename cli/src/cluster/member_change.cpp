@@ -23,6 +23,16 @@ bool is_member(const NodeInfo& leader, const std::string& address) {
   return known != nullptr && known->part != "none";
 }
 
+// A new store has none until its first entry is committed.
+std::string members_of(const NodeInfo& leader) {
+  std::string members;
+  for (const MemberInfo& member : leader.members) {
+    if (is_member(leader, member.address))
+      members += (members.empty() ? "" : ", ") + member.address;
+  }
+  return members;
+}
+
 // Problems with versions and TLS already say what to do.
 std::string explain_refusal(const MemberInfo* member) {
   std::string state = member == nullptr ? "no answer" : printable(member->state, 200);
@@ -64,7 +74,7 @@ Task<void> MemberChange::run(Env& env) {
       if (is_new && row.info) access_.nodes.push_back(*row.clients);
     }
     const StatusRow* const leader = leader_of(rows);
-    if (leader != nullptr) {
+    if (leader != nullptr && !members_of(*leader->info).empty()) {
       is_complete_ = is_done(*leader->info);
       if (asked_.empty()) check(*leader->info);
       if (is_complete_) {
@@ -95,11 +105,8 @@ void MemberChange::check(const NodeInfo& leader) const {
     return;
   }
   if (!is_known) {
-    std::string members;
-    for (const MemberInfo& member : leader.members)
-      members += (members.empty() ? "" : ", ") + member.address;
-    throw sim::UsageError(
-        fmt::format("{} is not a member; the members are {}", member_, printable(members)));
+    throw sim::UsageError(fmt::format("{} is not a member; the members are {}", member_,
+                                      printable(members_of(leader))));
   }
   if (action_ == MemberAction::remove && leader.members.size() == 1) {
     throw sim::UsageError(fmt::format(
