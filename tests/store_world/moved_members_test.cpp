@@ -61,6 +61,31 @@ void check_all_vote(ScriptedStore& store) {
 
 }  // namespace
 
+TEST_CASE("the leader forgets an old address of a member that it has added") {
+  ScriptedStore store(3);
+  REQUIRE(store.ask(0, {"SET", "color", "green"}) == "OK");
+  REQUIRE(store.ask(0, {"MEMBER", "REMOVE", store.member(2)}) == "OK");
+  store.run_for(3s);
+  store.world.inject(NewDisk{2}).heal();
+  store.world.start(2);
+  REQUIRE(store.ask(0, {"MEMBER", "ADD", store.member(2)}) == "OK");
+  store.run_for(5s);
+  move_members(store, {2}, false);
+  store.run_for(8s);
+  check_all_vote(store);
+}
+
+TEST_CASE("a member can move to an address that was removed earlier") {
+  ScriptedStore store(3);
+  REQUIRE(store.ask(0, {"SET", "color", "green"}) == "OK");
+  const std::string address = HostPort(store.configs[0].discovery.hosts[2].host, 20000).to_string();
+  REQUIRE(store.ask(0, {"MEMBER", "ADD", address}) == "OK");
+  REQUIRE(store.ask(0, {"MEMBER", "REMOVE", address}) == "OK");
+  move_members(store, {2}, false);
+  store.run_for(8s);
+  check_all_vote(store);
+}
+
 TEST_CASE("members move to new addresses") {
   const std::vector<std::vector<HostId>> groups{{0}, {2}, {1, 2}, {0, 1, 2}};
   for (const bool binds_any : {false, true}) {

@@ -87,6 +87,19 @@ std::optional<raft::Configuration> Membership::wanted_change() const {
   return std::nullopt;
 }
 
+// A request names an address. Once it is carried out, it must not outlive a move: the leader would
+// wait for a node at the old address, or remove the member that takes the new one.
+void Membership::forget_finished_requests(const raft::Configuration& next) {
+  const auto& servers = raft_.configuration().servers;
+  for (const raft::Server& before : servers) {
+    const raft::Server* const after = next.find(before.id);
+    if (after == nullptr || after->address == before.address) continue;
+    std::erase_if(added_, [&](const HostPort& at) { return at.to_string() == before.address; });
+    if (std::ranges::count(servers, after->address, &raft::Server::address) > 0) continue;
+    std::erase_if(removed_, [&](const HostPort& at) { return at.to_string() == after->address; });
+  }
+}
+
 // A removal takes effect before it is committed. Without a majority, it could not even be undone.
 bool Membership::has_majority_without(raft::ServerId removed) const {
   int surplus = 0;

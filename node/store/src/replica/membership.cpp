@@ -168,7 +168,9 @@ void Membership::adjust_members() {
   auto next = moved_member();
   if (!next) next = next_configuration();
   if (!next) next = wanted_change();
-  if (next) steps_.post(raft::ChangeConfiguration{*std::move(next)});
+  if (!next) return;
+  forget_finished_requests(*next);
+  steps_.post(raft::ChangeConfiguration{*std::move(next)});
 }
 
 // If a member has lost its files, another server answers at its address. It takes the place of the

@@ -77,6 +77,7 @@ class Membership {
 
   // member_command.cpp
   std::optional<raft::Configuration> wanted_change() const;
+  void forget_finished_requests(const raft::Configuration& next);
   bool has_majority_without(raft::ServerId removed) const;
 
   Env& env_;
