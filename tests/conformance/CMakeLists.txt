@@ -3,6 +3,7 @@
 piccolo_test(conformance_tests
   SOURCES
     accept_test.cpp
+    by_name_test.cpp
     cancel_test.cpp
     clock_test.cpp
     close_test.cpp
@@ -11,6 +12,7 @@ piccolo_test(conformance_tests
     datagram_talk.cpp
     datagram_test.cpp
     flow_test.cpp
+    framing_test.cpp
     listen_test.cpp
     misuse_test.cpp
     network.cpp

@@ -9,6 +9,7 @@ piccolo_test(unit_tests
     executor_test.cpp
     going_on_test.cpp
     frame_pool_test.cpp
+    framing_test.cpp
     function_name_test.cpp
     indexed_heap_test.cpp
     listener_test.cpp

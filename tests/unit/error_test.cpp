@@ -28,13 +28,13 @@ TEST_CASE("error: codes without a name print their number") {
 
 TEST_CASE("error: every Piccolo code has its own name") {
   std::set<std::string> names;
-  for (int value = 1; value <= 9; ++value) {
+  for (int value = 1; value <= 17; ++value) {
     const std::error_code code = static_cast<Errc>(value);
     CHECK(error_name(code) == code.message());
     CHECK(error_name(code) != "unknown");
     names.insert(error_name(code));
   }
-  CHECK(names.size() == 9);
+  CHECK(names.size() == 17);
   CHECK(error_name(Errc::end_of_stream) == "end_of_stream");
   CHECK(std::string(piccolo_category().name()) == "piccolo");
   CHECK(error_name({99, piccolo_category()}) == "unknown");

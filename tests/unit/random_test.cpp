@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <limits>
+#include <stdexcept>
 #include <vector>
 
 #include "property.hpp"
@@ -167,4 +168,41 @@ TEST_CASE("random: bytes are taken from 64-bit numbers, lowest byte first") {
   std::array<std::byte, 2> two{};
   Draws(0).fill(two);  // the low bytes of 0xe220a8397b1dcdaf
   CHECK(two == std::array{std::byte{0xaf}, std::byte{0xcd}});
+}
+
+TEST_CASE("random: between returns every number of its range, and a new one at each call") {
+  const Random random(1);
+  std::array<int, 7> seen{};
+  for (int call = 0; call < 200; ++call) {
+    const int place = random.between(-3, 3) + 3;
+    ++seen.at(static_cast<std::size_t>(place));
+  }
+  CHECK(std::ranges::min(seen) > 0);
+  CHECK(random.between(0, seen.size() - 1) < seen.size());
+  CHECK(random.between(5, 5) == 5);
+  const Duration pause = random.between(150ms, 2s);
+  CHECK((pause >= 150ms && pause <= 2s));
+  const std::int64_t any = random.between(INT64_MIN, INT64_MAX);
+  CHECK(random.between(INT64_MIN, INT64_MAX) != any);
+}
+
+TEST_CASE("random: between depends on the seed and the salt, and leaves the streams alone") {
+  std::uint64_t salt = 0;
+  const Random salted(1, &salt);
+  const Random same(1);
+  const Random other(2);
+  const std::uint64_t first = same.between(0, UINT64_MAX);
+  CHECK(salted.between(0, UINT64_MAX) == first);
+  CHECK(other.between(0, UINT64_MAX) != first);
+  salt = 1;
+  CHECK(salted.between(0, UINT64_MAX) != same.between(0, UINT64_MAX));
+  CHECK(take(same.stream("site"), 3) == take(Random(1).stream("site"), 3));
+}
+
+TEST_CASE("random: between refuses bounds without a number between them") {
+  const Random random(1);
+  CHECK_THROWS_AS(random.between(2, 1), std::invalid_argument);
+  CHECK_THROWS_AS(random.between(1s, 999ms), std::invalid_argument);
+  CHECK_THROWS_AS(random.between(-1, 5U), std::invalid_argument);
+  CHECK_THROWS_AS(random.between(0U, -1), std::invalid_argument);
 }
