@@ -1,5 +1,9 @@
 #include "rpc.hpp"
 
+#include <fmt/core.h>
+
+#include <cstring>
+#include <string>
 #include <utility>
 
 #include "piccolo/core/error.hpp"
@@ -107,6 +111,16 @@ Task<void> serve(Env& env, Endpoint at, Service service) {
     const auto slept = co_await env.clock.sleep_for(pause);
     if (!slept) co_return;
   }
+}
+
+void describe_calls(sim::Simulation& sim, std::vector<std::string_view> formats) {
+  sim.describe_messages([formats = std::move(formats)](std::string_view bytes) {
+    Frame frame{};
+    if (bytes.size() != frame.size()) return std::string();
+    std::memcpy(frame.data(), bytes.data(), frame.size());
+    const auto [kind, words] = decoded(frame);
+    return fmt::format(fmt::runtime(formats.at(kind)), words[0], words[1], words[2]);
+  });
 }
 
 }  // namespace piccolo::zoo

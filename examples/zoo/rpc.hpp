@@ -7,9 +7,12 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string_view>
+#include <vector>
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
+#include "piccolo/sim/simulation.hpp"
 
 namespace piccolo::zoo {
 
@@ -35,5 +38,8 @@ using Service = std::function<Task<std::optional<Message>>(Message)>;
 // Serves calls until it is canceled, whatever happens on the network. If it cannot listen, it tries
 // again later.
 Task<void> serve(Env& env, Endpoint at, Service service);
+
+// Shows messages as text. `formats` has a literal for each kind, whose `{}` get the words.
+void describe_calls(sim::Simulation& sim, std::vector<std::string_view> formats);
 
 }  // namespace piccolo::zoo

@@ -19,7 +19,7 @@ foreach(name diff files)
 endforeach()
 
 piccolo_test(formats_tests
-  SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp perfetto_test.cpp trace_difference_test.cpp
+  SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp message_texts_test.cpp perfetto_test.cpp trace_difference_test.cpp
   LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json
   PIECES
     PIECE perfetto_test.cpp)

@@ -309,6 +309,10 @@ for (const name of ['intruder', 'intruders']) {
     await page.locator('#search').fill('window.intruded=1');
     await page.locator('#search').press('Enter');
     assert.match(await page.locator('#details').textContent(), /<img src=x onerror=intruded=1>/);
+    await page.locator('#search').fill('datagram message <script>');
+    await page.locator('#search').press('Enter');
+    assert.match(await page.locator('#details').textContent(), /Messagemessage <script>window.intruded=1/);
+    assert.equal(await page.locator('img').count(), 0);
   }));
 }
 

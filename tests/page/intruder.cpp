@@ -16,7 +16,10 @@ constexpr std::string_view markup =
 constexpr std::string_view closing = "</script><script>window.intruded=2</script><!--";
 
 Task<void> program(Env& env) {
+  auto socket = env.network.bind_datagram(Endpoint(Address::loopback(Address::Family::v4), 7));
   for (;;) {
+    if (socket)
+      co_await socket->send_to(std::as_bytes(std::span(markup)), socket->local_endpoint());
     env.log.info("{}", markup);
     env.log.warn("{}", closing);
     const auto slept = co_await env.clock.sleep_for(1s);
@@ -27,6 +30,7 @@ Task<void> program(Env& env) {
 void build(sim::Simulation& sim) {
   const HostId host = sim.add_host("<script>alert(1)</script>");
   sim.add_node(host, "<b onclick=alert(1)>node</b>", [](Env& env) { return program(env); });
+  sim.describe_messages([](std::string_view bytes) { return "message " + std::string(bytes); });
   sim.sometimes("<u>seen</u>", [] { return true; });
   sim.eventually(
       "<script>alert(2)</script>", 3s, [] { return false; }, [] { return std::string(closing); });

@@ -5,6 +5,7 @@
 
 #include "locks/lock_service.hpp"
 #include "locks/worker.hpp"
+#include "rpc.hpp"
 #include "twins.hpp"
 #include "zoo.hpp"
 
@@ -59,6 +60,8 @@ void build(Simulation& sim, LockMistake mistake) {
   add_workers(sim, WorkerConfig{locks_at, store_at, 0, 0, Duration(0), ledger, mistake});
   drift_clocks(sim);
   ledger->declare();
+  describe_calls(sim, {"acquire w{}", "renew w{} token {}", "release w{} token {}",
+                       "grant token {}", "refusal", "write w{} token {}", "stored"});
   sim.sometimes("a lease runs out");
   sim.sometimes("a late write is turned away");
 }

@@ -9,6 +9,7 @@
 #include "register/quorum_register.hpp"
 #include "register/view_service.hpp"
 #include "register/workload.hpp"
+#include "rpc.hpp"
 #include "twins.hpp"
 #include "zoo.hpp"
 
@@ -47,6 +48,9 @@ void build_quorum(Simulation& sim, QuorumMistake mistake) {
                  [config](Env& env) { return quorum_replica(env, config); });
   }
   sim.core_of(replicas / 2 + 1);
+  describe_calls(sim,
+                 {"get key {}", "put key {} value {}", "done value {}", "refused", "query key {}",
+                  "store key {} version {} value {}", "known version {} value {}"});
   sim.sometimes("a read finds replicas that differ");
   add_map_clients(sim, config.replicas);
 }

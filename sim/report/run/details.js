@@ -23,6 +23,7 @@ function packetFields(i) {
     ['To', `${hosts[packets.to[i]].name} ${endpointText(packets.destination[i])}`],
     ['Sent', `${timeText(packets.at[i])}, event ${packets.event[i]}`],
   ];
+  if (packets.message[i]) fields.splice(1, 0, ['Message', packets.message[i]]);
   if (packets.fate[i] === Fate.underWay) fields.push(['Fate', fateText(i)]);
   else fields.push([packets.fate[i] === Fate.lost ? 'Lost' : 'Arrived',
                     `${timeText(packets.ended[i])}, event ${packets.endedEvent[i]}, after ${durationText(packets.ended[i] - packets.at[i])}`]);

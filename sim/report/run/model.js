@@ -41,6 +41,7 @@ function packetsOf(data) {
     wire: column('wire', Uint32Array), payload: column('payload', Uint32Array),
     sequence: column('sequence', Float64Array), acknowledged: column('acknowledged', Float64Array),
     window: column('window', Float64Array),
+    message: (raw.message ?? []).map(number => raw.messages[number]),  // the world's text, or ''
     ended: new Float64Array(count), endedEvent: new Float64Array(count),
     kind: new Uint8Array(count), fate: new Uint8Array(count),
     latest: new Float64Array(count),  // latest end of all packets up to this one
@@ -112,7 +113,7 @@ function fateText(i) {
 function packetText(i) {
   const bits = packets.bits[i];
   const words = [hosts[packets.from[i]].name, '→', hosts[packets.to[i]].name, packetKinds[packets.kind[i]]];
-  if (packets.payload[i] > 0) words.push(packets.payload[i] + ' bytes');
+  if (packets.payload[i] > 0) words.push(packets.message[i] || packets.payload[i] + ' bytes');
   if (bits & bit.again) words.push('retransmission');
   if (bits & bit.duplicate) words.push('duplicate');
   if (bits & bit.refuses) words.push('refused');

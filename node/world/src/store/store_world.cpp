@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "link_time.hpp"
+#include "piccolo/node/store/election_text.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "store/admin/administrator.hpp"
@@ -196,6 +197,7 @@ void watch(Simulation& sim, const StoreMachines& machines, StoreReplicas& replic
     if (replicas.has_leader()) leaders.push_back(static_cast<ProcessId>(replicas.latest_leader()));
     return leaders;
   });
+  sim.describe_messages(&store::election_text, peer_port);
   sim.counter("leaders", [&replicas] { return replicas.leaders(); });
   sim.counter("entries", [&replicas] { return replicas.entries(); });
   sim.counter("restarts with data", [&replicas] { return replicas.restarts(); });

@@ -112,6 +112,7 @@ std::string packet_line(const Recording& recording, const RecordedPacket& packet
   const auto payload =
       std::span(recording.payloads).subspan(packet.payload_at, packet.payload_bytes);
   if (!payload.empty()) text += fmt::format(R"(,"payload":"{}")", hex(payload));
+  if (!packet.message.empty()) text += fmt::format(R"(,"message":{})", json_string(packet.message));
   return text + "}";
 }
 
