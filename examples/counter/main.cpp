@@ -1,12 +1,6 @@
 // A server that counts messages, a client that counts, too, and the conditions for both.
 
-#include <array>
-
-#include "piccolo/core/scope.hpp"
-#include "piccolo/core/stream_io.hpp"
-#include "piccolo/core/with_timeout.hpp"
-#include "piccolo/sim/run.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/sim.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -14,8 +8,6 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::uint16_t port = 7000;
-
-using Token = std::array<std::byte, 8>;
 
 struct Counts {
   std::uint64_t sent = 0;
@@ -25,13 +17,12 @@ struct Counts {
 };
 
 Task<void> serve(Env& env, Stream stream, Counts& counts) {
-  Token token{};
   for (;;) {
-    const auto got = co_await read_exactly(stream, token);
-    if (!got) co_return;
+    const auto token = co_await stream.read_message();
+    if (!token) co_return;
     ++counts.counted;
     counts.last_counted = env.clock.wall_now();
-    const auto answered = co_await with_timeout(env.clock, 5s, write_all(stream, token));
+    const auto answered = co_await with_timeout(env.clock, 5s, stream.write_message(*token));
     if (!answered) co_return;
   }
 }
@@ -53,7 +44,7 @@ Task<void> accept_clients(Env& env, Listener& listener, Scope& connections, Coun
 // The port may be in use, or there may be no free descriptor for some time.
 Task<void> server(Env& env, Counts& counts) {
   for (;;) {
-    auto listener = env.network.listen(Endpoint(Address::any(Address::Family::v4), port));
+    auto listener = env.network.listen(port);
     if (listener) {
       Scope connections(env.executor);
       co_await accept_clients(env, *listener, connections, counts);
@@ -66,12 +57,11 @@ Task<void> server(Env& env, Counts& counts) {
 }
 
 Task<void> talk(Env& env, Stream stream, Counts& counts) {
-  Token token{};
   for (;;) {
-    ++counts.sent;
-    const auto sent = co_await with_timeout(env.clock, 5s, write_all(stream, token));
+    const std::string token = fmt::format("token {}", ++counts.sent);
+    const auto sent = co_await with_timeout(env.clock, 5s, stream.write_message(token));
     if (!sent) co_return;
-    const auto got = co_await with_timeout(env.clock, 5s, read_exactly(stream, token));
+    const auto got = co_await with_timeout(env.clock, 5s, stream.read_message());
     if (!got) co_return;
     ++counts.confirmed;
     const auto slept = co_await env.clock.sleep_for(100ms);
@@ -79,16 +69,10 @@ Task<void> talk(Env& env, Stream stream, Counts& counts) {
   }
 }
 
-Task<void> visit(Env& env, Counts& counts) {
-  const auto found = co_await with_timeout(env.clock, 5s, env.network.resolve("server", port));
-  if (!found) co_return;
-  auto stream = co_await with_timeout(env.clock, 5s, env.network.connect(found->front()));
-  if (stream) co_await talk(env, std::move(*stream), counts);
-}
-
 Task<void> client(Env& env, Counts& counts) {
   for (;;) {
-    co_await visit(env, counts);
+    auto stream = co_await with_timeout(env.clock, 5s, env.network.connect("server", port));
+    if (stream) co_await talk(env, std::move(*stream), counts);
     const auto slept = co_await env.clock.sleep_for(1s);
     if (!slept) co_return;
   }
@@ -106,14 +90,15 @@ void build(sim::Simulation& sim) {
       "nothing is invented",
       [&counts] { return counts.confirmed <= counts.counted && counts.counted <= counts.sent; },
       [&counts] {
-        return std::to_string(counts.sent) + " sent, " + std::to_string(counts.counted) +
-               " counted, " + std::to_string(counts.confirmed) + " confirmed";
+        return fmt::format("{} sent, {} counted, {} confirmed", counts.sent, counts.counted,
+                           counts.confirmed);
       });
   auto& at_heal = sim.keep<std::uint64_t>(0);
   sim.at_heal([&counts, &at_heal] { at_heal = counts.confirmed; });
   sim.eventually("progress", 20s, [&counts, &at_heal] { return counts.confirmed > at_heal; });
   sim.sometimes("a token is lost", [&counts] { return counts.sent > counts.confirmed + 10; });
   sim.counter("tokens confirmed", [&counts] { return counts.confirmed; });
+  sim.describe_messages([](std::string_view bytes) { return std::string(bytes.substr(4)); });
 }
 
 }  // namespace

@@ -1,13 +1,8 @@
 // A server and a client that greet each other every second. `hello real` runs both on the loopback
 // of this machine, and `hello sim --seeds 1..100` runs them in simulated worlds with all faults.
 
-#include "piccolo/core/in_words.hpp"
-#include "piccolo/core/scope.hpp"
-#include "piccolo/core/stream_io.hpp"
-#include "piccolo/core/with_timeout.hpp"
 #include "piccolo/net_real/real_world.hpp"
-#include "piccolo/sim/run.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/sim.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -15,12 +10,10 @@ constexpr std::uint16_t port = 7000;
 
 // Both ends of a connection do this until it fails or they are asked to stop.
 Task<void> talk(Env& env, Stream stream, int& hellos) {
-  const auto hello = std::as_bytes(std::span("hello"));
-  std::array<std::byte, sizeof("hello")> answer{};
   for (;;) {
-    const auto said = co_await with_timeout(env.clock, 5s, write_all(stream, hello));
+    const auto said = co_await with_timeout(env.clock, 5s, stream.write_line("hello"));
     if (!said) co_return;
-    const auto heard = co_await with_timeout(env.clock, 5s, read_exactly(stream, answer));
+    const auto heard = co_await with_timeout(env.clock, 5s, stream.read_line());
     if (!heard) co_return;
     const Duration now = env.clock.wall_now().time_since_epoch();
     env.log.info("Hello number {} at {}", ++hellos, in_words(now));
@@ -33,7 +26,7 @@ Task<void> server(Env& env) {
   int hellos = 0;
   Scope clients(env.executor);
   for (;;) {
-    auto listener = env.network.listen(Endpoint(Address::any(Address::Family::v4), port));
+    auto listener = env.network.listen(port);
     if (!listener) env.log.warn("Cannot listen: {}", in_words(listener.error()));
     while (listener) {
       auto stream = co_await listener->accept();
@@ -48,12 +41,9 @@ Task<void> server(Env& env) {
 
 Task<void> client(Env& env, std::string host, int& hellos) {
   for (;;) {
-    const auto found = co_await with_timeout(env.clock, 5s, env.network.resolve(host, port));
-    if (found) {
-      auto stream = co_await with_timeout(env.clock, 5s, env.network.connect(found->front()));
-      if (stream) co_await talk(env, std::move(*stream), hellos);
-    }
-    const auto slept = co_await env.clock.sleep_for(1s);
+    auto stream = co_await with_timeout(env.clock, 5s, env.network.connect(host, port));
+    if (stream) co_await talk(env, std::move(*stream), hellos);
+    const auto slept = co_await env.clock.sleep_for(env.random.between(500ms, 1s));
     if (!slept) co_return;
   }
 }
@@ -67,18 +57,11 @@ void build(sim::Simulation& sim) {
 }
 
 int main(int argc, char** argv) {
-  if (argc == 2 && std::string_view(argv[1]) == "real") {
-    int hellos = 0;
-    hold_signals();  // for the world, which then ends in an orderly way
-    RealWorld world{RealOptions()};
-    world.start(0, &server);
-    world.start(0, [&hellos](Env& env) { return client(env, "127.0.0.1", hellos); });
-    world.run();
-    return 0;
-  }
-  sim::WorldDescription world;
-  world.name = "hello";
-  world.about = "a server and a client that say hello; `hello real` runs both for real";
-  world.build = &build;
-  return sim::run(argc, argv, world);
+  if (argc != 2 || std::string_view(argv[1]) != "real") return sim::run(argc, argv, build);
+  int hellos = 0;
+  hold_signals();  // for the world, which then ends in an orderly way
+  RealWorld world{RealOptions()};
+  world.start(0, &server);
+  world.start(0, [&hellos](Env& env) { return client(env, "127.0.0.1", hellos); });
+  world.run();
 }

@@ -1,10 +1,8 @@
 // A program that gives out numbered tickets, and must never give out a number twice, not even after
 // a power loss. docs/start/write-ahead-log.md explains its three versions.
 
-#include "piccolo/core/in_words.hpp"
 #include "piccolo/core/record_log.hpp"
-#include "piccolo/sim/run.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/sim.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;

@@ -47,13 +47,7 @@ MemberInfo parse_member(std::string_view text) {
 }
 
 Task<Result<Stream>> connect_to(Env& env, HostPort at, store::Tls* tls, store::TlsPeer peer) {
-  const auto endpoints = co_await env.network.resolve(at.host, at.port);
-  if (!endpoints) co_return failure(endpoints.error());
-  Result<Stream> stream;
-  for (const Endpoint& endpoint : *endpoints) {
-    stream = co_await env.network.connect(endpoint);
-    if (stream || is_canceled(stream.error())) break;
-  }
+  Result<Stream> stream = co_await env.network.connect(at.host, at.port);
   if (stream && tls != nullptr) stream = co_await tls->connect(*std::move(stream), at.host, peer);
   co_return stream;
 }
