@@ -1,13 +1,16 @@
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <array>
+#include <nlohmann/json.hpp>
+#include <utility>
 
 #include "piccolo/sim/detail/export.hpp"
 #include "trace/json_text.hpp"
 
 namespace piccolo::sim {
 namespace {
+
+using Json = nlohmann::ordered_json;
 
 std::int64_t count(TimePoint at) { return at.time_since_epoch().count(); }
 
@@ -22,118 +25,142 @@ std::string hex(std::span<const std::byte> bytes) {
   return text;
 }
 
-std::string run_line(const Recording& recording) {
-  return fmt::format(
-      R"({{"type":"run","format":1,"program":"piccolo","world":{},"seed":{},"wall_start_ns":{},)"
-      R"("log_level":"{}","truncated":{},"scenario":{}}})",
-      json_string(recording.world), recording.result.seed,
-      recording.wall_start.time_since_epoch().count(), log_level_name(recording.log_level),
-      recording.truncated, json_string(recording.scenario));
+Json run_line(const Recording& recording) {
+  return {{"type", "run"},
+          {"format", 1},
+          {"program", "piccolo"},
+          {"world", recording.world},
+          {"seed", recording.result.seed},
+          {"wall_start_ns", recording.wall_start.time_since_epoch().count()},
+          {"log_level", log_level_name(recording.log_level)},
+          {"truncated", recording.truncated},
+          {"scenario", recording.scenario}};
 }
 
-std::string host_line(HostId id, const RecordedHost& host) {
-  return fmt::format(R"({{"type":"host","host":{},"name":{},"v4":"{}","v6":"{}"}})", id,
-                     json_string(host.name), host.v4.to_string(), host.v6.to_string());
+Json host_line(HostId id, const RecordedHost& host) {
+  return {{"type", "host"},
+          {"host", id},
+          {"name", host.name},
+          {"v4", host.v4.to_string()},
+          {"v6", host.v6.to_string()}};
 }
 
-std::string process_line(ProcessId id, const RecordedProcess& process) {
-  return fmt::format(R"({{"type":"process","process":{},"name":{},"host":{},"client":{}}})", id,
-                     json_string(process.name), process.host, process.client);
+Json process_line(ProcessId id, const RecordedProcess& process) {
+  return {{"type", "process"},
+          {"process", id},
+          {"name", process.name},
+          {"host", process.host},
+          {"client", process.client}};
 }
 
-std::string fault_line(const RecordedFault& fault) {
-  return fmt::format(
-      R"({{"type":"fault","kind":"{}","from_ns":{},"until_ns":{},"hosts":[{}],"text":{}}})",
-      fault_kind_name(fault.kind), count(fault.from), count(fault.until),
-      fmt::join(fault.hosts, ","), json_string(fault.text));
+Json fault_line(const RecordedFault& fault) {
+  return {{"type", "fault"},
+          {"kind", fault_kind_name(fault.kind)},
+          {"from_ns", count(fault.from)},
+          {"until_ns", count(fault.until)},
+          {"hosts", fault.hosts},
+          {"text", fault.text}};
 }
 
-std::string event_line(std::uint64_t number, const TraceEvent& event) {
-  return fmt::format(
-      R"({{"type":"event","number":{},"at_ns":{},"kind":"{}","subject":{},"a":{},"b":{},"c":{}}})",
-      number, count(event.at), event_kind_name(event.kind), event.subject, event.a, event.b,
-      event.c);
+Json event_line(std::uint64_t number, const TraceEvent& event) {
+  return {{"type", "event"},
+          {"number", number},
+          {"at_ns", count(event.at)},
+          {"kind", event_kind_name(event.kind)},
+          {"subject", event.subject},
+          {"a", event.a},
+          {"b", event.b},
+          {"c", event.c}};
 }
 
-std::string line_line(const LogLine& line) {
-  std::string text = fmt::format(R"({{"type":"line","at_ns":{},"event":{},"kind":"{}")",
-                                 count(line.at), line.event, line_kind_name(line.kind));
-  if (line.kind == LineKind::log) {
-    text += fmt::format(R"(,"level":"{}")", log_level_name(line.level));
-  }
-  if (line.process) text += fmt::format(R"(,"process":{})", *line.process);
-  if (line.connection) text += fmt::format(R"(,"connection":{})", *line.connection);
-  return text + fmt::format(R"(,"text":{}}})", json_string(clipped(line.text)));
+Json line_line(const LogLine& line) {
+  Json json{{"type", "line"},
+            {"at_ns", count(line.at)},
+            {"event", line.event},
+            {"kind", line_kind_name(line.kind)}};
+  if (line.kind == LineKind::log) json["level"] = log_level_name(line.level);
+  if (line.process) json["process"] = *line.process;
+  if (line.connection) json["connection"] = *line.connection;
+  json["text"] = clipped(line.text);
+  return json;
 }
 
-std::string tcp_fields(const TcpView& tcp) {
-  std::string flags;
-  const auto add = [&flags](bool is, std::string_view name) {
-    if (is) flags += fmt::format("{}\"{}\"", flags.empty() ? "" : ",", name);
-  };
-  add(tcp.flags.syn, "syn");
-  add(tcp.flags.ack, "ack");
-  add(tcp.flags.fin, "fin");
-  add(tcp.flags.rst, "rst");
-  add(tcp.flags.probe, "probe");
-  std::string ranges;
+Json tcp_fields(const TcpView& tcp) {
+  Json flags = Json::array();
+  if (tcp.flags.syn) flags.push_back("syn");
+  if (tcp.flags.ack) flags.push_back("ack");
+  if (tcp.flags.fin) flags.push_back("fin");
+  if (tcp.flags.rst) flags.push_back("rst");
+  if (tcp.flags.probe) flags.push_back("probe");
+  Json ranges = Json::array();
   for (std::size_t index = 0; index < tcp.selective_count; ++index) {
-    ranges += fmt::format("{}[{},{}]", ranges.empty() ? "" : ",", tcp.selective[index].begin,
-                          tcp.selective[index].end);
+    ranges.push_back(Json::array({tcp.selective[index].begin, tcp.selective[index].end}));
   }
-  return fmt::format(
-      R"(,"connection_end":"{}","flags":[{}],"sequence":{},"acknowledged":{},"limit":{},"sacked":[{}])",
-      tcp.to == Role::server ? "client" : "server", flags, tcp.sequence, tcp.acknowledged,
-      tcp.limit, ranges);
+  return {{"connection_end", tcp.to == Role::server ? "client" : "server"},
+          {"flags", std::move(flags)},
+          {"sequence", tcp.sequence},
+          {"acknowledged", tcp.acknowledged},
+          {"limit", tcp.limit},
+          {"sacked", std::move(ranges)}};
 }
 
-std::string udp_fields(const UdpView& udp) {
-  return fmt::format(R"(,"datagram":{},"fragment":{},"fragments":{},"offset":{})", udp.datagram,
-                     udp.fragment, udp.fragments, udp.offset);
+Json udp_fields(const UdpView& udp) {
+  return {{"datagram", udp.datagram},
+          {"fragment", udp.fragment},
+          {"fragments", udp.fragments},
+          {"offset", udp.offset}};
 }
 
-std::string packet_line(const Recording& recording, const RecordedPacket& packet) {
+Json packet_line(const Recording& recording, const RecordedPacket& packet) {
   constexpr std::array<std::string_view, 3> protocols{"tcp", "udp", "icmp"};
   constexpr std::array<std::string_view, 3> ends{"under_way", "arrived", "lost"};
   const PacketView& view = packet.view;
-  std::string text = fmt::format(
-      R"({{"type":"packet","at_ns":{},"event":{},"protocol":"{}","from":{},"to":{},"source":"{}",)"
-      R"("destination":"{}","flow":{},"wire_bytes":{},"payload_bytes":{},"duplicate":{},)"
-      R"("retransmission":{},"end":"{}")",
-      count(view.at), packet.sent_event, protocols[static_cast<std::size_t>(view.protocol)],
-      view.from, view.to, view.source.to_string(), view.destination.to_string(), view.flow,
-      view.wire_bytes, view.payload_bytes, packet.duplicate, packet.retransmission,
-      ends[static_cast<std::size_t>(packet.end)]);
+  Json json{{"type", "packet"},
+            {"at_ns", count(view.at)},
+            {"event", packet.sent_event},
+            {"protocol", protocols[static_cast<std::size_t>(view.protocol)]},
+            {"from", view.from},
+            {"to", view.to},
+            {"source", view.source.to_string()},
+            {"destination", view.destination.to_string()},
+            {"flow", view.flow},
+            {"wire_bytes", view.wire_bytes},
+            {"payload_bytes", view.payload_bytes},
+            {"duplicate", packet.duplicate},
+            {"retransmission", packet.retransmission},
+            {"end", ends[static_cast<std::size_t>(packet.end)]}};
   if (packet.end != PacketEnd::under_way) {
-    text +=
-        fmt::format(R"(,"end_ns":{},"end_event":{})", count(packet.ended_at), packet.ended_event);
+    json["end_ns"] = count(packet.ended_at);
+    json["end_event"] = packet.ended_event;
   }
-  text += view.protocol == PacketProtocol::tcp ? tcp_fields(view.tcp) : udp_fields(view.udp);
+  json.update(view.protocol == PacketProtocol::tcp ? tcp_fields(view.tcp) : udp_fields(view.udp));
   const auto payload =
       std::span(recording.payloads).subspan(packet.payload_at, packet.payload_bytes);
-  if (!payload.empty()) text += fmt::format(R"(,"payload":"{}")", hex(payload));
-  if (!packet.message.empty()) text += fmt::format(R"(,"message":{})", json_string(packet.message));
-  return text + "}";
+  if (!payload.empty()) json["payload"] = hex(payload);
+  if (!packet.message.empty()) json["message"] = packet.message;
+  return json;
 }
 
-std::string result_line(const Recording& recording) {
+Json result_line(const Recording& recording) {
   const RunResult& result = recording.result;
-  std::string violation = "null";
+  Json violation;
   if (result.violation) {
-    violation = fmt::format(R"({{"invariant":{},"detail":{},"at_ns":{},"liveness":{}}})",
-                            json_string(result.violation->invariant),
-                            json_string(clipped(result.violation->detail)),
-                            result.violation->at.count(), result.violation->liveness);
+    violation = {{"invariant", result.violation->invariant},
+                 {"detail", clipped(result.violation->detail)},
+                 {"at_ns", result.violation->at.count()},
+                 {"liveness", result.violation->liveness}};
   }
-  return fmt::format(
-      R"({{"type":"result","trace_hash":"{:016x}","events":{},"virtual_ns":{},"violation":{}}})",
-      result.trace_hash, recording.events.size(), result.totals.virtual_time.count(), violation);
+  return {{"type", "result"},
+          {"trace_hash", fmt::format("{:016x}", result.trace_hash)},
+          {"events", recording.events.size()},
+          {"virtual_ns", result.totals.virtual_time.count()},
+          {"violation", std::move(violation)}};
 }
 
 }  // namespace
 
 void write_jsonl(const Recording& recording, const ByteSink& sink) {
-  const auto put = [&sink](std::string line) { sink(line += '\n'); };
+  const auto put = [&sink](const Json& line) { sink(json_text(line) + '\n'); };
   put(run_line(recording));
   for (HostId host = 0; host < recording.hosts.size(); ++host) {
     put(host_line(host, recording.hosts[host]));

@@ -3,7 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <nlohmann/json.hpp>
 #include <optional>
+#include <utility>
 
 #include "piccolo/sim/detail/export.hpp"
 #include "trace/export/packet_words.hpp"
@@ -12,6 +14,8 @@
 namespace piccolo::sim {
 namespace {
 
+using Json = nlohmann::ordered_json;
+
 constexpr std::size_t world_pid = 1;  // for events without a host
 constexpr std::size_t wire_tid = 1;   // for the packets of a host
 constexpr std::size_t first_tid = 2;  // for the first program
@@ -19,21 +23,19 @@ constexpr std::size_t first_tid = 2;  // for the first program
 std::size_t pid_of(HostId host) { return world_pid + 1 + host; }
 
 // The format uses microseconds; the decimal places are nanoseconds.
-std::string micros(TimePoint at) {
-  const std::int64_t nanoseconds = at.time_since_epoch().count();
-  return fmt::format("{}.{:03}", nanoseconds / 1000, nanoseconds % 1000);
-}
+double micros(TimePoint at) { return static_cast<double>(at.time_since_epoch().count()) / 1000; }
 
 class Writer {
  public:
   Writer(const Recording& recording, const ByteSink& sink) : recording_(recording), sink_(sink) {}
 
   void write() {
-    sink_(fmt::format(
-        "{{\"displayTimeUnit\":\"ns\",\"otherData\":{{\"program\":\"piccolo\","
-        "\"world\":{},\"seed\":\"{}\",\"trace_hash\":\"{:016x}\"}},\n"
-        "\"traceEvents\":[",
-        json_string(recording_.world), recording_.result.seed, recording_.result.trace_hash));
+    const Json about{{"program", "piccolo"},
+                     {"world", recording_.world},
+                     {"seed", std::to_string(recording_.result.seed)},
+                     {"trace_hash", fmt::format("{:016x}", recording_.result.trace_hash)}};
+    // The events are written one by one, because all of them together would take too much memory.
+    sink_(R"({"displayTimeUnit":"ns","otherData":)" + json_text(about) + ",\n\"traceEvents\":[");
     names();
     faults();
     lines();
@@ -44,20 +46,19 @@ class Writer {
 
  private:
   // `rest`: all members after the name and the phase.
-  void event(std::string_view name, char phase, std::string_view rest) {
-    sink_(fmt::format("{}\n{{\"name\":{},\"ph\":\"{}\",{}}}", first_ ? "" : ",", json_string(name),
-                      phase, rest));
+  void event(std::string_view name, std::string_view phase, const Json& rest) {
+    Json json{{"name", name}, {"ph", phase}};
+    json.update(rest);
+    sink_((first_ ? "\n" : ",\n") + json_text(json));
     first_ = false;
   }
 
   void name(std::string_view what, std::size_t pid, std::size_t tid, std::string_view is) {
-    event(what, 'M',
-          fmt::format(R"("pid":{},"tid":{},"args":{{"name":{}}})", pid, tid, json_string(is)));
+    event(what, "M", {{"pid", pid}, {"tid", tid}, {"args", {{"name", is}}}});
   }
 
   void order(std::string_view what, std::size_t pid, std::size_t tid, std::size_t place) {
-    event(what, 'M',
-          fmt::format(R"("pid":{},"tid":{},"args":{{"sort_index":{}}})", pid, tid, place));
+    event(what, "M", {{"pid", pid}, {"tid", tid}, {"args", {{"sort_index", place}}}});
   }
 
   void names() {
@@ -85,11 +86,14 @@ class Writer {
 
   void show(const RecordedFault& fault, std::size_t index, std::size_t pid) {
     const auto place = [&](TimePoint at) {
-      return fmt::format(R"("cat":"fault","id2":{{"local":"f{}"}},"pid":{},"tid":0,"ts":{})", index,
-                         pid, micros(at));
+      return Json{{"cat", "fault"},
+                  {"id2", {{"local", fmt::format("f{}", index)}}},
+                  {"pid", pid},
+                  {"tid", 0},
+                  {"ts", micros(at)}};
     };
-    event(fault.text, 'b', place(fault.from));
-    event(fault.text, 'e', place(fault.until));
+    event(fault.text, "b", place(fault.from));
+    event(fault.text, "e", place(fault.until));
   }
 
   void lines() {
@@ -104,14 +108,16 @@ class Writer {
   }
 
   void instant(const LogLine& line, std::string_view scope, std::size_t pid, std::size_t tid) {
-    std::string rest =
-        fmt::format(R"("cat":"{}","s":"{}","pid":{},"tid":{},"ts":{},"args":{{"event":{})",
-                    line_kind_name(line.kind), scope, pid, tid, micros(line.at), line.event);
-    if (line.kind == LineKind::log) {
-      rest += fmt::format(R"(,"level":"{}")", log_level_name(line.level));
-    }
-    if (line.connection) rest += fmt::format(R"(,"connection":{})", *line.connection);
-    event(line.text, 'i', rest + "}");
+    Json args{{"event", line.event}};
+    if (line.kind == LineKind::log) args["level"] = log_level_name(line.level);
+    if (line.connection) args["connection"] = *line.connection;
+    event(line.text, "i",
+          {{"cat", line_kind_name(line.kind)},
+           {"s", scope},
+           {"pid", pid},
+           {"tid", tid},
+           {"ts", micros(line.at)},
+           {"args", std::move(args)}});
   }
 
   // An arrow needs a slice at both ends. Slices of one thread must not overlap, so they last for
@@ -122,9 +128,9 @@ class Writer {
       const bool arrived = packet.end == PacketEnd::arrived;
       slice(packet, packet.view.from, packet.view.at, fate_of(packet));
       if (!arrived) continue;
-      flow('s', index, packet.view.from, packet.view.at, "");
+      flow("s", index, packet.view.from, packet.view.at);
       slice(packet, packet.view.to, packet.ended_at, "arrived");
-      flow('f', index, packet.view.to, packet.ended_at, R"("bp":"e",)");
+      flow("f", index, packet.view.to, packet.ended_at);
     }
   }
 
@@ -142,26 +148,36 @@ class Writer {
 
   void slice(const RecordedPacket& packet, HostId host, TimePoint at, std::string_view fate) {
     const bool lost = packet.end == PacketEnd::lost;
-    event((lost ? "lost: " : "") + packet_words(packet), 'X',
-          fmt::format(R"("cat":"packet","pid":{},"tid":{},"ts":{},"dur":0.001,"args":{{)"
-                      R"("from":"{}","to":"{}","flow":{},"fate":"{}","duplicate":{},)"
-                      R"("retransmission":{}}})",
-                      pid_of(host), wire_tid, micros(at), packet.view.source.to_string(),
-                      packet.view.destination.to_string(), packet.view.flow, fate, packet.duplicate,
-                      packet.retransmission));
+    event((lost ? "lost: " : "") + packet_words(packet), "X",
+          {{"cat", "packet"},
+           {"pid", pid_of(host)},
+           {"tid", wire_tid},
+           {"ts", micros(at)},
+           {"dur", 0.001},
+           {"args",
+            {{"from", packet.view.source.to_string()},
+             {"to", packet.view.destination.to_string()},
+             {"flow", packet.view.flow},
+             {"fate", fate},
+             {"duplicate", packet.duplicate},
+             {"retransmission", packet.retransmission}}}});
   }
 
-  void flow(char phase, std::size_t id, HostId host, TimePoint at, std::string_view binding) {
-    event("packet", phase,
-          fmt::format(R"("cat":"packet",{}"id":{},"pid":{},"tid":{},"ts":{})", binding, id,
-                      pid_of(host), wire_tid, micros(at)));
+  void flow(std::string_view phase, std::size_t id, HostId host, TimePoint at) {
+    Json rest{{"cat", "packet"}};
+    if (phase == "f") rest["bp"] = "e";
+    rest.update({{"id", id}, {"pid", pid_of(host)}, {"tid", wire_tid}, {"ts", micros(at)}});
+    event("packet", phase, rest);
   }
 
   void violation(const Violation& violation) {
-    event(
-        "violation of " + violation.invariant, 'i',
-        fmt::format(R"("cat":"violation","s":"g","pid":{},"tid":0,"ts":{},"args":{{"detail":{}}})",
-                    world_pid, micros(TimePoint(violation.at)), json_string(violation.detail)));
+    event("violation of " + violation.invariant, "i",
+          {{"cat", "violation"},
+           {"s", "g"},
+           {"pid", world_pid},
+           {"tid", 0},
+           {"ts", micros(TimePoint(violation.at))},
+           {"args", {{"detail", violation.detail}}}});
   }
 
   const Recording& recording_;
