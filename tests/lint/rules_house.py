@@ -11,6 +11,7 @@ RULES = {
     "boost": "Boost only in net_real/src, an asio_interop header and pattern.cpp: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in the sources of command lines: let the command line fill an options struct",
+    "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of os/ instead of a second copy",
     "simulated": "code must not ask whether it is simulated: hide the difference behind the environment's interfaces",
     "marker": "an unfinished-work marker: finish it, or open an issue",
     "exit-code-ignored": "with this property, ctest ignores the exit code: use piccolo_command_test",
@@ -46,6 +47,7 @@ _DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "compat/")
 _ALLOWED = [
     ("node/*", {"det-float"}, "the node does not use it for decisions"),
     ("core/*", {"det-float"}, "the runtime does not use it for decisions"),
+    ("sim/src/trace/export/perfetto.cpp", {"det-float"}, "the format has times in microseconds, with decimals"),
     ("sim/include/piccolo/sim/campaign.hpp", {"det-thread"}, "a flag that ends the campaign early"),
     ("sim/include/piccolo/sim/detail/decision.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/include/piccolo/sim/detail/shrink.hpp", {"det-thread"}, "a flag that ends the search early"),
@@ -60,6 +62,14 @@ _LOG_WORDS = re.compile(
     r"\blog_?\s*\.\s*(?:log|debug|info|warn|error)\s*\((?:\"[^\"]*\"|[^;\"])*?"
     r"\b(?:error_name|format_duration|format_seconds|to_string|fmt\s*::\s*format)\s*\("
 )
+# What os/ wraps. Many classes have a member `close` or `rename`, so those count only with a namespace.
+_WRAPPED = re.compile(
+    r"(?:(?<![\w>])(?:std::filesystem|std|fs)?::(?:close|rename|v?fork|system|waitpid)"
+    r"|(?:[^\w\s.>:&]|\breturn)\s*(?:v?fork|system|waitpid)|\b(?:popen|posix_spawnp?|dwfl_begin))\s*\("
+)
+# Where the rule applies, and the files there that need the calls themselves.
+_USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "node/", "cli/", "compat/", "bench/")
+_RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
 _COMMAND_LINES = ("cli/", "sim/src/command/", "posix/tool/crash_test/command.cpp")
 _FUNCTION_LINES = 70
 _CODE = (".cpp", ".hpp", ".h", ".py", ".sh", ".cmake", ".js", ".html", "CMakeLists.txt", "/dev", "/.ci/run")
@@ -94,6 +104,7 @@ def check_cxx(source):
     findings = _includes(source) + _deprecated_includes(source) + _functions(source, 0, len(source.tokens))
     findings += [(token.line, "simulated") for token in source.tokens if token.text == "is_simulated"]
     findings += [(source.code.count("\n", 0, found.start()) + 1, "log-words") for found in _LOG_WORDS.finditer(source.code)]
+    findings += _second_copies(source)
     is_header = source.path.endswith((".hpp", ".h"))
     if is_header and not re.search(r"^\s*#\s*pragma\s+once\b", source.code, re.MULTILINE):
         findings.append((1, "pragma-once"))
@@ -156,6 +167,14 @@ def _includes(source):
         elif target.startswith("CLI/") and not source.path.startswith(_COMMAND_LINES):
             findings.append((line, "cli11"))
     return findings
+
+
+def _second_copies(source):
+    if not source.path.startswith(_USES_OS) or source.path in _RAW_CALLS:
+        return []
+    lines = [source.code.count("\n", 0, found.end()) + 1 for found in _WRAPPED.finditer(source.code)]
+    lines += [line for line, literal in source.literals if "addr2line" in literal]
+    return [(line, "one-of-each") for line in lines]
 
 
 def _deprecated_includes(source):
