@@ -40,6 +40,7 @@ piccolo_test(net_sim_tests
     misuse_test.cpp
     port_test.cpp
     probe_test.cpp
+    random_program.cpp
     random_operations_test.cpp
     range_set_test.cpp
     recovery_test.cpp
