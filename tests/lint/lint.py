@@ -19,9 +19,10 @@ sys.path.insert(1, str(HERE.parent.parent / "lint"))
 import piccolo_lint  # noqa: E402
 import rules_docs  # noqa: E402
 import rules_house  # noqa: E402
+import rules_terms  # noqa: E402
 from cxx_source import Source  # noqa: E402
 
-RULES = piccolo_lint.RULES | rules_docs.RULES | rules_house.RULES
+RULES = piccolo_lint.RULES | rules_docs.RULES | rules_house.RULES | rules_terms.RULES
 OFFENCES = "tests/lint/offences/"
 
 
@@ -48,10 +49,10 @@ def neighbours(root, source):
 
 
 def check(root, path, text):
-    findings = rules_house.check_text(path, text) + rules_docs.check(root, path, text)
+    findings = rules_house.check_text(path, text) + rules_docs.check(root, path, text) + rules_terms.check_text(path, text)
     if path.endswith((".cpp", ".hpp", ".h")):
         source = Source(path, text)
-        findings += rules_house.check_cxx(source)
+        findings += rules_house.check_cxx(source) + rules_terms.check_cxx(source)
         shared = piccolo_lint.check(source, list(neighbours(root, source)))
         findings += [found for found in shared if rules_house.applies(path, found[1])]
     return sorted(set(findings))
