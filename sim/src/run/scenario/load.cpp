@@ -96,7 +96,7 @@ std::vector<BuiltInScenario> built_in_scenarios() {
     BuiltInScenario& scenario =
         all.emplace_back(std::string(file.name), "", std::string(file.text));
     const auto root = parse_toml(file.text);
-    const TomlValue* const about = root ? root->find("about") : nullptr;
+    const TomlValue* const about = root ? root->find("description") : nullptr;
     if (about != nullptr) scenario.about = about->text;
   }
   return all;
