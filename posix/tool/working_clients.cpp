@@ -12,13 +12,13 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const RunProcesses& 
   for (const RunProcesses::Client& each : processes.clients) {
     if (each.must_succeed) continue;
     const Client& client = clients_[each.run];
-    simulation.require_in_some_run(fmt::format("the client {} never succeeded; fix its command, or "
-                                               "make `ready` wait for what it needs",
-                                               world.process_name(each.run)),
-                                   [&simulation, &client] {
-                                     return client.has_worked ||
-                                            (simulation.healed() && !client.has_failed);
-                                   });
+    simulation.require_in_some_run(
+        fmt::format("the client {} only failed; correct its command, or let `ready` wait for what "
+                    "it needs",
+                    world.process_name(each.run)),
+        [&simulation, &client] {
+          return client.has_worked || (simulation.healed() && !client.has_failed);
+        });
   }
 }
 

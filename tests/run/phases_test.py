@@ -138,7 +138,7 @@ class Clients(PhasesTest):
                               (0, "test -e f || { touch f; false; }"), (0, "echo @reached work; false")):
             with self.subTest(command):
                 self.write("piccolo.toml", TOP + NODE + f'[client.c]\nrun = "{command}"\n' + NO_FAULTS)
-                self.assertEqual("the client c never succeeded" in self.expect(code, FEW), code == 6)
+                self.assertEqual("the client c only failed" in self.expect(code, FEW), code == 6)
 
 
 class Nodes(PhasesTest):
