@@ -30,7 +30,7 @@ A refusal can be the cause of a failure, so campaigns and failure reports list t
 `replay SEED --detail syscalls` shows where it happened.
 
 ```text
-warning: db used what is not simulated: io_uring_setup(...) = ENOSYS
+warning: db used an unsimulated feature: io_uring_setup(...) = ENOSYS
 ```
 )";
 

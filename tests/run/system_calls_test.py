@@ -14,7 +14,7 @@ class Refusals(RunTest):
 
     def test_the_summary_names_each_refusal_once(self):
         output = self.expect(0, [*self.client(), *FEW], "all 3 seeds passed", f"warning: {REFUSAL}\n")
-        self.assertEqual(output.count("not simulated"), 1)
+        self.assertEqual(output.count("unsimulated"), 1)
 
     def test_strict_fails_on_a_refusal_also_after_a_merge(self):
         self.expect(6, [*self.client(), *FEW, "--strict"], REFUSAL)
