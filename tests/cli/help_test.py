@@ -32,7 +32,8 @@ OPTIONS = {
     "status": {"--config": "config.toml", "--password-file": "none", "--cacert": "none", "--cert": "none", "--key": "none"},
     "certs": {"--client": "none", "--output": "certs", "--days": "730"},
 }  # fmt: skip
-FLAGS = {"sim": ["--json", "--strict", "--keep-going", "--no-fork", "--help"], "replay": ["--json", "--step", "--no-fork", "--help"],
+FLAGS = {"sim": ["--json", "--strict", "--keep-going", "--no-fork", "--help"],
+         "replay": ["--json", "--step", "--no-fork", "--as-test", "--help"],
          "shrink": ["--emit-test", "--no-fork", "--help"], "when": ["--json", "--no-fork", "--help"], "diff": ["--help"], "node": ["--help"],
          "debug": ["--help"], "demo": ["--help"], "certs": ["--renew", "--help"],
          "status": ["--json", "--tls", "--help"]}  # fmt: skip

@@ -236,14 +236,15 @@ TEST_CASE("the report of a failed run ends with its trace hash") {
   CHECK(text.ends_with("trace hash: 0000000000000abc\n"));
 }
 
-TEST_CASE("JUnit has a failing case for each group, and escapes invalid characters") {
+TEST_CASE("JUnit has all groups in its failing case, and escapes invalid characters") {
   RunResult odd = broken(7, "<order> & \"such\"", false);
   odd.violation->detail =
       "a\x01"
       "b\xff\nc";
   const std::string text = junit_report(report_of({broken(3, "echo", false), odd}));
-  CHECK_THAT(text, contains_text("tests=\"3\" failures=\"2\" skipped=\"1\""));
-  CHECK_THAT(text, contains_text("name=\"echo: n# did it\""));
+  CHECK_THAT(text, contains_text("tests=\"1\" failures=\"1\" skipped=\"0\""));
+  CHECK_THAT(text, contains_text("name=\"campaign\""));
+  CHECK_THAT(text, contains_text("message=\"echo: n# did it\""));
   CHECK_THAT(text, contains_text("&lt;order&gt; &amp; &quot;such&quot;"));
   CHECK_THAT(text, contains_text("a\\x01b\\xff&#10;c"));
   const bool printable = std::ranges::all_of(text, [](char c) {
@@ -257,7 +258,7 @@ TEST_CASE("JUnit has one passing case if all seeds passed") {
   report.result.totals.faults[FaultKind::hup].observed = 1;
   const std::string text = junit_report(report);
   CHECK_THAT(text, contains_text("tests=\"1\" failures=\"0\" skipped=\"0\""));
-  CHECK_THAT(text, contains_text("name=\"seeds 1..100\""));
+  CHECK_THAT(text, contains_text("name=\"campaign\""));
 }
 
 }  // namespace piccolo::sim

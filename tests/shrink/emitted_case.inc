@@ -1,8 +1,18 @@
-// register.stale-read shrunk from seed 7, by `zoo shrink --emit-test`. It fails as long as the run violates the invariant.
-// `worlds()` gives the program's worlds, std::vector<piccolo::sim::WorldDescription>.
+// register.stale-read shrunk from seed 7, by `zoo shrink --emit-test`. It fails as long as the run does.
 
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+
+#ifndef TEST_CASE
+#if __has_include(<catch2/catch_test_macros.hpp>)
+#include <catch2/catch_test_macros.hpp>
+#else
+#include <catch2/catch.hpp>
+#endif
+
+// Define this in your tests. It returns the worlds of the program, with the same names.
+std::vector<piccolo::sim::WorldDescription> worlds();
+#endif
 
 TEST_CASE("repro: register.stale-read shrunk from seed 7") {
   const auto all = worlds();
@@ -36,9 +46,10 @@ seed = 7
 invariant = "linearizable"
 )toml",
                                                    "repro.toml", all);
-  REQUIRE(loaded.has_value());
+  if (!loaded) FAIL(loaded.error());
   const auto& [world, scenario] = *loaded;
   const auto run = piccolo::sim::run_world(*world, scenario, scenario.repro->seed);
-  const auto broken = run.violation ? run.violation->invariant : "nothing";
-  CHECK(broken != scenario.repro->invariant);
+  const std::string failure =
+      run.violation ? run.violation->invariant + ": " + run.violation->detail : "";
+  CHECK(failure == "");
 }

@@ -16,6 +16,7 @@
 #include "crash_test.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/quantities.hpp"
+#include "piccolo/sim/detail/junit.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -32,6 +33,7 @@ struct Flags {
   std::string timeout = "30s";
   std::string state;
   std::string out;
+  std::string junit;
   bool tears = false;
   bool json = false;
   std::vector<std::string> words;
@@ -88,6 +90,8 @@ Options read_flags(const Flags& flags, std::span<char*> arguments) {
   options.json = flags.json;
   options.out = flags.out;
   check_out_directory(flags.out);
+  options.junit = flags.junit;
+  if (!flags.junit.empty()) sim::check_junit_path(flags.junit);
   return options;
 }
 
@@ -144,6 +148,7 @@ void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
   add("--timeout", "TIME", flags->timeout, "Real time allowed for each run of a command");
   add("--state", "ID", flags->state, "Check and show only this state, named as in a report");
   add("--out", "DIR", flags->out, "Write the files of the reported state to a new directory");
+  add("--junit", "FILE", flags->junit, "Write the result as JUnit XML");
   command->add_flag("--json", flags->json,
                     "Print the result as JSON, and the text to standard error");
   command->add_option("COMMAND", flags->words, "After `--`: the program and its arguments")

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/junit.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "report.hpp"
 #include "result_json.hpp"
@@ -46,6 +47,7 @@ class CrashTest {
     const Findings findings = options_.state ? check_one(*options_.state) : check_all();
     if (options_.json)
       fmt::print("{}", result_json(options_, recording_, findings, shown_, runner_.refused()));
+    if (!options_.junit.empty()) write_junit(findings);
     return findings.failed == 0 ? sim::exit_passed : sim::exit_failed;
   }
 
@@ -106,6 +108,19 @@ class CrashTest {
     if (!left_out) throw sim::UsageError("--out: " + left_out.error());
     print_at_once(fmt::format("  the files are in `{}`\n", one_line(options_.out)));
     for (const std::string& line : *left_out) print_at_once("    " + one_line(line) + "\n");
+  }
+
+  void write_junit(const Findings& findings) const {
+    sim::JunitCase test{"all states"};
+    if (findings.failed > 0) {
+      test.outcome = sim::JunitCase::Outcome::failed;
+      test.type = "check";
+      test.message = fmt::format("{} of {} states fail", findings.failed, findings.checked);
+      for (const CheckedState& each : shown_) test.text += describe_state(recording_, each);
+      for (const StateId& id : findings.examples)
+        test.text += fmt::format("repeat: {}\n", options_.command_to_repeat(id));
+    }
+    sim::write_junit(options_.junit, {"crash-test", {test}, Duration(0), summary(findings)});
   }
 
   void warn_of_refusals() const {

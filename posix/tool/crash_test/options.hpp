@@ -42,6 +42,7 @@ struct Options {
   Duration timeout{0};
   std::optional<StateId> state;
   std::string out;
+  std::string junit;
   bool tears = false;
   bool json = false;
   std::string called;  // the name of this command, for messages

@@ -11,5 +11,6 @@
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/core/with_timeout.hpp"
+#include "piccolo/sim/check.hpp"
 #include "piccolo/sim/run.hpp"
 #include "piccolo/sim/simulation.hpp"

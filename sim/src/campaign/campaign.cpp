@@ -6,6 +6,7 @@
 #include "campaign/seed_ledger.hpp"
 #include "campaign/time_limit.hpp"
 #include "campaign/worker_pool.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -90,7 +91,9 @@ class Campaign {
 
 CampaignResult run_campaign(const WorldDescription& world, const Scenario& scenario,
                             const CampaignOptions& options) {
-  return Campaign(world, scenario, options).run();
+  CampaignResult result = Campaign(world, scenario, options).run();
+  for (const FailureGroup& group : result.groups) fail_test_for(group.examples.front());
+  return result;
 }
 
 }  // namespace piccolo::sim

@@ -6,6 +6,7 @@
 #include "campaign/printed_lines.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/sim/detail/recording.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 #include "trace/trace_difference.hpp"
 
 namespace piccolo::sim {
@@ -20,8 +21,10 @@ constexpr std::uint64_t checked_per_elsewhere = 64;
 
 std::string tell(const std::optional<Violation>& violation) {
   if (!violation) return "no violation";
+  // The message of an assertion can contain addresses.
   return fmt::format("a violation of {} at {}: {}", violation->invariant,
-                     format_duration(violation->at), violation->detail);
+                     format_duration(violation->at),
+                     is_assertion(*violation) ? violation->cause : violation->detail);
 }
 
 std::string differ(std::string_view in_what, const auto& one, const auto& other) {

@@ -66,7 +66,9 @@ std::size_t RunsAhead::wanted(std::size_t has) const noexcept {
 }
 
 WorkerPool::WorkerPool(RunWork work, const PoolOptions& options)
-    : work_(std::move(work)), options_(options), workers_(std::max(options.jobs, 1U)) {}
+    : work_(std::move(work)), options_(options), workers_(std::max(options.jobs, 1U)) {
+  if (!traps_.traps_all()) options_.fork = false;
+}
 
 std::size_t WorkerPool::wanted() const {
   if (!options_.fork) return waiting_.empty() ? 1 : 0;

@@ -14,6 +14,7 @@
 #include "campaign/crash_report.hpp"
 #include "campaign/worker_loop.hpp"
 #include "campaign/worker_process.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 
 namespace piccolo::sim {
 
@@ -112,8 +113,9 @@ class WorkerPool {
   }
   void finish_aborted(const Run& run, RunResult result);
 
+  const TrapScope traps_;
   const RunWork work_;
-  const PoolOptions options_;
+  PoolOptions options_;
   ChildSignal child_signal_;
   std::deque<Run> waiting_;
   std::deque<Worker> workers_;

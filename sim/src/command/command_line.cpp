@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <exception>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "command/default_command.hpp"
@@ -17,6 +18,8 @@
 namespace piccolo::sim {
 namespace {
 
+thread_local std::string* captured_text = nullptr;
+
 // The name of the program and the chosen command: "piccolo", "piccolo node".
 std::string command_name(const CLI::App& app) {
   const auto chosen = app.get_subcommands();
@@ -25,7 +28,7 @@ std::string command_name(const CLI::App& app) {
 
 int complain(const CLI::App& app, int code, std::string_view what) {
   const std::string line = fmt::format("{}: {}\n", command_name(app), one_line(what));
-  static_cast<void>(std::fputs(line.c_str(), stderr));
+  print_aside(line);
   return code;
 }
 
@@ -86,11 +89,16 @@ void refuse_unknown_command(const CLI::App& app, std::string_view word) {
 
 }  // namespace
 
+CapturedOutput::CapturedOutput() noexcept : outer_(std::exchange(captured_text, &text_)) {}
+CapturedOutput::~CapturedOutput() { captured_text = outer_; }
+
 void print(std::string_view text) {
+  if (captured_text != nullptr) return static_cast<void>(captured_text->append(text));
   static_cast<void>(std::fwrite(text.data(), 1, text.size(), stdout));
 }
 
 void print_aside(std::string_view text) {
+  if (captured_text != nullptr) return static_cast<void>(captured_text->append(text));
   static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
 }
 

@@ -14,6 +14,9 @@ namespace piccolo::sim {
 void add_init_command(CLI::App& app, int& exit_code, const std::string& called);
 void add_sim_command(CLI::App& app, int& exit_code, const Application& program,
                      const std::string& called);
+// `sim` as `check` runs it in a test program.
+void add_test_campaign_command(CLI::App& app, int& exit_code, const Application& program,
+                               const std::string& called);
 void add_replay_command(CLI::App& app, int& exit_code, const Application& program,
                         const std::string& called);
 void add_debug_command(CLI::App& app, int& exit_code, const Application& program,

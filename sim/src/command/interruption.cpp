@@ -68,6 +68,8 @@ Interruption::~Interruption() {
   }
 }
 
+int Interruption::take_signal() noexcept { return interrupted_by.exchange(0); }
+
 const std::atomic<bool>& Interruption::flag() const noexcept { return interrupted; }
 
 }  // namespace piccolo::sim

@@ -20,6 +20,8 @@ class Interruption {
   Interruption& operator=(const Interruption&) = delete;
 
   const std::atomic<bool>& flag() const noexcept;
+  // The last signal that has set a flag since the previous call; 0 if none has.
+  static int take_signal() noexcept;
 
  private:
   static constexpr std::array signals{SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGALRM};

@@ -1,8 +1,12 @@
-// JUnit XML for CI systems, with the elements testsuite, testcase, failure and system-out.
+#include "piccolo/sim/detail/junit.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <string_view>
+
 #include "command/report.hpp"
+#include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -44,67 +48,98 @@ std::string seconds(Duration time) {
   return fmt::format("{}.{:03}", time.count() / 1'000'000'000, time.count() / 1'000'000 % 1000);
 }
 
-std::string failed_case(const CampaignHead& head, const FailureGroup& group) {
+std::string element_of(const JunitCase& test, const std::string& suite, Duration time) {
+  const std::string start =
+      fmt::format("  <testcase{}{} time=\"{}\"", attribute("classname", suite),
+                  attribute("name", test.name), seconds(time));
+  if (test.outcome == JunitCase::Outcome::passed) return start + "/>\n";
+  const std::string message = attribute("message", test.message);
+  if (test.outcome == JunitCase::Outcome::skipped)
+    return fmt::format("{}>\n    <skipped{}/>\n  </testcase>\n", start, message);
+  return fmt::format("{}>\n    <failure{}{}>{}</failure>\n  </testcase>\n", start,
+                     attribute("type", test.type), message, escaped(printable_lines(test.text)));
+}
+
+std::string failure_text_of(const CampaignHead& head, const FailureGroup& group) {
   const RunResult& run = group.examples.front();
-  const std::string text = fmt::format(
-      "failing seeds: {}; seed {} failed at {} s of virtual time:\n{}\nreplay: {}\nshortest run: "
-      "{}\n",
-      group.seeds, run.seed, format_seconds(run.violation->at), run.violation->detail,
-      replay_command(head, run.seed), replay_command(head, group.quickest.seed));
-  return fmt::format("  <testcase{}{} time=\"0\">\n    <failure{}{}>{}</failure>\n  </testcase>\n",
-                     attribute("classname", head.world), attribute("name", group.signature),
-                     attribute("type", run.violation->invariant),
-                     attribute("message", group.signature), escaped(printable_lines(text)));
+  return fmt::format(
+      "{}\nfailing seeds: {}; seed {} failed at {} s of virtual time:\n{}\nreplay: {}\nshortest "
+      "run: {}\n\n",
+      group.signature, group.seeds, run.seed, format_seconds(run.violation->at),
+      run.violation->detail, replay_command(head, run.seed),
+      replay_command(head, group.quickest.seed));
 }
 
-std::string passed_case(const Report& report) {
-  const SeedRange& seeds = report.head.seeds;
-  return fmt::format("  <testcase{} name=\"seeds {}..{}\" time=\"{}\"/>\n",
-                     attribute("classname", report.head.world), seeds.first, seeds.last,
-                     seconds(report.result.wall_time));
+JunitCase campaign_case(const Report& report) {
+  const Shard& shard = report.head.shard;
+  JunitCase test{shard.count == 1
+                     ? "campaign"
+                     : fmt::format("campaign, shard {} of {}", shard.index + 1, shard.count)};
+  const auto fail = [&test](const std::string& type, const std::string& message) {
+    if (test.outcome == JunitCase::Outcome::failed) return;
+    test.outcome = JunitCase::Outcome::failed;
+    test.type = type;
+    test.message = message;
+  };
+  for (const FailureGroup& group : report.result.groups) {
+    fail(group.examples.front().violation->invariant, group.signature);
+    test.text += failure_text_of(report.head, group);
+  }
+  for (const Shortfall& each : shortfalls(report)) {
+    if (!each.fails) continue;
+    fail("not tested", each.text);
+    test.text += each.text + "\n";
+  }
+  if (exit_code_of(report) != exit_passed) fail("not tested", "the campaign was interrupted");
+  if (test.outcome == JunitCase::Outcome::passed && report.result.totals.runs == 0)
+    return {test.name, JunitCase::Outcome::skipped, "no seed was run"};
+  return test;
 }
 
-std::string known_case(const Report& report, const KnownCount& known) {
-  const std::string text = known_text(report.head, known, report.result.totals.runs);
-  return fmt::format("  <testcase{}{} time=\"0\">\n    <skipped{}/>\n  </testcase>\n",
-                     attribute("classname", report.head.world),
-                     attribute("name", "known " + known.pattern), attribute("message", text));
-}
-
-std::string shortfall_case(const Report& report, const Shortfall& shortfall) {
-  const std::string message = attribute("message", shortfall.text);
-  return fmt::format("  <testcase{}{} time=\"0\">\n    <{}{}/>\n  </testcase>\n",
-                     attribute("classname", report.head.world), attribute("name", shortfall.name),
-                     shortfall.fails ? "failure type=\"not tested\"" : "skipped", message);
+void add_known_cases(const Report& report, std::vector<JunitCase>& to) {
+  const RunTotals& totals = report.result.totals;
+  std::vector<std::string> patterns = report.head.known;
+  for (const KnownCount& each : totals.known) {
+    if (std::ranges::count(patterns, each.pattern) == 0) patterns.push_back(each.pattern);
+  }
+  for (const std::string& pattern : patterns) {
+    JunitCase& test = to.emplace_back(JunitCase{"known " + pattern});
+    const auto known = std::ranges::find(totals.known, pattern, &KnownCount::pattern);
+    if (known == totals.known.end() || known->runs == 0) continue;
+    test.outcome = JunitCase::Outcome::skipped;
+    test.message = known_text(report.head, *known, totals.runs);
+  }
 }
 
 }  // namespace
 
-std::string junit_report(const Report& report) {
+std::string junit_xml(const JunitSuite& suite) {
   std::string cases;
-  std::size_t failures = 0;
-  std::size_t skipped = 0;
-  for (const FailureGroup& group : report.result.groups) {
-    cases += failed_case(report.head, group);
-    ++failures;
-  }
-  const std::size_t passed = failures == 0 && report.result.totals.runs > 0 ? 1 : 0;
-  if (passed > 0) cases += passed_case(report);
-  for (const KnownCount& each : report.result.totals.known) {
-    if (each.runs == 0) continue;
-    cases += known_case(report, each);
-    ++skipped;
-  }
-  for (const Shortfall& each : shortfalls(report)) {
-    cases += shortfall_case(report, each);
-    ++(each.fails ? failures : skipped);
-  }
+  for (const JunitCase& each : suite.cases)
+    cases += element_of(each, suite.name, cases.empty() ? suite.time : Duration(0));
+  const auto count = [&suite](JunitCase::Outcome outcome) {
+    return std::ranges::count(suite.cases, outcome, &JunitCase::outcome);
+  };
   return fmt::format(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
       "<testsuite{} tests=\"{}\" failures=\"{}\" skipped=\"{}\" errors=\"0\" time=\"{}\">\n"
       "{}  <system-out>{}</system-out>\n</testsuite>\n",
-      attribute("name", "piccolo." + report.head.world), failures + passed + skipped, failures,
-      skipped, seconds(report.result.wall_time), cases, escaped(text_report(report)));
+      attribute("name", "piccolo." + suite.name), suite.cases.size(),
+      count(JunitCase::Outcome::failed), count(JunitCase::Outcome::skipped), seconds(suite.time),
+      cases, escaped(printable_lines(suite.output)));
+}
+
+void check_junit_path(const std::string& path) { check_writable("--junit", path); }
+
+void write_junit(const std::string& path, const JunitSuite& suite) {
+  write_whole_file("--junit", path, junit_xml(suite));
+}
+
+std::string junit_report(const Report& report) {
+  JunitSuite suite{
+      report.head.world, {campaign_case(report)}, report.result.wall_time, text_report(report)};
+  add_known_cases(report, suite.cases);
+  return junit_xml(suite);
 }
 
 }  // namespace piccolo::sim

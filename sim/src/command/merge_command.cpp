@@ -1,10 +1,12 @@
 // merge: prints the overall result of a campaign's shards.
 
 #include <memory>
+#include <optional>
 
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/merge.hpp"
+#include "command/whole_file.hpp"
 
 namespace piccolo::sim {
 
@@ -14,16 +16,21 @@ void add_merge_command(CLI::App& app, int& exit_code) {
   struct Flags {
     std::vector<std::string> logs;
     bool json = false;
+    std::optional<std::string> junit;
   };
   const auto flags = std::make_shared<Flags>();
   command->add_option("LOG", flags->logs, "Logs of all shards, written by `sim --jsonl`")
       ->type_name("")
       ->required();
   command->add_flag("--json", flags->json, "Print the result as JSON");
+  command->add_option("--junit", flags->junit, "Write the result as JUnit XML")
+      ->type_name("FILE")
+      ->default_str("none");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([flags, &exit_code] {
     const Report report = merge_logs(flags->logs);
     print(flags->json ? json_report(report) : text_report(report));
+    if (flags->junit) write_whole_file("--junit", *flags->junit, junit_report(report));
     exit_code = exit_code_of(report);
   });
 }

@@ -26,6 +26,9 @@ void add_replay_command(CLI::App& app, int& exit_code, const Application& progra
   add_log_flags(*command, flags->log);
   add_output_flags(*command, *flags);
   add_export_flags(*command, flags->exports);
+  command->add_flag(
+      "--as-test", flags->as_test,
+      "If the repro file has `expect = \"breaks\"`, exit with 0 only while it still fails");
   command->callback([flags, &program, called, &exit_code] {
     const std::uint64_t seed = seed_or_repro(flags->seed, *flags, program.worlds);
     flags->quiet = writes_to_output(flags->exports);

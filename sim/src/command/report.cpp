@@ -41,7 +41,10 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run) {
   if (violation.event)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
                         *violation.event);
-  return text + fmt::format("  replay: {}\n", replay_command(head, run.seed));
+  text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
+  if (!head.shows_shrink || violation.invariant == "deterministic") return text;
+  return text + fmt::format("  shrink: {} shrink {} {} --out piccolo-out\n", head.program, run.seed,
+                            head.flags);
 }
 
 std::string tell_other_wordings(const FailureGroup& group) {

@@ -20,6 +20,8 @@ struct CampaignHead {
   SeedRange seeds;
   Shard shard;
   bool strict = false;  // all enabled faults must have an effect, all `sometimes` must be seen
+  std::vector<std::string> known = {};  // the patterns of the scenario; not in logs
+  bool shows_shrink = false;            // the report has the command that shrinks each failure
 };
 
 struct Report {
@@ -32,7 +34,7 @@ Report report_of(const CampaignHead& head, const RunResult& run);
 
 std::string text_report(const Report& report);
 std::string json_report(const Report& report);
-// JUnit XML: one test case for each group of failures, or a single one that passed.
+// JUnit XML: the test case `campaign`, and one for each pattern of `known`, whatever the result.
 std::string junit_report(const Report& report);
 
 // The result of a single run. The text is printed after the log.

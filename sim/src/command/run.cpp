@@ -1,7 +1,10 @@
 #include "piccolo/sim/run.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <exception>
+#include <string>
+#include <vector>
 
 #include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
@@ -10,6 +13,7 @@
 #include "command/program_flags.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -28,7 +32,18 @@ void ignore_program_flags(CLI::App& command, ProgramFlags& ignored) {
     add_program_flags(command, ignored, "");
 }
 
+// The value of this flag is optional, so the parser only takes it after `=`.
+std::vector<std::string> with_joined_values(std::vector<std::string> words) {
+  const auto flag = std::ranges::find(words, "--emit-test");
+  if (words.end() - flag > 1 && (flag[1] == "gtest" || flag[1] == "catch2")) {
+    *flag += "=" + flag[1];
+    words.erase(flag + 1);
+  }
+  return words;
+}
+
 int run_program(int argc, char** argv, const Application& program) {
+  const TrapScope traps;
   int exit_code = exit_passed;
   CLI::App app(program.about, program.name);
   if (!program.version.empty()) {
@@ -51,7 +66,8 @@ int run_program(int argc, char** argv, const Application& program) {
   add_merge_command(app, exit_code);
   ProgramFlags ignored;
   if (any_runs_programs(program.worlds)) ignore_program_flags(app, ignored);
-  return run_commands(app, {argv, argv + argc}, program.default_command, exit_code);
+  return run_commands(app, with_joined_values({argv, argv + argc}), program.default_command,
+                      exit_code);
 }
 
 }  // namespace

@@ -5,9 +5,11 @@
 #include <filesystem>
 #include <memory>
 
+#include "campaign/shrink/regression_test.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
+#include "command/in_test/request.hpp"
 #include "command/interruption.hpp"
 #include "command/out/out_directory.hpp"
 #include "command/program_digests.hpp"
@@ -27,13 +29,28 @@ struct ShrinkFlags : WorldFlags {
   std::optional<std::string> out;
   std::string time_budget = "60s";
   std::string jobs = "0";
-  bool emit_test = false;
+  std::string emit_test = "false";  // "true" without a value
   bool no_fork = false;
 };
 
-// A Catch2 case cannot use the world of `piccolo-run`, which is in no library.
+// By default, for the framework of this program, or else for Catch2.
+std::optional<TestForm> test_form_of(const ShrinkFlags& flags) {
+  const std::string& name = flags.emit_test;
+  if (name == "false" || name == "0") return std::nullopt;
+  TestForm form = check_request() ? check_request()->test_form.value_or(TestForm()) : TestForm();
+  if (name == "gtest") {
+    form.framework = RunningTest::Framework::google_test;
+  } else if (name == "catch2") {
+    form.framework = RunningTest::Framework::catch2;
+  } else if (name != "true" && name != "1") {
+    throw UsageError(fmt::format("--emit-test: `{}` is not valid; use gtest or catch2", name));
+  }
+  return form;
+}
+
+// A test in C++ cannot use the world of `piccolo-run`, which is in no library.
 bool is_script(const ShrinkFlags& flags, const ChosenWorld& chosen) {
-  return flags.emit_test && chosen.world->name == "programs";
+  return test_form_of(flags) && chosen.world->name == "programs";
 }
 
 void make_executable(const std::string& file) {
@@ -46,14 +63,15 @@ void make_executable(const std::string& file) {
 
 void write_repro(const std::string& called, const ShrinkFlags& flags, const ChosenWorld& chosen,
                  ShrinkResult result) {
-  const bool is_case = flags.emit_test && !is_script(flags, chosen);
+  const std::optional<TestForm> form = test_form_of(flags);
+  const bool is_case = form && !is_script(flags, chosen);
   // Nobody knows where a test case, or what goes to standard output, will be stored.
   const bool stays =
       !is_case && flags.output && *flags.output != "-" && !flags.output->starts_with("/dev/");
   if (!record_programs(result.scenario, result.program_files, stays ? flags.output : std::nullopt))
     print_aside("warning: a command is not UTF-8, so the file needs --node and --client\n");
   const std::string file = flags.output.value_or("repro.toml");
-  std::string text = is_case ? repro_test_case(result, chosen.world->name, called)
+  std::string text = is_case ? regression_test(result, chosen.world->name, called, *form)
                              : repro_toml(result, chosen.world->name, called, file);
   if (is_script(flags, chosen)) {
     text.insert(0,
@@ -69,6 +87,7 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
 int shrink_seed(const std::string& called, ShrinkFlags flags,
                 std::span<const WorldDescription> worlds) {
   const std::uint64_t seed = seed_or_repro(flags.seed, flags, worlds);
+  static_cast<void>(test_form_of(flags));
   ShrinkOptions options;
   options.jobs = parse_jobs(flags.jobs);
   options.fork = !flags.no_fork;
@@ -117,8 +136,8 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
       ->type_name("DIR")
       ->default_str("none");
   command->add_flag("--emit-test", flags->emit_test,
-                    "Write a regression test: a Catch2 test case, or for `piccolo-run` a scenario "
-                    "file that is executable");
+                    "Write a regression test in C++; `--emit-test=gtest` or `=catch2` chooses the "
+                    "framework. For `piccolo-run`, write an executable repro file");
   add_no_fork_flag(*command, flags->no_fork);
   add_world_flags(*command, *flags, program.worlds);
   command->callback([flags, &program, called, &exit_code] {

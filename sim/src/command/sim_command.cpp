@@ -4,8 +4,10 @@
 
 #include <atomic>
 #include <cstdio>
+#include <cstdlib>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "command/campaign_log.hpp"
 #include "command/command_line.hpp"
@@ -42,6 +44,7 @@ struct SimFlags : SingleRunFlags {
   std::optional<std::string> junit;
   std::optional<std::string> out;
   std::string shrink_budget = "60s";
+  bool is_in_test = false;
 };
 
 SeedRange seeds_of(const SimFlags& flags) {
@@ -139,16 +142,33 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
       return run_single(called, flags, program.worlds, seed, flags.strict);
     });
   };
-  if (!flags.out) return run();
+  if (!flags.out && !flags.junit) return run();
+  if (flags.junit) check_writable("--junit", *flags.junit);
   const ChosenWorld chosen = choose_world(flags, program.worlds);
   const auto out = out_of(called, flags, chosen);
   const int exit_code = run();
-  if (exit_code != exit_failed && exit_code != exit_liveness) return exit_code;
   options.seeds = {seed, seed};
   options.shard = {};
   options.check_ppm = 0;
-  save_groups(*out, flags, run_campaign(*chosen.world, chosen.scenario, options));
+  const bool saves = out && (exit_code == exit_failed || exit_code == exit_liveness);
+  if (!saves && !flags.junit) return exit_code;
+  Report report{head_of(called, chosen, options.seeds, flags.strict),
+                run_campaign(*chosen.world, chosen.scenario, options)};
+  report.result.planned = 0;  // a single run
+  if (flags.junit) write_whole_file("--junit", *flags.junit, junit_report(report));
+  if (saves) save_groups(*out, flags, report.result);
   return exit_code;
+}
+
+void compare_with_new_processes(const CampaignHead& head, CampaignOptions& options) {
+  // Half of the campaign's own limit, so that a slow replay does not count as a run that hangs.
+  const Duration patience = options.seed_patience / 2;
+  options.hash_elsewhere = [&head, patience](std::uint64_t seed) {
+    return hash_in_new_process(head, seed, patience);
+  };
+  options.record_elsewhere = [&head, patience](std::uint64_t seed) {
+    return record_in_new_process(head, seed, patience);
+  };
 }
 
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
@@ -162,14 +182,9 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   // As with --seed: one run rarely draws all the random faults of a scenario, so it only warns.
   if (flags.scenario && !flags.faults && !chosen.scenario.listed && options.seeds.size() == 1)
     report.head.demanded = FaultSet::none();
-  // Half of the campaign's own limit, so that a slow replay does not count as a run that hangs.
-  const Duration patience = options.seed_patience / 2;
-  options.hash_elsewhere = [&head = report.head, patience](std::uint64_t seed) {
-    return hash_in_new_process(head, seed, patience);
-  };
-  options.record_elsewhere = [&head = report.head, patience](std::uint64_t seed) {
-    return record_in_new_process(head, seed, patience);
-  };
+  report.head.shows_shrink = flags.is_in_test;
+  // A new process would repeat all that the test does before `check`.
+  if (!flags.is_in_test) compare_with_new_processes(report.head, options);
   check_report(flags);
   FoundFailures found(report.head);
   std::optional<CampaignLog> log;
@@ -181,7 +196,8 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
     const Interruption interruption(flags.no_fork);
     Progress progress;
     options.interrupted = &interruption.flag();
-    options.progress = [&progress](const CampaignProgress& now) { progress.show(now); };
+    if (!flags.is_in_test)
+      options.progress = [&progress](const CampaignProgress& now) { progress.show(now); };
     options.failed = [&log, &found, &flags, &wrong_setup](const RunResult& run) {
       if (flags.report) found.add(run);
       if (log) log->failed(run);
@@ -249,8 +265,9 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
       "FILE", "none");
   add("--junit", flags.junit, "Write the result as JUnit XML", "FILE", "none");
   add("--out", flags.out,
-      "Shrink one seed per failure group, and save the results as `shrink --out` does", "DIR",
-      "none");
+      "Shrink one seed per failure group, and save the results as `shrink --out` does; "
+      "$PICCOLO_OUT also sets it",
+      "DIR", "none");
   add("--shrink-budget", flags.shrink_budget, "Real time that --out spends shrinking each group",
       "TIME", flags.shrink_budget);
   command.add_flag("--strict", flags.strict,
@@ -262,21 +279,43 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
   command.add_flag_callback("--isolate", warn)->group("");  // not in the help
 }
 
-}  // namespace
+// So that CI can ask all campaigns of a test suite for their repro files and pages.
+std::optional<std::string> out_of_environment() {
+  const char* const value = std::getenv("PICCOLO_OUT");  // NOLINT(concurrency-mt-unsafe)
+  if (value == nullptr || *value == '\0') return std::nullopt;
+  return value;
+}
 
-void add_sim_command(CLI::App& app, int& exit_code, const Application& program,
-                     const std::string& called) {
+void add_command_with(SimFlags defaults, CLI::App& app, int& exit_code, const Application& program,
+                      const std::string& called) {
   CLI::App* const command =
       app.add_subcommand("sim", "Run many seeds (a campaign) or a single seed");
-  const auto flags = std::make_shared<SimFlags>();
+  const auto flags = std::make_shared<SimFlags>(std::move(defaults));
   add_seed_flags(*command, *flags);
   add_campaign_flags(*command, *flags);
   add_world_flags(*command, *flags, program.worlds);
   add_log_level_flag(*command, flags->log);
   add_output_flags(*command, *flags);
+  if (flags->is_in_test) command->set_help_flag();
   command->callback([flags, command, &program, called, &exit_code] {
+    if (!flags->out) flags->out = out_of_environment();
     exit_code = (command->count("--seed") == 0 ? run_many : run_one)(called, *flags, program);
   });
+}
+
+}  // namespace
+
+void add_sim_command(CLI::App& app, int& exit_code, const Application& program,
+                     const std::string& called) {
+  add_command_with({}, app, exit_code, program, called);
+}
+
+void add_test_campaign_command(CLI::App& app, int& exit_code, const Application& program,
+                               const std::string& called) {
+  SimFlags defaults;
+  defaults.is_in_test = true;
+  defaults.shard = "none";  // the variables of shards select tests, and each test runs only once
+  add_command_with(std::move(defaults), app, exit_code, program, called);
 }
 
 }  // namespace piccolo::sim

@@ -16,6 +16,7 @@
 #include "command/stepper.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 
 namespace piccolo::sim {
 
@@ -50,10 +51,20 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   head.demanded = demanded_faults(*chosen.world, chosen.scenario);
   head.seeds = seeds;
   head.strict = strict;
+  head.known = chosen.scenario.known;
   return head;
 }
 
 namespace {
+
+int exit_code_with(const SingleRunFlags& flags, const ChosenWorld& chosen, const CampaignHead& head,
+                   const RunResult& run) {
+  const auto& repro = chosen.scenario.repro;
+  if (!flags.as_test || !repro || !repro->breaks) return exit_code_of_run(head, run);
+  if (run.violation && run.violation->invariant == repro->invariant) return exit_passed;
+  print_aside("the file has `expect = \"breaks\"`; if the bug is fixed, remove that line\n");
+  return exit_failed;
+}
 
 int step_through(const CampaignHead& head, const ChosenWorld& chosen, std::uint64_t seed,
                  const LogOptions& options) {
@@ -107,13 +118,14 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
                          : run_with_log(chosen, seed, options, flags.log.break_at);
   const std::string warnings = chosen.warnings + replaced_files(chosen.scenario, run.program_files);
   if (silent) print_aside(warnings);
-  if (flags.quiet) return exit_code_of_run(head, run);
+  fail_test_for(run);
+  if (flags.quiet) return exit_code_with(flags, chosen, head, run);
   note_posix_only(run, chosen.scenario, without_log);
   print(flags.json ? json_of_run(head, run) : text_of_run(head, run) + warnings);
   write_run_page(flags, head, chosen, seed, options.level);
   const auto& repro = chosen.scenario.repro;
   if (repro && repro->seed == seed && !flags.json) print(repro_verdict(*repro, run));
-  return exit_code_of_run(head, run);
+  return exit_code_with(flags, chosen, head, run);
 }
 
 namespace {
@@ -141,7 +153,7 @@ int run_guarded(const std::string& called, const SingleRunFlags& flags,
   const RunResult crash = crash_of(chosen, seed, guard.status());
   const std::string text = flags.json ? json_of_run(head, crash) : text_of_run(head, crash);
   static_cast<void>(std::fputs(text.c_str(), flags.quiet ? stderr : stdout));
-  return exit_code_of_run(head, crash);
+  return exit_code_with(flags, chosen, head, crash);
 }
 
 }  // namespace piccolo::sim

@@ -16,6 +16,7 @@ struct SingleRunFlags : WorldFlags, ReportFlags {
   bool json = false;
   bool quiet = false;  // standard output is used for an export
   bool no_fork = false;
+  bool as_test = false;  // the exit code follows `expect` of the repro file
 };
 
 void add_output_flags(CLI::App& command, SingleRunFlags& flags);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <stdexcept>
 
 #include "faults/fault_limits.hpp"
@@ -10,6 +11,7 @@
 #include "piccolo/core/frame_pool.hpp"
 #include "run/core_liveness.hpp"
 #include "run/earliest_fault.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 #include "run/simulation_impl.hpp"
 #include "run/skipped_faults.hpp"
 
@@ -240,11 +242,14 @@ class Run {
   Duration earliest_{0};          // as in `FaultScene`
 };
 
-RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                     RunObserver* watcher, const std::optional<Reseed>& reseed) {
-  Simulation::Impl simulation(world, scenario, seed, watcher);
+RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
+                     const std::optional<Reseed>& reseed) {
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
-  Run(simulation, reseed).all_phases();
+  try {
+    Run(simulation, reseed).all_phases();
+  } catch (...) {
+    simulation.fail_or_rethrow("an invariant or a callback");
+  }
   report_skipped_faults(simulation);
   if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging())
     simulation.note(failure_note(*failure));
@@ -261,13 +266,29 @@ Duration earliest_fault(const WorldDescription& world, const Scenario& scenario,
   Simulation::Impl simulation(world, scenario, seed, watcher);
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
   Run run(simulation, std::nullopt);
-  return run.begin() ? run.earliest() : *simulation.scenario.duration;
+  try {
+    if (run.begin()) return run.earliest();
+  } catch (...) {
+    simulation.fail_or_rethrow("an invariant or a callback");
+  }
+  return *simulation.scenario.duration;
 }
 
 RunResult run_world(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                     RunObserver* watcher, const std::optional<Reseed>& reseed) {
   const std::int64_t before = frame_pool::live_blocks();
-  RunResult result = run_phases(world, scenario, seed, watcher, reseed);
+  RunResult result;
+  std::shared_ptr<std::optional<FailedAssertion>> assertion;
+  {
+    Simulation::Impl simulation(world, scenario, seed, watcher);
+    assertion = simulation.trap.first;
+    result = run_phases(simulation, watcher, reseed);
+  }
+  // A mock checks its expectations when it is destroyed.
+  if (*assertion && !result.violation && result.totals.runs_ended_by_known == 0) {
+    result.violation = Violation{std::string(assertion_invariant), (*assertion)->text(),
+                                 result.totals.virtual_time, false, (*assertion)->cause()};
+  }
   const std::int64_t left = frame_pool::live_blocks() - before;
   if (left != 0 && !result.violation && result.totals.runs_ended_by_known == 0) {
     result.violation =

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <exception>
 #include <iterator>
 
 #include "faults/fault_targets.hpp"
@@ -47,14 +48,21 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
 }
 
 Simulation::Impl::~Impl() {
+  trap.on_first = nullptr;
   if (the_world) the_world->end_programs();
   kept.clear();
 }
 
 std::optional<std::string> Simulation::Impl::build() {
-  description.build(face);
+  try {
+    description.build(face);
+  } catch (...) {
+    fail_or_rethrow("`build`");
+  }
   if (refusal) return refusal;
   world();
+  trap.on_first = [this] { fail_assertion(); };
+  if (*trap.first) fail_assertion();
   if (is_logging()) watcher->messages_described(describers);
   if (!cast.roles.empty()) {
     if (std::string complaint = complaint_about_roles(scene()); !complaint.empty())
@@ -183,6 +191,31 @@ void Simulation::Impl::fail(std::string_view invariant, std::string detail, bool
   liveness = of_liveness;
   has_failed_check = true;
   the_world->report_failure(invariant, std::move(detail));
+}
+
+// The program continues until it waits. If it crashes first, the note is in the crash report.
+void Simulation::Impl::fail_assertion() {
+  if (the_world->failure()) return;
+  const std::string text = (*trap.first)->text();
+  if (is_logging()) note("an assertion failed: " + text.substr(0, text.find('\n')));
+  const auto process = the_world->current_process();
+  fail(assertion_invariant, process ? the_world->process_name(*process) + ": " + text : text,
+       false);
+}
+
+void Simulation::Impl::fail_or_rethrow(std::string_view source) {
+  if (*trap.first) return;  // Catch2's REQUIRE throws
+  std::string what = "something that is not a std::exception";
+  try {
+    throw;
+  } catch (const std::exception& error) {
+    if (!TrapScope::is_in_check()) throw;
+    what = error.what();
+  } catch (...) {
+    if (!TrapScope::is_in_check()) throw;
+  }
+  world();
+  fail("exception", fmt::format("{} threw: {}", source, what), false);
 }
 
 void Simulation::Impl::reject(std::string why) {
@@ -402,6 +435,8 @@ void Simulation::Impl::add_violation(const WorldFailure& failure, RunResult& to)
       failure.at.time_since_epoch(), liveness, one_line(failure.cause)};
   if (failure.cause.empty() && grouped_by_name.contains(failure.rule))
     to.violation->cause = failure.rule;
+  if (failure.rule == assertion_invariant && *trap.first)
+    to.violation->cause = (*trap.first)->cause();
   if (events_before_failure > 0) to.violation->event = events_before_failure - 1;
   if (scenario.repro) to.violation->invariant = invariant_in(*scenario.repro, *to.violation);
   to.is_precondition = liveness && std::ranges::count(preconditions, failure.rule) > 0;

@@ -17,6 +17,7 @@
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 #include "run/known_failures.hpp"
 #include "run/program_output.hpp"
 #include "run/run_depth.hpp"
@@ -58,6 +59,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   World& world();
   void fail(std::string_view invariant, std::string detail, bool liveness);
   void reject(std::string why);
+  // Call it while an exception of `source` is handled. Fails the run, or throws it again.
+  void fail_or_rethrow(std::string_view source);
   Duration stop_timeout_of(ProcessId process) const;
   void stop(ProcessId process);
   void kill_unstopped(ProcessId process);
@@ -138,6 +141,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void fault_ended(const Fault& fault) override;
   void fault_skipped(const SkippedFault& skipped) override;
 
+  AssertionTrap trap;      // first, so that it outlives all mocks
   Simulation face{*this};  // the interface for `build` and the code of the world
   const WorldDescription& description;
   Scenario scenario;  // `settled`: with parameters and duration
@@ -201,6 +205,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<RunWarning> warnings;
 
  private:
+  void fail_assertion();
   bool continues_after(std::string_view invariant, const std::string& detail);
   std::string own_text(std::string_view invariant, const std::string& detail) const;
   bool has_holder() const;

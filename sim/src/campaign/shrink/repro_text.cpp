@@ -1,4 +1,4 @@
-// Writes the result of shrinking as a scenario file or as a test case.
+// Writes the result of shrinking as a scenario file.
 
 #include <fmt/format.h>
 
@@ -46,25 +46,6 @@ std::string cut_short(const ShrinkResult& result) {
   return {};
 }
 
-constexpr std::string_view test_case =
-    R"test(// {name}, by `{program} shrink --emit-test`. It fails as long as the run violates the invariant.
-// `worlds()` gives the program's worlds, std::vector<piccolo::sim::WorldDescription>.
-
-#include "piccolo/sim/run_world.hpp"
-#include "piccolo/sim/scenario_file.hpp"
-
-TEST_CASE("repro: {name}") {{
-  const auto all = worlds();
-  const auto loaded = piccolo::sim::parse_scenario(R"{mark}({toml}){mark}",
-                                                   "repro.toml", all);
-  REQUIRE(loaded.has_value());
-  const auto& [world, scenario] = *loaded;
-  const auto run = piccolo::sim::run_world(*world, scenario, scenario.repro->seed);
-  const auto broken = run.violation ? run.violation->invariant : "nothing";
-  CHECK(broken != scenario.repro->invariant);
-}}
-)test";
-
 }  // namespace
 
 std::string repro_toml(const ShrinkResult& result, std::string_view world, std::string_view program,
@@ -79,18 +60,6 @@ std::string repro_toml(const ShrinkResult& result, std::string_view world, std::
               ? "\n"
               : "# That runs the commands below: trust this file as you would a script.\n\n") +
          to_toml(result.scenario, world);
-}
-
-std::string repro_test_case(const ShrinkResult& result, std::string_view world,
-                            std::string_view program) {
-  const std::string name =
-      fmt::format("{} shrunk from seed {}", world, result.scenario.repro->seed);
-  const std::string toml = repro_toml(result, world, program, "repro.toml");
-  std::string mark = "toml";  // the text of a failure could end the literal
-  for (unsigned number = 1; toml.contains(")" + mark + '"'); ++number)
-    mark = fmt::format("toml{}", number);
-  return fmt::format(fmt::runtime(test_case), fmt::arg("name", name), fmt::arg("program", program),
-                     fmt::arg("mark", mark), fmt::arg("toml", toml));
 }
 
 }  // namespace piccolo::sim

@@ -8,6 +8,7 @@
 #include "campaign/shrink/simpler_faults.hpp"
 #include "campaign/shrink/simpler_worlds.hpp"
 #include "campaign/shrink/trials.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 #include "run/repro_invariant.hpp"
 
 namespace piccolo::sim {
@@ -299,6 +300,7 @@ class Shrinker {
 std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
                                                 const Scenario& scenario, std::uint64_t seed,
                                                 const ShrinkOptions& options) {
+  const TrapScope traps;
   Scenario wanted = scenario;
   const auto from = std::exchange(wanted.repro, std::nullopt);
   FailingCase start = case_of(world, wanted, seed, options.fork);

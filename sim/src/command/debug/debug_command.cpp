@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +13,7 @@
 #include "command/commands.hpp"
 #include "command/debug/gdb_breakpoint.hpp"
 #include "command/debug/start_gdb.hpp"
+#include "command/in_test/request.hpp"
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
@@ -52,10 +52,10 @@ DebugStops stops_in(const DebugFlags& flags) {
 
 // With the words that `main` has taken for itself (`Application::first_words`).
 std::vector<std::string> arguments_of_process() {
-  std::ifstream file("/proc/self/cmdline", std::ios::binary);
-  std::vector<std::string> words;
-  for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
+  std::vector<std::string> words = arguments_of_main();
   if (words.empty()) throw UsageError("cannot read /proc/self/cmdline; gdb needs /proc too");
+  if (const auto& request = check_request())
+    words.insert(words.end(), request->words.begin(), request->words.end());
   return {words.begin() + 1, words.end()};
 }
 

@@ -1,0 +1,76 @@
+#pragma once
+
+// Keeps the assertions that fail in a simulation from their test framework, which would lose them
+// in a worker process, and does not know the seed.
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/sim/run_result.hpp"
+
+namespace piccolo::sim {
+
+inline constexpr std::string_view assertion_invariant = "assertion";
+
+struct FailedAssertion {
+  std::string file;  // empty if it is not known
+  std::size_t line = 0;
+  std::string message;
+
+  std::string text() const;   // begins with the file and the line
+  std::string cause() const;  // one line, without directories
+};
+
+// Enables the traps of this thread, and of the processes that it forks. Without it, as in a plain
+// call of `run_world`, the framework gets its assertions as usual.
+class TrapScope {
+ public:
+  // `is_check`: the caller of `check` decides whether the test fails, and an exception in `build`
+  // or an invariant only fails its seed.
+  explicit TrapScope(bool is_check = false);
+  ~TrapScope();
+  TrapScope(const TrapScope&) = delete;
+  TrapScope& operator=(const TrapScope&) = delete;
+
+  static bool is_in_check() noexcept;
+  // If false, the framework must see the assertions itself, so runs must stay in this process.
+  bool traps_all() const noexcept { return traps_all_; }
+
+ private:
+  bool is_check_;
+  bool traps_all_;
+};
+
+// Receives the failed assertions of this thread while it exists. The newest trap counts.
+class AssertionTrap {
+ public:
+  AssertionTrap();
+  ~AssertionTrap();
+  AssertionTrap(const AssertionTrap&) = delete;
+  AssertionTrap& operator=(const AssertionTrap&) = delete;
+
+  static AssertionTrap* current() noexcept;
+  void receive(FailedAssertion failed);
+
+  // The first failure. Shared, because mocks also fail while the owner of the trap is destroyed.
+  const std::shared_ptr<std::optional<FailedAssertion>> first =
+      std::make_shared<std::optional<FailedAssertion>>();
+  std::function<void()> on_first;     // may be empty
+  std::vector<std::string> messages;  // of Catch2's INFO and CAPTURE that are in scope
+
+ private:
+  AssertionTrap* outer_;
+  std::shared_ptr<void> google_test_;
+};
+
+// False for an invariant that a world has given the same name.
+bool is_assertion(const Violation& violation) noexcept;
+
+// Fails the running test, if there is one and the run has failed an assertion, except in `check`.
+void fail_test_for(const RunResult& run);
+
+}  // namespace piccolo::sim
