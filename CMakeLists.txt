@@ -59,6 +59,7 @@ if(NOT CMAKE_BUILD_TYPE AND NOT many_build_types AND NOT CMAKE_CXX_FLAGS MATCHES
 endif()
 
 include(cmake/components.cmake)
+include(cmake/add_test.cmake)
 include(lint/piccolo_lint.cmake)
 
 foreach(name IN ITEMS core config os net_real net_sim sim posix node)

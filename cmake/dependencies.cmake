@@ -1,4 +1,4 @@
-# What each component needs. Both the build and the installed package read this file; docs/start/install.md has the same table.
+# What each component needs. Both the build and the installed package read this file; docs/reference/cmake.md has the same table.
 #
 #   piccolo_NAME_uses      other components
 #   piccolo_NAME_links     dependencies of every program that links the component

@@ -31,7 +31,7 @@ list(JOIN public_components ", " public_components)
 configure_file(cmake/piccolo-config.cmake.in piccolo-config.cmake @ONLY)
 # A program written against a release works with all later ones.
 write_basic_package_version_file(piccolo-config-version.cmake COMPATIBILITY AnyNewerVersion)
-install(FILES cmake/dependencies.cmake compat/attach.cmake
+install(FILES cmake/add_test.cmake cmake/dependencies.cmake compat/attach.cmake
   ${PROJECT_BINARY_DIR}/piccolo-config.cmake ${PROJECT_BINARY_DIR}/piccolo-config-version.cmake
   DESTINATION ${package} COMPONENT development)
 file(GLOB checks CONFIGURE_DEPENDS lint/*.cmake lint/*.py)

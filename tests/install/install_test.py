@@ -1,4 +1,4 @@
-"""The projects of docs/start/install.md, with an installed Piccolo and as a subproject: install_test.py BUILD_TREE [words of CMake]"""
+"""The projects of docs/reference/cmake.md, installed and as a subproject: install_test.py BUILD_TREE [words of CMake]"""
 
 import json
 import os
@@ -11,11 +11,12 @@ import unittest
 from pathlib import Path
 
 PICCOLO = Path(__file__).resolve().parent.parent.parent
-PAGE = (PICCOLO / "docs/start/install.md").read_text(encoding="utf-8")
-PROJECT, _, FETCH = re.findall(r"```cmake\n(.*?)```", PAGE, re.DOTALL)
+PAGE = (PICCOLO / "docs/reference/cmake.md").read_text(encoding="utf-8")
+PROJECT, TESTS, FETCH = re.findall(r"```cmake\n(.*?)```", PAGE, re.DOTALL)
 FIND = re.search(r"find_package.*\n", PROJECT)[0]
 HEAD = PROJECT[: PROJECT.index(FIND)]
 RUN_TEST = "enable_testing()\nadd_test(NAME version COMMAND piccolo::piccolo-run --version)\n"
+CONFIG = '[node.db]\nrun = "sleep 1000"\n'
 # The CMake package of each Debian package that has one.
 CMAKE_NAMES = {"libfmt-dev": "fmt", "libtomlplusplus-dev": "tomlplusplus", "libspdlog-dev": "spdlog", "libzydis-dev": "zydis",
                "libboost1.81-dev": "Boost", "libcli11-dev": "CLI11", "nlohmann-json3-dev": "nlohmann_json"}  # fmt: skip
@@ -43,6 +44,7 @@ class UserProject(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name).resolve()
         shutil.copy(PICCOLO / "examples/hello/main.cpp", self.root)
+        (self.root / "redis.toml").write_text(CONFIG, encoding="utf-8")
 
     def run_all(self, *words, code=0, **more):
         done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False, **more)
@@ -78,13 +80,15 @@ class Installed(UserProject):
 
     def test_the_project_builds_and_runs(self):
         self.run_all(self.prefix / "bin/piccolo", "--version")
-        self.configure(PROJECT + RUN_TEST if HAS_POSIX else PROJECT.replace(" piccolo-run", ""), self.path)
+        self.configure(PROJECT + TESTS + RUN_TEST if HAS_POSIX else PROJECT.replace(" piccolo-run", ""), self.path)
         self.run_all("cmake", "--build", self.root / "build")
         hello = self.root / "build/hello"
         self.assertIn("all 20 seeds passed", self.run_all(hello, "sim", "--seeds", "1..20", "--shard", "none"))
         self.run_all(sys.executable, "-B", PICCOLO / "tests/e2e/hello_test.py", env=os.environ | {"HELLO": str(hello)})
         if HAS_POSIX:
-            self.assertIn("piccolo-run 0.", self.run_all("ctest", "--test-dir", self.root / "build", "--verbose"))
+            told = self.run_all("ctest", "--test-dir", self.root / "build", "--verbose")
+            for text in ("piccolo-run 0.", "all 100 seeds passed", "all 10 seeds passed"):
+                self.assertIn(text, told)
 
     def test_headers_include_only_installed_headers(self):
         include = self.prefix / "include"
@@ -135,7 +139,7 @@ class Subproject(UserProject):
         """Piccolo is optimised, and the user's project has its own settings. `./dev test-install fetch` also builds it."""
         (self.root / "other.cpp").touch()
         fetch = re.sub(r"https://\S+", self.repository(), FETCH) + "add_library(other STATIC other.cpp)\n"
-        project = PROJECT.replace(FIND, fetch) + RUN_TEST * HAS_POSIX
+        project = PROJECT.replace(FIND, fetch) + (TESTS + RUN_TEST) * HAS_POSIX
         told = self.configure(project, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "-DCMAKE_CXX_STANDARD=20")
         self.assertIn("Piccolo's own sources are compiled with -O2", told)
         commands = json.loads((self.root / "build/compile_commands.json").read_text(encoding="utf-8"))
