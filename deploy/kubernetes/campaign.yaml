@@ -1,12 +1,14 @@
-# A campaign as an indexed Kubernetes Job: each pod runs the shard that JOB_COMPLETION_INDEX names.
-# Kubernetes does not tell a pod how many there are, so PICCOLO_SHARDS does: keep it equal to
-# `completions`. A shard with a failing seed fails its pod; it is not tried again, since it would
-# fail again. When all have ended, `piccolo merge /out/*.jsonl` in a pod with the same volume gives
-# the verdict.
-#
-#   kubectl apply -f deploy/kubernetes/campaign.yaml
-#   until kubectl get job piccolo-campaign -o jsonpath='{.status.conditions[*].type}' |
-#     grep -qwE 'Complete|Failed'; do sleep 10; done
+# A campaign as an indexed Job, for Kubernetes 1.29 or later: each pod runs the shard that
+# JOB_COMPLETION_INDEX names. docs/guide/ci.md has the commands; merge.yaml gives the verdict.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: piccolo-out
+spec:
+  accessModes: [ReadWriteMany] # set storageClassName if the default class cannot do this
+  resources:
+    requests: { storage: 10Gi }
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -15,29 +17,35 @@ spec:
   completionMode: Indexed
   completions: 8
   parallelism: 8
+  # A shard with a failing seed would fail again, and must not stop the others.
   backoffLimitPerIndex: 0
+  # An evicted shard runs again, once its old pod has stopped writing the log.
+  podReplacementPolicy: Failed
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions: [{ type: DisruptionTarget, status: "True" }]
   template:
     spec:
       restartPolicy: Never
       containers:
         - name: shard
-          image: piccolo:latest # one with /usr/local/bin/piccolo
-          command: ["/bin/sh", "-c"]
-          args:
+          # Your image, with a tag that does not move: all shards must run the same program.
+          image: registry.example.org/piccolo:0.2.0
+          command:
+            - /bin/sh
+            - -c
             - >-
-              exec piccolo sim --nodes 5 --seeds 1..200000 --jobs 1
-              --jsonl /out/shard-$JOB_COMPLETION_INDEX.jsonl
+              exec piccolo sim --seeds 1..200000 --jobs 1
+              --jsonl /out/shard-$JOB_COMPLETION_INDEX.jsonl --out /out/failures
           env:
-            - name: PICCOLO_SHARDS
+            - name: PICCOLO_SHARDS # equal to `completions`, which a pod is not told
               value: "8"
-            - name: CI # plain lines instead of a bar
-              value: "true"
           resources:
-            requests: { cpu: "1", memory: 128Mi }
-            limits: { memory: 512Mi }
+            requests: { cpu: "1", memory: 256Mi }
+            limits: { memory: 1Gi }
           volumeMounts:
             - { name: out, mountPath: /out }
       volumes:
         - name: out
-          persistentVolumeClaim:
-            claimName: piccolo-out # ReadWriteMany
+          persistentVolumeClaim: { claimName: piccolo-out }
