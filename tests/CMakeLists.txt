@@ -121,7 +121,7 @@ macro(piccolo_test_of_cases target name cases)
 endmacro()
 
 set(folders harness netns unit config os node raft store store_files store_fuzz store_links store_world net_sim conformance storage sim
-  formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients docs)
+  formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients runners docs)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
 endif()
@@ -137,8 +137,8 @@ endforeach()
 
 # The example of the README, simulated and on real sockets.
 if(TARGET hello)
-  piccolo_command_test("examples:hello in simulation" COMMAND hello sim --seeds 1..100 --shard none --check all --strict
-    EXIT_CODE 0 OUTPUT "all 100 seeds passed")
+  piccolo_add_test(NAME "examples:hello in simulation" COMMAND hello SEEDS 100 OPTIONS --check all --strict
+    PROPERTIES LABELS examples TIMEOUT ${default_timeout})
   add_test(NAME "examples:hello for real"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/e2e/hello_test.py)
   set_tests_properties("examples:hello for real" PROPERTIES
@@ -221,6 +221,6 @@ endif()
 
 # The example of docs/guide/worlds.md.
 if(TARGET counter)
-  piccolo_command_test("examples:counter" COMMAND counter sim --seeds 1..200 --shard none --check all --strict
-    EXIT_CODE 0 OUTPUT "all 200 seeds passed")
+  piccolo_add_test(NAME examples:counter COMMAND counter SEEDS 200 OPTIONS --check all --strict
+    PROPERTIES LABELS examples TIMEOUT ${default_timeout})
 endif()
