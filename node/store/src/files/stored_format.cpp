@@ -21,6 +21,8 @@ std::error_code complaint_about_stored(std::span<const std::byte> file,
   return bits == 1 ? make_error_code(Errc::damaged_data) : complaint;
 }
 
+// RecordLog and AtomicFile do not share this task: each return from a task counts in the order of
+// tasks, so one more of them would change the runs of stored seeds.
 Task<Result<std::vector<std::byte>>> read_whole_file(Storage& storage, std::string_view path) {
   Result<File> file = co_await storage.open(path, OpenMode::read);
   if (!file) co_return failure(file.error());
