@@ -1,19 +1,17 @@
 #include "piccolo/os/child_process.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "piccolo/os/descriptor_io.hpp"
@@ -96,7 +94,7 @@ ChildProcess::ChildProcess(const Command& command) {
   const pid_t id = fork_tied_to_parent();
   if (id == 0) execute(command, program.c_str(), pointers.data(), failures.writer.get());
   ChildProcess child(id);
-  const std::string failure = drain(std::move(failures));
+  const std::string failure = drain(failures);
   if (int error = 0; failure.size() == sizeof error) {
     std::memcpy(&error, failure.data(), sizeof error);
     throw std::system_error(error, std::generic_category(), "cannot start " + program);
@@ -133,15 +131,10 @@ bool ChildProcess::has_ended() noexcept {
 
 bool ChildProcess::ends_within(std::chrono::milliseconds timeout) noexcept {
   using Clock = std::chrono::steady_clock;
-  if (has_ended()) return true;
-  // Debian 12 declares `pidfd_open` for C only.
-  const FileDescriptor process(static_cast<int>(::syscall(SYS_pidfd_open, id_, 0)));
-  pollfd end{process.get(), POLLIN, 0};
+  // It polls, because containers may refuse `pidfd_open`.
   const Clock::time_point deadline = Clock::now() + timeout;
-  again_if_interrupted([&] {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
-    return ::poll(&end, 1, std::max(static_cast<int>(left.count()), 0));
-  });
+  while (!has_ended() && Clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
   return has_ended();
 }
 
@@ -159,7 +152,7 @@ CommandResult run(Command command) {
   Pipe output = make_pipe();
   command.output = output.writer.get();
   ChildProcess child(command);
-  std::string text = drain(std::move(output));
+  std::string text = drain(output);
   return {child.wait(), std::move(text)};
 }
 

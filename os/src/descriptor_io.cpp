@@ -19,7 +19,7 @@ Pipe make_pipe() {
   return {FileDescriptor(ends[0]), FileDescriptor(ends[1])};
 }
 
-std::string drain(Pipe pipe) {
+std::string drain(Pipe& pipe) {
   pipe.writer = {};
   return read_to_end(pipe.reader.get());
 }

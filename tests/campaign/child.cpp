@@ -26,7 +26,7 @@ ChildEnd in_child(const std::function<void()>& action) {
     for (const int signal : signals) static_cast<void>(std::signal(signal, SIG_DFL));
     action();
   });
-  std::string text = os::drain(std::move(errors));
+  std::string text = os::drain(errors);
   return {child.wait(), std::move(text)};
 }
 

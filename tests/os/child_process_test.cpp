@@ -52,8 +52,7 @@ TEST_CASE("a command has its own name, directory and standard error") {
        .program = "/bin/sh",
        .directory = directory.path(),
        .errors = errors.writer.get()});
-  CHECK(drain(std::move(errors)) ==
-        "name\n" + std::filesystem::canonical(directory.path()).string() + "\n");
+  CHECK(drain(errors) == "name\n" + std::filesystem::canonical(directory.path()).string() + "\n");
 }
 
 TEST_CASE("a command can have its own process group") {
@@ -73,7 +72,7 @@ TEST_CASE("a command that cannot start throws the reason") {
 TEST_CASE("a command inherits no pipes") {
   Pipe pipe = make_pipe();
   const ChildProcess child(Command{.arguments = {"sleep", "1000"}});
-  CHECK(drain(std::move(pipe)).empty());
+  CHECK(drain(pipe).empty());
 }
 
 TEST_CASE("a process without standard streams can run a command") {
@@ -113,7 +112,7 @@ TEST_CASE("a child ends with its parent") {
     ::_exit(0);
   });
   CHECK(parent.wait() == 0);
-  CHECK(drain(std::move(pipe)).empty());
+  CHECK(drain(pipe).empty());
 }
 
 TEST_CASE("buffered output is not written again by a fork") {
@@ -123,19 +122,23 @@ TEST_CASE("buffered output is not written again by a fork") {
   CHECK(std::fputs("once", file) >= 0);
   ChildProcess([file] { static_cast<void>(std::fflush(file)); }).wait();
   CHECK(std::fclose(file) == 0);
-  CHECK(drain(std::move(pipe)) == "once");
+  CHECK(drain(pipe) == "once");
 }
 
 TEST_CASE("signals do not cut reading and waiting short") {
   ChildProcess child([] {
+    Pipe output = make_pipe();
+    ChildProcess slow(
+        Command{.arguments = {"sh", "-c", "sleep 0.02; echo a; exec >&-; sleep 0.02; exit 3"},
+                .output = output.writer.get()});
     struct sigaction action{};
     action.sa_handler = [](int /*signal*/) {};
     ::sigaction(SIGALRM, &action, nullptr);
     const itimerval often{{0, 1000}, {0, 1000}};
     ::setitimer(ITIMER_REAL, &often, nullptr);
-    const CommandResult result =
-        run({.arguments = {"sh", "-c", "sleep 0.02; echo a; exec >&-; sleep 0.02; exit 3"}});
-    ::_exit(result.output == "a\n" ? WEXITSTATUS(result.status) : 1);
+    const std::string text = drain(output);
+    const int status = slow.wait();
+    ::_exit(text == "a\n" ? WEXITSTATUS(status) : 1);
   });
   const int status = child.wait();
   CHECK(WEXITSTATUS(status) == 3);

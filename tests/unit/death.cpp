@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <csignal>
-#include <utility>
 
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/os/descriptor_io.hpp"
@@ -19,7 +18,7 @@ std::string abort_message(const std::function<void()>& action) {
     static_cast<void>(dup2(errors.writer.get(), STDERR_FILENO));
     action();
   });
-  std::string text = os::drain(std::move(errors));
+  std::string text = os::drain(errors);
   const int status = child.wait();
   if (WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT) return text;
   return "did not abort, wait status " + std::to_string(status) + ": " + text;

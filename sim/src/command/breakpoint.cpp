@@ -60,7 +60,7 @@ std::uint64_t operation_of(std::uint64_t event, const Breakpoint::Run& run) {
       ::_exit(1);  // the parent meets the same exception, and reports it
     }
   });
-  const std::string written = os::drain(std::move(pipe));
+  const std::string written = os::drain(pipe);
   std::uint64_t number = 0;
   if (written.size() == sizeof number) std::memcpy(&number, written.data(), sizeof number);
   return number;

@@ -29,7 +29,7 @@ struct Pipe {
 Pipe make_pipe();
 
 // Closes the writer, and reads until all other processes have closed theirs.
-std::string drain(Pipe pipe);
+std::string drain(Pipe& pipe);
 std::string read_to_end(int descriptor);
 void write_all(int descriptor, std::string_view bytes);
 
