@@ -32,7 +32,7 @@ function rowOf(place) {
   }
   if (search.lines.has(i)) row.classList.add('hit');
   const kind = data.line_kinds[lines.kind[i]];
-  row.classList.add('of-' + kind);
+  row.classList.add(lines.hasMessage[i] ? 'of-message' : 'of-' + kind);
   if (kind === 'log') row.classList.add('level-' + levels[lines.level[i]]);
   row.append(element('span', 'at', timeText(lines.at[i], 1e3)), element('span', 'who', processName(i)),
              element('span', 'what', lines.text[i]));

@@ -272,8 +272,8 @@ function labelLines(inView) {
   const all = inView.length < 120;
   const isBad = i => lines.refused[i] || lines.mark[i] === Mark.failed || lines.mark[i] === Mark.undone;
   const weight = i => (isSelected('line', i) ? 20 : 0) + (search.lines.has(i) ? 10 : 0) + (isBad(i) ? 6 : 0) +
-    (lines.kind[i] === logKind ? 1 + lines.level[i] : 0);
-  const wanted = inView.filter(i => (all || lines.kind[i] === logKind || isBad(i)) && !lineIsDim(i));
+    (lines.kind[i] === logKind ? 1 + lines.level[i] : lines.hasMessage[i]);
+  const wanted = inView.filter(i => (all || lines.kind[i] === logKind || lines.hasMessage[i] || isBad(i)) && !lineIsDim(i));
   wanted.sort((a, b) => weight(b) - weight(a) || a - b);
   const taken = new Map();
   for (const i of wanted) labelLine(i, taken);

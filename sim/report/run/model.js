@@ -65,6 +65,7 @@ function linesOf(data) {
     kind: Uint8Array.from(raw.kind), level: Uint8Array.from(raw.level),
     process: Int32Array.from(raw.process), flow: Int32Array.from(raw.flow),
     text: raw.text.map(number => raw.texts[number]), mark: Uint8Array.from(raw.mark),
+    hasMessage: Uint8Array.from(raw.has_message),
     host: new Int32Array(count), refused: new Uint8Array(count),
   };
   for (let i = 0; i < count; ++i) {

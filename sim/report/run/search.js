@@ -63,6 +63,7 @@ function clearSearch() {
 function startSearch() {
   const box = byId('search');
   box.addEventListener('input', () => {
+    search.at = -1;  // so that Enter does not step through the hits of the old query
     clearTimeout(search.waiting);
     search.waiting = setTimeout(searchNow, 150);
   });

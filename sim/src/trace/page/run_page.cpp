@@ -134,6 +134,7 @@ Json json_of_lines(const Recording& recording, Flows& flows) {
   Json process = Json::array();
   Json flow = Json::array();
   Json text = Json::array();
+  Json message = Json::array();
   Numbering<std::string> texts;
   for (const LogLine& line : recording.lines) {
     at.push_back(nanoseconds(line.at));
@@ -145,10 +146,18 @@ Json json_of_lines(const Recording& recording, Flows& flows) {
     flow.push_back(
         line.connection ? static_cast<std::int64_t>(flows.number({true, *line.connection})) : -1);
     text.push_back(texts.number(line.text));
+    message.push_back(line.has_message ? 1 : 0);
   }
-  return {{"at", at},     {"event", event}, {"kind", kind},
-          {"mark", mark}, {"level", level}, {"process", process},
-          {"flow", flow}, {"text", text},   {"texts", texts.names()}};
+  return {{"at", at},
+          {"event", event},
+          {"kind", kind},
+          {"mark", mark},
+          {"level", level},
+          {"process", process},
+          {"flow", flow},
+          {"text", text},
+          {"texts", texts.names()},
+          {"has_message", message}};
 }
 
 Json json_of_hosts(const Recording& recording) {
