@@ -36,7 +36,8 @@ TEST_CASE("framing: lines and messages do not depend on how their bytes arrive")
     std::string bytes;
     Lines expected;
     for (std::size_t size = 0; size <= frame_bytes_max;) {
-      size = random.between(0, frame_bytes_max + 1);
+      size =
+          expected.size() == seed % 20 ? frame_bytes_max + 1 : random.between(0, frame_bytes_max);
       const bool is_line = expected.size() % 2 == 0;
       const std::string letters = is_line ? std::string("a\r\0", 3) : std::string("a\n\0", 3);
       std::string text(size, 'z');
