@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <exception>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -93,8 +94,11 @@ int run(int argc, char** argv, const WorldDescription& world) {
 
 }  // namespace piccolo::sim
 
+// Follows symbolic links, because `debug` starts the file itself, which must have the same world.
 std::string piccolo::detail::executable_name(int argc, char** argv) {
-  const std::string_view path = argc > 0 ? argv[0] : "";
-  const std::string_view name = path.substr(path.rfind('/') + 1);
+  std::error_code error;
+  std::filesystem::path path = std::filesystem::canonical("/proc/self/exe", error);
+  if (error && argc > 0) path = argv[0];
+  const std::string name = path.filename();
   return name.empty() ? "world" : printable(name);
 }

@@ -19,7 +19,6 @@
 #include "command/in_test/restart.hpp"
 #include "command/in_test/test_campaign.hpp"
 #include "command/whole_file.hpp"
-#include "piccolo/config/printable.hpp"
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 #include "piccolo/sim/run.hpp"
@@ -148,7 +147,8 @@ CheckResult check(const WorldDescription& world, const CheckSeeds& seeds,
   if (!world.build) return {exit_usage, "check: the world has no `build`; set it\n"};
   CheckCall call = next_call();
   Application program;
-  program.name = world.name.empty() ? printable(program_invocation_short_name) : world.name;
+  program.name = world.name.empty() ? piccolo::detail::executable_name(1, &program_invocation_name)
+                                    : world.name;
   program.about = world.about;
   program.worlds = {world};
   program.worlds.front().name = program.name;
