@@ -2,7 +2,7 @@
 
 // Writes a campaign as JSON Lines: a `campaign` record, a `failure` record for each failing seed,
 // in the order of seeds, and a `summary`. Without a `summary`, the campaign did not finish.
-// docs/guide/campaigns.md describes all keys.
+// docs/reference/campaign-log.md describes all keys.
 
 #include <fstream>
 #include <string>

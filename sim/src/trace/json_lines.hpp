@@ -13,7 +13,7 @@
 
 namespace piccolo::sim {
 
-// docs/reference/exports.md states both.
+// docs/reference/limits.md states both.
 inline constexpr std::size_t json_line_bytes_max = std::size_t{16} << 20U;
 inline constexpr std::size_t json_depth_max = 32;  // of objects and arrays
 

@@ -64,7 +64,7 @@ struct DiskOptions {
   bool operator==(const DiskOptions&) const = default;
 };
 
-// Which states a power loss can leave on a disk (docs/reference/faults.md).
+// Which states a power loss can leave on a disk (docs/reference/disks.md).
 enum class FileSystem : std::uint8_t {
   // Those that ext4 or XFS can leave: a synced file keeps its name, and the kernel writes back
   // every change within 35 s.

@@ -73,7 +73,7 @@ struct FaultProfile {
   std::optional<std::uint32_t> count_max = std::nullopt;  // of faults in one run, without upgrades
   FaultAim aim = {};
   // True: faults come at an even rate from time 0. False: most seeds wait until the system works,
-  // leave calm stretches, and add aimed incidents (docs/reference/faults.md); a swarm only waits.
+  // leave calm stretches, and add aimed incidents (docs/guide/faults.md); a swarm only waits.
   bool steady = false;
 
   KindProfile& of(FaultKind kind) noexcept { return kinds[static_cast<std::size_t>(kind)]; }

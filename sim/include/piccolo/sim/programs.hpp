@@ -1,7 +1,7 @@
 #pragma once
 
 // The existing programs of a scenario, for a world with `runs_programs`: the sections of
-// piccolo.toml, as values (docs/guide/existing-programs.md).
+// piccolo.toml, as values (docs/reference/piccolo-toml.md).
 
 #include <cstdint>
 #include <optional>
