@@ -16,7 +16,7 @@ function(piccolo_add_test)
     set(arg_COMMAND piccolo::piccolo-run)
   endif()
   # So that the default build has the program, even if Piccolo was added with EXCLUDE_FROM_ALL.
-  if(arg_COMMAND STREQUAL "piccolo::piccolo-run" AND TARGET piccolo-run AND NOT TARGET piccolo_for_tests)
+  if(arg_COMMAND MATCHES "^(piccolo::)?piccolo-run(;|$)" AND TARGET piccolo-run AND NOT TARGET piccolo_for_tests)
     add_custom_target(piccolo_for_tests ALL)
     add_dependencies(piccolo_for_tests piccolo-run)
   endif()

@@ -1,5 +1,5 @@
 # A campaign as an indexed Job, for Kubernetes 1.29 or later: each pod runs the shard that
-# JOB_COMPLETION_INDEX names. docs/guide/ci.md has the commands; merge.yaml gives the verdict.
+# JOB_COMPLETION_INDEX names. The script `run` starts it, and merge.yaml gives the verdict.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

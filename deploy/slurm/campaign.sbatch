@@ -12,7 +12,7 @@
 set -euo pipefail
 
 : "${PICCOLO:?set PICCOLO to the program to run}"
-: "${OUT:?set OUT to a folder that all nodes see}"
+: "${OUT:?set OUT to a directory that all nodes see}"
 mkdir -p "$OUT"
 shard=$(printf '%04d' "$SLURM_ARRAY_TASK_ID")
 exec "$PICCOLO" sim --seeds "${SEEDS:-1..100000}" --jobs "${SLURM_CPUS_PER_TASK:-1}" \

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "piccolo/core/assert.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/frameworks/test_framework.hpp"
 #include "run/frameworks/vtable_copy.hpp"
@@ -73,6 +74,11 @@ class Reporter {
   VtableCopy table_;
 };
 
+void fail_test(const std::string& text) {
+  if (&add_result != nullptr) return add_result(Outcome::failure, text);
+  assertion_failed(__FILE__, __LINE__, text.c_str());  // a shared library may not export it
+}
+
 // In a filter, `:` and `-` separate patterns, and `?` is any character.
 std::string pattern_of(std::string name) {
   std::ranges::replace_if(name, [](char each) { return each == ':' || each == '-'; }, '?');
@@ -101,9 +107,7 @@ std::unique_ptr<RunningTest> running_google_test() {
   // The calls of `check` are counted through all repetitions.
   if (&google_test::repeat_flag != nullptr && google_test::repeat_flag != 1)
     test->filter.push_back("--gtest_repeat=" + std::to_string(google_test::repeat_flag));
-  test->fail = [](const std::string& text) {
-    google_test::add_result(google_test::Outcome::failure, text);
-  };
+  test->fail = &google_test::fail_test;
   return test;
 }
 
