@@ -90,6 +90,11 @@ class Installed(UserProject):
             for text in ("piccolo-run 0.", "all 100 seeds passed", "all 10 seeds passed"):
                 self.assertIn(text, told)
 
+    def test_a_project_without_a_compiler_finds_the_programs(self):
+        head = "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\nfind_package(piccolo REQUIRED COMPONENTS "
+        self.configure(f"{head}piccolo)\nadd_test(NAME t COMMAND $<TARGET_FILE:piccolo::piccolo>)\n", self.path)
+        self.assertIn("add CXX to project()", self.configure(f"{head}sim)\n", self.path, code=1))
+
     def test_headers_include_only_installed_headers(self):
         include = self.prefix / "include"
         headers = list(include.rglob("*.hpp"))
