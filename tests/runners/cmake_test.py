@@ -40,6 +40,13 @@ class AddTest(Case):
         self.expect(8, CTEST, "still fails `assertion`")
         self.expect(0, CTEST, "out of 1", FIXED="1")
 
+    def test_a_test_program_does_not_run_its_tests_instead_of_the_command(self):
+        (self.root / "repros").mkdir()
+        (self.root / "repros/junk.toml").write_text("nonsense", encoding="utf-8")
+        for what in ("SEEDS 5", "REPROS repros"):
+            self.configure(f"piccolo_add_test(r COMMAND gtest_runner --gtest_filter=Counter.Expect {what})")
+            self.expect(8, CTEST, "needs the filter of a test and `--piccolo-check 1`", FIXED="1")
+
     def test_wrong_arguments(self):
         (self.root / "empty").mkdir()
         for arguments, text in (("", "has no name"), ("NAME a", "nothing to test"), ("NAME a TARGET b", "unexpected `TARGET`"),

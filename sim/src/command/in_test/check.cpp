@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -62,12 +63,29 @@ struct CheckCall {
   std::vector<std::string> arguments;
 };
 
+// GoogleTest ignores arguments that it does not know, and so can a plain `main`. The program would
+// then run its tests instead of the command, and `piccolo_add_test` would pass.
+void refuse_stray_command(const std::vector<std::string>& words, const RunningTest* test) {
+  constexpr std::array<std::string_view, 5> commands{"sim", "replay", "shrink", "debug", "when"};
+  constexpr std::array<std::string_view, 2> of_ctest{"--as-test", "--shard"};
+  const auto command = std::ranges::find_first_of(words, commands);
+  if (command == words.end() || check_request()) return;
+  const bool is_google_test = test != nullptr && test->framework != RunningTest::Framework::catch2;
+  if (!is_google_test && std::ranges::find_first_of(words, of_ctest) == words.end()) return;
+  fmt::print(stderr,
+             "{}: `{}` needs the filter of a test and `{} 1` before it; copy them from the report "
+             "of the failing test\n",
+             program_invocation_short_name, *command, check_option);
+  exit_at_once(exit_usage);
+}
+
 CheckCall next_call() {
   static std::string last_test;
   static std::uint64_t calls = 0;
   std::vector<std::string> words = arguments_of_main();
   if (!words.empty()) words.erase(words.begin());
   CheckCall call{program_invocation_name, running_test(words), 0, words};
+  refuse_stray_command(words, call.test.get());
   const std::string name = call.test ? call.test->name : "";
   if (std::exchange(last_test, name) != name) calls = 0;
   call.number = ++calls;
