@@ -44,9 +44,10 @@ std::expected<std::string, std::string> look_up(const std::string& name, const s
     if (can_execute(directory / entry / name)) return fs::path(entry) / name;
   }
   const bool is_here = fs::is_regular_file(directory / name, ignored);
-  return std::unexpected(
-      fmt::format("there is no program `{}` in PATH; {}", name,
-                  is_here ? fmt::format("write `./{}`", name) : "install it, or give its path"));
+  std::string fix = is_here ? fmt::format("write `./{}`", name) : "install it, or give its path";
+  if (!is_here && path.contains("$PATH"))
+    fix = "`$PATH` is not expanded there, so list all directories";
+  return std::unexpected(fmt::format("there is no program `{}` in PATH; {}", name, fix));
 }
 
 // As much as Linux looks at.

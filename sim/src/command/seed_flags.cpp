@@ -38,12 +38,8 @@ std::uint64_t parse_seed(std::string_view option, std::string_view text) {
 
 SeedRange parse_seeds(std::string_view text) {
   const std::size_t dots = text.find("..");
-  if (dots == std::string_view::npos) {
-    const std::uint64_t seed = parse_seed("--seeds", text);
-    return SeedRange{seed, seed};
-  }
   const auto first = seed_in(text.substr(0, dots));
-  const auto last = seed_in(text.substr(dots + 2));
+  const auto last = dots == std::string_view::npos ? first : seed_in(text.substr(dots + 2));
   if (!first || !last) {
     throw UsageError(
         fmt::format("--seeds: `{}` is not a range of seeds; use A..B, such as 1..1000, with "
