@@ -121,6 +121,9 @@ class Lookup final : public Timer {
       if (attempts_ < attempts_max) return ask();
       answer_ = failure(Errc::resolve_again);
     }
+    const std::string& name = operation_.host();
+    if (!answer_ && answer_.error() == Errc::host_not_found && !world_.host_by_name.contains(name))
+      world_.observe([&](Observer& observer) { observer.name_unknown(holder_.process.id, name); });
     operation_.backend = nullptr;
     operation_.finish(std::move(answer_));
     delete this;

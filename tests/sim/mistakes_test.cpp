@@ -98,4 +98,33 @@ TEST_CASE("a node that ends at once and a world without packets cause warnings")
   CHECK(warnings_of(one_node(sends)) == "");
 }
 
+Task<void> listens_on(Env& env, Address address) {
+  const auto listener = env.network.listen(Endpoint(address, 7000));
+  co_await env.clock.sleep_for(std::chrono::hours(1));
+}
+
+Task<void> connects_to(Env& env, const char* name) {
+  co_await env.clock.sleep_for(std::chrono::milliseconds(1));
+  co_await env.network.connect(name, 7000);
+  co_await env.clock.sleep_for(std::chrono::hours(1));
+}
+
+std::string detail_of_stuck_world(Address address, const char* name) {
+  const Toy toy([=](Simulation& sim) {
+    sim.add_node(sim.add_host("db"), "db", [=](Env& env) { return listens_on(env, address); });
+    sim.add_node(sim.add_host("app"), "app", [=](Env& env) { return connects_to(env, name); });
+    sim.eventually("works", std::chrono::seconds(1), [] { return false; });
+  });
+  return toy.run().violation.value().detail;
+}
+
+TEST_CASE("a liveness failure names a wrong host and a server on the loopback") {
+  const Address any = Address::any(Address::Family::v4);
+  CHECK_THAT(detail_of_stuck_world(any, "bd"),
+             contains_text("app looked up `bd`, which is not a host; the hosts are db, app"));
+  CHECK_THAT(detail_of_stuck_world(Address::loopback(Address::Family::v4), "db"),
+             contains_text("db listens on port 7000 only on the loopback"));
+  CHECK(detail_of_stuck_world(any, "db") == "not met within 1s after the faults ended");
+}
+
 }  // namespace piccolo::test

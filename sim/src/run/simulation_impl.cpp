@@ -429,10 +429,11 @@ RunResult Simulation::Impl::result() const {
 }
 
 void Simulation::Impl::add_violation(const WorldFailure& failure, RunResult& to) const {
-  to.violation = Violation{
-      failure.rule,
-      failure.detail + output.refusals(*the_world) + output.last_lines(*the_world, failure.rule),
-      failure.at.time_since_epoch(), liveness, one_line(failure.cause)};
+  const std::string hints = liveness ? addresses.text(*the_world) : "";
+  to.violation = Violation{failure.rule,
+                           failure.detail + hints + output.refusals(*the_world) +
+                               output.last_lines(*the_world, failure.rule),
+                           failure.at.time_since_epoch(), liveness, one_line(failure.cause)};
   if (failure.cause.empty() && grouped_by_name.contains(failure.rule))
     to.violation->cause = failure.rule;
   if (failure.rule == assertion_invariant && *trap.first)

@@ -17,6 +17,7 @@
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "run/address_hints.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/known_failures.hpp"
 #include "run/program_output.hpp"
@@ -117,6 +118,15 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void process_started(ProcessId process) override;
   void process_ended(ProcessId process, bool killed) override;
   void connecting(ProcessId, const Endpoint&) override { used_network = true; }
+  void listening(ProcessId process, const Endpoint& local) override {
+    addresses.listening(process, local);
+  }
+  void connect_failed(ProcessId, const Endpoint& remote, const std::error_code&) override {
+    addresses.connect_failed(remote);
+  }
+  void name_unknown(ProcessId process, std::string_view name) override {
+    addresses.name_unknown(process, name);
+  }
   void datagram_sent(ProcessId, const Endpoint&, const Endpoint&,
                      std::span<const std::byte>) override {
     used_network = true;
@@ -187,6 +197,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::optional<TimePoint> stopped_at;    // when the last program had ended
   std::vector<std::string> preconditions;
   ProgramOutput output;
+  AddressHints addresses;
   RunDepth depth;
   KnownFailures known{scenario.known, seed};
   bool has_known_in_recovery = false;

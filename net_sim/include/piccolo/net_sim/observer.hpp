@@ -115,6 +115,8 @@ class Observer {
   virtual void settled() {}
   // Precedes `wrote` if the kernel takes only the first part of these bytes.
   virtual void write_shortened(const StreamEnd&, std::span<const std::byte> /*offered*/) {}
+  // A lookup failed because the world has no such name, and not because of a fault.
+  virtual void name_unknown(ProcessId, std::string_view /*name*/) {}
 };
 
 }  // namespace piccolo

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 
 namespace piccolo::sim {
@@ -90,6 +91,11 @@ void LogObserver::connect_failed(ProcessId process, const Endpoint& remote,
                fmt::format("connect to {} failed: {}", remote.to_string(), error_name(code)));
   if (code == std::errc::connection_refused) made.mark = LineMark::refused;
   line(std::move(made));
+}
+
+void LogObserver::name_unknown(ProcessId process, std::string_view name) {
+  add(LineKind::connect, process,
+      fmt::format("lookup of `{}` failed: no such host", printable(name)));
 }
 
 void LogObserver::connected(const StreamEnd& end) {

@@ -27,6 +27,7 @@ class LogObserver : public RunObserver {
   void listening(ProcessId process, const Endpoint& local) final;
   void connecting(ProcessId process, const Endpoint& remote) final;
   void connect_failed(ProcessId process, const Endpoint& remote, const std::error_code& code) final;
+  void name_unknown(ProcessId process, std::string_view name) final;
   void connected(const StreamEnd& end) final;
   void accepted(const StreamEnd& end) final;
   void read(const StreamEnd& end, std::span<const std::byte> bytes) final;
