@@ -88,11 +88,7 @@ const char* own_name(Errc code) noexcept {
 class PiccoloCategory final : public std::error_category {
  public:
   const char* name() const noexcept override { return "piccolo"; }
-  std::string message(int value) const override {
-    const auto code = static_cast<Errc>(value);
-    if (code == Errc::no_folder) return "no data directory";
-    return code == Errc::folder_in_use ? "directory in use" : own_name(code);
-  }
+  std::string message(int value) const override { return own_name(static_cast<Errc>(value)); }
 };
 
 }  // namespace

@@ -41,7 +41,7 @@ TEST_CASE("a directory that another world uses is refused, and free again afterw
   {
     const RealWorld first(options_with(folder.path()));
     CHECK(refusal(folder.path()) ==
-          "directory `" + folder.path() + "`: another process is using it: directory in use");
+          "directory `" + folder.path() + "`: another process is using it: folder_in_use");
   }
   CHECK(refusal(folder.path()) == "none");
 }
