@@ -21,7 +21,7 @@ std::vector<std::string> healing(const Cluster& cluster, const Scenario& scenari
   std::vector<std::string> told;
   sim::LogPrinter printer(
       [&](std::string_view line) {
-        if (line.find("healed") != std::string_view::npos) told.emplace_back(line);
+        if (line.find("checking `eventually`") != std::string_view::npos) told.emplace_back(line);
       },
       LogLevel::off);
   run_world(cluster.world, scenario, 3, &printer);
@@ -55,7 +55,7 @@ TEST_CASE("invalid faulty hosts are refused on one line") {
   CHECK_THAT(
       complaint(cluster, {"n1 paused", "n2 deaf", "n3 deaf", "n4 deaf"}),
       contains_text("the healthy subset needs 2 hosts; of the 5 hosts, only 1 would be left"));
-  CHECK_THAT(complaint(cluster, {"n1 paused"}, Heal::all), contains_text("heal = \"core\""));
+  CHECK_THAT(complaint(cluster, {"n1 paused"}, Heal::all), contains_text("heal = \"subset\""));
 }
 
 TEST_CASE("with usual_kernels, the seed draws no kernels") {

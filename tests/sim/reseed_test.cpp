@@ -143,7 +143,7 @@ TEST_CASE("the new seed draws the core of a reseeded run") {
     std::string text;
     sim::LogPrinter story(
         [&text](std::string_view line) {
-          if (line.find("healed") != std::string_view::npos) text = line;
+          if (line.find("checking `eventually`") != std::string_view::npos) text = line;
         },
         LogLevel::info);
     sim::run_world(toy.world, toy.scenario, 1, &story, reseed);
