@@ -183,7 +183,7 @@ void add_parameter_flags(CLI::App& command, WorldFlags& flags,
                                   each.drawn.empty() ? "" : "; by default, each seed chooses"))
           ->type_name(each.kind == Parameter::Kind::time ? "TIME" : "N")
           ->default_str(each.drawn.empty() ? value_text(each) : "random")
-          ->group(worlds.size() > 1 ? "World parameters" : "World parameters");
+          ->group("World parameters");
     }
   }
 }
