@@ -171,7 +171,8 @@ class PrivateFiles(TlsTest):
         self.assertEqual([path for path in paths if path.stat().st_mode & 0o077], [])
 
     def node_in(self, directory):
-        return ["node", "--log-level", "off", "--directory", str(directory), "--bind-port", str(free_ports(1)), "--client-port", "0"]
+        return ["node", "--log-level", "off", "--directory", str(directory),
+                "--bind-port", str(free_ports(1)), "--client-port", "0"]
 
     def test_new_old_and_restored_data(self):
         self.addCleanup(os.umask, os.umask(0))
