@@ -60,8 +60,10 @@ class Evidence {
     } else if (!violation || !is_same_failure(*violation, request_.violation)) {
       remark("the repro did not fail in the same way when it was recorded");
     }
-    write_output(recording);
-    write_files();
+    if (output_ && disks_) {  // otherwise `build` has thrown
+      write_output(recording);
+      write_files();
+    }
     if (page_lacks().empty()) {
       write_whole_file("--out", request_.directory / "report.html",
                        run_page(recording, request_.replay));
