@@ -176,8 +176,10 @@ void MemberChecks::check_leader(const Step& step) {
                 (server.id == knows_.transfer_to && has == last_->at.index),
             "elections", "hands over to {}, which lacks entries or was not chosen", server.address);
   }
-  const bool is_removed =
-      !members.has_voter(id()) && last_->configured->at.index <= raft_->commit_index();
+  // A learner that has unblocked an election leads until its first entry is committed.
+  const raft::Index commit = raft_->commit_index();
+  const bool is_removed = !members.has_voter(id()) && last_->configured->at.index <= commit &&
+                          raft_->log().at(commit).term == raft_->term();
   require(!is_removed || !is_leader(), "members",
           "stays the leader after its removal is committed");
   require(
