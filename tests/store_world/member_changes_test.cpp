@@ -1,5 +1,7 @@
 // Changes of the members while a machine is lost for good. In random campaigns, it comes back.
 
+#include <vector>
+
 #include "catch.hpp"
 #include "piccolo/node/store/server_files.hpp"
 #include "scripted_store.hpp"
@@ -98,6 +100,24 @@ TEST_CASE("a member that has lost its files returns, although its first replacem
   store.world.kill(1);
   store.run_for(std::chrono::seconds(3));
   CHECK(store.ask(0, {"SET", "color", "green"}) == "OK");
+}
+
+// The former leader's election timer often expires while it writes its vote for the next one.
+TEST_CASE("a hand-over takes one term, also with slow disks") {
+  constexpr HostId nodes = 5;
+  ScriptedStore store(nodes);
+  const std::uint64_t first_term = store.info_number(0, "term");
+  for (HostId turn = 1; turn <= 20; ++turn) {
+    const HostId next = turn % nodes;
+    const HostId leader = (turn - 1) % nodes;
+    std::vector<InjectedFault> slow_disks;
+    slow_disks.reserve(nodes);
+    for (HostId node = 0; node < nodes; ++node)
+      slow_disks.push_back(store.world.inject(SlowDisk{node, node == leader ? 60ms : 70ms}));
+    REQUIRE(store.ask(leader, {"MEMBER", "LEAD", store.member(next)}) == "OK");
+    store.run_for(2s);
+    REQUIRE(store.info_number(next, "term") == first_term + turn);
+  }
 }
 
 }  // namespace piccolo::test

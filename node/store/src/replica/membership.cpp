@@ -90,7 +90,7 @@ void Membership::found_if_possible() {
   }
   if (all.servers.empty()) return;
   steps_.post(raft::Found{std::move(all)});
-  steps_.post(raft::ElectionTimeout());
+  steps_.begin_election();
 }
 
 std::uint64_t Membership::cluster_of(const raft::Event& event) const {

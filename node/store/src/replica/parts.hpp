@@ -17,6 +17,8 @@ class Steps {
  public:
   // The core gets the event after those that wait. False if too many do.
   virtual bool post(raft::Event event) = 0;
+  // After the events that wait, and without waiting for the election timeout.
+  virtual void begin_election() = 0;
   // An error ends the node.
   virtual void check(const Result<void>& done) = 0;
 

@@ -148,6 +148,7 @@ class Replica final : public Database,
 
   // Steps
   bool post(raft::Event event) override { return events_.try_send(std::move(event)); }
+  void begin_election() override { timers_.expire_election(); }
   void check(const Result<void>& done) override;
 
   // LinkHandler

@@ -60,7 +60,10 @@ bool Replica::complete(raft::Event& event) {
   } else if (std::holds_alternative<raft::Read>(event)) {
     return waiting_.take_reads();
   } else if (std::holds_alternative<raft::ElectionTimeout>(event)) {
-    return !membership_->was_removed() && !digests_->is_outvoted();
+    return timers_.take_election_timeout() && !membership_->was_removed() &&
+           !digests_->is_outvoted();
+  } else if (std::holds_alternative<raft::LeaderTimeout>(event)) {
+    return timers_.take_leader_timeout();
   } else if (body_of<raft::TimeoutNow>(event) != nullptr) {
     return !digests_->is_outvoted();
   } else if (const auto* const entries = body_of<raft::AppendEntries>(event)) {

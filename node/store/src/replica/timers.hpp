@@ -24,6 +24,15 @@ class Timers {
   void restart() {
     leader_.arm(config_.leader_timeout);
     arm_election();
+    is_leader_due_ = is_election_due_ = false;
+  }
+  // A timeout can wait behind a step that writes to the disk. It is stale if the timers have been
+  // restarted meanwhile, or if another one of its kind has just been taken.
+  bool take_leader_timeout() noexcept { return std::exchange(is_leader_due_, false); }
+  bool take_election_timeout() noexcept { return std::exchange(is_election_due_, false); }
+  void expire_election() {
+    is_election_due_ = true;
+    expired_(raft::ElectionTimeout());
   }
   void set_leader(bool is_leader) {
     if (is_leader == heartbeat_.is_armed()) return;
@@ -75,11 +84,12 @@ class Timers {
   void tick_expired() { expired_(raft::Propose()); }
   void leader_expired() {
     leader_.arm(config_.leader_timeout);
+    is_leader_due_ = true;
     expired_(raft::LeaderTimeout());
   }
   void election_expired() {
     arm_election();
-    expired_(raft::ElectionTimeout());
+    expire_election();
   }
   // Random, so that usually only one server begins an election.
   void arm_election() {
@@ -96,6 +106,8 @@ class Timers {
   Countdown election_{*this, &Timers::election_expired};
   Countdown tick_{*this, &Timers::tick_expired};
   TimePoint tick_at_;
+  bool is_leader_due_ = false;
+  bool is_election_due_ = false;
 };
 
 }  // namespace piccolo::store
