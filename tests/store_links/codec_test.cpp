@@ -139,7 +139,7 @@ TEST_CASE("codec: the other messages are the same after encoding and decoding") 
     RC_ASSERT(read->number == 7U);
     RC_ASSERT(read->message == slice);
   });
-  rc::prop("requests and replies", [](const std::string& text, bool writes) {
+  rc::prop("requests and replies", [](const std::string& text, bool writes, std::uint64_t work) {
     ForwardedRequest request;
     request.writes = writes;
     request.count = 3;
@@ -148,12 +148,14 @@ TEST_CASE("codec: the other messages are the same after encoding and decoding") 
     const auto read = decode<Numbered<ForwardedRequest>>(encoded(Numbered(8, request), text));
     RC_ASSERT(read.has_value());
     RC_ASSERT(read->message == request);
-    const ForwardResult result(ForwardResult::Outcome::answered, text);
+    ForwardResult result(ForwardResult::Outcome::answered, text);
+    result.work = work;
     const auto answer = decode<Numbered<ForwardResult>>(encoded(Numbered(9, result)));
     RC_ASSERT(answer.has_value());
     RC_ASSERT(answer->number == 9U);
     RC_ASSERT(answer->message.outcome == result.outcome);
     RC_ASSERT(answer->message.replies == text);
+    RC_ASSERT(answer->message.work == work);
   });
 }
 
@@ -183,14 +185,18 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   hello.health.digest = 8;
   hello.health.same_data = {5};
   hello.health.is_outvoted = true;
+  const std::string third = encoded(Introduction(hello, {1, 3}));
+  CHECK(decode<Introduction>(third)->hello == hello);
+  hello.health.contention = store::Contention::high;
   const std::string bytes = encoded(Introduction(hello));
+  CHECK(bytes.substr(old.size()) == third.substr(old.size()) + "\x02");
   CHECK(decode<Introduction>(bytes)->hello == hello);
   // A later version adds something.
   CHECK(decode<Introduction>(bytes + "more")->hello == hello);
   // One that is too new has another content.
-  const auto later = decode<Introduction>("piccolo\0\x04\0\x09\0???"s);
+  const auto later = decode<Introduction>("piccolo\0\x05\0\x09\0???"s);
   REQUIRE(later);
-  CHECK(later->versions == ProtocolVersions{4, 9});
+  CHECK(later->versions == ProtocolVersions{5, 9});
   CHECK_FALSE(later->versions.overlap(ProtocolVersions()));
 
   CHECK_FALSE(decode<Introduction>("*1\r\n$4\r\nPING\r\n"));

@@ -18,6 +18,7 @@ piccolo_test(store_world_tests
     scripted_store.cpp
     survivor_test.cpp
     snapshots_test.cpp
+    stalls_test.cpp
     store_model_test.cpp
     store_time_test.cpp
     store_world_test.cpp

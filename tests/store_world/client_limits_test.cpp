@@ -209,16 +209,6 @@ TEST_CASE("pace: a long pipeline is slowed down only while others have short req
   CHECK((store.world.now() - begin > 100ms) == is_contended);
 }
 
-TEST_CASE("pace: long writes are kept apart only beside frequent short requests") {
-  const bool is_contended = GENERATE(false, true);
-  ScriptedStore store(1);
-  ScriptedClient other(store, store.world.add_host("app"), 0);
-  for (int count = 0; count < (is_contended ? 100 : 10); ++count) other.ask("PING");
-  const TimePoint begin = store.world.now();
-  REQUIRE(store.pipeline(0, 2, {"SET", "a", std::string(1 << 20, 'v')}));
-  CHECK((store.world.now() - begin > 200ms) == is_contended);
-}
-
 TEST_CASE("pace: a flood of connections is accepted slowly while others have short requests") {
   const bool is_contended = GENERATE(false, true);
   ScriptedStore store(1);

@@ -65,6 +65,7 @@ Task<void> Client::serve() {
 
 Task<void> Client::converse() {
   const bool sends_each_run = port_.env.probes.buggify("replies sent after each run");
+  const bool always_stalls = port_.env.probes.buggify("each run stalls");
   const std::size_t enough = sends_each_run ? 0 : short_part_bytes;
   while (is_served()) {
     if (session_.is_authenticated != is_logged_in_) take_place(session_.is_authenticated);
@@ -85,6 +86,9 @@ Task<void> Client::converse() {
     port_.counters.commands += run.answered + run.count;
     pace_.add((run.answered + run.count) * Pace::work_per_request);
     if (run.count > 0) co_await execute(run);
+    if (run.count > 0 && always_stalls) pace_.add_stall(std::chrono::microseconds(500));
+    // Before the reply, so that a client gains nothing by a new connection for each request.
+    if (pace_.has_stalled()) co_await pace_.pause();
   }
 }
 
@@ -118,18 +122,21 @@ Task<void> Client::execute(const Run& run) {
   if (run.access == Access::read) {
     replies.allow_parts();
     co_await port_.database.execute(run.access, run.requests, run.count, replies);
+    count_reads(run.count, replies, begin);
     if (bytes.ends_with(put_off_mark)) co_await finish_reads(run.requests, run.count);
   } else if (run.access == Access::write) {
-    count_write(run.requests.size());
     const Subscriptions& subscriptions = port_.sessions.subscriptions;
     std::vector<std::size_t> receivers;
     if (!subscriptions.empty()) receivers = subscriptions.receivers_of(run.requests);
     co_await port_.database.execute(run.access, run.requests, run.count, replies);
+    pace_.executed(run.count, run.requests.size(), replies.work());
     if (!receivers.empty()) put_receivers(receivers, bytes, begin);
   } else if (run.access == Access::backup) {
     co_await send();  // the replies before it
     if (!is_served()) co_return;
+    const TimePoint began = port_.env.clock.now();
     co_await port_.database.backup(stream_, replies);
+    pace_.add_stall(port_.env.clock.now() - began);
     is_in_reply_ = !is_served();
   } else {
     co_await do_errand();
@@ -155,16 +162,18 @@ Task<void> Client::do_errand() {
       account();
       if (!is_served()) co_return;
     } else {
-      count_write(errand.request.size());
       Reply replies(errand.answer, session_.protocol);
       co_await port_.database.execute(Access::write, errand.request, 1, replies);
+      pace_.executed(1, errand.request.size(), replies.work());
     }
   }
   count_failed_logins(connection_.finish_errand());
 }
 
-void Client::count_write(std::size_t bytes) noexcept {
-  if (bytes > Pace::short_turn) pace_.add(port_.turns.work_of_write(bytes, port_.env.clock.now()));
+// The work of copying values is left out: it is counted when they are sent.
+void Client::count_reads(std::size_t count, const Reply& replies, std::size_t begin) noexcept {
+  const std::uint64_t copied = replies.bytes().size() - begin;
+  pace_.executed(count, 0, replies.work() - std::min(replies.work(), copied));
 }
 
 void Client::count_failed_logins(std::size_t count) {

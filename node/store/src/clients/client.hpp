@@ -38,7 +38,7 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   void end_read(const Result<std::size_t>& got);
   Task<void> execute(const Run& run);
   Task<void> do_errand();
-  void count_write(std::size_t bytes) noexcept;
+  void count_reads(std::size_t count, const Reply& replies, std::size_t begin) noexcept;
   void count_failed_logins(std::size_t count);
   Task<void> send();
   Task<void> send_if_due();
@@ -59,6 +59,7 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   // long_reads.cpp
   Task<void> finish_reads(std::string_view requests, std::size_t count);
   Task<void> read_one(std::string_view request, std::string& to);
+  Task<void> execute_reads(std::string_view requests, std::size_t count, std::string& to);
   Task<void> read_long(std::string_view requests, std::size_t count, std::string& to);
   Task<bool> read_part(std::string_view request, ReplyValue& part);
   Task<void> get_in_parts(const RequestParser& mget);

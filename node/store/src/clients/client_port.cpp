@@ -26,7 +26,7 @@ Task<void> serve_clients(Env& env, Listener listener, Database& database, Client
   std::function<Task<void>(Stream)> serve = [&port](Stream stream) {
     return serve_client(port, std::move(stream));
   };
-  std::function<Duration()> pause = [&port] { return port.turns.accepted(port.env.clock.now()); };
+  std::function<Duration()> pause = [&port] { return port.turns.accepted(); };
   // Each client makes room for itself, in the table that it belongs to.
   co_await accept_forever(env, std::move(listener), UINT32_MAX, port.strangers, std::move(serve),
                           std::move(pause));

@@ -105,12 +105,10 @@ Task<void> Client::finish_reads(std::string_view requests, std::size_t count) {
       co_await list_in_parts(first[first.size() - 1]);
     } else {
       is_long = (is_stuck || is_long) && !is_mget;
-      Reply replies = connection_.reply();
-      replies.allow_parts();
       if (is_long) {
         co_await read_long(requests, count, bytes);
       } else {
-        co_await port_.database.execute(Access::read, requests, count, replies);
+        co_await execute_reads(requests, count, bytes);
       }
       left = take_put_off(bytes);
       continue;
@@ -122,10 +120,16 @@ Task<void> Client::finish_reads(std::string_view requests, std::size_t count) {
 }
 
 Task<void> Client::read_one(std::string_view request, std::string& to) {
+  co_await execute_reads(request, 1, to);
+  if (take_put_off(to) > 0) co_await read_long(request, 1, to);
+}
+
+Task<void> Client::execute_reads(std::string_view requests, std::size_t count, std::string& to) {
+  const std::size_t begin = to.size();
   Reply replies(to, session_.protocol);
   replies.allow_parts();
-  co_await port_.database.execute(Access::read, request, 1, replies);
-  if (take_put_off(to) > 0) co_await read_long(request, 1, to);
+  co_await port_.database.execute(Access::read, requests, count, replies);
+  count_reads(count, replies, begin);
 }
 
 // Appends nothing if the client is dismissed meanwhile.
@@ -135,9 +139,7 @@ Task<void> Client::read_long(std::string_view requests, std::size_t count, std::
   const LongReadPermit permit(port_);
   const std::string request = std::string(long_part_request).append(requests);
   const std::size_t begin = to.size();
-  Reply replies(to, session_.protocol);
-  replies.allow_parts();
-  co_await port_.database.execute(Access::read, request, count, replies);
+  co_await execute_reads(request, count, to);
   account();
   if (!is_served()) to.resize(begin);
 }

@@ -38,7 +38,7 @@ struct Port {
   ClientCounters& counters;
   SessionContext sessions;
   BufferTotal buffers;
-  Turns turns;
+  Turns turns{database, env.clock};
   Logins logins;
   // A connection pushes out only others of its own table.
   ConnectionTable strangers;

@@ -32,11 +32,14 @@ Keyspace::~Keyspace() = default;
 void Keyspace::execute(std::string_view requests, Reply& replies) {
   take_entry_header(requests, *this);
   executor_->begin_requests();
+  const std::uint64_t work_before = work();
   if (replies.allows_parts() && executor_->makes_parts()) {
-    return executor_->execute_part(requests, replies, longest_replies_);
+    executor_->execute_part(requests, replies, longest_replies_);
+  } else {
+    const std::size_t replies_end = replies.bytes().size() + longest_replies_;
+    while (!requests.empty()) executor_->execute_first(requests, replies, replies_end);
   }
-  const std::size_t replies_end = replies.bytes().size() + longest_replies_;
-  while (!requests.empty()) executor_->execute_first(requests, replies, replies_end);
+  replies.add_work(work() - work_before);
 }
 
 void Keyspace::execute(std::string_view requests) {

@@ -218,8 +218,8 @@ void fields(auto& codec, Is<Hello> auto& hello) {
 }
 
 void fields(auto& codec, Is<MemberHealth> auto& health) {
-  auto& [used_version, quota_bytes, can_write, leads, applied, digest, same_data, is_outvoted] =
-      health;
+  auto& [used_version, quota_bytes, can_write, leads, applied, digest, same_data, is_outvoted,
+         contention] = health;
   codec.number(used_version);
   codec.number(quota_bytes);
   codec.flag(can_write);
@@ -242,6 +242,10 @@ void fields_of_version_3(auto& codec, Is<Hello> auto& hello) {
   codec.text(hello.address);
 }
 
+void fields_of_version_4(auto& codec, Is<Hello> auto& hello) {
+  codec.choice(hello.health.contention, Contention::high);
+}
+
 // The text of these two comes last, and from elsewhere.
 
 void fields(auto& codec, Is<SnapshotSlice> auto& slice) {
@@ -258,7 +262,7 @@ void fields(auto& codec, Is<ForwardedRequest> auto& request) {
 }
 
 void fields(auto& codec, Is<ForwardResult> auto& result) {
-  auto& [outcome, replies] = result;
+  auto& [outcome, replies, work] = result;
   codec.choice(outcome, ForwardResult::Outcome::unknown);
   codec.text(replies);
 }
@@ -293,6 +297,7 @@ void encode(std::string& to, const Introduction& introduction) {
   fields(encoder, introduction.hello);
   if (introduction.versions.newest >= 2) fields_of_version_2(encoder, introduction.hello);
   if (introduction.versions.newest >= 3) fields_of_version_3(encoder, introduction.hello);
+  if (introduction.versions.newest >= 4) fields_of_version_4(encoder, introduction.hello);
 }
 
 void encode(std::string& to, const raft::Message& message) {
@@ -312,6 +317,8 @@ void encode(std::string& to, const Numbered<ForwardedRequest>& request, std::str
 
 void encode(std::string& to, const Numbered<ForwardResult>& reply) {
   encode_numbered(Encoder(to), reply);
+  // Without it, the message is that of version 3.
+  if (reply.message.work != 0) Encoder(to).number(reply.message.work);
 }
 
 template <>
@@ -328,6 +335,7 @@ std::optional<Introduction> decode(std::string_view bytes) {
   fields(decoder, read.hello);
   if (read.versions.newest >= 2) fields_of_version_2(decoder, read.hello);
   if (read.versions.newest >= 3) fields_of_version_3(decoder, read.hello);
+  if (read.versions.newest >= 4) fields_of_version_4(decoder, read.hello);
   decoder.require(read.hello.server != 0 && read.hello.client_address.size() <= client_address_max);
   // A later version may add something at the end.
   if (decoder.failed()) return std::nullopt;
@@ -362,6 +370,10 @@ template <>
 std::optional<Numbered<ForwardResult>> decode(std::string_view bytes) {
   Decoder decoder(bytes);
   auto read = decode_numbered<ForwardResult>(decoder);
+  if (!decoder.finished()) {
+    decoder.number(read.message.work);
+    decoder.require(read.message.work != 0);
+  }
   return finished(decoder, read);
 }
 

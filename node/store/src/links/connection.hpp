@@ -2,6 +2,7 @@
 
 // One connection between two members. Both sides use it.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -30,6 +31,10 @@ class Connection {
   Task<Result<void>> introduce();
   // The latest that the peer has said about itself.
   const Hello& peer() const noexcept { return peer_.hello; }
+  // The newest version of the protocol that both speak.
+  std::uint16_t version() const noexcept {
+    return std::min(options_.versions.newest, peer_.versions.newest);
+  }
   // Whether these servers must refuse each other; and in words, with what to do about it.
   Conflict conflict() const noexcept;
   std::string describe_conflict() const;

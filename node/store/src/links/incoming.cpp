@@ -175,6 +175,7 @@ Task<void> Links::Impl::process(Connection& connection, Numbered<SnapshotSlice> 
 Task<void> Links::Impl::process(Connection& connection, Numbered<ForwardedRequest> request,
                                 WorkShare share) {
   auto result = co_await handler_.execute(connection.peer().server, std::move(request.message));
+  if (connection.version() < 4) result.work = 0;
   co_await reply(connection, Numbered(request.number, std::move(result)), share);
 }
 

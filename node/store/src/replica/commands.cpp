@@ -130,6 +130,7 @@ Task<Outcome> Replica::execute_at(raft::ServerId leader, bool writes, std::strin
                                       static_cast<std::uint8_t>(replies.protocol()));
   }
   if (result.outcome == Outcome::answered) replies.encoded(result.replies);
+  replies.add_work(result.work);
   co_return result.outcome;
 }
 
@@ -149,7 +150,9 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   }
   const Outcome outcome =
       co_await execute_once(request.writes, request.requests, request.count, replies);
-  co_return ForwardResult(outcome, std::move(text));
+  ForwardResult result(outcome, std::move(text));
+  result.work = replies.work();
+  co_return result;
 }
 
 }  // namespace piccolo::store

@@ -1,6 +1,7 @@
 // Whether this member and the others can write, and what a leader does that cannot.
 
 #include <algorithm>
+#include <chrono>
 #include <vector>
 
 #include "replica/replica.hpp"
@@ -33,9 +34,25 @@ void Replica::review_health() {
     no_step_down_before_ = saturating_add(now, 2 * config_.store.heartbeat);
   health_.can_write = can_write();
   health_.leads = raft_->role() == raft::Role::leader ? raft_->term() : 0;
+  review_contention(now);
   membership_->announce(health_);
   is_majority_full_ = false;
   if (health_.leads != 0) review_leadership();
+}
+
+void Replica::report_contention(Contention here) {
+  contention_here_ = here;
+  contention_until_ = saturating_add(env_.clock.now(), std::chrono::milliseconds(500));
+}
+
+void Replica::review_contention(TimePoint now) {
+  health_.contention = now < contention_until_ ? contention_here_ : Contention::none;
+  contention_elsewhere_ = Contention::none;
+  for (const raft::Server& server : raft_->configuration().servers) {
+    const Hello* const hello = links_->hello_of(server.id);
+    if (server.id == raft_->self() || hello == nullptr) continue;
+    contention_elsewhere_ = std::max(contention_elsewhere_, hello->health.contention);
+  }
 }
 
 // The committed entries that no snapshot has replaced yet. A snapshot is due long before.

@@ -72,6 +72,8 @@ class Replica final : public Database,
   void change_members(std::string_view change, std::string_view address, Reply& replies) override {
     membership_->change(change, address, replies);
   }
+  void report_contention(Contention here) override;
+  Contention contention_elsewhere() const override { return contention_elsewhere_; }
 
   NodeStatus status() const;
   // For the port of the clients to count in.
@@ -124,6 +126,7 @@ class Replica final : public Database,
   // health.cpp
   void review_if_due();
   void review_health();
+  void review_contention(TimePoint now);
   bool is_log_too_long() const;
   bool can_write() const;
   bool store_can_write() const { return can_write() && !is_majority_full_; }
@@ -223,6 +226,9 @@ class Replica final : public Database,
   bool is_majority_full_ = false;  // as the leader sees it
   TimePoint no_step_down_before_;
   RareLine stepping_down_{LogLevel::warn};
+  Contention contention_here_ = Contention::none;
+  TimePoint contention_until_;
+  Contention contention_elsewhere_ = Contention::none;
 
   const TimePoint started_ = env_.clock.now();
   ClientCounters client_counters_;

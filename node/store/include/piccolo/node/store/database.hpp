@@ -9,6 +9,7 @@
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/node/store/commands.hpp"
+#include "piccolo/node/store/contention.hpp"
 #include "piccolo/node/store/resp.hpp"
 
 namespace piccolo::store {
@@ -41,6 +42,11 @@ class Database {
   // Waits until everything that was committed before the call has been applied here. Returns the
   // text for `Reply::error` if that fails, and otherwise nothing.
   virtual Task<std::string> catch_up() { co_return "ERR This database has no subscriptions."; }
+
+  // All members execute a write, and the leader every read. So a client of one member can delay
+  // those of the others. A report is valid for half a second.
+  virtual void report_contention(Contention /*here*/) {}
+  virtual Contention contention_elsewhere() const { return Contention::none; }
 
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;

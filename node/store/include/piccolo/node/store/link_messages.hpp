@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "piccolo/node/raft/entry.hpp"
+#include "piccolo/node/store/contention.hpp"
 
 namespace piccolo::store {
 
@@ -16,9 +17,10 @@ namespace piccolo::store {
 // common. So all can be upgraded one after the other, while the store works.
 //   2: `Hello` has `instance`, `configured_at` and `members`.
 //   3: `Hello` has `data_version`, `health` and `address`. Older members know data version 1.
+//   4: `MemberHealth` has `contention`, and `ForwardResult` has `work`.
 struct ProtocolVersions {
   std::uint16_t oldest = 1;
-  std::uint16_t newest = 3;
+  std::uint16_t newest = 4;
 
   bool overlap(const ProtocolVersions& other) const noexcept {
     return oldest <= other.newest && other.oldest <= newest;
@@ -39,7 +41,8 @@ struct MemberHealth {
   std::uint64_t digest = 0;
   // The members whose data was the same as its own when they were last compared.
   std::vector<raft::ServerId> same_data;
-  bool is_outvoted = false;  // a majority has other data, so it must not lead
+  bool is_outvoted = false;                  // a majority has other data, so it must not lead
+  Contention contention = Contention::none;  // among its own clients
   bool operator==(const MemberHealth&) const = default;
 };
 
@@ -97,7 +100,8 @@ struct ForwardResult {
   explicit ForwardResult(Outcome what, std::string text = {}) noexcept
       : outcome(what), replies(std::move(text)) {}
   Outcome outcome = Outcome::unknown;
-  std::string replies;  // RESP; only if answered
+  std::string replies;     // RESP; only if answered
+  std::uint64_t work = 0;  // `Reply::work`; 0 if either member is older than version 4
 };
 
 }  // namespace piccolo::store

@@ -111,6 +111,11 @@ class Reply {
   void allow_parts() noexcept { allows_parts_ = true; }
   bool allows_parts() const noexcept { return allows_parts_; }
 
+  // The `Keyspace::work` that was done for these replies, so that the owner can throttle its
+  // client.
+  void add_work(std::uint64_t work) noexcept { work_ += work; }
+  std::uint64_t work() const noexcept { return work_; }
+
   void simple(std::string_view text);  // without line breaks
   void ok() { to_ += "+OK\r\n"; }
   // Begins with a code: "ERR syntax error". Line breaks become spaces.
@@ -134,6 +139,7 @@ class Reply {
   std::string& to_;
   int protocol_;
   bool allows_parts_ = false;
+  std::uint64_t work_ = 0;
 };
 
 // A reply as a client sees it.
