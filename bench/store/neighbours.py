@@ -2,7 +2,9 @@
 
 import contextlib
 import multiprocessing
+import os
 import socket
+import statistics
 import time
 from collections.abc import Callable
 
@@ -36,7 +38,20 @@ def never_read(client: socket.socket) -> None:
 
 MISBEHAVIOURS: dict[str, Callable[[socket.socket], None]] = {
     "pipelines of 100,000 writes": repeat(command(b"SET", b"other", b"x") * 100_000),
-    "values of 1 MiB": repeat(command(b"SET", b"large", LARGE)),
+    "pipelines of 4 KiB values": repeat(command(b"SET", b"other", b"x" * 4096) * 1000),
+    "values of 12 KiB": repeat(command(b"SET", b"other", b"x" * (12 << 10))),
+    "values of 24 KiB": repeat(command(b"SET", b"other", b"x" * (24 << 10))),
+    "values of 60 KiB": repeat(command(b"SET", b"other", b"x" * (60 << 10))),
+    "values of 256 KiB": repeat(command(b"SET", b"other", b"x" * (256 << 10))),
+    "values of 1 MiB": repeat(command(b"SET", b"other", LARGE)),
+    "values of 16 MiB": repeat(command(b"SET", b"other", LARGE * 16) + command(b"DEL", b"other")),
+    "SETRANGE at 8 MiB": repeat(command(b"SETRANGE", b"other", b"8388608", b"x") + command(b"DEL", b"other")),
+    "endless scripts": repeat(command(b"EVAL", b"while true do end", b"0")),
+    "endless read-only scripts": repeat(command(b"EVAL_RO", b"while true do end", b"0")),
+    "scripts of 1 ms": repeat(command(b"EVAL", b"for i = 1, 100000 do end", b"0")),
+    "transactions of 10,000 writes": repeat(command(b"MULTI") + command(b"SET", b"other", b"x") * 10_000 + command(b"EXEC")),
+    "KEYS": repeat(command(b"KEYS", b"*7")),
+    "BACKUP": repeat(command(b"BACKUP")),
     "replies of 100 MiB": repeat(command(b"MGET", *[b"large"] * 100)),
     "unread replies": never_read,
     "endless new connections": lambda client: None,
@@ -44,6 +59,8 @@ MISBEHAVIOURS: dict[str, Callable[[socket.socket], None]] = {
 
 
 def misbehave(port: int, name: str) -> None:
+    # Both clients run on one core. Only delays inside the store are to be measured.
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
     while True:
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as client:
             MISBEHAVIOURS[name](client)
@@ -53,7 +70,6 @@ def p99_ms(port: int, seconds: float) -> float:
     """Of a client that writes a key, reads it, and waits for a millisecond."""
     times = []
     with socket.create_connection(("127.0.0.1", port)) as client:
-        exchange(client, command(b"SET", b"large", LARGE))
         end = time.perf_counter() + seconds
         while (begin := time.perf_counter()) < end:
             exchange(client, command(b"SET", b"modest", b"x") + command(b"GET", b"modest"))
@@ -62,11 +78,27 @@ def p99_ms(port: int, seconds: float) -> float:
     return 1000 * sorted(times)[len(times) * 99 // 100]
 
 
-def p99_beside(port: int, name: str, seconds: float) -> float:
-    other = multiprocessing.Process(target=misbehave, args=(port, name))
+def p99_beside(port: int, other_port: int, name: str, seconds: float) -> float:
+    other = multiprocessing.Process(target=misbehave, args=(other_port, name))
     other.start()
     try:
         return p99_ms(port, seconds)
     finally:
         other.kill()
         other.join()
+        time.sleep(seconds)  # the store finishes the requests that it has got
+
+
+def measure(leader: int, follower: int, turns: int, seconds: float) -> tuple[float, dict[str, list[float]]]:
+    """Medians of the p99: alone, and for each misbehaviour of a client of the leader and of a follower."""
+    with socket.create_connection(("127.0.0.1", leader)) as client:
+        exchange(client, command(b"SET", b"large", LARGE))
+        exchange(client, b"".join(command(b"SET", b"key:%d" % number, b"x") for number in range(100_000)))
+    alone = []
+    beside: dict[str, list[list[float]]] = {name: [] for name in MISBEHAVIOURS}
+    for _ in range(turns):
+        for name, found in beside.items():
+            alone.append(p99_ms(leader, seconds))
+            found.append([p99_beside(leader, port, name, seconds) for port in (leader, follower)])
+    medians = {name: [statistics.median(column) for column in zip(*found)] for name, found in beside.items()}
+    return statistics.median(alone), medians

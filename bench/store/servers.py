@@ -91,6 +91,7 @@ class Piccolo(Servers):
     def __init__(self, program, folder, count, log_bytes=16 << 20, tls=False):
         super().__init__()
         members, clients = free_ports(count), free_ports(count)
+        self.client_ports = clients
         hosts = json.dumps([f"127.0.0.1:{port}" for port in members])
         secure = ""
         if tls:
@@ -100,9 +101,10 @@ class Piccolo(Servers):
         for member, client in zip(members, clients):
             config = Path(folder, f"piccolo-{member}.toml")
             data = Path(folder, f"piccolo-{member}")
+            # `folder` is the former name of `directory`. Earlier builds, for `--against`, know only that.
             config.write_text(
                 f"[discovery]\nhosts = {hosts}\nbind_port = {member}\n"
-                f'[store]\ndirectory = "{data}/data"\nclient_port = {client}\nlog_bytes = {log_bytes}\n{secure}\n',
+                f'[store]\nfolder = "{data}/data"\nclient_port = {client}\nlog_bytes = {log_bytes}\n{secure}\n',
                 encoding="utf-8",
             )
             self.start(program, "node", "-c", config, folder=data)
