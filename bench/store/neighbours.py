@@ -40,14 +40,12 @@ MISBEHAVIOURS: dict[str, Callable[[socket.socket], None]] = {
     "pipelines of 100,000 writes": repeat(command(b"SET", b"other", b"x") * 100_000),
     "pipelines of 4 KiB values": repeat(command(b"SET", b"other", b"x" * 4096) * 1000),
     "values of 12 KiB": repeat(command(b"SET", b"other", b"x" * (12 << 10))),
-    "values of 24 KiB": repeat(command(b"SET", b"other", b"x" * (24 << 10))),
     "values of 60 KiB": repeat(command(b"SET", b"other", b"x" * (60 << 10))),
-    "values of 256 KiB": repeat(command(b"SET", b"other", b"x" * (256 << 10))),
     "values of 1 MiB": repeat(command(b"SET", b"other", LARGE)),
     "values of 16 MiB": repeat(command(b"SET", b"other", LARGE * 16) + command(b"DEL", b"other")),
     "SETRANGE at 8 MiB": repeat(command(b"SETRANGE", b"other", b"8388608", b"x") + command(b"DEL", b"other")),
     "endless scripts": repeat(command(b"EVAL", b"while true do end", b"0")),
-    "endless read-only scripts": repeat(command(b"EVAL_RO", b"while true do end", b"0")),
+    "slow endless scripts": repeat(command(b"EVAL", b"local s = 'x' while true do s = ('%d'):format(#s) end", b"0")),
     "scripts of 1 ms": repeat(command(b"EVAL", b"for i = 1, 100000 do end", b"0")),
     "transactions of 10,000 writes": repeat(command(b"MULTI") + command(b"SET", b"other", b"x") * 10_000 + command(b"EXEC")),
     "KEYS": repeat(command(b"KEYS", b"*7")),
@@ -78,6 +76,16 @@ def p99_ms(port: int, seconds: float) -> float:
     return 1000 * sorted(times)[len(times) * 99 // 100]
 
 
+def await_idle(port: int) -> None:
+    """The store finishes the requests of a client that has gone."""
+    with socket.create_connection(("127.0.0.1", port)) as client:
+        while True:
+            client.sendall(command(b"INFO", b"clients"))
+            if b"connected_clients:1\r\n" in client.recv(1 << 16):
+                return
+            time.sleep(0.05)
+
+
 def p99_beside(port: int, other_port: int, name: str, seconds: float) -> float:
     other = multiprocessing.Process(target=misbehave, args=(other_port, name))
     other.start()
@@ -86,7 +94,7 @@ def p99_beside(port: int, other_port: int, name: str, seconds: float) -> float:
     finally:
         other.kill()
         other.join()
-        time.sleep(seconds)  # the store finishes the requests that it has got
+        await_idle(other_port)
 
 
 def measure(leader: int, follower: int, turns: int, seconds: float) -> tuple[float, dict[str, list[float]]]:

@@ -87,8 +87,7 @@ Task<void> Client::converse() {
     pace_.add((run.answered + run.count) * Pace::work_per_request);
     if (run.count > 0) co_await execute(run);
     if (run.count > 0 && always_stalls) pace_.add_stall(std::chrono::microseconds(500));
-    // Before the reply, so that a client gains nothing by a new connection for each request.
-    if (pace_.has_stalled()) co_await pace_.pause();
+    if (pace_.has_stalled()) co_await pause_after_stall();
   }
 }
 
@@ -186,6 +185,12 @@ void Client::count_failed_logins(std::size_t count) {
   }
 }
 
+// Before the reply, so that it also slows down a client that connects for each request.
+Task<void> Client::pause_after_stall() {
+  account();
+  return pace_.pause_after_stall();
+}
+
 Task<void> Client::send() {
   const std::span<const std::byte> replies = std::as_bytes(std::span(connection_.replies()));
   const std::size_t backlog_max = session_.is_authenticated ? port_.options.backlog_bytes : 0;
@@ -205,6 +210,7 @@ Task<void> Client::send() {
 }
 
 Task<void> Client::send_if_due() {
+  if (pace_.has_stalled()) co_await pause_after_stall();
   account();
   if (connection_.replies().size() >= short_part_bytes) co_await send();
   if (pace_.is_due()) co_await pace_.pause();

@@ -12,6 +12,7 @@
 #include "clients/alarm.hpp"
 #include "clients/client_stream.hpp"
 #include "clients/connection.hpp"
+#include "clients/pace.hpp"
 #include "clients/port.hpp"
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
@@ -40,6 +41,7 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   Task<void> do_errand();
   void count_reads(std::size_t count, const Reply& replies, std::size_t begin) noexcept;
   void count_failed_logins(std::size_t count);
+  Task<void> pause_after_stall();
   Task<void> send();
   Task<void> send_if_due();
   Task<void> deliver();

@@ -7,102 +7,46 @@
 namespace piccolo::store {
 namespace {
 
-constexpr Duration contention_period = std::chrono::milliseconds(250);
-constexpr std::uint64_t turns_for_low_contention = 4;
-constexpr std::uint64_t turns_for_high_contention = 40;
-constexpr Duration time_per_work = std::chrono::nanoseconds(30);  // 33 MB in a second
-// So that an occasional value of up to 1 MB does not wait.
-constexpr Duration pace_credit = std::chrono::milliseconds(32);
-// In addition to receiving it: every member writes it to its log, and sooner takes a snapshot.
-// Paid only under high contention: 4 MB in a second.
-constexpr std::size_t work_per_logged_byte = 7;
 constexpr std::size_t contended_step = 16 << 10;
 constexpr std::size_t uncontended_step = 256 << 10;
 
-// Stalls are estimated, so that simulations have the same ones. These are nanoseconds, measured
-// with three members on one core. A unit of `Keyspace::work` takes about one.
-constexpr std::uint64_t cost_per_logged_byte = 8;
-constexpr std::uint64_t usual_cost_per_request = 2000;
-constexpr Duration shortest_stall = std::chrono::microseconds(250);
+// Stalls are estimated, so that simulations have the same ones. The time is that of three members
+// on one core, where a unit of `Keyspace::work` takes about a nanosecond.
+constexpr std::uint64_t nanoseconds_per_logged_byte = 8;
+// More than a lock library's script, of which a client can send many at once.
+constexpr std::uint64_t usual_keyspace_work = 64'000;
+constexpr Duration shortest_stall = std::chrono::microseconds(64);
+// Shorter ones are limited only for each connection, not for all together.
+constexpr Duration shortest_shared_stall = std::chrono::milliseconds(1);
+// Between such stalls, other clients get too few turns to be noticed.
+constexpr Duration starving_stall = std::chrono::milliseconds(30);
+constexpr Duration time_to_notice = std::chrono::milliseconds(10);
+// Below the default timeouts of common clients.
 constexpr Duration longest_gap = std::chrono::seconds(1);
 
-// Between the beginnings of two stalls. Short ones hardly add to a request's usual time, and may
-// hit many requests.
-Duration gap_after(Duration stall, Contention contention) noexcept {
-  const Duration::rep most = contention == Contention::high ? 150 : 4;
-  const Duration::rep factor = std::min(stall / std::chrono::microseconds(10), most);
-  return std::min(factor * stall, longest_gap);
+Duration shared_gap(Duration stall, bool is_strict) noexcept {
+  return std::min(stall * (is_strict ? 30 : 4), longest_gap);
+}
+
+// A stall that would double a request's latency must hit less than one request in a hundred.
+Duration own_gap(Duration stall, bool is_strict) noexcept {
+  const Duration::rep factor = std::min<Duration::rep>(stall / std::chrono::microseconds(10), 150);
+  const Duration strict = is_strict ? std::min(stall * factor, longest_gap) : Duration::zero();
+  return std::max(strict, shared_gap(stall, is_strict));
+}
+
+std::uint64_t excess(std::uint64_t amount, std::uint64_t usual) noexcept {
+  return amount - std::min(amount, usual);
 }
 
 }  // namespace
-
-void RecentTurns::advance_to(std::int64_t next) noexcept {
-  if (next == period) return;
-  previous = next == period + 1 ? current : 0;
-  current = 0;
-  period = next;
-}
-
-void Turns::count_short(RecentTurns& own) noexcept {
-  // Reading the clock takes time.
-  if (short_turns_++ % 4 == 0) database_.report_contention(contention_here(clock_.now(), {}));
-  own.advance_to(recent_.period);
-  ++own.current;
-  ++recent_.current;
-}
-
-Contention Turns::contention_here(TimePoint now, RecentTurns own) noexcept {
-  recent_.advance_to(now.time_since_epoch() / contention_period);
-  own.advance_to(recent_.period);
-  const std::uint64_t turns =
-      std::max(recent_.current - own.current, recent_.previous - own.previous);
-  if (turns >= turns_for_high_contention) return Contention::high;
-  return turns >= turns_for_low_contention ? Contention::low : Contention::none;
-}
-
-Contention Turns::contention(TimePoint now, RecentTurns own) noexcept {
-  return std::max(contention_here(now, own), database_.contention_elsewhere());
-}
-
-Duration Turns::accepted() noexcept {
-  if (++accepted_ % 4 != 0) return Duration::zero();
-  const bool is_contended = contention(clock_.now()) != Contention::none;
-  return is_contended ? Duration(std::chrono::microseconds(500)) : Duration(1);
-}
-
-TimePoint Turns::book(TimePoint now, std::size_t work) noexcept {
-  booked_until_ = std::max(booked_until_, now) + time_per_work * static_cast<std::int64_t>(work);
-  return std::max(now, booked_until_ - pace_credit);
-}
-
-TimePoint Turns::book_stall(TimePoint now, Duration gap) noexcept {
-  const TimePoint paid = std::clamp(stalls_booked_until_, now, now + gap);
-  stalls_booked_until_ = std::max(stalls_booked_until_, paid + gap);
-  return paid;
-}
-
-void Pace::executed(std::size_t count, std::size_t logged, std::uint64_t keyspace_work) noexcept {
-  const std::uint64_t cost = keyspace_work + cost_per_logged_byte * logged;
-  const std::uint64_t unusual = cost - std::min(cost, usual_cost_per_request * count);
-  const Duration stall(std::min<std::uint64_t>(unusual, longest_gap.count()));
-  if (stall >= shortest_stall) return add_stall(stall);
-  const std::size_t work =
-      work_per_logged_byte * (logged - std::min(logged, work_per_request * count));
-  add(work);
-  unpaid_for_log_ += work;
-}
-
-void Pace::add_stall(Duration stall) noexcept {
-  stall_ += stall;
-  turn_ = std::max(turn_, short_turn);
-}
 
 void Pace::end_turn() noexcept {
   const std::size_t work = std::exchange(turn_, 0);
   if (work >= short_turn) {
     short_turns_ = 0;
   } else if (work > 0) {
-    unpaid_ = unpaid_for_log_ = 0;
+    unpaid_ = 0;
     step_ = short_turn;
     if (short_turns_ < short_in_a_row) {
       ++short_turns_;
@@ -114,14 +58,39 @@ void Pace::end_turn() noexcept {
 
 Clock::Sleep Pace::pause() noexcept {
   const TimePoint now = clock_.now();
+  const std::size_t work = std::exchange(unpaid_, 0);
+  const bool is_contended = turns_.contention(now, own_) != Contention::none;
+  step_ = is_contended ? contended_step : uncontended_step;
+  return clock_.sleep_until(is_contended ? turns_.book(now, work) : now);
+}
+
+void Pace::executed(std::size_t count, std::size_t logged, std::uint64_t keyspace_work) noexcept {
+  const std::uint64_t nanoseconds =
+      excess(keyspace_work, usual_keyspace_work * count) +
+      nanoseconds_per_logged_byte * excess(logged, work_per_request * count);
+  const Duration stall(std::min<std::uint64_t>(nanoseconds, longest_gap.count()));
+  if (stall >= shortest_stall) add_stall(stall);
+}
+
+void Pace::add_stall(Duration stall) noexcept {
+  stall_ += stall;
+  turn_ = std::max(turn_, short_turn);
+}
+
+Task<void> Pace::pause_after_stall() {
   const Duration stall = std::exchange(stall_, Duration::zero());
+  const bool starves = stall >= starving_stall;
+  if (starves) co_await clock_.sleep_for(time_to_notice);
+  const TimePoint now = clock_.now();
   const Contention contention = turns_.contention(now, own_);
-  const std::size_t work = unpaid_ - (contention == Contention::high ? 0 : unpaid_for_log_);
-  unpaid_ = unpaid_for_log_ = 0;
-  step_ = contention == Contention::none ? uncontended_step : contended_step;
-  if (contention == Contention::none) return clock_.sleep_until(now);
-  return clock_.sleep_until(
-      std::max(turns_.book(now, work), turns_.book_stall(now, gap_after(stall, contention))));
+  if (contention == Contention::none) co_return;
+  const bool is_strict = starves || contention == Contention::high;
+  const Duration gap = stall >= shortest_shared_stall ? shared_gap(stall, is_strict) : Duration(0);
+  const TimePoint booked = gap > Duration(0) ? turns_.book_stall(now, stall, gap) : now;
+  // The queue of other connections counts in full only from a connection's second stall on.
+  const TimePoint end = std::max(stalls_paid_at_, std::min(booked, now + gap));
+  stalls_paid_at_ = std::max(booked + gap, end + own_gap(stall, is_strict));
+  if (end > now) co_await clock_.sleep_until(end);
 }
 
 }  // namespace piccolo::store

@@ -8,8 +8,8 @@
 
 #include "clients/buffer_total.hpp"
 #include "clients/logins.hpp"
-#include "clients/pace.hpp"
 #include "clients/session.hpp"
+#include "clients/turns.hpp"
 #include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/rare_line.hpp"
 #include "piccolo/node/connection_table.hpp"
