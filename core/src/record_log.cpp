@@ -73,12 +73,14 @@ std::error_code RecordLog::damaged(std::uint32_t segment, std::uint64_t offset) 
 
 // ---- opening ----
 
-Task<Result<void>> RecordLog::open() {
+Task<Result<void>> RecordLog::open() { return open(Extent()); }
+
+Task<Result<void>> RecordLog::open(Extent known) {
   if (durable_changes_ != changes_) co_return failure(Errc::concurrent_write);
   writer_.reset();
   error_ = std::make_error_code(std::errc::bad_file_descriptor);
   forget_records();
-  const Result<void> recovered = co_await recover();
+  const Result<void> recovered = co_await recover(known);
   if (!recovered) forget_records();
   next_ = end();
   queued_drop_ = written_drop_ = UINT64_MAX;
@@ -94,7 +96,7 @@ void RecordLog::forget_records() noexcept {
   first_ = 1;
 }
 
-Task<Result<void>> RecordLog::recover() {
+Task<Result<void>> RecordLog::recover(Extent known) {
   Result<void> done = co_await storage_.create_folder(folder_);
   if (!done && done.error() != std::errc::file_exists) co_return done;
   const std::string parent(folder_of(folder_));
@@ -108,14 +110,16 @@ Task<Result<void>> RecordLog::recover() {
     newest = std::max(newest, segment_of(entry.name));
     if (segment == 0) segment = newest;
   }
+  if (newest < known.segment)
+    co_return failure(damaged(static_cast<std::uint32_t>(known.segment), 0));
   for (; segment != 0 && segment <= newest; ++segment) {
-    done = co_await recover_segment(segment, segment == newest);
+    done = co_await recover_segment(segment, segment == newest, known);
     if (!done) co_return done;
   }
   co_return co_await storage_.sync_folder(folder_);
 }
 
-Task<Result<void>> RecordLog::recover_segment(std::uint32_t segment, bool is_last) {
+Task<Result<void>> RecordLog::recover_segment(std::uint32_t segment, bool is_last, Extent known) {
   const std::string path = path_of(segment);
   Result<File> file = co_await storage_.open(path, OpenMode::write);
   if (!file && file.error() == std::errc::no_such_file_or_directory)
@@ -133,6 +137,7 @@ Task<Result<void>> RecordLog::recover_segment(std::uint32_t segment, bool is_las
   if (!complaint) {
     end = apply_all(content, segment, log_format.size());
   }
+  if (segment == known.segment && end < known.bytes) co_return failure(damaged(segment, end));
   const bool is_empty = end <= log_format.size();
   // Older segments are only removed when this one has a durable batch.
   const bool was_durable = !is_last || was_durable_at(content, segment, end) ||

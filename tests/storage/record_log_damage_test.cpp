@@ -111,6 +111,29 @@ TEST_CASE("a changed byte of a log is damaged_data, except in the last batch") {
   run_in_either_world(flips_each_byte);
 }
 
+Task<void> ends_before_known_extent(Env& env) {
+  Files damaged = co_await written(env);
+  RecordLog log(env, "log", 128);
+  Result<void> done = co_await log.open();
+  const RecordLog::Extent known = log.extent();
+  if (done) done = co_await log.open(known);
+  CHECK(outcome(done) == "ok");
+  done = co_await log.open({known.segment + 1, format_bytes});
+  CHECK(outcome(done) == "damaged_data");
+  CHECK(log.damage() == "log/0000000004, offset 0");
+  damaged.rbegin()->second[last_record] ^= 1;
+  co_await restore(env, &damaged);
+  done = co_await log.open(known);
+  CHECK(outcome(done) == "damaged_data");
+  CHECK(log.damage() == "log/0000000003, offset " + std::to_string(last_record));
+  const Files now = co_await files(env);
+  CHECK(now == damaged);
+}
+
+TEST_CASE("a log that ends before a known extent is damaged_data") {
+  run_in_either_world(ends_before_known_extent);
+}
+
 Task<void> loses_parts(Env& env) {
   const Files intact = co_await written(env);
   const std::string second = std::next(intact.begin())->first;

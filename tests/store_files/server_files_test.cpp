@@ -8,6 +8,8 @@
 
 #include "catch.hpp"
 #include "either_world.hpp"
+#include "piccolo/core/scope.hpp"
+#include "run_to_end.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -168,6 +170,45 @@ Task<void> finds_damage(Env& env) {
 }
 
 TEST_CASE("damaged files of a server are named") { run_in_either_world(finds_damage); }
+
+Task<void> flip_later(Env& env, Duration delay, bool* is_flipped) {
+  constexpr std::uint64_t first_record = 80;
+  co_await env.clock.sleep_for(delay);
+  co_await flip(env, "log/0000000001", first_record);
+  *is_flipped = true;
+}
+
+Task<void> opens_during_damage(Env& env, Duration delay, bool* is_flipped_in_time) {
+  raft::Stored stored;
+  {
+    ServerFiles files(env, segment_bytes);
+    co_await open(&files, &stored);
+    files.append(entry(5, "a"));
+    co_await sync_log(&files, raft::Position(1, 5));
+  }
+  bool is_flipped = false;
+  Scope scope(env.executor);
+  scope.spawn(flip_later(env, delay, &is_flipped));
+  ServerFiles files(env, segment_bytes);
+  const std::string opened = co_await open(&files, &stored);
+  *is_flipped_in_time = is_flipped;
+  CHECK((opened.ends_with("damaged_data") || stored.log.last_index() == 1));
+  co_await scope.join();
+}
+
+TEST_CASE("damage to the last entry while the files are being opened is not taken for a torn end") {
+  int runs = 0;
+  for (bool in_time = true; in_time; ++runs) {
+    const Duration delay = std::chrono::microseconds(20 * runs);
+    World world(1, WorldOptions());
+    in_time = false;
+    world.start(world.add_process(world.add_host("machine"), "server", [&](Env& env) {
+      return opens_during_damage(env, delay, &in_time);
+    }));
+    REQUIRE(test::run_to_end(world) == "");
+  }
+  CHECK(runs > 10);
+}
 
 Task<void> finds_damaged_slices(Env& env) {
   ServerFiles files(env, segment_bytes);

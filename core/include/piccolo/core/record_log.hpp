@@ -80,6 +80,8 @@ class RecordLog final : private FiberOwner {
   // Fails with `damaged_data`, with `unknown_version` if another version of Piccolo wrote the log,
   // with `concurrent_write` while changes are being written, and with the errors of `Storage`.
   Task<Result<void>> open();
+  // The same, but a log that ends before `known` is damaged: those changes were complete.
+  Task<Result<void>> open(Extent known);
   // After `damaged_data`, the place of the damage: "log/0000000003, offset 4112".
   const std::string& damage() const noexcept { return damage_; }
   // False until the first change is written. After that, a log always has a segment. So a program
@@ -144,8 +146,8 @@ class RecordLog final : private FiberOwner {
   std::string path_of(std::uint32_t segment) const;
   std::error_code damaged(std::uint32_t segment, std::uint64_t offset);
   void forget_records() noexcept;
-  Task<Result<void>> recover();
-  Task<Result<void>> recover_segment(std::uint32_t segment, bool is_last);
+  Task<Result<void>> recover(Extent known);
+  Task<Result<void>> recover_segment(std::uint32_t segment, bool is_last, Extent known);
   Task<Result<void>> repair_end(File* file, std::span<std::byte> content, std::uint64_t end);
   std::uint64_t apply_all(std::span<const std::byte> file, std::uint32_t segment,
                           std::uint64_t offset);

@@ -62,7 +62,7 @@ Task<Result<void>> write_mark(Storage& storage, File* file, const RecordLog* log
 
 }  // namespace
 
-Task<Result<void>> ServerFiles::check_log_end() {
+Task<Result<RecordLog::Extent>> ServerFiles::check_log_end() {
   const Result<RecordLog::Extent> mark = co_await read_mark(env_.storage);
   if (!mark) co_return failed(log_end_path, mark.error());
   const Result<std::vector<std::uint32_t>> segments = co_await list_segments(env_.storage);
@@ -72,7 +72,7 @@ Task<Result<void>> ServerFiles::check_log_end() {
     const auto path = segment_path(static_cast<std::uint32_t>(mark->segment));
     co_return failed(last == 0 ? "the log is missing" : path + " is missing", Errc::damaged_data);
   }
-  if (last == 0) co_return Result<void>();
+  if (last == 0) co_return RecordLog::Extent();
   const Result<SegmentState> state = co_await read_segment_state(env_.storage, last, true);
   if (!state) co_return failed(segment_path(last), state.error());
   const std::string place = fmt::format("{}, offset {}", segment_path(last), state->intact_bytes);
@@ -83,7 +83,7 @@ Task<Result<void>> ServerFiles::check_log_end() {
     env_.probes.reached("torn end dropped");
     env_.log.warn("{}: dropping the torn tail of the log, left by an interrupted write", place);
   }
-  co_return Result<void>();
+  co_return RecordLog::Extent{last, state->intact_bytes};
 }
 
 Task<void> ServerFiles::mark_log_end() {

@@ -56,8 +56,8 @@ Task<Result<raft::Stored>> ServerFiles::open_remains() {
   Result<void> done = co_await open_snapshots();
   if (!done) co_return failure(done.error());
   // Only this notices entries that have vanished.
-  done = co_await check_log_end();
-  if (!done && done.error() != Errc::damaged_data) co_return failure(done.error());
+  const Result<RecordLog::Extent> end = co_await check_log_end();
+  if (!end && end.error() != Errc::damaged_data) co_return failure(end.error());
   const Result<std::vector<std::uint32_t>> numbers = co_await list_segments(env_.storage);
   if (!numbers) co_return failed(log_directory, numbers.error());
   std::vector<FoundSegment> segments;
@@ -71,7 +71,7 @@ Task<Result<raft::Stored>> ServerFiles::open_remains() {
   done = co_await cut_log(env_.storage, &segments, snapshot_.last_included.index + 1, &place);
   if (!done) co_return failed(log_directory, done.error());
   if (!place.empty()) static_cast<void>(failed(place, Errc::damaged_data));
-  Result<raft::Log> log = co_await open_log();
+  Result<raft::Log> log = co_await open_log(RecordLog::Extent());
   if (!log) co_return failure(log.error());
   co_return raft::Stored{raft::Vote(), snapshot_, std::move(*log)};
 }

@@ -38,7 +38,7 @@ Task<Result<void>> ServerFiles::restore(std::string address) {
   const raft::Vote vote{last.term, 0};  // terms never go back
   if (done) done = co_await vote_file_.write(vote);
   if (!done) co_return done;
-  const Result<raft::Log> log = co_await open_log();
+  const Result<raft::Log> log = co_await open_log(RecordLog::Extent());
   if (!log) co_return failure(log.error());
   Identity identity = new_identity();
   // Members of the old cluster cannot take part in this one.

@@ -72,9 +72,11 @@ Task<Result<raft::Stored>> ServerFiles::open() {
     co_return failed("the vote is missing", Errc::damaged_data);
   if (!vote) co_return failed("vote", vote.error());
   done = co_await open_snapshots();
-  if (done) done = co_await check_log_end();
   if (!done) co_return failure(done.error());
-  Result<raft::Log> log = co_await open_log();
+  const Result<RecordLog::Extent> end = co_await check_log_end();
+  if (!end) co_return failure(end.error());
+  // The log reads its files again, and may get other bytes.
+  Result<raft::Log> log = co_await open_log(*end);
   if (!log) co_return failure(log.error());
   co_return raft::Stored{*vote, snapshot_, std::move(*log)};
 }
@@ -172,8 +174,8 @@ Task<Result<void>> ServerFiles::open_snapshots() {
   co_return done;
 }
 
-Task<Result<void>> ServerFiles::open_segments() {
-  const Result<void> opened = co_await log_.open();
+Task<Result<void>> ServerFiles::open_segments(RecordLog::Extent known) {
+  const Result<void> opened = co_await log_.open(known);
   if (opened) co_return opened;
   if (opened.error() != Errc::unknown_version) co_return log_failed(opened.error());
   const Result<std::vector<std::uint32_t>> segments = co_await list_segments(env_.storage);
@@ -187,8 +189,8 @@ Task<Result<void>> ServerFiles::open_segments() {
   co_return log_failed(opened.error());
 }
 
-Task<Result<raft::Log>> ServerFiles::open_log() {
-  const Result<void> opened = co_await open_segments();
+Task<Result<raft::Log>> ServerFiles::open_log(RecordLog::Extent known) {
+  const Result<void> opened = co_await open_segments(known);
   if (!opened) co_return failure(opened.error());
   if (cluster() != 0 && !log_.has_segments())
     co_return failed("the log is missing", Errc::damaged_data);

@@ -158,9 +158,9 @@ class ServerFiles {
   Task<Result<void>> write_identity(Identity identity);
   Task<Result<void>> join(Identity identity);
   Task<Result<void>> open_snapshots();
-  Task<Result<void>> check_log_end();
-  Task<Result<void>> open_segments();
-  Task<Result<raft::Log>> open_log();
+  Task<Result<RecordLog::Extent>> check_log_end();
+  Task<Result<void>> open_segments(RecordLog::Extent known);
+  Task<Result<raft::Log>> open_log(RecordLog::Extent known);
   Task<Result<raft::Log>> read_log();
   Task<Result<bool>> log_continues_snapshot();
   raft::Term term_of(raft::Index index) const;
