@@ -124,7 +124,7 @@ TEST_CASE("metrics and INFO follow the store") {
   for (const char* const line :
        {"is_leader 1", "keys 2", "expiring_keys 1", "leader_changes_total 1", "commands_total 3",
         "connections_total 3", "failed_commands_total 0"}) {
-    CHECK_THAT(metrics, Catch::Contains(fmt::format("\npiccolo_{}\n", line)));
+    CHECK_THAT(metrics, contains_text(fmt::format("\npiccolo_{}\n", line)));
   }
   CHECK(metrics.contains(fmt::format("_connected{{member=\"{}\"}} 0\n", store.member(2))));
   CHECK(metrics.contains(fmt::format("_lag_entries{{member=\"{}\"}} 0\n", store.member(1))));

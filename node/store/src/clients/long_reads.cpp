@@ -59,8 +59,11 @@ class CollectedValues {
       ReplyValue& fresh = part.items[item + 2];
       std::optional<std::string>& value = values[index];
       bytes += fresh.text.size() - (value ? value->size() : 0);
-      value.reset();
-      if (fresh.type != ReplyValue::Type::null) value = std::move(fresh.text);
+      if (fresh.type == ReplyValue::Type::null) {
+        value.reset();
+      } else {
+        value.emplace(std::move(fresh.text));
+      }
     }
     return begin + static_cast<std::size_t>(part.items.at(0).integer);
   }
