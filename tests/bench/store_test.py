@@ -25,7 +25,7 @@ class Store(unittest.TestCase):
                 self.assertGreater(pauses.fill(store, 5000), 100)
                 self.assertGreater(store.run("set", 1000).rate, 0)
                 self.assertGreater(store.run("lock", 200).rate, 0)
-                self.assertGreater(neighbours.p99_beside(store.port, "unread replies", 0.1), 0)
+                self.assertGreater(neighbours.p99_beside(store.port, store.port, "unread replies", 0.1), 0)
                 self.assertGreater(pauses.longest_pause(store, 0.2), 0)
                 self.assertGreater(store.cpu_seconds(), 0)
             self.assertTrue(all(process.returncode == 0 for process in store.processes))

@@ -17,7 +17,9 @@ using namespace std::chrono_literals;
 Task<void> ping_forever(Env& env, Endpoint node, Duration interval) {
   sim::StoreConnection connection(env);
   std::vector<store::ReplyValue> replies;
-  for (Result<void> done = co_await connection.open(node, 1s); done; replies.clear()) {
+  Result<void> done = co_await connection.open(node, 1s);
+  while (done) {
+    replies.clear();
     std::string ping = "PING\r\n";
     done = co_await connection.exchange(std::move(ping), 1, 1s, &replies);
     if (done) done = co_await env.clock.sleep_for(interval);
