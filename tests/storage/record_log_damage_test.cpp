@@ -118,7 +118,8 @@ Task<void> ends_before_known_extent(Env& env) {
   const RecordLog::Extent known = log.extent();
   if (done) done = co_await log.open(known);
   CHECK(outcome(done) == "ok");
-  done = co_await log.open({known.segment + 1, format_bytes});
+  const RecordLog::Extent beyond{known.segment + 1, format_bytes};
+  done = co_await log.open(beyond);
   CHECK(outcome(done) == "damaged_data");
   CHECK(log.damage() == "log/0000000004, offset 0");
   damaged.rbegin()->second[last_record] ^= 1;
