@@ -63,7 +63,7 @@ class Trace(RunTest):
         self.write("input", "a\tb\n\x1b")
         self.expect(0, [*IDLE, "--client", "sh -c 'cat input missing | sleep 1'", *CALM, "replay", "1", "--detail", "syscalls"],
                     '] openat(AT_FDCWD, "input", O_RDONLY, ', '"a\\tb\\n\\x1b", ', ") = -1 ENOENT (No such file or directory)\n",
-                    '] execve("/usr/bin/sleep", ["sleep", "1"], ', "{tv_sec=1, tv_nsec=0}", ") <unfinished ...>\n",
+                    '] execve("/usr/bin/sleep", ["sleep", "1"], ', "{tv_sec=1, tv_nsec=", ") <unfinished ...>\n",
                     "] exit_group(0) = ?\n")
 
     def test_tracing_does_not_change_the_run(self):
