@@ -79,6 +79,15 @@ TEST_CASE("damaged and lost disks lose nothing, also while names lead to wrong m
   check_survives(world, scenario, sanitized ? 20 : 100);
 }
 
+TEST_CASE("members that get new addresses find each other, also with lost disks and with TLS") {
+  const sim::WorldDescription world = sim::store_world();
+  sim::Scenario scenario(world);
+  scenario.faults = *FaultSet::parse("new-address,new-disk,crash,partition");
+  check_survives(world, scenario, sanitized ? 20 : 100);
+  REQUIRE(scenario.parameters.set("tls", "1"));
+  check_survives(world, scenario, sanitized ? 3 : 10);
+}
+
 TEST_CASE("an upgrade that does not speak the old version is found") {
   CHECK(found(upgraded_store({3, 3}), 20) != std::set<std::string>());
 }

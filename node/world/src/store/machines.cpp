@@ -40,7 +40,23 @@ void StoreMachines::add_node(NodeConfig config) {
                 [this, node](Env& env) { return supervise(env, node); });
 }
 
+// What an operator does. The other nodes read their `hosts` at their next start.
+void StoreMachines::follow_move(std::size_t node) {
+  NodeConfig& config = nodes_[node].config;
+  const std::string host = sim_.world().host_address(static_cast<HostId>(node)).to_string();
+  const std::string old = std::exchange(config.store.client_host, host);
+  if (old == host) return;
+  if (config.discovery.bind_host == old) {
+    has_moves_ = true;
+    config.discovery.bind_host = host;
+    for (Node& each : nodes_) each.config.discovery.hosts[node].host = host;
+    nodes_[node].address = config.discovery.hosts[node].to_string();
+  }
+  for (const Moved& action : after_move_) action(node, config);
+}
+
 Task<void> StoreMachines::supervise(Env& env, std::size_t node) {
+  follow_move(node);
   for (;;) {
     store::StoreObserver& observer = replicas_.started(node);
     Result<void> ended;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "piccolo/node/world/store_world.hpp"
@@ -24,6 +25,10 @@ class StoreMachines final : public Observer {
   // `config` has the addresses of all nodes.
   void add_node(NodeConfig config);
 
+  // Called before a node starts on a host that has a new address, with its updated configuration.
+  using Moved = std::function<void(std::size_t node, NodeConfig& config)>;
+  void after_move(Moved action) { after_move_.push_back(std::move(action)); }
+
   std::size_t count() const noexcept { return nodes_.size(); }
   const std::string& address(std::size_t node) const {
     return nodes_[node].address;
@@ -33,6 +38,8 @@ class StoreMachines final : public Observer {
   // So far: attempts of nodes to connect, and nodes that have ended with an error.
   std::uint64_t connections() const noexcept { return connections_; }
   std::uint64_t failures() const noexcept { return failures_; }
+  // Whether the address of a node in `hosts` has changed.
+  bool has_moves() const noexcept { return has_moves_; }
   // The run is stopping all programs.
   bool is_over() const noexcept { return is_over_; }
 
@@ -53,6 +60,7 @@ class StoreMachines final : public Observer {
   };
 
   Task<void> supervise(Env& env, std::size_t node);
+  void follow_move(std::size_t node);
   bool could_lose_all_copies(std::size_t emptied) const;
   void later(Duration after, std::function<void(World&)> action);
   void connecting(ProcessId process, const Endpoint& remote) override;
@@ -63,8 +71,10 @@ class StoreMachines final : public Observer {
   StoreReplicas& replicas_;
   const StoreProgram program_;
   std::deque<Node> nodes_;
+  std::vector<Moved> after_move_;
   std::uint64_t connections_ = 0;
   std::uint64_t failures_ = 0;
+  bool has_moves_ = false;
   bool is_over_ = false;
 };
 

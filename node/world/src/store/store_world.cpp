@@ -130,18 +130,20 @@ StoreService add_nodes(Simulation& sim, const StorePlan& plan, StoreMachines& ma
   }
   config.discovery.bind_port = peer_port;
   std::shared_ptr<SimulatedTls> tls;
+  const auto certify = [](SimulatedTls& authority, std::size_t node, NodeConfig& of_node) {
+    of_node.store.tls = authority.certify(store::CertificateRole::member,
+                                          {of_node.discovery.bind_host, of_node.store.client_host});
+    of_node.store.tls.client_certificates = node % 2 == 0;
+  };
   if (sim.parameters().count("tls") > 0) {
     tls = std::make_shared<SimulatedTls>(sim.random().stream("tls"));
+    machines.after_move([=](std::size_t node, NodeConfig& moved) { certify(*tls, node, moved); });
     service.tls = tls->certify(store::CertificateRole::client, {"client"});
   }
   for (std::size_t node = 0; node < count; ++node) {
     config.discovery.bind_host = config.discovery.hosts[node].host;
     config.store.client_host = service.nodes[node].address.to_string();
-    if (tls) {
-      config.store.tls = tls->certify(store::CertificateRole::member,
-                                      {config.discovery.bind_host, config.store.client_host});
-      config.store.tls.client_certificates = node % 2 == 0;
-    }
+    if (tls) certify(*tls, node, config);
     machines.add_node(config);
   }
   // Without the ledger, it is unknown whether the members that are left have a majority.
@@ -162,8 +164,10 @@ Condition lacks_majority(Simulation& sim, const StorePlan& plan, const StoreMach
   sim.at_heal([&healthy, &machines] { healthy = machines.healthy(); });
   return [&healthy, &machines, &replicas, sees_steps = plan.sees_steps,
           may_shrink = plan.sees_steps && plan.has_administrator] {
-    // A store begins only when all its nodes have met, and none of them may have had data.
-    if (replicas.entries() == 0) return healthy.size() < machines.count() || replicas.has_damage();
+    // A store begins only when all its nodes have met at the addresses in `hosts`, and none of them
+    // may have had data.
+    if (replicas.entries() == 0)
+      return healthy.size() < machines.count() || machines.has_moves() || replicas.has_damage();
     const bool may_be_fewer = may_shrink || (sees_steps && !replicas.ledger().lost.empty());
     return may_be_fewer && !replicas.have_majority(healthy);
   };
@@ -246,6 +250,9 @@ void build(Simulation& sim, const StoreProgram& program, StoreUpgrades* upgrades
       upgrades->plan(machines, *workload);
   }
   StoreClients& clients = add_store_clients(sim, std::move(service), client);
+  machines.after_move([&sim, &clients](std::size_t node, NodeConfig&) {
+    clients.service.nodes[node].address = sim.world().host_address(static_cast<HostId>(node));
+  });
   if (plan.features.locks) use_lock(sim, clients);
   if (plan.has_administrator) {
     add_store_administrator(

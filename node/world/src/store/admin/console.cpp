@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,18 @@ namespace {
 std::int64_t info_number(std::string_view info, std::string_view name) {
   std::int64_t number = 0;
   return store::parse_integer(info_value(info, name), number) ? number : -1;
+}
+
+// Of a member that has lost its files and moved. At its new address, it is another member.
+std::optional<std::string> abandoned_address(const AdministeredStore& store) {
+  const StoreLedger& ledger = store.replicas.ledger();
+  for (const raft::Server& server : ledger.committed(ledger.commit_index()).members().servers) {
+    bool is_abandoned = ledger.lost.contains(server.id);
+    for (std::size_t node = 0; node < store.machines.count(); ++node)
+      is_abandoned = is_abandoned && store.machines.address(node) != server.address;
+    if (is_abandoned) return server.address;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -114,6 +127,10 @@ Task<bool> AdminConsole::restore_members(bool removes_faulty) {
              ? reply.ends_with("is a member already") &&
                    info_of_member(state, store_.machines.address(node)).contains(",part=voter,")
              : reply.ends_with("is not a member"));
+  }
+  if (const std::optional<std::string> address = abandoned_address(store_)) {
+    co_await change_address(leader, "REMOVE", *address);
+    co_return false;
   }
   co_return is_complete;
 }
