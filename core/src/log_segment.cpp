@@ -49,13 +49,19 @@ class BrokenEnd {
     const std::uint64_t expected = checksum_of(entry, segment_, begin_);
     if (entry.checksum == expected)
       return has_gap_before(record + entry.size) && !is_flipped(entry);
-    // `RecordLog::open` writes zeros over a torn end, and can be interrupted as well.
-    std::uint64_t erased = expected;
-    for (std::size_t bytes = 1; bytes <= sizeof erased; ++bytes) {
-      std::memset(&erased, 0, bytes);
-      if (erased == entry.checksum) return true;
+    return is_half_erased(entry, expected) || has_gap_before(record);
+  }
+
+  // `RecordLog::open` writes zeros over a torn entry, and can be interrupted as well.
+  bool is_half_erased(const LogEntry& entry, std::uint64_t expected) const {
+    const auto rest = file_.subspan(begin_ + sizeof entry);
+    if (entry.size <= rest.size() && checksum(rest.first(entry.size)) == entry.record_checksum)
+      return false;
+    for (std::size_t bytes = 1; bytes <= sizeof expected; ++bytes) {
+      std::memset(&expected, 0, bytes);
+      if (expected == entry.checksum) return true;
     }
-    return has_gap_before(record);
+    return false;
   }
 
   // Zeros at the end of a record look like a gap. The time is quadratic, so only for short records.

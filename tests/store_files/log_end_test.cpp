@@ -3,14 +3,17 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "catch.hpp"
 #include "piccolo/core/log_segment.hpp"
 #include "piccolo/core/record_log.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "piccolo/node/store/server_files.hpp"
 #include "piccolo/node/store/vote_file.hpp"
 #include "run_to_end.hpp"
 
@@ -94,6 +97,47 @@ TEST_CASE("a flipped bit in the last write is damage") {
       REQUIRE(inspect_segment(file, 1).end == End::damaged);
       file[at] ^= bit;
     }
+  }
+}
+
+Task<void> write_entry(Env& env, const raft::Entry* entry, std::vector<std::byte>* segment) {
+  ServerFiles files(env, 100'000);
+  const Result<raft::Stored> opened = co_await files.open();
+  CHECK(opened);
+  files.append(*entry);
+  while (files.durable().index == 0) co_await files.log_progress();
+  Result<File> file = co_await env.storage.open("log/0000000001", OpenMode::read);
+  co_await file.value().read_at(0, *segment);
+}
+
+void check_each_bit(const raft::Entry& entry) {
+  constexpr std::size_t begin = 48;  // of the first record's header
+  const std::size_t end = begin + 48 + entry.data->size();
+  std::vector<std::byte> file(4096);
+  World world(1, WorldOptions());
+  run_with_disk(world, [&](Env& env) { return write_entry(env, &entry, &file); });
+  REQUIRE(inspect_segment(file, 1).intact_bytes >= end);
+  std::size_t unnoticed = 0;
+  for (std::size_t bit = 8 * begin; bit < 8 * end; ++bit) {
+    file[bit / 8] ^= std::byte(1) << (bit % 8);
+    if (inspect_segment(file, 1).end != End::damaged) ++unnoticed;
+    file[bit / 8] ^= std::byte(1) << (bit % 8);
+  }
+  CHECK(unnoticed == 0);
+}
+
+TEST_CASE("each flipped bit in the last entry of a server is damage") {
+  using Kind = raft::Entry::Kind;
+  const auto data = [](std::string text) {
+    return std::make_shared<const std::string>(std::move(text));
+  };
+  SECTION("also if it clears the first byte of a checksum") {
+    for (raft::Term term = 1; term <= 100; ++term) check_each_bit({term, Kind::command, data("c")});
+  }
+  SECTION("also if the entry ends with zeros or with a single bit") {
+    check_each_bit({1, Kind::no_op, data("")});
+    check_each_bit({1, Kind::command, data("a ")});
+    check_each_bit({1, Kind::command, data(std::string(600, 'a') + '\0')});
   }
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <iterator>
 #include <memory>
@@ -278,6 +279,8 @@ void ServerFiles::append(const raft::Entry& entry) {
   const raft::Index index = log_.add(record_);
   PICCOLO_ASSERT(index == last_ + 1, "the files of the log have lost count of its entries");
   last_ = index;
+  // If the log ended like this, a flipped bit could look like a write that ended early.
+  if (std::popcount(std::to_integer<unsigned>(record_.back())) < 2) log_.drop_from(last_ + 1);
   if (terms_.rbegin()->second != entry.term) terms_.emplace(last_, entry.term);
 }
 
