@@ -231,6 +231,31 @@ Task<void> finds_damaged_slices(Env& env) {
   CHECK(outcome(slice) == "damaged_data");
 }
 
+Task<void> copies_checked_bytes(Env& env) {
+  ServerFiles files(env, segment_bytes);
+  raft::Stored stored;
+  co_await open(&files, &stored);
+  co_await fill(&files);
+  const std::string path = "snapshots/00000000000000000002";
+  Result<File> file = co_await env.storage.open(path, OpenMode::read);
+  const Result<std::uint64_t> size = co_await file->size();
+  std::vector<std::byte> intact(*size);
+  co_await file->read_at(0, intact);
+  Result<SnapshotReader> reader = co_await files.read_snapshot();
+  co_await flip(env, path, 40);
+  std::vector<std::byte> copy;
+  for (bool has_more = true; has_more;) {
+    const Result<std::vector<std::byte>> part = co_await reader->next_part();
+    has_more = !part.value().empty();
+    copy.insert(copy.end(), part->begin(), part->end());
+  }
+  CHECK(copy == intact);
+}
+
+TEST_CASE("the copy of a snapshot has the bytes that were checked") {
+  run_in_either_world(copies_checked_bytes);
+}
+
 TEST_CASE("a damaged slice of a snapshot is named") { run_in_either_world(finds_damaged_slices); }
 
 Task<void> misses_files(Env& env) {

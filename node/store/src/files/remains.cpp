@@ -28,9 +28,11 @@ Task<Result<void>> cut_segment(Storage& storage, std::uint32_t segment, std::uin
   co_return co_await file->truncate(bytes);
 }
 
-// Keeps the entries from `needed` up to the first flaw, and sets `place` to that.
-Task<Result<void>> cut_log(Storage& storage, const std::vector<FoundSegment>* segments,
-                           raft::Index needed, std::string* place) {
+// Keeps the entries from `needed` up to the first flaw, and sets `place` to that. Returns their
+// end.
+Task<Result<RecordLog::Extent>> cut_log(Storage& storage, const std::vector<FoundSegment>* segments,
+                                        raft::Index needed, std::string* place) {
+  RecordLog::Extent kept;
   std::size_t first = 0;
   for (std::size_t at = 0; at < segments->size(); ++at) {
     const raft::Index begins = (*segments)[at].state.first_record;
@@ -45,15 +47,16 @@ Task<Result<void>> cut_log(Storage& storage, const std::vector<FoundSegment>* se
       *place = fmt::format("{}, offset {}", segment_path(number), state.intact_bytes);
     const std::uint64_t bytes = is_used && state.first_record != 0 ? state.intact_bytes : 0;
     const Result<void> done = co_await cut_segment(storage, number, bytes);
-    if (!done) co_return done;
+    if (!done) co_return failure(done.error());
+    if (bytes > 0) kept = {number, bytes};
   }
-  co_return Result<void>();
+  co_return kept;
 }
 
 }  // namespace
 
 Task<Result<raft::Stored>> ServerFiles::open_remains() {
-  Result<void> done = co_await open_snapshots();
+  const Result<void> done = co_await open_snapshots();
   if (!done) co_return failure(done.error());
   // Only this notices entries that have vanished.
   const Result<RecordLog::Extent> end = co_await check_log_end();
@@ -68,10 +71,11 @@ Task<Result<raft::Stored>> ServerFiles::open_remains() {
     segments.push_back({number, *state});
   }
   std::string place;
-  done = co_await cut_log(env_.storage, &segments, snapshot_.last_included.index + 1, &place);
-  if (!done) co_return failed(log_directory, done.error());
+  const Result<RecordLog::Extent> kept =
+      co_await cut_log(env_.storage, &segments, snapshot_.last_included.index + 1, &place);
+  if (!kept) co_return failed(log_directory, kept.error());
   if (!place.empty()) static_cast<void>(failed(place, Errc::damaged_data));
-  Result<raft::Log> log = co_await open_log(RecordLog::Extent());
+  Result<raft::Log> log = co_await open_log(*kept);
   if (!log) co_return failure(log.error());
   co_return raft::Stored{raft::Vote(), snapshot_, std::move(*log)};
 }

@@ -36,6 +36,17 @@ std::uint64_t checksum_of(std::span<const std::byte> slice, std::uint64_t offset
   return checksum(slice, mix(offset, slice.size()));
 }
 
+// What the file has for this slice at this offset. At offset 0, that begins with the format.
+std::vector<std::byte> framed(std::span<const std::byte> slice, std::uint64_t offset) {
+  const std::size_t format_bytes = offset == 0 ? snapshot_format.size() : 0;
+  const SliceHeader header{slice.size(), checksum_of(slice, offset + format_bytes)};
+  std::vector<std::byte> bytes(format_bytes + sizeof header + slice.size());
+  std::memcpy(bytes.data(), snapshot_format.data(), format_bytes);
+  std::memcpy(&bytes[format_bytes], &header, sizeof header);
+  std::ranges::copy(slice, std::span(bytes).last(slice.size()).begin());
+  return bytes;
+}
+
 std::vector<std::byte> described(const raft::Snapshot& snapshot) {
   const std::string configuration = raft::to_text(snapshot.configuration);
   std::vector<std::byte> bytes(sizeof snapshot.last_included + configuration.size());
@@ -91,24 +102,18 @@ Task<Result<void>> SnapshotWriter::finish() {
 }
 
 Task<Result<void>> SnapshotWriter::begin() {
-  Result<void> done = co_await files_.remove_abandoned();
+  const Result<void> done = co_await files_.remove_abandoned();
   if (!done) co_return done;
   may_exist_ = true;
   Result<File> file = co_await files_.env_.storage.open(path_, OpenMode::create_new);
   if (!file) co_return failure(file.error());
   file_ = std::move(*file);
-  done = co_await file_.write_at(0, std::as_bytes(std::span(snapshot_format)));
-  if (!done) co_return done;
-  size_ = snapshot_format.size();
   const std::vector<std::byte> description = described(snapshot_);
   co_return co_await add(description);
 }
 
 Task<Result<void>> SnapshotWriter::add(std::span<const std::byte> slice) {
-  const SliceHeader header{slice.size(), checksum_of(slice, size_)};
-  std::vector<std::byte> bytes(sizeof header + slice.size());
-  std::memcpy(bytes.data(), &header, sizeof header);
-  std::ranges::copy(slice, bytes.begin() + sizeof header);
+  const std::vector<std::byte> bytes = framed(slice, size_);
   const Result<void> done = co_await file_.write_at(size_, bytes);
   size_ += bytes.size();
   co_return done;
@@ -173,6 +178,7 @@ Task<Result<void>> SnapshotReader::read_beginning() {
   auto snapshot = snapshot_from(*description);
   if (!snapshot) co_return failure(Errc::unknown_version);  // its checksum is right
   snapshot_ = std::move(*snapshot);
+  beginning_ = framed(*description, 0);
   co_return Result<void>();
 }
 
@@ -194,20 +200,11 @@ Task<Result<std::vector<std::byte>>> SnapshotReader::next() {
 }
 
 Task<Result<std::vector<std::byte>>> SnapshotReader::next_part() {
-  std::vector<std::byte> part;
-  if (copied_ == size_) co_return part;
-  // The format and the description were checked when the file was opened.
-  if (copied_ > 0) {
-    const Result<std::vector<std::byte>> slice = co_await next();
-    if (!slice) co_return failure(slice.error());
-  }
-  const bool is_end = next_ == copied_;
-  part.resize((is_end ? size_ : next_) - copied_);
-  const Result<std::uint64_t> got = co_await file_.read_at(copied_, part);
-  if (!got) co_return failure(got.error());
-  if (*got != part.size()) co_return failure(Errc::damaged_data);
-  copied_ += part.size();
-  co_return part;
+  if (!beginning_.empty() || is_copied_) co_return std::exchange(beginning_, {});
+  const Result<std::vector<std::byte>> slice = co_await next();
+  if (!slice) co_return failure(slice.error());
+  is_copied_ = slice->empty();
+  co_return framed(*slice, offset_);
 }
 
 std::string SnapshotReader::place() const { return fmt::format("{}, offset {}", path_, offset_); }

@@ -86,9 +86,10 @@ class SnapshotReader {
   std::string path_;
   std::uint64_t size_;
   raft::Snapshot snapshot_;
-  std::uint64_t offset_ = 0;  // of the last slice
-  std::uint64_t next_ = 0;    // of the next one
-  std::uint64_t copied_ = 0;  // by `next_part`
+  std::uint64_t offset_ = 0;          // of the last slice
+  std::uint64_t next_ = 0;            // of the next one
+  std::vector<std::byte> beginning_;  // as it was checked, until `next_part` returns it
+  bool is_copied_ = false;
 };
 
 }  // namespace piccolo::store
