@@ -34,6 +34,21 @@ class Backup(StoreTest):
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the new store has the data")
         self.assertEqual(redis(client_port, "SET", "color", "blue"), "OK")
 
+    def test_fencing_numbers_rise_with_each_restore(self):
+        node, port, client_port = self.start_node()
+        fences = []
+        for turn, source in enumerate((None, "0", "1", "1", "0")):
+            if source:
+                words = ["--directory", str(self.folder / f"new{turn}"), "--bind-port", str(port)]
+                self.succeed("restore", str(self.folder / source), *words)
+                node = self.start("node", *words, "--client-port", str(client_port), "--log-level", "off")
+            self.wait_until(lambda: redis(client_port, "SET", "lock", "a", "EX", "100") == "OK", "a write succeeds")
+            fences.append(int(redis(client_port, "FENCE", "lock")))
+            self.succeed("backup", "-o", str(self.folder / str(turn)), f"127.0.0.1:{client_port}")
+            node.kill()
+            node.wait()
+        self.assertEqual(fences, sorted(set(fences)))
+
     def test_other_files_are_refused(self):
         _, _, client_port = self.start_node()
         self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")

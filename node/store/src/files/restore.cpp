@@ -5,20 +5,21 @@
 #include <string>
 #include <utility>
 
+#include "keyspace/revision_jump.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/error.hpp"
-#include "piccolo/node/store/keyspace.hpp"
 #include "piccolo/node/store/server_files.hpp"
 
 namespace piccolo::store {
 
 namespace {
 
-Task<Result<void>> copy(SnapshotReader& from, SnapshotWriter& to) {
+Task<Result<void>> copy(SnapshotReader& from, SnapshotWriter& to, RevisionJump& jump) {
   for (;;) {
     const Result<std::vector<std::byte>> slice = co_await from.next();
     if (!slice) co_return failure(slice.error());
     if (slice->empty()) co_return Result<void>();
+    jump.read({reinterpret_cast<const char*>(slice->data()), slice->size()});
     const Result<void> written = co_await to.write(*slice);
     if (!written) co_return written;
   }
@@ -47,9 +48,10 @@ Task<Result<void>> ServerFiles::restore(std::string address) {
   snapshot.last_included = last;
   snapshot.configuration.servers.push_back({identity.id, std::move(address), true});
   SnapshotWriter writer(*this, std::move(snapshot));
-  done = co_await copy(*backup, writer);
+  RevisionJump revisions;
+  done = co_await copy(*backup, writer, revisions);
   const auto now = std::chrono::floor<std::chrono::milliseconds>(env_.clock.wall_now());
-  const std::string jump = Keyspace::revision_jump_slice(now.time_since_epoch().count());
+  const std::string jump = revisions.slice(now.time_since_epoch().count());
   if (done) done = co_await writer.write(std::as_bytes(std::span(jump)));
   if (done) done = co_await writer.finish();
   if (done) done = co_await join(identity);

@@ -7,6 +7,7 @@
 
 #include "keyspace/content.hpp"
 #include "keyspace/records.hpp"
+#include "keyspace/revision_jump.hpp"
 #include "keyspace/slice.hpp"
 #include "piccolo/core/error.hpp"
 
@@ -56,8 +57,6 @@ Result<void> Content::restore(std::string_view slice) {
 }
 
 void Content::restore_record(const Record& record) {
-  // In case the clock of the machine that restores is behind. It allows 2 million restores.
-  constexpr std::uint64_t shortest_jump = std::uint64_t{1} << 32U;
   switch (record.kind) {
     case Record::Kind::plain_key:
     case Record::Kind::revised_key:
@@ -74,10 +73,7 @@ void Content::restore_record(const Record& record) {
     case Record::Kind::tombstone:
       return tombstones_.put({record.numbers[0], record.numbers[1], record.numbers[2]});
     case Record::Kind::revision_jump:
-      raise_version(2);
-      counters_.revision = std::max(counters_.revision + shortest_jump, record.numbers[0]);
-      counters_.lowest_fence = counters_.revision;
-      return;
+      return jump_revision(counters_, record.numbers[0]);
   }
 }
 

@@ -5,8 +5,7 @@
 
 #include "keyspace/content.hpp"
 #include "keyspace/executor.hpp"
-#include "keyspace/records.hpp"
-#include "keyspace/slice.hpp"
+#include "keyspace/revision_jump.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -102,12 +101,7 @@ Result<void> Keyspace::restore(std::string_view slice) { return content_->restor
 // The revision becomes at least the microseconds since 1970. No store makes a million changes each
 // second for long, so this also passes a store that was restored earlier from the same backup.
 std::string Keyspace::revision_jump_slice(std::int64_t wall_ms) {
-  constexpr std::int64_t latest_ms = 8'000'000'000'000;  // the year 2223: below 2^53 microseconds
-  const auto lowest = static_cast<std::uint64_t>(std::clamp<std::int64_t>(wall_ms, 0, latest_ms));
-  std::string slice(slice_header, '\0');
-  append_record(slice, {Record::Kind::revision_jump, {lowest * 1000}});
-  seal_slice(slice, 0);
-  return slice;
+  return RevisionJump().slice(wall_ms);
 }
 
 }  // namespace piccolo::store

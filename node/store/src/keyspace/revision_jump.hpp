@@ -1,0 +1,27 @@
+#pragma once
+
+// How the fencing numbers of a restored store get past those of the old one.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "keyspace/records.hpp"
+
+namespace piccolo::store {
+
+// The effect of a `revision_jump` record.
+void jump_revision(Counters& counters, std::uint64_t lowest) noexcept;
+
+// Reads the slices of a backup, and makes one to put after them.
+class RevisionJump {
+ public:
+  void read(std::string_view slice) noexcept;
+  // `wall_ms`: the present time since 1970.
+  std::string slice(std::int64_t wall_ms) const;
+
+ private:
+  Counters counters_;
+};
+
+}  // namespace piccolo::store
