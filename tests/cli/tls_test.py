@@ -116,6 +116,14 @@ class Nodes(TlsTest):
 
         self.wait_until(is_refused_as_member, "a client is refused as a member")
 
+    def test_the_certificate_of_another_host(self):
+        self.start_store(3, self.certs("127.0.0.1"))
+        self.assertNotIn("is not for", (self.folder / "n0.log").read_text(encoding="utf-8"))
+        self.certs("127.0.0.9")
+        for kind in ("crt", "key"):
+            self.file(f"member-127.0.0.9.{kind}").replace(self.file(f"{MEMBER}.{kind}"))
+        self.wait_for_line("is not for 127.0.0.1, so the other members will refuse")
+
     def test_client_certificates_and_a_renewal(self):
         section = self.certs("127.0.0.1")
         for path in self.file("").iterdir():

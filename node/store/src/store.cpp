@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "monitoring/http_port.hpp"
@@ -91,6 +92,9 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   Tls tls(env, config.store.tls);
   const Result<void> secured = start_tls(env, tls, members->local_endpoint());
   if (!secured) co_return secured;
+  const bool is_listed =
+      discovery.hosts.size() > 1 && std::ranges::count(discovery.hosts, here) > 0;
+  if (is_listed && config.store.tls.members != TlsUse::off) tls.expect_host(here.host);
 
   Replica replica(env, config, fmt::format("{}", client_endpoint), observer, versions);
   Tls* const links_tls = config.store.tls.members != TlsUse::off ? &tls : nullptr;

@@ -48,6 +48,8 @@ TlsError error_of_protocol(int reason) noexcept {
   }
 }
 
+}  // namespace
+
 bool is_for_host(X509* certificate, const std::string& host) noexcept {
   constexpr int not_an_address = -2;
   const int as_address = X509_check_ip_asc(certificate, host.c_str(), 0);
@@ -56,8 +58,6 @@ bool is_for_host(X509* certificate, const std::string& host) noexcept {
   const std::size_t size = host.size() - (host.ends_with('.') ? 1 : 0);
   return X509_check_host(certificate, host.c_str(), size, 0, nullptr) == 1;
 }
-
-}  // namespace
 
 // OpenSSL's own memory BIOs would copy all bytes once more.
 const BIO_METHOD* Session::buffers() {

@@ -16,6 +16,8 @@
 
 namespace piccolo::store::ssl {
 
+bool is_for_host(X509* certificate, const std::string& host) noexcept;
+
 // What this side asks of the peer.
 struct Demand {
   Demand() = default;  // needed: g++ 12 miscompiles aggregates in awaits

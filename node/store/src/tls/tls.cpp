@@ -48,12 +48,14 @@ class Tls::Impl {
 
   std::expected<void, std::string> use(const std::expected<ssl::Files, std::string>& files);
   Task<void> watch_files();
+  void warn_of_other_host() const;
   Task<Result<Stream>> connect(Stream stream, ssl::Demand demand);
   Task<Result<Stream>> accept(Stream stream, ssl::Entrance* entrance);
 
   const TlsConfig config;
   ssl::Entrance members;
   ssl::Entrance clients;
+  std::string own_host;  // empty: unknown
 
  private:
   void reload(const std::expected<ssl::Files, std::string>& files);
@@ -87,11 +89,22 @@ void Tls::Impl::reload(const std::expected<ssl::Files, std::string>& files) {
   if (used) {
     const std::string date = date_of(context_.valid_until);
     env_.log.info("Reloaded the TLS files; the certificate is valid until {}", date);
+    warn_of_other_host();
     next_warning_ = TimePoint();
     problem_.clear();
   } else if (std::exchange(problem_, used.error()) != used.error()) {
     env_.log.error("The previous TLS files stay in use: {}", problem_);
   }
+}
+
+void Tls::Impl::warn_of_other_host() const {
+  X509* const certificate =
+      context_.handle ? SSL_CTX_get0_certificate(context_.handle.get()) : nullptr;
+  if (own_host.empty() || certificate == nullptr || ssl::is_for_host(certificate, own_host)) return;
+  env_.log.warn(
+      "The certificate {} is not for {}, so the other members will refuse new connections. Install "
+      "this member's certificate",
+      config.certificate, own_host);
 }
 
 void Tls::Impl::warn_of_validity() {
@@ -164,6 +177,11 @@ Tls::~Tls() = default;
 const TlsConfig& Tls::config() const noexcept { return impl_->config; }
 
 std::expected<void, std::string> Tls::load() { return impl_->use(ssl::read_files(impl_->config)); }
+
+void Tls::expect_host(std::string host) {
+  impl_->own_host = std::move(host);
+  impl_->warn_of_other_host();
+}
 
 Task<void> Tls::watch_files() { return impl_->watch_files(); }
 

@@ -78,6 +78,8 @@ class Tls {
   // Reads and checks the files. Must succeed before anything else is called. The error is one line
   // with the file, the cause and the fix.
   std::expected<void, std::string> load();
+  // From now on, warns if the certificate is not for this host, by which members know this one.
+  void expect_host(std::string host);
   // Until canceled: loads files that have changed, within 2 seconds, for new connections. Bad files
   // are logged and change nothing. Warns before the certificate expires.
   Task<void> watch_files();
