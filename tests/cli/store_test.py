@@ -337,6 +337,7 @@ class Status(StoreTest):
             ("follower", "ok", "connected", 0, "follower"),
             ("follower", "full", "connected", 1, "n2:1 has a full disk"),
             ("removed", "ok", "connected", 1, "n2:1 has an old copy of its data directory, or was removed"),
+            ("follower", "ok", "its certificate is for another host", 1, "n2:1 has no TLS connection from the leader: its cert"),
             ("leader", "ok", "belongs to cluster 7", 1, "belongs to another store"),
         ):
             with self.subTest(expected):
@@ -346,6 +347,17 @@ class Status(StoreTest):
                 done = piccolo("status", leader)
                 self.assertIn(expected, done.out)
                 self.assertEqual(done.code, code, done)
+        repairing = node("role:follower", "last_index:0", "repairing:1", "member0:address=n2:1,part=voter,state=self")
+        self.assertIn("is repairing its damaged files and does not vote", piccolo("status", repairing).out)
+        self.assertNotIn("The store is created", piccolo("status", repairing).out)
+        for line, part, expected in (("repairing:1", "voter", "n2:1 is repairing"), ("last_index:0", "voter", "n2:1 is catching up"),
+                                     ("role:learner", "learner", "n2:1 is catching up")):
+            with self.subTest(line):
+                other = node("role:follower", line, "member0:address=n2:1,part=voter,state=self")
+                done = piccolo("status", node("role:leader", "member0:address=n1:1,part=voter,state=self",
+                                              f"member1:address=n2:1,client_address={other},part={part},state=connected"))
+                self.assertIn(expected, done.out)
+                self.assertEqual(done.code, 1, done)
         for data, expected in (("outvoted", "n2:1 has diverged from the majority"), ("differs", "from another member")):
             with self.subTest(data):
                 other = node("role:follower", f"data:{data}", "member0:address=n2:1,part=voter,state=self")

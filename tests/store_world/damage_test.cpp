@@ -129,10 +129,12 @@ TEST_CASE("a member that has lost its last entry does not help to elect a leader
   CHECK(store.ask(2, {"GET", "key"}).starts_with("TRYAGAIN"));
   CHECK(has_damaged_directory(store, 1));
   CHECK(store.logs[1].contains("warn: Repairing"));
+  CHECK(store.info_number(1, "repairing") == 1);
   store.world.start(0);
   store.run_for(5s);
   CHECK_FALSE(has_damaged_directory(store, 1));
   CHECK(store.logs[1].contains("Repaired"));
+  CHECK(store.info_number(1, "repairing") == 0);
   store.world.kill(0);
   CHECK(store.ask(2, {"GET", "key"}) == "precious");
 }

@@ -32,6 +32,7 @@ struct NodeInfo {
   std::string leader;
   std::string disk;
   std::string data;  // "ok", "differs" or "outvoted"; empty: the node does not compare it
+  bool is_repairing = false;
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;
   std::uint64_t last_index = 0;

@@ -71,6 +71,8 @@ void write_members(const NodeStatus& status, MetricsWriter& metrics) {
 
 void write_data(const NodeStatus& status, MetricsWriter& metrics) {
   metrics.number("data_version", "The version of the data.", status.data_version);
+  metrics.flag("repairing", "Whether this member is replacing its damaged files.",
+               status.is_repairing);
   metrics.flag("data_differs", "Whether the data of another member has diverged.",
                status.data_differs);
   metrics.number("keys", "Keys in the store.", status.keys);

@@ -35,8 +35,9 @@ struct NodeStatus {
 
   std::uint32_t data_version = 0;
   std::uint32_t newest_data_version = 0;  // that this node knows
-  bool data_differs = false;              // from that of another member
-  bool is_outvoted = false;               // a majority agrees on other data
+  bool is_repairing = false;
+  bool data_differs = false;  // from that of another member
+  bool is_outvoted = false;   // a majority agrees on other data
   std::uint64_t keys = 0;
   std::uint64_t keys_with_deadline = 0;
   std::uint64_t revision = 0;

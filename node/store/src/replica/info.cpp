@@ -60,6 +60,7 @@ NodeStatus Replica::status() const {
   }
   status.data_version = keyspace_.data_version();
   status.newest_data_version = known_version_;
+  status.is_repairing = files_.is_repairing();
   status.data_differs = digests_->differs();
   status.is_outvoted = digests_->is_outvoted();
   status.keys = keyspace_.size();
