@@ -109,6 +109,23 @@ TEST_CASE("a member that has moved and finds no others says what to do") {
   CHECK(store.logs[0].contains("finds only 1 of 3 voters"));
 }
 
+TEST_CASE("a member warns if `hosts` does not fit its store") {
+  ScriptedStore store(1);
+  CHECK_FALSE(store.logs[0].contains("`hosts`"));
+  store.world.kill(0);
+  std::vector<HostPort>& hosts = store.configs[0].discovery.hosts;
+  std::string expected = "warn: This is the only member of its store, although `hosts` lists 2";
+  SECTION("because it is alone, as after a restore") { hosts.emplace_back(hosts[0].host, 20000); }
+  SECTION("because it is new and not listed") {
+    store.world.inject(NewDisk{0}).heal();
+    hosts[0].port = 20000;
+    expected = "warn: `hosts` does not list [" + store.configs[0].discovery.bind_host;
+  }
+  store.world.start(0);
+  store.run_for(1s);
+  CHECK(store.logs[0].contains(expected));
+}
+
 TEST_CASE("the only member moves to a new address") {
   for (const bool binds_any : {false, true}) {
     ScriptedStore store(1);

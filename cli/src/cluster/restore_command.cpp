@@ -118,8 +118,9 @@ int run_restore_command(const RestoreOptions& options) {
   if (!outcome) throw sim::UsageError(fmt::format("{} {}", options.file, explain(outcome.error())));
   fmt::print("{}", report);
   fmt::print(
-      "`{}` now holds a new store with one member, {}. Start it, then add others with `piccolo "
-      "member add`\n",
+      "`{}` now holds a new store with one member, {}. Start it with this directory, then add "
+      "others with `piccolo "
+      "member add`. Do not restore on them as well: that would create separate stores\n",
       folder, address);
   return sim::exit_passed;
 }

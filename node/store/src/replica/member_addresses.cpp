@@ -128,6 +128,33 @@ std::optional<raft::Configuration> Membership::moved_member() const {
   return std::nullopt;
 }
 
+void Membership::explain_start() const {
+  const std::vector<HostPort>& hosts = config_.discovery.hosts;
+  const HostPort here(config_.discovery.bind_host, config_.discovery.bind_port);
+  if (raft_.configuration().servers.size() == 1 && hosts.size() > 1) {
+    env_.log.warn(
+        "This is the only member of its store, although `hosts` lists {}. Add the others with "
+        "`piccolo member add`. They must start with empty directories: each restore creates a "
+        "separate store",
+        hosts.size());
+  }
+  if (!is_fresh() || files_.is_repairing()) return;
+  const Result<Address> bound = Address::parse(here.host);
+  const auto may_be_here = [&](const HostPort& host) {
+    const Result<Address> listed = Address::parse(host.host);
+    return host.port == here.port && (!listed || listed->canonical() == bound->canonical());
+  };
+  if (bound && !bound->is_unspecified() && std::ranges::none_of(hosts, may_be_here)) {
+    env_.log.warn(
+        "`hosts` does not list [{}], so this member waits for `piccolo member add`. To create a "
+        "store with it, correct `hosts`, `bind_host` or `bind_port`",
+        here);
+  } else if (hosts.size() > 1) {
+    env_.log.info(
+        "Waiting until all members are running, or until `piccolo member add` adds this one");
+  }
+}
+
 void Membership::warn_if_lost() {
   if (raft_.leader() != 0 || was_removed_ || !has_moved()) return;
   const raft::Configuration& members = raft_.configuration();

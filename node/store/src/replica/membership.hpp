@@ -22,6 +22,8 @@ class Membership {
 
   // ---- what has happened ----
 
+  // The member has started: logs what it waits for, and where `hosts` looks wrong.
+  void explain_start() const;
   // The latest configuration in the log may be another one: connects to its members.
   void use_configuration();
   // The log has begun, or a configuration was committed: tells the other members.

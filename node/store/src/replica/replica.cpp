@@ -82,10 +82,7 @@ Task<Result<void>> Replica::run(Listener members) {
   tasks.spawn(step_forever());
   tasks.spawn(links_->run(std::move(members)));
   timers_.restart();
-  if (membership_->is_fresh() && !files_.is_repairing() && links_->members().size() > 1) {
-    env_.log.info(
-        "Waiting until all members are running, or until `piccolo member add` adds this one");
-  }
+  membership_->explain_start();
   co_await tasks.join();
   tasks_ = nullptr;
   co_return outcome_;
