@@ -350,8 +350,12 @@ class Status(StoreTest):
         repairing = node("role:follower", "last_index:0", "repairing:1", "member0:address=n2:1,part=voter,state=self")
         self.assertIn("is repairing its damaged files and does not vote", piccolo("status", repairing).out)
         self.assertNotIn("The store is created", piccolo("status", repairing).out)
-        for line, part, expected in (("repairing:1", "voter", "n2:1 is repairing"), ("last_index:0", "voter", "n2:1 is catching up"),
-                                     ("role:learner", "learner", "n2:1 is catching up")):
+        for line, part, expected in (
+            ("repairing:1", "voter", "n2:1 is repairing"),
+            ("last_index:0", "voter", "n2:1 is catching up"),
+            ("role:learner", "learner", "n2:1 is catching up"),
+            ("disk:full", "learner", "n2:1 has a full disk"),
+        ):
             with self.subTest(line):
                 other = node("role:follower", line, "member0:address=n2:1,part=voter,state=self")
                 done = piccolo("status", node("role:leader", "member0:address=n1:1,part=voter,state=self",

@@ -152,10 +152,9 @@ std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& r
   if (member.info && member.info->data == "differs" && std::ranges::none_of(rows, is_outvoted)) {
     return "has diverged from another member; its log says which";
   }
-  if (member.info && member.info->is_repairing) {
-    return leader != nullptr ? "is repairing its damaged files; do not stop another member yet"
-                             : "is repairing its damaged files and does not vote, so a majority "
-                               "without it must run; if that is lost, see its log";
+  if (member.info && leader == nullptr && member.info->is_repairing) {
+    return "is repairing its damaged files and does not vote, so a majority without it must run; "
+           "if that is lost, see its log";
   }
   if (member.info && leader == nullptr && member.info->last_index == 0 && !is_new(rows)) {
     return "has no data and does not vote, so a majority without it must run";
@@ -169,13 +168,14 @@ std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& r
     return "has an old copy of its data directory, or was removed; start it with an empty "
            "directory";
   }
-  if (known->part == "learner" || member.info->last_index == 0) {
-    return "is catching up and does not vote; do not stop another member yet";
-  }
   // It may still be served over the connection that it has opened.
   if (known->state.contains("certificate"))
     return "has no TLS connection from the leader: " + known->state;
   if (member.info->disk == "full") return "has a full disk; free some space";
+  if (member.info->is_repairing)
+    return "is repairing its damaged files; do not stop another member yet";
+  if (known->part == "learner" || member.info->last_index == 0)
+    return "is catching up and does not vote; do not stop another member yet";
   if (!member.write_problem.value_or("").empty()) return "fails writes: " + *member.write_problem;
   return {};
 }

@@ -119,8 +119,8 @@ int run_restore_command(const RestoreOptions& options) {
   fmt::print("{}", report);
   fmt::print(
       "`{}` now holds a new store with one member, {}. Start it with this directory, then add "
-      "others with `piccolo "
-      "member add`. Do not restore on them as well: that would create separate stores\n",
+      "others with `piccolo member add`. Do not restore on them as well: that would create "
+      "separate stores\n",
       folder, address);
   return sim::exit_passed;
 }

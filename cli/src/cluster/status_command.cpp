@@ -35,8 +35,8 @@ int run_status_command(const StatusOptions& options) {
 }  // namespace
 
 void add_status_command(CLI::App& app, int& exit_code, const char* name) {
-  CLI::App* const command =
-      app.add_subcommand(name, "Show the members of a store; exit with 0 if each accepts a write");
+  CLI::App* const command = app.add_subcommand(
+      name, "Show the members of a store; exit with 0 if each votes and accepts a write");
   const auto options = std::make_shared<StatusOptions>();
   add_store_options(*command, options->store);
   command->add_flag("--json", options->json, "Print the result as JSON");

@@ -131,7 +131,8 @@ std::optional<raft::Configuration> Membership::moved_member() const {
 void Membership::explain_start() const {
   const std::vector<HostPort>& hosts = config_.discovery.hosts;
   const HostPort here(config_.discovery.bind_host, config_.discovery.bind_port);
-  if (raft_.configuration().servers.size() == 1 && hosts.size() > 1) {
+  const raft::Configuration& members = raft_.configuration();
+  if (members.servers.size() == 1 && members.has_voter(raft_.self()) && hosts.size() > 1) {
     env_.log.warn(
         "This is the only member of its store, although `hosts` lists {}. Add the others with "
         "`piccolo member add`. They must start with empty directories: each restore creates a "
@@ -146,8 +147,8 @@ void Membership::explain_start() const {
   };
   if (bound && !bound->is_unspecified() && std::ranges::none_of(hosts, may_be_here)) {
     env_.log.warn(
-        "`hosts` does not list [{}], so this member waits for `piccolo member add`. To create a "
-        "store with it, correct `hosts`, `bind_host` or `bind_port`",
+        "`hosts` does not list [{}]. Unless one of its addresses is forwarded here, correct "
+        "`hosts`, `bind_host` or `bind_port`, or use `piccolo member add`",
         here);
   } else if (hosts.size() > 1) {
     env_.log.info(

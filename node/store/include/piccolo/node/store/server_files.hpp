@@ -68,7 +68,7 @@ class ServerFiles {
   // works. If it fails or is interrupted, `open` refuses the folder. `address` is for later
   // members: "10.0.0.1:19919". Fails with `damaged_data` if the backup is damaged, incomplete or
   // something else, with `unknown_version`, and with the errors of `Storage`. The fencing numbers
-  // jump forward: see `Keyspace::revision_jump_slice`.
+  // jump forward, to at least the wall clock in microseconds.
   Task<Result<void>> restore(std::string address);
   static constexpr std::string_view backup_path = "snapshots/backup";
 
