@@ -55,6 +55,35 @@ TEST_CASE("a new leader does not take the old identity of a member for its succe
   CHECK_FALSE(store.logs[1].contains("has lost its data"));
 }
 
+TEST_CASE("a new leader does not take a short-lived identity of a member for its successor") {
+  StoreConfig config;
+  config.heartbeat = 20ms;
+  config.leader_timeout = 100ms;
+  ScriptedStore store(3, config);
+  const auto replace_disk = [&store] {
+    store.world.kill(2);
+    store.world.inject(NewDisk{2}).heal();
+    store.world.start(2);
+  };
+  // Only node 1 meets the second identity, and its connection stays open.
+  store.world.kill(2);
+  store.run_for(10ms);
+  InjectedFault unseen = store.world.inject(Hold{2, 0});
+  replace_disk();
+  store.run_for(300ms);
+  const InjectedFault silent = store.world.inject(Partition{1, 2});
+  store.world.kill(2);
+  unseen.heal();
+  store.run_for(10ms);
+  replace_disk();
+  store.run_for(1200ms);
+  REQUIRE(store.logs[0].contains("has lost its data"));
+  REQUIRE(store.ask(0, {"MEMBER", "LEAD", store.member(1)}) == "OK");
+  store.run_for(400ms);
+  REQUIRE(store.ask(1, {"INFO"}).contains("role:leader"));
+  CHECK_FALSE(store.logs[1].contains("has lost its data"));
+}
+
 TEST_CASE("a store is created although members have joined an earlier attempt") {
   ScriptedStore store(3);
   for (HostId node = 0; node < 3; ++node) {

@@ -85,8 +85,11 @@ void Membership::use_configuration() {
     if (is_new) addresses.push_back(address);
     return is_new;
   };
+  const std::vector<MemberStatus> members = links_.members();
   for (const raft::Server& server : raft_.configuration().servers) {
     if (const auto address = HostPort::parse(server.address)) add(*address);
+    const MemberStatus* const met = connected_at(members, server.address);
+    if (met != nullptr && met->hello->server != server.id) superseded_.insert(met->hello->server);
   }
   if (addresses.empty()) addresses = config_.discovery.hosts;
   for (const HostPort& address : added_) add(address);

@@ -215,7 +215,7 @@ bool Membership::is_successor(const MemberStatus& member, const raft::Server& se
   }
   // A connection to a machine that has lost its disk looks open until it times out, and has the
   // hello of the old server.
-  if (std::ranges::find(hello.members, hello.server) != hello.members.end()) {
+  if (superseded_.contains(hello.server) || std::ranges::count(hello.members, hello.server) > 0) {
     const TimePoint now = env_.clock.now();
     const TimePoint since = former_members_.try_emplace(hello.server, now).first->second;
     if (now - since <= LinkOptions().timing.idle_timeout) return false;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -95,9 +96,10 @@ class Membership {
   std::vector<HostPort> removed_;
   Hello told_;  // to the other members
   bool was_removed_ = false;
-  raft::ServerId leader_ = 0;      // after the last step
-  std::vector<HostPort> tried_;    // `addresses_to_try`, as last used
-  std::vector<HostPort> guessed_;  // those of them that are not addresses of members
+  raft::ServerId leader_ = 0;            // after the last step
+  std::vector<HostPort> tried_;          // `addresses_to_try`, as last used
+  std::vector<HostPort> guessed_;        // those of them that are not addresses of members
+  std::set<raft::ServerId> superseded_;  // were connected where a new configuration had another
   std::map<raft::ServerId, TimePoint> former_members_;  // when each first answered for another
   RareLine lost_{LogLevel::warn};
   RareLine misled_{LogLevel::warn};
