@@ -114,9 +114,14 @@ Task<void> small_buffer(Env& env) {
 Task<void> ports(Env& env) {
   const std::size_t before = open_descriptors();
   DatagramSocket socket = bound(env);
-  const Endpoint at = socket.local_endpoint();
-  auto listener = env.network.listen(at);
+  auto listener = env.network.listen(socket.local_endpoint());
+  // A TCP connection of another program may have the same number.
+  for (int attempt = 0; !listener && attempt < 100; ++attempt) {
+    socket = bound(env);
+    listener = env.network.listen(socket.local_endpoint());
+  }
   REQUIRE(listener);
+  const Endpoint at = socket.local_endpoint();
   REQUIRE(env.network.bind_datagram(at).error() == std::errc::address_in_use);
   socket.close();
   socket = bound(env, at);
