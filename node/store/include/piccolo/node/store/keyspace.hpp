@@ -140,8 +140,9 @@ class Keyspace {
   // if the slice is intact but has a record that this build does not know.
   Result<void> restore(std::string_view slice);
   // A slice to put after all slices of a snapshot of any version, when a new store begins with it.
-  // It raises the data version to 2, and moves all fencing numbers past those that the old store
-  // may have given out since. `wall_ms`: the present time since 1970.
+  // It raises the data version to 2, and all fencing numbers by at least 2^32 and to at least the
+  // clock in microseconds. That can overtake the clock, which `ServerFiles::restore` avoids.
+  // `wall_ms`: the present time since 1970.
   static std::string revision_jump_slice(std::int64_t wall_ms);
 
  private:
