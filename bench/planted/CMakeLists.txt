@@ -3,7 +3,8 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(piccolo_planted EXCLUDE_FROM_ALL $<TARGET_OBJECTS:piccolo>)
 foreach(component raft store)
-  set(directory ${PROJECT_SOURCE_DIR}/node/${component}/src)
+  get_target_property(directory piccolo_${component} SOURCE_DIR)
+  string(APPEND directory /src)
   get_target_property(sources piccolo_${component} SOURCES)
   add_custom_command(OUTPUT planted_${component}.cpp
     COMMAND ${Python3_EXECUTABLE} -B planting.py store.toml ${directory} ${CMAKE_CURRENT_BINARY_DIR}/planted_${component}.cpp

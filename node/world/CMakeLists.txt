@@ -1,2 +1,2 @@
-piccolo_component(node_world DEPENDS piccolo::node piccolo::store piccolo::sim PRIVATE_DEPENDS OpenSSL::SSL)
-piccolo_in_pieces(piccolo_node_world)
+piccolo_component(echo_world DEPENDS piccolo::node piccolo::sim)
+piccolo_in_pieces(piccolo_echo_world)

@@ -32,20 +32,24 @@ _ROOMS = {
     "posix": {"core", "os", "net_sim", "posix"},
     "posix/tool": {"core", "config", "os", "net_sim", "sim", "posix"},
     "node": {"core", "config", "node"},
-    "node/raft": {"node/raft"},
-    "node/store": {"core", "config", "node", "node/raft", "node/store"},
-    "node/world": {"core", "config", "net_sim", "sim", "node", "node/raft", "node/store", "node/world"},
-    "cli": {"core", "config", "os", "net_real", "net_sim", "sim", "node", "node/raft", "node/store", "node/world", "cli"},
+    "store/raft": {"store/raft"},
+    "store/server": {"core", "config", "node", "store/raft", "store/server"},
+    "node/world": {"core", "config", "net_sim", "sim", "node", "node/world"},
+    "store/world": {"core", "config", "net_sim", "sim", "node", "node/world", "store/raft", "store/server", "store/world"},
+    "cli": {"core", "config", "os", "net_real", "net_sim", "sim", "node", "store/raft", "store/server", "store/world", "node/world", "cli"},
 }
+# The store's headers keep their released include paths.
+_HEADER_ROOMS = {"node/raft/": "store/raft", "node/store/": "store/server", "node/world/store_world.hpp": "store/world"}
 # The folders of sim/src: each may include itself and those before it.
 _SIM_FOLDERS = ("faults", "run", "check", "trace", "campaign", "command")
 # The same for posix/src.
 _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets", "process", "terminal", "proc", "calls", "debug")
 _ROOT = Path(__file__).resolve().parent.parent.parent
-_DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "compat/")
+_DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "store/", "compat/")
 # (files, rules, reason why this is safe)
 _ALLOWED = [
     ("node/*", {"det-float"}, "the node does not use it for decisions"),
+    ("store/*", {"det-float"}, "the store does not use it for decisions"),
     ("core/*", {"det-float"}, "the runtime does not use it for decisions"),
     ("sim/src/trace/export/perfetto.cpp", {"det-float"}, "the format has times in microseconds, with decimals"),
     ("sim/include/piccolo/sim/campaign.hpp", {"det-thread"}, "a flag that ends the campaign early"),
@@ -55,7 +59,7 @@ _ALLOWED = [
     ("sim/src/run/frameworks/*", {"det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
-    ("node/store/src/scripts/interpreter.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
+    ("store/server/src/scripts/interpreter.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
     ("core/*/frame_pool*", {"det-thread-local"}, "counts the frames of a thread to find leaks"),
 ]
 # A log call with text that was formatted before the call.
@@ -69,7 +73,7 @@ _WRAPPED = re.compile(
     r"|(?:[^\w\s.>:&]|\breturn)\s*(?:v?fork|system|waitpid)|\b(?:popen|posix_spawnp?|dwfl_begin))\s*\("
 )
 # Where the rule applies, and the files there that need the calls themselves.
-_USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "node/", "cli/", "compat/", "bench/")
+_USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
 _COMMAND_LINES = ("cli/", "sim/src/command/", "posix/tool/crash_test/command.cpp")
 _FUNCTION_LINES = 70
@@ -122,6 +126,9 @@ def includes(source):
 
 def room_of(path):
     """The component of a file, or of an included header without `piccolo/`."""
+    for prefix, room in _HEADER_ROOMS.items():
+        if path.startswith(prefix):
+            return room
     inner = next((room for room in _ROOMS if "/" in room and path.startswith(room + "/")), None)
     return inner or path.split("/")[0]
 

@@ -1,13 +1,13 @@
 piccolo_test(store_fuzz_tests
   SOURCES file_target.cpp parsers_test.cpp targets.cpp
   LIBRARIES piccolo::store piccolo::net_sim)
-target_include_directories(store_fuzz_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/store/src)
+target_include_directories(store_fuzz_tests PRIVATE ${PROJECT_SOURCE_DIR}/store/server/src)
 
 # ./dev fuzz. The linker finds the instrumented copies of the components before their libraries.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
   set(instrumented -O1 -g1 -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
   add_executable(store_fuzzer EXCLUDE_FROM_ALL file_target.cpp store_fuzzer.cpp targets.cpp)
-  target_include_directories(store_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/node/store/src)
+  target_include_directories(store_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/store/server/src)
   target_link_libraries(store_fuzzer PRIVATE piccolo_options piccolo::store piccolo::net_sim)
   target_compile_options(store_fuzzer PRIVATE ${instrumented})
   target_link_options(store_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)

@@ -10,4 +10,4 @@ piccolo_test(store_links_tests
   PIECES
     PIECE frame_test.cpp members.cpp)
 # For internal headers of the store.
-target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/store/src ../sim)
+target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/store/server/src ../sim)
