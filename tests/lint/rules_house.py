@@ -30,7 +30,8 @@ _ROOMS = {
     "net_sim": {"core", "net_sim"},
     "sim": {"core", "config", "os", "net_sim", "sim"},
     "posix": {"core", "os", "net_sim", "posix"},
-    "posix/tool": {"core", "config", "os", "net_sim", "sim", "posix"},
+    "programs": {"core", "config", "os", "net_sim", "sim", "posix", "programs"},
+    "cli/run": {"programs"},
     "node": {"core", "config", "node"},
     "store/raft": {"store/raft"},
     "store/server": {"core", "config", "node", "store/raft", "store/server"},
@@ -44,6 +45,8 @@ _HEADER_ROOMS = {"node/raft/": "store/raft", "node/store/": "store/server", "nod
 _SIM_FOLDERS = ("faults", "run", "check", "trace", "campaign", "command")
 # The same for posix/src.
 _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets", "process", "terminal", "proc", "calls", "debug")
+# The same for programs/src.
+_PROGRAMS_FOLDERS = ("launch", "checks", "phases", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent
 _DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "store/", "compat/")
 # (files, rules, reason why this is safe)
@@ -73,9 +76,9 @@ _WRAPPED = re.compile(
     r"|(?:[^\w\s.>:&]|\breturn)\s*(?:v?fork|system|waitpid)|\b(?:popen|posix_spawnp?|dwfl_begin))\s*\("
 )
 # Where the rule applies, and the files there that need the calls themselves.
-_USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "node/", "store/", "cli/", "compat/", "bench/")
+_USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
-_COMMAND_LINES = ("cli/", "sim/src/command/", "posix/tool/crash_test/command.cpp")
+_COMMAND_LINES = ("cli/", "sim/src/command/", "programs/src/crash_test/command.cpp")
 _FUNCTION_LINES = 70
 _CODE = (".cpp", ".hpp", ".h", ".py", ".sh", ".cmake", ".js", ".html", "CMakeLists.txt", "/dev", "/.ci/run")
 # Split, so that this file does not contain them.
@@ -149,9 +152,9 @@ def _contradicts_sim_order(path, target):
     return here in _SIM_FOLDERS and there in _SIM_FOLDERS and _SIM_FOLDERS.index(there) > _SIM_FOLDERS.index(here)
 
 
-def _contradicts_posix_order(path, target):
-    here, there = path.removeprefix("posix/src/").split("/")[0], target.rpartition("/")[0].split("/")[0]
-    return here in _POSIX_FOLDERS and there in _POSIX_FOLDERS[_POSIX_FOLDERS.index(here) + 1:]
+def _contradicts_order(path, target, root, folders):
+    here, there = path.removeprefix(root).split("/")[0], target.rpartition("/")[0].split("/")[0]
+    return here in folders and there in folders[folders.index(here) + 1:]
 
 
 def _includes(source):
@@ -162,7 +165,9 @@ def _includes(source):
     for line, target in includes(source):
         own = room_of(target.removeprefix("piccolo/")) if target.startswith("piccolo/") else None
         forbidden = own in _ROOMS and own not in _ROOMS[room]
-        is_out_of_order = _contradicts_sim_order(source.path, target) or _contradicts_posix_order(source.path, target)
+        is_out_of_order = (_contradicts_sim_order(source.path, target)
+                           or _contradicts_order(source.path, target, "posix/src/", _POSIX_FOLDERS)
+                           or _contradicts_order(source.path, target, "programs/src/", _PROGRAMS_FOLDERS))
         if forbidden or target.startswith("../") or is_out_of_order:
             findings.append((line, "arrow"))
         elif target.startswith(("boost/", "asio")) and not source.path.startswith("net_real/src/"):

@@ -25,7 +25,7 @@ _TERMS = {
 RULES = {rule: f"not the standard term: write `{term}`, or put a name in backticks" for rule, (_, term) in _TERMS.items()}
 
 _PATTERNS = {rule: re.compile(rf"(?<![\w./])(?:{found})(?![\w/])", re.IGNORECASE) for rule, (found, _) in _TERMS.items()}
-_PRODUCT = ("core/", "os/", "config/", "net_sim/", "net_real/", "sim/", "posix/", "node/", "store/", "cli/")
+_PRODUCT = ("core/", "os/", "config/", "net_sim/", "net_real/", "sim/", "posix/", "programs/", "node/", "store/", "cli/")
 _SAMPLES = ("config.toml", "scenarios/")
 # These name random streams, so a change would change all runs.
 _STREAM_NAMES = {'"connect time-out"', '"reply time-out"', '"idle time-out"'}

@@ -27,16 +27,15 @@ if(NOT PICCOLO_SANITIZE)
   piccolo_test(image_tests SOURCES disk_image_test.cpp LIBRARIES piccolo::posix)
 endif()
 
-piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp
-  ${PROJECT_SOURCE_DIR}/posix/tool/simple_command.cpp LIBRARIES piccolo_checks piccolo::sim piccolo::config)
-target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/posix/tool ${PROJECT_SOURCE_DIR}/posix/src)
+piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp LIBRARIES piccolo::programs)
+target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/posix/src)
 
 # ./dev fuzz
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
-  set(parsers tool/checks/assertion_line tool/checks/check_line tool/checks/fail_line src/files/line_buffer)
-  list(TRANSFORM parsers REPLACE ".+" "${PROJECT_SOURCE_DIR}/posix/\\0.cpp")
+  set(parsers programs/src/checks/assertion_line programs/src/checks/check_line programs/src/checks/fail_line posix/src/files/line_buffer)
+  list(TRANSFORM parsers REPLACE ".+" "${PROJECT_SOURCE_DIR}/\\0.cpp")
   add_executable(lines_fuzzer EXCLUDE_FROM_ALL lines_fuzzer.cpp ${parsers})
-  target_include_directories(lines_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/posix/tool ${PROJECT_SOURCE_DIR}/posix/src)
+  target_include_directories(lines_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/posix/src)
   target_link_libraries(lines_fuzzer PRIVATE piccolo_options piccolo::config piccolo::net_sim nlohmann_json::nlohmann_json)
   target_compile_options(lines_fuzzer PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
   target_link_options(lines_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)

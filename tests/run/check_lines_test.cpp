@@ -14,7 +14,7 @@
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
 
-namespace piccolo::posix {
+namespace piccolo::programs {
 namespace {
 
 using Operation = sim::ClientOperation;
@@ -94,7 +94,7 @@ TEST_CASE("an assertion counts whatever its details are") {
 TEST_CASE("writers that take turns do not mix their checks") {
   rc::prop("any order of writes", [] {
     std::vector<std::string> seen;
-    LineBuffer buffer(
+    posix::LineBuffer buffer(
         [&seen](std::string_view line, ProgramLine::End) { seen.emplace_back(line); });
     const std::vector<std::string> lines{"@acked s 1", "@acked s 22", "@has s 1 22"};
     std::vector<std::string> left{lines[0] + '\n', lines[1] + '\n', lines[2] + '\n'};
@@ -171,4 +171,4 @@ TEST_CASE("the verdict on a history is that of trying every order") {
 }
 
 }  // namespace
-}  // namespace piccolo::posix
+}  // namespace piccolo::programs

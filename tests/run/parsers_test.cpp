@@ -35,18 +35,19 @@ TEST_CASE("any command is split, or refused in one line") {
 
 TEST_CASE("a line that begins with the word @fail is a failure, whatever follows") {
   rc::prop("any rest", [] {
-    const auto line = posix::parse_fail_line("\x1b[0m@fail " + *rc::gen::arbitrary<std::string>());
+    const auto line =
+        programs::parse_fail_line("\x1b[0m@fail " + *rc::gen::arbitrary<std::string>());
     RC_ASSERT(line.has_value());
     RC_ASSERT(!line->name.empty());
     RC_ASSERT(!has_control_characters(line->name + line->text));
   });
-  const auto line = posix::parse_fail_line("@fail lost write: key a: 7\r");
+  const auto line = programs::parse_fail_line("@fail lost write: key a: 7\r");
   REQUIRE(line.has_value());
   CHECK(line->name == "lost write");
   CHECK(line->text == "key a: 7");
-  CHECK(posix::parse_fail_line("@fail").has_value());
-  CHECK_FALSE(posix::parse_fail_line("@failed 7").has_value());
-  CHECK_FALSE(posix::parse_fail_line("+ echo @fail x: y").has_value());
+  CHECK(programs::parse_fail_line("@fail").has_value());
+  CHECK_FALSE(programs::parse_fail_line("@failed 7").has_value());
+  CHECK_FALSE(programs::parse_fail_line("+ echo @fail x: y").has_value());
 }
 
 TEST_CASE("the last lines of a warning do not depend on how seeds are split into shards") {

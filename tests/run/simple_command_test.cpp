@@ -1,6 +1,6 @@
 // A command that starts without a shell gets the words that the shell would give it.
 
-#include "simple_command.hpp"
+#include "launch/simple_command.hpp"
 
 #include <string>
 #include <vector>
@@ -26,7 +26,7 @@ TEST_CASE("a simple command is split as by the shell") {
     std::string text = "printf '<%s>' first ";
     const auto chosen = rc::gen::container<std::vector<std::string>>(rc::gen::elementOf(parts));
     for (const std::string& part : *rc::gen::resize(6, chosen)) text += part;
-    const auto words = posix::split_simple_command(text, variables);
+    const auto words = programs::split_simple_command(text, variables);
     if (!words) return;
     ++compared;
     RC_ASSERT(output_of_shell(sim::join_command(*words)) ==
@@ -39,7 +39,7 @@ TEST_CASE("what only a shell can do is left to it") {
   for (const char* const text : {"a | b", "a; b", "a > f", "cd x", "X=1 exec a", "a *", "a $NONE",
                                  "a $(b)", "a\nb", "'X=1' a", "echo 'a\\n'"}) {
     INFO(text);
-    CHECK_FALSE(posix::split_simple_command(text, {}).has_value());
+    CHECK_FALSE(programs::split_simple_command(text, {}).has_value());
   }
 }
 

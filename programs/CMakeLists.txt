@@ -1,0 +1,8 @@
+piccolo_component(programs
+  DEPENDS piccolo::posix piccolo::sim
+  PRIVATE_DEPENDS piccolo::os Threads::Threads
+  BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
+file(GLOB checks src/checks/*.cpp)
+file(GLOB crash_test src/crash_test/*.cpp)
+piccolo_in_pieces(piccolo_programs PIECE ${checks} PIECE ${crash_test} src/command_line.cpp)

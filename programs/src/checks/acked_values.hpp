@@ -1,0 +1,53 @@
+#pragma once
+
+// `@acked` and `@has`: the attempt of `final` that succeeds has each value that was acknowledged
+// before it started. It may have read before a later one was written.
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "judge.hpp"
+
+namespace piccolo::programs {
+
+class AckedValues {
+ public:
+  explicit AckedValues(Judge& judge) noexcept : judge_(judge) {}
+
+  void acked(const LineOrigin& origin, const std::string& name, const std::string& value);
+  void begin_attempt() noexcept;
+  void has(const std::string& name, std::span<const std::string> values);
+  // A line of `final` that is no check.
+  void printed(std::string_view line);
+  void attempt_succeeded(ProcessId process);
+
+ private:
+  struct Value {
+    LineOrigin origin;           // of its first `@acked`
+    std::uint64_t number = 0;    // in the order of all values
+    std::uint64_t found_by = 0;  // the last attempt that had it
+  };
+  struct Set {
+    std::unordered_map<std::string, Value> values;
+    std::uint64_t listed_by = 0;  // the last attempt that printed `@has`
+    std::string stranger;         // a value of this attempt that was never acknowledged
+    std::string stray;  // an acknowledged value that this attempt printed as a line of its own
+    bool is_acked_after_set_up = false;
+    bool is_acked_during_faults = false;
+    bool is_checked = false;
+  };
+
+  void check(const std::string& reader, const std::string& name, Set& set) const;
+
+  Judge& judge_;
+  std::map<std::string, Set> sets_;
+  std::uint64_t values_ = 0;
+  std::uint64_t attempt_ = 0;  // from 1
+  std::uint64_t values_before_attempt_ = 0;
+};
+
+}  // namespace piccolo::programs

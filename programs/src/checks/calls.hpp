@@ -1,0 +1,45 @@
+#pragma once
+
+// `@call`, `@return` and `@failed`: collects the history, and checks it at the end of the run.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "judge.hpp"
+#include "piccolo/sim/client_operation.hpp"
+
+namespace piccolo::programs {
+
+class Calls {
+ public:
+  explicit Calls(Judge& judge);
+
+  // `fields`: those of the line.
+  void call(const LineOrigin& origin, std::span<const std::string> fields);
+  void returned(const LineOrigin& origin, std::span<const std::string> fields);
+  void failed(const LineOrigin& origin, const std::string& id);
+  // The program has ended. The results of its open calls stay unknown, and their IDs are free.
+  void forget_ids(ProcessId process) noexcept { open_.erase(process); }
+  // The end of the run calls it, too.
+  void check();
+
+ private:
+  // Null if the program has no open call with this ID.
+  sim::ClientOperation* end(const LineOrigin& origin, const std::string& id);
+
+  Judge& judge_;
+  std::vector<sim::ClientOperation> operations_;
+  std::map<ProcessId, std::unordered_map<std::string, std::size_t>> open_;  // indices, by ID
+  std::uint64_t events_ = 0;
+  std::uint64_t checked_events_ = 0;
+  std::uint64_t returned_ = 0;
+  bool has_observation_ = false;
+};
+
+}  // namespace piccolo::programs

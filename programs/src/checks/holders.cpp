@@ -1,0 +1,44 @@
+#include "holders.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::programs {
+
+// If a program enters twice, the process that entered first may have died. So that is no failure,
+// and the first `@leave` ends its hold.
+void Holders::enter(const LineOrigin& origin, const std::string& name) {
+  judge_.count_name(name);
+  const std::optional<LineOrigin> before = std::exchange(holders_[name], origin);
+  if (!before) return;
+  const std::string& who = judge_.who(origin.process);
+  if (before->process == origin.process) {
+    return judge_.simulation.warn(
+        fmt::format("{} printed `@enter {}` twice without `@leave`; only two different clients "
+                    "fail this check",
+                    who, one_line(name)));
+  }
+  judge_.fail(name, fmt::format("{} entered, but {} had entered {} and has not left", who,
+                                judge_.who(before->process), Judge::when(*before)));
+}
+
+void Holders::leave(ProcessId process, const std::string& name) {
+  judge_.count_name(name);
+  const auto found = holders_.find(name);
+  if (found == holders_.end()) {
+    return judge_.simulation.warn(fmt::format("{0} printed `@leave {1}` before any `@enter {1}`",
+                                              judge_.who(process), one_line(name)));
+  }
+  if (found->second && found->second->process == process) found->second.reset();
+}
+
+void Holders::leave_all(ProcessId process) noexcept {
+  for (auto& [name, holder] : holders_) {
+    if (holder && holder->process == process) holder.reset();
+  }
+}
+
+}  // namespace piccolo::programs

@@ -1,0 +1,52 @@
+#include "judge.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "check_line.hpp"
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::programs {
+
+void Judge::fail(std::string_view name, std::string detail) const {
+  const std::string invariant = one_line(name);
+  simulation.group_by_name(invariant);
+  simulation.violated(invariant, std::move(detail));
+}
+
+void Judge::count_name(const std::string& name) {
+  constexpr std::size_t names_max = 1000;
+  if (names_.insert(name).second && names_.size() > names_max)
+    throw BadLine("a run can have 1,000 different NAMEs; use one NAME for many values");
+}
+
+void Judge::count_stored(std::size_t bytes) {
+  ++stored_;
+  count_text(bytes);
+}
+
+void Judge::count_text(std::size_t bytes) {
+  constexpr std::size_t stored_max = 1'000'000;
+  constexpr std::size_t stored_bytes_max = std::size_t{64} << 20U;
+  stored_bytes_ += bytes;
+  if (stored_ <= stored_max && stored_bytes_ <= stored_bytes_max) return;
+  throw BadLine(
+      "a run can have 1,000,000 acknowledged values and calls, with 64 MiB of text; make the "
+      "clients sleep between operations, or print shorter values");
+}
+
+const std::string& Judge::who(ProcessId process) const {
+  return simulation.world().process_name(process);
+}
+
+std::string Judge::when(const LineOrigin& origin) {
+  if (origin.phase == CheckPhase::set_up) return "during setup";
+  return fmt::format("at {} s", format_seconds(origin.at.time_since_epoch()));
+}
+
+std::string Judge::shown(std::string_view field) {
+  return fmt::format("`{}`", printable(field, check_name_bytes_max));
+}
+
+}  // namespace piccolo::programs

@@ -1,0 +1,114 @@
+#include "recording.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace piccolo::programs::crash_test {
+
+std::string_view Recording::output_until(std::size_t number) const {
+  return std::string_view(output).substr(0, step(number).output_bytes);
+}
+
+std::size_t Recording::step_of_change(std::uint64_t change) const {
+  const auto found = std::ranges::lower_bound(steps, change, {}, &Step::last_change);
+  return std::min(static_cast<std::size_t>(found - steps.begin()) + 1, steps.size());
+}
+
+Recorder::Recorder(LoneHost& host, std::size_t wanted_step)
+    : host_(host), world_(host.world()), wanted_step_(wanted_step) {
+  world_.add_observer(*this);
+  watch_disk(world_, 0, [this](FileOperation operation) { add_operation(std::move(operation)); });
+}
+
+Recorder::~Recorder() {
+  watch_disk(world_, 0, nullptr);
+  world_.end_programs();
+}
+
+Recording Recorder::finish(DiskImage before, std::string output) {
+  recording_.after = take_image(world_, 0);
+  if (!recording_.steps.empty())
+    recording_.points.try_emplace(recording_.steps.size(),
+                                  CrashPoint{recording_.after, last_step_at_});
+  recording_.before = std::move(before);
+  recording_.output = std::move(output);
+  return std::move(recording_);
+}
+
+// Stores to mappings are no events. They are found before each other step.
+void Recorder::storage_begun(ProcessId /*process*/, const StorageRequest& /*request*/) {
+  collect_stores(world_, 0);
+  offer_point();
+}
+
+void Recorder::storage_used(ProcessId /*process*/, std::string_view /*path*/,
+                            const StorageRequest& /*request*/, const std::error_code& /*error*/) {
+  offer_point();
+}
+
+void Recorder::settled() { offer_point(); }
+
+// Lines that follow each other are one step, unless the disk could write back between them.
+void Recorder::program_printed(ProcessId /*process*/, std::string_view /*line*/) {
+  collect_stores(world_, 0);
+  offer_point();
+  std::vector<Step>& steps = recording_.steps;
+  const bool continues = !steps.empty() && !steps.back().operation &&
+                         world_.now() - last_step_at_ < std::chrono::seconds(1);
+  if (!continues) add_step(std::nullopt);
+  steps.back().output_bytes = host_.so_far().output.size();
+  offer_point();
+}
+
+// A change of attributes takes no time, so `storage_used` does not follow it.
+void Recorder::add_operation(FileOperation operation) {
+  const bool is_complete = operation.kind == FileOperation::Kind::set_attributes;
+  add_step(std::move(operation));
+  if (is_complete) offer_point();
+}
+
+void Recorder::add_step(std::optional<FileOperation> operation) {
+  std::vector<Step>& steps = recording_.steps;
+  if (steps.size() == steps_max) {
+    world_.report_failure("limit", fmt::format("more than {} file operations", steps_max));
+    return;
+  }
+  Step step{std::move(operation)};
+  if (!steps.empty()) {
+    step.output_bytes = steps.back().output_bytes;
+    step.last_change = steps.back().last_change;
+  }
+  if (step.operation) step.last_change = step.operation->last_change;
+  steps.push_back(std::move(step));
+  last_step_at_ = world_.now();
+}
+
+// The steps must not depend on which points are kept, so all of them collect stores.
+void Recorder::offer_point() {
+  if (offered_steps_ == recording_.steps.size()) return;
+  collect_stores(world_, 0);
+  offered_steps_ = recording_.steps.size();
+  ++offered_points_;
+  if (offered_points_ % stride_ == 0 || offered_steps_ == wanted_step_) keep_point();
+}
+
+void Recorder::keep_point() {
+  auto& points = recording_.points;
+  const DiskImage disk = take_image(world_, 0);
+  points.try_emplace(offered_steps_, CrashPoint{disk, world_.now()});
+  memory_ += memory_of(disk);
+  if (memory_ <= memory_max || points.size() < 2) return;
+  recording_.has_all_points = false;
+  stride_ *= 2;
+  std::size_t seen = 0;
+  std::erase_if(points, [&](const auto& each) {
+    if (++seen % 2 == 0 || each.first == wanted_step_) return false;
+    memory_ -= memory_of(each.second.disk);
+    return true;
+  });
+}
+
+}  // namespace piccolo::programs::crash_test

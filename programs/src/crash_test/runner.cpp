@@ -1,0 +1,129 @@
+#include "runner.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <filesystem>
+#include <ranges>
+#include <span>
+#include <utility>
+
+#include "checks/fail_line.hpp"
+#include "launch/find_executable.hpp"
+#include "launch/watchdog.hpp"
+#include "piccolo/net_sim/host_disk.hpp"
+#include "piccolo/net_sim/host_state.hpp"
+#include "piccolo/sim/shell.hpp"
+#include "piccolo/sim/usage.hpp"
+#include "report.hpp"
+
+namespace piccolo::programs::crash_test {
+namespace {
+
+constexpr std::string_view output_file = "piccolo-output";  // in the root directory
+constexpr std::chrono::seconds time_to_boot{10};
+
+// The programs must not draw the same names for their temporary files.
+LoneHost boot(std::uint64_t seed, std::string_view program, WallTime now, const DiskImage& files) {
+  return {mix(seed, site_hash(program)), now, std::array{std::string("host")}, 0, files};
+}
+
+// Python's caches would be steps of the command.
+CommandContext context_of_commands(bool may_appear) {
+  return {{},
+          {"PATH=" + sim::search_path(), "PYTHONUNBUFFERED=1", "PYTHONDONTWRITEBYTECODE=1"},
+          may_appear};
+}
+
+// Only the exit code counts, and what is printed must not wait in a buffer.
+Program program_of(std::expected<posix::Executable, std::string> found, std::string_view place) {
+  if (!found) throw sim::UsageError(fmt::format("{}: {}", place, found.error()));
+  found->line_buffered = true;
+  found->ends_daemons = true;
+  found->children_may_crash = true;
+  return posix::executable(std::move(*found));
+}
+
+void write_output_file(Env& env, std::string_view output) {
+  use_files_of_host(env);
+  HostDisk disk(env);
+  const DiskNodePtr file = disk.create(env, disk.root(), output_file, false, {});
+  disk.add_old_content(*file, std::as_bytes(std::span(output)));
+}
+
+// A script that also serves `piccolo run` may exit with 0 after such a line.
+void fail_by_line(FinishedProgram& check) {
+  if (!check.succeeded() || !check.output.contains("@fail")) return;
+  for (const auto line : std::views::split(check.output, '\n')) {
+    if (!parse_fail_line(std::string_view(line.begin(), line.end()))) continue;
+    check.code.reset();
+    check.failure = "it printed `@fail`";
+  }
+}
+
+}  // namespace
+
+Runner::Runner(const Options& options) : options_(options), boot_time_(WorldOptions().wall_start) {
+  CommandContext context = context_of_commands(true);
+  context.variables.push_back(fmt::format("PICCOLO_OUTPUT=/{}", output_file));
+  check_ = program_of(find_executable(options.check, context), "--check");
+}
+
+FinishedProgram Runner::run_to_success(LoneHost& host, Program program, std::string_view what) {
+  const Watchdog watchdog(
+      options_.timeout, sim::exit_usage,
+      fmt::format("{}: {} did not end within {} of real time; fix it, or raise `--timeout`\n",
+                  options_.called, what, format_duration(options_.timeout)));
+  FinishedProgram finished = host.run(std::move(program), virtual_time_max);
+  refused_.merge(finished.refused);
+  if (!finished.succeeded()) {
+    throw sim::UsageError(fmt::format("{} {}; fix it{}", what, describe_end_in_line(finished),
+                                      describe_refusals(refused_)));
+  }
+  boot_time_ += finished.took + time_to_boot;
+  return finished;
+}
+
+DiskImage Runner::set_up() {
+  const std::string text = options_.setup.empty() ? ":" : options_.setup;
+  LoneHost host = boot(options_.seed, "setup", boot_time_, {});
+  run_to_success(host, program_of(find_executable(text, context_of_commands(false)), "--setup"),
+                 "the setup");
+  return host.durable_files();
+}
+
+Recording Runner::record() {
+  const DiskImage before = set_up();
+  const bool may_be_made = std::ranges::any_of(changed_files(before), [this](const auto& file) {
+    return std::filesystem::path(options_.command.front()).filename() ==
+           std::filesystem::path(file.path).filename();
+  });
+  Program command = program_of(
+      find_executable_of_words(options_.command, context_of_commands(may_be_made)), "the command");
+  LoneHost host = boot(options_.seed, "command", boot_time_, before);
+  Recorder recorder(host, options_.state ? options_.state->step : 0);
+  FinishedProgram finished = run_to_success(host, std::move(command), "the command");
+  if (finished.is_output_cut) {
+    throw sim::UsageError(fmt::format("the command printed more than {} MiB; redirect its output",
+                                      FinishedProgram::output_max >> 20U));
+  }
+  return recorder.finish(before, std::move(finished.output));
+}
+
+FinishedProgram Runner::check(const DiskImage& files, std::string_view output, int code_of_hang,
+                              std::string message_of_hang) {
+  const Watchdog watchdog(options_.timeout, code_of_hang, std::move(message_of_hang));
+  LoneHost host = boot(options_.seed, "check", boot_time_, files);
+  const auto program = [this, output](Env& env) {
+    write_output_file(env, output);
+    return check_(env);
+  };
+  FinishedProgram finished = host.run(program, virtual_time_max);
+  refused_.merge(finished.refused);
+  fail_by_line(finished);
+  return finished;
+}
+
+}  // namespace piccolo::programs::crash_test

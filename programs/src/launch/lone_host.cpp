@@ -1,0 +1,73 @@
+#include "launch/lone_host.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace piccolo::programs {
+namespace {
+
+WorldOptions starting_at(WallTime start) {
+  WorldOptions options;
+  options.wall_start = start;
+  return options;
+}
+
+}  // namespace
+
+LoneHost::LoneHost(std::uint64_t seed, WallTime start, std::span<const std::string> names,
+                   HostId host, const DiskImage& files)
+    : world_(seed, starting_at(start)), host_(host) {
+  for (const std::string& name : names) world_.add_host(name);
+  restore_image(world_, host_, files);
+  world_.add_observer(*this);
+}
+
+FinishedProgram LoneHost::run(Program program, Duration limit) {
+  const TimePoint start = world_.now();
+  world_.start(world_.add_process(host_, world_.host_name(host_), std::move(program)));
+  if (!world_.run_until(start + limit)) {
+    program_.code.reset();
+    program_.failure = fmt::format("{}: {}", world_.failure()->rule, world_.failure()->detail);
+  }
+  program_.took = world_.now() - start;
+  return std::exchange(program_, {});
+}
+
+DiskImage LoneHost::durable_files() {
+  make_durable(world_, host_);
+  return take_image(world_, host_);
+}
+
+void LoneHost::program_loaded(ProcessId /*process*/, std::string_view path) {
+  program_.loaded.emplace(path);
+}
+
+void LoneHost::program_printed(ProcessId /*process*/, std::string_view line) {
+  program_.is_output_cut |= program_.output.size() + line.size() >= FinishedProgram::output_max;
+  if (!program_.is_output_cut) program_.output.append(line) += '\n';
+}
+
+void LoneHost::program_refused(ProcessId /*process*/, std::string_view call) {
+  program_.refused.emplace(call);
+}
+
+void LoneHost::program_exited(ProcessId /*process*/, int code) {
+  program_.code = code;
+  world_.interrupt();
+}
+
+void LoneHost::listening(ProcessId /*process*/, const Endpoint& local) {
+  program_.used_network |= !local.address.is_loopback();
+}
+
+void LoneHost::connecting(ProcessId /*process*/, const Endpoint& remote) {
+  program_.used_network |= !remote.address.is_loopback();
+}
+
+void LoneHost::datagram_sent(ProcessId /*process*/, const Endpoint& /*from*/, const Endpoint& to,
+                             std::span<const std::byte> /*data*/) {
+  program_.used_network |= !to.address.is_loopback();
+}
+
+}  // namespace piccolo::programs

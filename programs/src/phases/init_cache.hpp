@@ -1,0 +1,24 @@
+#pragma once
+
+// The `init` commands of a host run once in each process, in a world of their own. Its seed only
+// depends on the name of the host, so a replay finds the same files as the campaign.
+
+#include <vector>
+
+#include "piccolo/posix/executable.hpp"
+#include "piccolo/sim/programs.hpp"
+
+namespace piccolo::programs {
+
+struct InitCommand {
+  sim::ShellCommand command;
+  posix::Executable executable;
+};
+
+// Gives the host the files that the commands leave, and returns a program for each that only
+// repeats its output and takes its time. Does and returns nothing if they must run in this world:
+// if they fail, use the network, or name PICCOLO_SEED or /dev/shm.
+std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCommand> commands,
+                                  Duration timeout);
+
+}  // namespace piccolo::programs

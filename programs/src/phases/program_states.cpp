@@ -1,0 +1,83 @@
+#include "program_states.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+constexpr std::size_t last_line_max = 300;  // characters
+
+bool differ_only_in_digits(std::string_view one, std::string_view other) {
+  const auto is_kept = [](char c) { return c < '0' || c > '9'; };
+  for (;;) {
+    const auto left = std::ranges::find_if(one, is_kept) - one.begin();
+    const auto right = std::ranges::find_if(other, is_kept) - other.begin();
+    one.remove_prefix(static_cast<std::size_t>(left));
+    other.remove_prefix(static_cast<std::size_t>(right));
+    if (one.empty() || other.empty() || one.front() != other.front()) return one == other;
+    one.remove_prefix(1);
+    other.remove_prefix(1);
+  }
+}
+
+}  // namespace
+
+// Faults can keep a program from loading its libraries, which has the same exit code.
+bool ProgramState::lacks_program() const noexcept {
+  constexpr int exit_not_executable = 126;
+  if (!last_exit) return false;
+  const std::string& line = last_exit->last_line;
+  return (last_exit->code == exit_not_found && line.ends_with("not found")) ||
+         (last_exit->code == exit_not_executable && line.ends_with(": Permission denied"));
+}
+
+std::string ProgramState::describe_exit() const {
+  if (!last_exit) return {};
+  if (last_exit->last_line.empty()) return fmt::format("{}, without any output", last_exit->code);
+  return fmt::format("{}, after `{}`", last_exit->code,
+                     printable(last_exit->last_line, last_line_max));
+}
+
+std::string ProgramState::describe_command() const {
+  return fmt::format("{}: `{}`", command.place, printable(command.text, 200));
+}
+
+void ProgramStates::program_started(ProcessId process) {
+  ProgramState& program = states_.at(process);
+  ++program.starts;
+  ++program.starts_of_command;
+  program.running_since = world_.now();
+  program.last_line.clear();
+}
+
+void ProgramStates::program_printed(ProcessId process, std::string_view line) {
+  constexpr std::string_view blanks = " \t\r";
+  constexpr std::size_t utf8_bytes_max = 4;
+  const std::size_t first = line.find_first_not_of(blanks);
+  if (first == std::string_view::npos) return;
+  line = line.substr(first, line.find_last_not_of(blanks) + 1 - first);
+  line = line.substr(0, utf8_bytes_max * (last_line_max + 1));
+  ProgramState& program = states_.at(process);
+  if (!differ_only_in_digits(line, program.last_line)) program.last_line_since = world_.now();
+  program.last_line = line;
+}
+
+void ProgramStates::program_exited(ProcessId process, int code) {
+  ProgramState& program = states_.at(process);
+  const Duration uptime = world_.now() - program.running_since.value_or(world_.now());
+  program.last_exit = {code, uptime, program.last_line};
+  program.running_since.reset();
+}
+
+// A success before a crash says nothing about the files that the next start finds.
+void ProgramStates::process_ended(ProcessId process, bool /*killed*/) {
+  ProgramState& program = states_.at(process);
+  program.running_since.reset();
+  if (!program.has_failed()) program.last_exit.reset();
+}
+
+}  // namespace piccolo::programs

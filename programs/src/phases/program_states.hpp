@@ -1,0 +1,63 @@
+#pragma once
+
+// How each program of a run has started and exited so far.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "piccolo/net_sim/world.hpp"
+#include "piccolo/sim/programs.hpp"
+
+namespace piccolo::programs {
+
+struct ProgramState {
+  struct Exit {
+    int code = 0;
+    Duration uptime{0};
+    std::string last_line;
+  };
+
+  sim::ShellCommand command;
+  unsigned starts = 0;
+  unsigned starts_of_command = 0;  // since an upgrade has replaced it
+  std::optional<TimePoint> running_since = {};
+  std::string last_line = {};      // of this start
+  TimePoint last_line_since = {};  // since then, its lines have only differed in numbers
+  std::optional<Exit> last_exit = {};
+
+  bool has_failed() const noexcept { return last_exit && last_exit->code != 0; }
+  // Whether a shell has exited because it could not find or execute a program.
+  bool lacks_program() const noexcept;
+  // "1, after `no such table`"
+  std::string describe_exit() const;
+  // "piccolo.toml:3:7: `./server`"
+  std::string describe_command() const;
+};
+
+// Create it before the observers that read it.
+class ProgramStates final : public Observer {
+ public:
+  explicit ProgramStates(World& world) : world_(world) { world_.add_observer(*this); }
+
+  void add(ProcessId process, const sim::ShellCommand& command) {
+    states_[process].command = command;
+    states_[process].starts_of_command = 0;
+  }
+  const ProgramState& of(ProcessId process) const { return states_.at(process); }
+
+ private:
+  void program_started(ProcessId process) override;
+  void program_printed(ProcessId process, std::string_view line) override;
+  void program_exited(ProcessId process, int code) override;
+  void process_ended(ProcessId process, bool killed) override;
+
+  World& world_;
+  std::map<ProcessId, ProgramState> states_;
+};
+
+// The exit code of a shell for a program that it cannot find.
+inline constexpr int exit_not_found = 127;
+
+}  // namespace piccolo::programs

@@ -1,0 +1,58 @@
+#pragma once
+
+// The phase after the faults, and its verdicts:
+//   * clients are stopped, except those that must exit with 0 once;
+//   * the `ready` of each node must succeed, and then `final`;
+//   * at the end, each node must be running, or have exited with 0.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "piccolo/sim/simulation.hpp"
+#include "processes.hpp"
+#include "program_states.hpp"
+
+namespace piccolo::programs {
+
+class Recovery final : public Observer {
+ public:
+  // The references must outlive this. `at_timeout` is called before a verdict on the recovery that
+  // needs its whole time, so that it can report a worse failure.
+  Recovery(sim::Simulation& simulation, const RunProcesses& processes, const ProgramStates& states,
+           Duration timeout, std::function<void()> at_timeout);
+
+ private:
+  void program_started(ProcessId process) override;
+  void program_exited(ProcessId process, int code) override;
+  void process_ended(ProcessId process, bool killed) override;
+
+  void require_running(ProcessId node);
+  void require_success(ProcessId process, std::string invariant);
+  void begin();
+  void advance();
+  void limit_attempt(ProcessId ready, Duration limit);
+  void check_again_at(TimePoint when);
+  TimePoint stable_from(ProcessId node) const;
+  bool is_out_of_time() const;
+  bool is_up(ProcessId node) const;
+  bool is_complete() const;
+  unsigned errors_of(ProcessId process) const;
+  std::string describe_node_of(ProcessId ready) const;
+  std::string describe(ProcessId process) const;
+
+  sim::Simulation& simulation_;
+  World& world_;
+  const RunProcesses& processes_;
+  const ProgramStates& states_;
+  const Duration timeout_;
+  const std::function<void()> at_timeout_;
+  std::optional<TimePoint> deadline_;     // once the recovery has begun
+  std::set<ProcessId> awaited_;           // must still exit with 0 in the recovery
+  std::map<ProcessId, unsigned> errors_;  // exits with an error in the recovery
+  bool has_final_begun_ = false;
+};
+
+}  // namespace piccolo::programs
