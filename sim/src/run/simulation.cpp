@@ -155,6 +155,25 @@ void Simulation::require_in_some_run(std::string complaint, Condition is_met) {
   impl_.requirements[std::move(complaint)].push_back(std::move(is_met));
 }
 
+void Simulation::expect_in_some_run(std::string warning, Condition is_met) {
+  impl_.advisory.insert(warning);
+  require_in_some_run(std::move(warning), std::move(is_met));
+}
+
+void Simulation::violated_since(TimePoint cause_at, std::string_view invariant,
+                                std::string detail) {
+  note(fmt::format("the cause is at {} s", format_seconds(cause_at.time_since_epoch())));
+  violated(invariant, std::move(detail));
+}
+
+void Simulation::evaluated(std::string_view check, std::uint64_t times,
+                           std::uint64_t during_faults) {
+  auto found = std::ranges::find(impl_.checks, check, &RunTotals::Check::name);
+  if (found == impl_.checks.end()) found = impl_.checks.insert(found, {std::string(check)});
+  found->evaluations += times;
+  found->during_faults += during_faults;
+}
+
 void Simulation::group_by_name(std::string invariant) {
   impl_.grouped_by_name.insert(std::move(invariant));
 }

@@ -407,11 +407,13 @@ RunResult Simulation::Impl::result() const {
   for (const auto& [complaint, conditions] : requirements) {
     const bool is_met =
         std::ranges::any_of(conditions, [](const Condition& each) { return each(); });
-    totals.requirements.push_back({complaint, 1, is_met ? 1U : 0U, seed});
+    totals.requirements.push_back(
+        {complaint, 1, is_met ? 1U : 0U, seed, advisory.contains(complaint)});
   }
   for (const auto& [site, count] : the_world->probe_counts()) {
     totals.sites.push_back({site, count.passed, count.fired});
   }
+  totals.checks = checks;
   totals.warnings = warnings;
   std::ranges::move(output.warnings(*the_world), std::back_inserter(totals.warnings));
   if (used_storage && !scenario.storage) {

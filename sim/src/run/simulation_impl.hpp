@@ -182,6 +182,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::set<std::string, std::less<>> names;
   std::vector<std::function<void()>> heal_actions;
   std::vector<Counter> counters;
+  std::vector<RunTotals::Check> checks;
+  std::set<std::string> advisory;  // requirements
   std::vector<piccolo::detail::MessageDescriber> describers;
   std::map<std::string, std::vector<Condition>> requirements;  // by complaint; one is enough
   std::set<std::string, std::less<>> grouped_by_name;

@@ -45,6 +45,14 @@ struct ProgramSection {
   std::optional<Pattern> leader = {};
   // Only for clients: it keeps running after the faults, until it has exited with 0.
   bool must_succeed = false;
+  // For all sections:
+  bool children_may_crash = false;
+  bool may_panic = true;  // after a fault; false makes a panic or an uncaught exception a failure
+  // Limits of its hosts, if they are not the defaults:
+  std::optional<std::uint64_t> memory = {};     // bytes
+  std::optional<std::uint64_t> disk_size = {};  // bytes
+  std::optional<std::uint32_t> processes = {};  // including threads
+  bool cache_init = true;                       // false: `init` runs in every seed
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;

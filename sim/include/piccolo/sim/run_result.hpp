@@ -43,9 +43,10 @@ struct NamedCount {
 // See `Simulation::require_in_some_run`.
 struct Requirement {
   std::string complaint;
-  std::uint64_t runs = 0;  // that had it
-  std::uint64_t met = 0;   // of these
-  std::uint64_t seed = 0;  // the lowest of these
+  std::uint64_t runs = 0;    // that had it
+  std::uint64_t met = 0;     // of these
+  std::uint64_t seed = 0;    // the lowest of these
+  bool is_advisory = false;  // see `Simulation::expect_in_some_run`
   bool operator==(const Requirement&) const = default;
 };
 
@@ -74,7 +75,9 @@ struct RunWarning {
   // in more than their numbers, from the lowest seeds.
   std::uint64_t exits = 0;
   std::vector<LastLine> last_lines = {};
-  bool is_refusal = false;  // see `Observer::program_refused`; fails a campaign with `--strict`
+  bool is_refusal = false;   // see `Observer::program_refused`; fails a campaign with `--strict`
+  bool is_expected = false;  // such as a client's error during faults; only shown with `--verbose`
+  std::optional<std::uint64_t> seed = {};  // the lowest that has it, if reports should name one
 
   // Adds a warning with the same text. The result does not depend on the order of seeds.
   void add(const RunWarning& other);
@@ -112,6 +115,14 @@ struct Depth {
 
 // Statistics of one or more runs. Names are in the order in which they first appeared.
 struct RunTotals {
+  // See `Simulation::evaluated`.
+  struct Check {
+    std::string name;
+    std::uint64_t evaluations = 0;
+    std::uint64_t during_faults = 0;  // of these
+    bool operator==(const Check&) const = default;
+  };
+
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of the trace
   Duration virtual_time{0};  // until the failure, or until the last program has ended
@@ -127,6 +138,7 @@ struct RunTotals {
   std::uint64_t runs_ended_by_known = 0;  // the others continued after their known failures
   std::vector<Requirement> requirements = {};
   Depth depth = {};
+  std::vector<Check> checks = {};
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

@@ -130,6 +130,8 @@ class Simulation {
   // make this call. It is called once, after the run. `complaint` is one line that says what was
   // never tested. A shard or a single run only warns. Can be called during the run.
   void require_in_some_run(std::string complaint, Condition is_met);
+  // The same, but the campaign only warns, unless it has `--strict`.
+  void expect_in_some_run(std::string warning, Condition is_met);
   // Called after all programs have stopped. Returns an empty string, or what is wrong.
   void at_end(std::string name, std::function<std::string()> complaint);
   // The process must not have more sockets than `most`: streams, listeners and datagram sockets.
@@ -142,6 +144,12 @@ class Simulation {
   // For observers: reports that an invariant has failed, with the state to print. The run ends,
   // except in a world with `runs_programs` if the failure is one of `Scenario::known`.
   void violated(std::string_view invariant, std::string detail);
+  // The same for a failure whose cause lies earlier, such as a write that was acknowledged at
+  // `cause_at` and is missing now. The report shows the faults and the output around that time.
+  void violated_since(TimePoint cause_at, std::string_view invariant, std::string detail);
+  // For observers: adds to how often a check was evaluated, which summaries list. `during_faults`
+  // of these `times` were about the fault phase. The invariants above are counted automatically.
+  void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);
   // For observers: reports a mistake of the user. The run ends, and a campaign stops with exit code
   // 2. The first line of `why` has the place, the cause and the fix.
   void reject(std::string why);

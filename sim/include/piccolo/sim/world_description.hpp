@@ -10,6 +10,10 @@
 #include "piccolo/sim/fault_set.hpp"
 #include "piccolo/sim/parameters.hpp"
 
+namespace piccolo::detail {
+class WorldExtension;  // in sim/detail/world_extension.hpp
+}
+
 namespace piccolo::sim {
 
 class Simulation;
@@ -29,6 +33,8 @@ struct WorldDescription {
   // `build` starts the commands in `Scenario::programs`: scenarios can list them, and the command
   // line has `--node` and `--client`.
   bool runs_programs = false;
+  // Adds keys, flags and policies to this world. It must outlive the world. May be null.
+  const piccolo::detail::WorldExtension* extension = nullptr;
 };
 
 }  // namespace piccolo::sim

@@ -1,0 +1,11 @@
+#pragma once
+
+#include <string_view>
+
+namespace piccolo::detail {
+
+// The rule of a `WorldFailure` that is no bug of a program: the simulator has reached a limit of
+// its own. The first line of the detail names the limit and the fix.
+inline constexpr std::string_view simulator_limit = "simulator limit";
+
+}  // namespace piccolo::detail
