@@ -17,6 +17,7 @@ function(piccolo_attach component)
   endforeach()
 endfunction()
 
+piccolo_attach(sim program_file)  # for `WorldDescription::runs_programs`
 if(PICCOLO_COMPAT)
   piccolo_attach(core config node)
   piccolo_attach(net_sim compat)

@@ -1,7 +1,8 @@
 piccolo_component(programs
   DEPENDS piccolo::posix piccolo::sim
-  PRIVATE_DEPENDS piccolo::os Threads::Threads
+  PRIVATE_DEPENDS piccolo::os piccolo::program_file Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_include_directories(piccolo_programs PRIVATE file/src ${PROJECT_SOURCE_DIR}/sim/src)
 target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 file(GLOB checks src/checks/*.cpp)
 file(GLOB crash_test src/crash_test/*.cpp)

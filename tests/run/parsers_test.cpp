@@ -6,31 +6,12 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/run_result.hpp"
 #include "property.hpp"
-#include "run/scenario/command_text.hpp"
 
 namespace piccolo {
 namespace {
 
 rc::Gen<std::string> text_of(const std::string& letters) {
   return rc::gen::container<std::string>(rc::gen::elementOf(letters));
-}
-
-TEST_CASE("a command that was joined is split into the same words") {
-  rc::prop("any words", [] {
-    const auto words = *rc::gen::nonEmpty(rc::gen::container<std::vector<std::string>>(
-        text_of("aB_=1 \t\n'\"\\$`*?~#;|&(){}[]\xc3")));
-    RC_ASSERT(sim::split_command(sim::join_command(words)).value() == words);
-  });
-  const std::vector<std::string> words{"A=x y", "./server", "--port=1", "", "it's"};
-  CHECK(sim::join_command(words) == R"(A='x y' ./server --port=1 '' 'it'\''s')");
-}
-
-TEST_CASE("any command is split, or refused in one line") {
-  rc::prop("any text", [] {
-    const auto split = sim::split_command(*text_of("a =\t\n'\"\\`;|()"));
-    const bool is_usable = split || !has_control_characters(split.error());
-    RC_ASSERT(is_usable);
-  });
 }
 
 TEST_CASE("a line that begins with the word @fail is a failure, whatever follows") {

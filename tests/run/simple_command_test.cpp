@@ -1,13 +1,12 @@
 // A command that starts without a shell gets the words that the shell would give it.
 
-#include "launch/simple_command.hpp"
+#include "../../programs/file/src/simple_command.hpp"
 
 #include <string>
 #include <vector>
 
 #include "piccolo/os/child_process.hpp"
 #include "property.hpp"
-#include "run/scenario/command_text.hpp"
 
 namespace piccolo {
 namespace {
@@ -23,14 +22,13 @@ TEST_CASE("a simple command is split as by the shell") {
                                        "'",  "\"",   "\\", "$",  "]",      "!",     "\xc3"};
   int compared = 0;
   rc::prop("any parts", [&] {
-    std::string text = "printf '<%s>' first ";
+    std::string text = "/usr/bin/printf '<%s>' first ";
     const auto chosen = rc::gen::container<std::vector<std::string>>(rc::gen::elementOf(parts));
     for (const std::string& part : *rc::gen::resize(6, chosen)) text += part;
     const auto words = programs::split_simple_command(text, variables);
     if (!words) return;
     ++compared;
-    RC_ASSERT(output_of_shell(sim::join_command(*words)) ==
-              output_of_shell("A=x B='y z' E=; " + text));
+    RC_ASSERT(os::run({.arguments = *words}).output == output_of_shell("A=x B='y z' E=; " + text));
   });
   CHECK(compared >= 10);
 }

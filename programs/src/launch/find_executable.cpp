@@ -12,8 +12,8 @@
 #include <sstream>
 #include <string_view>
 
-#include "launch/simple_command.hpp"
 #include "piccolo/sim/programs.hpp"
+#include "simple_command.hpp"
 
 namespace piccolo::programs {
 namespace {

@@ -154,6 +154,7 @@ class Builder {
     for (const Instance& node : nodes) {
       const ShellCommand& init = node.section->init;
       if (!init || hosts_.at(node.host) != host) continue;
+      if (!node.section->cache_init) return;
       commands.push_back({init, tool(node, init, once())});
       names.push_back(node.name + "-init");
     }
@@ -239,6 +240,7 @@ class Builder {
     }
     found->restarts_after = 1s;
     found->may_abort = section.may_abort;
+    found->children_may_crash |= section.children_may_crash;
     Checks::prepare(*found);
     return std::move(*found);
   }

@@ -11,7 +11,6 @@
 namespace piccolo::sim {
 
 // `called`: how the program was started, as words for a shell, for commands in reports.
-void add_init_command(CLI::App& app, int& exit_code, const std::string& called);
 void add_sim_command(CLI::App& app, int& exit_code, const Application& program,
                      const std::string& called);
 // `sim` as `check` runs it in a test program.

@@ -11,10 +11,10 @@
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/generate/generate_option.hpp"
-#include "command/program_flags.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -23,14 +23,6 @@ std::string call_of(int argc, char** argv, const Application& program) {
   std::string call = shell_word(argc > 0 ? argv[0] : program.name);
   for (const std::string& word : program.first_words) call += " " + shell_word(word);
   return call;
-}
-
-// So that the same --node and --client can be given to each command.
-void ignore_program_flags(CLI::App& command, ProgramFlags& ignored) {
-  const auto below = command.get_subcommands([](CLI::App*) { return true; });
-  for (CLI::App* const each : below) ignore_program_flags(*each, ignored);
-  if (below.empty() && command.get_option_no_throw("--node") == nullptr)
-    add_program_flags(command, ignored, "");
 }
 
 // The value of this flag is optional, so the parser only takes it after `=`.
@@ -55,7 +47,6 @@ int run_program(int argc, char** argv, const Application& program) {
   app.require_subcommand(1);
   const std::string called = call_of(argc, argv, program);
   for (const AddCommand& add : program.commands) add(app, exit_code);
-  if (any_runs_programs(program.worlds)) add_init_command(app, exit_code, called);
   add_sim_command(app, exit_code, program, called);
   add_replay_command(app, exit_code, program, called);
   add_debug_command(app, exit_code, program, called);
@@ -65,8 +56,8 @@ int run_program(int argc, char** argv, const Application& program) {
   add_list_command(app, exit_code, program);
   add_scenario_command(app, exit_code, program);
   add_merge_command(app, exit_code);
-  ProgramFlags ignored;
-  if (any_runs_programs(program.worlds)) ignore_program_flags(app, ignored);
+  for (const WorldExtension* const each : extensions_of(program.worlds))
+    each->add_commands(app, exit_code, called);
   return run_commands(app, with_joined_values({argv, argv + argc}), program.default_command,
                       exit_code);
 }

@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "campaign/shell_word.hpp"
 #include "command/fault_flags.hpp"
 #include "command/heal_flag.hpp"
-#include "command/program_digests.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
@@ -92,10 +90,8 @@ void set_the_rest(const WorldFlags& flags, Scenario& scenario) {
   if (flags.duration) scenario.duration = read_run_time("--duration", *flags.duration, 1s);
   if (flags.recovery_timeout)
     scenario.recovery_timeout = read_run_time("--recovery-timeout", *flags.recovery_timeout, 1ms);
-  if (flags.stop_timeout) {
+  if (flags.stop_timeout)
     scenario.stop_timeout = read_run_time("--stop-timeout", *flags.stop_timeout, 1ms);
-    for (ProgramSection* const each : scenario.programs.sections()) each->stop_timeout.reset();
-  }
   if (flags.file_system) scenario.file_system = read_file_system(*flags.file_system);
   if (flags.faults) {
     const auto faults = FaultSet::parse(*flags.faults);
@@ -118,19 +114,16 @@ void set_the_rest(const WorldFlags& flags, Scenario& scenario) {
 // The options that select the same runs again. Without a scenario, they include the defaults of the
 // world, so that they stay valid if a default changes, but not the values that each seed chooses.
 // With a scenario, they only include the options that the user set.
-std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool among_several,
-                        const std::optional<std::string>& file) {
+std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool among_several) {
   std::string text;
   const auto add = [&text](const std::string& flag, const std::optional<std::string>& value) {
     if (value) text += fmt::format("{}{} {}", text.empty() ? "" : " ", flag, shell_word(*value));
   };
   const Scenario& scenario = chosen.scenario;
-  const bool whole = !flags.scenario && !file;
+  const bool whole = !flags.scenario && !chosen.file;
   const bool sizes_drawn = draws_sizes(scenario);
   if (among_several) add("--world", chosen.world->name);
-  add("-f", file);
-  for (const std::string& node : flags.programs.nodes) add("--node", node);
-  for (const std::string& client : flags.programs.clients) add("--client", client);
+  if (!chosen.flags.empty()) text += (text.empty() ? "" : " ") + chosen.flags;
   add("--scenario", flags.scenario);
   for (const Parameter& each : scenario.parameters.all()) {
     const auto typed = flags.parameters.find(each.name);
@@ -197,7 +190,8 @@ void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
         ->type_name("NAME")
         ->default_str(worlds.front().name);
   }
-  if (any_runs_programs(worlds)) add_program_flags(command, flags.programs, "Programs");
+  for (const WorldExtension* const each : extensions_of(worlds))
+    each->add_flags(command, flags.of_extensions);
 }
 
 void add_world_flags(CLI::App& command, WorldFlags& flags,
@@ -208,25 +202,22 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
         ->type_name(type)
         ->default_str(otherwise);
   };
-  add_world_choice_flags(command, flags, worlds);
   add("--scenario", flags.scenario, "Scenario file or built-in scenario; other options override it",
       "FILE", "none");
   add_parameter_flags(command, flags, worlds);
-  const bool runs_programs = any_runs_programs(worlds);
   add("--duration", flags.duration,
       fmt::format("Virtual duration of the fault phase; each seed chooses up to {}",
                   format_duration(worlds.front().duration)),
       "TIME", "random");
   add("--recovery-timeout", flags.recovery_timeout,
-      "Virtual time allowed for recovery after the faults end", "TIME",
-      runs_programs ? "60s" : "the world's");
+      "Virtual time allowed for recovery after the faults end", "TIME", "the world's");
   add("--stop-timeout", flags.stop_timeout,
       "Virtual time allowed for shutdown; an existing program is then killed", "TIME",
-      runs_programs ? "10s" : "the world's");
+      "the world's");
   add_fault_flags(command, flags, worlds.front().faults);
   add("--file-system", flags.file_system,
       "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)", "MODEL",
-      runs_programs ? "ext4-xfs" : "posix; ext4-xfs for existing programs");
+      "posix; ext4-xfs for existing programs");
   add("--swarm", flags.swarm,
       "Let each seed use a random subset of the fault kinds, with random rates: on or off",
       "SWITCH", "off");
@@ -243,6 +234,7 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
   add("--iterations-max", flags.events_max,
       "Event-loop iterations after which a run fails as endless", "N", "20000000");
   add_old_option(command, "--events-max", "--iterations-max");
+  add_world_choice_flags(command, flags, worlds);
   command.set_help_flag("-h,--help", "Print this help");
 }
 
@@ -261,34 +253,6 @@ ChosenWorld from_scenario(const WorldFlags& flags, const WorldDescription& named
   throw UsageError(one_line(prefix + loaded.error()));
 }
 
-// The file of -f; or piccolo.toml, if there is one and nothing else names nodes.
-std::optional<std::string> program_file(const ProgramFlags& flags, const ChosenWorld& chosen) {
-  if (!chosen.world->runs_programs) return std::nullopt;
-  if (flags.file) return flags.file;
-  std::error_code ignored;
-  const bool has_nodes = !flags.nodes.empty() || !chosen.scenario.programs.nodes.empty();
-  if (has_nodes ||
-      !std::filesystem::exists(std::filesystem::symlink_status(default_program_file, ignored)))
-    return std::nullopt;
-  return default_program_file;
-}
-
-// Of a scenario that was chosen, too, the file only replaces what describes the programs.
-void load_program_file(const std::string& file, bool has_scenario, ChosenWorld& chosen) {
-  const bool is_path = file.contains('/') || file.ends_with(".toml");
-  auto loaded = load_scenario(is_path ? file : "./" + file, std::span(chosen.world, 1));
-  if (!loaded) throw UsageError(one_line(loaded.error()));
-  Scenario& own = loaded->scenario;
-  if (has_scenario) {
-    chosen.scenario.programs = std::move(own.programs);
-    if (!chosen.scenario.recovery_timeout) chosen.scenario.recovery_timeout = own.recovery_timeout;
-    if (!chosen.scenario.stop_timeout) chosen.scenario.stop_timeout = own.stop_timeout;
-    std::ranges::move(own.known, std::back_inserter(chosen.scenario.known));
-  } else {
-    chosen.scenario = std::move(own);
-  }
-}
-
 }  // namespace
 
 ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds,
@@ -296,18 +260,13 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   const WorldDescription& named = world_named(flags.world, worlds);
   ChosenWorld chosen = flags.scenario ? from_scenario(flags, named, worlds, scenario_prefix)
                                       : ChosenWorld{&named, Scenario(named), {}};
-  find_moved_programs(chosen.scenario);
-  const Programs recorded = chosen.scenario.programs;
-  const auto file = program_file(flags.programs, chosen);
-  if (file) load_program_file(*file, flags.scenario.has_value(), chosen);
+  extension_of(*chosen.world).apply_flags(flags, chosen);
   set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
-  if (chosen.world->runs_programs) set_programs(flags.programs, chosen.scenario.programs);
-  chosen.warnings = program_changes(chosen.scenario, recorded);
   if (const auto complaint = complaint_about(*chosen.world, chosen.scenario)) {
     throw UsageError(one_line(*complaint));  // otherwise, a NUL would end the message
   }
-  chosen.flags = flags_again(flags, chosen, worlds.size() > 1, file);
+  chosen.flags = flags_again(flags, chosen, worlds.size() > 1);
   return chosen;
 }
 

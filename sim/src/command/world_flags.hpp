@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "command/program_flags.hpp"
 #include "piccolo/core/logger.hpp"
 #include "piccolo/sim/scenario.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 
@@ -35,10 +35,10 @@ struct WorldFlags {
   std::optional<std::string> recovery_timeout;
   std::optional<std::string> stop_timeout;
   std::optional<std::string> file_system;
-  ProgramFlags programs;
+  ExtensionFlags of_extensions;
 };
 
-// Only --world, -f, --node and --client, as far as the worlds need them.
+// Only --world, if there are several, and the options of their extensions.
 void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
                             std::span<const WorldDescription> worlds);
 // All of them.
@@ -51,6 +51,7 @@ struct ChosenWorld {
   std::string flags;  // options that select the same world and scenario, quoted for a shell
   // For a repro file: a line that begins with "warning:" for each program that has changed.
   std::string warnings = {};
+  std::optional<std::string> file = {};  // that the extension has read, such as piccolo.toml
 };
 
 // Throws UsageError, which names the option and the fix. `worlds` must outlive the result.

@@ -97,6 +97,8 @@ void Simulation::set_up(Duration within, std::function<void()> begin, Condition 
   impl_.set_up = {within, std::move(begin), std::move(is_done), std::move(state)};
 }
 
+bool Simulation::is_setting_up() const noexcept { return impl_.set_up.has_value(); }
+
 void Simulation::keep_object(std::shared_ptr<void> object) {
   impl_.kept.push_back(std::move(object));
 }
@@ -254,6 +256,10 @@ void Simulation::describe_messages(std::function<std::string(std::string_view)> 
 }
 
 void Simulation::warn(std::string text) { impl_.warn(std::move(text), false); }
+
+void Simulation::warn_with_seed(std::string text) {
+  impl_.warnings.push_back({.text = std::move(text), .runs = 1, .seed = impl_.seed});
+}
 
 bool Simulation::is_logging() const noexcept { return impl_.is_logging(); }
 

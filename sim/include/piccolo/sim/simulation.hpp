@@ -13,7 +13,8 @@
 //
 // Phases of a run: all nodes and clients start. Faults affect the nodes for the scenario's
 // duration. Then all hosts recover, or only a core of them, and the `eventually` conditions must be
-// met. Finally all programs are asked to stop, and nothing may be left over.
+// met. Finally all programs are asked to stop, and nothing may be left over. Clients that are
+// existing programs stop before the nodes.
 //
 // Single-threaded, like the world. Valid only during the run.
 
@@ -89,6 +90,7 @@ class Simulation {
   // runs in it. It ends when `is_done` is true; then all other nodes and clients start. If it is
   // not done in time, the run is rejected with the text of `state`. A crash rejects it, too.
   void set_up(Duration within, std::function<void()> begin, Condition is_done, State state);
+  bool is_setting_up() const noexcept;
 
   // Names a role at which faults can be aimed: `kill leader, restart in 1s`. `holders` returns the
   // nodes or clients that have it now, and must not change anything. A fault hits one of those that
@@ -142,7 +144,7 @@ class Simulation {
   void precondition(std::string invariant);
 
   // For observers: reports that an invariant has failed, with the state to print. The run ends,
-  // except in a world with `runs_programs` if the failure is one of `Scenario::known`.
+  // except in `piccolo run` if the failure is one of `Scenario::known`.
   void violated(std::string_view invariant, std::string detail);
   // The same for a failure whose cause lies earlier, such as a write that was acknowledged at
   // `cause_at` and is missing now. The report shows the faults and the output around that time.
@@ -187,6 +189,8 @@ class Simulation {
   void counter(std::string name, std::function<std::uint64_t()> value);
   // Adds a warning of one line to reports, which count the runs that have it.
   void warn(std::string text);
+  // The same for something that the user will want to replay: reports name its lowest seed.
+  void warn_with_seed(std::string text);
   // Recordings get these operations after the run, for `--knossos` and `--elle`. The vector must
   // live as long as the objects of `keep`.
   void export_operations(const std::vector<ClientOperation>& operations) noexcept;

@@ -10,9 +10,9 @@
 #include "run/scenario/disk_keys.hpp"
 #include "run/scenario/fault_keys.hpp"
 #include "run/scenario/link_keys.hpp"
-#include "run/scenario/program_keys.hpp"
 #include "run/scenario/repro_keys.hpp"
 #include "run/scenario/words.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -220,38 +220,27 @@ std::vector<KnownKey> known_keys(const WorldDescription* world) {
   known.insert(known.end(), fault_kind_keys().begin(), fault_kind_keys().end());
   known.insert(known.end(), repro_keys().begin(), repro_keys().end());
   known.insert(known.end(), disk_keys().begin(), disk_keys().end());
-  known.insert(known.end(), programs_keys().begin(), programs_keys().end());
-  known.insert(known.end(), node_keys().begin(), node_keys().end());
-  known.insert(known.end(), client_keys().begin(), client_keys().end());
   for (const OldKey& key : old_keys) known.push_back(key.old);
   if (world == nullptr) return known;
+  for (const ScenarioKey& key : extension_of(*world).keys())
+    known.push_back({key.section, key.name});
   for (const Parameter& parameter : world->parameters) {
     known.push_back({"parameters", parameter.name});
   }
   return known;
 }
 
-// Returns false if the entry is not about programs.
-bool read_program_entry(const TomlValue& entry, const WorldDescription* world, Programs& programs,
-                        Reading& reading) {
-  const bool is_section = entry.key == "node" || entry.key == "client";
-  if (!is_section && std::ranges::count(programs_keys(), entry.key, &ProgramsKey::name) == 0)
-    return false;
-  ProgramTarget<Programs> target{programs, reading.source_name};
-  if (world != nullptr && !world->runs_programs) {
-    reading.problems.report(entry.key_at,
-                            fmt::format("the world `{}` runs no commands; use `piccolo run` for "
-                                        "this file, or remove `{}`",
-                                        world->name, entry.key));
-  } else if (!read_key(entry, programs_keys(), target, reading.problems)) {
-    read_programs(entry, programs, reading);
-  }
-  return true;
+// Tells a user who gave piccolo.toml to another program which command reads it.
+void report_foreign_file(const TomlValue& entry, const WorldDescription& world,
+                         Problems& problems) {
+  problems.report(entry.key_at, fmt::format("the world `{}` runs no commands; use `piccolo run` "
+                                            "for this file, or remove `{}`",
+                                            world.name, entry.key));
 }
 
 // `world`: the chosen world, or null.
-void read_entry(const TomlValue& entry, const WorldDescription* world, Scenario& scenario,
-                Reading& reading) {
+void read_entry(const TomlValue& entry, const TomlValue& root, const WorldDescription* world,
+                Scenario& scenario, Reading& reading) {
   if (entry.key == "link" || entry.key == "links") return;  // read later, in this order
   if (entry.key == "faults") return read_faults(entry, scenario, reading);
   if (entry.key == "parameters") {
@@ -260,15 +249,22 @@ void read_entry(const TomlValue& entry, const WorldDescription* world, Scenario&
   }
   if (entry.key == "repro") return read_repro(entry, scenario, reading);
   if (entry.key == "disk") return read_disk(entry, scenario, reading);
-  if (read_program_entry(entry, world, scenario.programs, reading)) return;
+  if (world != nullptr && extension_of(*world).read_entry(entry, scenario, reading)) return;
   if (read_key(entry, top_keys(), scenario, reading.problems)) return;
   FaultTarget into{scenario, reading};
   if (read_key(entry, std::span(&broken_key, 1), into, reading.problems)) return;
+  const bool has_programs = root.find("node") != nullptr || root.find("client") != nullptr;
+  if (has_programs && world == nullptr) return;
+  if (has_programs && extension_of(*world).keys().empty())
+    return report_foreign_file(entry, *world, reading.problems);
   std::vector<std::string_view> names;
   if (!entry.is_section()) names = names_of(top_keys());
   if (!entry.is_section()) names.push_back(broken_key.name);
-  if (!entry.is_section() && world != nullptr && world->runs_programs)
-    std::ranges::copy(names_of(programs_keys()), std::back_inserter(names));
+  if (!entry.is_section() && world != nullptr) {
+    for (const ScenarioKey& key : extension_of(*world).keys()) {
+      if (key.section.empty()) names.emplace_back(key.name);
+    }
+  }
   names.insert(names.end(), sections.begin(), sections.end());
   report_stray(entry, "", names, reading);
 }
@@ -276,7 +272,7 @@ void read_entry(const TomlValue& entry, const WorldDescription* world, Scenario&
 void read_root(const TomlValue& root, const WorldDescription* world, Scenario& scenario,
                Reading& reading) {
   reading.known = known_keys(world);
-  for (const TomlValue& entry : root.items) read_entry(entry, world, scenario, reading);
+  for (const TomlValue& entry : root.items) read_entry(entry, root, world, scenario, reading);
   if (const auto* const link = root.find("link")) read_link(*link, scenario, reading);
   if (const auto* const links = root.find("links")) read_links(*links, scenario, reading);
   if (world != nullptr) set_nodes_to_hosts(root, *world, scenario);
@@ -306,7 +302,7 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   Scenario scenario(world != nullptr ? *world : worlds.front());
   scenario.name = name_of(source_name);
   read_root(*root, world, scenario, reading);
-  finish_programs(*root, scenario.programs, source_name, reading);
+  if (world != nullptr) extension_of(*world).finish_reading(*root, source_name, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));
   return LoadedScenario{world, std::move(scenario)};
 }
@@ -318,14 +314,12 @@ std::vector<ScenarioKey> scenario_keys() {
   };
   add(top_keys());
   keys.push_back(broken_key.for_help());
-  add(programs_keys());
+  std::ranges::copy(linked_extension().keys(), std::back_inserter(keys));
   add(link_keys());
   add(link_end_keys());
   add(disk_keys());
   add(fault_keys());
   add(fault_kind_keys());
-  add(node_keys());
-  add(client_keys());
   add(repro_keys());
   return keys;
 }

@@ -8,49 +8,20 @@
 #include "run/scenario/aim_keys.hpp"
 #include "run/scenario/fault_keys.hpp"
 #include "run/scenario/link_keys.hpp"
+#include "run/scenario/toml_writer.hpp"
 #include "run/scenario/words.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-// A basic string in TOML.
-std::string toml_string(std::string_view text) {
-  std::string result = "\"";
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x20 || byte == 0x7f) {
-      result += c == '\n' ? "\\n" : fmt::format("\\u{:04x}", byte);
-      continue;
-    }
-    if (c == '"' || c == '\\') result += '\\';
-    result += c;
-  }
-  return result + '"';
-}
-
-std::string toml_string(Duration time) { return toml_string(format_duration(time)); }
-
-class Writer {
- public:
-  void line(std::string_view key, std::string_view value) {
-    text_ += fmt::format("{} = {}\n", key, value);
-  }
-  // "[faults]"
-  void section(std::string_view header) { text_ += fmt::format("\n{}\n", header); }
-  void raw(std::string_view text) { text_ += text; }
-  std::string text() && { return std::move(text_); }
-
- private:
-  std::string text_;
-};
-
-void write_lines(Writer& out, std::string_view key, const std::vector<ListedFault>& lines) {
+void write_lines(TomlWriter& out, std::string_view key, const std::vector<ListedFault>& lines) {
   out.raw(fmt::format("{} = [\n", key));
   for (const ListedFault& each : lines) out.raw(fmt::format("  {},\n", toml_string(each.line)));
   out.raw("]\n");
 }
 
-void write_top(Writer& out, const Scenario& scenario, std::string_view world) {
+void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world) {
   if (!scenario.about.empty()) out.line("about", toml_string(scenario.about));
   out.line("world", toml_string(world));
   if (scenario.hosts > 0) out.line("hosts", std::to_string(scenario.hosts));
@@ -76,62 +47,7 @@ void write_top(Writer& out, const Scenario& scenario, std::string_view world) {
   out.line("iterations_max", std::to_string(scenario.events_max));
 }
 
-// A bare key if possible.
-std::string toml_key(std::string_view key) {
-  constexpr std::string_view bare =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
-  const bool is_bare = !key.empty() && key.find_first_not_of(bare) == std::string_view::npos;
-  return is_bare ? std::string(key) : toml_string(key);
-}
-
-void write_command(Writer& out, std::string_view key, const ShellCommand& command) {
-  if (command) out.line(key, toml_string(command.text));
-}
-
-void write_environment(Writer& out, const std::vector<std::string>& environment) {
-  std::string list;
-  for (const std::string& each : environment)
-    list += (list.empty() ? "" : ", ") + toml_string(each);
-  if (!list.empty()) out.line("env", "[" + list + "]");
-}
-
-// Only where it differs from `shared`.
-void write_surroundings(Writer& out, const ProgramSection& program, const ProgramSection& shared) {
-  write_environment(out, program.environment);
-  if (program.directory != shared.directory)
-    out.line("directory", toml_string(program.directory.empty() ? "." : program.directory));
-  if (program.path != shared.path && !program.path.empty())
-    out.line("path", toml_string(program.path));
-}
-
-void write_program(Writer& out, std::string_view section, const ProgramSection& program,
-                   const ProgramSection& shared) {
-  out.section(fmt::format("[{}.{}]", section, toml_key(program.name)));
-  if (program.count > 0) out.line("count", std::to_string(program.count));
-  if (!program.on.empty()) out.line("on", toml_string(program.on));
-  write_command(out, "init", program.init);
-  write_command(out, "run", program.run);
-  write_command(out, "ready", program.ready);
-  write_command(out, "upgrade", program.upgrade);
-  if (program.leader) out.line("leader", toml_string(program.leader->text()));
-  if (program.never_prints) out.line("never_prints", toml_string(program.never_prints->text()));
-  if (program.may_abort) out.line("may_abort", "true");
-  if (program.must_succeed) out.line("must_succeed", "true");
-  if (program.stop_timeout) out.line("stop_timeout", toml_string(*program.stop_timeout));
-  write_surroundings(out, program, shared);
-}
-
-// Must follow the other keys of the top level.
-void write_programs(Writer& out, const Programs& programs) {
-  write_command(out, "setup", programs.setup.run);
-  write_command(out, "final", programs.final.run);
-  if (programs.setup_timeout) out.line("setup_timeout", toml_string(*programs.setup_timeout));
-  write_surroundings(out, programs.setup, ProgramSection());
-  for (const auto& node : programs.nodes) write_program(out, "node", node, programs.setup);
-  for (const auto& client : programs.clients) write_program(out, "client", client, programs.setup);
-}
-
-void write_parameters(Writer& out, const Parameters& parameters) {
+void write_parameters(TomlWriter& out, const Parameters& parameters) {
   const auto is_settled = [](const Parameter& parameter) { return parameter.drawn.empty(); };
   if (std::ranges::none_of(parameters.all(), is_settled)) return;
   out.section("[parameters]");
@@ -149,7 +65,7 @@ std::string rate(std::uint64_t per_second) {
 }
 
 // Only writes values that differ from `base`.
-void write_latency(Writer& out, const LatencyModel& latency, const LatencyModel& base) {
+void write_latency(TomlWriter& out, const LatencyModel& latency, const LatencyModel& base) {
   if (latency.base != base.base) out.line("latency", toml_string(latency.base));
   if (latency.spread != base.spread) out.line("spread", toml_string(latency.spread));
   // A spread without a shape would also change the shape.
@@ -157,7 +73,7 @@ void write_latency(Writer& out, const LatencyModel& latency, const LatencyModel&
   out.line("shape", toml_string(shape_names[static_cast<std::size_t>(latency.shape)]));
 }
 
-void write_link(Writer& out, const LinkOptions& link, const LinkOptions& base) {
+void write_link(TomlWriter& out, const LinkOptions& link, const LinkOptions& base) {
   write_latency(out, link.latency, base.latency);
   if (link.loss_ppm != base.loss_ppm) out.line("loss", share(link.loss_ppm));
   if (link.duplicate_ppm != base.duplicate_ppm) out.line("duplicate", share(link.duplicate_ppm));
@@ -176,7 +92,7 @@ bool same_both_ways(const LinkRule& there, const LinkRule& back) {
   return there.from == back.to && there.to == back.from && there.options == back.options;
 }
 
-void write_links(Writer& out, const Scenario& scenario) {
+void write_links(TomlWriter& out, const Scenario& scenario) {
   if (scenario.link) {
     out.section("[link]");
     write_link(out, *scenario.link, LinkOptions());
@@ -196,20 +112,21 @@ void write_links(Writer& out, const Scenario& scenario) {
   }
 }
 
-void write_disk(Writer& out, const DiskOptions& disk) {
+void write_disk(TomlWriter& out, const DiskOptions& disk) {
   out.section("[disk]");
   out.line("sync", toml_string(disk.sync));
   out.line("bandwidth", rate(disk.bytes_per_second));
   out.line("latency", toml_string(disk.call));
 }
 
-void write_hosts_max(Writer& out, std::uint32_t most) {
+void write_hosts_max(TomlWriter& out, std::uint32_t most) {
   if (most == 0) return;
   out.line("hosts_max",
            most == FaultProfile::minority ? toml_string(minority_word) : std::to_string(most));
 }
 
-void write_aim(Writer& out, const std::optional<std::uint32_t>& count_max, const FaultAim& aim) {
+void write_aim(TomlWriter& out, const std::optional<std::uint32_t>& count_max,
+               const FaultAim& aim) {
   if (count_max) out.line("max", std::to_string(*count_max));
   if (!aim.targets.empty())
     out.line("targets", toml_string(fmt::format("{}", fmt::join(aim.targets, ","))));
@@ -217,13 +134,13 @@ void write_aim(Writer& out, const std::optional<std::uint32_t>& count_max, const
   if (!aim.probe.empty()) out.line("when", toml_string(aim.probe));
 }
 
-void write_listed(Writer& out, const Scenario& scenario) {
+void write_listed(TomlWriter& out, const Scenario& scenario) {
   out.section("[faults]");
   write_hosts_max(out, scenario.profile.hosts_max);
   write_lines(out, "list", *scenario.listed);
 }
 
-void write_repro(Writer& out, const Repro& repro) {
+void write_repro(TomlWriter& out, const Repro& repro) {
   out.section("[repro]");
   const std::string seed = std::to_string(repro.seed);
   out.line("seed", repro.seed > INT64_MAX ? toml_string(seed) : seed);
@@ -234,7 +151,7 @@ void write_repro(Writer& out, const Repro& repro) {
   for (const auto& [path, digest] : repro.digests) out.line(toml_key(path), toml_string(digest));
 }
 
-void write_profile(Writer& out, FaultKind kind, const KindProfile& profile) {
+void write_profile(TomlWriter& out, FaultKind kind, const KindProfile& profile) {
   const KindProfile none;
   if (profile == none) return;
   out.section(fmt::format("[faults.{}]", fault_kind_name(kind)));
@@ -248,7 +165,7 @@ void write_profile(Writer& out, FaultKind kind, const KindProfile& profile) {
                                 format_duration(profile.longest)));
 }
 
-void write_drawn(Writer& out, const Scenario& scenario) {
+void write_drawn(TomlWriter& out, const Scenario& scenario) {
   out.section("[faults]");
   out.line("kinds", toml_string(scenario.faults.to_string()));
   out.line("swarm", scenario.profile.swarm ? "true" : "false");
@@ -266,9 +183,9 @@ void write_drawn(Writer& out, const Scenario& scenario) {
 }  // namespace
 
 std::string to_toml(const Scenario& scenario, std::string_view world) {
-  Writer out;
+  TomlWriter out;
   write_top(out, scenario, world);
-  write_programs(out, scenario.programs);
+  linked_extension().write(scenario, out);
   write_parameters(out, scenario.parameters);
   write_links(out, scenario);
   if (scenario.disk) write_disk(out, *scenario.disk);

@@ -1,18 +1,19 @@
 // init: writes a piccolo.toml to start from.
 
+#include "init_command.hpp"
+
 #include <fmt/format.h>
 
 #include <filesystem>
 #include <memory>
 
-#include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
-#include "command/commands.hpp"
-#include "command/program_flags.hpp"
 #include "command/whole_file.hpp"
+#include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "program_flags.hpp"
 
-namespace piccolo::sim {
+namespace piccolo::programs {
 namespace {
 
 constexpr std::string_view first_file =
@@ -58,16 +59,19 @@ kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists
 
 void write_first_file(const ProgramFlags& flags, const std::string& called) {
   if (!flags.nodes.empty() || !flags.clients.empty())
-    throw UsageError("--node and --client are not written to the file; omit them, and edit it");
+    throw sim::UsageError(
+        "--node and --client are not written to the file; omit them, and edit it");
   const std::string file = flags.file.value_or(default_program_file);
   if (std::error_code ignored;
       std::filesystem::exists(std::filesystem::symlink_status(file, ignored))) {
-    throw UsageError(fmt::format("`{}` exists; remove it, or choose another name with -f", file));
+    throw sim::UsageError(
+        fmt::format("`{}` exists; remove it, or choose another name with -f", file));
   }
-  write_whole_file("-f", file, first_file);
+  sim::write_whole_file("-f", file, first_file);
   if (file == "-") return;
-  print(fmt::format("wrote {}; put your server's commands in it, then run: {}{} --out found\n",
-                    shell_word(file), called, flags.file ? " -f " + shell_word(file) : ""));
+  sim::print(fmt::format("wrote {}; put your server's commands in it, then run: {}{} --out found\n",
+                         sim::shell_word(file), called,
+                         flags.file ? " -f " + sim::shell_word(file) : ""));
 }
 
 }  // namespace
@@ -75,7 +79,7 @@ void write_first_file(const ProgramFlags& flags, const std::string& called) {
 void add_init_command(CLI::App& app, int& exit_code, const std::string& called) {
   CLI::App* const command =
       app.add_subcommand("init", "Write a commented piccolo.toml to start from");
-  const auto flags = std::make_shared<ProgramFlags>();
+  const auto flags = std::make_shared<sim::ExtensionFlags>();
   add_program_flags(*command, *flags, "");
   command->get_option("--file")
       ->group("Options")
@@ -83,9 +87,9 @@ void add_init_command(CLI::App& app, int& exit_code, const std::string& called) 
       ->default_str(default_program_file);
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([flags, called, &exit_code] {
-    write_first_file(*flags, called);
-    exit_code = exit_passed;
+    write_first_file(ProgramFlags(*flags), called);
+    exit_code = sim::exit_passed;
   });
 }
 
-}  // namespace piccolo::sim
+}  // namespace piccolo::programs

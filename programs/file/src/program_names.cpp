@@ -1,4 +1,4 @@
-#include "run/scenario/program_names.hpp"
+#include "program_names.hpp"
 
 #include <algorithm>
 #include <set>
@@ -6,18 +6,18 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 
-namespace piccolo::sim {
+namespace piccolo::programs {
 namespace {
 
-void check_placement(const TomlValue& section, const ProgramSection& node, const Programs& programs,
-                     Problems& problems) {
+void check_placement(const TomlValue& section, const sim::ProgramSection& node,
+                     const sim::Programs& programs, Problems& problems) {
   if (const TomlValue* const count = section.find("count")) {
     return problems.report(count->key_at,
                            "with `on`, the hosts are those of the other node; remove `count`");
   }
   if (!programs.hosts_of(node).empty()) return;
   std::vector<std::string> known;
-  for (const ProgramSection& other : programs.nodes) {
+  for (const sim::ProgramSection& other : programs.nodes) {
     if (!other.on.empty()) continue;
     known.push_back(other.name);
     if (other.count > 0) std::ranges::copy(other.numbered_names(), std::back_inserter(known));
@@ -32,10 +32,15 @@ void check_placement(const TomlValue& section, const ProgramSection& node, const
 
 }  // namespace
 
-void check_program_names(const TomlValue& root, const Programs& programs, Problems& problems) {
+bool is_program_name(std::string_view name) noexcept {
+  return !name.empty() && name.find_first_of(" ,/") == std::string_view::npos &&
+         !has_control_characters(name);
+}
+
+void check_program_names(const TomlValue& root, const sim::Programs& programs, Problems& problems) {
   std::set<std::string> taken;
   std::int64_t hosts = 0;
-  const auto check = [&](const TomlValue& section, ProgramSection program) {
+  const auto check = [&](const TomlValue& section, sim::ProgramSection program) {
     if (!program.on.empty()) {
       check_placement(section, program, programs, problems);
       program.count = programs.count_of(program);
@@ -52,10 +57,10 @@ void check_program_names(const TomlValue& root, const Programs& programs, Proble
                                                 "a `count`",
                                                 program_hosts_max));
   };
-  for (const ProgramSection& node : programs.nodes)
+  for (const sim::ProgramSection& node : programs.nodes)
     check(*root.find("node")->find(node.name), node);
-  for (const ProgramSection& client : programs.clients)
+  for (const sim::ProgramSection& client : programs.clients)
     check(*root.find("client")->find(client.name), client);
 }
 
-}  // namespace piccolo::sim
+}  // namespace piccolo::programs

@@ -1,4 +1,4 @@
-#include "launch/simple_command.hpp"
+#include "simple_command.hpp"
 
 #include <algorithm>
 #include <utility>

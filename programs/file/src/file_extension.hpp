@@ -1,0 +1,36 @@
+#pragma once
+
+// Adds piccolo.toml, --node and --client to a world, whose `build` finds them in
+// `Scenario::programs`. This needs no simulated kernel.
+
+#include "run/world_extension.hpp"
+
+namespace piccolo::programs {
+
+class FileExtension : public sim::WorldExtension {
+ public:
+  // In sections.cpp:
+  std::span<const sim::ScenarioKey> keys() const override;
+  bool read_entry(const TomlValue& entry, sim::Scenario& scenario,
+                  sim::Reading& reading) const override;
+  void finish_reading(const TomlValue& root, std::string_view file, sim::Scenario& scenario,
+                      sim::Reading& reading) const override;
+  void write(const sim::Scenario& scenario, sim::TomlWriter& out) const override;
+
+  // In program_flags.cpp:
+  void add_commands(CLI::App& app, int& exit_code, const std::string& called) const override;
+  void add_flags(CLI::App& command, sim::ExtensionFlags& flags) const override;
+  void apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& chosen) const override;
+
+  // In program_digests.cpp:
+  std::vector<std::string> input_files(const sim::Scenario& scenario) const override;
+  bool record_inputs(sim::Scenario& scenario, std::span<const std::string> loaded,
+                     const std::optional<std::string>& file) const override;
+  std::string replaced_inputs(const sim::Scenario& scenario,
+                              std::span<const std::string> loaded) const override;
+
+  sim::RunPolicy policy() const override;
+  bool waits_until_ready(const sim::Scenario& scenario) const override;
+};
+
+}  // namespace piccolo::programs

@@ -1,0 +1,12 @@
+#pragma once
+
+#include <string>
+
+#include "piccolo/sim/run.hpp"
+
+namespace piccolo::programs {
+
+// `called`: how the program was started, as words for a shell.
+void add_init_command(CLI::App& app, int& exit_code, const std::string& called);
+
+}  // namespace piccolo::programs

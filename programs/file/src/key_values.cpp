@@ -1,0 +1,103 @@
+#include "key_values.hpp"
+
+#include <utility>
+
+#include "program_names.hpp"
+#include "run/scenario/keys.hpp"
+#include "run/scenario/toml_writer.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+// Nothing if the entry has another type than a string, an integer or a boolean.
+std::optional<std::string> assignment_of(const TomlValue& entry, bool has_key) {
+  using Type = TomlValue::Type;
+  const std::string prefix = has_key ? entry.key + "=" : "";
+  if (entry.type == Type::string) return prefix + entry.text;
+  if (entry.type == Type::integer) return prefix + std::to_string(entry.integer);
+  if (entry.type == Type::boolean) return prefix + (entry.boolean ? "true" : "false");
+  return std::nullopt;
+}
+
+}  // namespace
+
+void CommandValue::read(const KeyInput& input, sim::ShellCommand& command) {
+  const ConfigValue& value = input.value;
+  const std::string* const text = value.string("a command in quotes");
+  if (text == nullptr) return;
+  if (text->contains('\0')) return value.report("the command contains a NUL; remove it");
+  if (text->find_first_not_of(" \t\n") == std::string::npos) {
+    return value.report(
+        fmt::format("`{}` is empty; name a program, {}", value.key(), value.for_example()));
+  }
+  command = {*text, place(input.source_name, value.value().at)};
+}
+
+std::string CommandValue::text(const sim::ShellCommand& command) {
+  return sim::toml_string(command.text);
+}
+
+void PatternValue::read(const KeyInput& input, std::optional<Pattern>& pattern) {
+  const std::string* const text = input.value.string("a regular expression in quotes");
+  if (text == nullptr) return;
+  auto parsed = Pattern::parse(*text);
+  if (!parsed) return input.value.report(parsed.error());
+  pattern = std::move(*parsed);
+}
+
+std::string PatternValue::text(const std::optional<Pattern>& pattern) {
+  return pattern ? sim::toml_string(pattern->text()) : "";
+}
+
+std::string DirectoryValue::text(const std::string& path) {
+  return sim::toml_string(path.empty() ? "." : path);
+}
+
+std::string SearchPathValue::text(const std::string& path) {
+  return path.empty() ? "" : sim::toml_string(path);
+}
+
+void HostValue::read(const KeyInput& input, std::string& name) {
+  if (const std::string* const text = sim::plain_text(input.value)) name = *text;
+}
+
+std::string HostValue::text(const std::string& name) { return sim::toml_string(name); }
+
+void TimeoutValue::read(const KeyInput& input, std::optional<Duration>& timeout) {
+  input.value.duration(timeout.emplace(0), Duration(1), std::chrono::hours(24),
+                       "more than 0s, up to 24h");
+}
+
+std::string TimeoutValue::text(const std::optional<Duration>& timeout) {
+  return timeout ? sim::toml_string(*timeout) : "";
+}
+
+void HostCountValue::read(const KeyInput& input, std::uint32_t& count) {
+  input.value.integer(count, 1, program_hosts_max);
+}
+
+void EnvironmentValue::read(const KeyInput& input, std::vector<std::string>& variables) {
+  const ConfigValue& value = input.value;
+  const TomlValue& all = value.value();
+  if (!all.is_section() && all.type != TomlValue::Type::list) return value.wrong_type("a table");
+  for (const TomlValue& entry : all.items) {
+    const auto text = assignment_of(entry, all.is_section());
+    if (text && sim::is_assignment(*text) && !entry.key.contains('=') && !text->contains('\0')) {
+      variables.push_back(*text);
+      continue;
+    }
+    value.problems().report(
+        entry.at, fmt::format("not a variable; use a name of letters, digits and `_`, and a value "
+                              "in quotes, {}",
+                              value.for_example()));
+  }
+}
+
+std::string EnvironmentValue::text(const std::vector<std::string>& variables) {
+  std::string list;
+  for (const std::string& each : variables)
+    list += (list.empty() ? "" : ", ") + sim::toml_string(each);
+  return "[" + list + "]";
+}
+
+}  // namespace piccolo::programs

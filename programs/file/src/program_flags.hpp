@@ -1,0 +1,28 @@
+#pragma once
+
+// The options -f, --node and --client, for worlds that run existing programs.
+
+#include <CLI/CLI.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "run/world_extension.hpp"
+
+namespace piccolo::programs {
+
+// The values as typed.
+struct ProgramFlags {
+  explicit ProgramFlags(sim::ExtensionFlags typed);
+
+  std::optional<std::string> file;
+  std::vector<std::string> nodes;
+  std::vector<std::string> clients;
+};
+
+inline constexpr const char* default_program_file = "piccolo.toml";
+
+// `group`: the heading in the help; empty hides the options.
+void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std::string& group);
+
+}  // namespace piccolo::programs

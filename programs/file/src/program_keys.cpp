@@ -1,0 +1,107 @@
+#include "program_keys.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace piccolo::programs {
+namespace {
+
+using Top = sim::Programs;
+using Section = sim::ProgramSection;
+
+template <class Owner, class Member>
+Owner owner_of(Member Owner::*);
+
+// A key whose `Value` is stored in a member, or in a member of that member.
+template <class Value, auto member, auto... inner>
+constexpr auto key(std::string_view name, std::string_view example, std::string_view by_default,
+                   std::string_view about) {
+  using Owner = decltype(owner_of(member));
+  const auto read = [](const KeyInput& input, Owner& into) {
+    Value::read(input, ((into.*member).*....*inner));
+  };
+  const auto text = [](const Owner& of) { return Value::text(((of.*member).*....*inner)); };
+  return ProgramKey<Owner>{name, example, Value::valid, by_default, about, read, text};
+}
+
+// `setup` holds the values that all programs share, until `finish_reading` hands them out.
+constexpr std::array of_top_level{
+    key<CommandValue, &Top::setup, &Section::run>(
+        "setup", R"("./create_tables.sh")", "",
+        "for `piccolo run`: runs once, when all nodes are ready"),
+    key<CommandValue, &Top::final, &Section::run>(
+        "final", R"("./read_all.sh")", "",
+        "for `piccolo run`: runs after the recovery, until it exits with 0"),
+    key<TimeoutValue, &Top::setup_timeout>("setup_timeout", R"("5m")", "2m",
+                                           "virtual time for `init`, `ready` and `setup`"),
+    key<EnvironmentValue, &Top::setup, &Section::environment>(
+        "env", R"({ PORT = "80" })", "", "environment variables of all commands"),
+    key<DirectoryValue, &Top::setup, &Section::directory>(
+        "directory", R"("..")", "the file's directory", "working directory of the commands"),
+    key<SearchPathValue, &Top::setup, &Section::path>("path", R"("/usr/bin:/bin")", "your `PATH`",
+                                                      "the `PATH` of commands"),
+};
+
+constexpr std::array of_nodes_and_clients{
+    key<HostCountValue, &Section::count>("count", "3", "one host called NAME",
+                                         "number of hosts, called NAME1, NAME2 and so on"),
+    key<EnvironmentValue, &Section::environment>(
+        "env", R"({ PORT = "80" })", "", "additional environment variables of its commands"),
+    key<FlagValue, &Section::may_abort>("may_abort", "true", "false",
+                                        "treat SIGABRT as an error exit, not as a crash"),
+    key<FlagValue, &Section::children_may_crash>(
+        "children_may_crash", "true", "false",
+        "only a crash of a command's first process fails the seed"),
+    key<PatternValue, &Section::never_prints>("never_prints", R"("panic|corrupt")", "",
+                                              "a line that matches fails the seed"),
+    key<TimeoutValue, &Section::stop_timeout>("stop_timeout", R"("30s")", "the top-level value",
+                                              "virtual time between SIGTERM and SIGKILL"),
+    key<DirectoryValue, &Section::directory>("directory", R"("..")", "the top-level value",
+                                             "working directory of its commands"),
+    key<SearchPathValue, &Section::path>("path", R"("/usr/bin:/bin")", "the top-level value",
+                                         "the `PATH` of its commands"),
+};
+
+template <std::size_t size>
+constexpr auto with_shared_keys(const std::array<ProgramKey<Section>, size>& own) {
+  std::array<ProgramKey<Section>, size + of_nodes_and_clients.size()> all{};
+  std::ranges::copy(of_nodes_and_clients, std::ranges::copy(own, all.begin()).out);
+  return all;
+}
+
+constexpr auto of_nodes = with_shared_keys(std::array{
+    key<CommandValue, &Section::run>("run", R"("./server --port 80")", "",
+                                     "for `piccolo run`: a program under test"),
+    key<CommandValue, &Section::init>("init", R"("./server --init")", "",
+                                      "runs once before the first start; its files are durable"),
+    key<FlagValue, &Section::cache_init>(
+        "cache_init", "false", "true",
+        "seeds share the files of `init`, unless they depend on the seed"),
+    key<CommandValue, &Section::ready>(
+        "ready", R"("curl -f localhost")", "",
+        "repeated until it exits with 0, before and after the faults"),
+    key<PatternValue, &Section::leader>(
+        "leader", R"("became leader")", "",
+        "the node that printed a matching line last has the role `leader`"),
+    key<CommandValue, &Section::upgrade>("upgrade", R"("./server-2 --port 80")", "",
+                                         "replaces `run` at a random restart"),
+    key<HostValue, &Section::on>("on", R"("db")", "",
+                                 "it runs on each host of that node, or on that host"),
+});
+
+constexpr auto of_clients = with_shared_keys(std::array{
+    key<CommandValue, &Section::run>(
+        "run", R"("./client db")", "",
+        "for `piccolo run`: a program that uses the nodes during the faults"),
+    key<FlagValue, &Section::must_succeed>(
+        "must_succeed", "true", "false; true for `--client`",
+        "it must exit with 0 before the first fault, and again after the faults"),
+});
+
+}  // namespace
+
+std::span<const ProgramKey<Top>> top_level_keys() { return of_top_level; }
+std::span<const ProgramKey<Section>> node_keys() { return of_nodes; }
+std::span<const ProgramKey<Section>> client_keys() { return of_clients; }
+
+}  // namespace piccolo::programs

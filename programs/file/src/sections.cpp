@@ -1,0 +1,137 @@
+// Reads and writes `[node.NAME]`, `[client.NAME]` and their keys of the top level, by the table.
+
+#include <algorithm>
+#include <filesystem>
+#include <vector>
+
+#include "file_extension.hpp"
+#include "piccolo/config/printable.hpp"
+#include "program_keys.hpp"
+#include "program_names.hpp"
+#include "run/scenario/keys.hpp"
+#include "run/scenario/toml_writer.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+template <class Owner>
+bool read_listed_key(const TomlValue& entry, std::span<const ProgramKey<Owner>> keys, Owner& into,
+                     sim::Reading& reading) {
+  const auto found = std::ranges::find(keys, entry.key, &ProgramKey<Owner>::name);
+  if (found == keys.end()) return false;
+  found->read(
+      {ConfigValue(entry, found->name, found->example, reading.problems), reading.source_name},
+      into);
+  return true;
+}
+
+// Only the keys whose values differ from `defaults`.
+template <class Owner>
+void write_keys(std::span<const ProgramKey<Owner>> keys, const Owner& of, const Owner& defaults,
+                sim::TomlWriter& out) {
+  for (const ProgramKey<Owner>& each : keys) {
+    const std::string text = each.text(of);
+    if (!text.empty() && text != each.text(defaults)) out.line(each.name, text);
+  }
+}
+
+sim::ProgramSection read_program(const TomlValue& section, bool is_node, sim::Reading& reading) {
+  const auto keys = is_node ? node_keys() : client_keys();
+  sim::ProgramSection program{section.key};
+  if (!is_program_name(section.key)) {
+    reading.problems.report(
+        section.key_at,
+        fmt::format("`{}` cannot be the name of a host; use letters, digits, `-` and `.`",
+                    printable(section.key)));
+  }
+  bool has_stray = false;  // perhaps a misspelled `run`, which has a better message
+  for (const TomlValue& entry : section.items) {
+    if (read_listed_key(entry, keys, program, reading)) continue;
+    std::vector<std::string_view> names;
+    for (const auto& each : keys) names.push_back(each.name);
+    sim::report_stray(entry, is_node ? "node.NAME" : "client.NAME", names, reading);
+    has_stray = true;
+  }
+  if (section.find("run") == nullptr && !has_stray) {
+    reading.problems.report(section.key_at,
+                            fmt::format("`{}` has no `run`; add it, for example `run = {}`",
+                                        printable(section.key), keys.front().example));
+  }
+  return program;
+}
+
+// `section` is `node` or `client`.
+void read_programs(const TomlValue& section, sim::Programs& programs, sim::Reading& reading) {
+  if (!require_section(section, reading.problems)) return;
+  const bool is_node = section.key == "node";
+  for (const TomlValue& entry : section.items) {
+    if (!entry.is_section()) {
+      return reading.problems.report(
+          entry.key_at, fmt::format("`[{0}]` needs a name; write `[{0}.NAME]`", section.key));
+    }
+    (is_node ? programs.nodes : programs.clients).push_back(read_program(entry, is_node, reading));
+  }
+}
+
+std::vector<sim::ScenarioKey> describe_keys() {
+  std::vector<sim::ScenarioKey> all;
+  const auto add = [&all](const char* section, const auto& keys) {
+    for (const auto& each : keys) {
+      all.push_back({section, std::string(each.name), std::string(each.valid),
+                     std::string(each.by_default), std::string(each.about)});
+    }
+  };
+  add("", top_level_keys());
+  add("node.NAME", node_keys());
+  add("client.NAME", client_keys());
+  return all;
+}
+
+}  // namespace
+
+std::span<const sim::ScenarioKey> FileExtension::keys() const {
+  static const std::vector<sim::ScenarioKey> all = describe_keys();
+  return all;
+}
+
+bool FileExtension::read_entry(const TomlValue& entry, sim::Scenario& scenario,
+                               sim::Reading& reading) const {
+  if (entry.key != "node" && entry.key != "client")
+    return read_listed_key(entry, top_level_keys(), scenario.programs, reading);
+  read_programs(entry, scenario.programs, reading);
+  return true;
+}
+
+// Gives each program the values of the top level that it does not set itself. Directories then
+// begin at the working directory, not at the file's.
+void FileExtension::finish_reading(const TomlValue& root, std::string_view file,
+                                   sim::Scenario& scenario, sim::Reading& reading) const {
+  sim::Programs& programs = scenario.programs;
+  check_program_names(root, programs, reading.problems);
+  if (programs == sim::Programs()) return;
+  const std::filesystem::path of_file = std::filesystem::path(file).parent_path();
+  const sim::ProgramSection shared = programs.setup;
+  for (sim::ProgramSection* const each : programs.sections()) {
+    if (each->path.empty()) each->path = shared.path;
+    if (each->directory.empty()) each->directory = shared.directory;
+    each->directory = each->directory.empty() ? of_file : of_file / each->directory;
+  }
+  programs.final.environment = shared.environment;
+}
+
+void FileExtension::write(const sim::Scenario& scenario, sim::TomlWriter& out) const {
+  const sim::Programs& programs = scenario.programs;
+  write_keys(top_level_keys(), programs, sim::Programs(), out);
+  const sim::ProgramSection inherited{
+      .name = {}, .directory = programs.setup.directory, .path = programs.setup.path};
+  for (const sim::ProgramSection& node : programs.nodes) {
+    out.section(fmt::format("[node.{}]", sim::toml_key(node.name)));
+    write_keys(node_keys(), node, inherited, out);
+  }
+  for (const sim::ProgramSection& client : programs.clients) {
+    out.section(fmt::format("[client.{}]", sim::toml_key(client.name)));
+    write_keys(client_keys(), client, inherited, out);
+  }
+}
+
+}  // namespace piccolo::programs

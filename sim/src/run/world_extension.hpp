@@ -1,0 +1,120 @@
+#pragma once
+
+// The one way in which another component adds keys, flags and policies to a kind of world.
+// `programs/` uses it for piccolo.toml. The defaults are those of a world written in C++.
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/sim/scenario_file.hpp"
+
+namespace CLI {
+class App;
+}
+
+namespace piccolo {
+struct TomlValue;
+}
+
+namespace piccolo::sim {
+struct CampaignOptions;
+struct ChosenWorld;
+struct Reading;
+struct RunTotals;
+class TomlWriter;
+struct WorldFlags;
+
+// The options of an extension as typed, by their long names.
+using ExtensionFlags = std::map<std::string, std::vector<std::string>>;
+
+struct RunPolicy {
+  // A run takes long, so shrinking makes few of them.
+  bool has_costly_runs = false;
+  // No check depends on another one, so a run can continue after a known failure.
+  bool has_independent_checks = false;
+  // The programs do not know the simulator: only clients have probes, they need not report their
+  // progress, and a debugger hides the simulator's frames.
+  bool has_opaque_programs = false;
+};
+}  // namespace piccolo::sim
+
+namespace piccolo::detail {
+
+// Has no state. All functions that see user input may throw `sim::UsageError`.
+class WorldExtension {
+ public:
+  WorldExtension() = default;
+  WorldExtension(const WorldExtension&) = delete;
+  WorldExtension& operator=(const WorldExtension&) = delete;
+  virtual ~WorldExtension() = default;
+
+  // ---- scenario files ----
+
+  virtual std::span<const sim::ScenarioKey> keys() const { return {}; }
+  // Returns false if this entry of the top level is none of its keys or sections.
+  virtual bool read_entry(const TomlValue& /*entry*/, sim::Scenario&, sim::Reading&) const {
+    return false;
+  }
+  virtual void finish_reading(const TomlValue& /*root*/, std::string_view /*file*/, sim::Scenario&,
+                              sim::Reading&) const {}
+  // Called after the keys of the top level, and before the first section.
+  virtual void write(const sim::Scenario&, sim::TomlWriter&) const {}
+
+  // ---- the command line ----
+
+  // Called after all other commands were added. `called` is how the program was started.
+  virtual void add_commands(CLI::App&, int& /*exit_code*/, const std::string& /*called*/) const {}
+  // Called for each command that selects a world, after its other options were added.
+  virtual void add_flags(CLI::App& /*command*/, sim::ExtensionFlags&) const {}
+  // Called before the other options are applied. Sets `flags` of the result to its own options.
+  virtual void apply_flags(const sim::WorldFlags&, sim::ChosenWorld&) const {}
+
+  // ---- the files that a run reads ----
+
+  // Those that the scenario names, as absolute paths.
+  virtual std::vector<std::string> input_files(const sim::Scenario&) const { return {}; }
+  // Prepares a scenario with a `repro` for being written to `file`, or to standard output. Returns
+  // false if the file cannot hold all of it. `loaded` is `RunResult::program_files`.
+  virtual bool record_inputs(sim::Scenario&, std::span<const std::string> /*loaded*/,
+                             const std::optional<std::string>& /*file*/) const {
+    return true;
+  }
+  // A line that begins with "warning:" for each file that a replay loaded in place of another one.
+  virtual std::string replaced_inputs(const sim::Scenario&,
+                                      std::span<const std::string> /*loaded*/) const {
+    return {};
+  }
+
+  // ---- runs ----
+
+  virtual sim::RunPolicy policy() const { return {}; }
+  // Whether the setup of this scenario ends only when the system is up.
+  virtual bool waits_until_ready(const sim::Scenario&) const { return false; }
+  // Called after a campaign without failures. Adds to its totals whether its checks can fail.
+  virtual void test_checks(const sim::WorldDescription&, const sim::Scenario&,
+                           const sim::CampaignOptions&, sim::RunTotals&) const {}
+};
+
+}  // namespace piccolo::detail
+
+namespace piccolo::sim {
+
+using piccolo::detail::WorldExtension;
+
+// One with the defaults, if the world has none.
+const WorldExtension& extension_of(const WorldDescription& world);
+// The distinct extensions of these worlds.
+std::vector<const WorldExtension*> extensions_of(std::span<const WorldDescription> worlds);
+// For the public functions that get no world, such as `to_toml`: the extension that owns
+// `Scenario::programs`, if this program links it, and otherwise the default.
+const WorldExtension& linked_extension();
+
+}  // namespace piccolo::sim
+
+// Defined by the library `program_file`. The name is not mangled, so that CMake can pass it to the
+// linker.
+extern "C" [[gnu::weak]] const piccolo::detail::WorldExtension* piccolo_program_file_extension();
