@@ -43,6 +43,13 @@ compat_release(61efcb3 world)
 if(TARGET piccolo_posix)
   set(libraries piccolo::sim piccolo::posix piccolo::config piccolo::net_real)
   compat_release(b283275 embed files node world)
+
+  # The installed piccolo::sim also links piccolo::compat_sim (compat/attach.cmake).
+  set(libraries piccolo::compat_sim)
+  compat_release(70d03fb api own_programs)
+  target_link_libraries(compat_70d03fb_api PRIVATE piccolo::posix piccolo::net_real piccolo::node_world)
+  compat_test("flags and check lines of 70d03fb" run_test.py 70d03fb piccolo=$<TARGET_FILE:piccolo>
+    piccolo-run=$<TARGET_FILE:piccolo-run>)
 endif()
 
 compat_test("data directories and backups" store_test.py $<TARGET_FILE:piccolo>)

@@ -14,7 +14,7 @@ JSON_WRITERS = {"campaign": "sim/src/command/campaign_log.cpp", "run": "sim/src/
 
 def formats_in_source():
     formats = set()
-    for directory in ("core", "config", "net_real", "node", "cli"):
+    for directory in ("core", "config", "net_real", "node", "store", "cli"):
         for source in (ROOT / directory).rglob("*.?pp"):
             formats.update((name, int(version)) for name, version in re.findall(f'"{BINARY}"', source.read_text()))
     for name, source in JSON_WRITERS.items():
