@@ -35,6 +35,10 @@ if(PICCOLO_SANITIZE)
   return()
 endif()
 
+# Debian's Python, because only that has Debian's bindings of libclang.
+piccolo_command_test("compat:released headers have no new names"
+  COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/names_test.py EXIT_CODE 0 OUTPUT "\nOK")
+
 compat_program(compat_world_faults world_faults.cpp piccolo::compat)
 piccolo_command_test("compat:fault functions of World" COMMAND compat_world_faults EXIT_CODE 0 OUTPUT "checks passed, 0 failed")
 
