@@ -7,3 +7,5 @@ target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_V
 file(GLOB checks src/checks/*.cpp)
 file(GLOB crash_test src/crash_test/*.cpp)
 piccolo_in_pieces(piccolo_programs PIECE ${checks} PIECE ${crash_test} src/command_line.cpp)
+# `sim` only has a weak reference to it, which takes nothing from a static library.
+target_link_options(piccolo_programs INTERFACE "LINKER:--undefined=piccolo_check_executables")

@@ -10,6 +10,7 @@
 #include "checks/assertion_line.hpp"
 #include "checks/check_line.hpp"
 #include "checks/linearize.hpp"
+#include "checks/ordinary_lines.hpp"
 #include "files/line_buffer.hpp"
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
@@ -51,6 +52,46 @@ TEST_CASE("the fields of a check are those that were printed") {
   });
   for (const char* const text : {"", "@", "@@ -1 +1 @@", "@7", "+ echo @acked s 1"})
     CHECK_FALSE(check_text_of(text).has_value());
+}
+
+TEST_CASE("source code and documentation are not checks, but misspelt checks are") {
+  for (const char* const text : {"@pytest.mark.slow",
+                                 "@Test",
+                                 "@Override",
+                                 "@param x",
+                                 "@param n 5",
+                                 "@types/node",
+                                 "@patch(\"x\")",
+                                 "@cache",
+                                 "@cached",
+                                 "@returns {x}",
+                                 "@return the sum",
+                                 "@return 0 on success",
+                                 "@raises ValueError",
+                                 "@acked = []",
+                                 "@acked << value",
+                                 "@fail = true",
+                                 "@fail_fast",
+                                 "@call(1)",
+                                 "@smoke @slow",
+                                 "@Test void adds() {"}) {
+    INFO(text);
+    CHECK(intent_of(text, {}) == LineIntent::ordinary);
+    CHECK(intent_of(text, {.is_indented = true}) == LineIntent::ordinary);
+  }
+  for (const char* const text :
+       {"@ackd w x", "@Acked", "@ack", "@rise", "@fial", "@FAIL x", "@acked: w 1", "@raises n 5",
+        "@returns 1 x", "@entered lock", "@unheard s 1", "@fail:"}) {
+    INFO(text);
+    CHECK(intent_of(text, {}) == LineIntent::check);
+  }
+  CHECK(intent_of("@stored key", {}) == LineIntent::unclear);
+  rc::prop("no valid check is taken for ordinary output", [](bool is_indented) {
+    const std::string text = std::string(one_of(check_keywords())) + ' ' +
+                             any_pieces({" ", "a", "1", "read", "\"", "(", ".", "@", "\xff"});
+    const bool is_check = intent_of(text, {is_indented, true}) == LineIntent::check;
+    RC_ASSERT(is_check || !parse_check_line(text).has_value());
+  });
 }
 
 TEST_CASE("any check is parsed, or refused in one line") {
@@ -162,7 +203,9 @@ TEST_CASE("the verdict on a history is that of trying every order") {
       each.ended = 10 * (index + draws.below(3)) + index + 1;
     }
     bool is_violated = false;
-    linearize(all, world, [&is_violated](const std::string& /*text*/) { is_violated = true; });
+    linearize(all, world, [&is_violated](const std::string& /*text*/, TimePoint /*cause_at*/) {
+      is_violated = true;
+    });
     INFO("round " << round);
     REQUIRE(is_violated != has_an_order(all));
     ++(is_violated ? violated : linearizable);

@@ -38,7 +38,7 @@ class Acked(ChecksTest):
         self.system(lines("@acked s 1", "sleep 1", "@acked s 2"), lines("sleep 2", '@acked s "x y"', "@acked s 4"),
                     setup=lines("@acked s 0"), final=lines("@has s 1 x y", "@has s 4 5"))
         self.expect(1, ONE, "failed `s` at 3.000000 s: `0` is missing, which setup acknowledged during setup\n",
-                    "| `2` is missing, which a acknowledged at 1.0", "| `x y` is missing, which b acknowledged at 2.0",
+                    "| `x y` is missing, which b acknowledged at 2.0",
                     "| final lacks 3 of 5 acknowledged values\n")
         self.write("final", "#!/bin/sh\n" + r"""printf '\033[32m@has\033[0m s 0 1\r 2\t"x y"\r\n@has s 4'""")
         self.passes()
@@ -52,7 +52,7 @@ class Acked(ChecksTest):
 
     def test_the_loss_of_all_values_is_a_failure(self):
         self.system("seq -f '@acked s %g' 30", final="true")
-        self.expect(1, ONE, "`10` is missing", "| …\n  | `30` is missing",
+        self.expect(1, ONE, "`1` is missing, which a acknowledged at 0.000000 s\n  | `30` is missing",
                     "lacks 30 of 30 acknowledged values; it printed no `@has s`")
 
     def test_values_that_are_listed_wrongly_get_a_hint(self):

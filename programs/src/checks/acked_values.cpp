@@ -25,22 +25,23 @@ void AckedValues::acked(const LineOrigin& origin, const std::string& name,
   if (is_first && values_ == 1)
     simulation.counter("acknowledged values", [this] { return values_; });
   if (is_first) {
-    simulation.require_in_some_run(
+    judge_.evaluated("@acked " + name, origin, false);
+    judge_.require(
         fmt::format("`@acked {0}` was never checked; add a `final` that prints `@has {0} VALUE...`",
                     one_line(name)),
         [&set] { return set.is_checked; });
   }
   set.is_acked_during_faults |= origin.phase == CheckPhase::faults;
   if (origin.phase != CheckPhase::set_up && !std::exchange(set.is_acked_after_set_up, true)) {
-    simulation.require_in_some_run(
-        fmt::format("`@acked {}` was never printed during the faults, only after them",
-                    one_line(name)),
-        [&set] { return set.is_acked_during_faults; });
+    judge_.require(fmt::format("`@acked {}` was never printed during the faults, only after them",
+                               one_line(name)),
+                   [&set] { return set.is_acked_during_faults; });
   }
 }
 
 void AckedValues::begin_attempt() noexcept {
   ++attempt_;
+  duplicates_ = unacknowledged_ = 0;
   values_before_attempt_ = values_;
   for (auto& [name, set] : sets_) {
     set.stranger.clear();
@@ -52,15 +53,19 @@ void AckedValues::has(const std::string& name, std::span<const std::string> valu
   judge_.count_name(name);
   Set& set = sets_[name];
   if (std::exchange(set.listed_by, attempt_) == 0) {
-    judge_.simulation.require_in_some_run(
+    judge_.require(
         fmt::format("`@has {0}` had nothing to check: no client printed `@acked {0} VALUE`",
                     one_line(name)),
         [&set] { return !set.values.empty(); });
   }
   for (const std::string& value : values) {
     const auto found = set.values.find(value);
-    if (found != set.values.end()) found->second.found_by = attempt_;
-    if (found == set.values.end() && set.stranger.empty()) set.stranger = value;
+    if (found == set.values.end()) {
+      ++unacknowledged_;
+      if (set.stranger.empty()) set.stranger = value;
+    } else if (std::exchange(found->second.found_by, attempt_) == attempt_) {
+      ++duplicates_;
+    }
   }
 }
 
@@ -71,21 +76,30 @@ void AckedValues::printed(std::string_view line) {
   }
 }
 
+// Correct systems have both kinds of extra values: a client retries, or misses a reply.
 void AckedValues::attempt_succeeded(ProcessId process) {
+  if (duplicates_ > 0)
+    judge_.simulation.counter("duplicates in `@has`", [this] { return duplicates_; });
+  if (unacknowledged_ > 0) {
+    judge_.simulation.counter("unacknowledged values in `@has`",
+                              [this] { return unacknowledged_; });
+  }
   for (auto& [name, set] : sets_) check(judge_.who(process), name, set);
 }
 
 // A `final` that prints a line for each value prints none if all are lost. So that is a failure.
 void AckedValues::check(const std::string& reader, const std::string& name, Set& set) const {
-  constexpr std::size_t listed_max = 10;
   std::size_t due = 0;
+  std::size_t during_faults = 0;
   std::vector<const std::pair<const std::string, Value>*> missing;
   for (const auto& each : set.values) {
     if (each.second.number >= values_before_attempt_) continue;
     ++due;
+    if (each.second.origin.phase == CheckPhase::faults) ++during_faults;
     if (each.second.found_by != attempt_) missing.push_back(&each);
   }
   set.is_checked |= due > 0;
+  judge_.simulation.evaluated("@acked " + one_line(name), due, during_faults);
   if (missing.empty()) return;
   std::ranges::sort(missing, {}, [](const auto* each) { return each->second.number; });
   const auto tell = [this, &missing](std::size_t index) {
@@ -94,10 +108,7 @@ void AckedValues::check(const std::string& reader, const std::string& name, Set&
                        judge_.who(value.origin.process), Judge::when(value.origin));
   };
   std::string detail = tell(0);
-  const std::size_t listed = std::min(missing.size(), listed_max);
-  for (std::size_t index = 1; index < listed; ++index) detail += '\n' + tell(index);
-  if (missing.size() > listed + 1) detail += "\n…";
-  if (missing.size() > listed) detail += '\n' + tell(missing.size() - 1);
+  if (missing.size() > 1) detail += '\n' + tell(missing.size() - 1);
   detail += fmt::format("\n{} lacks {} of {} acknowledged values", reader, missing.size(), due);
   if (set.listed_by != attempt_) detail += fmt::format("; it printed no `@has {}`", one_line(name));
   // The usual mistakes: newlines or commas between the values.
@@ -107,7 +118,7 @@ void AckedValues::check(const std::string& reader, const std::string& name, Set&
   } else if (missing.size() == due && !set.stranger.empty()) {
     detail += "\nit listed only other values, such as " + Judge::shown(set.stranger);
   }
-  judge_.fail(name, std::move(detail));
+  judge_.fail(name, std::move(detail), missing.front()->second.origin.at);
 }
 
 }  // namespace piccolo::programs

@@ -48,6 +48,8 @@ class AckedValues {
   std::uint64_t values_ = 0;
   std::uint64_t attempt_ = 0;  // from 1
   std::uint64_t values_before_attempt_ = 0;
+  std::uint64_t duplicates_ = 0;  // this and the next: in the current attempt
+  std::uint64_t unacknowledged_ = 0;
 };
 
 }  // namespace piccolo::programs

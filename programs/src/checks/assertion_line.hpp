@@ -20,6 +20,10 @@ struct AssertionLine {
   std::string message = {};  // never empty
   std::string place = {};    // "main.go:12", or empty
   std::string details = {};  // as JSON, or empty
+
+  bool has_failed() const noexcept {
+    return hit && (type == Type::always ? !condition : type == Type::reachability && !must_hit);
+  }
 };
 
 // Nothing for a blank line and for the other objects of the SDKs. An error is safe to print.

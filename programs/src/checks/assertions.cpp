@@ -10,16 +10,21 @@ namespace piccolo::programs {
 
 // `reachability` is "reachable" with `must_hit`, and "unreachable" without it. Its condition
 // differs between the SDKs, and means nothing.
-void Assertions::take(ProcessId process, const AssertionLine& assertion) {
+void Assertions::take(const LineOrigin& origin, const AssertionLine& assertion) {
   using Type = AssertionLine::Type;
   const bool is_unreachable = assertion.type == Type::reachability && !assertion.must_hit;
   const bool is_met = assertion.hit && (assertion.type != Type::sometimes || assertion.condition);
   if (assertion.must_hit || assertion.type == Type::sometimes) require(assertion, is_met);
+  // A message may contain values, so their number needs a bound.
+  constexpr std::size_t listed_max = 200;
+  if (listed_.size() < listed_max) listed_.insert(assertion.message);
+  judge_.evaluated(listed_.contains(assertion.message) ? assertion.message : "other assertions",
+                   origin, assertion.hit);
   if (!is_met) return;
   if (assertion.type != Type::always && !is_unreachable)
-    return judge_.simulation.world().reached(process, assertion.message);
-  if (!is_unreachable && assertion.condition) return;
-  std::string detail = judge_.who(process);
+    return judge_.simulation.world().reached(origin.process, assertion.message);
+  if (!assertion.has_failed()) return;
+  std::string detail = judge_.who(origin.process);
   detail += is_unreachable ? " reached unreachable code" : " found the condition false";
   if (!assertion.place.empty()) detail += " at " + assertion.place;
   if (!assertion.details.empty()) detail += ": " + assertion.details;
@@ -34,11 +39,10 @@ void Assertions::require(const AssertionLine& assertion, bool is_met) {
   if (!is_new) return;
   if (is_met_.size() > assertions_max)
     throw BadLine("a run can have 10,000 different messages; put what varies into `details`");
-  judge_.simulation.require_in_some_run(
-      fmt::format("the {} assertion `{}` was never {}",
-                  kinds.at(std::to_underlying(assertion.type)), assertion.message,
-                  assertion.type == AssertionLine::Type::sometimes ? "true" : "reached"),
-      [&met = found->second] { return met; });
+  judge_.require(fmt::format("the {} assertion `{}` was never {}",
+                             kinds.at(std::to_underlying(assertion.type)), assertion.message,
+                             assertion.type == AssertionLine::Type::sometimes ? "true" : "reached"),
+                 [&met = found->second] { return met; });
 }
 
 }  // namespace piccolo::programs

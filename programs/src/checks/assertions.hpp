@@ -3,6 +3,7 @@
 // The assertions of Antithesis' SDKs. Those with the same message are one property.
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -15,13 +16,14 @@ class Assertions {
  public:
   explicit Assertions(Judge& judge) noexcept : judge_(judge) {}
 
-  void take(ProcessId process, const AssertionLine& assertion);
+  void take(const LineOrigin& origin, const AssertionLine& assertion);
 
  private:
   void require(const AssertionLine& assertion, bool is_met);
 
   Judge& judge_;
   std::map<std::pair<std::string, AssertionLine::Type>, bool> is_met_;
+  std::set<std::string> listed_;  // the messages that the summary names
 };
 
 }  // namespace piccolo::programs

@@ -33,12 +33,18 @@ ClientOperation::Outcome outcome_of_cas(std::string_view field) {
 
 }  // namespace
 
-Calls::Calls(Judge& judge) : judge_(judge) {
-  judge_.simulation.export_operations(operations_);
-  judge_.simulation.at_end("linearizable", [this] {
+void Calls::begin_history() {
+  sim::Simulation& simulation = judge_.simulation;
+  simulation.export_operations(operations_);
+  simulation.at_end("@call", [this] {
     check();
     return std::string();
   });
+  simulation.evaluated("@call", 0, 0);
+  simulation.counter("calls", [this] { return operations_.size(); });
+  simulation.counter("calls that returned", [this] { return returned_; });
+  judge_.require("the history of `@call` had nothing to check: no read and no cas had a `@return`",
+                 [this] { return has_observation_; });
 }
 
 // If the ID is open, its earlier call has timed out.
@@ -46,13 +52,7 @@ void Calls::call(const LineOrigin& origin, std::span<const std::string> fields) 
   std::size_t bytes = 0;
   for (const std::string& field : fields) bytes += field.size();
   judge_.count_stored(bytes);
-  if (operations_.empty()) {
-    judge_.simulation.counter("calls", [this] { return operations_.size(); });
-    judge_.simulation.counter("calls that returned", [this] { return returned_; });
-    judge_.simulation.require_in_some_run(
-        "the history of `@call` had nothing to check: no read and no cas had a `@return`",
-        [this] { return has_observation_; });
-  }
+  if (operations_.empty()) begin_history();
   open_[origin.process][fields[0]] = operations_.size();
   ClientOperation& operation = operations_.emplace_back();
   operation.process = origin.process;
@@ -75,9 +75,13 @@ void Calls::returned(const LineOrigin& origin, std::span<const std::string> fiel
   ++returned_;
   has_observation_ |= operation->kind != ClientOperation::Kind::write;
   operation->outcome = ClientOperation::Outcome::ok;
-  if (fields.size() == 1) return;
-  if (operation->kind == ClientOperation::Kind::cas) operation->outcome = outcome_of_cas(fields[1]);
-  if (operation->kind != ClientOperation::Kind::read) return;
+  ++unchecked_;
+  if (origin.phase == CheckPhase::faults) ++unchecked_during_faults_;
+  if (fields.size() > 1 && operation->kind == ClientOperation::Kind::cas)
+    operation->outcome = outcome_of_cas(fields[1]);
+  const bool is_read = operation->kind == ClientOperation::Kind::read;
+  if (!is_read && operation->outcome == ClientOperation::Outcome::ok) ++acknowledged_writes_;
+  if (!is_read || fields.size() == 1) return;
   judge_.count_text(fields[1].size());
   operation->value = value_in(fields[1]);
 }
@@ -105,12 +109,16 @@ ClientOperation* Calls::end(const LineOrigin& origin, const std::string& id) {
 // The search is longest when no order exists. So an undecided history never passes.
 void Calls::check() {
   if (!has_observation_ || std::exchange(checked_events_, events_) == events_) return;
-  const std::string undecided =
-      linearize(operations_, judge_.simulation.world(),
-                [this](std::string text) { judge_.fail("linearizable", std::move(text)); });
-  if (undecided.empty()) return;
+  const std::string undecided = linearize(operations_, judge_.simulation.world(),
+                                          [this](std::string text, TimePoint cause_at) {
+                                            judge_.fail("linearizable", std::move(text), cause_at);
+                                          });
+  if (undecided.empty()) {
+    return judge_.simulation.evaluated("@call", std::exchange(unchecked_, 0),
+                                       std::exchange(unchecked_during_faults_, 0));
+  }
   judge_.simulation.note(undecided);
-  judge_.simulation.require_in_some_run(
+  judge_.require(
       "it is undecided whether the history of `@call` is linearizable; use more keys, write each "
       "value only once, or print `@failed` where you can",
       [] { return false; });

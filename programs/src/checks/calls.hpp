@@ -18,7 +18,7 @@ namespace piccolo::programs {
 
 class Calls {
  public:
-  explicit Calls(Judge& judge);
+  explicit Calls(Judge& judge) noexcept : judge_(judge) {}
 
   // `fields`: those of the line.
   void call(const LineOrigin& origin, std::span<const std::string> fields);
@@ -28,8 +28,10 @@ class Calls {
   void forget_ids(ProcessId process) noexcept { open_.erase(process); }
   // The end of the run calls it, too.
   void check();
+  std::uint64_t acknowledged_writes() const noexcept { return acknowledged_writes_; }
 
  private:
+  void begin_history();
   // Null if the program has no open call with this ID.
   sim::ClientOperation* end(const LineOrigin& origin, const std::string& id);
 
@@ -39,6 +41,9 @@ class Calls {
   std::uint64_t events_ = 0;
   std::uint64_t checked_events_ = 0;
   std::uint64_t returned_ = 0;
+  std::uint64_t acknowledged_writes_ = 0;
+  std::uint64_t unchecked_ = 0;  // calls that have returned since the last check
+  std::uint64_t unchecked_during_faults_ = 0;
   bool has_observation_ = false;
 };
 

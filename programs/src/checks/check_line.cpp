@@ -97,10 +97,8 @@ std::optional<DecimalNumber> decimal_number(std::string_view text) noexcept {
 }
 
 std::string unknown_keyword(std::string_view word) {
-  std::vector<std::string_view> known{"@fail"};
-  for (const LineForm& form : line_forms) known.push_back(form.word);
   return fmt::format("unknown check `{}`; {}", printable(word),
-                     suggestion(word.substr(0, check_name_bytes_max), known));
+                     suggestion(word.substr(0, check_name_bytes_max), check_keywords()));
 }
 
 // Empty if there is none.
@@ -131,6 +129,15 @@ std::string mistake_in(const CheckLine& line, LineForm form) {
 }
 
 }  // namespace
+
+const std::vector<std::string_view>& check_keywords() {
+  static const std::vector<std::string_view> keywords = [] {
+    std::vector<std::string_view> words{"@fail"};
+    for (const LineForm& form : line_forms) words.push_back(form.word);
+    return words;
+  }();
+  return keywords;
+}
 
 std::optional<std::string> check_text_of(std::string_view line) {
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
@@ -166,6 +173,8 @@ std::expected<CheckLine, std::string> parse_check_line(std::string_view text) {
 
 std::optional<std::string_view> keyword_inside(std::string_view line) noexcept {
   for (std::size_t at = line.find('@'); at != std::string_view::npos; at = line.find('@', at + 1)) {
+    const std::size_t opening = line.substr(0, at).find_last_not_of("f\"'`");
+    if (opening != std::string_view::npos && opening + 1 < at && line[opening] == '(') continue;
     const std::string_view rest = line.substr(at);
     const auto is_here = [rest](std::string_view word) {
       return rest.starts_with(word) && rest.substr(word.size()).starts_with(' ');

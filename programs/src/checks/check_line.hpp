@@ -32,6 +32,9 @@ struct CheckLine {
   std::vector<std::string> fields;
 };
 
+// "@fail", "@acked" and so on.
+const std::vector<std::string_view>& check_keywords();
+
 // The part of a line from its `@` on, without colours; nothing unless it begins with `@` and a
 // letter. As on a terminal, a carriage return begins a line.
 std::optional<std::string> check_text_of(std::string_view line);
@@ -40,6 +43,7 @@ std::optional<std::string> check_text_of(std::string_view line);
 std::expected<CheckLine, std::string> parse_check_line(std::string_view text);
 
 // The first keyword that occurs anywhere in the line and is followed by a space, such as "@acked".
+// Source code such as `print("@acked` has none.
 std::optional<std::string_view> keyword_inside(std::string_view line) noexcept;
 
 // Compares the numbers of two `@rises` lines. No digit is lost.

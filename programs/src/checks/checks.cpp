@@ -10,12 +10,36 @@
 
 #include "assertion_line.hpp"
 #include "fail_line.hpp"
+#include "ordinary_lines.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::programs {
+namespace {
 
-Checks::Checks(sim::Simulation& simulation) : simulation_(simulation) {
+thread_local Checks* newest_checks = nullptr;
+
+// Otherwise the banner would be taken for a value, and fail a correct program.
+void refuse_sdk_banner(std::string_view text) {
+  if (!text.contains("Assertion output will be sent to: ")) return;
+  throw BadLine(
+      "the Antithesis SDK has printed its banner into this value; remove it with `| sed 1,2d`, or "
+      "run that command with `env -u ANTITHESIS_SDK_LOCAL_OUTPUT`");
+}
+
+}  // namespace
+
+Checks::Checks(sim::Simulation& simulation, Mode mode) : simulation_(simulation), mode_(mode) {
   simulation_.world().add_observer(*this);
+  newest_checks = this;
+}
+
+Checks::~Checks() {
+  if (newest_checks == this) newest_checks = nullptr;
+}
+
+Checks* Checks::of(const sim::Simulation& simulation) noexcept {
+  const bool is_same = newest_checks != nullptr && &newest_checks->simulation_ == &simulation;
+  return is_same ? newest_checks : nullptr;
 }
 
 // At the front, so that a variable of the user replaces it.
@@ -25,8 +49,8 @@ void Checks::prepare(posix::Executable& program) {
 }
 
 void Checks::add(ProcessId process, Source source) {
-  printers_[process].source = source;
-  if (source == Source::client && !std::exchange(has_clients_, true))
+  printers_.try_emplace(process, Printer{source});
+  if (mode_ == Mode::programs && source == Source::client && !std::exchange(has_clients_, true))
     simulation_.progress([this] { return acknowledged_; });
 }
 
@@ -39,12 +63,13 @@ void Checks::program_started(ProcessId process) {
 
 void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
   if (simulation_.world().failure()) return;
-  count_output(process, line);
+  if (mode_ != Mode::implicit) count_output(process, line);
   if (line.is_assertion) return take_assertion(process, line);
   if (line.end == ProgramLine::End::too_long)
     simulation_.warn(judge_.who(process) + " printed a line of more than 4 MiB; it was truncated");
   const auto found = printers_.find(process);
-  if (found != printers_.end()) take_printed(process, found->second, line);
+  if (found == printers_.end()) return warn_if_ignored(process, line);
+  take_printed(process, found->second, line);
 }
 
 // Printing takes no virtual time, so only the real time of a seed would end a program like `yes`.
@@ -99,24 +124,65 @@ void Checks::take_assertion(ProcessId process, const ProgramLine& line) {
     const auto assertion = parse_assertion_line(line.text);
     // Without a newline, it may have been cut off by a kill.
     if (!assertion && line.end == ProgramLine::End::newline) throw BadLine(assertion.error());
-    if (assertion && *assertion) assertions_.take(process, **assertion);
+    if (!assertion || !*assertion) return;
+    if ((*assertion)->hit) reporters_.insert(process);
+    assertions_.take(origin_of(process), **assertion);
   } catch (const BadLine& error) {
     reject(process, "wrote to ANTITHESIS_SDK_LOCAL_OUTPUT", line.text, error.what());
   }
 }
 
+LineOrigin Checks::origin_of(ProcessId process) const {
+  LineOrigin origin{process, simulation_.world().now(), CheckPhase::faults};
+  if (simulation_.healed()) origin.phase = CheckPhase::recovery;
+  if (simulation_.is_setting_up()) origin.phase = CheckPhase::set_up;
+  return origin;
+}
+
+void Checks::warn_if_ignored(ProcessId process, const ProgramLine& line) const {
+  const std::optional<std::string> text = check_text_of(line.text);
+  if (!text || intent_of(*text, {}) != LineIntent::check) return;
+  if (!parse_fail_line(*text) && !parse_check_line(*text)) return;
+  simulation_.warn(fmt::format(
+      "{} printed `{}`, which is ignored: only the checks of clients, `setup` and `final` count; "
+      "for a node, use `never_prints` or an Antithesis assertion",
+      judge_.who(process), text->substr(0, text->find_first_of(" \t\r:"))));
+}
+
+// Nothing for ordinary output. Warns if that may have been meant as a check.
+std::optional<std::string> Checks::check_in(ProcessId process, const ProgramLine& line) {
+  std::optional<std::string> text = check_text_of(line.text);
+  if (!text) {
+    if (const auto word = keyword_inside(line.text)) {
+      simulation_.warn(fmt::format(
+          "{} printed `{}` inside a line; it only counts at the start, so if a test runner or a "
+          "logger adds a prefix, append checks to the file $PICCOLO_CHECKS",
+          judge_.who(process), *word));
+    }
+    return std::nullopt;
+  }
+  Output& output = outputs_[process];
+  const bool is_indented = without_colours(line.text).find_first_of(" \t") == 0;
+  const LineIntent intent = intent_of(*text, {is_indented, output.has_called});
+  if (intent == LineIntent::check) return text;
+  if (intent == LineIntent::unclear && !std::exchange(output.has_unclear_line, true)) {
+    simulation_.warn(fmt::format("{} printed {}, which is not a check and is ignored",
+                                 judge_.who(process),
+                                 Judge::shown(text->substr(0, text->find_first_of(" \t\r")))));
+  }
+  return std::nullopt;
+}
+
 void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine& line) {
   const std::string& who = judge_.who(process);
-  std::optional<std::string> text = check_text_of(line.text);
-  if (const auto failure = text ? parse_fail_line(*text) : std::nullopt)
-    return judge_.fail(failure->name, failure->text.empty() ? who : who + ": " + failure->text);
+  std::optional<std::string> text = check_in(process, line);
   if (!text) {
     if (printer.source == Source::final) acked_.printed(line.text);
-    if (const auto word = keyword_inside(line.text)) {
-      simulation_.warn(
-          fmt::format("{} printed `{}` inside a line; it only counts at the start", who, *word));
-    }
     return;
+  }
+  if (const auto failure = parse_fail_line(*text)) {
+    reporters_.insert(process);
+    return judge_.fail(failure->name, failure->text.empty() ? who : who + ": " + failure->text);
   }
   switch (line.end) {
     case ProgramLine::End::newline:
@@ -132,10 +198,9 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
 }
 
 void Checks::take_check(ProcessId process, const Printer& printer, std::string_view text) {
-  LineOrigin origin{process, simulation_.world().now(), CheckPhase::faults};
-  if (simulation_.healed()) origin.phase = CheckPhase::recovery;
-  if (printer.source == Source::setup) origin.phase = CheckPhase::set_up;
+  const LineOrigin origin = origin_of(process);
   try {
+    if (!text.starts_with("@has")) refuse_sdk_banner(text);
     const auto line = parse_check_line(text);
     if (!line) throw BadLine(line.error());
     apply(origin, printer, *line);
@@ -151,8 +216,11 @@ void Checks::apply(const LineOrigin& origin, const Printer& printer, const Check
     case CheckLine::Kind::acked:
       return acked_.acked(origin, name, line.fields[1]);
     case CheckLine::Kind::has:
-      if (printer.source != Source::final)
-        throw BadLine("only `final` can report the final state; print `@has` there");
+      if (printer.source != Source::final) {
+        throw BadLine(fmt::format(
+            "only `final` can report the final state; {}",
+            mode_ == Mode::programs ? "print `@has` there" : "add it with `programs::add_final`"));
+      }
       return acked_.has(name, std::span(line.fields).subspan(1));
     case CheckLine::Kind::rises:
       return numbers_.rises(origin, name, line.fields[1]);
@@ -161,6 +229,7 @@ void Checks::apply(const LineOrigin& origin, const Printer& printer, const Check
     case CheckLine::Kind::leave:
       return holders_.leave(origin.process, name);
     case CheckLine::Kind::call:
+      outputs_[origin.process].has_called = true;
       return calls_.call(origin, line.fields);
     case CheckLine::Kind::returned:
       return calls_.returned(origin, line.fields);
@@ -182,22 +251,26 @@ void Checks::enter(const LineOrigin& origin, const Printer& printer, const std::
 
 void Checks::note_progress(const LineOrigin& origin, CheckLine::Kind kind) {
   using enum CheckLine::Kind;
+  if (kind != call && kind != failed) reporters_.insert(origin.process);
   if (kind == reached || kind == failed) return;
   const bool is_progress = kind == acked || kind == rises || kind == enter || kind == returned;
   has_progress_ |= is_progress && origin.phase == CheckPhase::faults;
   if (is_progress && origin.phase != CheckPhase::set_up) ++acknowledged_;
   if (std::exchange(needs_progress_, true)) return;
-  simulation_.require_in_some_run(
+  judge_.require(
       "nothing was acknowledged during the faults: no client printed `@acked`, `@rises`, `@enter` "
       "or `@return` then; `replay` shows what the clients did",
       [this] { return has_progress_; });
 }
 
 void Checks::reject(ProcessId process, std::string_view verb, std::string_view line,
-                    std::string_view why) const {
+                    std::string_view why) {
   constexpr std::size_t characters_max = 100;
-  simulation_.reject(fmt::format("{} {} `{}`: {}", judge_.who(process), verb,
-                                 printable(line, characters_max), why));
+  std::string text = fmt::format("{} {} `{}`: {}", judge_.who(process), verb,
+                                 printable(line, characters_max), why);
+  if (mode_ != Mode::implicit) return simulation_.reject(std::move(text));
+  if (!std::exchange(has_bad_line_, true))
+    simulation_.expect_in_some_run(std::move(text), [] { return false; });
 }
 
 }  // namespace piccolo::programs

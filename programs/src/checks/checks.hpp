@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,15 +28,31 @@ class Checks final : public Observer {
  public:
   enum class Source : std::uint8_t { setup, client, final };
 
-  explicit Checks(sim::Simulation& simulation);
+  enum class Mode : std::uint8_t {
+    programs,  // of piccolo.toml
+    world,     // in C++, which has its own measure of progress
+    // The same, but it has not asked for checks. It may give `@` lines a meaning of its own, so
+    // malformed and untested checks are only warnings.
+    implicit,
+  };
+
+  explicit Checks(sim::Simulation& simulation, Mode mode = Mode::programs);
+  ~Checks() override;
+  // Those of a simulation that is being built, or null.
+  static Checks* of(const sim::Simulation& simulation) noexcept;
+  Mode mode() const noexcept { return mode_; }
 
   // For every program, also for nodes.
   static void prepare(posix::Executable& program);
   // The lines that this process prints count. Those of nodes never do, because servers log their
-  // users' data.
+  // users' data. A second call for a process does nothing.
   void add(ProcessId process, Source source);
   // Checks the calls so far, for a run that will not reach its end.
   void check_history() { calls_.check(); }
+  // Whether a check or an assertion of this process has shown that it did some work.
+  bool has_reported(ProcessId process) const { return reporters_.contains(process); }
+  // The calls of `@call` that have returned after changing a key.
+  std::uint64_t acknowledged_writes() const noexcept { return calls_.acknowledged_writes(); }
 
  private:
   struct Printer {
@@ -45,6 +63,8 @@ class Checks final : public Observer {
   struct Output {
     std::size_t lines = 0;
     std::size_t bytes = 0;
+    bool has_called = false;
+    bool has_unclear_line = false;
   };
 
   void program_started(ProcessId process) override;
@@ -55,6 +75,9 @@ class Checks final : public Observer {
 
   void count_output(ProcessId process, const ProgramLine& line);
   void take_assertion(ProcessId process, const ProgramLine& line);
+  LineOrigin origin_of(ProcessId process) const;
+  void warn_if_ignored(ProcessId process, const ProgramLine& line) const;
+  std::optional<std::string> check_in(ProcessId process, const ProgramLine& line);
   void take_printed(ProcessId process, Printer& printer, const ProgramLine& line);
   void take_check(ProcessId process, const Printer& printer, std::string_view text);
   void apply(const LineOrigin& origin, const Printer& printer, const CheckLine& line);
@@ -62,10 +85,11 @@ class Checks final : public Observer {
   void note_progress(const LineOrigin& origin, CheckLine::Kind kind);
   void end(ProcessId process, Printer& printer);
   void reject(ProcessId process, std::string_view verb, std::string_view line,
-              std::string_view why) const;
+              std::string_view why);
 
   sim::Simulation& simulation_;
-  Judge judge_{simulation_};
+  const Mode mode_;
+  Judge judge_{simulation_, mode_ == Mode::implicit};
   AckedValues acked_{judge_};
   RisingNumbers numbers_{judge_};
   Holders holders_{judge_};
@@ -73,7 +97,9 @@ class Checks final : public Observer {
   Assertions assertions_{judge_};
   std::map<ProcessId, Printer> printers_;
   std::map<ProcessId, Output> outputs_;
+  std::set<ProcessId> reporters_;
   std::uint64_t acknowledged_ = 0;  // operations, after the set-up
+  bool has_bad_line_ = false;
   bool has_clients_ = false;
   bool needs_progress_ = false;
   bool has_progress_ = false;  // something was acknowledged during the faults

@@ -13,6 +13,9 @@ namespace piccolo::programs {
 void Holders::enter(const LineOrigin& origin, const std::string& name) {
   judge_.count_name(name);
   const std::optional<LineOrigin> before = std::exchange(holders_[name], origin);
+  std::set<ProcessId>& contenders = contenders_[name];
+  contenders.insert(origin.process);
+  judge_.evaluated("@enter " + name, origin, contenders.size() > 1);
   if (!before) return;
   const std::string& who = judge_.who(origin.process);
   if (before->process == origin.process) {
@@ -21,8 +24,10 @@ void Holders::enter(const LineOrigin& origin, const std::string& name) {
                     "fail this check",
                     who, one_line(name)));
   }
-  judge_.fail(name, fmt::format("{} entered, but {} had entered {} and has not left", who,
-                                judge_.who(before->process), Judge::when(*before)));
+  judge_.fail(name,
+              fmt::format("{} entered, but {} had entered {} and has not left", who,
+                          judge_.who(before->process), Judge::when(*before)),
+              before->at);
 }
 
 void Holders::leave(ProcessId process, const std::string& name) {

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "judge.hpp"
@@ -21,6 +22,7 @@ class Holders {
  private:
   Judge& judge_;
   std::map<std::string, std::optional<LineOrigin>> holders_;  // all names that were ever entered
+  std::map<std::string, std::set<ProcessId>> contenders_;     // who has entered each name
 };
 
 }  // namespace piccolo::programs

@@ -9,10 +9,23 @@
 
 namespace piccolo::programs {
 
-void Judge::fail(std::string_view name, std::string detail) const {
+void Judge::fail(std::string_view name, std::string detail,
+                 std::optional<TimePoint> cause_at) const {
   const std::string invariant = one_line(name);
   simulation.group_by_name(invariant);
+  detail += caveat_;
+  if (cause_at) return simulation.violated_since(*cause_at, invariant, std::move(detail));
   simulation.violated(invariant, std::move(detail));
+}
+
+void Judge::require(std::string untested, sim::Condition is_met) const {
+  if (only_warns_) return simulation.expect_in_some_run(std::move(untested), std::move(is_met));
+  simulation.require_in_some_run(std::move(untested), std::move(is_met));
+}
+
+void Judge::evaluated(std::string_view check, const LineOrigin& origin, bool is_compared) const {
+  simulation.evaluated(one_line(check), is_compared ? 1 : 0,
+                       is_compared && origin.phase == CheckPhase::faults ? 1 : 0);
 }
 
 void Judge::count_name(const std::string& name) {

@@ -5,10 +5,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "piccolo/sim/simulation.hpp"
 
@@ -31,10 +33,18 @@ class BadLine : public std::runtime_error {
 
 class Judge {
  public:
-  explicit Judge(sim::Simulation& of) noexcept : simulation(of) {}
+  // `only_warns`: about checks that tested nothing.
+  Judge(sim::Simulation& of, bool only_warns) noexcept : simulation(of), only_warns_(only_warns) {}
 
   // The run continues if the failure is a known one.
-  void fail(std::string_view name, std::string detail) const;
+  void fail(std::string_view name, std::string detail,
+            std::optional<TimePoint> cause_at = {}) const;
+  // Adds a line to all later failures.
+  void add_caveat(std::string line) { caveat_ = '\n' + std::move(line); }
+  // See `Simulation::require_in_some_run`.
+  void require(std::string untested, sim::Condition is_met) const;
+  // Counts one evaluation for the summary. Without `is_compared`, it only lists the check.
+  void evaluated(std::string_view check, const LineOrigin& origin, bool is_compared) const;
   // These count towards the limits of a run, and throw `BadLine` beyond them.
   void count_name(const std::string& name);
   void count_stored(std::size_t bytes);  // a value or a call
@@ -47,6 +57,8 @@ class Judge {
   sim::Simulation& simulation;
 
  private:
+  bool only_warns_;
+  std::string caveat_;
   std::set<std::string, std::less<>> names_;
   std::size_t stored_ = 0;
   std::size_t stored_bytes_ = 0;

@@ -125,9 +125,23 @@ std::string hint_about(const sim::ClientOperation& culprit, const KeyOperations&
       Judge::shown(*found));
 }
 
+// When the write was acknowledged that the culprit has most likely missed.
+TimePoint last_write_before(const sim::ClientOperation& culprit, const KeyOperations& operations) {
+  const sim::ClientOperation* last = nullptr;
+  for (const sim::ClientOperation* const each : operations) {
+    const bool has_written =
+        each->kind != OperationKind::read && each->outcome == OperationOutcome::ok;
+    if (has_written && each->ended < culprit.called &&
+        (last == nullptr || each->ended > last->ended))
+      last = each;
+  }
+  return last == nullptr ? culprit.called_at : std::min(last->ended_at, culprit.called_at);
+}
+
 struct Linearized {
   bool is_violated = false;
   std::string text;  // empty if the history is linearizable; one line if that is undecided
+  TimePoint cause_at = {};
 };
 
 Linearized linearize_key(const KeyOperations& operations, const World& world) {
@@ -144,16 +158,18 @@ Linearized linearize_key(const KeyOperations& operations, const World& world) {
   const sim::ClientOperation& culprit = *history.operations()[index].input.operation;
   std::string_view table = result.explanation;  // without its headline and its last newline
   table = table.substr(0, table.size() - 1).substr(table.find('\n'));
-  return {true, fmt::format("no order of the calls explains `{}`, which returned to {} at {} s{}{}",
-                            sim::operation_text(culprit), world.process_name(culprit.process),
-                            format_seconds(culprit.ended_at.time_since_epoch()), table,
-                            hint_about(culprit, operations))};
+  return {true,
+          fmt::format("no order of the calls explains `{}`, which returned to {} at {} s{}{}",
+                      sim::operation_text(culprit), world.process_name(culprit.process),
+                      format_seconds(culprit.ended_at.time_since_epoch()), table,
+                      hint_about(culprit, operations)),
+          last_write_before(culprit, operations)};
 }
 
 }  // namespace
 
 std::string linearize(std::span<const sim::ClientOperation> operations, const World& world,
-                      const std::function<void(std::string)>& violated) {
+                      const std::function<void(std::string, TimePoint)>& violated) {
   std::map<std::string_view, KeyOperations> by_key;
   for (const sim::ClientOperation& each : operations) {
     const bool is_lost_read =
@@ -165,7 +181,7 @@ std::string linearize(std::span<const sim::ClientOperation> operations, const Wo
   for (const auto& [key, of_key] : by_key) {
     Linearized result = linearize_key(of_key, world);
     if (result.is_violated) {
-      violated(std::move(result.text));
+      violated(std::move(result.text), result.cause_at);
     } else if (undecided.empty()) {
       undecided = std::move(result.text);
     }

@@ -12,8 +12,9 @@ void RisingNumbers::rises(const LineOrigin& origin, const std::string& name,
   judge_.count_name(name);
   const auto [found, is_first] = greatest_.try_emplace(name, Greatest{number, origin});
   Greatest& greatest = found->second;
+  judge_.evaluated("@rises " + name, origin, !is_first);
   if (is_first) {
-    return judge_.simulation.require_in_some_run(
+    return judge_.require(
         fmt::format("`@rises {}` had nothing to compare: no run printed it twice", one_line(name)),
         [&greatest] { return greatest.is_compared; });
   }
@@ -25,7 +26,8 @@ void RisingNumbers::rises(const LineOrigin& origin, const std::string& name,
   judge_.fail(name,
               fmt::format("{} printed {}, which is not greater than the {} that {} printed {}",
                           judge_.who(origin.process), number, greatest.number,
-                          judge_.who(greatest.origin.process), Judge::when(greatest.origin)));
+                          judge_.who(greatest.origin.process), Judge::when(greatest.origin)),
+              greatest.origin.at);
 }
 
 }  // namespace piccolo::programs
