@@ -46,6 +46,14 @@ std::uint64_t Shard::seed_at(const SeedRange& seeds, std::uint64_t position) con
   return seeds.first + skipped(*this, seeds) + position * count;
 }
 
+void CampaignResult::Unfinished::add(const Unfinished& other) {
+  if (other.seeds > 0 && (seeds == 0 || other.first_seed < first_seed)) {
+    first_seed = other.first_seed;
+    reason = other.reason;
+  }
+  seeds += other.seeds;
+}
+
 void CampaignResult::add(const RunResult& run) {
   totals.add(run.totals);
   if (!run.violation) return;

@@ -131,6 +131,14 @@ void pass_totals(auto& way, auto& totals) {
     way(requirement.runs);
     way(requirement.met);
     way(requirement.seed);
+    way(requirement.is_advisory);
+  }
+  size_of(way, totals.checks);
+  for (auto& check : totals.checks) {
+    way(check.name);
+    way(check.evaluations);
+    way(check.during_faults);
+    way(check.detects_loss);
   }
   size_of(way, totals.sites);
   for (auto& site : totals.sites) {
@@ -144,6 +152,8 @@ void pass_totals(auto& way, auto& totals) {
     way(warning.runs);
     way(warning.only_if_always);
     way(warning.is_refusal);
+    way(warning.is_expected);
+    if (has_value(way, warning.seed)) way(*warning.seed);
     way(warning.exits);
     size_of(way, warning.last_lines);
     for (auto& line : warning.last_lines) {
@@ -168,6 +178,10 @@ void pass_run(auto& way, auto& run) {
   way(run.seed);
   way(run.trace_hash);
   pass_totals(way, run.totals);
+  for (auto* const texts : {&run.posix_only_losses, &run.program_files}) {
+    size_of(way, *texts);
+    for (auto& text : *texts) way(text);
+  }
   if (!has_value(way, run.violation)) return;
   way(run.violation->invariant);
   way(run.violation->detail);
@@ -177,10 +191,6 @@ void pass_run(auto& way, auto& run) {
   if (has_value(way, run.violation->event)) way(*run.violation->event);
   way(run.is_precondition);
   way(run.is_wrong_setup);
-  for (auto* const texts : {&run.posix_only_losses, &run.program_files}) {
-    size_of(way, *texts);
-    for (auto& text : *texts) way(text);
-  }
 }
 
 void pass(auto& way, auto& message)

@@ -6,6 +6,7 @@
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/merge.hpp"
+#include "command/report_flags.hpp"
 #include "command/whole_file.hpp"
 
 namespace piccolo::sim {
@@ -16,6 +17,7 @@ void add_merge_command(CLI::App& app, int& exit_code) {
   struct Flags {
     std::vector<std::string> logs;
     bool json = false;
+    bool verbose = false;
     std::optional<std::string> junit;
   };
   const auto flags = std::make_shared<Flags>();
@@ -23,12 +25,14 @@ void add_merge_command(CLI::App& app, int& exit_code) {
       ->type_name("")
       ->required();
   command->add_flag("--json", flags->json, "Print the result as JSON");
+  add_verbose_flag(*command, flags->verbose);
   command->add_option("--junit", flags->junit, "Write the result as JUnit XML")
       ->type_name("FILE")
       ->default_str("none");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([flags, &exit_code] {
-    const Report report = merge_logs(flags->logs);
+    Report report = merge_logs(flags->logs);
+    report.head.verbose = flags->verbose;
     print(flags->json ? json_report(report) : text_report(report));
     if (flags->junit) write_whole_file("--junit", *flags->junit, junit_report(report));
     exit_code = exit_code_of(report);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "campaign/shell_word.hpp"
 #include "campaign/wording.hpp"
@@ -17,6 +18,8 @@ namespace piccolo::sim {
 namespace {
 
 constexpr std::size_t groups_max = 20;
+constexpr std::size_t groups_in_full = 3;
+constexpr std::size_t checks_shown = 20;
 constexpr std::size_t examples_max = 3;
 
 std::string indented(std::string_view text, std::string_view with) {
@@ -29,22 +32,39 @@ std::string indented(std::string_view text, std::string_view with) {
   return lines;
 }
 
-std::string tell_violation(const CampaignHead& head, const RunResult& run) {
+std::string program_words(const CampaignHead& head) {
+  // A file of another campaign may contain anything.
+  return are_shell_words(head.program) ? head.program : shell_word(head.program);
+}
+
+std::string command_with(const CampaignHead& head, std::string_view words) {
+  return fmt::format("{} {}{}{}", program_words(head), words, head.flags.empty() ? "" : " ",
+                     head.flags);
+}
+
+bool can_shrink(const Violation& violation) {
+  return violation.invariant != "deterministic" && violation.invariant != "hang";
+}
+
+std::string shrink_command(const CampaignHead& head, std::uint64_t seed) {
+  return command_with(head, fmt::format("shrink {}", seed)) + " --out piccolo-out";
+}
+
+std::string tell_violation(const CampaignHead& head, const RunResult& run, bool in_full) {
   const Violation& violation = *run.violation;
   const std::size_t line = violation.detail.find('\n');
   std::string text = fmt::format("seed {} failed `{}` at {} s{}{}\n", run.seed, violation.invariant,
                                  format_seconds(violation.at), violation.detail.empty() ? "" : ": ",
                                  std::string_view(violation.detail).substr(0, line));
-  if (line != std::string::npos) {
+  if (line != std::string::npos && in_full) {
     text += indented(std::string_view(violation.detail).substr(line + 1), "  | ");
   }
-  if (violation.event)
+  if (violation.event && head.verbose)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
                         *violation.event);
   text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
-  if (!head.shows_shrink || violation.invariant == "deterministic") return text;
-  return text + fmt::format("  shrink: {} shrink {} {} --out piccolo-out\n", head.program, run.seed,
-                            head.flags);
+  if (!head.is_in_test || !can_shrink(violation)) return text;
+  return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));
 }
 
 std::string tell_other_wordings(const FailureGroup& group) {
@@ -59,8 +79,8 @@ std::string tell_other_wordings(const FailureGroup& group) {
   return text;
 }
 
-std::string tell_group(const CampaignHead& head, const FailureGroup& group) {
-  std::string text = tell_violation(head, group.examples.front());
+std::string tell_group(const CampaignHead& head, const FailureGroup& group, bool in_full) {
+  std::string text = tell_violation(head, group.examples.front(), in_full);
   if (group.seeds == 1) return text;
   text += fmt::format("  same failure in {} more:", grouped(group.seeds - 1));
   for (std::size_t at = 1; at < std::min(group.examples.size(), examples_max + 1); ++at) {
@@ -76,7 +96,7 @@ std::string tell_groups(const Report& report) {
   std::string text;
   const auto& groups = report.result.groups;
   for (std::size_t at = 0; at < std::min(groups.size(), groups_max); ++at) {
-    text += tell_group(report.head, groups[at]);
+    text += tell_group(report.head, groups[at], at < groups_in_full || report.head.verbose);
   }
   if (groups.size() > groups_max) {
     text += fmt::format("and {} more kinds of failure\n", groups.size() - groups_max);
@@ -104,7 +124,8 @@ std::string tell_counts(const RunTotals& totals) {
 
 std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
   if (head.faults.empty()) return "  no faults\n";
-  std::string text = fmt::format("  {:<14} {:>13} {:>13}\n", "fault", "injected", "observed");
+  std::string text =
+      fmt::format("  {:<14} {:>14} {:>16}\n", "fault", "times injected", "effects observed");
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     const FaultCount& count = totals.faults[kind];
@@ -115,7 +136,7 @@ std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
     if (count.injected == 0)
       remark = "  not injected";  // no seed chose it, or there was nothing to affect
     if (count.injected > 0 && count.observed == 0) remark = "  no effect";
-    text += fmt::format("  {:<14} {:>13} {:>13}{}\n", fault_kind_name(kind),
+    text += fmt::format("  {:<14} {:>14} {:>16}{}\n", fault_kind_name(kind),
                         grouped(count.injected), grouped(count.observed), remark);
   }
   return text;
@@ -158,9 +179,57 @@ std::string tell_shortfalls(const Report& report) {
   return text;
 }
 
-std::string tell_rest(const CampaignHead& head, const RunTotals& totals) {
-  return fmt::format("  world: {}\n", head.flags) + tell_counts(totals) +
-         tell_faults(head, totals) + tell_probes(totals);
+std::string tell_statistics(const CampaignHead& head, const RunTotals& totals) {
+  if (!head.verbose) return {};
+  std::string text = fmt::format("statistics:\n  world: {}\n", head.flags) + tell_counts(totals) +
+                     tell_faults(head, totals) + tell_probes(totals);
+  for (const RunWarning& each : totals.relevant_warnings()) {
+    if (each.is_expected) text += fmt::format("  expected: {}\n", warning_text(each, totals.runs));
+  }
+  return text;
+}
+
+std::string tell_checks(const CampaignHead& head, std::vector<RunTotals::Check> checks) {
+  // By name, because the order in which they first came depends on the shards.
+  std::ranges::sort(checks, {}, &RunTotals::Check::name);
+  const std::size_t shown = head.verbose ? checks.size() : std::min(checks.size(), checks_shown);
+  std::string text;
+  for (std::size_t at = 0; at < shown; ++at) {
+    const RunTotals::Check& check = checks[at];
+    text += fmt::format("check `{}`: evaluated {} time{}, {} during the faults\n",
+                        one_line(check.name), grouped(check.evaluations),
+                        check.evaluations == 1 ? "" : "s", grouped(check.during_faults));
+  }
+  if (shown == checks.size()) return text;
+  return text + fmt::format("and {} more checks; --verbose lists them\n", checks.size() - shown);
+}
+
+// Ten times as many seeds, after those that have passed.
+std::string more_seeds_command(const CampaignHead& head, std::uint64_t passed) {
+  const std::uint64_t count = std::min<std::uint64_t>(passed, UINT32_MAX / 10) * 10;
+  const std::uint64_t last = head.seeds.last > UINT64_MAX - count ? 0 : head.seeds.last;
+  return command_with(head, fmt::format("sim --seeds {}..{}", last + 1, last + count)) +
+         (head.strict ? " --strict" : "");
+}
+
+std::string next_command(const Report& report) {
+  const CampaignHead& head = report.head;
+  const CampaignResult& result = report.result;
+  if (result.planned == 0 || result.end == CampaignEnd::wrong_setup) return {};
+  if (!result.groups.empty()) {
+    // Safety violations take precedence.
+    const RunResult& run =
+        std::ranges::min_element(result.groups, {}, [](const FailureGroup& each) {
+          return std::pair(!can_shrink(*each.quickest.violation),
+                           each.quickest.violation->liveness);
+        })->quickest;
+    return (can_shrink(*run.violation) ? shrink_command : replay_command)(head, run.seed);
+  }
+  if (result.unfinished.seeds > 0) return replay_command(head, result.unfinished.first_seed);
+  const int exit_code = exit_code_of(report);
+  if (exit_code == exit_not_tested) return replay_command(head, head.shard.seed_at(head.seeds, 0));
+  if (exit_code != exit_passed || head.shard.count > 1) return {};
+  return more_seeds_command(head, result.totals.runs);
 }
 
 }  // namespace
@@ -172,10 +241,7 @@ std::string grouped(std::uint64_t number) {
 }
 
 std::string replay_command(const CampaignHead& head, std::uint64_t seed) {
-  // A file of another campaign may contain anything.
-  const std::string program =
-      are_shell_words(head.program) ? head.program : shell_word(head.program);
-  return fmt::format("{} replay {} {}", program, seed, head.flags);
+  return command_with(head, fmt::format("replay {}", seed));
 }
 
 std::string known_text(const CampaignHead& head, const KnownCount& known, std::uint64_t runs) {
@@ -184,22 +250,26 @@ std::string known_text(const CampaignHead& head, const KnownCount& known, std::u
                      known.seed, known.example, replay_command(head, known.seed));
 }
 
-std::string text_report(const Report& report) {
+std::string text_of_findings(const Report& report) {
+  const CampaignHead& head = report.head;
   const RunTotals& totals = report.result.totals;
-  if (totals.runs == 0) return verdict(report) + tell_shortfalls(report);
-  return printable_lines(tell_groups(report) + tell_known(report.head, totals) + verdict(report) +
-                         tell_rest(report.head, totals) + tell_shortfalls(report));
+  std::string text = tell_groups(report) + tell_known(head, totals);
+  if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
+  return printable_lines(text + head.warnings + tell_shortfalls(report));
+}
+
+std::string next_command_line(const Report& report) {
+  const std::string command = report.head.is_in_test ? "" : next_command(report);
+  return command.empty() ? "" : fmt::format("next: {}\n", command);
+}
+
+std::string text_report(const Report& report) {
+  return text_of_findings(report) + verdict(report) + next_command_line(report);
 }
 
 std::string text_of_run(const CampaignHead& head, const RunResult& run) {
-  std::string text = run.violation ? tell_violation(head, run) : std::string();
-  const char* const otherwise =
-      run.totals.runs_with_known > 0 ? "had only known failures" : "passed";
-  text += tell_known(head, run.totals);
-  text += fmt::format("seed {} {}\n", run.seed, run.violation ? "FAILED" : otherwise);
-  text += tell_rest(head, run.totals);
-  text += tell_shortfalls(report_of(head, run));
-  text = printable_lines(text);
+  const Report report = report_of(head, run);
+  const std::string text = text_of_findings(report) + verdict_of_run(report, run.seed);
   // A run that crashed has no trace hash.
   return run.trace_hash == 0 ? text : text + fmt::format("trace hash: {:016x}\n", run.trace_hash);
 }

@@ -21,7 +21,10 @@ struct CampaignHead {
   Shard shard;
   bool strict = false;  // all enabled faults must have an effect, all `sometimes` must be seen
   std::vector<std::string> known = {};  // the patterns of the scenario; not in logs
-  bool shows_shrink = false;            // the report has the command that shrinks each failure
+  // The rest only changes the text, and is not in logs either.
+  bool is_in_test = false;    // each failure has its `shrink` command, and there is no next command
+  bool verbose = false;       // with statistics, expected errors, and lists at full length
+  std::string warnings = {};  // about the command line; whole lines
 };
 
 struct Report {
@@ -32,12 +35,16 @@ struct Report {
 // The report of a single run. `planned` is 0, because it is not a campaign.
 Report report_of(const CampaignHead& head, const RunResult& run);
 
+// The failures, the checks and the warnings, then the verdict and the next command.
 std::string text_report(const Report& report);
+// Its parts, for a campaign that prints more between them.
+std::string text_of_findings(const Report& report);
+std::string next_command_line(const Report& report);  // can be empty
 std::string json_report(const Report& report);
 // JUnit XML: the test case `campaign`, and one for each pattern of `known`, whatever the result.
 std::string junit_report(const Report& report);
 
-// The result of a single run. The text is printed after the log.
+// The result of a single run. The text is printed after the log, and ends with the trace hash.
 std::string text_of_run(const CampaignHead& head, const RunResult& run);
 std::string json_of_run(const CampaignHead& head, const RunResult& run);
 

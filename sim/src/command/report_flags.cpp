@@ -15,6 +15,11 @@ void add_report_flag(CLI::App& command, ReportFlags& flags) {
       ->default_str("none");
 }
 
+void add_verbose_flag(CLI::App& command, bool& verbose) {
+  command.add_flag("--verbose", verbose,
+                   "Also print counters, fault statistics, probes and expected errors");
+}
+
 void check_report(const ReportFlags& flags) {
   if (!flags.report) return;
   if (!page_lacks().empty()) throw UsageError(fmt::format("--report: {}", page_lacks()));

@@ -1,6 +1,6 @@
 #pragma once
 
-// --report: writes an HTML report.
+// --report writes an HTML report, and --verbose adds details to the text.
 
 #include <CLI/CLI.hpp>
 #include <optional>
@@ -18,6 +18,7 @@ struct ReportFlags {
 };
 
 void add_report_flag(CLI::App& command, ReportFlags& flags);
+void add_verbose_flag(CLI::App& command, bool& verbose);
 
 // Checks before the run whether the page can be written. Throws UsageError.
 void check_report(const ReportFlags& flags);

@@ -97,6 +97,8 @@ Json json_of_warnings(const std::vector<RunWarning>& warnings) {
     list.push_back(
         {{"text", each.text}, {"seeds", each.runs}, {"only_if_always", each.only_if_always}});
     if (each.is_refusal) list.back()["not_simulated"] = true;
+    if (each.is_expected) list.back()["expected"] = true;
+    if (each.seed) list.back()["first_seed"] = *each.seed;
     if (each.exits == 0) continue;
     list.back()["exits"] = each.exits;
     Json& lines = list.back()["last_lines"] = Json::array();
@@ -112,7 +114,8 @@ Json json_of_requirements(const std::vector<Requirement>& requirements) {
     list.push_back({{"complaint", each.complaint},
                     {"seeds", each.runs},
                     {"met", each.met},
-                    {"first_seed", each.seed}});
+                    {"first_seed", each.seed},
+                    {"advisory", each.is_advisory}});
   }
   return list;
 }
@@ -122,7 +125,8 @@ std::vector<Requirement> requirements_in(const Json& list) {
   for (const Json& each : list) {
     requirements.push_back(
         {one_line(each.at("complaint").get<std::string>()), each.at("seeds").get<std::uint64_t>(),
-         each.at("met").get<std::uint64_t>(), each.at("first_seed").get<std::uint64_t>()});
+         each.at("met").get<std::uint64_t>(), each.at("first_seed").get<std::uint64_t>(),
+         each.value("advisory", false)});
   }
   return requirements;
 }
@@ -133,6 +137,9 @@ std::vector<RunWarning> warnings_in(const Json& list) {
     warnings.push_back({each.at("text").get<std::string>(), each.at("seeds").get<std::uint64_t>(),
                         each.at("only_if_always").get<bool>()});
     warnings.back().is_refusal = each.value("not_simulated", false);
+    warnings.back().is_expected = each.value("expected", false);
+    if (each.contains("first_seed"))
+      warnings.back().seed = each.at("first_seed").get<std::uint64_t>();
     if (!each.contains("exits")) continue;
     each.at("exits").get_to(warnings.back().exits);
     for (const Json& line : each.at("last_lines")) {
@@ -141,6 +148,27 @@ std::vector<RunWarning> warnings_in(const Json& list) {
     }
   }
   return warnings;
+}
+
+Json json_of_checks(std::vector<RunTotals::Check> checks) {
+  std::ranges::sort(checks, {}, &RunTotals::Check::name);  // as the probes below
+  Json list = Json::array();
+  for (const RunTotals::Check& each : checks) {
+    list.push_back({{"name", each.name},
+                    {"evaluations", each.evaluations},
+                    {"during_faults", each.during_faults}});
+  }
+  return list;
+}
+
+std::vector<RunTotals::Check> checks_in(const Json& list) {
+  std::vector<RunTotals::Check> checks;
+  for (const Json& each : list) {
+    checks.push_back({each.at("name").get<std::string>(),
+                      each.at("evaluations").get<std::uint64_t>(),
+                      each.at("during_faults").get<std::uint64_t>()});
+  }
+  return checks;
 }
 
 Json json_of_known(const RunTotals& totals) {
@@ -222,6 +250,7 @@ Json json_of_totals(const RunTotals& totals) {
           {"counters", counts_by_name(totals.counters)},
           {"sometimes", counts_by_name(totals.sometimes)},
           {"depth", json_of_depth(totals.depth)},
+          {"checks", json_of_checks(totals.checks)},
           {"requirements", json_of_requirements(totals.requirements)},
           {"buggify", sites},
           {"faults", json_of_faults(totals.faults)},
@@ -237,6 +266,7 @@ RunTotals totals_in(const Json& json) {
   totals.virtual_time = Duration(json.at("virtual_ns").get<std::int64_t>());
   totals.counters = named_counts(json.at("counters"));
   totals.sometimes = named_counts(json.at("sometimes"));
+  totals.checks = checks_in(json.value("checks", Json::array()));
   totals.requirements = requirements_in(json.value("requirements", Json::array()));
   for (const auto& [site, count] : json.at("buggify").items()) {
     totals.sites.push_back(

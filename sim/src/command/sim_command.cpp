@@ -18,6 +18,7 @@
 #include "command/progress.hpp"
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
+#include "command/verdict.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/old_option.hpp"
@@ -123,15 +124,21 @@ std::optional<OutDirectory> out_of(const std::string& called, const SimFlags& fl
   return OutDirectory(*flags.out, called, chosen, flags.json ? &print_aside : &print);
 }
 
-// After an interruption, the runs are saved without shrinking.
-void save_groups(const OutDirectory& out, const SimFlags& flags, const CampaignResult& result) {
+// After an interruption, the runs are saved without shrinking. Returns the line with the next
+// command.
+std::string save_groups(const OutDirectory& out, const SimFlags& flags,
+                        const CampaignResult& result) {
   static_cast<void>(std::fflush(stdout));
   const Interruption interruption;
   const std::atomic<bool> always{true};
   ShrinkOptions options = shrinking_of(flags);
   options.interrupted = result.end == CampaignEnd::interrupted ? &always : &interruption.flag();
-  for (const FailureGroup& group : result.groups)
-    out.shrink_and_save(group, result.groups, options);
+  std::string next;
+  for (const FailureGroup& group : result.groups) {
+    const std::string replay = out.shrink_and_save(group, result.groups, options);
+    if (next.empty()) next = fmt::format("next: {}\n", replay);
+  }
+  return next;
 }
 
 int run_one(const std::string& called, const SimFlags& flags, const Application& program) {
@@ -182,7 +189,9 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   // As with --seed: one run rarely draws all the random faults of a scenario, so it only warns.
   if (flags.scenario && !flags.faults && !chosen.scenario.listed && options.seeds.size() == 1)
     report.head.demanded = FaultSet::none();
-  report.head.shows_shrink = flags.is_in_test;
+  report.head.is_in_test = flags.is_in_test;
+  report.head.verbose = flags.verbose;
+  report.head.warnings = chosen.warnings + note_on_single_seed(flags);
   // A new process would repeat all that the test does before `check`.
   if (!flags.is_in_test) compare_with_new_processes(report.head, options);
   check_report(flags);
@@ -210,11 +219,14 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   const bool is_only_rejected =
       wrong_setup && !wrong_setup->is_precondition && report.result.failed == 1;
   if (flags.json) print(json_report(report));
-  if (!flags.json && !is_only_rejected) print(text_report(report));
-  (flags.json ? print_aside : print)(chosen.warnings + note_on_single_seed(flags));
+  if (!flags.json && !is_only_rejected)
+    print(text_of_findings(report) + (wrong_setup ? verdict(report) : ""));
+  if (flags.json || is_only_rejected) print_aside(report.head.warnings);
   found.write_page(flags, report);
   if (wrong_setup) throw_wrong_setup(report.head, *wrong_setup, is_only_rejected);
-  if (out) save_groups(*out, flags, report.result);
+  const std::string next = out && report.result.failed > 0 ? save_groups(*out, flags, report.result)
+                                                           : next_command_line(report);
+  if (!flags.json) print(verdict(report) + next);
   return exit_code_of(report);
 }
 
@@ -270,9 +282,10 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
       "DIR", "none");
   add("--shrink-budget", flags.shrink_budget, "Real time that --out spends shrinking each group",
       "TIME", flags.shrink_budget);
-  command.add_flag("--strict", flags.strict,
-                   "Exit with 6 if a fault kind had no effect, a `sometimes` condition never held, "
-                   "or a program used an unsimulated feature");
+  command.add_flag(
+      "--strict", flags.strict,
+      "Exit with 6 if there is no check or the checks cannot fail, a fault kind had no effect, a "
+      "`sometimes` condition never held, or a program used an unsimulated feature");
   const auto warn = [] {
     fmt::print(stderr, "warning: --isolate is deprecated: worker processes are the default\n");
   };

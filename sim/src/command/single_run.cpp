@@ -37,6 +37,7 @@ void print_at_once(std::string_view text) {
 
 void add_output_flags(CLI::App& command, SingleRunFlags& flags) {
   command.add_flag("--json", flags.json, "Print the result as JSON");
+  add_verbose_flag(command, flags.verbose);
   add_report_flag(command, flags);
   add_no_fork_flag(command, flags.no_fork);
 }
@@ -101,7 +102,8 @@ RunResult run_with_log(const ChosenWorld& chosen, std::uint64_t seed, const LogO
 int run_single(const std::string& called, const SingleRunFlags& flags,
                std::span<const WorldDescription> worlds, std::uint64_t seed, bool strict) {
   const ChosenWorld chosen = choose_world(flags, worlds);
-  const CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, strict);
+  CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, strict);
+  head.verbose = flags.verbose;
   const LogOptions options = log_options(flags.log, chosen, seed);
   const bool silent = flags.json || flags.quiet;
   if (silent && (flags.log.step || flags.log.break_at)) {
@@ -116,12 +118,12 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   };
   RunResult run = silent ? without_log(chosen.scenario)
                          : run_with_log(chosen, seed, options, flags.log.break_at);
-  const std::string warnings = chosen.warnings + replaced_files(chosen.scenario, run.program_files);
-  if (silent) print_aside(warnings);
+  head.warnings = chosen.warnings + replaced_files(chosen.scenario, run.program_files);
+  if (silent) print_aside(head.warnings);
   fail_test_for(run);
   if (flags.quiet) return exit_code_with(flags, chosen, head, run);
   note_posix_only(run, chosen.scenario, without_log);
-  print(flags.json ? json_of_run(head, run) : text_of_run(head, run) + warnings);
+  print(flags.json ? json_of_run(head, run) : text_of_run(head, run));
   write_run_page(flags, head, chosen, seed, options.level);
   const auto& repro = chosen.scenario.repro;
   if (repro && repro->seed == seed && !flags.json) print(repro_verdict(*repro, run));

@@ -14,6 +14,7 @@ namespace piccolo::sim {
 struct SingleRunFlags : WorldFlags, ReportFlags {
   LogFlags log;
   bool json = false;
+  bool verbose = false;
   bool quiet = false;  // standard output is used for an export
   bool no_fork = false;
   bool as_test = false;  // the exit code follows `expect` of the repro file

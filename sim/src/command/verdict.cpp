@@ -47,30 +47,44 @@ bool is_of_determinism(const FailureGroup& group) {
 
 bool is_of_liveness(const FailureGroup& group) { return group.quickest.violation->liveness; }
 
+std::string tell_seeds(const CampaignResult& result) {
+  const std::uint64_t unfinished = result.unfinished.seeds;
+  const std::string all = grouped(result.totals.runs + unfinished);
+  if (result.failed > 0) return fmt::format("{} of {} seeds FAILED", grouped(result.failed), all);
+  if (unfinished > 0) return fmt::format("{} of {} seeds did not finish", grouped(unfinished), all);
+  if (result.totals.runs == 0)
+    return fmt::format("no seed was run, of {} planned", grouped(result.planned));
+  if (result.totals.runs_with_known > 0) {
+    return fmt::format("only known failures, in {} of {} seeds",
+                       grouped(result.totals.runs_with_known), all);
+  }
+  return result.totals.runs == 1 ? "1 seed passed" : fmt::format("all {} seeds passed", all);
+}
+
+std::string qualified(const Report& report, const std::string& outcome) {
+  if (exit_code_of(report) != exit_not_tested) return outcome;
+  const bool has_finished = report.result.unfinished.seeds == 0 && report.result.totals.runs > 0;
+  return "NOT TESTED: " + outcome + (has_finished ? ", but that proves too little; see above" : "");
+}
+
 }  // namespace
 
 std::string verdict(const Report& report) {
-  const CampaignResult& result = report.result;
-  std::string text;
+  std::string text = why_not_all(report.result);
   if (report.head.shard.count > 1) {
-    text = fmt::format("shard {} of {}: ", report.head.shard.index + 1, report.head.shard.count);
+    text += fmt::format("shard {} of {}: ", report.head.shard.index + 1, report.head.shard.count);
   }
-  if (result.totals.runs == 0) {
-    text += fmt::format("no seed was run ({} planned)\n", grouped(result.planned));
-  } else if (result.failed == 0 && result.totals.runs_with_known > 0) {
-    text += fmt::format("only known failures, in {} of {} seeds ({})\n",
-                        grouped(result.totals.runs_with_known), grouped(result.totals.runs),
-                        time_and_rate(result));
-  } else if (result.failed == 0 && result.totals.runs == 1) {
-    text += fmt::format("1 seed passed ({})\n", time_and_rate(result));
-  } else if (result.failed == 0) {
-    text += fmt::format("all {} seeds passed ({})\n", grouped(result.totals.runs),
-                        time_and_rate(result));
-  } else {
-    text += fmt::format("{} of {} seeds FAILED ({})\n", grouped(result.failed),
-                        grouped(result.totals.runs), time_and_rate(result));
-  }
-  return text + why_not_all(result);
+  return text + fmt::format("{} ({})\n", qualified(report, tell_seeds(report.result)),
+                            time_and_rate(report.result));
+}
+
+std::string verdict_of_run(const Report& report, std::uint64_t seed) {
+  const CampaignResult& result = report.result;
+  std::string_view outcome =
+      result.totals.runs_with_known > 0 ? "had only known failures" : "passed";
+  if (result.unfinished.seeds > 0) outcome = "did not finish";
+  if (result.failed > 0) outcome = "FAILED";
+  return qualified(report, fmt::format("seed {} {}", seed, outcome)) + "\n";
 }
 
 std::vector<FaultKind> without_effect(const CampaignHead& head, const RunTotals& totals) {
@@ -137,11 +151,12 @@ void add_unmet_requirements(const Report& report, std::vector<Shortfall>& to) {
   for (const Requirement& each : totals.requirements) {
     if (each.met > 0) continue;
     std::string text = each.complaint;
-    if (each.runs < totals.runs) {
+    if (each.runs < totals.runs && !each.is_advisory) {
       text += fmt::format(" (in {} of {} seeds, first in seed {})", grouped(each.runs),
                           grouped(totals.runs), each.seed);
     }
-    to.push_back({each.complaint, std::move(text), report.head.strict || is_whole(report)});
+    to.push_back({each.complaint, std::move(text),
+                  report.head.strict || (is_whole(report) && !each.is_advisory)});
   }
 }
 
@@ -179,13 +194,36 @@ std::string tell_exits(const RunWarning& warning, std::uint64_t runs) {
   return text;
 }
 
-std::string tell_warning(const RunWarning& warning, std::uint64_t runs) {
-  if (warning.exits > 0) return warning.text + tell_exits(warning, runs);
-  if (warning.runs == runs) return warning.text;
-  return fmt::format("{} (in {} runs)", warning.text, grouped(warning.runs));
+// Those that name a seed come last, in the order of their seeds.
+void add_warnings(const Report& report, std::vector<Shortfall>& to) {
+  constexpr std::size_t seeded_shown = 8;
+  const RunTotals& totals = report.result.totals;
+  std::vector<RunWarning> warnings = totals.relevant_warnings();
+  std::ranges::stable_sort(warnings, {}, &RunWarning::seed);
+  std::size_t seeded = 0;
+  for (const RunWarning& each : warnings) {
+    if (each.is_expected) continue;
+    const bool fails = each.is_refusal && report.head.strict;
+    if (each.seed && !fails && !report.head.verbose && ++seeded > seeded_shown) continue;
+    to.push_back({each.text, warning_text(each, totals.runs), fails});
+  }
+  if (seeded <= seeded_shown) return;
+  to.push_back(
+      {"more warnings", fmt::format("and {} more; --verbose lists them", seeded - seeded_shown)});
 }
 
 }  // namespace
+
+std::string warning_text(const RunWarning& warning, std::uint64_t runs) {
+  if (warning.exits > 0) return warning.text + tell_exits(warning, runs);
+  if (warning.seed && runs == 1) return fmt::format("{} (in seed {})", warning.text, *warning.seed);
+  if (warning.seed) {
+    return fmt::format("{} (in {} of {} seeds, first in seed {})", warning.text,
+                       grouped(warning.runs), grouped(runs), *warning.seed);
+  }
+  if (warning.runs == runs) return warning.text;
+  return fmt::format("{} (in {} runs)", warning.text, grouped(warning.runs));
+}
 
 std::vector<Shortfall> shortfalls(const Report& report) {
   const RunTotals& totals = report.result.totals;
@@ -203,10 +241,7 @@ std::vector<Shortfall> shortfalls(const Report& report) {
     found.push_back({fmt::format("sometimes {}", name),
                      fmt::format("`{}` was never seen in any run", name), report.head.strict});
   }
-  for (const RunWarning& warning : totals.relevant_warnings()) {
-    found.push_back({warning.text, tell_warning(warning, totals.runs),
-                     warning.is_refusal && report.head.strict});
-  }
+  add_warnings(report, found);
   return found;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <tuple>
 
 namespace piccolo::sim {
 namespace {
@@ -67,6 +68,15 @@ void add_depth(Depth& to, const Depth& from) {
   }
 }
 
+// Their texts come from programs, so each seed could add new ones. Those of the lowest seeds stay.
+void limit_seeded_warnings(std::vector<RunWarning>& warnings) {
+  constexpr std::ptrdiff_t seeded_max = 64;
+  const auto has_seed = [](const RunWarning& each) { return each.seed.has_value(); };
+  const auto order = [](const RunWarning& each) { return std::tie(each.seed, each.text); };
+  for (auto count = std::ranges::count_if(warnings, has_seed); count > seeded_max; --count)
+    warnings.erase(std::ranges::max_element(warnings, {}, order));
+}
+
 // Appends `line` with `#` instead of numbers and times.
 std::string without_numbers(std::string text, std::string_view line) {
   while (!line.empty() && text.size() < signature_max) {
@@ -94,6 +104,9 @@ bool is_same_failure(const Violation& one, const Violation& other) noexcept {
 
 void RunWarning::add(const RunWarning& other) {
   constexpr std::size_t last_lines_max = 4;
+  // One unexpected occurrence is enough to show it.
+  is_expected = other.is_expected && (is_expected || (runs == 0 && exits == 0));
+  if (other.seed) seed = std::min(*other.seed, seed.value_or(*other.seed));
   runs += other.runs;
   only_if_always = other.only_if_always;
   is_refusal = other.is_refusal;
@@ -123,8 +136,15 @@ void RunTotals::add(const RunTotals& other) {
     const Requirement& from = other.requirements[index];
     Requirement& to = entry(requirements, index, &Requirement::complaint, from.complaint);
     to.seed = to.runs == 0 ? from.seed : std::min(to.seed, from.seed);
+    to.is_advisory = from.is_advisory && (to.is_advisory || to.runs == 0);
     to.runs += from.runs;
     to.met += from.met;
+  }
+  for (std::size_t index = 0; index < other.checks.size(); ++index) {
+    Check& check = entry(checks, index, &Check::name, other.checks[index].name);
+    check.evaluations += other.checks[index].evaluations;
+    check.during_faults += other.checks[index].during_faults;
+    check.detects_loss = check.detects_loss || other.checks[index].detects_loss;
   }
   for (std::size_t index = 0; index < other.sites.size(); ++index) {
     SiteCount& site = entry(sites, index, &SiteCount::site, other.sites[index].site);
@@ -135,6 +155,7 @@ void RunTotals::add(const RunTotals& other) {
     const RunWarning& from = other.warnings[index];
     entry(warnings, index, &RunWarning::text, from.text).add(from);
   }
+  limit_seeded_warnings(warnings);
   fingerprint += other.fingerprint;
   for (std::size_t index = 0; index < other.known.size(); ++index) {
     const KnownCount& from = other.known[index];

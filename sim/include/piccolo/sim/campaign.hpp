@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -62,12 +63,23 @@ struct CampaignProgress {
 };
 
 struct CampaignResult {
+  // Seeds in which the simulator reached a limit of its own, such as `seed_patience` or its memory.
+  // They have neither passed nor failed, and are not part of `totals`.
+  struct Unfinished {
+    std::uint64_t seeds = 0;
+    std::uint64_t first_seed = 0;
+    std::string reason = {};  // of the first seed: one line with the limit and the fix
+    void add(const Unfinished& other);
+  };
+
   std::uint64_t planned = 0;  // seeds
   std::uint64_t failed = 0;
   std::vector<FailureGroup> groups;  // in the order of their lowest seeds; at most 64
   RunTotals totals;                  // `totals.runs` seeds were run
   CampaignEnd end = CampaignEnd::all_seeds;
   Duration wall_time{0};
+  Unfinished unfinished = {};
+  std::set<std::string> program_files = {};  // of all runs; see `Observer::program_loaded`
 
   // Adds the result of a run. Add runs in the order of their seeds.
   void add(const RunResult& run);
@@ -95,12 +107,12 @@ struct CampaignOptions {
   Shard shard;
   unsigned jobs = 1;  // worker processes
   // True: seeds run in worker processes, forked from this one, which should have no other threads.
-  // A run that ends its process violates `crash`, a run that does not end violates `hang`, and the
+  // A run that ends its process violates `crash`, a run that stands still violates `hang`, and the
   // campaign continues. Standard error of the other runs is passed on.
   // False: seeds run one by one in the calling process, for debuggers. A crash ends the process.
   bool fork = true;
-  // Stops after this many failing seeds; 0 runs all seeds. The result is exact: higher seeds that
-  // ran in the meantime do not count.
+  // Stops after this many failing or unfinished seeds; 0 runs all seeds. The result is exact:
+  // higher seeds that ran in the meantime do not count.
   std::uint64_t failures_max = 0;
   // Real time after which no new seeds are started. Running seeds count if they end within two more
   // seconds.
@@ -114,8 +126,8 @@ struct CampaignOptions {
   // nothing if that process cannot run. The first two seeds, and one in 64 of the other checked
   // ones, are compared with it. Called in workers. May be empty.
   std::function<std::optional<Recording>(std::uint64_t seed)> record_elsewhere;
-  // Real time after which a run violates `hang`; 0 for no limit. This finds programs that loop
-  // without awaiting anything. The simulator's own limits find all others.
+  // CPU time of a run; 0 for no limit. A run that still advances after it is unfinished. A run
+  // violates `hang` if it loops, or blocks in a real system call, for this long without any event.
   Duration seed_patience = std::chrono::seconds(60);
   // Called on the calling thread about ten times a second, and once at the end. May be empty.
   std::function<void(const CampaignProgress&)> progress;

@@ -120,6 +120,7 @@ struct RunTotals {
     std::string name;
     std::uint64_t evaluations = 0;
     std::uint64_t during_faults = 0;  // of these
+    bool detects_loss = false;        // it failed in a control run that destroyed the data
     bool operator==(const Check&) const = default;
   };
 

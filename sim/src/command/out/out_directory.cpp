@@ -58,8 +58,9 @@ std::filesystem::path OutDirectory::new_directory(std::uint64_t seed,
   return create_new_directory(path_, fmt::format("seed-{}-{}", seed, invariant));
 }
 
-void OutDirectory::shrink_and_save(const FailureGroup& group, std::span<const FailureGroup> groups,
-                                   const ShrinkOptions& options) const {
+std::string OutDirectory::shrink_and_save(const FailureGroup& group,
+                                          std::span<const FailureGroup> groups,
+                                          const ShrinkOptions& options) const {
   const RunResult& run = group.quickest;
   const Violation& violation = *run.violation;
   if (violation.invariant == "deterministic") return save_unshrunk(run, "its runs differ");
@@ -73,28 +74,30 @@ void OutDirectory::shrink_and_save(const FailureGroup& group, std::span<const Fa
   auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options);
   if (!shrunk) return save_unshrunk(run, "it does not fail again");
   shrunk->scenario.known = chosen_.scenario.known;
-  save(*shrunk, options);
+  std::string replay = save(*shrunk, options);
   if (runs_programs && shrunk->end == ShrinkEnd::smallest)
     printer_(tell_other_cause(chosen_, group, shrunk->scenario, options));
+  return replay;
 }
 
-void OutDirectory::save_unshrunk(const RunResult& run, std::string_view why) const {
+std::string OutDirectory::save_unshrunk(const RunResult& run, std::string_view why) const {
   const std::filesystem::path file =
       new_directory(run.seed, run.violation->invariant) / "failure.txt";
-  const std::string replay = replay_command(head_of(called_, chosen_, {}, false), run.seed);
+  std::string replay = replay_command(head_of(called_, chosen_, {}, false), run.seed);
   write_whole_file("--out", file,
                    failure_text(run.seed, *run.violation) + "replay: " + replay + "\n");
   printer_(fmt::format("\n`{}`, seed {}: not shrunk, because {}\n",
                        one_line(run.violation->invariant), run.seed, why) +
            place_line("failure", file));
+  return replay;
 }
 
-void OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options) const {
+std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options) const {
   const std::uint64_t seed = shrunk.scenario.repro->seed;
   const Violation& violation = shrunk.violation;
   const std::filesystem::path directory = new_directory(seed, violation.invariant);
   const std::string repro = directory / "repro.toml";
-  const std::string replay = fmt::format("{} replay {}", called_, file_word(repro));
+  std::string replay = fmt::format("{} replay {}", called_, file_word(repro));
   const Scenario scenario = shrunk.scenario;
   std::string remarks;
   if (!record_programs(shrunk.scenario, shrunk.program_files, repro))
@@ -118,6 +121,7 @@ void OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options) const
       place_line("report", directory / "report.html") + place_line("output", directory / "output") +
       place_line("files", directory / "files") + fmt::format("  replay:   {}\n", replay) + remarks);
   static_cast<void>(std::fflush(stdout));
+  return replay;
 }
 
 }  // namespace piccolo::sim

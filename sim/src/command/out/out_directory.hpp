@@ -24,13 +24,14 @@ class OutDirectory {
                Printer printer);
 
   // The quickest run of `group`, which is one of `groups`. What cannot be shrunk is saved as it is.
-  void shrink_and_save(const FailureGroup& group, std::span<const FailureGroup> groups,
-                       const ShrinkOptions& options) const;
-  void save(ShrinkResult shrunk, const ShrinkOptions& options) const;
+  // Both return the command that replays what they saved.
+  std::string shrink_and_save(const FailureGroup& group, std::span<const FailureGroup> groups,
+                              const ShrinkOptions& options) const;
+  std::string save(ShrinkResult shrunk, const ShrinkOptions& options) const;
 
  private:
   std::filesystem::path new_directory(std::uint64_t seed, std::string_view invariant) const;
-  void save_unshrunk(const RunResult& run, std::string_view why) const;
+  std::string save_unshrunk(const RunResult& run, std::string_view why) const;
 
   std::filesystem::path path_;
   std::string called_;

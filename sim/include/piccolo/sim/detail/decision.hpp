@@ -60,7 +60,7 @@ struct DecisionOptions {
   bool fork = true;                  // as in `CampaignOptions`
   // Steps are halved until they are this short, or a thousandth of the time to the violation.
   Duration resolution = std::chrono::milliseconds(10);
-  std::optional<Duration> time_budget;  // real time after which no new runs are started
+  std::optional<Duration> time_budget;  // CPU time per job after which no new runs start
   // Called on the calling thread about ten times a second. `failed` counts the runs that failed the
   // same invariant.
   std::function<void(const CampaignProgress&)> progress;

@@ -58,7 +58,7 @@ struct ShrinkProgress {
 struct ShrinkOptions {
   unsigned jobs = 1;                                // worker processes
   bool fork = true;                                 // as in `CampaignOptions`
-  Duration time_budget = std::chrono::seconds(60);  // real time; zero for no limit
+  Duration time_budget = std::chrono::seconds(60);  // CPU time per job; zero for no limit
   std::uint64_t runs_max = 50'000;
   // Called on the calling thread, between runs. May be empty.
   std::function<void(const ShrinkProgress&)> progress;
