@@ -4,21 +4,40 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
 
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-constexpr std::size_t lines_per_program = 8;
-constexpr std::size_t programs_shown = 8;
+constexpr std::size_t bytes_per_program = std::size_t{2} << 20U;
+constexpr std::size_t last_words_max = 8;  // lines
 constexpr std::size_t line_characters_max = 300;
 constexpr std::size_t program_files_max = 256;
 constexpr std::size_t refusals_per_program = 32;
 
+std::string shown_line(std::string text) {
+  std::ranges::replace(text, '\t', ' ');
+  return printable(text, line_characters_max);
+}
+
 }  // namespace
 
-void ProgramOutput::started(ProcessId process) { programs_[process].new_lines = 0; }
+std::string timeline(std::string_view heading, std::vector<TimedLine> lines) {
+  if (lines.empty()) return {};
+  std::ranges::stable_sort(lines, {}, &TimedLine::at);
+  std::string text = fmt::format("\n{}:", heading);
+  for (const TimedLine& line : lines)
+    text += fmt::format("\n{:>12}  {}", format_seconds(line.at.time_since_epoch()), line.text);
+  return text;
+}
+
+void ProgramOutput::started(ProcessId process) {
+  programs_[process].new_lines = 0;
+  programs_[process].is_running = true;
+}
 
 void ProgramOutput::loaded(std::string_view path) {
   if (files_.size() < program_files_max && !files_.contains(path)) files_.emplace(path);
@@ -38,17 +57,25 @@ void ProgramOutput::printed(ProcessId process, std::string_view line, TimePoint 
     program.new_lines = std::max<std::size_t>(program.new_lines, 1);
     return;
   }
-  if (lines.size() == lines_per_program) lines.pop_front();
-  lines.push_back({now, std::string(line)});
-  program.new_lines = std::min(program.new_lines + 1, lines.size());
+  lines.push_back({now, now, std::string(line)});
+  for (program.bytes += sizeof(Line) + line.size(); program.bytes > bytes_per_program;
+       lines.pop_front())
+    program.bytes -= sizeof(Line) + lines.front().text.size();
+  program.new_lines = std::min(program.new_lines + 1, last_words_max);
 }
 
 void ProgramOutput::exited(ProcessId process, int code, const World& world, std::uint64_t seed) {
   Program& program = programs_[process];
+  program.is_running = false;
   program.last_exit = Exit{world.now(), code};
   program.last_active = world.now();
   const bool is_helper = helpers_.contains(process);
-  if (is_helper && code == 0) program.lines.clear();
+  if (!program.failing_since) program.failing_since = world.now();
+  if (code == 0) program.failing_since.reset();
+  if (is_helper && code == 0) {
+    program.lines.clear();
+    program.bytes = program.new_lines = 0;
+  }
   if (is_helper || code == 0) return;
   RunWarning once;
   once.exits = 1;
@@ -61,6 +88,12 @@ void ProgramOutput::exited(ProcessId process, int code, const World& world, std:
     warning.runs = 1;
   }
   warning.add(once);
+}
+
+// A program that is killed between its failing starts keeps failing for the same reason.
+void ProgramOutput::killed(ProcessId process) {
+  const auto found = programs_.find(process);
+  if (found != programs_.end() && found->second.is_running) found->second.failing_since.reset();
 }
 
 void ProgramOutput::refused(ProcessId process, std::string_view call) {
@@ -88,7 +121,8 @@ std::string ProgramOutput::refusals(const World& world) const {
   return text;
 }
 
-std::string ProgramOutput::describe(const std::string& name, const Program& program) {
+std::string ProgramOutput::describe(const std::string& name, const Program& program,
+                                    std::size_t lines_max) {
   std::string exit;
   const bool has_printed_since = program.last_exit && !program.lines.empty() &&
                                  program.lines.back().at > program.last_exit->at;
@@ -98,40 +132,78 @@ std::string ProgramOutput::describe(const std::string& name, const Program& prog
   }
   if (program.lines.empty())
     return exit.empty() ? "" : fmt::format("\n{} printed nothing{}", name, exit);
-  std::string text = fmt::format("\nlast lines of {}{}:", name, exit);
-  for (const Line& line : program.lines) {
-    std::string shown = line.text;
-    std::ranges::replace(shown, '\t', ' ');
-    text += fmt::format("\n{:>12}  {}", format_seconds(line.at.time_since_epoch()),
-                        printable(shown, line_characters_max));
-    if (line.times > 1) text += fmt::format(" ({} times)", line.times);
+  std::vector<TimedLine> shown;
+  const std::size_t size = program.lines.size();
+  for (std::size_t at = size - std::min(size, lines_max); at < size; ++at) {
+    const Line& line = program.lines[at];
+    shown.push_back({line.at, shown_line(line.text)});
+    if (line.times > 1) shown.back().text += fmt::format(" ({} times)", line.times);
+  }
+  return timeline(fmt::format("last lines of {}{}", name, exit), std::move(shown));
+}
+
+ProcessId ProgramOutput::subject_of(const WorldFailure& failure, const World& world) const {
+  const auto rank = [&](const auto& each) {
+    const std::string& name = world.process_name(each.first);
+    return std::tuple(
+        failure.rule.starts_with(name + " "),
+        failure.detail.starts_with(name + ":") || failure.detail.starts_with(name + " "),
+        each.second.last_active);
+  };
+  return std::ranges::max_element(programs_, {}, rank)->first;
+}
+
+// A node that exits with an error says why itself. Otherwise a helper such as `ready`, or another
+// node, may know more.
+std::string ProgramOutput::last_lines(const World& world, ProcessId subject) const {
+  constexpr std::size_t subject_lines = 6;
+  constexpr std::size_t other_lines = 2;
+  constexpr std::size_t others_max = 3;
+  std::string text = describe(world.process_name(subject), programs_.at(subject), subject_lines);
+  const bool is_node = !clients_.contains(subject) && !helpers_.contains(subject);
+  if (is_node && failing_since(subject) && !programs_.at(subject).lines.empty()) return text;
+  std::vector<std::tuple<bool, Duration, ProcessId>> order;
+  for (const auto& [process, program] : programs_) {
+    if (process != subject)
+      order.emplace_back(clients_.contains(process), world.now() - program.last_active, process);
+  }
+  std::ranges::sort(order);
+  std::size_t shown = 0;
+  for (const auto& [is_client, idle, process] : order) {
+    const std::string part =
+        describe(world.process_name(process), programs_.at(process), other_lines);
+    if (!part.empty() && ++shown <= others_max) text += part;
   }
   return text;
 }
 
-// First comes the program that the invariant names, and then the one that was active last: most
-// often, it is the one that has failed.
-std::string ProgramOutput::last_lines(const World& world, std::string_view invariant) const {
-  std::vector<std::pair<Duration, ProcessId>> order;
-  order.reserve(programs_.size());
+std::vector<TimedLine> ProgramOutput::lines_around(TimePoint cause, const World& world) const {
+  constexpr std::ptrdiff_t each_side = 3;
+  constexpr Duration distance_max = std::chrono::seconds(3);
+  std::vector<TimedLine> near;
   for (const auto& [process, program] : programs_) {
-    const bool is_named = invariant.starts_with(world.process_name(process) + " ");
-    order.emplace_back(is_named ? Duration::min() : world.now() - program.last_active, process);
+    const std::deque<Line>& lines = program.lines;
+    const auto later = std::ranges::upper_bound(lines, cause, {}, &Line::first_at);
+    const auto end = later == lines.end() ? later : later + 1;
+    for (auto line = later - std::min(each_side, later - lines.begin()); line != end; ++line) {
+      const TimePoint at = line->at <= cause ? line->at : line->first_at;
+      if (std::chrono::abs(at - cause) > distance_max) continue;
+      near.push_back({at, world.process_name(process) + ": " + shown_line(line->text)});
+    }
   }
-  std::ranges::sort(order);
-  std::string text;
-  std::size_t shown = 0;
-  for (const auto& [idle, process] : order) {
-    const std::string part = describe(world.process_name(process), programs_.at(process));
-    if (!part.empty() && ++shown <= programs_shown) text += part;
-  }
-  return text;
+  std::ranges::stable_sort(near, {}, &TimedLine::at);
+  const auto later = std::ranges::upper_bound(near, cause, {}, &TimedLine::at);
+  return {later - std::min(each_side, later - near.begin()),
+          later + std::min(each_side, near.end() - later)};
 }
 
 std::vector<RunWarning> ProgramOutput::warnings(const World& world) const {
   std::vector<RunWarning> all;
   for (const auto& [process, program] : programs_) {
-    for (const auto& [code, warning] : program.errors) all.push_back(warning);
+    for (const auto& [code, warning] : program.errors) {
+      all.push_back(warning);
+      all.back().is_expected = clients_.contains(process) || world.failure().has_value();
+    }
     for (const std::string& call : program.refused) {
       all.push_back({.text = fmt::format("{} used an unsimulated feature: {}",
                                          world.process_name(process), call),

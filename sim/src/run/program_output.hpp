@@ -15,9 +15,19 @@
 
 namespace piccolo::sim {
 
+struct TimedLine {
+  TimePoint at;
+  std::string text;  // safe to print
+};
+
+// The heading and the lines in the order of their times, each after a newline; or nothing.
+std::string timeline(std::string_view heading, std::vector<TimedLine> lines);
+
 class ProgramOutput {
  public:
-  // The exit codes of a helper cause no warning, and its lines only matter until it succeeds.
+  // The errors of a client are expected. Those of a helper are not even counted, and its lines only
+  // matter until it succeeds.
+  void add_client(ProcessId process) { clients_.insert(process); }
   void add_helper(ProcessId process) { helpers_.insert(process); }
 
   // The events of `Observer`.
@@ -25,11 +35,22 @@ class ProgramOutput {
   void loaded(std::string_view path);
   void printed(ProcessId process, std::string_view line, TimePoint now);
   void exited(ProcessId process, int code, const World& world, std::uint64_t seed);
+  void killed(ProcessId process);
   void refused(ProcessId process, std::string_view call);
 
   bool is_existing_program(ProcessId process) const { return programs_.contains(process); }
-  // For the detail of a violation: the last lines of each program, each after a newline.
-  std::string last_lines(const World& world, std::string_view invariant) const;
+  bool has_programs() const noexcept { return !programs_.empty(); }
+  // The program that a failure names, or else the one that was active last. Needs a program.
+  ProcessId subject_of(const WorldFailure& failure, const World& world) const;
+  // Its first error exit since a fault killed it, or since it last succeeded.
+  std::optional<TimePoint> failing_since(ProcessId process) const {
+    return programs_.at(process).failing_since;
+  }
+  // For the detail of a violation: the last lines of its subject, and fewer of the programs that
+  // may explain them, each after a newline.
+  std::string last_lines(const World& world, ProcessId subject) const;
+  // A few lines that the programs printed just before and after that time.
+  std::vector<TimedLine> lines_around(TimePoint cause, const World& world) const;
   // The last lines of one program since its start, as it printed them, each after a newline.
   std::string last_words(ProcessId process) const;
   // As `last_lines`, for the calls that the simulated kernel has refused, as they may be the cause.
@@ -40,6 +61,7 @@ class ProgramOutput {
 
  private:
   struct Line {
+    TimePoint first_at;
     TimePoint at;
     std::string text;
     std::uint64_t times = 1;  // in a row; `at` is the last
@@ -50,16 +72,21 @@ class ProgramOutput {
   };
   struct Program {
     std::deque<Line> lines;
+    std::size_t bytes = 0;  // of `lines`
+    std::optional<TimePoint> failing_since;
     std::size_t new_lines = 0;  // how many of `lines` it has printed since its last start
+    bool is_running = false;
     std::optional<Exit> last_exit;
     TimePoint last_active;
     std::map<int, RunWarning> errors;  // by exit code
     std::set<std::string, std::less<>> refused;
   };
 
-  static std::string describe(const std::string& name, const Program& program);
+  static std::string describe(const std::string& name, const Program& program,
+                              std::size_t lines_max);
 
   std::map<ProcessId, Program> programs_;
+  std::set<ProcessId> clients_;
   std::set<ProcessId> helpers_;
   std::set<std::string, std::less<>> files_;
 };

@@ -35,6 +35,7 @@ class Run {
   // The phases before the faults.
   bool begin() {
     if (sim_.set_up && !set_up()) return false;
+    sim_.phase = RunPhase::faults;
     for (const ProcessId process : sim_.processes) world_.start(process);
     if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
     sim_.schedules.emplace_back(world_, FaultPlan(), sim_.scene(), &sim_, &sim_.resolver);
@@ -45,6 +46,7 @@ class Run {
  private:
   bool set_up() {
     const Simulation::Impl::SetUp& phase = *sim_.set_up;
+    sim_.phase = RunPhase::setup;
     sim_.note("setup begins; time stays at 0 until it finishes");
     world_.at(TimePoint(), phase.begin);
     const Duration took = world_.run_set_up(phase.within);
@@ -53,7 +55,6 @@ class Run {
       if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
       return false;
     }
-    sim_.set_up.reset();
     if (sim_.is_logging()) sim_.note(fmt::format("setup finished after {}", format_duration(took)));
     return true;
   }
@@ -62,11 +63,11 @@ class Run {
   bool wait_for_work() {
     if (!sim_.faults_wait() || sim_.is_working()) return true;
     const TimePoint latest(*sim_.scenario.duration / 3);
-    sim_.awaits_work = true;
+    sim_.phase = RunPhase::warm_up;
     while (world_.now() < latest && !sim_.is_working()) {
       if (!run_until(latest)) return false;
     }
-    sim_.awaits_work = false;
+    sim_.phase = RunPhase::faults;
     earliest_ = world_.now().time_since_epoch() + Duration(1);
     sim_.note(sim_.is_working() ? "the system is up; faults can begin"
                                 : "the system is not up yet, but faults can begin");
@@ -108,7 +109,7 @@ class Run {
     world_.reseed(to.seed);
     sim_.note(fmt::format("continuing with the random choices of seed {}", to.seed));
     seed_ = to.seed;
-    if (sim_.scenario.listed || sim_.awaits_work) return;
+    if (sim_.scenario.listed || sim_.phase == RunPhase::warm_up) return;
     sim_.schedules.back().cancel();
     const FaultPlan begun = begun_before(plan_, to.at);
     FaultPlan late = late_faults(sim_.plan(to.seed, earliest_), to.at, begun, sim_.scene());
@@ -123,7 +124,7 @@ class Run {
       sim_.note(sim_.core ? core_.description()
                           : "all faults healed; checking `eventually` conditions");
     }
-    sim_.healed = true;
+    sim_.phase = RunPhase::recovery;
     sim_.depth.faults_ended();
     for (const auto& action : sim_.heal_actions) action();
     const TimePoint start = world_.now();
@@ -155,13 +156,26 @@ class Run {
               true);
   }
 
+  // An existing program may finish its work after SIGTERM, so it needs the servers until it ends.
   bool stop() {
-    using std::chrono::seconds;
     sim_.note("stopping all nodes and clients");
-    sim_.watching = false;
+    sim_.phase = RunPhase::shutdown;
     core_.heal();
     for (const ProcessId process : sim_.helpers) world_.terminate(process);
-    for (const ProcessId process : sim_.processes) {
+    sim_.awaited = sim_.processes;
+    std::erase_if(sim_.awaited, [this](ProcessId process) {
+      return process < sim_.nodes || !sim_.output.is_existing_program(process);
+    });
+    if (!stop_awaited()) return false;
+    sim_.awaited = sim_.processes;
+    if (!stop_awaited()) return false;
+    sim_.stopped_at = world_.now();
+    return true;
+  }
+
+  bool stop_awaited() {
+    using std::chrono::seconds;
+    for (const ProcessId process : sim_.awaited) {
       if (sim_.stop_timeouts.contains(process)) sim_.stop(process);
       if (!sim_.stopping.contains(process)) world_.stop(process);
     }
@@ -171,19 +185,18 @@ class Run {
         !check_stopped())
       return false;
     if (!wait_for_programs(start + chosen.value_or(seconds(10)))) return false;
-    for (const ProcessId process : sim_.processes) {
+    for (const ProcessId process : sim_.awaited) {
       if (!sim_.stopping.contains(process)) sim_.kill_unstopped(process);
     }
     for (const auto& [process, timeout] : sim_.stop_timeouts) {
       if (!wait_for_programs(start + timeout)) return false;
     }
-    sim_.stopped_at = world_.now();
     return !world_.failure();
   }
 
   // The simulation interrupts the world when the last program ends.
   bool wait_for_programs(TimePoint until) {
-    while (sim_.any_running()) {
+    while (sim_.is_awaiting_programs()) {
       if (!run_until(until)) return false;
       if (world_.now() >= until) break;
     }
@@ -192,7 +205,7 @@ class Run {
 
   // Existing programs may take longer, unless the world has set a time.
   bool check_stopped() {
-    for (const ProcessId process : sim_.processes) {
+    for (const ProcessId process : sim_.awaited) {
       if (!world_.running(process)) continue;
       if (!sim_.stop_patience && sim_.output.is_existing_program(process)) continue;
       sim_.fail("clean_stop",
@@ -226,6 +239,9 @@ class Run {
   bool check_end() {
     for (const auto& check : sim_.end_checks) {
       std::string complaint = check.complaint();
+      // The checks of printed lines count their evaluations themselves.
+      if (!sim_.policy.has_opaque_programs && !check.name.starts_with('@'))
+        sim_.evidence.evaluated(check.name, 1, 0);
       if (complaint.empty()) continue;
       sim_.fail_check(check.name, std::move(complaint));
       if (world_.failure()) return false;
@@ -255,7 +271,8 @@ RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
     simulation.note(failure_note(*failure));
   if (watcher != nullptr && simulation.operations != nullptr)
     watcher->performed(*simulation.operations);
-  simulation.judge_failure();
+  if (simulation.verdict.conclude(simulation.world()))
+    simulation.note("this counts as a known failure; it ends the run");
   return simulation.result();
 }
 

@@ -66,6 +66,7 @@ ProcessId Simulation::add_client(std::string name, Program program) {
   const HostId host = world().add_host(name);
   const ProcessId process = world().add_process(host, std::move(name), std::move(program));
   impl_.processes.push_back(process);
+  impl_.output.add_client(process);
   return process;
 }
 
@@ -97,7 +98,7 @@ void Simulation::set_up(Duration within, std::function<void()> begin, Condition 
   impl_.set_up = {within, std::move(begin), std::move(is_done), std::move(state)};
 }
 
-bool Simulation::is_setting_up() const noexcept { return impl_.set_up.has_value(); }
+bool Simulation::is_setting_up() const noexcept { return impl_.phase == RunPhase::setup; }
 
 void Simulation::keep_object(std::shared_ptr<void> object) {
   impl_.kept.push_back(std::move(object));
@@ -112,7 +113,7 @@ void Simulation::progress(std::function<std::uint64_t()> count) {
   PICCOLO_ASSERT(count != nullptr, "progress needs a function that returns its count");
   PICCOLO_ASSERT(!impl_.depth.has_measure(), "a world has only one measure of progress");
   // Existing programs need not report their operations.
-  if (!impl_.description.runs_programs) {
+  if (!impl_.policy.has_opaque_programs) {
     require_in_some_run(
         "the system never made progress; `replay` shows why, or check `Simulation::progress`",
         [count] { return count() > 0; });
@@ -154,30 +155,26 @@ void Simulation::sometimes(std::string name, Condition happens) {
 
 void Simulation::require_in_some_run(std::string complaint, Condition is_met) {
   PICCOLO_ASSERT(is_met != nullptr, "a requirement needs a condition");
-  impl_.requirements[std::move(complaint)].push_back(std::move(is_met));
+  impl_.evidence.require_in_some_run(std::move(complaint), std::move(is_met), false);
 }
 
 void Simulation::expect_in_some_run(std::string warning, Condition is_met) {
-  impl_.advisory.insert(warning);
-  require_in_some_run(std::move(warning), std::move(is_met));
+  PICCOLO_ASSERT(is_met != nullptr, "a requirement needs a condition");
+  impl_.evidence.require_in_some_run(std::move(warning), std::move(is_met), true);
 }
 
 void Simulation::violated_since(TimePoint cause_at, std::string_view invariant,
                                 std::string detail) {
-  note(fmt::format("the cause is at {} s", format_seconds(cause_at.time_since_epoch())));
-  violated(invariant, std::move(detail));
+  impl_.fail_check(invariant, std::move(detail), cause_at);
 }
 
 void Simulation::evaluated(std::string_view check, std::uint64_t times,
                            std::uint64_t during_faults) {
-  auto found = std::ranges::find(impl_.checks, check, &RunTotals::Check::name);
-  if (found == impl_.checks.end()) found = impl_.checks.insert(found, {std::string(check)});
-  found->evaluations += times;
-  found->during_faults += during_faults;
+  impl_.evidence.evaluated(check, times, during_faults);
 }
 
 void Simulation::group_by_name(std::string invariant) {
-  impl_.grouped_by_name.insert(std::move(invariant));
+  impl_.verdict.group_by_name(std::move(invariant));
 }
 
 void Simulation::at_end(std::string name, std::function<std::string()> complaint) {
@@ -197,7 +194,7 @@ void Simulation::limit_sockets(ProcessId process, std::size_t most) {
 }
 
 void Simulation::precondition(std::string invariant) {
-  impl_.preconditions.push_back(std::move(invariant));
+  impl_.verdict.precondition(std::move(invariant));
 }
 
 void Simulation::violated(std::string_view invariant, std::string detail) {
@@ -215,7 +212,7 @@ bool Simulation::in_core(HostId host) const noexcept {
   return !impl_.core || impl_.core->contains(host);
 }
 
-bool Simulation::healed() const noexcept { return impl_.healed; }
+bool Simulation::healed() const noexcept { return impl_.phase >= RunPhase::recovery; }
 
 Duration Simulation::paused(ProcessId process, TimePoint since) const {
   const TimePoint now = impl_.the_world->now();
@@ -242,7 +239,7 @@ void Simulation::stop(ProcessId process) { impl_.stop(process); }
 
 void Simulation::counter(std::string name, std::function<std::uint64_t()> value) {
   PICCOLO_ASSERT(value != nullptr, "a counter needs a function that returns its value");
-  impl_.counters.push_back({std::move(name), std::move(value)});
+  impl_.evidence.counter(std::move(name), std::move(value));
 }
 
 void Simulation::export_operations(const std::vector<ClientOperation>& operations) noexcept {
@@ -258,7 +255,7 @@ void Simulation::describe_messages(std::function<std::string(std::string_view)> 
 void Simulation::warn(std::string text) { impl_.warn(std::move(text), false); }
 
 void Simulation::warn_with_seed(std::string text) {
-  impl_.warnings.push_back({.text = std::move(text), .runs = 1, .seed = impl_.seed});
+  impl_.evidence.warn({.text = std::move(text), .seed = impl_.seed});
 }
 
 bool Simulation::is_logging() const noexcept { return impl_.is_logging(); }

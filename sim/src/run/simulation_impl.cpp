@@ -4,18 +4,19 @@
 
 #include <algorithm>
 #include <exception>
-#include <iterator>
 
 #include "faults/fault_targets.hpp"
-#include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "run/core_liveness.hpp"
 #include "run/damage_limit.hpp"
 #include "run/numbered_hosts.hpp"
-#include "run/repro_invariant.hpp"
 #include "run/world_names.hpp"
+
+// Defined by piccolo::programs, if that is linked: checks the `@` lines of a world's executables.
+extern "C" [[gnu::weak]] void piccolo_check_executables(piccolo::sim::Simulation& simulation,
+                                                        std::size_t nodes);
 
 namespace piccolo::sim {
 namespace {
@@ -61,6 +62,7 @@ std::optional<std::string> Simulation::Impl::build() {
   }
   if (refusal) return refusal;
   world();
+  if (&piccolo_check_executables != nullptr) piccolo_check_executables(face, nodes);
   trap.on_first = [this] { fail_assertion(); };
   if (*trap.first) fail_assertion();
   if (is_logging()) watcher->messages_described(describers);
@@ -112,7 +114,7 @@ FaultScene Simulation::Impl::scene() const {
   const std::uint32_t most = scenario.profile.hosts_max;
   if (most == FaultProfile::minority && !hosts.empty()) scene.hosts_max = (hosts.size() - 1) / 2;
   if (most > 0 && most < hosts.size()) scene.hosts_max = most;
-  scene.runs_programs = description.runs_programs;
+  scene.runs_programs = policy.has_opaque_programs;
   return scene;
 }
 
@@ -148,18 +150,15 @@ bool Simulation::Impl::faults_wait() const {
 // The clients of existing programs may never report an operation, so other signs count as well.
 bool Simulation::Impl::is_working() const {
   if (depth.progress() > 0) return true;
-  if (depth.has_measure() && !description.runs_programs) return false;
-  return has_client_succeeded || (cast.roles.empty() ? was_ready() : has_holder());
+  if (depth.has_measure() && !policy.has_opaque_programs) return false;
+  return has_client_succeeded_ ||
+         (cast.roles.empty() ? extension_of(description).waits_until_ready(scenario)
+                             : has_holder());
 }
 
 bool Simulation::Impl::has_holder() const {
   return std::ranges::any_of(cast.roles,
                              [](const Cast::NamedRole& role) { return !role.holders().empty(); });
-}
-
-bool Simulation::Impl::was_ready() const {
-  return std::ranges::any_of(scenario.programs.nodes,
-                             [](const ProgramSection& node) { return !node.ready.text.empty(); });
 }
 
 World& Simulation::Impl::world() {
@@ -187,10 +186,29 @@ void Simulation::Impl::note(std::string_view text) {
 }
 
 void Simulation::Impl::fail(std::string_view invariant, std::string detail, bool of_liveness) {
-  if (the_world->failure()) return;
-  liveness = of_liveness;
-  has_failed_check = true;
-  the_world->report_failure(invariant, std::move(detail));
+  using enum RunVerdict::Kind;
+  verdict.fail(*the_world, of_liveness ? liveness : safety, invariant, std::move(detail));
+}
+
+bool Simulation::Impl::continues_after(std::string_view invariant, const std::string& detail) {
+  const auto process = the_world->current_process();
+  const bool is_of_node = process && the_world->process_host(*process) < hosts.size();
+  if (!verdict.excuses(*the_world, invariant, detail, is_of_node)) return false;
+  if (is_logging()) {
+    note("known failure; continuing: " +
+         failure_note({std::string(invariant), detail, the_world->now()}));
+  }
+  return true;
+}
+
+void Simulation::Impl::fail_check(std::string_view invariant, std::string detail,
+                                  std::optional<TimePoint> cause_at) {
+  if (policy.has_independent_checks && continues_after(invariant, detail)) return;
+  verdict.fail(*the_world, RunVerdict::Kind::safety, invariant, std::move(detail), cause_at);
+}
+
+bool Simulation::Impl::tolerates_crash(ProcessId process, std::string_view what) {
+  return continues_after("crash", fmt::format("{}: {}", the_world->process_name(process), what));
 }
 
 // The program continues until it waits. If it crashes first, the note is in the crash report.
@@ -219,9 +237,7 @@ void Simulation::Impl::fail_or_rethrow(std::string_view source) {
 }
 
 void Simulation::Impl::reject(std::string why) {
-  if (the_world->failure()) return;
-  is_rejected = true;
-  fail("set-up", std::move(why), false);
+  verdict.fail(*the_world, RunVerdict::Kind::rejected, "set-up", std::move(why));
 }
 
 Duration Simulation::Impl::stop_timeout_of(ProcessId process) const {
@@ -268,8 +284,7 @@ bool Simulation::Impl::all_met() const noexcept {
 }
 
 void Simulation::Impl::warn(std::string text, bool only_if_always) {
-  const bool is_known = std::ranges::find(warnings, text, &RunWarning::text) != warnings.end();
-  if (!is_known) warnings.push_back({std::move(text), 1, only_if_always});
+  evidence.warn({.text = std::move(text), .only_if_always = only_if_always});
 }
 
 void Simulation::Impl::misused(ProcessId process, std::string_view what) {
@@ -287,8 +302,8 @@ void Simulation::Impl::process_started(ProcessId process) {
 // A program that ends by itself must have closed all its sockets.
 void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   stopping.erase(process);
-  if (killed) return;
-  if (the_world->now() == TimePoint() && !set_up) {
+  if (killed) return output.killed(process);
+  if (the_world->now() == TimePoint() && phase != RunPhase::setup) {
     warn(fmt::format("{} ended as soon as it started", the_world->process_name(process)), true);
   }
   if (const std::size_t open = the_world->open_sockets(process); open > 0) {
@@ -300,7 +315,7 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
 
 void Simulation::Impl::storage_begun(ProcessId process, const StorageRequest& request) {
   // Existing programs look for their files when they start.
-  used_storage |= request.kind != StorageRequest::Kind::list;
+  used_storage_ |= request.kind != StorageRequest::Kind::list;
   for (FaultSchedule& each : schedules) each.storage_begun(process, request);
 }
 
@@ -311,6 +326,8 @@ void Simulation::Impl::reached(ProcessId process, std::string_view name) {
 
 void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
   depth.fault_began();
+  if (policy.has_opaque_programs || output.has_programs())
+    begun_faults_.began(fault, the_world->now(), until);
   if (fault.kind == FaultKind::pause)
     pauses.push_back({fault.subjects.front(), the_world->now(), until});
   if (fault.kind == FaultKind::suspend) {
@@ -336,38 +353,47 @@ void Simulation::Impl::fault_skipped(const SkippedFault& skipped) {
 void Simulation::Impl::program_printed(ProcessId process, std::string_view line) {
   output.printed(process, line, the_world->now());
   if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
+  if (&piccolo_check_executables != nullptr || policy.has_opaque_programs || process < nodes)
+    return;
+  for (const std::string_view check : {"@fail ", "@acked ", "@rises ", "@enter ", "@call "}) {
+    if (!line.starts_with(check)) continue;
+    reject(the_world->process_name(process) +
+           " printed a check, but nothing reads it; link piccolo::programs");
+  }
 }
 
 // A program that was asked to stop may end in any way.
 void Simulation::Impl::program_exited(ProcessId process, int code) {
-  has_client_succeeded |= code == 0 && process >= nodes && process < processes.size();
-  if (watching && !stopping.contains(process)) output.exited(process, code, *the_world, seed);
+  has_client_succeeded_ |= code == 0 && process >= nodes && process < processes.size();
+  if (phase != RunPhase::shutdown && !stopping.contains(process))
+    output.exited(process, code, *the_world, seed);
 }
 
-void Simulation::Impl::run_failed() { events_before_failure = the_world->trace().count(); }
+void Simulation::Impl::run_failed() { verdict.note_event(*the_world); }
 
-bool Simulation::Impl::any_running() const {
-  const auto runs = [this](ProcessId id) { return the_world->running(id); };
-  return std::ranges::any_of(processes, runs) || std::ranges::any_of(helpers, runs);
+bool Simulation::Impl::is_awaiting_programs() const {
+  return std::ranges::any_of(awaited, [this](ProcessId id) { return the_world->running(id); });
 }
 
 void Simulation::Impl::settled() {
-  if (!watching) {
-    if (!stopped_at && !any_running()) the_world->interrupt();
+  if (phase == RunPhase::shutdown) {
+    if (!stopped_at && !is_awaiting_programs()) the_world->interrupt();
     return;
   }
   check_invariants();
-  if (set_up && set_up->is_done()) the_world->interrupt();
+  if (phase == RunPhase::setup && set_up->is_done()) the_world->interrupt();
   for (Sometimes& possibility : possibilities) {
     if (possibility.seen || !possibility.condition || !possibility.condition()) continue;
     possibility.seen = true;
     depth.mark(possibility.phases);
   }
-  if (awaits_work && is_working()) the_world->interrupt();
-  if (healed) check_eventuals();
+  if (phase == RunPhase::warm_up && is_working()) the_world->interrupt();
+  if (phase == RunPhase::recovery) check_eventuals();
 }
 
 void Simulation::Impl::check_invariants() {
+  ++evaluations_;
+  if (phase == RunPhase::faults) ++evaluations_during_faults_;
   for (const Invariant& invariant : invariants) {
     if (invariant.condition() != invariant.broken_when) continue;
     fail(invariant.name, tell(invariant.state), false);
@@ -384,67 +410,6 @@ void Simulation::Impl::check_eventuals() {
     if (is_logging()) note(fmt::format("condition `{}` met", each.name));
   }
   if (any_new && all_met()) the_world->interrupt();
-}
-
-RunResult Simulation::Impl::result() const {
-  RunResult result;
-  result.seed = seed;
-  result.trace_hash = the_world->trace().hash();
-  RunTotals& totals = result.totals;
-  totals.runs = 1;
-  totals.events = the_world->trace().count();
-  const TimePoint now = the_world->now();
-  totals.virtual_time = (the_world->failure() ? now : stopped_at.value_or(now)).time_since_epoch();
-  totals.faults = the_world->fault_counts();
-  totals.fingerprint = mix(seed, result.trace_hash);
-  for (const Counter& counter : counters)
-    totals.counters.push_back({counter.name, counter.value()});
-  totals.depth = depth.totals();
-  for (const Sometimes& each : possibilities) {
-    totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});
-    if (each.seen) totals.depth.probes.push_back(RunDepth::count(each.name, each.phases));
-  }
-  for (const auto& [complaint, conditions] : requirements) {
-    const bool is_met =
-        std::ranges::any_of(conditions, [](const Condition& each) { return each(); });
-    totals.requirements.push_back(
-        {complaint, 1, is_met ? 1U : 0U, seed, advisory.contains(complaint)});
-  }
-  for (const auto& [site, count] : the_world->probe_counts()) {
-    totals.sites.push_back({site, count.passed, count.fired});
-  }
-  totals.checks = checks;
-  totals.warnings = warnings;
-  std::ranges::move(output.warnings(*the_world), std::back_inserter(totals.warnings));
-  if (used_storage && !scenario.storage) {
-    totals.warnings.push_back(
-        {"programs used files, but the world does not set `storage`, so disks "
-         "had no faults",
-         1, false});
-  }
-  if (!used_network && !used_storage)
-    totals.warnings.push_back({"no program sent a packet", 1, true});
-  result.program_files = output.files();
-  known.add_to(totals, ended_by_known);
-  if (the_world->failure() && !ended_by_known) add_violation(*the_world->failure(), result);
-  return result;
-}
-
-void Simulation::Impl::add_violation(const WorldFailure& failure, RunResult& to) const {
-  const std::string hints = liveness ? addresses.text(*the_world) : "";
-  to.violation = Violation{failure.rule,
-                           failure.detail + hints + output.refusals(*the_world) +
-                               output.last_lines(*the_world, failure.rule),
-                           failure.at.time_since_epoch(), liveness, one_line(failure.cause)};
-  if (failure.cause.empty() && grouped_by_name.contains(failure.rule))
-    to.violation->cause = failure.rule;
-  if (failure.rule == assertion_invariant && *trap.first)
-    to.violation->cause = (*trap.first)->cause();
-  if (events_before_failure > 0) to.violation->event = events_before_failure - 1;
-  if (scenario.repro) to.violation->invariant = invariant_in(*scenario.repro, *to.violation);
-  to.is_precondition = liveness && std::ranges::count(preconditions, failure.rule) > 0;
-  to.is_wrong_setup = is_rejected || (set_up && !has_failed_check);
-  to.posix_only_losses = the_world->posix_only_losses();
 }
 
 }  // namespace piccolo::sim

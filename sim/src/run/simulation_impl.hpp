@@ -18,10 +18,14 @@
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "run/address_hints.hpp"
+#include "run/fault_history.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "run/known_failures.hpp"
 #include "run/program_output.hpp"
 #include "run/run_depth.hpp"
+#include "run/run_evidence.hpp"
+#include "run/run_phase.hpp"
+#include "run/run_verdict.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 
@@ -65,11 +69,10 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   Duration stop_timeout_of(ProcessId process) const;
   void stop(ProcessId process);
   void kill_unstopped(ProcessId process);
-  // Like `fail`, for a check whose failure leaves the world able to run. The checks of existing
-  // programs do not depend on each other, so such a run continues if the failure is known.
-  void fail_check(std::string_view invariant, std::string detail);
-  // Call it after the run: decides whether the failure that has ended it is known.
-  void judge_failure();
+  // Like `fail`, for a check whose failure leaves the world able to run. With
+  // `RunPolicy::has_independent_checks`, the run continues if the failure is known.
+  void fail_check(std::string_view invariant, std::string detail,
+                  std::optional<TimePoint> cause_at = {});
   // Whether notes are printed or recorded.
   bool is_logging() const noexcept { return watcher != nullptr && watcher->listens(); }
   void note(std::string_view text);
@@ -100,10 +103,6 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
     std::string name;
     std::function<std::string()> complaint;
   };
-  struct Counter {
-    std::string name;
-    std::function<std::uint64_t()> value;
-  };
   struct SetUp {
     Duration within;
     std::function<void()> begin;
@@ -117,21 +116,24 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
 
   void process_started(ProcessId process) override;
   void process_ended(ProcessId process, bool killed) override;
-  void connecting(ProcessId, const Endpoint&) override { used_network = true; }
+  void connecting(ProcessId, const Endpoint&) override { used_network_ = true; }
   void listening(ProcessId process, const Endpoint& local) override {
-    addresses.listening(process, local);
+    addresses_.listening(process, local);
   }
   void connect_failed(ProcessId, const Endpoint& remote, const std::error_code&) override {
-    addresses.connect_failed(remote);
+    addresses_.connect_failed(remote);
   }
   void name_unknown(ProcessId process, std::string_view name) override {
-    addresses.name_unknown(process, name);
+    addresses_.name_unknown(process, name);
   }
   void datagram_sent(ProcessId, const Endpoint&, const Endpoint&,
                      std::span<const std::byte>) override {
-    used_network = true;
+    used_network_ = true;
   }
   void storage_begun(ProcessId process, const StorageRequest& request) override;
+  void disk_lost(ProcessId, std::string_view what) override {
+    begun_faults_.lost(what, the_world->now());
+  }
   void misused(ProcessId process, std::string_view what) override;
   void scope_not_joined(ProcessId process, std::string_view what) override;
   void reached(ProcessId process, std::string_view name) override;
@@ -145,7 +147,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool tolerates_crash(ProcessId process, std::string_view what) override;
   void run_failed() override;
   void settled() override;
-  bool any_running() const;
+  bool is_awaiting_programs() const;
 
   void fault_began(const Fault& fault, TimePoint until) override;
   void fault_ended(const Fault& fault) override;
@@ -154,6 +156,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   AssertionTrap trap;      // first, so that it outlives all mocks
   Simulation face{*this};  // the interface for `build` and the code of the world
   const WorldDescription& description;
+  const RunPolicy policy = extension_of(description).policy();
   Scenario scenario;  // `settled`: with parameters and duration
   const std::uint64_t seed;
   RunObserver* const watcher;
@@ -172,7 +175,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   Duration slowest_sync{0};  // of the disks of nodes
   std::vector<ProcessId> helpers;
   std::size_t helper_hosts = 0;
-  std::optional<SetUp> set_up;  // empty once it is done
+  std::optional<SetUp> set_up;
   std::map<ProcessId, Duration> stop_timeouts;
   std::set<ProcessId> stopping;  // by `Simulation::stop`, and not ended yet
   std::vector<Invariant> invariants;
@@ -181,12 +184,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<AtEnd> end_checks;
   std::set<std::string, std::less<>> names;
   std::vector<std::function<void()>> heal_actions;
-  std::vector<Counter> counters;
-  std::vector<RunTotals::Check> checks;
-  std::set<std::string> advisory;  // requirements
   std::vector<piccolo::detail::MessageDescriber> describers;
-  std::map<std::string, std::vector<Condition>> requirements;  // by complaint; one is enough
-  std::set<std::string, std::less<>> grouped_by_name;
   const std::vector<ClientOperation>* operations = nullptr;
   std::optional<std::size_t> core_min;
   std::optional<std::set<HostId>> core;   // if only some hosts recover
@@ -197,36 +195,30 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<PauseSpan> pauses;          // by faults that have begun
   std::optional<Duration> stop_patience;  // set by the world
   std::optional<TimePoint> stopped_at;    // when the last program had ended
-  std::vector<std::string> preconditions;
+  std::vector<ProcessId> awaited;  // in the shutdown: interrupt the world when these have ended
+  RunPhase phase = RunPhase::build;
   ProgramOutput output;
-  AddressHints addresses;
   RunDepth depth;
-  KnownFailures known{scenario.known, seed};
-  bool has_known_in_recovery = false;
-  bool has_known_of_node = false;  // in the recovery, on the host of a node
-  bool ended_by_known = false;
-  std::uint64_t events_before_failure = 0;
-  bool awaits_work = false;           // interrupt the world when the system works
-  bool has_client_succeeded = false;  // an existing program has exited with 0
-  bool healed = false;
-  bool watching = true;   // check invariants; false after all programs were asked to stop
-  bool liveness = false;  // whether the failure was one of liveness
-  bool is_rejected = false;
-  bool has_failed_check = false;  // the failure is not one that the world found by itself
-  bool used_network = false;
-  bool used_storage = false;
-  std::vector<RunWarning> warnings;
+  RunEvidence evidence;
+  RunVerdict verdict{scenario.known, seed, phase, output};
 
  private:
   void fail_assertion();
   bool continues_after(std::string_view invariant, const std::string& detail);
-  std::string own_text(std::string_view invariant, const std::string& detail) const;
   bool has_holder() const;
-  bool was_ready() const;
   void check_invariants();
   void check_eventuals();
   std::optional<std::string> apply_links();
-  void add_violation(const WorldFailure& failure, RunResult& to) const;
+  void count_invariants(RunTotals& totals) const;
+  void explain(Violation& violation) const;
+
+  AddressHints addresses_;
+  FaultHistory begun_faults_;
+  std::uint64_t evaluations_ = 0;  // of all invariants together
+  std::uint64_t evaluations_during_faults_ = 0;
+  bool has_client_succeeded_ = false;  // an existing program has exited with 0
+  bool used_network_ = false;
+  bool used_storage_ = false;
 };
 
 }  // namespace piccolo::sim

@@ -1,0 +1,60 @@
+#include "run/fault_history.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+// What these do outlasts them.
+bool destroys_state(FaultKind kind) {
+  using enum FaultKind;
+  return kind == crash || kind == power_loss || kind == torn_write || kind == disk_error ||
+         kind == full_disk || kind == damage || kind == new_disk || kind == upgrade;
+}
+
+}  // namespace
+
+void FaultHistory::lost(std::string_view what, TimePoint now) {
+  if (faults_.empty() || faults_.back().at != now) return;
+  if (faults_.back().losses++ == 0) faults_.back().first_loss = printable(what, 300);
+}
+
+std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
+                                            const FaultScene& scene,
+                                            const FaultCounts& counts) const {
+  std::vector<std::size_t> before;  // the nearest first
+  std::vector<std::size_t> after;
+  for (std::size_t index = 0; index < faults_.size(); ++index) {
+    const Begun& each = faults_[index];
+    if (counts[each.fault.kind].observed == 0 && !destroys_state(each.fault.kind)) continue;
+    (each.at > cause || (looks_ahead && each.at == cause) ? after : before).push_back(index);
+  }
+  std::ranges::reverse(before);
+  std::set<std::size_t> chosen;
+  const auto choose = [&](const std::vector<std::size_t>& from, int most, const auto& is_wanted) {
+    for (const std::size_t index : from) {
+      if (is_wanted(faults_[index]) && most-- > 0) chosen.insert(index);
+    }
+  };
+  const std::vector<std::size_t>& suspects = looks_ahead && !after.empty() ? after : before;
+  choose(before, 2, [cause](const Begun& each) { return each.until >= cause; });
+  choose(suspects, 2, [](const Begun&) { return true; });
+  choose(suspects, 1, [](const Begun& each) { return destroys_state(each.fault.kind); });
+  choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
+  std::vector<TimedLine> lines;
+  for (const std::size_t index : chosen) {
+    const Begun& each = faults_[index];
+    lines.push_back({each.at, "fault: " + describe(each.fault, scene)});
+    if (each.losses == 0) continue;
+    lines.push_back({each.at, "  " + each.first_loss});
+    if (each.losses > 1) lines.back().text += fmt::format(", and {} more", each.losses - 1);
+  }
+  return lines;
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,39 @@
+#pragma once
+
+// The faults that have begun in a run, so that its failure can show those near its cause.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/sim/fault.hpp"
+#include "run/program_output.hpp"
+
+namespace piccolo::sim {
+
+class FaultHistory {
+ public:
+  void began(const Fault& fault, TimePoint now, TimePoint until) {
+    faults_.push_back({fault, now, until});
+  }
+  // A power loss has undone a write; see `Observer::disk_lost`.
+  void lost(std::string_view what, TimePoint now);
+
+  // A few of the faults up to `cause`, and with `looks_ahead`, of those after it. A write is lost
+  // by a later fault, but an error is caused by an earlier one.
+  std::vector<TimedLine> around(TimePoint cause, bool looks_ahead, const FaultScene& scene,
+                                const FaultCounts& counts) const;
+
+ private:
+  struct Begun {
+    Fault fault;
+    TimePoint at;
+    TimePoint until;
+    std::string first_loss = {};
+    std::size_t losses = 0;
+  };
+
+  std::vector<Begun> faults_;
+};
+
+}  // namespace piccolo::sim

@@ -1,0 +1,44 @@
+#include "run/run_evidence.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace piccolo::sim {
+
+void RunEvidence::counter(std::string name, std::function<std::uint64_t()> value) {
+  counters_.push_back({std::move(name), std::move(value)});
+}
+
+void RunEvidence::evaluated(std::string_view check, std::uint64_t times,
+                            std::uint64_t during_faults) {
+  auto found = std::ranges::find(checks_, check, &RunTotals::Check::name);
+  if (found == checks_.end()) found = checks_.insert(found, RunTotals::Check{std::string(check)});
+  found->evaluations += times;
+  found->during_faults += during_faults;
+}
+
+void RunEvidence::require_in_some_run(std::string text, std::function<bool()> is_met,
+                                      bool is_advisory) {
+  Conditions& conditions = requirements_[std::move(text)];
+  conditions.any_of.push_back(std::move(is_met));
+  conditions.is_advisory = is_advisory;
+}
+
+void RunEvidence::warn(RunWarning warning) {
+  warning.runs = 1;
+  if (std::ranges::count(warnings_, warning.text, &RunWarning::text) == 0)
+    warnings_.push_back(std::move(warning));
+}
+
+void RunEvidence::add_to(RunTotals& of_run, std::uint64_t seed) const {
+  for (const Counter& each : counters_) of_run.counters.push_back({each.name, each.value()});
+  for (const auto& [text, conditions] : requirements_) {
+    const bool is_met =
+        std::ranges::any_of(conditions.any_of, [](const auto& each) { return each(); });
+    of_run.requirements.push_back({text, 1, is_met ? 1U : 0U, seed, conditions.is_advisory});
+  }
+  of_run.checks = checks_;
+  of_run.warnings = warnings_;
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,45 @@
+#pragma once
+
+// What a run has tested, and what it has not: counters, evaluated checks, requirements and
+// warnings.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/sim/run_result.hpp"
+
+namespace piccolo::sim {
+
+// See the functions of `Simulation` with these names.
+class RunEvidence {
+ public:
+  void counter(std::string name, std::function<std::uint64_t()> value);
+  void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);
+  void require_in_some_run(std::string text, std::function<bool()> is_met, bool is_advisory);
+  // Ignores a warning whose text the run already has.
+  void warn(RunWarning warning);
+
+  // Calls the functions of the counters and requirements.
+  void add_to(RunTotals& of_run, std::uint64_t seed) const;
+
+ private:
+  struct Counter {
+    std::string name;
+    std::function<std::uint64_t()> value;
+  };
+  struct Conditions {
+    std::vector<std::function<bool()>> any_of;
+    bool is_advisory = false;
+  };
+
+  std::vector<Counter> counters_;
+  std::vector<RunTotals::Check> checks_;
+  std::map<std::string, Conditions> requirements_;
+  std::vector<RunWarning> warnings_;
+};
+
+}  // namespace piccolo::sim

@@ -1,0 +1,68 @@
+#include "run/run_verdict.hpp"
+
+#include <utility>
+
+#include "piccolo/config/printable.hpp"
+#include "piccolo/net_sim/detail/simulator_limit.hpp"
+
+namespace piccolo::sim {
+
+void RunVerdict::fail(World& world, Kind kind, std::string_view invariant, std::string detail,
+                      std::optional<TimePoint> cause_at) {
+  if (world.failure()) return;
+  kind_ = kind;
+  cause_at_ = cause_at;
+  world.report_failure(invariant, std::move(detail));
+}
+
+// The message of a failed assertion is in the output of the program that crashes.
+bool RunVerdict::recognise(const World& world, std::string_view invariant,
+                           const std::string& detail, TimePoint at) {
+  std::string text = detail;
+  for (ProcessId process = 0; process < world.process_count(); ++process) {
+    if (invariant == "crash" && detail.starts_with(world.process_name(process) + ": "))
+      text += output_.last_words(process);
+  }
+  return known_.recognise(invariant, text, at.time_since_epoch());
+}
+
+bool RunVerdict::excuses(const World& world, std::string_view invariant, const std::string& detail,
+                         bool is_of_node) {
+  if (world.failure() || !recognise(world, invariant, detail, world.now())) return false;
+  if (phase_ >= RunPhase::recovery) {
+    has_known_in_recovery_ = true;
+    has_known_of_node_ |= is_of_node;
+  }
+  return true;
+}
+
+// A program that meets its known failure again and again cannot recover. That is no new failure.
+// But what a client or `final` has found does not explain why a node does not run.
+bool RunVerdict::conclude(const World& world) {
+  const auto& failure = world.failure();
+  if (!failure || kind_ == Kind::rejected || failure->rule == piccolo::detail::simulator_limit)
+    return false;
+  const bool follows_known =
+      is_precondition(failure->rule) ? has_known_of_node_ : has_known_in_recovery_;
+  is_ended_by_known_ = recognise(world, failure->rule, failure->detail, failure->at) ||
+                       (kind_ == Kind::liveness && follows_known);
+  return is_ended_by_known_;
+}
+
+void RunVerdict::add_to(RunResult& result, const World& world) const {
+  known_.add_to(result.totals, is_ended_by_known_);
+  const auto& failure = world.failure();
+  if (!failure || is_ended_by_known_) return;
+  Violation violation{failure->rule, failure->detail, failure->at.time_since_epoch(),
+                      kind_ == Kind::liveness, one_line(failure->cause)};
+  if (failure->cause.empty() && grouped_by_name_.contains(failure->rule))
+    violation.cause = failure->rule;
+  if (events_before_failure_ > 0) violation.event = events_before_failure_ - 1;
+  result.violation = std::move(violation);
+  result.is_precondition = kind_ == Kind::liveness && is_precondition(failure->rule);
+  result.is_wrong_setup =
+      kind_ == Kind::rejected || (phase_ == RunPhase::setup && kind_ == Kind::of_world);
+  result.posix_only_losses = world.posix_only_losses();
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,88 @@
+// The result of a run that has ended.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+#include "run/repro_invariant.hpp"
+#include "run/simulation_impl.hpp"
+
+namespace piccolo::sim {
+
+RunResult Simulation::Impl::result() const {
+  RunResult result;
+  result.seed = seed;
+  result.trace_hash = the_world->trace().hash();
+  RunTotals& totals = result.totals;
+  totals.runs = 1;
+  totals.events = the_world->trace().count();
+  const TimePoint now = the_world->now();
+  totals.virtual_time = (the_world->failure() ? now : stopped_at.value_or(now)).time_since_epoch();
+  totals.faults = the_world->fault_counts();
+  totals.fingerprint = mix(seed, result.trace_hash);
+  evidence.add_to(totals, seed);
+  count_invariants(totals);
+  totals.depth = depth.totals();
+  for (const Sometimes& each : possibilities) {
+    totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});
+    if (each.seen) totals.depth.probes.push_back(RunDepth::count(each.name, each.phases));
+  }
+  for (const auto& [site, count] : the_world->probe_counts()) {
+    totals.sites.push_back({site, count.passed, count.fired});
+  }
+  std::ranges::move(output.warnings(*the_world), std::back_inserter(totals.warnings));
+  if (used_storage_ && !scenario.storage) {
+    totals.warnings.push_back(
+        {"programs used files, but the world does not set `storage`, so disks "
+         "had no faults",
+         1, false});
+  }
+  if (!used_network_ && !used_storage_)
+    totals.warnings.push_back({"no program sent a packet", 1, true});
+  result.program_files = output.files();
+  verdict.add_to(result, *the_world);
+  if (result.violation) explain(*result.violation);
+  return result;
+}
+
+// A precondition is about the setup, and every world with programs has several.
+void Simulation::Impl::count_invariants(RunTotals& totals) const {
+  for (const Invariant& each : invariants)
+    totals.checks.push_back({each.name, evaluations_, evaluations_during_faults_});
+  for (const Eventually& each : eventuals) {
+    if (!verdict.is_precondition(each.name))
+      totals.checks.push_back({each.name, phase >= RunPhase::recovery ? 1U : 0U});
+  }
+}
+
+// Adds the faults and the output around its cause.
+void Simulation::Impl::explain(Violation& violation) const {
+  const World& ended = *the_world;
+  if (violation.invariant == assertion_invariant && *trap.first)
+    violation.cause = (*trap.first)->cause();
+  if (scenario.repro) violation.invariant = invariant_in(*scenario.repro, violation);
+  if (violation.liveness) violation.detail += addresses_.text(ended);
+  if (!output.has_programs()) return;
+  violation.detail += output.refusals(ended);
+  if (const auto cause = verdict.cause_at()) {
+    std::vector<TimedLine> lines = output.lines_around(*cause, ended);
+    std::ranges::move(begun_faults_.around(*cause, true, scene(), ended.fault_counts()),
+                      std::back_inserter(lines));
+    violation.detail += timeline(
+        fmt::format("around {} s", format_seconds(cause->time_since_epoch())), std::move(lines));
+    return;
+  }
+  const ProcessId subject = output.subject_of(*ended.failure(), ended);
+  const auto since =
+      violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
+  const std::string heading =
+      since ? fmt::format("faults before {} began to fail, at {} s", ended.process_name(subject),
+                          format_seconds(since->time_since_epoch()))
+            : "last faults";
+  violation.detail += timeline(heading, begun_faults_.around(since.value_or(ended.now()), false,
+                                                             scene(), ended.fault_counts()));
+  violation.detail += output.last_lines(ended, subject);
+}
+
+}  // namespace piccolo::sim
