@@ -21,18 +21,33 @@ void put_file(const std::filesystem::path& path, const char* text) {
 TEST_CASE("memory: the limit is the smallest of a cgroup and its parents") {
   const TemporaryFolder directory;
   const std::string& root = directory.path();
-  CHECK_FALSE(cli::cgroup_memory_limit(root));
+  CHECK_FALSE(os::cgroup_memory_limit(root));
   put_file(root + "/proc/self/cgroup", "nonsense\n0::/a/b:c\n");
   put_file(root + "/sys/fs/cgroup/a/b:c/memory.max", "max\n");
-  CHECK_FALSE(cli::cgroup_memory_limit(root));
+  CHECK_FALSE(os::cgroup_memory_limit(root));
   put_file(root + "/sys/fs/cgroup/a/memory.max", "5000\n");
-  CHECK(cli::cgroup_memory_limit(root) == 5000U);
+  CHECK(os::cgroup_memory_limit(root) == 5000U);
   put_file(root + "/sys/fs/cgroup/a/b:c/memory.high", "4000\n");
-  CHECK(cli::cgroup_memory_limit(root) == 4000U);
+  CHECK(os::cgroup_memory_limit(root) == 4000U);
   // A container of version 1 sees the path on the host, and its own cgroup as the root.
   put_file(root + "/proc/self/cgroup", "5:cpu:/x\n4:memory:/docker/1\n");
   put_file(root + "/sys/fs/cgroup/memory/memory.limit_in_bytes", "6000\n");
-  CHECK(cli::cgroup_memory_limit(root) == 6000U);
+  CHECK(os::cgroup_memory_limit(root) == 6000U);
+}
+
+TEST_CASE("the CPU limit is the smallest quota of a cgroup and its parents, rounded up") {
+  const TemporaryFolder directory;
+  const std::string& root = directory.path();
+  put_file(root + "/proc/self/cgroup", "0::/a/b\n3:cpu,cpuacct:/docker/1\n");
+  put_file(root + "/sys/fs/cgroup/a/b/cpu.max", "max 100000\n");
+  put_file(root + "/sys/fs/cgroup/cpu.max", "5 0\n");
+  put_file(root + "/sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us", "-1\n");
+  put_file(root + "/sys/fs/cgroup/cpu,cpuacct/cpu.cfs_period_us", "100000\n");
+  CHECK_FALSE(os::cgroup_cpu_limit(root));
+  put_file(root + "/sys/fs/cgroup/a/cpu.max", "250000 100000\n");
+  CHECK(os::cgroup_cpu_limit(root) == 3U);
+  put_file(root + "/sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us", "200000\n");
+  CHECK(os::cgroup_cpu_limit(root) == 2U);
 }
 
 TEST_CASE("memory: the derived sizes fit, and a configured quota changes nothing") {

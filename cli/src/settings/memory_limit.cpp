@@ -3,48 +3,15 @@
 #include <fmt/format.h>
 #include <malloc.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
 
 namespace piccolo::cli {
 namespace {
 
 constexpr std::uint64_t mebibyte = std::uint64_t{1} << 20U;
 
-// "max" and missing files are no limit.
-void lower_to_file(std::optional<std::uint64_t>& limit, const std::string& path) {
-  std::ifstream file(path);
-  std::uint64_t bytes = 0;
-  if (file >> bytes) limit = std::min(bytes, limit.value_or(bytes));
-}
-
 }  // namespace
-
-std::optional<std::uint64_t> cgroup_memory_limit(const std::string& root) {
-  std::optional<std::uint64_t> limit;
-  std::ifstream groups(root + "/proc/self/cgroup");
-  // "0::/system.slice/piccolo.service", or in version 1 "4:memory:/system.slice/piccolo.service"
-  for (std::string line; std::getline(groups, line);) {
-    const std::size_t first = line.find(':');
-    const std::size_t second = line.find(':', first + 1);
-    if (second == std::string::npos) continue;
-    const std::string controllers = line.substr(first + 1, second - first - 1);
-    // In a container, only the last parent may exist.
-    for (std::string path = line.substr(second + 1);; path.resize(path.rfind('/'))) {
-      if (controllers.empty()) {
-        lower_to_file(limit, fmt::format("{}/sys/fs/cgroup{}/memory.max", root, path));
-        lower_to_file(limit, fmt::format("{}/sys/fs/cgroup{}/memory.high", root, path));
-      } else if (controllers.contains("memory")) {
-        lower_to_file(limit, fmt::format("{}/sys/fs/cgroup/{}{}/memory.limit_in_bytes", root,
-                                         controllers, path));
-      }
-      if (!path.contains('/')) break;
-    }
-  }
-  return limit;
-}
 
 void save_address_space() {
   rlimit addresses{};
@@ -54,13 +21,10 @@ void save_address_space() {
 }
 
 MemoryLimit memory_limit() {
-  MemoryLimit limit{UINT64_MAX, "nothing"};
+  MemoryLimit limit = os::shared_memory_limit();
   const auto lower = [&limit](std::uint64_t bytes, std::string_view source) {
     if (bytes < limit.bytes) limit = {bytes, source};
   };
-  const long pages = ::sysconf(_SC_PHYS_PAGES);
-  if (pages > 0) lower(static_cast<std::uint64_t>(pages * ::sysconf(_SC_PAGESIZE)), "the machine");
-  if (const auto bytes = cgroup_memory_limit("")) lower(*bytes, "the cgroup");
   rlimit own{};
   if (::getrlimit(RLIMIT_DATA, &own) == 0) lower(own.rlim_cur, "ulimit -d");
   // Libraries, and the stacks of threads, take addresses that they never use.
