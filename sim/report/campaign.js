@@ -10,11 +10,14 @@ function percent(share) {
 
 function fillHead() {
   const failed = report.failed > 0;
-  document.title = `${report.world}: ${failed ? report.failed + ' seeds failed' : report.known.seeds > 0 ? 'only known failures' : 'all seeds passed'}`;
+  const untested = report.not_tested.length > 0;
+  document.title = `${report.world}: ${failed ? report.failed + ' seeds failed' : untested ? 'not tested'
+    : report.known.seeds > 0 ? 'only known failures' : 'all seeds passed'}`;
   byId('world').textContent = report.world;
   byId('seeds').textContent = `seeds ${report.first_seed} to ${report.last_seed}`;
-  byId('verdict').className = 'verdict ' + (failed ? 'failed' : 'passed');
+  byId('verdict').className = 'verdict ' + (failed || untested ? 'failed' : 'passed');
   byId('verdict').textContent = failed ? `${grouped(report.failed)} of ${grouped(report.seeds)} seeds failed`
+    : untested ? `not tested: ${report.not_tested[0]}`
     : report.known.seeds > 0 ? `only known failures, in ${grouped(report.known.seeds)} of ${grouped(report.seeds)} seeds`
     : `all ${grouped(report.seeds)} seeds passed`;
   const facts = [`${grouped(report.seeds)} of ${grouped(report.seeds_planned)} seeds run`, endText(),
@@ -68,7 +71,7 @@ function groupOf(group) {
 function fillFailures() {
   byId('failures-count').textContent = report.failures.length === 0 ? '' : `in ${report.failures.length} ${report.failures.length === 1 ? 'group' : 'groups'}`;
   const box = byId('groups');
-  if (report.failures.length === 0) box.append(element('p', 'ok', report.known.seeds > 0 ? 'None, except known ones.' : 'None. All seeds passed.'));
+  if (report.failures.length === 0) box.append(element('p', 'ok', report.known.seeds > 0 ? 'None, except known ones.' : 'None.'));
   for (const group of [...report.failures].sort((a, b) => b.seeds - a.seeds)) box.append(groupOf(group));
 }
 

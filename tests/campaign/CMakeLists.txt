@@ -35,5 +35,5 @@ crash_is_told("when" 0 "seed 3 failed `crash` at 0[.]00" when 3 --continuations 
 crash_is_told("--out" 1 "repro: .*output: .*stop just before it"
   sim --seeds 1..5 --shard none --out ${CMAKE_CURRENT_BINARY_DIR}/out)
 file(CONFIGURE OUTPUT known.toml CONTENT "known = ['^crash: ']\n")
-crash_is_told("`known`" 0 "only known failures, in 2 of 6 seeds.*2 of 6 seeds ended at a known failure"
+crash_is_told("`known`" 0 "2 of 6 seeds ended at a known failure.*only known failures, in 2 of 6 seeds"
   sim --seeds 1..6 --shard none --scenario ${CMAKE_CURRENT_BINARY_DIR}/known.toml)

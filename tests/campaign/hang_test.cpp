@@ -1,6 +1,9 @@
+#include <csignal>
+#include <new>
 #include <vector>
 
 #include "campaign/checked_run.hpp"
+#include "campaign/run_timer.hpp"
 #include "catch.hpp"
 #include "child.hpp"
 #include "mischief.hpp"
@@ -37,6 +40,48 @@ TEST_CASE("an endless loop is a violation of its seed") {
     if (sanitized) continue;
     CHECK_THAT(hang.violation->detail, test::contains_text("\nstack:\n  "));
   }
+}
+
+TEST_CASE("the time of a run is what it computes or blocks, not what it waits for a CPU") {
+  using std::chrono::milliseconds;
+  sim::WorkerRecord record;
+  record.run = 1;
+  record.since = 1;
+  sim::RunTimer timer;
+  sim::RunTimer::Sample sample;
+  const auto ten_samples = [&](Duration cpu_time, std::uint64_t events) {
+    for (int count = 0; count < 10; ++count) {
+      sample.at += milliseconds(100);
+      sample.cpu_time += cpu_time;
+      record.heartbeats += events;
+      timer.add(sample, record);
+    }
+  };
+  ten_samples(milliseconds(1), 0);
+  CHECK((!timer.hangs(patience) && !timer.is_slow(patience)));
+  ten_samples(milliseconds(100), 0);
+  CHECK((timer.hangs(patience) && !timer.is_slow(patience)));
+  record.since = 2;
+  ten_samples(milliseconds(100), 1);
+  CHECK((!timer.hangs(patience) && timer.is_slow(patience)));
+  record.since = 3;
+  sample.is_sleeping = true;
+  ten_samples(Duration(0), 0);
+  CHECK(timer.hangs(patience));
+}
+
+TEST_CASE("a seed that is killed or out of memory is unfinished, and the others still run") {
+  const auto world = mischief([](std::uint64_t seed) {
+    if (seed == 3) static_cast<void>(std::raise(SIGKILL));
+    if (seed == 5) throw std::bad_alloc();
+    return Deed::nothing;
+  });
+  const auto result = run(world, options_for(20, 3));
+  CHECK(result.failed == 0);
+  CHECK(result.totals.runs == 18);
+  CHECK(result.unfinished.seeds == 2);
+  CHECK(result.unfinished.first_seed == 3);
+  CHECK_THAT(result.unfinished.reason, test::contains_text("memory"));
 }
 
 TEST_CASE("a slow seed within the time limit is not a hang") {

@@ -35,7 +35,7 @@ class FaultKinds(CliTest):
     def test_without_faults_nothing_is_injected_or_reported(self):
         for kind, counts in self.faults("none", "--seeds", "1..20", "--nodes", "3").items():
             self.assertEqual((kind, counts["injected"], counts["observed"]), (kind, 0, 0))
-        text = piccolo("sim", "--seeds", "1..5", "--nodes", "3", "--faults", "none").out
+        text = piccolo("sim", "--seeds", "1..5", "--nodes", "3", "--faults", "none", "--verbose").out
         self.assertIn("no faults", text)
         for kind in KINDS:
             self.assertNotRegex(text, rf"(?m)^  {kind}\b")

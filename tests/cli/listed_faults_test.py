@@ -9,6 +9,7 @@ import tempfile
 from support import CliTest, main, piccolo
 
 SMALL = ["--nodes", "3", "--duration", "5s"]
+TABLE = ["--log-level", "off", "--verbose"]
 FAULTS = ["1s partition n1 <-> n2 for 3s", "1.5s hang up (RST) on a stream n1 <-> n3 #17", "2s lose 12.5% n2 -> n3 for 1s"]
 
 
@@ -34,13 +35,13 @@ class Listed(CliTest):
             self.assertIn("fault: pause n1 for 1s", both)
 
     def test_the_printed_options_repeat_the_run_in_a_shell(self):
-        story = self.succeed("replay", "1", *SMALL, *listed(FAULTS))
+        story = self.succeed("replay", "1", *SMALL, *listed(FAULTS), "--verbose")
         world = shlex.split(re.search(r"(?m)^  world: (.*)$", story)[1])
         self.assertEqual(world, ["--world", "piccolo", *SMALL, *listed(FAULTS)])
-        self.assertEqual(self.succeed("replay", "1", *world), story)
+        self.assertEqual(self.succeed("replay", "1", *world, "--verbose"), story)
 
     def test_the_table_contains_only_their_kinds(self):
-        text = self.succeed("replay", "1", *SMALL, *listed(FAULTS), "--log-level", "off")
+        text = self.succeed("replay", "1", *SMALL, *listed(FAULTS), *TABLE)
         found = re.findall(r"(?m)^  ([a-z-]+) +[\d,]+ +[\d,]+", text)
         self.assertEqual(found, ["hup", "partition", "loss"])
 
@@ -48,7 +49,7 @@ class Listed(CliTest):
         with tempfile.NamedTemporaryFile("w", suffix=".txt") as file:
             file.write("# one after the other\n" + "".join(f"{ms}ms hold n1 -> n2 for 1ms\n" for ms in range(0, 5000, 1)) * 2)
             file.flush()
-            text = self.succeed("replay", "1", *SMALL, "--fault-list", file.name, "--log-level", "off")
+            text = self.succeed("replay", "1", *SMALL, "--fault-list", file.name, *TABLE)
         self.assertRegex(text, r"(?m)^  hold +10,000 ")
 
     def test_a_host_can_be_isolated_twice_at_the_same_time(self):
@@ -56,14 +57,14 @@ class Listed(CliTest):
         self.assertIn("seed 1 passed", self.succeed("replay", "1", *SMALL, *listed(twice)))
 
     def test_a_fault_without_a_victim_is_reported(self):
-        text = self.succeed("replay", "1", *SMALL, "--fault", "0s hang up (RST) on a stream n1 <-> n1 #1", "--log-level", "off")
+        text = self.succeed("replay", "1", *SMALL, "--fault", "0s hang up (RST) on a stream n1 <-> n1 #1", *TABLE)
         self.assertRegex(text, r"(?m)^  hup +0 +0  not injected$")
 
     def test_an_empty_list_means_no_faults(self):
         with tempfile.NamedTemporaryFile("w", suffix=".txt") as file:
             file.write("# nothing\n")
             file.flush()
-            text = self.succeed("replay", "1", *SMALL, "--fault-list", file.name, "--log-level", "off")
+            text = self.succeed("replay", "1", *SMALL, "--fault-list", file.name, *TABLE)
         self.assertIn("no faults", text)
         self.assertIn("--faults none", text)
 
@@ -90,7 +91,7 @@ class Strict(CliTest):
         self.assertEqual(piccolo(*words, "--strict").code, 6)
 
     def test_the_defaults_take_effect_and_a_node_may_be_immune_to_clock_steps(self):
-        done = piccolo("sim", "--seeds", "1..300", "--strict")
+        done = piccolo("sim", "--seeds", "1..300", "--strict", "--verbose")
         self.assertEqual(done.code, 0)
         self.assertNotIn("warning:", done.out)
         self.assertRegex(done.out, r"clock-step +[1-9][\d,]* +0 ")

@@ -32,6 +32,9 @@ RunResult run_of(std::uint64_t seed) {
   run.totals.sometimes = {{"failover", seed % 2}};
   run.totals.depth = {1, seed % 2, 2 * seed, seed % 2, {{"failover", 0, seed % 2, seed % 2}}};
   if (seed % 5 == 0) run.totals.sites.push_back({"small batches", seed, 1});
+  run.totals.checks = {{"check " + std::to_string(seed % 3), seed, 1, seed == 9}};
+  run.totals.requirements = {{"nothing was read", 1, 0, seed, true}};
+  run.totals.warnings = {{.text = "a panic", .runs = 1, .is_expected = true, .seed = seed}};
   run.totals.fingerprint = run.trace_hash ^ seed;
   if (seed % 7 != 0) return run;
   constexpr const char* invariants[] = {"echo", "order", "reconnect"};

@@ -55,7 +55,7 @@ class OldNames(CliTest):
     def test_an_old_option_takes_effect_and_is_printed_with_its_new_name(self):
         done = piccolo("sim", *SMALL, "--seeds", "1..1", "--jobs", "1", "--events-max", "10", "--heal", "core")
         self.assertIn("did not end after 10 iterations", done.out)
-        self.assertRegex(done.out, r"replay: .* --heal subset --iterations-max 10\n")
+        self.assertRegex(done.out, r"next: .* --heal subset --iterations-max 10\n")
         self.assertNotIn("warning", done.err)
 
     def test_man_page_and_completions_only_have_the_new_names(self):

@@ -69,14 +69,14 @@ class Terminal(CliTest):
         self.assertNotIn("\n", shown)
         self.assertIn("/150 seeds", shown)
         self.assertEqual(what_stays(shown), [""])
-        self.assertRegex(out, r"\Aall 150 seeds passed")
+        self.assertRegex(out, r"(?m)^all 150 seeds passed")
         self.assertNotRegex(out, r"[\r\x1b]")
 
     def test_the_result_is_not_mixed_with_progress(self):
         code, _, shown = on_terminal("sim", *LONG, stdout_too=True)
         self.assertEqual(code, 0)
         lines = what_stays(shown)
-        self.assertRegex(lines[0], r"\Aall 150 seeds passed")
+        self.assertRegex("\n".join(lines), r"(?m)^all 150 seeds passed")
         self.assertFalse([line for line in lines if "left" in line or "[#" in line])
 
     def test_a_single_run_has_no_progress(self):
@@ -142,7 +142,7 @@ class Pipes(CliTest):
     def test_closed_descriptors_cause_no_errors_except_for_lost_results(self):
         code, out, _ = self.closed("2>&-", "sim", "--seeds", "1..20", *SMALL)
         self.assertEqual(code, 0)
-        self.assertRegex(out, r"\Aall 20 seeds passed")
+        self.assertRegex(out, r"(?m)^all 20 seeds passed")
         code, out, _ = self.closed("<&-", "sim", "--seeds", "1..20", *SMALL)
         self.assertEqual(code, 0)
         code, out, _ = self.closed("2>&-", "sim", "--nodes", "0")

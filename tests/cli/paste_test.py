@@ -4,6 +4,7 @@ import html
 import json
 import os
 import re
+import shlex
 import subprocess
 import tempfile
 
@@ -11,7 +12,8 @@ import support
 from support import PATIENCE, CliTest, main
 
 SCENARIO = "./$(touch pwned) 'it'; touch pwned.toml"
-WORLD = ["--scenario", SCENARIO, "--events-max", "100"]  # makes every seed fail as endless
+NO_RECOVERY = ["--duration", "2s", "--fault", "0s isolate n1 for 2s", "--heal", "all", "--recovery-timeout", "1ms"]
+WORLD = ["--scenario", SCENARIO, *NO_RECOVERY]
 
 
 class Pasted(CliTest):
@@ -36,12 +38,19 @@ class Pasted(CliTest):
 
     def paste(self, command, shell="sh"):
         done = self.run_here(shell, "-c", command)
-        self.assertEqual(done.returncode, 1, (command, done.stderr))
-        self.assertRegex(done.stdout, r"(?m)^seed 2 failed `endless`", command)
+        self.assertEqual(done.returncode, 3, (command, done.stderr))
+        self.assertRegex(done.stdout, r"(?m)^seed 2 failed `", command)
 
     def test_printed_by_sim(self):
         done = self.piccolo("sim", "--seeds", "2..2", *WORLD)
         self.paste(re.search(r"(?m)^  replay: (.*)$", done.stdout)[1])
+
+    def test_each_next_command_leads_to_the_one_after_it(self):
+        done = self.piccolo("sim", "--seeds", "2..2", *WORLD)
+        done = self.run_here("sh", "-c", done.stdout.splitlines()[-1].removeprefix("next: "))
+        self.paste(re.search(r"(?m)^  replay: +(.*)$", done.stdout)[1])
+        done = self.piccolo("sim", "--seeds", "2..2", "--out", "it's out", *WORLD)
+        self.paste(re.search(r"\n1 of 1 seeds FAILED .*\nnext: (.*)\n\Z", done.stdout)[1])
 
     def test_printed_as_json(self):
         done = self.piccolo("sim", "--seeds", "2..2", "--json", *WORLD)
@@ -67,7 +76,7 @@ class Pasted(CliTest):
         with open(os.path.join(self.folder, "it's `touch pwned`.toml"), encoding="utf-8") as file:
             self.paste(re.search(r"(?m)^# Run it: (.*)$", file.read())[1])
         program = re.search(r", by `(.*) shrink --emit-test`", self.piccolo(*shrink, "--emit-test").stdout)[1]
-        self.paste(f"{program} replay 2 --duration 5s --events-max 100")
+        self.paste(f"{program} replay 2 {shlex.join(NO_RECOVERY)}")
 
     def test_with_control_characters_in_the_path(self):
         odd = "a\x1b[2J\nb'"

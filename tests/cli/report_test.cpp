@@ -142,8 +142,54 @@ TEST_CASE("warnings are printed, those about idle programs only if all runs have
   CHECK(exit_code_of(report) == exit_passed);
 }
 
+TEST_CASE("a summary has the checks, the verdict and the next command, and the rest if verbose") {
+  Report report = report_of({});
+  RunTotals more;
+  more.faults[FaultKind::hup].observed = 1;
+  more.checks = {{"writes", 600, 40}};
+  more.warnings = {{.text = "c1 was refused", .runs = 1, .is_expected = true}};
+  report.result.totals.add(more);
+  report.result.totals.add(more);
+  report.result.wall_time = std::chrono::milliseconds(1999);
+  CHECK(text_report(report) ==
+        "check `writes`: evaluated 1,200 times, 80 during the faults\n"
+        "all 100 seeds passed (2.0 s, 50 seeds/s)\n"
+        "next: bin/piccolo sim --seeds 101..1100 --nodes 3 --duration 30s --faults hup\n");
+  CHECK_THAT(json_report(report), contains_text("c1 was refused"));
+  report.head.verbose = true;
+  CHECK_THAT(text_report(report), contains_text("  expected: c1 was refused"));
+}
+
+TEST_CASE("an unmet advisory requirement warns, and with --strict changes the verdict") {
+  Report report = report_of({});
+  report.result.totals.faults[FaultKind::hup].observed = 1;
+  report.result.totals.requirements = {{"nothing was read", 100, 0, 1, true}};
+  CHECK_THAT(text_report(report), contains_text("warning: nothing was read\nall 100 seeds"));
+  CHECK(exit_code_of(report) == exit_passed);
+  report.head.strict = true;
+  CHECK_THAT(text_report(report), contains_text("FAILED: nothing was read\nNOT TESTED: "));
+  CHECK(exit_code_of(report) == exit_not_tested);
+  RunResult run;
+  run.totals = report.result.totals;
+  CHECK(exit_code_of_run(report.head, run) == exit_not_tested);
+}
+
+TEST_CASE("warnings that name a seed are grouped without numbers, and the lowest seeds stay") {
+  Report report = report_of({});
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    RunTotals one;
+    one.warnings = {{.text = std::string(seed % 80, 'x') + "panic " + std::to_string(seed),
+                     .runs = 1,
+                     .seed = seed}};
+    report.result.totals.add(one);
+  }
+  CHECK_THAT(text_report(report),
+             contains_text("panic 8 (in 2 of 100 seeds, first in seed 8)\nwarning: and 56 more;"));
+}
+
 TEST_CASE("a report says what runs did during their faults") {
   Report report = report_of({});
+  report.head.verbose = true;
   report.result.totals.sometimes = {{"retry", 9}};
   CHECK_FALSE(text_report(report).contains("during the faults"));
   report.result.totals.depth = {100, 90, 5000, 1200, {{"retry", 1, 2, 7}}};
@@ -156,6 +202,7 @@ TEST_CASE("a report says what runs did during their faults") {
 TEST_CASE("an unmet sometimes condition is a warning, and a failure with --strict") {
   Report report = report_of({});
   report.result.totals.faults[FaultKind::hup].observed = 1;
+  report.head.verbose = true;
   report.result.totals.sometimes = {{"failover", 0}, {"retry", 3}};
   CHECK_THAT(text_report(report), contains_text("warning: `failover` was never seen in any run"));
   CHECK_THAT(text_report(report), contains_text("sometimes `retry`: seen in 3 runs"));

@@ -18,7 +18,7 @@ constexpr const char* variables[] = {
     "SLURM_ARRAY_TASK_STEP",  "TEST_SHARD_INDEX",     "TEST_TOTAL_SHARDS",
     "TEST_SHARD_STATUS_FILE", "GTEST_SHARD_INDEX",    "GTEST_TOTAL_SHARDS",
     "JOB_COMPLETION_INDEX",   "PICCOLO_SHARDS",       "CI_NODE_INDEX",
-    "CI_NODE_TOTAL"};
+    "CI_NODE_TOTAL",          "CI_JOB_NAME"};
 
 // Sets only these variables, until the end of the test.
 struct Environment {

@@ -27,8 +27,8 @@ class Sweep(CliTest):
         return found
 
     def test_the_result_is_on_standard_output_and_progress_is_not(self):
-        text = self.sweep("--seeds", "1..20", *SMALL)
-        self.assertRegex(text, r"\Aall 20 seeds passed \(.*seeds/s\)\n")
+        text = self.sweep("--seeds", "1..20", *SMALL, "--verbose")
+        self.assertRegex(text, r"\nall 20 seeds passed \(.*seeds/s\)\nnext: .* sim --seeds 21..220 .*\n\Z")
         self.assertIn("world: --world piccolo --nodes 3 --duration 5s --faults all\n", text)
         for kind in KINDS:
             self.assertRegex(text, rf"(?m)^  {kind} +[\d,]+ +[\d,]+")
@@ -42,7 +42,7 @@ class Sweep(CliTest):
         self.assertRegex(done.err, r"\d+/20 seeds")
 
     def test_a_range_can_have_one_seed(self):
-        self.assertRegex(self.sweep("--seeds", "7", *SMALL), r"(?s)\A1 seed passed.*`--seeds 1..7` runs 7 seeds")
+        self.assertRegex(self.sweep("--seeds", "7", *SMALL), r"(?s)`--seeds 1..7` runs 7 seeds.*\n1 seed passed")
         alone = piccolo("sim", "--json", "--seeds", "7", *SMALL)
         self.assertIn("runs only one seed", alone.err)
         self.assertEqual(json.loads(alone.out)["fingerprint"], self.totals("--seeds", "7..7", *SMALL)["fingerprint"])

@@ -4,6 +4,8 @@ import json
 
 from support import CliTest, main, piccolo
 
+NO_RECOVERY = ["--duration", "2s", "--fault", "0s isolate n1 for 2s", "--heal", "all", "--recovery-timeout", "1ms"]
+
 
 class When(CliTest):
     def find_out(self, *words):
@@ -30,16 +32,16 @@ class When(CliTest):
         self.refuse(["when", "3", "--faults", "none"], "SEED", "seed 3 passes", "sim --world piccolo --faults none")
 
     def test_a_failure_of_all_seeds_was_decided_before_the_start(self):
-        words = ["when", "3", "--events-max", "100", "--continuations", "5", "--points", "3"]
+        words = ["when", "3", *NO_RECOVERY, "--continuations", "5", "--points", "3"]
         text = self.find_out(*words)
-        self.assertIn("seed 3 failed `endless`", text)
+        self.assertIn("seed 3 failed `", text)
         self.assertIn("all other seeds fail in the same way, 5 of 5", text)
         self.assertTrue(all(len(line) <= 80 for line in text.splitlines() if "|" in line), text)
         self.assertEqual(self.find_out(*words, "--jobs", "1"), text)
         self.assertEqual(self.find_out(*words, "--jobs", "3"), text)
 
     def test_json_has_the_same_result(self):
-        done = piccolo("when", "3", "--events-max", "100", "--continuations", "5", "--points", "3", "--json")
+        done = piccolo("when", "3", *NO_RECOVERY, "--continuations", "5", "--points", "3", "--json")
         self.assertEqual(done.code, 0)
         told = json.loads(done.out)
         self.assertEqual([point["runs"] for point in told["points"]], [5, 5, 5, 5])

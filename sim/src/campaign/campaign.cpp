@@ -27,13 +27,14 @@ class Campaign {
             {.jobs = options.jobs,
              .fork = options.fork,
              .patience = options.seed_patience,
-             .known = scenario.known}) {}
+             .known = scenario.known,
+             .ends_slow_runs = true}) {}
 
   CampaignResult run() {
     while (!done()) {
       add_runs();
       count(pool_.wait());
-      if (const auto why = limit_.reached()) end(*why);
+      if (const auto why = limit_.reached(limit_.elapsed())) end(*why);
       if (limit_.elapsed() >= next_report_) report();
     }
     count(pool_.stop());

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "campaign/simulator_limits.hpp"
 #include "campaign/wording.hpp"
 #include "piccolo/sim/campaign.hpp"
 
@@ -55,6 +56,11 @@ void CampaignResult::Unfinished::add(const Unfinished& other) {
 }
 
 void CampaignResult::add(const RunResult& run) {
+  program_files.insert(run.program_files.begin(), run.program_files.end());
+  if (is_unfinished(run)) {
+    const std::string& detail = run.violation->detail;
+    return unfinished.add({1, run.seed, detail.substr(0, detail.find('\n'))});
+  }
   totals.add(run.totals);
   if (!run.violation) return;
   ++failed;

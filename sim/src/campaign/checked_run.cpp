@@ -4,6 +4,7 @@
 
 #include "campaign/control_runs.hpp"
 #include "campaign/printed_lines.hpp"
+#include "campaign/simulator_limits.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 #include "run/frameworks/assertion_trap.hpp"
@@ -138,28 +139,34 @@ RunResult compared_run(const WorldDescription& world, const Scenario& scenario, 
                        const CampaignOptions& options, RunWatch& watch) {
   const auto run_once = [&](PrintedLines* output) {
     watch.begin(output);
-    return run_world(world, scenario, seed, &watch);
+    return with_limits_recognised(run_world(world, scenario, seed, &watch));
   };
   const auto record = [&] {
-    watch.begin();
+    watch.begin_unwatched();
     return record_for_comparison(world, scenario, seed);
   };
   if (!is_checked(seed, options)) return run_once(nullptr);
   PrintedLines output;
   PrintedLines second_output;
   RunResult run = run_once(&output);
-  if (const auto difference = first_difference(run, run_once(&second_output))) {
+  if (is_unfinished(run)) return run;
+  const RunResult second = run_once(&second_output);
+  if (is_unfinished(second)) {
+    run.totals.warnings.push_back(
+        {"the second run of the seed reached a limit of the simulator", 1});
+    return run;
+  }
+  if (const auto difference = first_difference(run, second)) {
     const Recording one = record();
     add_violation(run, fmt::format("two runs of the seed differ in their {}\n{}", *difference,
                                    explain(output.first_difference(second_output), one, record())));
     return run;
   }
   if (!is_checked_elsewhere(seed, options)) return run;
-  watch.begin();
+  watch.begin_unwatched();
   if (options.hash_elsewhere && options.hash_elsewhere(seed) == run.trace_hash) return run;
-  watch.begin();
   const auto elsewhere = options.record_elsewhere(seed);
-  if (!elsewhere) {
+  if (!elsewhere || is_unfinished(with_limits_recognised(elsewhere->result))) {
     run.totals.warnings.push_back({"the seed could not be replayed in a new process", 1, false});
   } else if (elsewhere->result.trace_hash != run.trace_hash) {
     add_violation(run, fmt::format("the seed runs differently in a newly started process\n{}",
@@ -173,7 +180,7 @@ RunResult compared_run(const WorldDescription& world, const Scenario& scenario, 
 RunResult checked_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                       const CampaignOptions& options, RunWatch& watch) {
   RunResult run = compared_run(world, scenario, seed, options, watch);
-  if (!run.violation) return run;
+  if (!run.violation || is_unfinished(run)) return run;
   const Rerun rerun = [&](const Scenario& other) {
     watch.begin();
     return run_world(world, other, seed, &watch);

@@ -4,14 +4,17 @@
 
 #include <algorithm>
 
+#include "campaign/simulator_limits.hpp"
+
 namespace piccolo::sim {
 
 void note_posix_only(RunResult& run, const Scenario& scenario, const Rerun& rerun) {
   constexpr std::size_t losses_shown = 5;
-  if (!run.violation || run.posix_only_losses.empty()) return;
+  if (!run.violation || is_unfinished(run) || run.posix_only_losses.empty()) return;
   Scenario on_linux = scenario;
   on_linux.file_system = FileSystem::ext4_xfs;
-  const RunResult control = rerun(on_linux);
+  const RunResult control = with_limits_recognised(rerun(on_linux));
+  if (is_unfinished(control)) return;
   if (control.violation && is_same_failure(*control.violation, *run.violation)) return;
   std::string note =
       "\nthis failure needs a state that only strict POSIX allows; ext4 and XFS "

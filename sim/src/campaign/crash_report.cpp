@@ -10,6 +10,7 @@
 #include <optional>
 #include <string_view>
 
+#include "campaign/simulator_limits.hpp"
 #include "campaign/stack_text.hpp"
 
 namespace piccolo::sim {
@@ -173,6 +174,13 @@ RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration pat
       fmt::format("did not end within {} of real time", format_duration(patience)) +
       details(death, lines_of(death.errors), functions_of(death.frames));
   return aborted_run(seed, death, Violation{"hang", std::move(detail), Duration(0), true});
+}
+
+RunResult slow_run(std::uint64_t seed, const WorkerDeath& death, Duration patience) {
+  return unfinished_run(
+      seed, fmt::format("the run was still advancing at {} s when it reached its limit of {} of "
+                        "CPU time; raise --seed-timeout, or use a shorter --duration",
+                        format_seconds(death.virtual_time), format_duration(patience)));
 }
 
 }  // namespace piccolo::sim

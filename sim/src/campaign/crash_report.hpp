@@ -35,5 +35,7 @@ RunResult crashed_run(std::uint64_t seed, const WorkerDeath& death);
 
 // A violation of `hang`, with the same details.
 RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration patience);
+// An unfinished run, which was still advancing.
+RunResult slow_run(std::uint64_t seed, const WorkerDeath& death, Duration patience);
 
 }  // namespace piccolo::sim

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "campaign/decision_runs.hpp"
+#include "campaign/simulator_limits.hpp"
 #include "piccolo/core/assert.hpp"
 
 namespace piccolo::sim {
@@ -135,7 +136,7 @@ Decision find_decision(const WorldDescription& world, const Scenario& scenario, 
   DecisionRuns runs(world, scenario, seed, options);
   Decision decision;
   decision.run = runs.original();
-  if (!decision.run.violation) return decision;
+  if (!decision.run.violation || is_unfinished(decision.run)) return decision;
   const Duration violation = decision.run.violation->at;
   std::vector<DecisionPoint> points = first_points(violation, options.points);
   runs.measure(points, *decision.run.violation);

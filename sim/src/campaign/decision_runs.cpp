@@ -1,5 +1,6 @@
 #include "campaign/decision_runs.hpp"
 
+#include "campaign/simulator_limits.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo::sim {
@@ -22,13 +23,14 @@ RunRequest DecisionRuns::request(const DecisionPoint& point, std::uint64_t numbe
 }
 
 bool DecisionRuns::out_of_time() {
-  if (const auto why = limit_.reached()) end_ = *why;
+  if (const auto why = limit_.reached(pool_.time_used())) end_ = *why;
   return end_ != CampaignEnd::all_seeds;
 }
 
 void DecisionRuns::count(const FinishedRun& run, const Violation& failure, DecisionPoint& point) {
   if (run.error) std::rethrow_exception(run.error);
   ++done_;
+  if (is_unfinished(run.result)) return;
   ++point.runs;
   if (!run.result.violation) return;
   const bool same = is_same_failure(*run.result.violation, failure);
@@ -39,7 +41,7 @@ void DecisionRuns::count(const FinishedRun& run, const Violation& failure, Decis
 void DecisionRuns::report() {
   if (!options_.progress || limit_.elapsed() < next_report_) return;
   next_report_ = limit_.elapsed() + WorkerPool::tick;
-  options_.progress({done_, planned_, broke_, limit_.elapsed(), options_.time_budget});
+  options_.progress({done_, planned_, broke_, pool_.time_used(), options_.time_budget});
 }
 
 // Each point gets its first run before any gets its second, so that all points have results if the

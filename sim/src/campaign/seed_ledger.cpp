@@ -1,5 +1,6 @@
 #include "campaign/seed_ledger.hpp"
 
+#include "campaign/simulator_limits.hpp"
 #include "piccolo/core/assert.hpp"
 
 namespace piccolo::sim {
@@ -60,8 +61,9 @@ void SeedLedger::settle() {
 void SeedLedger::account(const RunResult& run) {
   result_.add(run);
   if (!run.violation) return;
-  if (options_.failed) options_.failed(run);
-  const bool are_enough = options_.failures_max > 0 && result_.failed >= options_.failures_max;
+  if (options_.failed && !is_unfinished(run)) options_.failed(run);
+  const bool are_enough = options_.failures_max > 0 &&
+                          result_.failed + result_.unfinished.seeds >= options_.failures_max;
   if (!are_enough && !run.is_wrong_setup) return;
   closed_ = true;
   // This reason replaces any earlier one.

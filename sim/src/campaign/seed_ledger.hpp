@@ -36,7 +36,7 @@ class SeedLedger {
 
   std::uint64_t planned() const noexcept { return planned_; }
   // The number of results counted so far.
-  std::uint64_t done() const noexcept { return result_.totals.runs; }
+  std::uint64_t done() const noexcept { return result_.totals.runs + result_.unfinished.seeds; }
   const CampaignResult& result() const noexcept { return result_; }
   CampaignResult take_result();
 

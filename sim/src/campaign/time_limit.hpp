@@ -18,10 +18,11 @@ class TimeLimit {
 
   Duration elapsed() const { return std::chrono::steady_clock::now() - start_; }
 
-  // The reason to end, `interrupted` or `time_budget`, or nothing.
-  std::optional<CampaignEnd> reached() const {
+  // The reason to end, `interrupted` or `time_budget`, or nothing. `used` is the time that counts
+  // against the budget.
+  std::optional<CampaignEnd> reached(Duration used) const {
     if (interrupted_ != nullptr && *interrupted_) return CampaignEnd::interrupted;
-    if (budget_ && elapsed() >= *budget_) return CampaignEnd::time_budget;
+    if (budget_ && used >= *budget_) return CampaignEnd::time_budget;
     return std::nullopt;
   }
 

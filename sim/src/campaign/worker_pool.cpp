@@ -6,10 +6,13 @@
 #include <csignal>
 #include <cstdio>
 #include <stdexcept>
+#include <system_error>
 #include <utility>
 
 #include "campaign/control_runs.hpp"
+#include "campaign/simulator_limits.hpp"
 #include "campaign/worker_signals.hpp"
+#include "piccolo/os/resources.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/known_failures.hpp"
@@ -24,6 +27,9 @@ constexpr std::chrono::seconds record_time{3};
 constexpr std::chrono::milliseconds exit_poll_interval{1};
 // If this many workers in a row end before they start a run, the pool gives up.
 constexpr unsigned early_exits_max = 10;
+// A limit can end a worker because of its earlier runs or of other workers, so its run is repeated.
+constexpr unsigned kills_max = 3;
+constexpr std::chrono::milliseconds sample_interval{20};
 
 void forward_errors(const std::string& errors) {
   if (!errors.empty()) static_cast<void>(std::fwrite(errors.data(), 1, errors.size(), stderr));
@@ -33,6 +39,20 @@ std::exception_ptr exception_in(const ReplyMessage& reply) {
   if (!reply.threw) return nullptr;
   if (reply.bad_argument) return std::make_exception_ptr(std::invalid_argument(reply.exception));
   return std::make_exception_ptr(std::runtime_error(reply.exception));
+}
+
+Duration own_cpu_time() noexcept { return os::cpu_time_of(0).value_or(Duration(0)); }
+
+RunWork within_limits(RunWork work) {
+  return [work = std::move(work)](const RunRequest& request, RunWatch& watch) {
+    try {
+      return with_limits_recognised(work(request, watch));
+    } catch (const std::exception& error) {
+      auto limit = limit_behind(error);
+      if (!limit) throw;
+      return unfinished_run(request.seed, std::move(*limit));
+    }
+  };
 }
 
 }  // namespace
@@ -66,17 +86,17 @@ std::size_t RunsAhead::wanted(std::size_t has) const noexcept {
 }
 
 WorkerPool::WorkerPool(RunWork work, const PoolOptions& options)
-    : work_(std::move(work)), options_(options), workers_(std::max(options.jobs, 1U)) {
+    : work_(within_limits(std::move(work))),
+      options_(options),
+      cpu_time_at_start_(own_cpu_time()),
+      workers_(std::max(options.jobs, 1U)) {
   if (!traps_.traps_all()) options_.fork = false;
 }
 
 std::size_t WorkerPool::wanted() const {
   if (!options_.fork) return waiting_.empty() ? 1 : 0;
   std::size_t wanted = 0;
-  for (const Worker& worker : workers_) {
-    const std::size_t has = worker.runs.size();
-    wanted += options_.ahead ? ahead_.wanted(has) : (has == 0 ? 1 : 0);
-  }
+  for (const Worker& worker : workers_) wanted += wanted_by(worker);
   return wanted - std::min(wanted, waiting_.size());
 }
 
@@ -100,6 +120,13 @@ std::vector<FinishedRun> WorkerPool::wait() {
 bool WorkerPool::idle() const noexcept {
   return waiting_.empty() && finished_.empty() &&
          std::ranges::all_of(workers_, [](const Worker& worker) { return worker.runs.empty(); });
+}
+
+Duration WorkerPool::time_used() const noexcept {
+  Duration most{0};
+  for (const Worker& worker : workers_)
+    most = std::max(most, worker.earlier_time + worker.timer.total());
+  return most + own_cpu_time() - cpu_time_at_start_;
 }
 
 void WorkerPool::drop_waiting() {
@@ -144,12 +171,39 @@ void WorkerPool::run_here() {
 
 // ---- sending runs to workers ----
 
+std::size_t WorkerPool::wanted_by(const Worker& worker) const {
+  if (worker.is_retired) return 0;
+  const std::size_t has = worker.runs.size();
+  return options_.ahead ? ahead_.wanted(has) : (has == 0 ? 1 : 0);
+}
+
+// The last one stays.
+bool WorkerPool::retire(Worker& worker) {
+  worker.is_retired = std::ranges::count(workers_, false, &Worker::is_retired) > 1;
+  return worker.is_retired;
+}
+
+bool WorkerPool::start(Worker& worker) {
+  try {
+    worker.process.emplace([this](int socket, WorkerRecord& record, RunWatch& watch) {
+      for (Worker& other : workers_) {
+        if (other.process) other.process->close_descriptors();
+      }
+      worker_loop(work_, socket, record, watch);
+    });
+    return true;
+  } catch (const std::system_error&) {
+    if (!retire(worker)) throw;
+    return false;
+  }
+}
+
 void WorkerPool::assign_runs() {
   for (Worker& worker : workers_) {
     if (waiting_.empty()) return;
     if (worker.given_up) continue;
-    const std::size_t has = worker.runs.size();
-    give(worker, options_.ahead ? ahead_.wanted(has) : (has == 0 ? 1 : 0));
+    const std::size_t count = wanted_by(worker);
+    if (count > 0 && (worker.process || start(worker))) give(worker, count);
   }
 }
 
@@ -159,12 +213,6 @@ void WorkerPool::give(Worker& worker, std::size_t count) {
     const Run& run = worker.runs.emplace_back(std::move(waiting_.front()));
     waiting_.pop_front();
     append(RequestMessage{run.number, run.crash.has_value(), run.request}, messages);
-  }
-  if (messages.empty()) return;
-  if (!worker.process) {
-    worker.process.emplace([this](int socket, WorkerRecord& record, RunWatch& watch) {
-      worker_loop(work_, socket, record, watch);
-    });
   }
   worker.process->send(messages);
 }
@@ -187,7 +235,15 @@ void WorkerPool::poll_workers() const {
       poll(descriptors.data(), descriptors.size(), static_cast<int>(timeout.count())));
 }
 
+void WorkerPool::Worker::measure() {
+  const auto now = std::chrono::steady_clock::now();
+  if (now - timer.sampled_at() < sample_interval) return;
+  if (const auto cpu_time = os::cpu_time_of(process->id()))
+    timer.add({now, *cpu_time, os::is_sleeping(process->id())}, process->record());
+}
+
 void WorkerPool::serve(Worker& worker) {
+  worker.measure();
   // Checked before receiving, so that all messages of a dead process are received.
   const bool dead = worker.process->dead();
   worker.process->receive(worker.received);
@@ -219,10 +275,12 @@ void WorkerPool::Worker::reset() {
   received.clear();
   runs.clear();
   given_up.reset();
+  earlier_time += std::exchange(timer, {}).total();
 }
 
 void WorkerPool::finish_aborted(const Run& run, RunResult result) {
-  excuse_if_known(result, options_.known);
+  result = with_limits_recognised(std::move(result));
+  if (!is_unfinished(result)) excuse_if_known(result, options_.known);
   finish(run, std::move(result));
 }
 
@@ -252,10 +310,18 @@ void WorkerPool::handle_crash(Worker& worker, Run run) {
       finish_aborted(run, crashed_run(run.request.seed, *run.crash));
     } else if (has_finished) {  // just before the signal, which ended the next run
       waiting_.push_front(std::move(run));
+    } else if (worker.is_slow) {
+      finish(run, slow_run(run.request.seed, death, options_.patience));
     } else {
       finish_aborted(run, hanging_run(run.request.seed, death, options_.patience));
     }
     return;
+  }
+  if (auto limit = limit_behind_status(death.status)) {
+    if (run.crash) return finish_aborted(run, crashed_run(run.request.seed, *run.crash));
+    if (is_oom_kill(death.status)) retire(worker);
+    if (++run.kills < kills_max) return waiting_.push_front(std::move(run));
+    return finish(run, unfinished_run(run.request.seed, std::move(*limit)));
   }
   if (run.request.explained && !run.crash) {
     run.crash = std::move(death);
@@ -268,8 +334,9 @@ void WorkerPool::handle_crash(Worker& worker, Run run) {
 void WorkerPool::handle_early_exit(const Worker& worker) {
   if (++early_exits_ < early_exits_max) return;
   const RunResult last = crashed_run(0, WorkerDeath(*worker.process));
-  throw std::runtime_error("worker processes exit before running a seed: " +
-                           last.violation->detail);
+  throw std::runtime_error(
+      "worker processes exit before running a seed: " +
+      limit_behind_status(worker.process->status()).value_or(last.violation->detail));
 }
 
 void WorkerPool::stop_if_hung(Worker& worker) const {
@@ -278,11 +345,10 @@ void WorkerPool::stop_if_hung(Worker& worker) const {
     if (now - worker.given_up_at > record_time) worker.process->signal(SIGKILL);
     return;
   }
-  const WorkerRecord& record = worker.process->record();
-  if (options_.patience <= Duration(0) || record.run == WorkerRecord::none) return;
-  const std::int64_t since = record.since;
-  if (now.time_since_epoch() - Duration(since) <= options_.patience) return;
-  worker.given_up = since;
+  if (options_.patience <= Duration(0)) return;
+  worker.is_slow = options_.ends_slow_runs && worker.timer.is_slow(options_.patience);
+  if (!worker.is_slow && !worker.timer.hangs(options_.patience)) return;
+  worker.given_up = worker.timer.run();
   worker.given_up_at = now;
   worker.process->signal(worker_quit_signal);
 }

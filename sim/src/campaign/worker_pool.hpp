@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "campaign/crash_report.hpp"
+#include "campaign/run_timer.hpp"
 #include "campaign/worker_loop.hpp"
 #include "campaign/worker_process.hpp"
 #include "run/frameworks/assertion_trap.hpp"
@@ -22,11 +23,12 @@ struct PoolOptions {
   unsigned jobs = 1;  // worker processes; 0 is 1
   // False: runs one by one in the calling process, which ends if a run crashes.
   bool fork = true;
-  // Real time after which a run violates `hang`; zero for no limit.
+  // Time without an event after which a run violates `hang` (run_timer.hpp); zero for no limit.
   Duration patience = std::chrono::seconds(60);
   // True: workers get several short runs at a time, so that they do not wait for requests.
   bool ahead = true;
   std::vector<std::string> known = {};  // of the scenario, for runs that crash or hang
+  bool ends_slow_runs = false;          // a run that still advances after `patience` is unfinished
 };
 
 struct FinishedRun {
@@ -71,6 +73,10 @@ class WorkerPool {
   // Whether all runs have ended and were returned.
   bool idle() const noexcept;
 
+  // The time of the busiest job (run_timer.hpp), plus the CPU time of this process. On an idle
+  // machine, that is about the real time.
+  Duration time_used() const noexcept;
+
   // Drops the runs that no worker has yet.
   void drop_waiting();
   // Kills all workers and their runs. Returns the runs that had crashed and were being repeated.
@@ -85,20 +91,29 @@ class WorkerPool {
     std::uint64_t number = 0;
     RunRequest request;
     std::optional<WorkerDeath> crash;  // set if the run crashed and is repeated to keep its log
+    unsigned kills = 0;                // how often a limit has ended its worker
   };
   struct Worker {
     std::optional<WorkerProcess> process;
     std::string received;
     std::deque<Run> runs;  // in the order of execution
-    // Set after the worker was told to end because of a hung run: `WorkerRecord::since` of that
-    // run.
+    // Set after the worker was told to end because of a hung or slow run: `WorkerRecord::since` of
+    // that run.
     std::optional<std::int64_t> given_up;
     std::chrono::steady_clock::time_point given_up_at;
+    bool is_slow = false;  // the run that was given up
+    RunTimer timer;
+    Duration earlier_time{0};  // of its earlier processes
+    bool is_retired = false;   // it gets no more runs, because the machine cannot afford it
 
+    void measure();
     void reset();
   };
 
   void run_here();
+  std::size_t wanted_by(const Worker& worker) const;
+  bool start(Worker& worker);
+  bool retire(Worker& worker);
   void assign_runs();
   void give(Worker& worker, std::size_t count);
   void poll_workers() const;
@@ -116,6 +131,7 @@ class WorkerPool {
   const TrapScope traps_;
   const RunWork work_;
   PoolOptions options_;
+  const Duration cpu_time_at_start_;
   ChildSignal child_signal_;
   std::deque<Run> waiting_;
   std::deque<Worker> workers_;

@@ -42,6 +42,7 @@ class WorkerProcess {
   WorkerProcess& operator=(const WorkerProcess&) = delete;
 
   const WorkerRecord& record() const noexcept { return *record_; }
+  pid_t id() const noexcept { return process_.id(); }
   // For `poll`.
   int socket() const noexcept { return socket_.get(); }
   // Whether `receive` has seen that the process closed its socket. It may still run.
@@ -56,6 +57,12 @@ class WorkerProcess {
   std::string errors() const;
   // Frees the memory of older output.
   void trim_errors() const;
+
+  // For another worker, which has inherited them and needs the numbers for its own files.
+  void close_descriptors() noexcept {
+    socket_ = {};
+    errors_ = {};
+  }
 
   // Whether it has ended. `status` is that of `waitpid`.
   bool dead() noexcept { return process_.has_ended(); }

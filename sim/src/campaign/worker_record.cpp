@@ -41,10 +41,17 @@ void RunWatch::begin(PrintedLines* output) noexcept {
   seen_ = nullptr;
   record_.log_bytes = 0;
   record_.since = Duration(std::chrono::steady_clock::now().time_since_epoch()).count();
+  record_.is_watched = true;
+}
+
+void RunWatch::begin_unwatched() noexcept {
+  begin();
+  record_.is_watched = false;
 }
 
 void RunWatch::follow(World& world) {
   LogPrinter::follow(world);
+  world.add_observer(heartbeat_);
   seen_ = &world;
 }
 

@@ -16,9 +16,11 @@ namespace piccolo::sim {
 struct WorkerRecord {
   static constexpr std::uint64_t none = ~std::uint64_t{0};
 
-  std::atomic<std::uint64_t> run{none};  // number of the current run
-  std::atomic<std::int64_t> since{0};    // its start time: steady clock, nanoseconds
-  bool lost_socket = false;              // the run closed the socket of the worker
+  std::atomic<std::uint64_t> run{none};      // number of the current run
+  std::atomic<std::int64_t> since{0};        // its start time: steady clock, nanoseconds
+  std::atomic<std::uint64_t> heartbeats{0};  // rises with each event
+  std::atomic<bool> is_watched{true};        // false: the run has no heartbeats
+  bool lost_socket = false;                  // the run closed the socket of the worker
 
   // The position of the run. Written when the worker crashes or is told to end.
   std::int64_t virtual_time = 0;  // nanoseconds
@@ -60,6 +62,8 @@ class RunWatch final : public LogPrinter {
   // Call it before each run. Restarts the time after which a run counts as hung.
   // `output`, unless it is null, gets what the programs of that run print.
   void begin(PrintedLines* output = nullptr) noexcept;
+  // The same for a run that this does not observe, because it is recorded or in another process.
+  void begin_unwatched() noexcept;
   // Writes the position of the run into the record. For signal handlers.
   void note_place() noexcept;
 
@@ -68,9 +72,21 @@ class RunWatch final : public LogPrinter {
   void program_printed(ProcessId process, std::string_view line) override;
 
  private:
+  // An observer of its own, because the world only calls the watch if the log is kept.
+  class Heartbeat final : public Observer {
+   public:
+    explicit Heartbeat(WorkerRecord& record) noexcept : record_(record) {}
+    void settled() override { record_.heartbeats.store(++count_, std::memory_order_relaxed); }
+
+   private:
+    WorkerRecord& record_;
+    std::uint64_t count_ = 0;
+  };
+
   void keep_line(std::string_view line) noexcept;
 
   WorkerRecord& record_;
+  Heartbeat heartbeat_{record_};
   World* seen_ = nullptr;
   PrintedLines* output_ = nullptr;
   bool keeps_log_ = false;

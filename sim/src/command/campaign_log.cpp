@@ -25,6 +25,7 @@ CampaignLog::CampaignLog(std::string path, const CampaignHead& head)
     : path_(std::move(path)), head_(head), file_(path_, std::ios::binary | std::ios::trunc) {
   Json content = {{"format", 2}};
   content.update(json_of_head(head));
+  content["subject"] = head.subject;
   write(line_of("campaign", content));
 }
 
@@ -40,10 +41,12 @@ void CampaignLog::failed(const RunResult& run) {
   write(line_of("failure", json_of_failure(head_, run)));
 }
 
-void CampaignLog::finished(const CampaignResult& result) {
+void CampaignLog::finished(const CampaignResult& result, const InputDigests& inputs) {
   Json content = json_of_totals(result.totals);
   content["seeds_planned"] = result.planned;
   content["failed"] = result.failed;
+  content["unfinished"] = json_of_unfinished(result.unfinished);
+  content["inputs"] = inputs;
   content["end"] = name_of(result.end);
   content["wall_ns"] = result.wall_time.count();
   write(line_of("summary", content));

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "command/campaign_identity.hpp"
 #include "command/report.hpp"
 
 namespace piccolo::sim {
@@ -18,7 +19,7 @@ class CampaignLog {
   CampaignLog(std::string path, const CampaignHead& head);
 
   void failed(const RunResult& run);
-  void finished(const CampaignResult& result);
+  void finished(const CampaignResult& result, const InputDigests& inputs = {});
 
  private:
   void write(std::string_view line);

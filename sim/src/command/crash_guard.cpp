@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <optional>
 
+#include "campaign/simulator_limits.hpp"
 #include "campaign/worker_process.hpp"
 #include "piccolo/os/child_process.hpp"
 
@@ -41,7 +42,9 @@ CrashGuard::CrashGuard(bool fork) {
   std::optional<os::ChildProcess> child = os::ChildProcess::fork();
   if (!child) return;
   status_ = child->wait();
-  crashed_ = WIFSIGNALED(status_) ? is_crash(WTERMSIG(status_)) : record_->run == 0;
+  crashed_ = WIFSIGNALED(status_)
+                 ? is_crash(WTERMSIG(status_)) || limit_behind_status(status_).has_value()
+                 : record_->run == 0;
   if (!crashed_) end_likewise(status_);
 }
 

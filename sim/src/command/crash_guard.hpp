@@ -23,7 +23,8 @@ class CrashGuard {
   CrashGuard(const CrashGuard&) = delete;
   CrashGuard& operator=(const CrashGuard&) = delete;
 
-  // Whether this is the calling process and the new one crashed. `status` is that of `waitpid`.
+  // Whether this is the calling process and the new one crashed or reached a limit. `status` is
+  // that of `waitpid`.
   bool crashed() const noexcept { return crashed_; }
   int status() const noexcept { return status_; }
 

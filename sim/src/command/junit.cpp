@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <string_view>
 
 #include "command/report.hpp"
@@ -13,7 +15,7 @@
 namespace piccolo::sim {
 namespace {
 
-// XML 1.0 cannot represent most control characters.
+// XML 1.0 cannot represent most control characters, U+FFFE and U+FFFF. The text is valid UTF-8.
 std::string escaped(std::string_view text) {
   std::string safe;
   for (const char c : text) {
@@ -36,6 +38,8 @@ std::string escaped(std::string_view text) {
       default:
         safe += static_cast<unsigned char>(c) < 0x20 ? '?' : c;
     }
+    if (safe.ends_with("\xef\xbf\xbe") || safe.ends_with("\xef\xbf\xbf"))
+      safe.back() = '\xbd';  // U+FFFD
   }
   return safe;
 }
@@ -129,15 +133,33 @@ std::string junit_xml(const JunitSuite& suite) {
       cases, escaped(printable_lines(suite.output)));
 }
 
-void check_junit_path(const std::string& path) { check_writable("--junit", path); }
+void invalidate_junit(const std::string& path) {
+  std::error_code ignored;
+  if (path == "-" || !std::filesystem::is_regular_file(path, ignored)) return;
+  std::string start(100, '\0');
+  std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
+  if (!start.starts_with("<?xml") || !start.contains("\n<testsuite name=\"piccolo.")) return;
+  const JunitCase test{"result", JunitCase::Outcome::failed,
+                       "the command ended without a result; see its output", "not tested"};
+  write_junit(path, {"command", {test}});
+}
+
+void check_junit_path(const std::string& path) {
+  check_writable("--junit", path);
+  invalidate_junit(path);
+}
 
 void write_junit(const std::string& path, const JunitSuite& suite) {
   write_whole_file("--junit", path, junit_xml(suite));
 }
 
 std::string junit_report(const Report& report) {
+  const CampaignHead& head = report.head;
   JunitSuite suite{
-      report.head.world, {campaign_case(report)}, report.result.wall_time, text_report(report)};
+      head.subject.empty() ? head.world : fmt::format("{} ({})", head.world, head.subject),
+      {campaign_case(report)},
+      report.result.wall_time,
+      text_report(report)};
   add_known_cases(report, suite.cases);
   return junit_xml(suite);
 }

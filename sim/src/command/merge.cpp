@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "campaign/shell_word.hpp"
+#include "command/campaign_identity.hpp"
 #include "command/report_json.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -92,6 +93,7 @@ class ShardLog {
   // The next failure, in the order of seeds; none after the last one.
   const std::optional<RunResult>& next_failure() const noexcept { return failure_; }
   const CampaignResult& summary() const noexcept { return summary_; }
+  const InputDigests& inputs() const noexcept { return inputs_; }  // part of the summary
 
   void advance() {
     failure_.reset();
@@ -146,13 +148,15 @@ class ShardLog {
       }
       json.at("seeds_planned").get_to(summary_.planned);
       json.at("failed").get_to(summary_.failed);
+      if (json.contains("unfinished")) summary_.unfinished = unfinished_in(json.at("unfinished"));
+      if (json.contains("inputs")) json.at("inputs").get_to(inputs_);
       summary_.end = end_in(json.at("end"));
       summary_.wall_time = Duration(json.at("wall_ns").get<std::int64_t>());
       return 0;
     });
     const std::uint64_t runs = summary_.totals.runs;
     if (summary_.planned > head_.shard.size(head_.seeds) || runs > summary_.planned ||
-        summary_.failed > runs) {
+        summary_.failed > runs || summary_.unfinished.seeds > summary_.planned - runs) {
       refuse(path_, lines_.line(),
              "the `summary` reports more seeds than the shard has; run the shard again");
     }
@@ -172,6 +176,7 @@ class ShardLog {
   CampaignHead head_;
   std::optional<RunResult> failure_;
   CampaignResult summary_;
+  InputDigests inputs_;
 };
 
 // The text that is equal for all shards of a campaign.
@@ -219,6 +224,26 @@ void check_completeness(const std::vector<ShardLog>& logs) {
                                lacking > missing.size() ? ", …" : ""));
 }
 
+// Returns a warning if only some logs record their inputs.
+std::string compare_inputs(const std::vector<ShardLog>& logs) {
+  std::map<std::string, const ShardLog*> first_with;
+  const ShardLog* without = nullptr;
+  for (const ShardLog& log : logs) {
+    if (log.inputs().empty()) without = &log;
+    for (const auto& [name, digest] : log.inputs()) {
+      const ShardLog& other = *first_with.try_emplace(name, &log).first->second;
+      if (other.inputs().at(name) == digest) continue;
+      throw UsageError(
+          one_line(fmt::format("{} and {} are from different campaigns: the {} differs; run all "
+                               "shards with the same build, files and programs",
+                               other.path(), log.path(), name)));
+    }
+  }
+  if (without == nullptr || first_with.empty()) return {};
+  return fmt::format("warning: {} is from an older version, so it may have tested other inputs\n",
+                     one_line(without->path()));
+}
+
 // Adds the failures in the order of seeds, as in a campaign without shards.
 void merge_failures(std::vector<ShardLog>& logs, CampaignResult& result) {
   for (;;) {
@@ -246,6 +271,7 @@ Report merge_logs(std::span<const std::string> paths) {
   report.head = logs.front().head();
   report.head.shard = Shard();
   merge_failures(logs, report.result);
+  report.head.warnings = compare_inputs(logs);
   report.head.faults = logs.front().head().faults;  // known since its summary was read
   std::ranges::sort(logs, {}, [](const ShardLog& log) { return log.head().shard.index; });
   CampaignResult& result = report.result;
@@ -255,6 +281,7 @@ Report merge_logs(std::span<const std::string> paths) {
   for (const ShardLog& log : logs) {
     const CampaignResult& part = log.summary();
     result.totals.add(part.totals);
+    result.unfinished.add(part.unfinished);
     result.planned += part.planned;
     result.failed += part.failed;
     result.wall_time = std::max(result.wall_time, part.wall_time);

@@ -26,13 +26,12 @@ void add_merge_command(CLI::App& app, int& exit_code) {
       ->required();
   command->add_flag("--json", flags->json, "Print the result as JSON");
   add_verbose_flag(*command, flags->verbose);
-  command->add_option("--junit", flags->junit, "Write the result as JUnit XML")
-      ->type_name("FILE")
-      ->default_str("none");
+  add_junit_flag(*command, flags->junit);
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([flags, &exit_code] {
     Report report = merge_logs(flags->logs);
     report.head.verbose = flags->verbose;
+    if (flags->json) print_aside(report.head.warnings);
     print(flags->json ? json_report(report) : text_report(report));
     if (flags->junit) write_whole_file("--junit", *flags->junit, junit_report(report));
     exit_code = exit_code_of(report);

@@ -16,9 +16,13 @@ namespace {
 // The standard output of `replay` with these options; empty if it cannot be started.
 std::string replay_output(const CampaignHead& head, std::uint64_t seed, Duration patience,
                           std::string_view options) {
-  const auto limit = std::chrono::ceil<std::chrono::milliseconds>(patience).count();
-  const std::string command = fmt::format("timeout {}.{:03} {} --no-fork {}", limit / 1000,
-                                          limit % 1000, replay_command(head, seed), options);
+  // `timeout` is only for a replay that blocks, and so uses no CPU time.
+  constexpr std::int64_t slowdown_max = 30;
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(patience).count();
+  const std::string limit =
+      seconds == 0 ? "" : fmt::format("ulimit -t {}; timeout {} ", seconds, seconds * slowdown_max);
+  const std::string command =
+      fmt::format("{}{} --no-fork {}", limit, replay_command(head, seed), options);
   // The exit code only says whether the run passed.
   try {
     return os::run({.arguments = {"/bin/sh", "-c", command}, .errors = os::Command::discard})

@@ -10,7 +10,7 @@
 namespace piccolo::sim {
 
 // Runs `replay_command` and reads the recording. Returns nothing if this fails, or takes longer
-// than `patience` (real time; 0 for no limit).
+// than `patience` (CPU time; 0 for no limit).
 std::optional<Recording> record_in_new_process(const CampaignHead& head, std::uint64_t seed,
                                                Duration patience);
 // The same, but only its trace hash.

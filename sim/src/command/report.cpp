@@ -174,7 +174,8 @@ std::string tell_probes(const RunTotals& totals) {
 std::string tell_shortfalls(const Report& report) {
   std::string text;
   for (const Shortfall& each : shortfalls(report)) {
-    text += fmt::format("{}: {}\n", each.fails ? "FAILED" : "warning", each.text);
+    const char* const label = each.fails ? "FAILED" : "warning";
+    text += fmt::format("{}: {}\n", each.is_limit ? "simulator limit" : label, each.text);
   }
   return text;
 }
@@ -196,9 +197,10 @@ std::string tell_checks(const CampaignHead& head, std::vector<RunTotals::Check> 
   std::string text;
   for (std::size_t at = 0; at < shown; ++at) {
     const RunTotals::Check& check = checks[at];
-    text += fmt::format("check `{}`: evaluated {} time{}, {} during the faults\n",
+    text += fmt::format("check `{}`: evaluated {} time{}, {} during the faults{}\n",
                         one_line(check.name), grouped(check.evaluations),
-                        check.evaluations == 1 ? "" : "s", grouped(check.during_faults));
+                        check.evaluations == 1 ? "" : "s", grouped(check.during_faults),
+                        check.detects_loss ? "; it fails if the data is destroyed" : "");
   }
   if (shown == checks.size()) return text;
   return text + fmt::format("and {} more checks; --verbose lists them\n", checks.size() - shown);

@@ -21,7 +21,10 @@ struct CampaignHead {
   Shard shard;
   bool strict = false;  // all enabled faults must have an effect, all `sometimes` must be seen
   std::vector<std::string> known = {};  // the patterns of the scenario; not in logs
-  // The rest only changes the text, and is not in logs either.
+  bool stands_alone = false;            // a shard that no `merge` can follow
+  std::string subject =
+      {};  // its file or scenario, which tells it from other campaigns of the world
+  // The rest only changes the text, and is not in logs.
   bool is_in_test = false;    // each failure has its `shrink` command, and there is no next command
   bool verbose = false;       // with statistics, expected errors, and lists at full length
   std::string warnings = {};  // about the command line; whole lines
@@ -43,6 +46,9 @@ std::string next_command_line(const Report& report);  // can be empty
 std::string json_report(const Report& report);
 // JUnit XML: the test case `campaign`, and one for each pattern of `known`, whatever the result.
 std::string junit_report(const Report& report);
+// If the file is an earlier JUnit report of Piccolo, replaces it by one that fails, so that a
+// command without a result does not leave an old pass. Throws UsageError.
+void invalidate_junit(const std::string& path);
 
 // The result of a single run. The text is printed after the log, and ends with the trace hash.
 std::string text_of_run(const CampaignHead& head, const RunResult& run);
@@ -62,6 +68,7 @@ struct Shortfall {
   std::string name;  // short, for lists
   std::string text;  // one line with the reason
   bool fails = false;
+  bool is_limit = false;  // of the simulator
 };
 // All shortfalls of a campaign or a single run. For a single run, random faults without effect do
 // not count. If one `fails`, the exit code is `exit_not_tested`.

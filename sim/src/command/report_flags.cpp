@@ -20,6 +20,16 @@ void add_verbose_flag(CLI::App& command, bool& verbose) {
                    "Also print counters, fault statistics, probes and expected errors");
 }
 
+void add_junit_flag(CLI::App& command, std::optional<std::string>& file) {
+  command.add_option("--junit", file, "Write the result as JUnit XML")
+      ->type_name("FILE")
+      ->default_str("none")
+      ->each([&command](const std::string& path) {  // before any other option is refused
+        const CLI::Option* const help = command.get_help_ptr();
+        if (help == nullptr || help->empty()) invalidate_junit(path);
+      });
+}
+
 void check_report(const ReportFlags& flags) {
   if (!flags.report) return;
   if (!page_lacks().empty()) throw UsageError(fmt::format("--report: {}", page_lacks()));

@@ -1,6 +1,6 @@
 #pragma once
 
-// --report writes an HTML report, and --verbose adds details to the text.
+// The options for reports: --report, --verbose and --junit.
 
 #include <CLI/CLI.hpp>
 #include <optional>
@@ -19,6 +19,7 @@ struct ReportFlags {
 
 void add_report_flag(CLI::App& command, ReportFlags& flags);
 void add_verbose_flag(CLI::App& command, bool& verbose);
+void add_junit_flag(CLI::App& command, std::optional<std::string>& file);
 
 // Checks before the run whether the page can be written. Throws UsageError.
 void check_report(const ReportFlags& flags);

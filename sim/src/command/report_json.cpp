@@ -70,6 +70,18 @@ CampaignEnd end_in(const Json& json) {
   throw std::invalid_argument("`" + name + "` is not a valid reason for a campaign to end");
 }
 
+Json json_of_unfinished(const CampaignResult::Unfinished& unfinished) {
+  if (unfinished.seeds == 0) return {{"seeds", 0}};
+  return {{"seeds", unfinished.seeds},
+          {"first_seed", unfinished.first_seed},
+          {"reason", unfinished.reason}};
+}
+
+CampaignResult::Unfinished unfinished_in(const Json& json) {
+  return {json.at("seeds").get<std::uint64_t>(), json.value("first_seed", std::uint64_t{0}),
+          one_line(json.value("reason", ""))};
+}
+
 Json json_of_head(const CampaignHead& head) {
   return {{"program", head.program},
           {"world", head.world},
@@ -156,7 +168,8 @@ Json json_of_checks(std::vector<RunTotals::Check> checks) {
   for (const RunTotals::Check& each : checks) {
     list.push_back({{"name", each.name},
                     {"evaluations", each.evaluations},
-                    {"during_faults", each.during_faults}});
+                    {"during_faults", each.during_faults},
+                    {"detects_loss", each.detects_loss}});
   }
   return list;
 }
@@ -164,9 +177,9 @@ Json json_of_checks(std::vector<RunTotals::Check> checks) {
 std::vector<RunTotals::Check> checks_in(const Json& list) {
   std::vector<RunTotals::Check> checks;
   for (const Json& each : list) {
-    checks.push_back({each.at("name").get<std::string>(),
-                      each.at("evaluations").get<std::uint64_t>(),
-                      each.at("during_faults").get<std::uint64_t>()});
+    checks.push_back(
+        {each.at("name").get<std::string>(), each.at("evaluations").get<std::uint64_t>(),
+         each.at("during_faults").get<std::uint64_t>(), each.at("detects_loss").get<bool>()});
   }
   return checks;
 }
@@ -235,6 +248,7 @@ CampaignHead head_in(const Json& json) {
   const auto shard = json.at("shard").get<std::uint32_t>();
   if (shard == 0 || shard > head.shard.count) throw std::invalid_argument("no such shard");
   head.shard.index = shard - 1;
+  head.subject = json.value("subject", "");
   json.at("strict").get_to(head.strict);
   return head;
 }
@@ -344,6 +358,7 @@ std::string json_report(const Report& report) {
   Json json = json_of_head(report.head);
   json["seeds_planned"] = result.planned;
   json["failed"] = result.failed;
+  json["unfinished"] = json_of_unfinished(result.unfinished);
   json["end"] = name_of(result.end);
   json["wall_ns"] = result.wall_time.count();
   json.update(json_of_totals(result.totals));
@@ -362,12 +377,14 @@ std::string json_report(const Report& report) {
 std::string json_of_run(const CampaignHead& head, const RunResult& run) {
   Json json = json_of_head(head);
   json["seed"] = run.seed;
-  json["failed"] = run.violation ? 1 : 0;
+  const Report report = report_of(head, run);
+  json["failed"] = report.result.failed;
+  json["unfinished"] = json_of_unfinished(report.result.unfinished);
   json.update(json_of_totals(run.totals));
   json["without_effect"] = json_of_idle_faults(head, run.totals);
   json["never_bit"] = json.value("without_effect", Json());  // deprecated
-  json["not_tested"] = json_of_not_tested(report_of(head, run));
-  json["violation"] = run.violation ? json_of_failure(head, run) : Json();
+  json["not_tested"] = json_of_not_tested(report);
+  json["violation"] = report.result.failed > 0 ? json_of_failure(head, run) : Json();
   json["trace_hash"] = hex(run.trace_hash);
   return json_text(json, 2) + "\n";
 }

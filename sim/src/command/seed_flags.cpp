@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <charconv>
-#include <thread>
 
 #include "piccolo/config/quantities.hpp"
+#include "piccolo/os/resources.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
@@ -77,7 +77,10 @@ unsigned parse_jobs(std::string_view text) {
         fmt::format("--jobs: `{}` is not a valid number of jobs; use 0..{}, 0 for one per CPU",
                     text, most_jobs));
   }
-  return *jobs > 0 ? *jobs : std::max(std::thread::hardware_concurrency(), 1U);
+  if (*jobs > 0) return *jobs;
+  constexpr std::uint64_t bytes_per_job = std::uint64_t{512} << 20U;
+  return static_cast<unsigned>(std::clamp<std::uint64_t>(
+      os::shared_memory_limit().bytes / bytes_per_job, 1, os::usable_cpus()));
 }
 
 Duration parse_budget(std::string_view option, std::string_view text) {

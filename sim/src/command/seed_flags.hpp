@@ -22,7 +22,7 @@ SeedRange parse_seeds(std::string_view text);  // "1..1000", or a single seed
 // seeds. With 13 digits, JSON readers that use floating point do not round the seeds.
 SeedRange seeds_from_commit(std::string_view commit, const SeedRange& seeds);
 
-unsigned parse_jobs(std::string_view text);  // 0: one per processor
+unsigned parse_jobs(std::string_view text);  // 0: as many as the CPUs and the memory allow
 Duration parse_budget(std::string_view option, std::string_view text);
 std::uint64_t parse_failures_max(std::string_view text);
 std::uint32_t parse_check_share(std::string_view text);  // "5%" or "all"; in parts per million

@@ -63,7 +63,16 @@ void touch(const char* name) {
   }
 }
 
+// GitLab also numbers the jobs of a `parallel:matrix`, which test different things. It names them
+// "test: [a, b]", and the shards of `parallel` "test 1/3".
+bool is_matrix_job(const Engine& engine) {
+  const char* const job = variable("CI_JOB_NAME");
+  return std::string_view(engine.index) == "CI_NODE_INDEX" && job != nullptr &&
+         std::string_view(job).ends_with(']');
+}
+
 std::optional<ChosenShard> shard_of(const Engine& engine) {
+  if (is_matrix_job(engine)) return std::nullopt;
   if (variable(engine.index) == nullptr || variable(engine.count) == nullptr) return std::nullopt;
   const unsigned count = number_of(engine.count, 1);
   const unsigned first = number_of(engine.base, engine.first);

@@ -12,13 +12,13 @@
 #include "command/in_test/request.hpp"
 #include "command/interruption.hpp"
 #include "command/out/out_directory.hpp"
-#include "command/program_digests.hpp"
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -68,7 +68,9 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
   // Nobody knows where a test case, or what goes to standard output, will be stored.
   const bool stays =
       !is_case && flags.output && *flags.output != "-" && !flags.output->starts_with("/dev/");
-  if (!record_programs(result.scenario, result.program_files, stays ? flags.output : std::nullopt))
+  if (!extension_of(*chosen.world)
+           .record_inputs(result.scenario, result.program_files,
+                          stays ? flags.output : std::nullopt))
     print_aside("warning: a command is not UTF-8, so the file needs --node and --client\n");
   const std::string file = flags.output.value_or("repro.toml");
   std::string text = is_case ? regression_test(result, chosen.world->name, called, *form)
@@ -123,7 +125,7 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
       ->default_str("standard output");
   command
       ->add_option("--time-budget", flags->time_budget,
-                   "Real time after which to write the best result so far")
+                   "CPU time per job after which to write the best result so far")
       ->type_name("TIME")
       ->default_str(flags->time_budget);
   command->add_option("--jobs", flags->jobs, "Worker processes; 0 for one per CPU")

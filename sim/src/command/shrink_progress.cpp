@@ -6,6 +6,7 @@
 
 #include "command/progress.hpp"
 #include "command/report.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -63,7 +64,7 @@ std::expected<ShrinkResult, std::string> shrink_with_progress(const WorldDescrip
                                                               const Scenario& scenario,
                                                               std::uint64_t seed,
                                                               ShrinkOptions options) {
-  ShrinkProgressLine line(world.runs_programs);
+  ShrinkProgressLine line(extension_of(world).policy().has_costly_runs);
   options.progress = [&line](const ShrinkProgress& progress) { line.show(progress); };
   return shrink(world, scenario, seed, options);
 }

@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "command/campaign_identity.hpp"
 #include "command/campaign_log.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
@@ -23,6 +24,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/detail/recording.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -157,6 +159,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   options.seeds = {seed, seed};
   options.shard = {};
   options.check_ppm = 0;
+  options.seed_patience = Duration(0);  // as in the run that has just ended
   const bool saves = out && (exit_code == exit_failed || exit_code == exit_liveness);
   if (!saves && !flags.junit) return exit_code;
   Report report{head_of(called, chosen, options.seeds, flags.strict),
@@ -168,8 +171,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
 }
 
 void compare_with_new_processes(const CampaignHead& head, CampaignOptions& options) {
-  // Half of the campaign's own limit, so that a slow replay does not count as a run that hangs.
-  const Duration patience = options.seed_patience / 2;
+  const Duration patience = options.seed_patience;
   options.hash_elsewhere = [&head, patience](std::uint64_t seed) {
     return hash_in_new_process(head, seed, patience);
   };
@@ -178,20 +180,26 @@ void compare_with_new_processes(const CampaignHead& head, CampaignOptions& optio
   };
 }
 
+CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
+                           const ChosenWorld& chosen, const CampaignOptions& options) {
+  CampaignHead head = head_of(called, chosen, options.seeds, flags.strict);
+  head.shard = options.shard;
+  // As with --seed: one run rarely draws all the random faults of a scenario, so it only warns.
+  if (flags.scenario && !flags.faults && !chosen.scenario.listed && options.seeds.size() == 1)
+    head.demanded = FaultSet::none();
+  head.is_in_test = flags.is_in_test;
+  head.verbose = flags.verbose;
+  head.warnings = chosen.warnings + note_on_single_seed(flags);
+  head.stands_alone = !flags.shard && !flags.jsonl;
+  return head;
+}
+
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
   const ChosenWorld chosen = choose_world(flags, program.worlds);
   CampaignOptions options = campaign_of(flags);
   // A campaign prints no log, but wrong log options are still errors.
   static_cast<void>(log_options(flags.log, chosen, options.seeds.first));
-  Report report;
-  report.head = head_of(called, chosen, options.seeds, flags.strict);
-  report.head.shard = options.shard;
-  // As with --seed: one run rarely draws all the random faults of a scenario, so it only warns.
-  if (flags.scenario && !flags.faults && !chosen.scenario.listed && options.seeds.size() == 1)
-    report.head.demanded = FaultSet::none();
-  report.head.is_in_test = flags.is_in_test;
-  report.head.verbose = flags.verbose;
-  report.head.warnings = chosen.warnings + note_on_single_seed(flags);
+  Report report{campaign_head(called, flags, chosen, options), {}};
   // A new process would repeat all that the test does before `check`.
   if (!flags.is_in_test) compare_with_new_processes(report.head, options);
   check_report(flags);
@@ -201,6 +209,8 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   if (flags.junit) check_writable("--junit", *flags.junit);
   const auto out = out_of(called, flags, chosen);
   std::optional<RunResult> wrong_setup;
+  const bool is_merged = log && options.shard.count > 1;
+  InputDigests inputs = is_merged ? declared_inputs(chosen) : InputDigests();
   {
     const Interruption interruption(flags.no_fork);
     Progress progress;
@@ -212,9 +222,13 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       if (log) log->failed(run);
       if (run.is_wrong_setup) wrong_setup = run;
     };
-    report.result = run_campaign(*chosen.world, chosen.scenario, options);
+    CampaignResult& result = report.result = run_campaign(*chosen.world, chosen.scenario, options);
+    if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
+      extension_of(*chosen.world)
+          .test_checks(*chosen.world, chosen.scenario, options, result.totals);
+    if (is_merged) inputs.merge(observed_inputs(chosen, options, result));
   }
-  if (log) log->finished(report.result);
+  if (log) log->finished(report.result, inputs);
   if (flags.junit) write_whole_file("--junit", *flags.junit, junit_report(report));
   const bool is_only_rejected =
       wrong_setup && !wrong_setup->is_precondition && report.result.failed == 1;
@@ -267,7 +281,9 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
                 "Run all seeds, however many fail; the default for shards")
       ->excludes(most);
   add("--seed-timeout", flags.patience,
-      "Real time after which a run counts as hung; `none` for no limit", "TIME", flags.patience);
+      "CPU time after which a run is unfinished, or hung if it makes no progress; `none` for no "
+      "limit",
+      "TIME", flags.patience);
   add_old_option(command, "--seed-patience", "--seed-timeout");
   add("--check", flags.check,
       "Seeds to run twice as a determinism check: none, all, or a percentage, which includes the "
@@ -275,13 +291,13 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
       "PERCENT", flags.check);
   add("--jsonl", flags.jsonl, "Write the campaign log as JSON Lines, for `merge` and scripts",
       "FILE", "none");
-  add("--junit", flags.junit, "Write the result as JUnit XML", "FILE", "none");
+  add_junit_flag(command, flags.junit);
   add("--out", flags.out,
       "Shrink one seed per failure group, and save the results as `shrink --out` does; "
       "$PICCOLO_OUT also sets it",
       "DIR", "none");
-  add("--shrink-budget", flags.shrink_budget, "Real time that --out spends shrinking each group",
-      "TIME", flags.shrink_budget);
+  add("--shrink-budget", flags.shrink_budget,
+      "CPU time per job that --out spends shrinking each group", "TIME", flags.shrink_budget);
   command.add_flag(
       "--strict", flags.strict,
       "Exit with 6 if there is no check or the checks cannot fail, a fault kind had no effect, a "

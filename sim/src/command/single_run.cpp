@@ -5,18 +5,21 @@
 #include <cstdio>
 #include <iostream>
 #include <optional>
+#include <utility>
 
 #include "campaign/control_runs.hpp"
+#include "campaign/simulator_limits.hpp"
 #include "campaign/worker_pool.hpp"
 #include "command/breakpoint.hpp"
+#include "command/campaign_identity.hpp"
 #include "command/command_line.hpp"
 #include "command/crash_guard.hpp"
-#include "command/program_digests.hpp"
 #include "command/repro_run.hpp"
 #include "command/stepper.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 
@@ -52,6 +55,7 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   head.demanded = demanded_faults(*chosen.world, chosen.scenario);
   head.seeds = seeds;
   head.strict = strict;
+  head.subject = subject_of(chosen);
   head.known = chosen.scenario.known;
   return head;
 }
@@ -61,7 +65,8 @@ namespace {
 int exit_code_with(const SingleRunFlags& flags, const ChosenWorld& chosen, const CampaignHead& head,
                    const RunResult& run) {
   const auto& repro = chosen.scenario.repro;
-  if (!flags.as_test || !repro || !repro->breaks) return exit_code_of_run(head, run);
+  if (!flags.as_test || !repro || !repro->breaks || is_unfinished(run))
+    return exit_code_of_run(head, run);
   if (run.violation && run.violation->invariant == repro->invariant) return exit_passed;
   print_aside("the file has `expect = \"breaks\"`; if the bug is fixed, remove that line\n");
   return exit_failed;
@@ -70,7 +75,8 @@ int exit_code_with(const SingleRunFlags& flags, const ChosenWorld& chosen, const
 int step_through(const CampaignHead& head, const ChosenWorld& chosen, std::uint64_t seed,
                  const LogOptions& options) {
   Stepper stepper(options, &print_at_once, &line_of_input);
-  const RunResult run = run_world(*chosen.world, chosen.scenario, seed, &stepper);
+  const RunResult run =
+      with_limits_recognised(run_world(*chosen.world, chosen.scenario, seed, &stepper));
   if (stepper.quit()) return exit_passed;
   print(text_of_run(head, run));
   return exit_code_of_run(head, run);
@@ -118,15 +124,20 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   };
   RunResult run = silent ? without_log(chosen.scenario)
                          : run_with_log(chosen, seed, options, flags.log.break_at);
-  head.warnings = chosen.warnings + replaced_files(chosen.scenario, run.program_files);
+  const auto& repro = chosen.scenario.repro;
+  // A repro file that was written for this rule keeps its meaning.
+  if (!repro || repro->invariant != "endless") run = with_limits_recognised(std::move(run));
+  head.warnings = chosen.warnings +
+                  extension_of(*chosen.world).replaced_inputs(chosen.scenario, run.program_files);
   if (silent) print_aside(head.warnings);
   fail_test_for(run);
+  if (flags.quiet && is_unfinished(run)) print_aside(text_of_run(head, run));
   if (flags.quiet) return exit_code_with(flags, chosen, head, run);
   note_posix_only(run, chosen.scenario, without_log);
   print(flags.json ? json_of_run(head, run) : text_of_run(head, run));
   write_run_page(flags, head, chosen, seed, options.level);
-  const auto& repro = chosen.scenario.repro;
-  if (repro && repro->seed == seed && !flags.json) print(repro_verdict(*repro, run));
+  if (repro && repro->seed == seed && !flags.json && !is_unfinished(run))
+    print(repro_verdict(*repro, run));
   return exit_code_with(flags, chosen, head, run);
 }
 
@@ -134,6 +145,7 @@ namespace {
 
 // Repeats the run in a worker process, as in a campaign, to get all details of the crash.
 RunResult crash_of(const ChosenWorld& chosen, std::uint64_t seed, int status) {
+  if (auto limit = limit_behind_status(status)) return unfinished_run(seed, std::move(*limit));
   WorkerPool pool(runs_of(*chosen.world, chosen.scenario),
                   {.patience = Duration(0), .known = chosen.scenario.known});
   RunResult run = pool.run_alone({.seed = seed});

@@ -22,11 +22,13 @@ std::string time_and_rate(const CampaignResult& result) {
 
 std::string why_not_all(const CampaignResult& result) {
   const std::string of =
-      fmt::format("after {} of {} seeds", grouped(result.totals.runs), grouped(result.planned));
+      fmt::format("after {} of {} seeds", grouped(result.totals.runs + result.unfinished.seeds),
+                  grouped(result.planned));
   switch (result.end) {
     case CampaignEnd::all_seeds:
       return {};
     case CampaignEnd::failures_max:
+      if (result.failed == 0) return fmt::format("stopped {} (--keep-going runs all seeds)\n", of);
       return fmt::format("stopped {}, with {} failing seed{} (--keep-going runs all seeds)\n", of,
                          grouped(result.failed), result.failed == 1 ? "" : "s");
     case CampaignEnd::time_budget:
@@ -106,10 +108,11 @@ std::vector<std::string> never_seen(const RunTotals& totals) {
 
 namespace {
 
-// Whether the report covers a campaign without shards that was not stopped by failures or the user.
+// Whether the report covers a campaign that no `merge` follows, and that was not stopped by
+// failures or the user.
 bool is_whole(const Report& report) {
   const CampaignEnd end = report.result.end;
-  return report.result.planned > 0 && report.head.shard.count == 1 &&
+  return report.result.planned > 0 && (report.head.shard.count == 1 || report.head.stands_alone) &&
          (end == CampaignEnd::all_seeds || end == CampaignEnd::time_budget);
 }
 
@@ -228,6 +231,15 @@ std::string warning_text(const RunWarning& warning, std::uint64_t runs) {
 std::vector<Shortfall> shortfalls(const Report& report) {
   const RunTotals& totals = report.result.totals;
   std::vector<Shortfall> found;
+  if (const CampaignResult::Unfinished& unfinished = report.result.unfinished;
+      unfinished.seeds > 0) {
+    const std::string others =
+        unfinished.seeds == 1 ? "" : fmt::format(" and {} more", grouped(unfinished.seeds - 1));
+    found.push_back({"all seeds finish",
+                     fmt::format("seed {}{} did not finish: {}", unfinished.first_seed, others,
+                                 unfinished.reason),
+                     true, true});
+  }
   if (totals.runs == 0) {
     const bool late = report.result.end == CampaignEnd::time_budget;
     if (late) found.push_back({"a seed finishes", "no seed finished within the time budget", true});

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "campaign/simulator_limits.hpp"
 #include "campaign/worker_process.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
@@ -101,7 +102,7 @@ int run_when(const std::string& called, WhenFlags flags, const Application& prog
   report.head = head_of(called, chosen, SeedRange{seed, seed}, false);
   report.decision = decide(chosen, seed, options);
   const RunResult& run = report.decision.run;
-  if (run.is_wrong_setup) {
+  if (run.is_wrong_setup || is_unfinished(run)) {
     const std::string& detail = run.violation->detail;
     throw UsageError(detail.substr(0, detail.find('\n')));
   }
@@ -132,7 +133,7 @@ void add_flags(CLI::App& command, WhenFlags& flags) {
       "Runs that continue from each moment with new random choices", "N");
   add("--jobs", flags.jobs, "Worker processes; 0 for one per CPU", "N");
   add("--time-budget", flags.time_budget,
-      "Real time after which no new runs are started; `none` for no limit", "TIME");
+      "CPU time per job after which no new runs are started; `none` for no limit", "TIME");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   add_no_fork_flag(command, flags.no_fork);
 }

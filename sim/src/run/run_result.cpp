@@ -87,6 +87,26 @@ std::string without_numbers(std::string text, std::string_view line) {
   return text;
 }
 
+// Warnings that name a seed are one if only their numbers differ, with the text of the lowest seed.
+void add_warnings(std::vector<RunWarning>& to, const std::vector<RunWarning>& from) {
+  const auto pattern = [](const RunWarning& each) {
+    return each.seed ? without_numbers("#", each.text) : std::string();
+  };
+  for (std::size_t index = 0; index < from.size(); ++index) {
+    const RunWarning& warning = from[index];
+    const auto alike = warning.seed ? std::ranges::find(to, pattern(warning), pattern) : to.end();
+    if (alike == to.end()) {
+      entry(to, index, &RunWarning::text, warning.text).add(warning);
+      continue;
+    }
+    if (warning.seed < alike->seed) alike->text = warning.text;
+    // A run counts once, however many variants it has.
+    const auto first = std::ranges::find(from, pattern(warning), pattern);
+    if (&*first == &warning) alike->add(warning);
+  }
+  limit_seeded_warnings(to);
+}
+
 }  // namespace
 
 std::string signature(const Violation& violation) {
@@ -151,11 +171,7 @@ void RunTotals::add(const RunTotals& other) {
     site.passed += other.sites[index].passed;
     site.fired += other.sites[index].fired;
   }
-  for (std::size_t index = 0; index < other.warnings.size(); ++index) {
-    const RunWarning& from = other.warnings[index];
-    entry(warnings, index, &RunWarning::text, from.text).add(from);
-  }
-  limit_seeded_warnings(warnings);
+  add_warnings(warnings, other.warnings);
   fingerprint += other.fingerprint;
   for (std::size_t index = 0; index < other.known.size(); ++index) {
     const KnownCount& from = other.known[index];

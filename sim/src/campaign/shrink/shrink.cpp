@@ -8,8 +8,10 @@
 #include "campaign/shrink/simpler_faults.hpp"
 #include "campaign/shrink/simpler_worlds.hpp"
 #include "campaign/shrink/trials.hpp"
+#include "campaign/simulator_limits.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/repro_invariant.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -32,7 +34,7 @@ class Shrinker {
   }
 
   ShrinkResult shrink() {
-    if (origin_.world.runs_programs) {
+    if (extension_of(origin_.world).policy().has_costly_runs) {
       shrink_with_few_runs();
     } else {
       shrink_thoroughly();
@@ -269,7 +271,7 @@ class Shrinker {
     const bool hangs = violation_.invariant == "hang" && violation_.liveness;
     if (!hangs && trials_.end() != ShrinkEnd::interrupted) {  // neither can wait for another run
       RunResult last = trials_.explain(result.scenario);
-      if (last.violation) result.violation = std::move(*last.violation);
+      if (last.violation && !is_unfinished(last)) result.violation = std::move(*last.violation);
       result.program_files = std::move(last.program_files);
     }
     result.runs = trials_.runs();
@@ -317,7 +319,7 @@ std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
   if (!original.violation) {
     return std::unexpected(fmt::format("seed {} passes; use a seed that fails", seed));
   }
-  if (original.is_wrong_setup) {
+  if (original.is_wrong_setup || is_unfinished(original)) {
     const std::string& detail = original.violation->detail;
     return std::unexpected(detail.substr(0, detail.find('\n')));
   }

@@ -3,15 +3,14 @@
 #include <algorithm>
 
 #include "piccolo/sim/scenario_file.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-// A candidate with more events than this is considered different from the original run. 0 for no
-// limit.
+// A candidate with more events than this is considered different from the original run.
 std::uint64_t most_events(const RunResult& original) {
   constexpr std::uint64_t few = 100'000;
-  if (original.violation->invariant == "endless") return 0;
   return std::max(few, 4 * original.totals.events);
 }
 
@@ -33,7 +32,7 @@ Trials::Trials(const WorldDescription& world, const Scenario& scenario, std::uin
                const ShrinkOptions& options)
     : world_(world.name),
       seed_(seed),
-      guards_(world.runs_programs ? 2 : 8),
+      guards_(extension_of(world).policy().has_costly_runs ? 2 : 8),
       options_(options),
       limit_(budget_of(options), options.interrupted),
       pool_(runs_of(world, scenario),
@@ -149,7 +148,7 @@ void Trials::decide(const std::vector<std::string>& keys, std::size_t size,
 }
 
 ShrinkEnd Trials::why_it_must_end() const {
-  const auto why = limit_.reached();
+  const auto why = limit_.reached(pool_.time_used());
   if (!why) return ShrinkEnd::smallest;
   return *why == CampaignEnd::interrupted ? ShrinkEnd::interrupted : ShrinkEnd::time_budget;
 }
@@ -224,7 +223,8 @@ unsigned Trials::guards_broken(const Scenario& scenario) {
 Trials::Others Trials::try_others(const Scenario& scenario, unsigned count) {
   const Duration late = options_.time_budget + options_.time_budget / 4;
   return try_seeds(scenario, count, [this, late] {
-    return why_it_must_end() == ShrinkEnd::interrupted || (late.count() > 0 && elapsed() >= late);
+    return why_it_must_end() == ShrinkEnd::interrupted ||
+           (late.count() > 0 && pool_.time_used() >= late);
   });
 }
 

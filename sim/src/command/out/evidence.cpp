@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "campaign/simulator_limits.hpp"
 #include "campaign/worker_pool.hpp"
 #include "command/out/new_directory.hpp"
 #include "command/out/output_tails.hpp"
@@ -112,7 +113,14 @@ class Evidence {
   void write_host(const DiskImage& image, const std::filesystem::path& parent,
                   const std::string& host) {
     constexpr std::size_t listed_max = 1000;
-    const auto left_out = write_image(image, unused_path(parent, host), limits_of_host);
+    const std::filesystem::path directory = unused_path(parent, host);
+    const auto left_out = write_image(image, directory, limits_of_host);
+    if (const std::size_t renamed = make_names_portable(directory); renamed > 0) {
+      remark(
+          fmt::format("{} of the files of {} renamed, such as `:` to `%3A`, because CI systems "
+                      "refuse their names",
+                      renamed, host));
+    }
     if (!left_out) return remark(fmt::format("the files of {}: {}", host, left_out.error()));
     if (left_out->empty()) return;
     std::string text;
@@ -144,6 +152,7 @@ std::vector<std::string> save_evidence(const EvidenceRequest& request, bool fork
   } catch (const std::runtime_error& error) {  // a worker's exception loses its type
     throw UsageError(error.what());
   }
+  if (is_unfinished(result)) return {"no report, output or files: " + result.violation->detail};
   if (result.violation) return {"no report, output or files: the run terminates the simulator"};
   std::vector<std::string> remarks;
   remarks.reserve(result.totals.warnings.size());

@@ -13,12 +13,12 @@
 #include "command/out/evidence.hpp"
 #include "command/out/new_directory.hpp"
 #include "command/out/other_causes.hpp"
-#include "command/program_digests.hpp"
 #include "command/repro_run.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/single_run.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -68,14 +68,14 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
     return save_unshrunk(run, "each attempt would wait for the timeout");
   Scenario scenario = chosen_.scenario;
   scenario.repro.reset();  // it is about another seed
-  const bool runs_programs = chosen_.world->runs_programs;
-  if (runs_programs)
+  const bool separates_causes = extension_of(*chosen_.world).policy().has_independent_checks;
+  if (separates_causes)
     std::ranges::move(patterns_of_rivals(group, groups), std::back_inserter(scenario.known));
   auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options);
-  if (!shrunk) return save_unshrunk(run, "it does not fail again");
+  if (!shrunk) return save_unshrunk(run, "it does not fail again: " + one_line(shrunk.error()));
   shrunk->scenario.known = chosen_.scenario.known;
   std::string replay = save(*shrunk, options);
-  if (runs_programs && shrunk->end == ShrinkEnd::smallest)
+  if (separates_causes && shrunk->end == ShrinkEnd::smallest)
     printer_(tell_other_cause(chosen_, group, shrunk->scenario, options));
   return replay;
 }
@@ -100,7 +100,7 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
   std::string replay = fmt::format("{} replay {}", called_, file_word(repro));
   const Scenario scenario = shrunk.scenario;
   std::string remarks;
-  if (!record_programs(shrunk.scenario, shrunk.program_files, repro))
+  if (!extension_of(*chosen_.world).record_inputs(shrunk.scenario, shrunk.program_files, repro))
     remarks = "  warning: a command is not UTF-8, so the repro needs --node and --client\n";
   write_whole_file("--out", repro, repro_toml(shrunk, chosen_.world->name, called_, repro));
   write_whole_file("--out", directory / "failure.txt",

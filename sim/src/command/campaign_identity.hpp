@@ -1,0 +1,29 @@
+#pragma once
+
+// What tells one campaign from another, besides its command line.
+
+#include <map>
+#include <string>
+
+#include "piccolo/sim/campaign.hpp"
+
+namespace piccolo::sim {
+
+struct ChosenWorld;
+
+// For `CampaignHead::subject`: its file, scenario or nodes. Equal in all checkouts of a repository.
+std::string subject_of(const ChosenWorld& chosen);
+
+// Digests by name. Two shards have tested the same system if they agree on all names that both
+// have.
+using InputDigests = std::map<std::string, std::string>;
+
+// The simulator's executable, the scenario, and the files that it names. Call it before the
+// campaign.
+InputDigests declared_inputs(const ChosenWorld& chosen);
+// The executables and libraries that were loaded. For all else that programs read, it runs the
+// first seed of the whole campaign, and adds its trace.
+InputDigests observed_inputs(const ChosenWorld& chosen, const CampaignOptions& options,
+                             const CampaignResult& result);
+
+}  // namespace piccolo::sim
