@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "process_instance.hpp"
 
 namespace piccolo::program_events {
@@ -37,6 +38,18 @@ void loaded(Env& env, std::string_view path) { notify(env, &Observer::program_lo
 void exited(Env& env, int code) { notify(env, &Observer::program_exited, code); }
 void refused(Env& env, std::string_view call) { notify(env, &Observer::program_refused, call); }
 void called(Env& env, std::string_view line) { notify(env, &Observer::program_called, line); }
+void probed(Env& env, std::string_view call) { notify(env, &Observer::program_probed, call); }
+
+void hit_limit(Env& env, std::string_view what) {
+  if (static_cast<SimNetwork&>(env.network).holder().world.programs_ended) return;
+  env.log.warn("{}", what);
+  notify(env, &Observer::program_hit_limit, what);
+}
+
+void buffered(Env& env, std::string_view lines, bool is_lost) {
+  if (static_cast<SimNetwork&>(env.network).holder().world.programs_ended) return;
+  notify(env, &Observer::program_buffered, lines, is_lost);
+}
 
 void printed(Env& env, std::string_view line, std::string_view directory) {
   ProcessInstance& instance = static_cast<SimNetwork&>(env.network).holder();

@@ -21,6 +21,7 @@
 #include "link.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "slot_list.hpp"
@@ -78,6 +79,7 @@ struct Host {
   std::uint64_t flows = 0;        // the key of `flow`
   std::shared_ptr<Volume> files;  // see piccolo/net_sim/host_state.hpp; null: not used
   HostStates states;
+  detail::HostLimits limits;
 
   // ---- faults ----
   std::uint32_t refusing = 0;                          // number of faults in place

@@ -9,6 +9,7 @@
 #include "debug/debugger.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "proc/system_mounts.hpp"
+#include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
 #include "run_thread.hpp"
 
@@ -28,6 +29,7 @@ std::vector<std::string> environment_of(const Executable& what) {
     std::erase_if(all, [&name](const std::string& each) { return each.starts_with(name); });
     all.push_back(variable);
   }
+  if (what.line_buffered) add_unbuffered_variables(all);
   return all;
 }
 

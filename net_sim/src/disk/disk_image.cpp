@@ -13,6 +13,15 @@ struct DiskAccess {
     return world.impl_->host(host).files;
   }
   static Process& process(World& world, ProcessId id) { return world.impl_->process(id); }
+  static void remove_disk_if_off(World& world, HostId id) {
+    Host& host = world.impl_->host(id);
+    if (host.up) return;
+    for (Process& each : world.impl_->processes) {
+      if (each.files == host.files) each.files = nullptr;
+    }
+    host.files = nullptr;
+    host.states.clear();
+  }
 };
 
 void collect_stores(World& world, HostId host) {
@@ -50,6 +59,7 @@ void restore_volume(std::shared_ptr<Volume>& files, const DiskImage& image) {
 }  // namespace
 
 void restore_image(World& world, HostId host, const DiskImage& image) {
+  DiskAccess::remove_disk_if_off(world, host);
   restore_volume(DiskAccess::files(world, host), image);
 }
 

@@ -6,6 +6,9 @@
 #include <cstring>
 
 #include "calls/call_names.hpp"
+#include "calls/optional_features.hpp"
+#include "calls/row.hpp"
+#include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 
 namespace piccolo::posix {
@@ -38,9 +41,14 @@ std::expected<std::string, SysResult> Call::string(GuestString from, std::size_t
 
 SysResult Call::refuse(int error, std::string_view what) const {
   process.can_be_prepared = false;  // each start must report it
-  program_events::refused(process.env,
-                          fmt::format("{}({}) = {}", call_name(thread.cpu.rax),
-                                      what.empty() ? "..." : what, ::strerrorname_np(error)));
+  const std::string name(call_name(thread.cpu.rax));
+  const auto is_named = [&](std::string_view each) { return each == name || each == what; };
+  // A call without a row is newer than the simulated Linux, which answers ENOSYS too.
+  const bool is_probe =
+      find_row(thread.cpu.rax) == nullptr || std::ranges::any_of(optional_features(), is_named);
+  const auto report = is_probe ? &program_events::probed : &program_events::refused;
+  report(process.env,
+         fmt::format("{}({}) = {}", name, what.empty() ? "..." : what, ::strerrorname_np(error)));
   return -error;
 }
 

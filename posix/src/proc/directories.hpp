@@ -16,8 +16,9 @@ Nodes list_proc_net(const Caller& caller);  // proc_net.cpp
 Nodes list_proc_sys(const Caller& caller);  // proc_sys.cpp
 Nodes list_sys(const Caller& caller);       // sys.cpp
 
-// assertions_device.cpp: `assertions_path` can be found, but is not listed.
+// assertions_device.cpp: Piccolo's own files can be found, but are not listed.
 std::optional<Node> find_in_dev(const Caller& caller, std::string_view name);
+bool is_sink_device(const Inode& inode);  // see `File::is_sink`
 std::optional<Node> find_in_proc(const Caller& caller, std::string_view name);
 
 // proc_pid.cpp: self, thread-self and the directories of the processes. Those of threads can be

@@ -14,6 +14,7 @@
 #include "image/late_variables.hpp"
 #include "machine/guard.hpp"
 #include "piccolo/net_sim/program_events.hpp"
+#include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
 #include "process/program_files.hpp"
 #include "process/program_name.hpp"
@@ -71,6 +72,7 @@ Process::~Process() {
 void Process::execute(Thread& thread, StartInfo program) {
   guard_thread();
   started_with = std::move(program);
+  if (tree.settings.line_buffered) unbuffer_isolated_python(started_with);
   program_events::loaded(env, started_with.path);
   if (const std::string_view script = script_of(started_with); !script.empty())
     program_events::loaded(

@@ -144,6 +144,7 @@ class Process {
   int exit_signal = SIGCHLD;             // for the parent; 0: none
   std::optional<int> unreported_status;  // for wait(2): it has stopped or continued
   bool has_executed = false;             // it is no longer a copy of its parent
+  bool has_sent_request = false;         // see `Executable::request_ended`
   const TimePoint started_at = env.clock.now();
   ProcessOptions options;
   Identity identity;

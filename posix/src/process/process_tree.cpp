@@ -11,6 +11,13 @@
 #include "process/robust_list.hpp"
 
 namespace piccolo::posix {
+namespace {
+
+int shell_exit_code(int status) noexcept {
+  return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+}  // namespace
 
 ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
                          const Executable& with_settings, std::uint64_t start,
@@ -79,8 +86,7 @@ Task<int> ProcessTree::run(std::shared_ptr<const StartInfo> program) {
   background->cancel();
   co_await background->join();
   if (asked_to_stop_) fiber->request_cancel();
-  // As a shell reports it.
-  co_return WIFSIGNALED(first_status_) ? 128 + WTERMSIG(first_status_) : WEXITSTATUS(first_status_);
+  co_return shell_exit_code(first_status_);
 }
 
 Process& ProcessTree::fork(Process& parent, const Thread& thread, std::uint64_t shared) {
@@ -98,6 +104,8 @@ Task<void> ProcessTree::end(Process* process) {
   if (process->terminal != nullptr) process->terminal->process_ends(*process);
   const bool was_first = is_first(*process);
   const int status = process->status();
+  if (process->has_sent_request && settings.request_ended)
+    settings.request_ended(shell_exit_code(status));
   const bool is_daemon =
       settings.may_daemonize && process->parent == init_id && find(first_id_) == nullptr;
   if (was_first || (is_daemon && first_status_ == 0)) first_status_ = status;

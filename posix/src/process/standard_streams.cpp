@@ -34,10 +34,7 @@ class LineLog final : public PipeDrain {
         lines_([this](std::string_view line, ProgramLine::End end) { report(line, end); }) {}
 
   void take(std::span<const std::byte> data) override {
-    const auto [process, thread] = table_.caller;
-    lines_.write(
-        thread == nullptr ? LineBuffer::Writer() : LineBuffer::Writer{process->id, thread->id},
-        {reinterpret_cast<const char*>(data.data()), data.size()});
+    lines_.write(writer_of_call(table_), {reinterpret_cast<const char*>(data.data()), data.size()});
   }
 
  private:
@@ -79,6 +76,11 @@ FilePtr open_output(const Process& first, const Executable& settings, int descri
 }
 
 }  // namespace
+
+LineBuffer::Writer writer_of_call(const ProcessTable& table) noexcept {
+  const auto [process, thread] = table.caller;
+  return thread == nullptr ? LineBuffer::Writer() : LineBuffer::Writer{process->id, thread->id};
+}
 
 void open_standard_streams(const Caller& caller, DescriptorTable& files,
                            const Executable& settings) {

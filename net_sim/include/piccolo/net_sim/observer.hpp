@@ -41,7 +41,8 @@ struct ProgramLine {
   };
   std::string_view text;
   End end = End::newline;
-  bool is_assertion = false;  // written to `posix::assertions_path`; otherwise it was printed
+  bool is_assertion = false;       // written to `posix::assertions_path`
+  bool is_in_checks_file = false;  // written to `posix::checks_path`; with neither, it was printed
 };
 
 class Observer {
@@ -96,7 +97,7 @@ class Observer {
   virtual void program_loaded(ProcessId, std::string_view /*path*/) {}
   // A line of its standard output or error, without the newline. The last one may be unfinished.
   virtual void program_printed(ProcessId, std::string_view /*line*/) {}
-  // Follows each `program_printed`, and has the lines of assertions, too.
+  // Follows each `program_printed`, and has the lines of assertions and the checks file, too.
   virtual void program_wrote(ProcessId, const ProgramLine&) {}
   // It was not killed by the simulation. After a signal, `code` is 128 plus its number.
   virtual void program_exited(ProcessId, int /*code*/) {}
@@ -117,6 +118,16 @@ class Observer {
   virtual void write_shortened(const StreamEnd&, std::span<const std::byte> /*offered*/) {}
   // A lookup failed because the world has no such name, and not because of a fault.
   virtual void name_unknown(ProcessId, std::string_view /*name*/) {}
+  // A refusal of an optional feature that real kernels or containers often lack, such as io_uring.
+  virtual void program_probed(ProcessId process, std::string_view call) {
+    program_refused(process, call);
+  }
+  // An existing program has reached one of `posix::Executable::limits`. The text names the limit.
+  virtual void program_hit_limit(ProcessId, std::string_view /*what*/) {}
+  // A program with `posix::Executable::line_buffered` may have held back these lines, of which some
+  // begin with `@`. If `is_lost`, they were in an output buffer of a process that was killed or
+  // stopped. Otherwise a process is writing them in one block, after it slept or used the network.
+  virtual void program_buffered(ProcessId, std::string_view /*lines*/, bool /*is_lost*/) {}
 };
 
 }  // namespace piccolo

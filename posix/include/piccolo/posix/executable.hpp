@@ -11,6 +11,7 @@
 // Needs x86-64 and Linux 5.9. docs/guide/existing-programs.md lists what programs can use.
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -43,8 +44,9 @@ struct Executable {
   std::optional<Duration> busy_max = {};
   // The working directory, at which a relative `path` begins, too. Empty: that of this process.
   std::string directory = {};
-  // The GNU C library writes standard output line by line, as it does to a terminal, so no line is
-  // left in its buffer when the program is killed. `isatty` is still false.
+  // glibc, musl, Python, Perl and Ruby write each line of standard output at once, so none is left
+  // in a buffer when the program is killed. `isatty` is still false. For other buffers, see
+  // `Observer::program_buffered`.
   bool line_buffered = false;
   // If the first process exits with 0 and leaves others, as a daemon does, an error of one of them
   // becomes the exit code of the program.
@@ -58,6 +60,21 @@ struct Executable {
   bool may_abort = false;
   // With `restarts_after`: given the exit code, returns another delay, or nothing to end for good.
   std::function<std::optional<Duration>(int code)> next_start = {};
+  // Called when one of its processes ends that had itself connected or sent to an IP address other
+  // than the loopback's. After a signal, `code` is 128 plus its number. Not called if the
+  // simulation kills the program.
+  std::function<void(int code)> request_ended = {};
+
+  // What all programs of the host may use together. A start sets those that have a value.
+  struct Limits {
+    // Bytes; 2 GiB by default. Beyond it, the largest process is killed with SIGKILL.
+    std::optional<std::uint64_t> memory = {};
+    // Bytes; 2 GiB by default. Beyond it, writes fail with ENOSPC.
+    std::optional<std::uint64_t> disk_size = {};
+    // Processes and threads; 2,048 by default. Beyond it, `fork` and `clone` fail with EAGAIN.
+    std::optional<std::uint64_t> processes = {};
+  };
+  Limits limits = {};
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

@@ -11,6 +11,8 @@
 #include "calls/io/open_files.hpp"
 #include "calls/io/terminals.hpp"
 #include "calls/sockets/interface_ioctl.hpp"
+#include "files/pipe.hpp"
+#include "process/line_buffering.hpp"
 #include "terminal/requests.hpp"
 
 namespace piccolo::posix {
@@ -88,6 +90,10 @@ SysResult sys_ioctl(const Call& call, Fd fd, Symbol<ioctl_requests, std::uint32_
   File* const file = usable_file(call, fd);
   if (file == nullptr) return -EBADF;
   const IoctlOfCall ioctl(call, request.value, argument.value);
+  if (request.value == TIOCGWINSZ && call.process.tree.settings.line_buffered &&
+      pipe_of(*file) != nullptr && is_musl_choosing_buffering(call.process, call.thread.cpu)) {
+    return ioctl.output(winsize{});
+  }
   switch (request.value) {
     case FIOCLEX:
     case FIONCLEX:

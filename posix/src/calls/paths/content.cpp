@@ -8,6 +8,7 @@
 #include "fs/mounts.hpp"
 #include "fs/regular_file.hpp"
 #include "fs/sync.hpp"
+#include "proc/directories.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -62,6 +63,7 @@ SysResult sys_truncate(const Call& call, GuestString path, off_t size) {
   if (size < 0) return -EINVAL;
   const OrErrno<DentryPtr> file = find_path(call, in_working_directory, path);
   if (!file) return file.error();
+  if (is_sink_device((*file)->inode())) return 0;
   if ((*file)->inode().type() != S_IFREG)
     return (*file)->inode().is_directory() ? -EISDIR : -EINVAL;
   if (!permits((*file)->inode(), W_OK)) return -EACCES;

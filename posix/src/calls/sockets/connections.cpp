@@ -150,6 +150,7 @@ SysResult sys_connect(const Call& call, Fd fd, GuestPtr<const sockaddr> address,
   if (remote->family() == AF_UNSPEC) return socket.disconnect();
   if (socket.family == AF_UNIX)
     return connect_unix(call, static_cast<UnixSocket&>(socket), *remote);
+  note_destination(call, *remote);
   const SysResult result = with_refusal(call, socket, socket.connect(*remote));
   if ((result != -EINPROGRESS && result != -EALREADY) || !is_blocking(socket)) return result;
   // The loopback has answered already.

@@ -78,6 +78,7 @@ SysResult send_message(const MessageTransfer& transfer, const GuestBuffers& data
     const SysResult error = address_unix_message(call, static_cast<UnixSocket&>(socket), message);
     if (error < 0) return error;
   }
+  if (!message.peer.empty()) note_destination(call, message.peer);
   std::uint64_t unkept = 0;
   std::uint64_t& done = transfer.progress != nullptr ? *transfer.progress : unkept;
   do {

@@ -17,6 +17,14 @@ OrErrno<Socket*> find_open_socket(const Call& call, Fd fd) {
   return socket;
 }
 
+void note_destination(const Call& call, const SocketAddress& remote) noexcept {
+  if (remote.family() != AF_INET && remote.family() != AF_INET6) return;
+  const auto endpoint = endpoint_from(remote, remote.family());
+  // getaddrinfo(3) connects to port 0 to sort its results.
+  if (endpoint && endpoint->port != 0 && !endpoint->address.is_loopback())
+    call.process.has_sent_request = true;
+}
+
 SysResult with_refusal(const Call& call, Socket& socket, SysResult result) {
   if (const auto refusal = socket.take_refusal()) call.refuse(refusal->error, refusal->what);
   return result;

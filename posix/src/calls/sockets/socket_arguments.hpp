@@ -15,6 +15,9 @@ OrErrno<Socket*> find_open_socket(const Call& call, Fd fd);
 // Reports what the socket has refused, and returns `result`.
 SysResult with_refusal(const Call& call, Socket& socket, SysResult result);
 
+// The process connects or sends to this address. Sets `Process::has_sent_request`.
+void note_destination(const Call& call, const SocketAddress& remote) noexcept;
+
 OrErrno<SocketAddress> read_socket_address(const Call& call, GuestPtr<const sockaddr> from,
                                            int size);
 // As the kernel: cuts the address off, and says how long it would be.
