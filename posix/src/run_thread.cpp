@@ -13,6 +13,7 @@
 
 #include "calls/call_names.hpp"
 #include "calls/call_trace.hpp"
+#include "calls/inspector.hpp"
 #include "calls/make_call.hpp"
 #include "fs/mounts.hpp"
 #include "machine/debug_hooks.hpp"
@@ -187,6 +188,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
   FailingCalls failing;
   const bool is_traced = program_events::traces_calls(process->env);
   std::optional<CallTrace> trace;
+  const auto inspector = Inspector::create(*process, *thread);
   for (;;) {
     if (process->may_have_signal(*thread)) act_on_signals(*process, *thread);
     if (!is_alive(*process, *thread)) break;
@@ -208,6 +210,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
     const std::uint64_t call = thread->cpu.rax;
     const bool is_of_linker = process->is_linking();
     if (is_traced && !is_of_linker) trace.emplace(*process, *thread);
+    if (inspector) inspector->before_call();
     SysResult result = attempt_call(*process, *thread);
     while (result == call_waits && is_alive(*process, *thread) &&
            !process->is_interrupted(*thread)) {
@@ -227,6 +230,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
     }
     if (trace) trace->finished(result);
     trace.reset();
+    if (inspector) inspector->after_call(result);
     finish_call(*process, *thread, result);
     // The linker's calls leave no trace here, because a prepared program does not make them.
     if (is_of_linker || !takes_time(call)) continue;
@@ -239,6 +243,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
       co_await pause_thread(process, thread, FailingCalls::pause);
     }
   }
+  if (inspector) inspector->thread_ends();
   process->remove(*thread);
   if (process->threads().empty()) {
     co_await process->tree.end(process);

@@ -12,6 +12,7 @@
 #include "fs/context.hpp"
 #include "fs/resolve.hpp"
 #include "piccolo/net_sim/program_events.hpp"
+#include "piccolo/posix/detail/inspection.hpp"
 #include "process/process.hpp"
 #include "process/process_table.hpp"
 
@@ -35,6 +36,8 @@ class LineLog final : public PipeDrain {
 
   void take(std::span<const std::byte> data) override {
     lines_.write(writer_of_call(table_), {reinterpret_cast<const char*>(data.data()), data.size()});
+    if (inspection_ != nullptr && inspection_->wrote)
+      inspection_->wrote(this, {reinterpret_cast<const char*>(data.data()), data.size()});
   }
 
  private:
@@ -52,6 +55,7 @@ class LineLog final : public PipeDrain {
   Env& env_;
   const ProcessTable& table_;
   const Executable& settings_;
+  const std::shared_ptr<detail::Inspection> inspection_ = detail::Inspection::find(env_);
   LineBuffer lines_;
 };
 
