@@ -48,8 +48,8 @@ if(TARGET piccolo_posix)
   set(libraries piccolo::sim piccolo::posix piccolo::config piccolo::net_real)
   compat_release(b283275 embed files node world)
 
-  # The installed piccolo::sim also links piccolo::compat_sim (compat/attach.cmake).
-  set(libraries piccolo::compat_sim)
+  # The installed piccolo::sim also links these (compat/attach.cmake).
+  set(libraries piccolo::compat_sim piccolo::program_file)
   compat_release(70d03fb api own_programs)
   target_link_libraries(compat_70d03fb_api PRIVATE piccolo::posix piccolo::net_real piccolo::node_world)
   compat_test("flags and check lines of 70d03fb" run_test.py 70d03fb piccolo=$<TARGET_FILE:piccolo>
