@@ -13,7 +13,7 @@ set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_SOURCE piccolo)
 
-# A package only fits the release that built it, and an upgrade of the system must replace it: 0.2.0+debian12.
+# A package only fits the release that built it, and an upgrade of the system must replace it: 0.3.0+debian12.
 cmake_host_system_information(RESULT system QUERY DISTRIB_ID)
 cmake_host_system_information(RESULT release QUERY DISTRIB_VERSION_ID)
 string(REGEX REPLACE "[^a-z0-9.]" "" system "${system}${release}")

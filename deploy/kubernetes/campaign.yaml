@@ -31,7 +31,7 @@ spec:
       containers:
         - name: shard
           # Your image, with a tag that does not move: all shards must run the same program.
-          image: registry.example.org/piccolo:0.2.0
+          image: registry.example.org/piccolo:0.3.0
           command:
             - /bin/sh
             - -c

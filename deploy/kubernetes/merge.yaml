@@ -10,7 +10,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: merge
-          image: registry.example.org/piccolo:0.2.0
+          image: registry.example.org/piccolo:0.3.0
           command:
             - /bin/sh
             - -c

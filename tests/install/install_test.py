@@ -57,7 +57,7 @@ class UserProject(unittest.TestCase):
 
     def check_components(self, find, to_build, *words):
         """Each component needs the packages that the page lists, and no others. `find` gives the lines that provide it."""
-        for component in ["core", "config", "net_real", "net_sim", "sim"] + ["posix"] * HAS_POSIX:
+        for component in ["core", "config", "net_real", "net_sim", "sim"] + ["posix", "programs"] * HAS_POSIX:
             project = f"{HEAD}{find}add_executable(user main.cpp)\ntarget_link_libraries(user PRIVATE piccolo::{component})\n"
             needed = documented_packages(component, to_build)
             with self.subTest(component):
@@ -110,7 +110,7 @@ class Installed(UserProject):
             self.assertNotRegex(file.read_text(encoding="utf-8"), rf"/usr/(lib|include)/\w+-|{re.escape(str(PICCOLO))}/", file)
 
     def test_it_satisfies_all_earlier_versions(self):
-        for version in ("", "0.1", "0.1.0", "0.2"):
+        for version in ("", "0.1", "0.1.0", "0.2", "0.3"):
             self.configure(HEAD + f"find_package(piccolo {version} REQUIRED)\n" * 2, self.path)
         self.assertIn("compatible", self.configure(f"{HEAD}find_package(piccolo 99 REQUIRED)\n", self.path, code=1))
 
