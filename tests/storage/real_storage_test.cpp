@@ -17,8 +17,6 @@
 namespace piccolo {
 namespace {
 
-void skip(const char* why) { WARN("skipped: " << why); }
-
 RealOptions options_with(const std::string& folder) {
   RealOptions options;
   options.handle_signals = false;
@@ -103,7 +101,7 @@ TEST_CASE("a full disk is no_space_on_device") {
     world.start(0, [&outcome](Env& env) { return write_until_full(env, &outcome); });
     world.run();
   });
-  if (!ran) return skip("mounting a file system takes root");
+  if (!ran) return test::skip("mounting a file system takes root");
   CHECK(outcome == "no_space_on_device");
 }
 
@@ -111,7 +109,7 @@ TEST_CASE("a directory on a read-only file system is refused") {
   const TemporaryFolder folder;
   std::string why;
   const bool ran = with_small_disk(folder.path(), MS_RDONLY, [&] { why = refusal(folder.path()); });
-  if (!ran) return skip("mounting a file system takes root");
+  if (!ran) return test::skip("mounting a file system takes root");
   CHECK(why == "directory `" + folder.path() + "`: cannot write to it: Read-only file system");
 }
 
