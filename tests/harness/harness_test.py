@@ -1,4 +1,4 @@
-"""The main function of the test programs, check_command.py and repeated_runs report what they must."""
+"""The main function of the test programs, check_command.py, skips.py and repeated_runs report what they must."""
 
 import os
 import subprocess
@@ -65,6 +65,37 @@ class RepeatedRuns(unittest.TestCase):
     def test_each_test_is_listed_with_its_count(self):
         expected = "repeated runs of kernel tests: 3\nrepeated runs: 2 of netns: a b\nrepeated runs: 1 of c\n"
         self.assertEqual(self.report({"netns: a b": 2, "calm": 0, "c": 1}), (0, expected))
+
+
+class Skips(unittest.TestCase):
+    def check(self, *command, name="a", properties="SKIP_RETURN_CODE 4", options=("--strict",)):
+        with tempfile.TemporaryDirectory() as directory:
+            tree = Path(directory, "release")
+            tree.mkdir()
+            words = " ".join(f"[=[{word}]=]" for word in command)
+            tests = f"add_test(passes true)\nadd_test({name} {words})\nset_tests_properties({name} PROPERTIES {properties})\n"
+            (tree / "CTestTestfile.cmake").write_text(tests, encoding="utf-8")
+            self.assertEqual(run(os.environ["CTEST"], "--output-junit", "junit.xml", cwd=tree)[0], 0)
+            return run(sys.executable, TESTS / "skips.py", *options, tree)
+
+    def assert_refused(self, result, message):
+        expected = f"FAILED: skipped, but not in tests/allowed_skips.toml: release | a | {message}\nskips: 1\n"
+        self.assertEqual(result, (1, expected))
+
+    def test_a_test_that_did_not_run_is_refused(self):
+        self.assert_refused(self.check("sh", "-c", "exit 4"), "did not run")
+        self.assert_refused(self.check("true", properties="DISABLED ON"), "did not run")
+
+    def test_a_skip_inside_a_passing_test_is_refused(self):
+        self.assert_refused(self.check("sh", "-c", "seq 9999 && echo skipped: no root"), "no root")
+        script = "from unittest import *\nclass A(TestCase):\n def test_a(s): s.skipTest('')\n def test_b(s): pass\nmain()"
+        self.assert_refused(self.check(sys.executable, "-c", script), "skipped=1")
+        self.assert_refused(self.check("echo", "# skipped 2"), "skipped 2")
+
+    def test_other_runs_pass(self):
+        self.assertEqual(self.check("echo", "# skipped 0"), (0, "skips: 0\n"))
+        self.assertEqual(self.check("echo", "skipped: no name server answers", name="conformance:real")[0], 0)
+        self.assertEqual(self.check("echo", "skipped: no root", options=()), (0, "skipped: release | a | no root\nskips: 1\n"))
 
 
 if __name__ == "__main__":
