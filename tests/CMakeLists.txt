@@ -131,9 +131,9 @@ endif()
 if(NOT PICCOLO_SANITIZE)
   list(APPEND folders store_real)
 endif()
-foreach(folder IN LISTS folders)
-  add_subdirectory(${folder})
-endforeach()
+include(components.cmake)
+piccolo_add_test_directories(${folders})
+set_property(DIRECTORY PROPERTY LABELS component:examples)  # the tests below
 
 # The example of the README, simulated and on real sockets.
 if(TARGET hello)

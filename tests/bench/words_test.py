@@ -1,4 +1,4 @@
-"""Invalid words for `./dev bench` and `./dev budget` give exit code 2 and one line before anything is installed or built."""
+"""Invalid words for `./dev bench`, `budget` and `test` give exit code 2 and one line before anything is installed or built."""
 
 import unittest
 
@@ -17,6 +17,11 @@ class Words(unittest.TestCase):
         self.refuse(["bench", "ecko"], "'ecko'", " echo ", " scale_hosts ", " threads ", "memory")
         self.refuse(["bench", "echo", "timer_"], "'timer_'")
         self.refuse(["bench", "ecko/64"], "'ecko/64'")
+
+    def test_an_unknown_component(self):
+        for name in ("kore", "", "*", "core config"):
+            self.refuse(["test", name], f"unknown component '{name}'", " core ", " programs ")
+        self.refuse(["test", "core", "os"], "at most one")
 
     def test_json_without_a_file(self):
         for words in (["--json"], ["--json", ""], ["echo", "--json"], ["--json", "--benchmark_repetitions=2"]):

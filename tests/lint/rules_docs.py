@@ -1,11 +1,11 @@
-"""Rules for documentation: each row of the truth table begins with a test, and CONTRIBUTING.md lists all test directories."""
+"""Rules for documentation: each row of the truth table begins with a test, and each test directory has a component."""
 
 import re
 from functools import cache
 
 RULES = {
     "row-without-test": "this row of the truth table does not begin with the name of a test: copy that of a TEST_CASE",
-    "unlisted-tests": "add this directory to the list `Test directories` in CONTRIBUTING.md",
+    "unlisted-tests": "add this directory to a component in tests/components.txt",
 }
 
 TABLE = "docs/reference/truth-table.md"
@@ -20,8 +20,8 @@ def cases(root):
 
 @cache
 def listed_directories(root):
-    section = (root / "CONTRIBUTING.md").read_text(encoding="utf-8").partition("\n## Test directories\n")[2].partition("\n## ")[0]
-    return set(re.findall(r"`(\w+)`", section))
+    rows = (root / "tests/components.txt").read_text(encoding="utf-8").splitlines()
+    return {directory for row in rows if not row.startswith("#") for directory in row.split("|")[1].split()}
 
 
 def check(root, path, text):
