@@ -60,7 +60,8 @@ _ALLOWED = [
     ("sim/include/piccolo/sim/detail/decision.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/include/piccolo/sim/detail/shrink.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/src/campaign/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "runs complete simulations in parallel and measures them from outside"),
-    ("sim/src/run/frameworks/*", {"det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
+    ("sim/include/piccolo/sim/adapters/*", {"det-static", "det-process"}, "finds the run to which a test framework's assertion belongs"),
+    ("sim/src/run/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
     ("store/server/src/scripts/interpreter.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
@@ -171,7 +172,7 @@ def _includes(source):
                            or _contradicts_order(source.path, target, "programs/src/", _PROGRAMS_FOLDERS))
         if forbidden or target.startswith("../") or is_out_of_order:
             findings.append((line, "arrow"))
-        elif target.startswith(("boost/", "asio")) and not source.path.startswith("net_real/src/"):
+        elif target.startswith(("boost/", "asio")) and not source.path.startswith(("net_real/src/", "sim/include/piccolo/sim/adapters/")):
             if not name.startswith("asio_interop") and source.path != "config/src/pattern.cpp":
                 findings.append((line, "boost"))
         elif target == "nlohmann/json_fwd.hpp" and "/src/" in source.path:
