@@ -91,11 +91,11 @@ def check(group: list[Path], database: list[Command], ignored: set[Path]) -> str
         return _tidy(group[0], flags, ignored)
     with tempfile.TemporaryDirectory() as directory:
         unit = _write_unit(Path(directory), group)
-        compiled = _run([COMPILER, "-fsyntax-only", "-ferror-limit=0", *flags, str(unit)])
-        if compiled.returncode == 0:
-            return _tidy(unit, flags, ignored) + "".join(_unused_using(file, database, ignored) for file in group)
+        findings = _tidy(unit, [*flags, "-ferror-limit=0"], ignored)
     # Usually two files define the same name, and the error is in the second.
-    locations = {_location(diagnostic) for diagnostic in _DIAGNOSTIC.split(compiled.stderr)}
+    locations = {_location(text) for text in _DIAGNOSTIC.split(findings) if "[clang-diagnostic-" in text}
+    if not locations and not findings.startswith(f"{TIDY} failed"):
+        return findings + "".join(_unused_using(file, database, ignored) for file in group)
     rejected = [file for file in group if file in locations]
     if len(rejected) in (0, len(group)):
         rejected = group[len(group) // 2:]
