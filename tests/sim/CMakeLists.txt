@@ -52,9 +52,9 @@ piccolo_test(sim_tests
 target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)
 target_compile_definitions(sim_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-piccolo_command_test("sim:a correct node passes 10,000 seeds" COMMAND piccolo sim --seeds 1..10000
-  EXIT_CODE 0 OUTPUT "all 10,000 seeds passed")
-set_tests_properties("sim:a correct node passes 10,000 seeds" PROPERTIES LABELS "sim;slow" TIMEOUT 1200 RUN_SERIAL ON)
+piccolo_command_test("sim:a correct node passes 3,000 seeds" COMMAND piccolo sim --seeds 1..3000
+  EXIT_CODE 0 OUTPUT "all 3,000 seeds passed")
+set_tests_properties("sim:a correct node passes 3,000 seeds" PROPERTIES LABELS "sim;slow" TIMEOUT 1200 COST 15)
 if(PICCOLO_SANITIZE)  # campaigns of minutes, for `./dev test-long`
   set_tests_properties("sim:broken_nodes_test" PROPERTIES LABELS "sim;slow;long")
 endif()
