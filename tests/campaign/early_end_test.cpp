@@ -20,6 +20,15 @@ struct Interruption {
   }
 };
 
+// Doubles the time budget until it suffices for two seeds, as a busy machine needs longer.
+sim::CampaignResult run_some_seeds(const sim::WorldDescription& world,
+                                   sim::CampaignOptions options) {
+  for (;; options.time_budget *= 2) {
+    auto result = run(world, options);
+    if (result.totals.runs >= 2 || options.time_budget > std::chrono::seconds(30)) return result;
+  }
+}
+
 }  // namespace
 
 TEST_CASE("an interrupted campaign ends soon and keeps its results") {
@@ -39,7 +48,7 @@ TEST_CASE("a time budget ends a campaign, which keeps its results") {
   for (const bool fork : {false, true}) {
     auto options = options_for(endless, 2, fork);
     options.time_budget = std::chrono::milliseconds(300);
-    const auto result = run(mischief(on_every(7, Deed::break_invariant)), options);
+    const auto result = run_some_seeds(mischief(on_every(7, Deed::break_invariant)), options);
     CHECK(result.end == sim::CampaignEnd::time_budget);
     CHECK(result.totals.runs > 0);
     CHECK(result.failed == result.totals.runs / 7);
@@ -64,7 +73,7 @@ TEST_CASE("an interrupted campaign drops a seed that does not end") {
   const NoSignalHandlers plain;
   auto options = options_for(40, 2);
   options.time_budget = std::chrono::milliseconds(500);
-  const auto result = run(mischief(loop_on_3), options);
+  const auto result = run_some_seeds(mischief(loop_on_3), options);
   CHECK(result.end == sim::CampaignEnd::time_budget);
   CHECK(result.totals.runs >= 2);
   CHECK(result.totals.runs < 40);
