@@ -34,6 +34,15 @@ void lower_limit(std::optional<std::uint64_t>& limit, std::uint64_t to) {
   limit = std::min(to, limit.value_or(to));
 }
 
+// In a file with lines like "name 17".
+std::optional<std::uint64_t> named_number(const std::string& path, const std::string& name) {
+  std::ifstream file(path);
+  for (std::string word; file >> word;) {
+    if (std::uint64_t number = 0; word == name && file >> number) return number;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 // "max" and missing files are no limit.
@@ -70,6 +79,23 @@ MemoryLimit shared_memory_limit() {
     limit = {static_cast<std::uint64_t>(pages * ::sysconf(_SC_PAGESIZE)), "the machine"};
   const auto bytes = cgroup_memory_limit("");
   return bytes && *bytes < limit.bytes ? MemoryLimit{*bytes, "the cgroup"} : limit;
+}
+
+// The page cache does not count as used, because the kernel can free it.
+std::uint64_t available_memory(const std::string& root) {
+  std::optional<std::uint64_t> left = named_number(root + "/proc/meminfo", "MemAvailable:");
+  if (left) *left *= 1024;
+  for (const std::string& directory : cgroup_directories(root)) {
+    std::uint64_t limit = 0;
+    std::ifstream(directory + "/memory.max") >> limit;
+    std::ifstream(directory + "/memory.limit_in_bytes") >> limit;
+    if (limit == 0) continue;
+    std::uint64_t used = 0;
+    for (const char* const name : {"anon", "shmem", "total_rss"})
+      used += named_number(directory + "/memory.stat", name).value_or(0);
+    lower_limit(left, limit - std::min(limit, used));
+  }
+  return left.value_or(UINT64_MAX);
 }
 
 unsigned usable_cpus() {

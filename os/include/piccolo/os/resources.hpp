@@ -24,6 +24,9 @@ struct MemoryLimit {
 
 // That of the machine or of the cgroups, whichever is smaller.
 MemoryLimit shared_memory_limit();
+
+// The bytes that processes can still allocate before the machine or a cgroup runs out.
+std::uint64_t available_memory(const std::string& root = "");
 // At least 1. Follows the affinity and the cgroups.
 unsigned usable_cpus();
 
