@@ -23,7 +23,7 @@ struct Interruption {
 // Doubles the time budget until it suffices for two seeds, as a busy machine needs longer.
 sim::CampaignResult run_some_seeds(const sim::WorldDescription& world,
                                    sim::CampaignOptions options) {
-  for (;; options.time_budget *= 2) {
+  for (;; *options.time_budget *= 2) {
     auto result = run(world, options);
     if (result.totals.runs >= 2 || options.time_budget > std::chrono::seconds(30)) return result;
   }
