@@ -28,6 +28,23 @@ class InitCache(RunTest):
         for other in ("bash -c ': > /dev/udp/n1/9; echo > /dev/udp/n1/9'", ": > /dev/shm/f"):
             self.assertNotEqual(*self.values(f"{other}; {RANDOM}"), other)
 
+    def test_it_gets_the_seed_however_it_asks_for_it(self):
+        self.write("module.py", "import os\nprint(os.environ.get('PICCOLO_SEED'), file=open('f', 'w'))\n")
+        for init in ("/usr/bin/python3 -SB -m module", "env | sed -n 's/.*_SEED=//p' > f"):
+            self.assertEqual(self.values(init, ["7"]), [["7", "7"]], init)
+
+    def test_a_use_of_the_seed_that_rarely_matters_is_found(self):
+        self.write("parts/one.sh", 'echo usual > f; [ "$PICCOLO_SEED" != 7 ] || echo rare > f\n' + "# padding\n" * 2000)
+        for init in ("for each in parts/*; do . $each; done",
+                     'echo usual > f; name=SEED; eval value=\\$PICCOLO_$name; [ "$value" != 7 ] || echo rare > f'):
+            self.assertEqual(self.values(init, ["7"]), [["rare", "rare"]], init)
+
+    def test_only_shared_memory_that_is_left_prevents_sharing(self):
+        for other, is_shared in (("(cd /dev/sh?; : > f)", False), ("ipcmk -M 99", False),
+                                 (": > /dev/shm/f; rm /dev/shm/f; ipcmk -M 99; ipcrm -m 0", True)):
+            first, second = self.values(f"{other}; {RANDOM}")
+            self.assertEqual(first == second, is_shared, other)
+
     def test_the_files_are_as_it_left_them_and_its_output_is_in_the_log(self):
         self.write("gone", "")
         self.write("moved/inside", "real")

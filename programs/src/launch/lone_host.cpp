@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <typeinfo>
 #include <utility>
+
+#include "piccolo/net_sim/detail/simulator_limit.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -23,13 +26,20 @@ LoneHost::LoneHost(std::uint64_t seed, WallTime start, std::span<const std::stri
   world_.add_observer(*this);
 }
 
-FinishedProgram LoneHost::run(Program program, Duration limit) {
+FinishedProgram LoneHost::run(Program program, Duration limit, LineSink on_report) {
+  on_report_ = std::move(on_report);
   const TimePoint start = world_.now();
-  world_.start(world_.add_process(host_, world_.host_name(host_), std::move(program)));
+  const auto inspected = [this, start_program = std::move(program)](Env& env) {
+    host_states(env)[typeid(posix::detail::Inspection)] = inspection_;
+    return start_program(env);
+  };
+  world_.start(world_.add_process(host_, world_.host_name(host_), inspected));
   if (!world_.run_until(start + limit)) {
     program_.code.reset();
+    program_.has_reached_limit = world_.failure()->rule == piccolo::detail::simulator_limit;
     program_.failure = fmt::format("{}: {}", world_.failure()->rule, world_.failure()->detail);
   }
+  on_report_ = nullptr;
   program_.took = world_.now() - start;
   return std::exchange(program_, {});
 }
@@ -48,8 +58,22 @@ void LoneHost::program_printed(ProcessId /*process*/, std::string_view line) {
   if (!program_.is_output_cut) program_.output.append(line) += '\n';
 }
 
+void LoneHost::program_wrote(ProcessId /*process*/, const ProgramLine& line) {
+  if (!line.is_assertion && !line.is_in_checks_file) return;
+  program_.has_reports = true;
+  if (on_report_) on_report_(line);
+}
+
 void LoneHost::program_refused(ProcessId /*process*/, std::string_view call) {
   program_.refused.emplace(call);
+}
+
+void LoneHost::program_probed(ProcessId /*process*/, std::string_view call) {
+  program_.probed.emplace(call);
+}
+
+void LoneHost::program_hit_limit(ProcessId /*process*/, std::string_view what) {
+  if (program_.host_limit.empty()) program_.host_limit = what;
 }
 
 void LoneHost::program_exited(ProcessId /*process*/, int code) {

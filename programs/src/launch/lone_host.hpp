@@ -4,6 +4,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -11,6 +13,7 @@
 
 #include "piccolo/net_sim/disk_image.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "piccolo/posix/detail/inspection.hpp"
 
 namespace piccolo::programs {
 
@@ -21,9 +24,13 @@ struct FinishedProgram {
   std::string failure;      // of the world, such as a crash; several lines
   std::string output;       // standard output and error
   bool is_output_cut = false;
+  bool has_reached_limit = false;  // of the simulator, which `failure` names
+  bool has_reports = false;        // assertions, or lines in $PICCOLO_CHECKS
+  std::string host_limit;          // the first of `Observer::program_hit_limit`
   Duration took{0};
   std::set<std::string> loaded;   // see `Observer::program_loaded`
   std::set<std::string> refused;  // see `Observer::program_refused`
+  std::set<std::string> probed;   // see `Observer::program_probed`
   bool used_network = false;      // other than loopback
 
   bool succeeded() const noexcept { return code == 0; }
@@ -31,22 +38,29 @@ struct FinishedProgram {
 
 class LoneHost final : private Observer {
  public:
+  using LineSink = std::function<void(const ProgramLine&)>;
+
   // The world has all these hosts, but only `host` runs programs.
   LoneHost(std::uint64_t seed, WallTime start, std::span<const std::string> names, HostId host,
            const DiskImage& files);
 
   // After a program that did not end, no other can run.
-  FinishedProgram run(Program program, Duration limit);
+  FinishedProgram run(Program program, Duration limit, LineSink on_report = {});
   // Of the program that is running.
   const FinishedProgram& so_far() const noexcept { return program_; }
 
+  // For the following programs.
+  posix::detail::Inspection& inspection() noexcept { return *inspection_; }
   World& world() noexcept { return world_; }
   DiskImage durable_files();
 
  private:
   void program_loaded(ProcessId process, std::string_view path) override;
   void program_printed(ProcessId process, std::string_view line) override;
+  void program_wrote(ProcessId process, const ProgramLine& line) override;
   void program_refused(ProcessId process, std::string_view call) override;
+  void program_probed(ProcessId process, std::string_view call) override;
+  void program_hit_limit(ProcessId process, std::string_view what) override;
   void program_exited(ProcessId process, int code) override;
   void listening(ProcessId process, const Endpoint& local) override;
   void connecting(ProcessId process, const Endpoint& remote) override;
@@ -54,6 +68,9 @@ class LoneHost final : private Observer {
                      std::span<const std::byte> data) override;
 
   FinishedProgram program_;
+  LineSink on_report_;
+  std::shared_ptr<posix::detail::Inspection> inspection_ =
+      std::make_shared<posix::detail::Inspection>();
   World world_;
   const HostId host_;
 };

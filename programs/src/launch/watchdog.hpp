@@ -10,7 +10,8 @@
 
 namespace piccolo::programs {
 
-// Prints the message to standard error and exits, unless it is destroyed within this real time.
+// Prints the message to standard error and exits, unless it is destroyed before this process has
+// used so much more CPU time.
 class Watchdog {
  public:
   Watchdog(Duration limit, int exit_code, std::string message);

@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +14,7 @@
 #include "launch/lone_host.hpp"
 #include "launch/watchdog.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -27,76 +26,72 @@ struct CachedInit {
   std::vector<FinishedProgram> programs;
 };
 
-// Looks for what an image cannot give, in a command, in the files that it names, and so on.
-class UncachedNames {
- public:
-  explicit UncachedNames(std::filesystem::path directory) : directory_(std::move(directory)) {}
+constexpr std::string_view seed_variable = "PICCOLO_SEED";
 
-  bool are_in_script(std::string_view text) {
-    constexpr std::string_view separators = " \t\r\n;&|<>()'\"`=";
-    if (text.contains("PICCOLO_SEED") || text.contains("/dev/shm")) return true;
-    while (!text.empty()) {
-      const std::string_view word = text.substr(0, text.find_first_of(separators));
-      if (!word.empty() && !word.starts_with("/usr/") && are_in_file(std::string(word)))
-        return true;
-      text.remove_prefix(std::min(text.size(), word.size() + 1));
-    }
-    return false;
-  }
-
-  // Installed programs know nothing of the seed.
-  bool are_in_file(const std::string& name) {
-    constexpr std::uintmax_t script_max = 1U << 20U;
-    constexpr std::uintmax_t program_max = 256U << 20U;
-    const std::filesystem::path path = directory_ / name;
-    std::error_code error;
-    if (!seen_.insert(name).second || name.starts_with("/proc/")) return false;
-    const std::uintmax_t size = std::filesystem::file_size(path, error);
-    if (error || size > program_max) return false;
-    std::string content(size, '\0');
-    std::ifstream(path, std::ios::binary).read(content.data(), static_cast<std::streamsize>(size));
-    const bool is_own_script =
-        size <= script_max && !content.contains('\0') && !name.starts_with("/usr/");
-    return is_own_script ? are_in_script(content) : content.contains("PICCOLO_SEED");
-  }
-
- private:
-  std::filesystem::path directory_;
-  std::set<std::string> seen_;
-};
-
+// Nothing if it fails, or does what a copy of its files and output cannot repeat.
 std::optional<FinishedProgram> run_init(LoneHost& host, const InitCommand& init, Duration timeout) {
-  UncachedNames names(init.executable.directory);
-  const auto is_in_variable = [&names](const auto& each) { return names.are_in_script(each); };
-  const auto is_in_file = [&names](const auto& each) { return names.are_in_file(each); };
-  if (names.are_in_script(init.command.text) ||
-      std::ranges::any_of(init.executable.environment, is_in_variable)) {
-    return std::nullopt;
-  }
   const Watchdog watchdog(
       std::max<Duration>(timeout, std::chrono::minutes(1)), sim::exit_usage,
       fmt::format("piccolo-run: {}: `{}` is stuck computing; fix it, or raise `setup_timeout`\n",
                   one_line(init.command.place), printable(init.command.text)));
   FinishedProgram finished = host.run(posix::executable(init.executable), timeout);
+  const posix::detail::Inspection& seen = host.inspection();
   if (!finished.succeeded() || finished.used_network || finished.is_output_cut ||
-      std::ranges::any_of(finished.loaded, is_in_file)) {
+      finished.has_reports || !finished.host_limit.empty() || seen.has_seen_text ||
+      seen.has_files_in_shm || !seen.ipc_objects.empty()) {
     return std::nullopt;
   }
   return finished;
 }
 
-std::optional<CachedInit> run_inits(const std::vector<std::string>& hosts, HostId host,
-                                    WallTime start, const std::vector<InitCommand>& commands,
+std::optional<CachedInit> run_inits(LoneHost& host, const std::vector<InitCommand>& commands,
                                     Duration timeout) {
-  LoneHost alone(site_hash(hosts[host]), start, hosts, host, {});
   CachedInit cached;
   for (const InitCommand& each : commands) {
-    std::optional<FinishedProgram> finished = run_init(alone, each, timeout);
+    std::optional<FinishedProgram> finished = run_init(host, each, timeout);
     if (!finished) return std::nullopt;
     cached.programs.push_back(std::move(*finished));
   }
-  cached.files = alone.durable_files();
+  cached.files = host.durable_files();
   return cached;
+}
+
+bool have_same_effect(const std::optional<CachedInit>& one,
+                      const std::optional<CachedInit>& other) {
+  return one && other && hash_image(one->files) == hash_image(other->files) &&
+         std::ranges::equal(one->programs, other->programs, {}, &FinishedProgram::output,
+                            &FinishedProgram::output);
+}
+
+// Reading a variable is no system call, so trial runs look for signs of it. The first lacks the
+// variable: its name only gets into a process that wants to look it up, even if its value rarely
+// matters. The second has it, which shows whether the whole environment is copied.
+//
+// Files can depend on addresses, as OpenSSL's random numbers do. So the first run has a placeholder
+// of the same size, and the values are too long for the kernel to pad them (late_variables.hpp).
+std::optional<CachedInit> run_if_independent_of_seed(const std::vector<std::string>& hosts,
+                                                     HostId host, WallTime start,
+                                                     const std::vector<InitCommand>& commands,
+                                                     Duration timeout) {
+  const auto run_with = [&](std::string_view variable, int value) {
+    LoneHost alone(site_hash(hosts[host]), start, hosts, host, {});
+    if (variable != seed_variable) {
+      // A name that is built at run time may be overwritten soon, but its first part stays.
+      alone.inspection().text = "PICCOLO_";
+      alone.inspection().endings = {"SEED", "$", "{", "%", "'", "\""};
+    }
+    std::vector<InitCommand> trial = commands;
+    for (InitCommand& each : trial)
+      each.executable.environment.push_back(fmt::format("{}={:065}", variable, value));
+    return run_inits(alone, trial, timeout);
+  };
+  const std::optional<CachedInit> without = run_with("PICCOLO_DEES", 0);
+  if (!without) return std::nullopt;
+  std::optional<CachedInit> with = run_with(seed_variable, 1);
+  // The name alone can move addresses, if a shell orders its variables by their hashes.
+  if (have_same_effect(with, without) || have_same_effect(with, run_with(seed_variable, 7654320)))
+    return with;
+  return std::nullopt;
 }
 
 // It takes as long, so that no file is from the future.
@@ -104,12 +99,14 @@ Task<void> repeat_init(Env& env, const FinishedProgram* program, std::string dir
   program_events::started(env);
   for (const std::string& path : program->loaded) program_events::loaded(env, path);
   for (const std::string& call : program->refused) program_events::refused(env, call);
+  for (const std::string& call : program->probed) program_events::probed(env, call);
   const Result<void> slept = co_await env.clock.sleep_for(program->took);
   if (!slept) co_return;
   for (std::string_view rest = program->output; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     env.log.info("{}", line);
     program_events::printed(env, line, directory);
+    program_events::wrote(env, {line});
     rest.remove_prefix(line.size() + 1);
   }
   program_events::exited(env, 0);
@@ -124,15 +121,20 @@ std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCom
   hosts.reserve(world.host_count());
   for (HostId each = 0; each < world.host_count(); ++each) hosts.push_back(world.host_name(each));
   std::vector<std::string> key = hosts;
-  key.push_back(fmt::format("{} {}", host, timeout.count()));
+  key.push_back(fmt::format("{} {} {}", host, timeout.count(),
+                            world.wall_start().time_since_epoch().count()));
   for (InitCommand& each : commands) {
     std::vector<std::string>& variables = each.executable.environment;
-    std::erase(variables, fmt::format("PICCOLO_SEED={}", world.seed()));
+    // Only the first: a second one is the user's.
+    const auto seed =
+        std::ranges::find(variables, fmt::format("{}={}", seed_variable, world.seed()));
+    if (seed != variables.end()) variables.erase(seed);
     key.insert(key.end(), {each.command.text, each.executable.directory});
     key.insert(key.end(), variables.begin(), variables.end());
   }
   const auto [entry, is_new] = cache.try_emplace(std::move(key));
-  if (is_new) entry->second = run_inits(hosts, host, world.wall_start(), commands, timeout);
+  if (is_new)
+    entry->second = run_if_independent_of_seed(hosts, host, world.wall_start(), commands, timeout);
   const std::optional<CachedInit>& cached = entry->second;
   if (!cached) return {};
   restore_image(world, host, cached->files);

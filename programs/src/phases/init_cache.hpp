@@ -17,7 +17,8 @@ struct InitCommand {
 
 // Gives the host the files that the commands leave, and returns a program for each that only
 // repeats its output and takes its time. Does and returns nothing if they must run in this world:
-// if they fail, use the network, or name PICCOLO_SEED or /dev/shm.
+// if they fail, use the network, PICCOLO_SEED or assertions, or leave something in /dev/shm or an
+// IPC object.
 std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCommand> commands,
                                   Duration timeout);
 
