@@ -64,6 +64,36 @@ class CrashTest(RunTest):
     def test_a_promise_before_the_work_fails_a_kill(self):
         self.crash(1, [*PROMISE, *shell("echo new > t; sync t; echo done; mv t f")], "Too early: step 4 (print `done`)")
 
+    def test_a_promise_counts_before_its_newline(self):
+        self.crash(1, [*PROMISE, *shell("printf done; echo new > t; sync t; mv t f; sync .; echo")], "Too early", "print `done`")
+        self.crash(0, [*PROMISE, *shell("printf 'saving: '; echo new > t; sync t; mv t f; sync .; printf done")])
+
+    def test_a_check_that_cannot_fail_is_reported(self):
+        for check in ("cat f | wc -c", "! no-such-checker f", "sh made.sh"):
+            words = ["--setup", "echo old > f; echo true > made.sh", "--check", check, *shell("echo new > f")]
+            self.crash(0, words, "\nwarning: the check still passes when the data is destroyed")
+        result = self.result_of(6, ["--strict", "--junit", "junit", *words])
+        self.assertEqual((result["check_can_fail"], len(result["warnings"])), (False, 1))
+        self.assertIn('<failure type="not tested"', Path("junit").read_text())
+
+    def test_a_check_that_accepts_the_loss_of_all_files_can_be_sound(self):
+        for check in ("test ! -s a || grep -qx 1 a", "test ! -e b || test -e a", "test ! -e a || stat -c %a a | grep 600",
+                      "test ! -e b || test -e a || exec awk 'BEGIN { while (1) n++ }'"):
+            words = ["--strict", "--timeout", "1s", "--check", check, *shell("umask 77; echo 1 > t; sync; mv t a; sync; : > b")]
+            self.assertIs(self.result_of(0, words)["check_can_fail"], True, check)
+
+    def test_a_check_that_ignores_the_output_gets_a_note(self):
+        command = shell("echo new > t; sync t; mv t f; sync .; echo done")
+        self.crash(0, ["--strict", *PROMISE[:3], "test -s f", *command], "note: durability was not tested")
+        self.assertNotIn("note:", self.crash(0, ["--strict", *PROMISE, *command]))
+
+    def test_an_assertion_can_fail_the_check(self):
+        self.write("false", json.dumps({"antithesis_assert": {
+            "assert_type": "always", "hit": True, "must_hit": True, "condition": False, "message": "not empty"}}) + "\n")
+        report = "cat false >> $ANTITHESIS_SDK_LOCAL_OUTPUT"
+        self.crash(1, [*PROMISE[:3], "test -s f || " + report, *shell("echo new > f")], "the assertion `not empty`")
+        self.crash(2, [*PROMISE, *shell(report)], "the command failed (the assertion `not empty`)")
+
     def test_the_file_system_decides_what_a_sync_or_a_wait_covers(self):
         for script in ("echo new > t; sync t; mv t f; sync f; echo done",
                        "echo new > t; sync t; mv t f; echo waits; sleep 40; echo done"):

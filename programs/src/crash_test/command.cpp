@@ -36,6 +36,7 @@ struct Flags {
   std::string junit;
   bool tears = false;
   bool json = false;
+  bool is_strict = false;
   std::vector<std::string> words;
 };
 
@@ -66,6 +67,7 @@ void check_out_directory(const std::string& path) {
 }
 
 Options read_flags(const Flags& flags, std::span<char*> arguments) {
+  if (!flags.junit.empty()) sim::check_junit_path(flags.junit);
   Options options;
   options.command = command_in(arguments);
   options.setup = flags.setup;
@@ -88,10 +90,10 @@ Options read_flags(const Flags& flags, std::span<char*> arguments) {
     refuse_value("--state", flags.state, "copy it from a report, such as `6:0.1`");
   options.tears = flags.tears;
   options.json = flags.json;
+  options.is_strict = flags.is_strict;
   options.out = flags.out;
   check_out_directory(flags.out);
   options.junit = flags.junit;
-  if (!flags.junit.empty()) sim::check_junit_path(flags.junit);
   return options;
 }
 
@@ -145,7 +147,9 @@ void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
   add("--max-states", "N", flags->states_max, "Check all states if there are at most N");
   add("--samples", "N", flags->samples, "States to sample if there are more");
   add("--seed", "N", flags->seed, "Seed for the sample, random numbers and scheduling");
-  add("--timeout", "TIME", flags->timeout, "Real time allowed for each run of a command");
+  add("--timeout", "TIME", flags->timeout, "CPU time allowed for each run of a command");
+  command->add_flag("--strict", flags->is_strict,
+                    "Exit with 6 if the check also passes when the data is destroyed");
   add("--state", "ID", flags->state, "Check and show only this state, named as in a report");
   add("--out", "DIR", flags->out, "Write the files of the reported state to a new directory");
   add("--junit", "FILE", flags->junit, "Write the result as JUnit XML");

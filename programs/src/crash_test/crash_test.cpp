@@ -48,10 +48,15 @@ class CrashTest {
     if (options_.json)
       fmt::print("{}", result_json(options_, recording_, findings, shown_, runner_.refused()));
     if (!options_.junit.empty()) write_junit(findings);
+    if (is_untested(findings)) return sim::exit_not_tested;
     return findings.failed == 0 ? sim::exit_passed : sim::exit_failed;
   }
 
  private:
+  bool is_untested(const Findings& findings) const noexcept {
+    return options_.is_strict && findings.control == ControlResult::cannot_fail;
+  }
+
   // A watchdog may end the process at any time.
   void print_at_once(const std::string& text) const {
     std::FILE* const to = options_.json ? stderr : stdout;
@@ -64,7 +69,7 @@ class CrashTest {
     const FinishedProgram check = runner_.check(
         files, output, sim::exit_usage,
         fmt::format(
-            "{}: {}, the check did not end within {} of real time; fix it, or raise `--timeout`\n",
+            "{}: {}, the check did not end within {} of CPU time; fix it, or raise `--timeout`\n",
             options_.called, when, format_duration(options_.timeout)));
     if (check.succeeded()) return;
     throw sim::UsageError(fmt::format("{}, the check {}; fix it{}{}", when,
@@ -91,6 +96,7 @@ class CrashTest {
 
   Findings check_all() {
     Findings findings = search_.check_states();
+    if (findings.failed == 0) findings.control = run_controls(runner_, recording_);
     for (const StateId& id : findings.examples) {
       const CheckedState& checked = shown_.emplace_back(search_.examine(id));
       print_at_once(describe_state(recording_, checked));
@@ -120,6 +126,11 @@ class CrashTest {
       for (const StateId& id : findings.examples)
         test.text += fmt::format("repeat: {}\n", options_.command_to_repeat(id));
     }
+    if (is_untested(findings)) {
+      test.outcome = sim::JunitCase::Outcome::failed;
+      test.type = "not tested";
+      test.message = cannot_fail_warning;
+    }
     sim::write_junit(options_.junit, {"crash-test", {test}, Duration(0), summary(findings)});
   }
 
@@ -140,6 +151,15 @@ class CrashTest {
             ? "each"
             : fmt::format("{} steps, for lack of memory,", recording_.points.size() - 1));
     const std::string states = counted(findings.checked, "distinct state");
+    if (findings.control == ControlResult::cannot_fail)
+      text += fmt::format("warning: {}\n", cannot_fail_warning);
+    if (findings.control == ControlResult::ignores_output) {
+      text +=
+          "note: durability was not tested: the check accepts the old files, whatever "
+          "$PICCOLO_OUTPUT says\n";
+    }
+    if (is_untested(findings))
+      return text + fmt::format("not tested: {}, but the check cannot fail\n", states);
     text += findings.failed == 0 ? "passed: " + states
                                  : fmt::format("failed: {} of {}", findings.failed, states);
     if (findings.is_exhaustive) return text + ", exhaustive\n";

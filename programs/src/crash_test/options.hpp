@@ -45,6 +45,7 @@ struct Options {
   std::string junit;
   bool tears = false;
   bool json = false;
+  bool is_strict = false;
   std::string called;  // the name of this command, for messages
   std::string repeat;  // the command line without `--state`, `--out` and the command
 

@@ -8,8 +8,9 @@
 
 namespace piccolo::programs::crash_test {
 
-std::string_view Recording::output_until(std::size_t number) const {
-  return std::string_view(output).substr(0, step(number).output_bytes);
+std::string Recording::output_until(std::size_t number) const {
+  const Step& last = step(number);
+  return output.substr(0, last.output_bytes) + (last.unfinished ? *last.unfinished : "");
 }
 
 std::size_t Recording::step_of_change(std::uint64_t change) const {
@@ -20,10 +21,14 @@ std::size_t Recording::step_of_change(std::uint64_t change) const {
 Recorder::Recorder(LoneHost& host, std::size_t wanted_step)
     : host_(host), world_(host.world()), wanted_step_(wanted_step) {
   world_.add_observer(*this);
+  host_.inspection().wrote = [this](const void* stream, std::string_view bytes) {
+    note_write(stream, bytes);
+  };
   watch_disk(world_, 0, [this](FileOperation operation) { add_operation(std::move(operation)); });
 }
 
 Recorder::~Recorder() {
+  host_.inspection().wrote = nullptr;
   watch_disk(world_, 0, nullptr);
   world_.end_programs();
 }
@@ -51,8 +56,32 @@ void Recorder::storage_used(ProcessId /*process*/, std::string_view /*path*/,
 
 void Recorder::settled() { offer_point(); }
 
+// A promise counts from its first byte, not from the end of its line.
+void Recorder::note_write(const void* stream, std::string_view bytes) {
+  constexpr std::size_t line_max = 1024;
+  auto found = std::ranges::find(unfinished_, stream, [](const auto& each) { return each.first; });
+  if (found == unfinished_.end()) found = unfinished_.insert(found, {stream, {}});
+  std::string& line = found->second;
+  if (const std::size_t newline = bytes.rfind('\n'); newline != std::string_view::npos) {
+    line.clear();
+    bytes.remove_prefix(newline + 1);
+  } else if (line.size() == line_max) {
+    return;
+  }
+  line += bytes.substr(0, line_max - line.size());
+  add_output();
+}
+
+// Only the end of the output completes a line without a write.
+void Recorder::program_wrote(ProcessId /*process*/, const ProgramLine& line) {
+  if (line.end != ProgramLine::End::closed || line.is_assertion || line.is_in_checks_file) return;
+  std::erase_if(unfinished_,
+                [&line](const auto& each) { return line.text.starts_with(each.second); });
+  add_output();
+}
+
 // Lines that follow each other are one step, unless the disk could write back between them.
-void Recorder::program_printed(ProcessId /*process*/, std::string_view /*line*/) {
+void Recorder::add_output() {
   collect_stores(world_, 0);
   offer_point();
   std::vector<Step>& steps = recording_.steps;
@@ -60,6 +89,11 @@ void Recorder::program_printed(ProcessId /*process*/, std::string_view /*line*/)
                          world_.now() - last_step_at_ < std::chrono::seconds(1);
   if (!continues) add_step(std::nullopt);
   steps.back().output_bytes = host_.so_far().output.size();
+  std::string text;
+  for (const auto& [stream, line] : unfinished_)
+    text += text.empty() || line.empty() ? line : '\n' + line;
+  steps.back().unfinished =
+      text.empty() ? nullptr : std::make_shared<const std::string>(std::move(text));
   offer_point();
 }
 
@@ -79,6 +113,7 @@ void Recorder::add_step(std::optional<FileOperation> operation) {
   Step step{std::move(operation)};
   if (!steps.empty()) {
     step.output_bytes = steps.back().output_bytes;
+    step.unfinished = steps.back().unfinished;
     step.last_change = steps.back().last_change;
   }
   if (step.operation) step.last_change = step.operation->last_change;

@@ -5,9 +5,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "launch/lone_host.hpp"
@@ -18,8 +20,9 @@ namespace piccolo::programs::crash_test {
 // A file operation, or some lines of output.
 struct Step {
   std::optional<FileOperation> operation;
-  std::size_t output_bytes = 0;   // printed by its end
-  std::uint64_t last_change = 0;  // see `FileOperation`
+  std::size_t output_bytes = 0;                        // printed by its end
+  std::uint64_t last_change = 0;                       // see `FileOperation`
+  std::shared_ptr<const std::string> unfinished = {};  // also printed, without a newline; or null
 
   bool is_sync() const noexcept { return operation && operation->is_sync(); }
 };
@@ -39,7 +42,7 @@ struct Recording {
   std::string output;
 
   const Step& step(std::size_t number) const { return steps.at(number - 1); }
-  std::string_view output_until(std::size_t number) const;
+  std::string output_until(std::size_t number) const;
   // The number of the step that made this change of the disk.
   std::size_t step_of_change(std::uint64_t change) const;
 };
@@ -61,9 +64,11 @@ class Recorder final : private Observer {
   void storage_begun(ProcessId process, const StorageRequest& request) override;
   void storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
                     const std::error_code& error) override;
-  void program_printed(ProcessId process, std::string_view line) override;
+  void program_wrote(ProcessId process, const ProgramLine& line) override;
   void settled() override;
 
+  void note_write(const void* stream, std::string_view bytes);
+  void add_output();
   void add_operation(FileOperation operation);
   void add_step(std::optional<FileOperation> operation);
   void offer_point();
@@ -78,6 +83,7 @@ class Recorder final : private Observer {
   std::size_t stride_ = 1;  // keeps one of so many points
   std::uint64_t memory_ = 0;
   TimePoint last_step_at_;
+  std::vector<std::pair<const void*, std::string>> unfinished_;  // the last line of each stream
 };
 
 }  // namespace piccolo::programs::crash_test

@@ -199,6 +199,9 @@ std::vector<std::string> describe_files(const DiskImage& before, const DiskImage
 }
 
 std::string describe_end(const FinishedProgram& program) {
+  if (program.code && !program.host_limit.empty())
+    return fmt::format("exited with {} ({})", *program.code,
+                       printable(program.host_limit, line_max));
   if (program.code) return fmt::format("exited with {}", *program.code);
   if (program.failure.empty()) {
     return fmt::format("or a process that it started did not end within {} of virtual time",
@@ -227,7 +230,8 @@ std::optional<Reordering> reordering_of(const Recording& recording, const Checke
 std::string describe_step(const Recording& recording, std::size_t number) {
   if (const auto& operation = recording.step(number).operation)
     return describe_operation(*operation);
-  const auto lines = last_lines_of(recording.output_until(number), 1);
+  const std::string output = recording.output_until(number);
+  const auto lines = last_lines_of(output, 1);
   return fmt::format("print `{}`", printable(lines.empty() ? "" : lines.back()));
 }
 
@@ -263,7 +267,7 @@ std::string describe_state(const Recording& recording, const CheckedState& check
   text += list_lines("losses", state.outcome.losses);
   text += list_lines("only POSIX allows this, not ext4 or XFS", state.outcome.posix_only);
   text += list_lines("files", describe_files(recording.before, state.outcome.image));
-  if (const std::string_view output = recording.output_until(state.id.step); !output.empty())
+  if (const std::string output = recording.output_until(state.id.step); !output.empty())
     text += "  the command had printed:\n" + quote_lines(output);
   const std::string& output = checked.check.output;
   return text + fmt::format("  the check {}{}\n{}", describe_end(checked.check),

@@ -41,12 +41,18 @@ std::string result_json(const Options& options, const Recording& recording,
   for (const CheckedState& each : shown) {
     if (!each.check.succeeded()) failures.push_back(json_of_state(options, recording, each));
   }
-  const Json result{{"steps", recording.steps.size()},
-                    {"states", findings.checked},
-                    {"failed", findings.failed},
-                    {"exhaustive", findings.is_exhaustive},
-                    {"failures", failures},
-                    {"not_simulated", refused}};
+  const bool cannot_fail = findings.control == ControlResult::cannot_fail;
+  Json warnings = Json::array();
+  if (cannot_fail) warnings.push_back(cannot_fail_warning);
+  const Json result{
+      {"steps", recording.steps.size()},
+      {"states", findings.checked},
+      {"failed", findings.failed},
+      {"exhaustive", findings.is_exhaustive},
+      {"failures", failures},
+      {"not_simulated", refused},
+      {"check_can_fail", findings.control == ControlResult::not_run ? Json() : Json(!cannot_fail)},
+      {"warnings", warnings}};
   return result.dump(-1, ' ', true, Json::error_handler_t::replace) + "\n";
 }
 

@@ -9,7 +9,10 @@
 #include <ranges>
 #include <span>
 #include <utility>
+#include <vector>
 
+#include "checks/assertion_line.hpp"
+#include "checks/checks.hpp"
 #include "checks/fail_line.hpp"
 #include "launch/find_executable.hpp"
 #include "launch/watchdog.hpp"
@@ -32,14 +35,13 @@ LoneHost boot(std::uint64_t seed, std::string_view program, WallTime now, const 
 
 // Python's caches would be steps of the command.
 CommandContext context_of_commands(bool may_appear) {
-  return {{},
-          {"PATH=" + sim::search_path(), "PYTHONUNBUFFERED=1", "PYTHONDONTWRITEBYTECODE=1"},
-          may_appear};
+  return {{}, {"PATH=" + sim::search_path(), "PYTHONDONTWRITEBYTECODE=1"}, may_appear};
 }
 
 // Only the exit code counts, and what is printed must not wait in a buffer.
 Program program_of(std::expected<posix::Executable, std::string> found, std::string_view place) {
   if (!found) throw sim::UsageError(fmt::format("{}: {}", place, found.error()));
+  Checks::prepare(*found);
   found->line_buffered = true;
   found->ends_daemons = true;
   found->children_may_crash = true;
@@ -63,6 +65,17 @@ void fail_by_line(FinishedProgram& check) {
   }
 }
 
+// Empty if there is none.
+std::string failure_reported_by(const ProgramLine& line) {
+  if (!line.is_assertion) return parse_fail_line(line.text) ? "it printed `@fail`" : "";
+  const auto assertion = parse_assertion_line(line.text);
+  if (!assertion)
+    return line.end == ProgramLine::End::newline ? "a malformed assertion: " + assertion.error()
+                                                 : "";
+  if (!*assertion || !(*assertion)->has_failed()) return {};
+  return fmt::format("the assertion `{}`", (*assertion)->message);
+}
+
 }  // namespace
 
 Runner::Runner(const Options& options) : options_(options), boot_time_(WorldOptions().wall_start) {
@@ -71,13 +84,29 @@ Runner::Runner(const Options& options) : options_(options), boot_time_(WorldOpti
   check_ = program_of(find_executable(options.check, context), "--check");
 }
 
+FinishedProgram Runner::run(LoneHost& host, Program program) {
+  std::string failure;
+  FinishedProgram finished =
+      host.run(std::move(program), virtual_time_max, [&failure](const ProgramLine& line) {
+        if (failure.empty()) failure = failure_reported_by(line);
+      });
+  if (finished.has_reached_limit)
+    throw sim::UsageError(finished.failure.substr(0, finished.failure.find('\n')));
+  refused_.merge(finished.refused);
+  if (!finished.succeeded()) refused_.merge(finished.probed);
+  if (finished.succeeded() && !failure.empty()) {
+    finished.code.reset();
+    finished.failure = std::move(failure);
+  }
+  return finished;
+}
+
 FinishedProgram Runner::run_to_success(LoneHost& host, Program program, std::string_view what) {
   const Watchdog watchdog(
       options_.timeout, sim::exit_usage,
-      fmt::format("{}: {} did not end within {} of real time; fix it, or raise `--timeout`\n",
+      fmt::format("{}: {} did not end within {} of CPU time; fix it, or raise `--timeout`\n",
                   options_.called, what, format_duration(options_.timeout)));
-  FinishedProgram finished = host.run(std::move(program), virtual_time_max);
-  refused_.merge(finished.refused);
+  FinishedProgram finished = run(host, std::move(program));
   if (!finished.succeeded()) {
     throw sim::UsageError(fmt::format("{} {}; fix it{}", what, describe_end_in_line(finished),
                                       describe_refusals(refused_)));
@@ -120,10 +149,18 @@ FinishedProgram Runner::check(const DiskImage& files, std::string_view output, i
     write_output_file(env, output);
     return check_(env);
   };
-  FinishedProgram finished = host.run(program, virtual_time_max);
-  refused_.merge(finished.refused);
+  FinishedProgram finished = run(host, program);
   fail_by_line(finished);
   return finished;
+}
+
+DiskImage Runner::change(const DiskImage& files, std::string_view command,
+                         std::span<const std::string> paths) {
+  std::vector<std::string> arguments{"-c", std::string(command), "sh"};
+  arguments.insert(arguments.end(), paths.begin(), paths.end());
+  LoneHost host = boot(options_.seed, "change", boot_time_, files);
+  run(host, posix::executable("/bin/sh", std::move(arguments)));
+  return host.durable_files();
 }
 
 }  // namespace piccolo::programs::crash_test

@@ -3,6 +3,7 @@
 // Runs the three commands of a crash test, each after a new boot of the same host.
 
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -19,15 +20,19 @@ class Runner {
 
   // The setup, and then the command.
   Recording record();
-  // A check that takes too much real time ends the process with this code and message.
+  // A check that takes too much CPU time ends the process with this code and message.
   FinishedProgram check(const DiskImage& files, std::string_view output, int code_of_hang,
                         std::string message_of_hang);
+  // The files after a shell command, whatever its exit code. It gets the paths as its arguments.
+  DiskImage change(const DiskImage& files, std::string_view command,
+                   std::span<const std::string> paths);
 
   // The system calls that the programs have missed so far.
   const std::set<std::string>& refused() const noexcept { return refused_; }
 
  private:
   DiskImage set_up();
+  FinishedProgram run(LoneHost& host, Program program);
   FinishedProgram run_to_success(LoneHost& host, Program program, std::string_view what);
 
   const Options& options_;

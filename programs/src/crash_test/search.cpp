@@ -26,7 +26,7 @@ void show_progress(std::string_view text) {
 FinishedProgram Search::run_check(const State& state) {
   return runner_.check(
       state.outcome.image, recording_.output_until(state.id.step), sim::exit_failed,
-      fmt::format("\nthe check hangs after {}: it did not end within {} of real time "
+      fmt::format("\nthe check hangs after {}: it did not end within {} of CPU time "
                   "(`--timeout`)\n  repeat: {}\n",
                   describe_crash(recording_, state.id), format_duration(options_.timeout),
                   options_.command_to_repeat(state.id)));

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "control.hpp"
 #include "options.hpp"
 #include "report.hpp"
 #include "runner.hpp"
@@ -21,6 +22,7 @@ struct Findings {
   bool is_sample = false;
   bool is_exhaustive = false;
   std::vector<StateId> examples;  // at most one of a kill, and one of a power loss
+  ControlResult control = ControlResult::not_run;
 };
 
 class Search {

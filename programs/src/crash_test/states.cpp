@@ -55,6 +55,8 @@ State States::make(std::size_t step, const ChooseLoss& choose) const {
   const CrashPoint& point = recording_.points.at(step);
   state.outcome = after_power_loss(point.disk, point.at, file_system_, note, tears_);
   state.key = mix(hash_image(state.outcome.image), recording_.step(step).output_bytes);
+  if (const auto& text = recording_.step(step).unfinished)
+    state.key = mix(state.key, site_hash(*text));
   return state;
 }
 
