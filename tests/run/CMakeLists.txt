@@ -11,12 +11,14 @@ if(NOT PICCOLO_SANITIZE)
   add_executable(debug_world_with_server debug_world.cpp)
   target_link_libraries(debug_world_with_server PRIVATE piccolo::sim piccolo::posix)
   target_compile_definitions(debug_world_with_server PRIVATE PICCOLO_SERVER="$<TARGET_FILE:debug_server>")
-  foreach(program debug_server debug_server_without_pie debug_world debug_world_with_server)
+  add_executable(checks_world checks_world.cpp)
+  target_link_libraries(checks_world PRIVATE piccolo::programs)
+  foreach(program checks_world debug_server debug_server_without_pie debug_world debug_world_with_server)
     target_link_libraries(${program} PRIVATE piccolo_options)
     target_compile_options(${program} PRIVATE -O0 -g)
   endforeach()
 
-  foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache)
+  foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign)
     add_test(NAME "run:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15

@@ -1,6 +1,8 @@
 """The `@` lines of docs/guide/checks.md: each check fails when it must, and only then."""
 
 import json
+import os
+import subprocess
 from pathlib import Path
 
 from support import main, piccolo
@@ -243,6 +245,78 @@ class NotTested(ChecksTest):
     def test_probes_are_counted(self):
         self.system("[ $PICCOLO_SEED = 2 ] && echo @reached new leader", node="echo @reached x; echo @nonsense; exec sleep 1000")
         self.assertEqual(self.result(0, TWO)["sometimes"], {"new leader": 1})
+
+
+class Counts(ChecksTest):
+    def test_only_what_was_compared_counts(self):
+        self.system(lines("@acked s 1", "@rises n 1", "@rises n 2", "@enter alone", "@enter lock", "@leave lock",
+                          "@call 1 read k", "@return 1", "@call 2 read k"),
+                    lines("sleep 1", "@enter lock") + "\n" + asserts(assertion("always", "m")),
+                    setup=lines("@acked s 0"), final=lines("@has s 0 1 1 7 8", "@rises n 3"))
+        result = self.result(0, ONE)
+        counts = {each["name"]: (each["evaluations"], each["during_faults"]) for each in result["checks"]}
+        expected = {"@acked s": (2, 1), "@rises n": (2, 1), "@enter alone": (0, 0), "@enter lock": (1, 1), "@call": (1, 1),
+                    "m": (1, 1)}
+        self.assertEqual({name: counts.get(name) for name in expected}, expected)
+        self.assertEqual([result["counters"][f"{each} in `@has`"] for each in ("duplicates", "unacknowledged values")], [1, 2])
+
+
+class Routes(ChecksTest):
+    def test_a_source_listing_is_ordinary_output(self):
+        self.system(lines("@pytest.mark.slow", "  @cache", "@param x", "  @fail = true", '  print(f"@acked s {n}")'))
+        self.assertNotIn("a printed", self.expect(0, ONE))
+
+    def test_an_ignored_check_gets_a_warning(self):
+        self.system(lines("@stored key", "# @acked s 1"), node="echo @fail x; exec sleep 1000")
+        self.write("piccolo.toml", Path("piccolo.toml").read_text().replace(
+            "[node.db]", "[node.db]\ninit = 'echo @acked s 1'\nready = 'echo @rises n 1'"))
+        self.expect(0, ONE, "db printed `@fail`, which is ignored", "db-init printed `@acked`", "db-ready printed `@rises`",
+                    "a printed `@stored`, which is not a check", "append checks to the file $PICCOLO_CHECKS")
+
+    def test_the_file_takes_checks_and_nothing_else(self):
+        self.system("echo @acked s 1 > $PICCOLO_CHECKS; echo @acked s 2", final="echo @has s 2 >> $PICCOLO_CHECKS")
+        self.expect(1, ONE, "`1` is missing", "lacks 1 of 2")
+        for line in ("acked s 1", "@param x"):
+            self.system(f"echo {line} >> $PICCOLO_CHECKS")
+            self.expect(2, ONE, f"`{line}`: ")
+
+    def test_assertions_without_an_sdk(self):
+        self.system(f"echo '{assertion('always', 'm', condition=False)}' >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl")
+        self.expect(1, ONE, "failed `m`")
+
+    def test_the_banner_of_an_sdk_is_no_value(self):
+        self.system(lines('@acked s Assertion output will be sent to: "/dev/assertions"'))
+        self.expect(2, ONE, "the Antithesis SDK has printed its banner")
+
+    def test_late_checks_are_named_beside_their_failure(self):
+        self.write("late.py", "import os, time\ntime.sleep(1)\nos.write(1, b'@call 1 write k x\\n@return 1\\n')\n")
+        self.system("python3 -S late.py", lines("@call 1 read k", "@return 1 x"))
+        self.expect(1, ONE, "this may be a false alarm: a buffers its checks, so they count too late")
+
+    def test_checks_that_stay_in_a_buffer_do_not_pass(self):
+        self.system("(echo @fail lost; sleep 1000) | grep @ | cat")
+        self.expect(6, ONE, "no check ever left the output buffers")
+
+
+class World(ChecksTest):
+    def run_world(self, code, text):
+        done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", *ONE, "--faults", "none", "--duration", "1s"],
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout)
+        self.assertIn(text, done.stdout)
+
+    def test_checks_count_unasked_but_mistakes_only_warn(self):
+        for code, line, text in ((1, "@fail lost: x", "failed `lost`"), (0, "@acked s 1", "was never checked"),
+                                 (0, "@acked 1", "a field is missing")):
+            self.system(lines(line))
+            self.run_world(code, text)
+
+    def test_a_world_with_a_final(self):
+        for code, final, text in ((0, "[ -e once ] || { : > once; exit 1; }; echo @has s 1", "passed"),
+                                  (1, "echo @has s", "`1` is missing"), (2, "echo @hs s 1", "unknown check"),
+                                  (3, "exit 9", "its last exit code was 9")):
+            self.system("echo @acked s 1 >> $PICCOLO_CHECKS", final=final)
+            self.run_world(code, text)
 
 
 class BadInput(ChecksTest):

@@ -109,10 +109,10 @@ ClientOperation* Calls::end(const LineOrigin& origin, const std::string& id) {
 // The search is longest when no order exists. So an undecided history never passes.
 void Calls::check() {
   if (!has_observation_ || std::exchange(checked_events_, events_) == events_) return;
-  const std::string undecided = linearize(operations_, judge_.simulation.world(),
-                                          [this](std::string text, TimePoint cause_at) {
-                                            judge_.fail("linearizable", std::move(text), cause_at);
-                                          });
+  const std::string undecided = linearize(
+      operations_, judge_.simulation.world(), [this](std::string text, TimePoint cause_at) {
+        judge_.fail("linearizable", std::move(text) + judge_.caveat(), cause_at);
+      });
   if (undecided.empty()) {
     return judge_.simulation.evaluated("@call", std::exchange(unchecked_, 0),
                                        std::exchange(unchecked_during_faults_, 0));

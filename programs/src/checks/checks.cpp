@@ -9,9 +9,11 @@
 #include <utility>
 
 #include "assertion_line.hpp"
+#include "buffered_lines.hpp"
 #include "fail_line.hpp"
 #include "ordinary_lines.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/posix/check_files.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -45,7 +47,9 @@ Checks* Checks::of(const sim::Simulation& simulation) noexcept {
 // At the front, so that a variable of the user replaces it.
 void Checks::prepare(posix::Executable& program) {
   program.environment.insert(program.environment.begin(),
-                             fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}", posix::assertions_path));
+                             {fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}", posix::assertions_path),
+                              fmt::format("ANTITHESIS_OUTPUT_DIR={}", posix::assertions_directory),
+                              fmt::format("PICCOLO_CHECKS={}", posix::checks_path)});
 }
 
 void Checks::add(ProcessId process, Source source) {
@@ -70,6 +74,22 @@ void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
   const auto found = printers_.find(process);
   if (found == printers_.end()) return warn_if_ignored(process, line);
   take_printed(process, found->second, line);
+}
+
+void Checks::program_buffered(ProcessId process, std::string_view lines, bool is_lost) {
+  if (!printers_.contains(process) || !(is_lost ? has_check_line(lines) : has_delayed_check(lines)))
+    return;
+  const std::string& who = judge_.who(process);
+  constexpr std::string_view fix = "flush the output after each line";
+  std::string text =
+      fmt::format("{} buffers its checks, so {}; {}", who,
+                  is_lost ? "some were lost when it was stopped" : "they count too late", fix);
+  judge_.set_caveat("this may be a false alarm: " + text);
+  if (!is_lost) return simulation_.warn(std::move(text));
+  if (std::exchange(outputs_[process].has_lost_checks, true)) return;
+  simulation_.expect_in_some_run(std::move(text), [] { return false; });
+  judge_.require(fmt::format("no check ever left the output buffers of the clients; {}", fix),
+                 [this] { return acknowledged_ > 0; });
 }
 
 // Printing takes no virtual time, so only the real time of a seed would end a program like `yes`.
@@ -152,6 +172,12 @@ void Checks::warn_if_ignored(ProcessId process, const ProgramLine& line) const {
 // Nothing for ordinary output. Warns if that may have been meant as a check.
 std::optional<std::string> Checks::check_in(ProcessId process, const ProgramLine& line) {
   std::optional<std::string> text = check_text_of(line.text);
+  if (line.is_in_checks_file) {
+    if (!text && line.end == ProgramLine::End::newline && !without_blanks(line.text).empty())
+      reject(process, "wrote to PICCOLO_CHECKS", line.text,
+             "this file is only for checks, such as `@acked NAME VALUE`");
+    return text;
+  }
   if (!text) {
     if (const auto word = keyword_inside(line.text)) {
       simulation_.warn(fmt::format(

@@ -63,12 +63,14 @@ class Checks final : public Observer {
   struct Output {
     std::size_t lines = 0;
     std::size_t bytes = 0;
+    bool has_lost_checks = false;
     bool has_called = false;
     bool has_unclear_line = false;
   };
 
   void program_started(ProcessId process) override;
   void program_wrote(ProcessId process, const ProgramLine& line) override;
+  void program_buffered(ProcessId process, std::string_view lines, bool is_lost) override;
   void process_asked_to_stop(ProcessId process) override;
   void program_exited(ProcessId process, int code) override;
   void process_ended(ProcessId process, bool killed) override;

@@ -26,7 +26,8 @@ void Holders::enter(const LineOrigin& origin, const std::string& name) {
   }
   judge_.fail(name,
               fmt::format("{} entered, but {} had entered {} and has not left", who,
-                          judge_.who(before->process), Judge::when(*before)),
+                          judge_.who(before->process), Judge::when(*before)) +
+                  judge_.caveat(),
               before->at);
 }
 

@@ -13,7 +13,6 @@ void Judge::fail(std::string_view name, std::string detail,
                  std::optional<TimePoint> cause_at) const {
   const std::string invariant = one_line(name);
   simulation.group_by_name(invariant);
-  detail += caveat_;
   if (cause_at) return simulation.violated_since(*cause_at, invariant, std::move(detail));
   simulation.violated(invariant, std::move(detail));
 }

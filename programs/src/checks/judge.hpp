@@ -39,8 +39,9 @@ class Judge {
   // The run continues if the failure is a known one.
   void fail(std::string_view name, std::string detail,
             std::optional<TimePoint> cause_at = {}) const;
-  // Adds a line to all later failures.
-  void add_caveat(std::string line) { caveat_ = '\n' + std::move(line); }
+  // A line for failures of checks that depend on when their lines arrive.
+  const std::string& caveat() const noexcept { return caveat_; }
+  void set_caveat(std::string line) { caveat_ = '\n' + std::move(line); }
   // See `Simulation::require_in_some_run`.
   void require(std::string untested, sim::Condition is_met) const;
   // Counts one evaluation for the summary. Without `is_compared`, it only lists the check.

@@ -26,7 +26,8 @@ void RisingNumbers::rises(const LineOrigin& origin, const std::string& name,
   judge_.fail(name,
               fmt::format("{} printed {}, which is not greater than the {} that {} printed {}",
                           judge_.who(origin.process), number, greatest.number,
-                          judge_.who(greatest.origin.process), Judge::when(greatest.origin)),
+                          judge_.who(greatest.origin.process), Judge::when(greatest.origin)) +
+                  judge_.caveat(),
               greatest.origin.at);
 }
 

@@ -23,7 +23,6 @@ Program checked(sim::Simulation& simulation, posix::Executable program) {
   checks_of_world(simulation, Checks::Mode::world);
   Checks::prepare(program);
   program.line_buffered = true;
-  program.environment.insert(program.environment.begin(), "PYTHONUNBUFFERED=1");
   return posix::executable(std::move(program));
 }
 

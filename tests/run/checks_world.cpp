@@ -1,0 +1,37 @@
+// A world whose executables are the scripts `node`, `a` and `final` of the working directory.
+// Without `final`, it does not ask for checks.
+
+#include <filesystem>
+
+#include "piccolo/programs/checks.hpp"
+#include "piccolo/sim/run.hpp"
+
+namespace {
+
+using namespace piccolo;
+
+posix::Executable script(const char* path) {
+  posix::Executable program;
+  program.path = path;
+  return program;
+}
+
+void build(sim::Simulation& simulation) {
+  simulation.add_node(simulation.add_host("db"), "db", posix::executable(script("node")));
+  if (!std::filesystem::exists("final")) {
+    simulation.add_client("a", posix::executable(script("a")));
+    return;
+  }
+  simulation.add_client("a", programs::checked(simulation, script("a")));
+  programs::add_final(simulation, script("final"));
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  sim::WorldDescription world;
+  world.name = "scripts";
+  world.about = "scripts that print checks";
+  world.build = &build;
+  return sim::run(argc, argv, world);
+}
