@@ -16,6 +16,7 @@
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/whole_file.hpp"
+#include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "run/world_extension.hpp"
@@ -38,12 +39,11 @@ std::optional<TestForm> test_form_of(const ShrinkFlags& flags) {
   const std::string& name = flags.emit_test;
   if (name == "false" || name == "0") return std::nullopt;
   TestForm form = check_request() ? check_request()->test_form.value_or(TestForm()) : TestForm();
-  if (name == "gtest") {
-    form.framework = RunningTest::Framework::google_test;
-  } else if (name == "catch2") {
-    form.framework = RunningTest::Framework::catch2;
+  if (const auto found = find_name(name, framework_names)) {
+    form.framework = static_cast<RunningTest::Framework>(*found);
   } else if (name != "true" && name != "1") {
-    throw UsageError(fmt::format("--emit-test: `{}` is not valid; use gtest or catch2", name));
+    throw UsageError(fmt::format(
+        "--emit-test: `{}` is not valid; use gtest, catch2, doctest or boost_test", name));
   }
   return form;
 }
@@ -138,7 +138,8 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
       ->type_name("DIR")
       ->default_str("none");
   command->add_flag("--emit-test", flags->emit_test,
-                    "Write a regression test in C++; `--emit-test=gtest` or `=catch2` chooses the "
+                    "Write a regression test in C++; `--emit-test=gtest`, `=catch2`, `=doctest` or "
+                    "`=boost_test` chooses the "
                     "framework. For `piccolo-run`, write an executable repro file");
   add_no_fork_flag(*command, flags->no_fork);
   add_world_flags(*command, *flags, program.worlds);

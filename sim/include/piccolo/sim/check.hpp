@@ -1,12 +1,13 @@
 #pragma once
 
-// Runs a campaign in a test of GoogleTest or Catch2, or in a plain `main`:
+// Runs a campaign in a test of GoogleTest, Catch2, doctest or Boost.Test, or in a plain `main`:
 //
 //   const auto result = piccolo::sim::check(build, 100);
 //   EXPECT_TRUE(result) << result;  // Catch2: CHECK(result);
 //
-// An assertion of either framework that fails in `build`, a node, a client or an invariant fails
-// its seed as `assertion`. Seeds run in forked processes, so they change no variable of the test.
+// Include the framework's header from piccolo/sim/adapters in one source file. An assertion that
+// fails in `build`, a node, a client or an invariant then fails its seed as `assertion`. Seeds run
+// in forked processes, so they change no variable of the test.
 //
 // The report has commands such as `./tests FILTER --piccolo-check 1 replay 7`. With these
 // arguments, the program runs as usual up to that call of `check` in the test. It then executes the
@@ -23,6 +24,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/sim/adapters/detail/automatic.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/world_description.hpp"
 

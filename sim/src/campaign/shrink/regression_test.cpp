@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::sim {
@@ -15,7 +17,28 @@ constexpr std::string_view catch2_includes =
 #endif
 )test";
 
-constexpr std::string_view google_test_includes = "#include <gtest/gtest.h>\n";
+struct TestSyntax {
+  std::string_view includes;
+  std::string_view head;
+  std::string_view fail_to_load;
+  std::string_view check_failure;
+  std::string_view check_result;
+};
+
+const TestSyntax& syntax_of(const TestForm& form) {
+  static constexpr std::array<TestSyntax, adapters::framework_count> all{{
+      {"#include <gtest/gtest.h>\n", "TEST(Repro, {identifier})", "FAIL() << loaded.error()",
+       R"(EXPECT_EQ(failure, ""))", "EXPECT_TRUE(result) << result"},
+      {catch2_includes, "TEST_CASE({literal})", "FAIL(loaded.error())", R"(CHECK(failure == ""))",
+       "CHECK(result)"},
+      {"#include <doctest/doctest.h>\n", "TEST_CASE({literal})", "FAIL(loaded.error())",
+       R"(CHECK(failure == ""))", "CHECK(result)"},
+      {"#include <boost/test/unit_test.hpp>\n", "BOOST_AUTO_TEST_CASE(Repro{identifier})",
+       "BOOST_FAIL(loaded.error())", R"(BOOST_CHECK_EQUAL(failure, ""))",
+       "BOOST_CHECK_MESSAGE(result, result)"},
+  }};
+  return all.at(static_cast<std::size_t>(form.framework));
+}
 
 constexpr std::string_view worlds_includes = R"test(#include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
@@ -75,7 +98,7 @@ std::string identifier_of(std::string_view text) {
 
 std::string preamble_of(const TestForm& form) {
   const bool is_catch2 = form.framework == RunningTest::Framework::catch2;
-  const std::string_view framework = is_catch2 ? catch2_includes : google_test_includes;
+  const std::string_view framework = syntax_of(form).includes;
   if (!form.arguments.empty())
     return fmt::format("{}\n#include \"piccolo/sim/check.hpp\"\n", framework);
   if (!is_catch2) return fmt::format("{}\n{}\n{}", framework, worlds_includes, worlds_declaration);
@@ -85,20 +108,17 @@ std::string preamble_of(const TestForm& form) {
 }
 
 std::string body_of(const TestForm& form, const std::string& toml) {
-  const bool is_catch2 = form.framework == RunningTest::Framework::catch2;
+  const TestSyntax& syntax = syntax_of(form);
   if (form.arguments.empty()) {
-    return fmt::format(
-        fmt::runtime(worlds_body), fmt::arg("toml", raw_literal(toml)),
-        fmt::arg("fail", is_catch2 ? "FAIL(loaded.error())" : "FAIL() << loaded.error()"),
-        fmt::arg("check", is_catch2 ? "CHECK(failure == \"\")" : "EXPECT_EQ(failure, \"\")"));
+    return fmt::format(fmt::runtime(worlds_body), fmt::arg("toml", raw_literal(toml)),
+                       fmt::arg("fail", syntax.fail_to_load),
+                       fmt::arg("check", syntax.check_failure));
   }
   std::string arguments;
   for (const std::string& each : form.arguments)
     arguments += (arguments.empty() ? "" : ", ") + string_literal(each);
-  return fmt::format(
-      fmt::runtime(check_body), fmt::arg("arguments", arguments),
-      fmt::arg("toml", raw_literal(toml)),
-      fmt::arg("check", is_catch2 ? "CHECK(result)" : "EXPECT_TRUE(result) << result"));
+  return fmt::format(fmt::runtime(check_body), fmt::arg("arguments", arguments),
+                     fmt::arg("toml", raw_literal(toml)), fmt::arg("check", syntax.check_result));
 }
 
 }  // namespace
@@ -110,13 +130,13 @@ std::string regression_test(const ShrinkResult& result, std::string_view world,
   for (const std::string& each : form.arguments) {
     if (each != "--piccolo-check")
       source += (source.empty() ? "" : " ") +
-                each.substr(each.starts_with("--gtest_filter=") ? each.find('=') + 1 : 0);
+                each.substr(source.empty() && each.starts_with("--") ? each.find('=') + 1 : 0);
   }
   const std::string name =
       fmt::format("{} shrunk from seed {}", source, result.scenario.repro->seed);
-  const std::string head = form.framework == RunningTest::Framework::catch2
-                               ? fmt::format("TEST_CASE({})", string_literal("repro: " + name))
-                               : fmt::format("TEST(Repro, {})", identifier_of(name));
+  const std::string head = fmt::format(fmt::runtime(syntax_of(form).head),
+                                       fmt::arg("literal", string_literal("repro: " + name)),
+                                       fmt::arg("identifier", identifier_of(name)));
   return fmt::format(
       "// {}, by `{} shrink --emit-test`. It fails as long as the run does.\n\n{}\n{} {{\n{}}}\n",
       one_line(name), program, preamble_of(form), head,

@@ -70,7 +70,8 @@ void refuse_stray_command(const std::vector<std::string>& words, const RunningTe
   constexpr std::array<std::string_view, 2> of_ctest{"--as-test", "--shard"};
   const auto command = std::ranges::find_first_of(words, commands);
   if (command == words.end() || check_request()) return;
-  const bool is_google_test = test != nullptr && test->framework != RunningTest::Framework::catch2;
+  const bool is_google_test =
+      test != nullptr && test->framework == RunningTest::Framework::google_test;
   if (!is_google_test && std::ranges::find_first_of(words, of_ctest) == words.end()) return;
   fmt::print(stderr,
              "{}: `{}` needs the filter of a test and `{} 1` before it; copy them from the report "
@@ -95,8 +96,10 @@ CheckCall next_call() {
   return call;
 }
 
-[[noreturn]] void run_requested_command(CheckRequest& request, CheckCall call,
-                                        const Application& program) {
+// Ends the program. But without an adapter, only the framework knows whether assertions have failed
+// in seeds that passed. Then the tests continue, and the framework chooses the exit code.
+void run_requested_command(CheckRequest& request, CheckCall call, const Application& program,
+                           const TrapScope& traps) {
   flush_streams();
   dup2(request.output, STDOUT_FILENO);
   request.process = 0;
@@ -104,7 +107,13 @@ CheckCall next_call() {
   std::vector<char*> words{call.program.data()};
   for (std::size_t at = 2; at < request.words.size(); ++at)
     words.push_back(request.words[at].data());
-  exit_at_once(run(static_cast<int>(words.size()), words.data(), program));
+  const int code = run(static_cast<int>(words.size()), words.data(), program);
+  if (code != exit_passed || traps.traps_all() ||
+      (request.words.at(2) != "sim" && request.words.at(2) != "replay"))
+    exit_at_once(code);
+  flush_streams();
+  dup2(STDERR_FILENO, STDOUT_FILENO);
+  request.number = 0;
 }
 
 // Catch2 breaks long lines of a message, and then they cannot be pasted.
@@ -136,7 +145,7 @@ CheckResult::Outcome::~Outcome() {
   if (exit_code == exit_passed || was_read) return;
   const std::string text = "the result of `check` was not tested, and it has failed:\n" + report;
   if (const auto test = running_test()) {
-    test->fail(text);
+    test->adapter->fail(text);
   } else {
     static_cast<void>(std::fputs(text.c_str(), stderr));
     exit_at_once(exit_code);
@@ -174,13 +183,19 @@ CheckResult check(const WorldDescription& world, const CheckSeeds& seeds,
   flush_streams();
   const FirstCrashHandlers handlers;
   const TrapScope traps(true);
-  if (auto& request = check_request(); request && request->number == call.number)
-    run_requested_command(*request, std::move(call), program);
+  if (auto& request = check_request(); request && request->number == call.number) {
+    run_requested_command(*request, std::move(call), program, traps);
+    return {exit_passed, ""};
+  }
   const TestCampaign done = run_test_campaign(call.program, program, seeds.text(), options);
   if (done.signal != 0) {  // it is meant for the whole program
     static_cast<void>(std::fputs(done.report.c_str(), stderr));
     static_cast<void>(std::raise(done.signal));
   }
+  // A `build` that skips the test leaves an incomplete world.
+  if (TrapScope::is_skipped() &&
+      (done.exit_code == exit_not_tested || done.exit_code == exit_usage))
+    return {exit_passed, done.report};
   if (done.exit_code != exit_passed && is_catch2(call.test.get())) print_commands(done.report);
   return {done.exit_code, done.report};
 }

@@ -2,18 +2,41 @@
 
 #include <fmt/format.h>
 
+#include <array>
+#include <atomic>
 #include <cstdio>
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/os/shared_value.hpp"
 #include "run/frameworks/test_framework.hpp"
 
 namespace piccolo::sim {
 namespace {
 
+struct SkipRequest {
+  std::atomic<bool> is_made = false;
+  std::array<char, 1024> reason{};
+};
+
+// Exists as long as the outermost `TrapScope`.
+struct TrapState {
+  std::optional<std::string_view> missing = missing_adapter();
+  std::vector<const adapters::Adapter*> active = active_adapters();
+  os::SharedValue<SkipRequest> skip;
+};
+
 thread_local unsigned trap_scopes = 0;
 thread_local unsigned check_scopes = 0;
-thread_local AssertionTrap* newest_trap = nullptr;
+thread_local std::optional<TrapState> trap_state;
+
+void warn_of_missing_adapter(std::string_view framework) {
+  const std::string text = fmt::format(
+      "warning: seeds run without worker processes, and a failed assertion fails the test but not "
+      "its seed; add `#include <piccolo/sim/adapters/{}.hpp>` to one source file\n",
+      framework);
+  static_cast<void>(std::fputs(text.c_str(), stderr));
+}
 
 }  // namespace
 
@@ -27,41 +50,49 @@ std::string FailedAssertion::cause() const {
 }
 
 TrapScope::TrapScope(bool is_check) : is_check_(is_check) {
+  if (trap_scopes == 0) {
+    trap_state.emplace();
+    if (trap_state->missing) warn_of_missing_adapter(*trap_state->missing);
+  }
   ++trap_scopes;
   check_scopes += is_check ? 1 : 0;
-  traps_all_ = divert_catch2();
-  if (traps_all_ || trap_scopes > 1) return;
-  static_cast<void>(
-      std::fputs("warning: with this version of Catch2, seeds run without worker processes, and a "
-                 "failed assertion does not name its seed; Catch2 2.13 and 3.7 are supported\n",
-                 stderr));
+  traps_all_ = !trap_state->missing;
 }
 
 TrapScope::~TrapScope() {
-  --trap_scopes;
   check_scopes -= is_check_ ? 1 : 0;
+  if (--trap_scopes > 0) return;
+  for (const adapters::Adapter* const adapter : trap_state->active) {
+    if (is_skipped() && adapter->skip != nullptr) adapter->skip(trap_state->skip->reason.data());
+  }
+  trap_state.reset();
 }
 
 bool TrapScope::is_in_check() noexcept { return check_scopes > 0; }
 
-AssertionTrap::AssertionTrap() : outer_(newest_trap) {
+bool TrapScope::is_skipped() noexcept { return trap_state && trap_state->skip->is_made; }
+
+AssertionTrap::AssertionTrap() {
   if (trap_scopes == 0) return;
-  google_test_ = divert_google_test();
-  newest_trap = this;
+  for (const adapters::Adapter* const adapter : trap_state->active)
+    diversions_.push_back(adapter->divert(*this));
 }
 
-AssertionTrap::~AssertionTrap() { newest_trap = outer_; }
+AssertionTrap::~AssertionTrap() = default;
 
-AssertionTrap* AssertionTrap::current() noexcept { return newest_trap; }
-
-void AssertionTrap::receive(FailedAssertion failed) {
+void AssertionTrap::fail(std::string file, std::size_t line, std::string message) {
   if (*first) return;
   constexpr std::size_t bytes_max = 8192;
-  std::string& message = failed.message;
   if (message.size() > bytes_max) message.replace(bytes_max, std::string::npos, "...");
   message.erase(message.find_last_not_of(" \n") + 1);
-  *first = std::move(failed);
+  *first = FailedAssertion{std::move(file), line, std::move(message)};
   if (on_first) on_first();
+}
+
+void AssertionTrap::skip(std::string_view reason) {
+  SkipRequest& request = *trap_state->skip;
+  if (!request.is_made.exchange(true))
+    reason.copy(request.reason.data(), request.reason.size() - 1);
 }
 
 bool is_assertion(const Violation& violation) noexcept {
@@ -72,7 +103,7 @@ bool is_assertion(const Violation& violation) noexcept {
 void fail_test_for(const RunResult& run) {
   if (!run.violation || !is_assertion(*run.violation) || TrapScope::is_in_check()) return;
   if (const auto test = running_test()) {
-    test->fail(
+    test->adapter->fail(
         printable_lines(fmt::format("seed {} failed `assertion` at {} s: {}", run.seed,
                                     format_seconds(run.violation->at), run.violation->detail)));
   }

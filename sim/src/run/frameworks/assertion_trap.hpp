@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/sim/adapters/detail/adapter.hpp"
 #include "piccolo/sim/run_result.hpp"
 
 namespace piccolo::sim {
@@ -37,6 +38,8 @@ class TrapScope {
   TrapScope& operator=(const TrapScope&) = delete;
 
   static bool is_in_check() noexcept;
+  // Whether a run has asked to skip the test, which happens when the outermost scope ends.
+  static bool is_skipped() noexcept;
   // If false, the framework must see the assertions itself, so runs must stay in this process.
   bool traps_all() const noexcept { return traps_all_; }
 
@@ -46,25 +49,23 @@ class TrapScope {
 };
 
 // Receives the failed assertions of this thread while it exists. The newest trap counts.
-class AssertionTrap {
+class AssertionTrap final : private piccolo::detail::adapters::Sink {
  public:
   AssertionTrap();
-  ~AssertionTrap();
+  ~AssertionTrap() override;
   AssertionTrap(const AssertionTrap&) = delete;
   AssertionTrap& operator=(const AssertionTrap&) = delete;
-
-  static AssertionTrap* current() noexcept;
-  void receive(FailedAssertion failed);
 
   // The first failure. Shared, because mocks also fail while the owner of the trap is destroyed.
   const std::shared_ptr<std::optional<FailedAssertion>> first =
       std::make_shared<std::optional<FailedAssertion>>();
-  std::function<void()> on_first;     // may be empty
-  std::vector<std::string> messages;  // of Catch2's INFO and CAPTURE that are in scope
+  std::function<void()> on_first;  // may be empty
 
  private:
-  AssertionTrap* outer_;
-  std::shared_ptr<void> google_test_;
+  void fail(std::string file, std::size_t line, std::string message) override;
+  void skip(std::string_view reason) override;
+
+  std::vector<std::shared_ptr<void>> diversions_;
 };
 
 // False for an invariant that a world has given the same name.

@@ -1,37 +1,42 @@
 #pragma once
 
-// What the simulator needs of the test framework that the program is linked with.
+// What the simulator needs of the test frameworks that the program is linked with.
 
+#include <array>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include "piccolo/sim/adapters/detail/adapter.hpp"
 
 namespace piccolo::sim {
 
+namespace adapters = piccolo::detail::adapters;
+
+// By `adapters::Framework`: the names of the adapters' headers, and the values of `--emit-test`.
+inline constexpr std::array<std::string_view, adapters::framework_count> framework_names{
+    "gtest", "catch2", "doctest", "boost_test"};
+
 struct RunningTest {
-  enum class Framework : unsigned char { google_test, catch2 };
+  using Framework = adapters::Framework;
   Framework framework = Framework::google_test;
+  const adapters::Adapter* adapter = nullptr;
   std::string name;
   // The arguments with which the program runs this test alone.
   std::vector<std::string> filter;
-  void (*fail)(const std::string& text) = nullptr;  // adds a failure, and the test continues
 };
 
-// Null if the program lacks the framework, or none of its tests is running. `arguments` are those
-// of the program.
-std::unique_ptr<RunningTest> running_google_test();
-std::unique_ptr<RunningTest> running_catch2_test(std::span<const std::string> arguments);
+// Null if no test is running, or its framework has no adapter. `arguments` are those of the
+// program.
+std::unique_ptr<RunningTest> running_test(std::span<const std::string> arguments = {});
 
-inline std::unique_ptr<RunningTest> running_test(std::span<const std::string> arguments = {}) {
-  auto test = running_google_test();
-  return test ? std::move(test) : running_catch2_test(arguments);
-}
+// Those of the frameworks that accept assertions now.
+std::vector<const adapters::Adapter*> active_adapters();
 
-// Until the result is destroyed, the failures on this thread go to the `AssertionTrap`.
-std::shared_ptr<void> divert_google_test();
-// For the rest of the program, the failures on a thread that has an `AssertionTrap` go there.
-// False if Catch2 is running, in a version for which this does not work.
-bool divert_catch2();
+// The name of a framework that is running, and whose assertions cannot be diverted.
+std::optional<std::string_view> missing_adapter();
 
 }  // namespace piccolo::sim

@@ -4,21 +4,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <exception>
 #include <memory>
 #include <optional>
-#include <span>
 #include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "run/frameworks/assertion_trap.hpp"
-#include "run/frameworks/catch2_abi.hpp"
-#include "run/frameworks/test_framework.hpp"
-#include "run/frameworks/vtable_copy.hpp"
+#include "run/frameworks/fallback/catch2_abi.hpp"
+#include "run/frameworks/fallback/fallback.hpp"
+#include "run/frameworks/fallback/vtable_copy.hpp"
 
 namespace piccolo::sim::catch2 {
 namespace {
@@ -26,6 +23,19 @@ namespace {
 constexpr SourceLineInfo own_place{"piccolo", 0};
 
 thread_local bool has_last_passed = false;  // for CHECKED_IF
+
+struct Diversion {
+  static inline thread_local Diversion* newest = nullptr;
+
+  explicit Diversion(adapters::Sink* to) : sink(to), outer(std::exchange(newest, this)) {}
+  ~Diversion() { newest = outer; }
+  Diversion(const Diversion&) = delete;
+  Diversion& operator=(const Diversion&) = delete;
+
+  adapters::Sink* sink;
+  Diversion* outer;
+  std::vector<std::string> messages;  // of INFO and CAPTURE that are in scope
+};
 
 std::string_view view_of(StringRef text) { return {text.data, text.size}; }
 
@@ -37,9 +47,8 @@ void trap_failure(const AssertionInfo& info, std::string_view what, Reaction& re
   reaction.throws = (info.disposition & disposition::stops) != 0;
   std::string text = fmt::format("{}({}){}{}", view_of(info.macro), view_of(info.expression),
                                  what.empty() ? "" : ": ", what);
-  AssertionTrap& trap = *AssertionTrap::current();
-  for (const std::string& each : trap.messages) text += "\n" + each;
-  trap.receive({info.place.file, info.place.line, std::move(text)});
+  for (const std::string& each : Diversion::newest->messages) text += "\n" + each;
+  Diversion::newest->sink->fail(info.place.file, info.place.line, std::move(text));
 }
 
 // The type of `print` only has the same layout.
@@ -83,13 +92,11 @@ void trap_incomplete(const AssertionInfo& info) {
 
 bool trap_last_passed() { return has_last_passed; }
 
-void trap_push(const MessageInfo& message) {
-  AssertionTrap::current()->messages.push_back(message.text);
-}
+void trap_push(const MessageInfo& message) { Diversion::newest->messages.push_back(message.text); }
 
 // Coroutines do not leave their scopes in the order in which they entered them.
 void trap_pop(const MessageInfo& message) {
-  auto& messages = AssertionTrap::current()->messages;
+  auto& messages = Diversion::newest->messages;
   const auto found = std::ranges::find(messages, message.text);
   if (found != messages.end()) messages.erase(found);
 }
@@ -98,7 +105,7 @@ void trap_pop(const MessageInfo& message) {
 
 template <auto Original, auto InRun, class Result, class... Arguments>
 Result dispatch(void* self, Arguments... arguments) {
-  return AssertionTrap::current() != nullptr ? InRun(arguments...) : Original(self, arguments...);
+  return Diversion::newest != nullptr ? InRun(arguments...) : Original(self, arguments...);
 }
 
 template <auto Original, auto InRun>
@@ -108,7 +115,11 @@ bool divert(VtableCopy& table) {
 }
 
 std::optional<VtableCopy> diverting_table(const void* context) {
-  VtableCopy table(context);
+  const void* const last = &construct_handler_2 != nullptr
+                               ? reinterpret_cast<const void*>(&last_function_2)
+                               : reinterpret_cast<const void*>(&last_function_3);
+  if (last == nullptr) return std::nullopt;
+  VtableCopy table(context, last);
   divert<&push_message, &trap_push>(table);
   divert<&pop_message, &trap_pop>(table);
   const bool is_complete = divert<&handle_expression, &trap_expression>(table) &&
@@ -162,62 +173,37 @@ void fail_test(const std::string& text) {
     handle_message_moved(context, handler->info, result, copy, handler->reaction);
 }
 
-// A name as a test specification, in which some characters have a meaning.
-std::string specification_of(std::string_view name) {
-  std::string text;
-  for (const char each : name) {
-    const bool is_prefix = text.empty() && (each == '-' || name.starts_with("exclude:"));
-    if (is_prefix || std::string_view("\\,[]\"~").contains(each)) text += '\\';
-    text += each;
-  }
-  return text;
+bool is_active() {
+  const auto handler = new_handler();
+  return handler && is_run_context(handler->run_context) && &test_name != nullptr;
 }
 
-// The options that decide which calls of `check` a test case makes.
-void add_section_options(std::span<const std::string> arguments, std::vector<std::string>& to) {
-  constexpr std::array<std::string_view, 3> options{"-c", "--section", "--rng-seed"};
-  for (std::size_t at = 0; at < arguments.size(); ++at) {
-    const std::string& word = arguments[at];
-    if (std::ranges::count(options, word.substr(0, word.find('='))) == 0) continue;
-    to.push_back(word);
-    if (!word.contains('=') && at + 1 < arguments.size()) to.push_back(arguments[++at]);
-  }
-}
+std::shared_ptr<void> divert_to(adapters::Sink& sink) { return std::make_shared<Diversion>(&sink); }
 
 }  // namespace
-}  // namespace piccolo::sim::catch2
 
-namespace piccolo::sim {
+constinit const adapters::Adapter fallback{
+    .is_active = &is_active,
+    .divert = &divert_to,
+    .test_name = [] { return test_name(new_handler()->run_context); },
+    .fail = &fail_test};
 
-bool divert_catch2() {
-  auto handler = catch2::new_handler();
-  if (!handler)
-    return &catch2::complete == nullptr || &catch2::construct_handler_2 != nullptr ||
-           &catch2::construct_handler_3 != nullptr;
-  if (!catch2::is_run_context(handler->run_context)) return false;
-  static const auto table = catch2::diverting_table(handler->run_context);
-  if (!table || &catch2::handle_success == nullptr) return false;
+bool prepare_fallback() {
+  auto handler = new_handler();
+  if (!handler) {
+    return &complete == nullptr || &construct_handler_2 != nullptr ||
+           &construct_handler_3 != nullptr;
+  }
+  if (!is_active()) return false;
+  static const auto table = diverting_table(handler->run_context);
+  if (!table || &handle_success == nullptr) return false;
   if (VtableCopy::of(handler->run_context) != table->functions())
     table->install(handler->run_context);
   // Some versions do not call through the table, so try an assertion that passes.
-  const AssertionTrap trap;
-  catch2::has_last_passed = false;
-  catch2::handle_success(&*handler);
-  return catch2::has_last_passed;
+  const Diversion probe(nullptr);
+  has_last_passed = false;
+  handle_success(&*handler);
+  return has_last_passed;
 }
 
-std::unique_ptr<RunningTest> running_catch2_test(std::span<const std::string> arguments) {
-  const auto handler = catch2::new_handler();
-  if (!handler || !catch2::is_run_context(handler->run_context) || &catch2::test_name == nullptr)
-    return nullptr;
-  auto test = std::make_unique<RunningTest>();
-  test->framework = RunningTest::Framework::catch2;
-  test->name = catch2::test_name(handler->run_context);
-  if (test->name.empty()) return nullptr;
-  test->filter = {catch2::specification_of(test->name)};
-  catch2::add_section_options(arguments, test->filter);
-  test->fail = &catch2::fail_test;
-  return test;
-}
-
-}  // namespace piccolo::sim
+}  // namespace piccolo::sim::catch2

@@ -8,13 +8,12 @@
 #include <string>
 
 #include "piccolo/core/assert.hpp"
-#include "run/frameworks/assertion_trap.hpp"
-#include "run/frameworks/test_framework.hpp"
-#include "run/frameworks/vtable_copy.hpp"
+#include "run/frameworks/fallback/fallback.hpp"
+#include "run/frameworks/fallback/vtable_copy.hpp"
 
 namespace piccolo::sim::google_test {
 
-enum class Outcome : std::int32_t { success, failure };
+enum class Outcome : std::int32_t { success, failure, fatal_failure, skip };
 enum class Threads : std::int32_t { current };
 
 struct TestPartResult {
@@ -48,16 +47,11 @@ struct TestInfo {
 
 namespace {
 
-void report_to_trap(void* /*self*/, const TestPartResult& result) {
-  if (result.type == Outcome::success) return;
-  AssertionTrap::current()->receive(
-      {result.file, static_cast<std::size_t>(std::max(result.line, 0)), result.summary});
-}
-
 class Reporter {
  public:
-  Reporter() : table_(constructed()) {
-    table_.replace(&report, &report_to_trap);
+  explicit Reporter(adapters::Sink& sink)
+      : table_(constructed(), reinterpret_cast<const void*>(&report)), sink_(&sink) {
+    table_.replace(&report, &report_to_sink);
     table_.install(object_.data());
   }
   ~Reporter() { destroy_reporter(object_.data()); }
@@ -65,6 +59,14 @@ class Reporter {
   Reporter& operator=(const Reporter&) = delete;
 
  private:
+  // `self` is `object_`, the first member.
+  static void report_to_sink(void* self, const TestPartResult& result) {
+    adapters::Sink& sink = *static_cast<Reporter*>(self)->sink_;
+    if (result.type == Outcome::success) return;
+    if (result.type == Outcome::skip) return sink.skip(result.summary);
+    sink.fail(result.file, static_cast<std::size_t>(std::max(result.line, 0)), result.summary);
+  }
+
   const void* constructed() {
     construct_reporter(object_.data(), Threads::current, nullptr);
     return object_.data();
@@ -72,6 +74,7 @@ class Reporter {
 
   alignas(std::max_align_t) std::array<std::byte, 128> object_{};
   VtableCopy table_;
+  adapters::Sink* sink_;
 };
 
 void fail_test(const std::string& text) {
@@ -79,36 +82,28 @@ void fail_test(const std::string& text) {
   assertion_failed(__FILE__, __LINE__, text.c_str());  // a shared library may not export it
 }
 
-// In a filter, `:` and `-` separate patterns, and `?` is any character.
-std::string pattern_of(std::string name) {
-  std::ranges::replace_if(name, [](char each) { return each == ':' || each == '-'; }, '?');
-  return name;
+void skip_test(const std::string& reason) {
+  if (&add_result != nullptr) return add_result(Outcome::skip, reason);
+  fail_test("GTEST_SKIP in a simulation needs <piccolo/sim/adapters/gtest.hpp>");
 }
+
+std::string test_name() {
+  const TestInfo* const info = &current_test == nullptr ? nullptr : current_test(unit_test());
+  return info == nullptr ? "" : info->suite + "." + info->name;
+}
+
+std::shared_ptr<void> divert(adapters::Sink& sink) { return std::make_shared<Reporter>(sink); }
 
 }  // namespace
+
+constinit const adapters::Adapter fallback{
+    .is_active = [] { return &construct_reporter != nullptr; },
+    .divert = &divert,
+    .test_name = &test_name,
+    .fail = &fail_test,
+    .skip = &skip_test,
+    .repetitions = [] { return &repeat_flag == nullptr ? 1 : repeat_flag; }};
+
+bool prepare_fallback() { return &unit_test == nullptr || fallback.is_active(); }
+
 }  // namespace piccolo::sim::google_test
-
-namespace piccolo::sim {
-
-std::shared_ptr<void> divert_google_test() {
-  if (&google_test::construct_reporter == nullptr) return nullptr;
-  return std::make_shared<google_test::Reporter>();
-}
-
-std::unique_ptr<RunningTest> running_google_test() {
-  if (&google_test::current_test == nullptr) return nullptr;
-  const auto* const info = google_test::current_test(google_test::unit_test());
-  if (info == nullptr) return nullptr;
-  auto test = std::make_unique<RunningTest>();
-  test->name = info->suite + "." + info->name;
-  test->filter = {"--gtest_filter=" + google_test::pattern_of(test->name)};
-  if (test->name.contains("DISABLED_"))
-    test->filter.emplace_back("--gtest_also_run_disabled_tests");
-  // The calls of `check` are counted through all repetitions.
-  if (&google_test::repeat_flag != nullptr && google_test::repeat_flag != 1)
-    test->filter.push_back("--gtest_repeat=" + std::to_string(google_test::repeat_flag));
-  test->fail = &google_test::fail_test;
-  return test;
-}
-
-}  // namespace piccolo::sim

@@ -84,6 +84,9 @@ construct_handler_3(AssertionHandler* self, StringRef macro, const SourceLineInf
 [[gnu::weak]] extern const void* const run_context_vtable asm("_ZTVN5Catch10RunContextE");
 [[gnu::weak]] std::string test_name(const void* self) asm(
     "_ZNK5Catch10RunContext18getCurrentTestNameB5cxx11Ev");
+[[gnu::weak]] bool last_function_2(const void* self) asm("_ZNK5Catch10RunContext8abortingEv");
+[[gnu::weak]] void last_function_3(void* self) asm(
+    "_ZN5Catch10RunContext22exceptionEarlyReportedEv");
 [[gnu::weak]] bool last_passed(void* self) asm("_ZN5Catch10RunContext19lastAssertionPassedEv");
 [[gnu::weak]] void push_message(void* self, const MessageInfo&) asm(
     "_ZN5Catch10RunContext17pushScopedMessageERKNS_11MessageInfoE");

@@ -20,10 +20,13 @@ class VtableCopy {
     return table;
   }
 
-  // The length of a table is not known, so this also copies the constants that follow it.
-  [[gnu::no_sanitize_address]] explicit VtableCopy(const void* object) noexcept {
-    const void* const volatile* const from = of(object) - prefix;
-    for (std::size_t at = 0; at < entries_.size(); ++at) entries_[at] = from[at];
+  // Copies the table up to `last`, which is the last virtual function of the object.
+  VtableCopy(const void* object, const void* last) noexcept {
+    const void* const* from = of(object) - prefix;
+    for (const void*& entry : entries_) {
+      entry = *from++;
+      if (entry == last) break;
+    }
   }
 
   // False if the table has no such function.

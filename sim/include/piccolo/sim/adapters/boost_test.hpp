@@ -1,0 +1,123 @@
+#pragma once
+
+// Include this in one source file of a Boost.Test program, after any BOOST_TEST_MODULE. A failed
+// assertion in a simulation then fails its seed. It needs Boost 1.74 or later.
+
+#include <boost/test/framework.hpp>
+#include <boost/test/output/compiler_log_formatter.hpp>
+#include <boost/test/results_collector.hpp>
+#include <boost/test/test_tools.hpp>
+#include <boost/test/tree/observer.hpp>
+#include <boost/test/tree/test_unit.hpp>
+#include <boost/test/unit_test_log.hpp>
+#include <cstddef>
+#include <memory>
+#include <ostream>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "piccolo/sim/adapters/detail/adapter.hpp"
+
+namespace piccolo::detail::adapters::for_boost {
+
+namespace utf = boost::unit_test;
+
+struct Entry {
+  std::string file;
+  std::size_t line = 0;
+  std::ostringstream text{"an assertion of Boost.Test failed"};
+};
+
+// Keeps the newest log entry, because an observer is not told which assertion has failed.
+class EntryRecorder final : public utf::output::compiler_log_formatter {
+ public:
+  explicit EntryRecorder(Entry& entry) : entry_(entry) {}
+
+  void log_entry_start(std::ostream&, const utf::log_entry_data& data, log_entry_types) override {
+    entry_ = {data.m_file_name, data.m_line_num, std::ostringstream()};
+  }
+  void log_entry_value(std::ostream&, utf::const_string value) override { entry_.text << value; }
+  void log_entry_value(std::ostream&, const utf::lazy_ostream& value) override {
+    entry_.text << value;
+  }
+  void log_entry_context(std::ostream&, utf::log_level, utf::const_string value) override {
+    entry_.text << '\n' << value;
+  }
+  void log_entry_finish(std::ostream&) override {}
+  void entry_context_start(std::ostream&, utf::log_level) override {}
+  void entry_context_finish(std::ostream&, utf::log_level) override {}
+
+ private:
+  Entry& entry_;
+};
+
+// While it exists, it takes the place of the collector of results, and of the logs that write at
+// once. Boost has one place for a custom formatter: if the user has taken it, failures have no
+// text.
+class Observer final : public utf::test_observer {
+ public:
+  static inline Sink* sink = nullptr;
+
+  Observer() {
+    for (const auto format : {utf::OF_CLF, utf::OF_XML})
+      levels_.emplace_back(format, log_.set_threshold_level(format, utf::log_nothing));
+    if (has_recorder_) log_.add_formatter(std::make_unique<EntryRecorder>(entry_).release());
+    log_.configure();
+    utf::framework::deregister_observer(utf::results_collector_t::instance());
+    utf::framework::register_observer(*this);
+  }
+  ~Observer() {  // NOLINT(modernize-use-override): virtual only with some compilers
+    utf::framework::deregister_observer(*this);
+    utf::framework::register_observer(utf::results_collector_t::instance());
+    for (const auto& [format, level] : levels_) log_.set_threshold_level(format, level);
+    if (has_recorder_) log_.add_formatter(nullptr);
+    log_.configure();
+  }
+  Observer(const Observer&) = delete;
+  Observer& operator=(const Observer&) = delete;
+
+  void assertion_result(utf::assertion_result result) override {
+    if (result == utf::AR_FAILED) sink->fail(entry_.file, entry_.line, entry_.text.str());
+  }
+
+ private:
+  utf::unit_test_log_t& log_ = utf::unit_test_log_t::instance();
+  bool has_recorder_ = log_.get_formatter(utf::OF_CUSTOM_LOGGER) == nullptr;
+  std::vector<std::pair<utf::output_format, utf::log_level>> levels_;
+  Entry entry_;
+};
+
+class Diversion {
+ public:
+  explicit Diversion(Sink& sink)
+      : outer_(std::exchange(Observer::sink, &sink)),
+        observer_(outer_ == nullptr ? std::make_unique<Observer>() : nullptr) {}
+  ~Diversion() { Observer::sink = outer_; }
+  Diversion(const Diversion&) = delete;
+  Diversion& operator=(const Diversion&) = delete;
+
+ private:
+  Sink* outer_;
+  std::unique_ptr<Observer> observer_;
+};
+
+inline bool is_active() {
+  return utf::framework::test_in_progress() &&
+         utf::framework::current_test_case_id() != utf::INV_TEST_UNIT_ID;
+}
+
+inline std::shared_ptr<void> divert(Sink& sink) { return std::make_shared<Diversion>(sink); }
+
+inline void fail(const std::string& text) { BOOST_ERROR(text); }
+
+inline constexpr Adapter adapter{
+    .is_active = &is_active,
+    .divert = &divert,
+    .test_name = [] { return utf::framework::current_test_unit().full_name(); },
+    .fail = &fail};
+
+inline const bool is_installed = install(Framework::boost_test, adapter);
+
+}  // namespace piccolo::detail::adapters::for_boost

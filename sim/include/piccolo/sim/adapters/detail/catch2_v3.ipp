@@ -1,0 +1,101 @@
+#pragma once
+
+// Part of catch2.hpp. The macros of Catch2 3 call its `RunContext` directly. A listener cannot keep
+// a failure from the reporter, which each worker process would then write to the test's report. So
+// a run replaces the reporter, and restores the counters. Both are private members: if a version of
+// Catch2 changes them, this file does not compile.
+
+#ifndef CATCH_AMALGAMATED_HPP_INCLUDED
+#include <catch2/catch_test_macros.hpp>
+#include <catch2/internal/catch_context.hpp>
+#include <catch2/internal/catch_run_context.hpp>
+#include <catch2/reporters/catch_reporter_event_listener.hpp>
+#endif
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include "piccolo/sim/adapters/detail/adapter.hpp"
+
+namespace piccolo::detail::adapters::for_catch2 {
+
+inline Catch::IEventListenerPtr& reporter_of(Catch::RunContext& context);
+inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts);
+
+// The arguments of an explicit instantiation may name private members.
+template <auto Reporter, auto Totals>
+struct Access {
+  friend Catch::IEventListenerPtr& reporter_of(Catch::RunContext& context) {
+    return context.*Reporter;
+  }
+  friend Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts) {
+    auto& own = context.*Totals;
+    if constexpr (requires { own.assertions; }) {
+      return std::exchange(own.assertions, counts);
+    } else {  // they may be atomic
+      const Catch::Counts before{own.passed, own.failed, own.failedButOk, own.skipped};
+      own.passed = counts.passed;
+      own.failed = counts.failed;
+      own.failedButOk = counts.failedButOk;
+      return before;
+    }
+  }
+};
+
+#ifdef CATCH_THREAD_SUPPORT_HPP_INCLUDED
+template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_atomicAssertionCount>;
+#else
+template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_totals>;
+#endif
+
+class Reporter final : public Catch::EventListenerBase {
+ public:
+  explicit Reporter(Sink& sink)
+      : EventListenerBase(Catch::getCurrentContext().getConfig()), sink_(sink) {}
+
+  void assertionEnded(const Catch::AssertionStats& stats) override {
+    const Catch::AssertionResult& result = stats.assertionResult;
+    // SKIP throws, so the run cannot continue.
+    if (result.isOk() && result.getTestMacroName() != "SKIP") return;
+    std::ostringstream text;
+    text << result.getTestMacroName() << '(' << expression_of(result) << "): " << cause_of(result);
+    for (const Catch::MessageInfo& each : stats.infoMessages) {
+      if (each.type == Catch::ResultWas::Info) text << '\n' << each.message;
+    }
+    sink_.fail(result.getSourceInfo().file, result.getSourceInfo().line, text.str());
+  }
+
+ private:
+  static Catch::StringRef expression_of(const Catch::AssertionResult& result) {
+    return result.m_info.capturedExpression;
+  }
+  static std::string cause_of(const Catch::AssertionResult& result) {
+    const Catch::ResultWas::OfType type = result.getResultType();
+    if (type == Catch::ResultWas::ExpressionFailed) return result.getExpandedExpression();
+    if (type == Catch::ResultWas::DidntThrowException) return "nothing was thrown";
+    return (type == Catch::ResultWas::ThrewException ? "unexpected exception: " : "") +
+           std::string(result.getMessage());
+  }
+
+  Sink& sink_;
+};
+
+class Diversion {
+ public:
+  explicit Diversion(Sink& sink)
+      : reporter_(
+            std::exchange(reporter_of(context_), Catch::Detail::make_unique<Reporter>(sink))) {}
+  ~Diversion() {
+    reporter_of(context_) = std::move(reporter_);
+    exchange_counts(context_, counts_);
+  }
+  Diversion(const Diversion&) = delete;
+  Diversion& operator=(const Diversion&) = delete;
+
+ private:
+  Catch::RunContext& context_ = static_cast<Catch::RunContext&>(Catch::getResultCapture());
+  Catch::IEventListenerPtr reporter_;
+  Catch::Counts counts_ = exchange_counts(context_, {});
+};
+
+}  // namespace piccolo::detail::adapters::for_catch2
