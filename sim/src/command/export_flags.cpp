@@ -8,6 +8,7 @@
 #include <memory>
 #include <vector>
 
+#include "command/command_line.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/export.hpp"
@@ -102,6 +103,15 @@ void check_history(const ExportFlags& flags, const Recording& recording) {
   if (flags.key && std::ranges::count(all, *flags.key, &ClientOperation::key) == 0) {
     throw UsageError(fmt::format("--key: no call has the key `{}`; the first call has `{}`",
                                  printable(*flags.key), printable(all.front().key)));
+  }
+  const auto is_mismatch = [&flags](const ClientOperation& each) {
+    return each.outcome == ClientOperation::Outcome::mismatch &&
+           (!flags.key || each.key == *flags.key);
+  };
+  if (std::ranges::any_of(all, is_mismatch)) {
+    print_aside(
+        "warning: Knossos and Elle ignore a cas that found another value, so they miss a lost "
+        "write that only such a cas has seen\n");
   }
   if (!flags.knossos || flags.key || !has_several_keys(recording)) return;
   static_cast<void>(

@@ -93,6 +93,11 @@ std::string_view jepsen_type(const JepsenEvent& event) noexcept {
   return event.operation->outcome == ClientOperation::Outcome::ok ? "ok" : "fail";
 }
 
+bool found_no_value(const ClientOperation& operation) noexcept {
+  return operation.kind == ClientOperation::Kind::read &&
+         operation.outcome == ClientOperation::Outcome::ok && !operation.value;
+}
+
 void write_jepsen(const Recording& recording, const HistoryOptions& options,
                   const JepsenModel& model, const ByteSink& sink) {
   const JepsenSyntax syntax{options.is_edn};
@@ -135,6 +140,8 @@ void write_knossos(const Recording& recording, const HistoryOptions& options,
       call = {"read", has_result ? call.value : syntax.atom(std::nullopt)};
     if (operation.kind == ClientOperation::Kind::cas)
       call = {"cas", syntax.pair(syntax.atom(operation.expected), call.value)};
+    // Knossos takes a read of nil for an unknown result, which is valid in every state.
+    if (found_no_value(operation)) call = {"cas", syntax.pair(call.value, call.value)};
     if (with_keys) call.value = syntax.pair(syntax.atom(operation.key), call.value);
     return call;
   };
