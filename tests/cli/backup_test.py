@@ -34,6 +34,18 @@ class Backup(StoreTest):
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the new store has the data")
         self.assertEqual(redis(client_port, "SET", "color", "blue"), "OK")
 
+    def test_a_backup_replaces_no_file_of_the_store(self):
+        _, _, client_port = self.start_node()
+        node = f"127.0.0.1:{client_port}"
+        log = next((self.folder / "data/log").iterdir())
+        (self.folder / "link").symlink_to(log)
+        for path in (log, self.folder / "link", self.folder / "data/identity", self.folder / "data/snapshots/new"):
+            self.refuse(["backup", "-o", str(path), node], "must not change")
+        self.backup.write_text("# mine\n", encoding="utf-8")
+        for option in ("--config", "--password-file", "--cacert"):
+            self.refuse(["backup", "-o", str(self.backup), option, str(self.backup), node], "is an input")
+        self.assertEqual(self.backup.read_text(encoding="utf-8"), "# mine\n")
+
     def test_fencing_numbers_rise_with_each_restore(self):
         node, port, client_port = self.start_node()
         fences = []

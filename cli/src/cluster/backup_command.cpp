@@ -24,7 +24,9 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/os/file_replacement.hpp"
 #include "piccolo/sim/detail/old_option.hpp"
+#include "piccolo/sim/detail/output_path.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "settings/node_settings.hpp"
 
 namespace piccolo::cli {
 namespace {
@@ -125,9 +127,38 @@ std::string save_survivor(const std::string& directory, const std::string& path,
   return {};
 }
 
+// The node may have got its directory from an option, so a store is recognised by its files.
+void refuse_store_directory(const std::string& file) {
+  std::error_code ignored;
+  fs::path directory = fs::weakly_canonical(fs::absolute(file, ignored), ignored);
+  while (directory.has_relative_path()) {
+    directory = directory.parent_path();
+    if (fs::is_directory(directory / "log", ignored) &&
+        fs::is_regular_file(directory / "identity", ignored))
+      require_outside(file, directory, "--output");
+  }
+}
+
+void refuse_settings_file(const BackupOptions& options) {
+  const StoreOptions& given = options.store;
+  std::string origin;
+  // The backup of a stopped member must work with a broken configuration.
+  const TlsConfig tls =
+      options.directory ? TlsConfig() : load_config(given.config_file, origin).store.tls;
+  for (const std::string& input :
+       {given.config_file.value_or(default_config_file), given.password_file.value_or(""),
+        given.authority.value_or(""), given.certificate.value_or(""), given.key.value_or(""),
+        tls.authority, tls.certificate, tls.key}) {
+    for (const std::string& path : {options.file, options.file + ".part"})
+      piccolo::detail::OutputPath{"--output", path}.must_not_replace(input);
+  }
+}
+
 int run_backup_command(const BackupOptions& options) {
   if (options.file == "-") throw sim::UsageError("--output: `-` is not supported; use a file");
   if (options.directory) require_outside(options.file, *options.directory, "--output");
+  refuse_store_directory(options.file);
+  refuse_settings_file(options);
   NewFile file(options.file);
   std::string problem;
   if (options.directory) {

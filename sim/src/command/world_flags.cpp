@@ -7,6 +7,7 @@
 #include "campaign/shell_word.hpp"
 #include "command/fault_flags.hpp"
 #include "command/heal_flag.hpp"
+#include "command/output_guard.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
@@ -231,8 +232,8 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
       "HOSTS", "random");
   add("--buggify", flags.buggify, "Enable `buggify` probes, which force rare code paths: on or off",
       "SWITCH", "on");
-  add("--iterations-max", flags.events_max,
-      "Event-loop iterations after which a run fails as endless", "N", "20000000");
+  add("--iterations-max", flags.events_max, "Event-loop iterations after which a run is unfinished",
+      "N", "20000000");
   add_old_option(command, "--events-max", "--iterations-max");
   add_world_choice_flags(command, flags, worlds);
   command.set_help_flag("-h,--help", "Print this help");
@@ -261,6 +262,7 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   ChosenWorld chosen = flags.scenario ? from_scenario(flags, named, worlds, scenario_prefix)
                                       : ChosenWorld{&named, Scenario(named), {}};
   extension_of(*chosen.world).apply_flags(flags, chosen);
+  protect_inputs(chosen);
   set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
   if (const auto complaint = complaint_about(*chosen.world, chosen.scenario)) {

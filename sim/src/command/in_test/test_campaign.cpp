@@ -5,6 +5,7 @@
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/interruption.hpp"
+#include "command/output_guard.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/shell.hpp"
@@ -24,6 +25,7 @@ TestCampaign run_test_campaign(const std::string& path, const Application& progr
   std::vector<std::string> words{path, "sim", "--seeds=" + (is_count ? "1.." + seeds : seeds)};
   words.insert(words.end(), options.begin(), options.end());
   CLI::App app(program.about, program.name);
+  OutputGuard guard(app);
   app.set_help_flag();
   app.require_subcommand(1);
   int exit_code = exit_internal;

@@ -1,0 +1,34 @@
+#pragma once
+
+// Refuses a command whose output option names one of its inputs, or the file of another output
+// option. A new option that names a file needs an entry in the lists of output_guard.cpp.
+
+#include <CLI/CLI.hpp>
+#include <vector>
+
+#include "piccolo/sim/detail/output_path.hpp"
+
+namespace piccolo::sim {
+
+struct ChosenWorld;
+
+// While it exists, the parser checks the options of the simulator's commands before it runs one.
+class OutputGuard {
+ public:
+  explicit OutputGuard(CLI::App& app);
+  ~OutputGuard();
+  OutputGuard(const OutputGuard&) = delete;
+  OutputGuard& operator=(const OutputGuard&) = delete;
+
+ private:
+  friend void protect_inputs(const ChosenWorld& chosen);
+
+  OutputGuard* outer_;
+  std::vector<piccolo::detail::OutputPath> outputs_;
+};
+
+// Checks the inputs that no option names: piccolo.toml, and the files in its commands. Throws
+// UsageError.
+void protect_inputs(const ChosenWorld& chosen);
+
+}  // namespace piccolo::sim
