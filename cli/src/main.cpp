@@ -1,3 +1,4 @@
+#include <cstdio>
 #include <string>
 
 #include "certs/certs_command.hpp"
@@ -6,6 +7,8 @@
 #include "cluster/restore_command.hpp"
 #include "cluster/status_command.hpp"
 #include "demo/demo_command.hpp"
+#include "help/help.hpp"
+#include "help/ignored_file.hpp"
 #include "node/node_command.hpp"
 #include "piccolo/node/world/cluster.hpp"
 #include "piccolo/node/world/store_world.hpp"
@@ -15,7 +18,7 @@
 int main(int argc, char** argv) {
   piccolo::sim::Application program;
   program.name = "piccolo";
-  program.about = "Runs nodes of a replicated store, and tests clusters of nodes in a simulator.";
+  program.about = piccolo::cli::program_description;
   program.version = PICCOLO_VERSION;
   program.worlds = {piccolo::sim::cluster_world(), piccolo::sim::store_world()};
   const std::string called = argc > 0 ? argv[0] : program.name;
@@ -35,6 +38,11 @@ int main(int argc, char** argv) {
                       &piccolo::cli::add_member_command,
                       &piccolo::cli::add_backup_command,
                       &piccolo::cli::add_restore_command,
-                      &piccolo::cli::add_certs_command};
-  return piccolo::sim::run(argc, argv, program);
+                      &piccolo::cli::add_certs_command,
+                      &piccolo::cli::add_help};
+  const auto notice = piccolo::cli::ignored_file_notice({argv, argv + argc});
+  static_cast<void>(std::fputs(notice.before.c_str(), stderr));
+  const int code = piccolo::sim::run(argc, argv, program);
+  static_cast<void>(std::fputs(notice.after.c_str(), stderr));
+  return code;
 }

@@ -1,28 +1,67 @@
 #include "piccolo/programs/command_line.hpp"
 
+#include <array>
+#include <string_view>
+#include <vector>
+
 #include "crash_test/command.hpp"
 #include "phases/programs_world.hpp"
+#include "piccolo/sim/detail/command_help.hpp"
 #include "piccolo/sim/run.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+constexpr const char* tool_description =
+    R"(Finds bugs in unmodified Linux programs, by running them on simulated hosts with faults.
+
+The file piccolo.toml, or that of -f FILE, describes the programs. Without a file:
+
+  --node NAME=COMMAND  a program under test, on a host with this name; repeatable
+  --client COMMAND     a program that must exit with 0 after the faults have ended,
+                       and fails the seed by printing `@fail NAME: text`; repeatable
+
+The default command is `sim`; `piccolo run sim --help` lists its options. Options can
+come before or after the command.)";
+
+// The simulator's commands keep their groups and examples.
+constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
+    {"", "",
+     "init            # writes piccolo.toml; edit it\n"
+     "--seeds 1..20   # tests it\n"
+     "--out failures  # also shrinks the failures, and writes reports"},
+    {"init", "Describe your programs", "init\ninit -f staging.toml"},
+    {"sim", ""},
+    {"crash-test", "Find failures"},
+    {"merge", ""},
+    {"replay", ""},
+    {"shrink", ""},
+    {"when", ""},
+    {"debug", ""},
+    {"diff", ""},
+    {"list", ""},
+    {"scenario", ""},
+});
+
+}  // namespace
+}  // namespace piccolo::programs
 
 int piccolo::programs::run(int argc, char** argv) {
   piccolo::sim::Application program;
+  // `piccolo run` passes all its words, so that reports print commands as the user types them.
+  std::vector<char*> words(argv, argv + argc);
+  if (words.size() > 1 && std::string_view(words[1]) == "run") {
+    words.erase(words.begin() + 1);
+    program.first_words = {"run"};
+  }
   program.name = "piccolo-run";
-  program.about =
-      "Tests unmodified Linux programs in simulated worlds with faults.\n\n  piccolo-run init      "
-      " writes piccolo.toml, which describes nodes and clients\n  piccolo-run            runs a "
-      "campaign of that file, or of -f FILE\n  piccolo-run --out DIR  also shrinks the failures, "
-      "and leaves reports in DIR\n\nWithout a file:\n\n  piccolo-run --node 'db=./server' --client "
-      "'./client db'\n\n  --node NAME=COMMAND  a program under test, on a host with this name;\n   "
-      "                    repeatable\n  --client COMMAND     a program that must exit with 0 "
-      "after the faults\n                       have ended, and fails the seed by printing\n       "
-      "                `@fail NAME: text`; repeatable\n\nThe default command is `sim`; "
-      "`piccolo-run sim --help` lists its options. Options can\ncome before or after the "
-      "command.\n";
+  program.about = tool_description;
   program.version = PICCOLO_VERSION;
   program.worlds = {piccolo::programs::programs_world()};
-  program.commands.emplace_back([argc, argv](CLI::App& app, int& exit_code) {
-    piccolo::programs::crash_test::add_command(app, exit_code, {argv, argv + argc});
+  program.commands.emplace_back([&words](CLI::App& app, int& exit_code) {
+    piccolo::programs::crash_test::add_command(app, exit_code, words);
+    piccolo::detail::describe_commands_later(app, "piccolo run", tool_help);
   });
   program.default_command = "sim";
-  return piccolo::sim::run(argc, argv, program);
+  return piccolo::sim::run(static_cast<int>(words.size()), words.data(), program);
 }

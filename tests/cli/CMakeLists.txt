@@ -12,6 +12,11 @@ set_tests_properties(cli_errors PROPERTIES COST 150)  # starts hundreds of proce
 set_tests_properties(cli_fault_kinds PROPERTIES LABELS "cli;slow")  # runs 1,000 seeds
 
 if(TARGET piccolo-run)
+  foreach(name examples output_paths)
+    add_test(NAME cli_${name}
+      COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo>)
+    set_tests_properties(cli_${name} PROPERTIES LABELS "cli;slow" TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/run)
+  endforeach()
   add_test(NAME "docs:the command reference is current"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_page.py $<TARGET_FILE:piccolo>)
   set_tests_properties("docs:the command reference is current" PROPERTIES LABELS cli TIMEOUT ${default_timeout})

@@ -26,6 +26,12 @@ HEAD = f"""# Commands
 
 `piccolo`, `piccolo run` and every program that calls `sim::run` have the simulator commands. A world's parameters are options
 too; `list` shows them. Defaults are in brackets. See also the [exit codes](exit-codes.md).
+
+`piccolo run COMMAND` tests your `piccolo.toml`. `piccolo COMMAND` simulates the built-in worlds, and warns if it ignores such a file.
+
+A command exits with 2 before it starts if an output option names one of its inputs, a program, or the path of another output.
+Inputs include the files that the commands in `piccolo.toml` name, but not other files that those programs open. The one exception is
+`shrink repro.toml -o repro.toml`, which continues to shrink in place.
 """
 OWN, RUN = "piccolo", "piccolo-run"
 
@@ -87,7 +93,9 @@ class Reference:
             if name and self.programs[name] == programs and not has_subcommands:
                 usage = " ".join([prefix(name) + name, *(each["names"][0] for each in command["arguments"])])
                 lines = self.lines_of(name)
-                text += "\n" + wrap(f"**`{usage}`**: {command['description']}.") + ("\n" + lines if lines else "")
+                examples = "\n".join(command["examples"]).replace(f"{RUN} ", "piccolo run ")
+                text += "\n" + wrap(f"**`{usage}`**: {command['description']}.") + f"\n```sh\n{examples}\n```\n"
+                text += "\n" + lines if lines else ""
         return text
 
     def shared(self):

@@ -47,7 +47,7 @@ def commands_of(program, *words):
     """For this command and each below it: its words, and the commands and options that its help lists."""
     text = output_of(program, *words, "--help").stdout
     text = text[text.index("Usage: "):]
-    below = re.findall(r"(?m)^  ([a-z][-a-z]*) ", text.partition("Subcommands:")[2])
+    below = re.findall(r"(?m)^  ([a-z][-a-z]*) ", text.partition("\nOptions:")[0])
     options = {name for names in re.findall(r"(?m)^  (-[-\w,]+)", text) for name in names.split(",")}
     yield words, below, options
     for name in below:
@@ -86,6 +86,7 @@ class Generated(CliTest):
                 section = re.search(rf"(?ms)^   {program.name} {' '.join(words)} [\[A-Z].*?(?=^ {{0,3}}\S)", page.stdout)[0]
                 listed = set(", ".join(re.findall(r"(?m)^ {7}(-[-\w]+(?:, -[-\w]+)*)", section)).split(", "))
                 self.assertLessEqual(options, listed, words)
+                self.assertRegex(section, r"(?m)^ {9}piccolo", "an example")
 
     def test_each_shell_completes_every_command_and_option(self):
         for shell in SHELLS:

@@ -32,8 +32,8 @@ OPTIONS = {
     "status": {"--config": "config.toml", "--password-file": "none", "--cacert": "none", "--cert": "none", "--key": "none"},
     "certs": {"--client": "none", "--output": "certs", "--days": "730"},
 }  # fmt: skip
-FLAGS = {"sim": ["--json", "--strict", "--keep-going", "--no-fork", "--help"],
-         "replay": ["--json", "--step", "--no-fork", "--as-test", "--help"],
+FLAGS = {"sim": ["--json", "--verbose", "--strict", "--keep-going", "--no-fork", "--help"],
+         "replay": ["--json", "--verbose", "--step", "--no-fork", "--as-test", "--help"],
          "shrink": ["--emit-test", "--no-fork", "--help"], "when": ["--json", "--no-fork", "--help"], "diff": ["--help"], "node": ["--help"],
          "debug": ["--help"], "demo": ["--help"], "certs": ["--renew", "--help"],
          "status": ["--json", "--tls", "--help"]}  # fmt: skip
@@ -44,8 +44,11 @@ class Help(CliTest):
         for command, options in OPTIONS.items():
             text = self.succeed(command, "--help")
             for option, default in options.items():
-                shown = r"[^]\n]+" if default is None else re.escape(default)
-                self.assertRegex(text, rf"(?m)^ .*{option}(,--\S+)? \S+?(={shown}| \[{shown}\])(\s|$)", command)
+                entry = " ".join(re.search(rf"(?m)^  (-\w,)?{option}(,--\S+)? [^\s=]+( .*)?(\n   .*)*", text)[0].split())
+                if default == "none":
+                    self.assertNotIn("(default: ", entry, command)
+                else:
+                    self.assertIn("(default: " if default is None else f"(default: {default})", entry, command)
             for flag in FLAGS[command]:
                 self.assertRegex(text, rf"(?m)^ .*{flag}\s", command)
 
@@ -69,6 +72,11 @@ class Help(CliTest):
         text = self.succeed("--help")
         for command in OPTIONS:
             self.assertRegex(text, rf"(?m)^  {command} +\w")
+
+    def test_commands_are_grouped_by_task(self):
+        text = self.succeed("--help")
+        self.assertRegex(text, r"(?s)\APiccolo finds bugs.*\nTest your programs:\n  run .*\nOperate a store:\n  status ")
+        self.assertNotIn("subcommands:", text.lower(), "a command has no group")
 
     def test_the_version_is_one_line(self):
         self.assertRegex(self.succeed("--version"), r"\Apiccolo \d+\.\d+\.\d+\n\Z")

@@ -103,15 +103,16 @@ class Errors(unittest.TestCase):
 
 class Asked(unittest.TestCase):
     def test_version(self):
-        self.assertEqual(run("--version"), (0, "piccolo 0.2.0\n", ""))
+        self.assertEqual(run("--version"), (0, "piccolo 0.3.0\n", ""))
 
     def test_help_lists_every_option_with_its_default(self):
         code, out, err = run("node", "--help")
         self.assertEqual((code, err), (0, ""))
-        out = re.sub(r" \[(\S+)\]", r"=\1", out)  # as CLI11 writes defaults from version 2.4 on
-        for option in ("-c,--config FILE=config.toml", "-t,--threads N=1", "--bind-host HOST=127.0.0.1",
-                       "--bind-port PORT=19919", "--peer HOST:PORT=none", "--log-level LEVEL=info", "-h,--help"):  # fmt: skip
-            self.assertIn(option, out)
+        out = " ".join(out.split())
+        for option, default in (("-c,--config FILE", "config.toml"), ("-t,--threads N", "1"), ("--bind-host HOST", "127.0.0.1"),
+                                ("--bind-port PORT", "19919"), ("--log-level LEVEL", "info")):  # fmt: skip
+            self.assertEqual(re.search(rf"{option} .*?\(default: (.*?)\)", out)[1], default)
+        self.assertIn("--peer HOST:PORT", out)
         code, out, err = run("--help")
         self.assertEqual((code, err), (0, ""))
         self.assertIn("node", out)

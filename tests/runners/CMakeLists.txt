@@ -1,5 +1,7 @@
 # Test programs as users write them. Many of their tests fail on purpose; the scripts run them.
 find_package(GTest CONFIG REQUIRED)
+find_package(doctest CONFIG REQUIRED)
+find_package(Boost CONFIG REQUIRED COMPONENTS headers)
 add_compile_options(-O0)
 
 add_library(runner_world OBJECT world.cpp)
@@ -8,10 +10,16 @@ add_executable(plain_runner plain_main.cpp)
 target_link_libraries(plain_runner PRIVATE runner_world)
 
 # Builds NAME_runner from the source and two tests from `shrink --emit-test`: one for the world of the test that `filter`
-# selects, and one for that of a program with `sim::run`.
+# selects, and one for that of a program with `sim::run`. NAME_bare is the source alone: stripped, and without the adapter.
 function(runner name source filter)
   add_library(${name}_cases OBJECT ${source})
   target_link_libraries(${name}_cases PUBLIC runner_world ${ARGN})
+  file(CONFIGURE OUTPUT ${name}_adapter.cpp CONTENT "#include <piccolo/sim/adapters/${name}.hpp>\n")
+  add_library(${name}_adapter OBJECT ${CMAKE_CURRENT_BINARY_DIR}/${name}_adapter.cpp)
+  target_link_libraries(${name}_adapter PUBLIC runner_world ${ARGN})
+  add_executable(${name}_bare)
+  target_link_libraries(${name}_bare PRIVATE ${name}_cases runner_world ${ARGN})
+  target_link_options(${name}_bare PRIVATE -s)
   set(emitted ${CMAKE_CURRENT_BINARY_DIR}/${name}_emitted)
   set(shrink shrink 1 --fault "1s kill server, restart in 1s" --jobs 1)
   add_custom_command(OUTPUT ${emitted}_from_test.cpp ${emitted}_from_program.cpp
@@ -21,12 +29,14 @@ function(runner name source filter)
   add_executable(${name}_emitter)
   add_executable(${name}_runner ${emitted}_from_test.cpp ${emitted}_from_program.cpp)
   foreach(program IN ITEMS ${name}_runner ${name}_emitter)
-    target_link_libraries(${program} PRIVATE ${name}_cases runner_world ${ARGN})
+    target_link_libraries(${program} PRIVATE ${name}_adapter ${name}_cases runner_world ${ARGN})
   endforeach()
 endfunction()
 runner(gtest google_cases.cpp --gtest_filter=Counter.Expect GTest::gmock GTest::gtest_main)
 runner(catch2 catch_cases.cpp check Catch2::Catch2 piccolo_test_main)
 target_include_directories(catch2_cases PRIVATE ..)
+runner(doctest doctest_cases.cpp --test-case=checks doctest::doctest)
+runner(boost_test boost_cases.cpp --run_test=checks Boost::headers)
 
 function(runner_test script class)
   add_test(NAME runners:${class}
@@ -35,6 +45,10 @@ function(runner_test script class)
 endfunction()
 runner_test(check GoogleTest)
 runner_test(check Catch2)
+runner_test(check GoogleTestWithoutAdapter)
+runner_test(check Catch2WithoutAdapter)
+runner_test(check Doctest)
+runner_test(check BoostTest)
 runner_test(check PlainMain)
 if(NOT PICCOLO_SANITIZE)
   runner_test(check Debugger)

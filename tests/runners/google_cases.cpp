@@ -1,4 +1,5 @@
-// Tests in GoogleTest for check_test.py. Those of the suite `Passes` pass, and all others fail.
+// Tests in GoogleTest for check_test.py. Those of the suites `Passes` and `Skips` do that, and all
+// others fail.
 
 // Piccolo comes first here, and last in catch_cases.cpp.
 #include "piccolo/sim/campaign.hpp"
@@ -64,6 +65,21 @@ TEST(Passes, AllFormsOfSeeds) {
   EXPECT_THAT(check(build, {3, 8}).report(), HasSubstr("all 6 seeds passed"));
   EXPECT_THAT(check(build, "3..7").report(), HasSubstr("all 5 seeds passed"));
   EXPECT_THAT(check(build, sim::SeedRange{2, 5}).report(), HasSubstr("all 4 seeds passed"));
+}
+
+TEST(Skips, InANode) {
+  expect_pass(at_restart([] { GTEST_SKIP() << "no hardware"; }));
+}
+
+TEST(Skips, InBuild) {
+  expect_pass([](sim::Simulation& /*sim*/) { GTEST_SKIP() << "no hardware"; });
+}
+
+TEST(Counter, SkipsAndFails) {
+  expect_pass(counter([](int previous, int count) {
+    expect_rise(previous, count);
+    GTEST_SKIP();
+  }));
 }
 
 TEST(Passes, WrongArgumentsFail) {

@@ -18,18 +18,19 @@ namespace {
 
 // The one beside this program has the same version, so it comes before those in PATH.
 [[noreturn]] void start_piccolo_run(std::span<char*> arguments, std::string_view chosen) {
-  std::string name = "piccolo-run";
+  const std::string name = "piccolo-run";
   std::error_code ignored;
-  std::string beside =
+  const std::string beside =
       std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path() / name;
-  const auto command = std::find(arguments.begin() + 1, arguments.end(), chosen);
-  std::vector<char*> words(chosen == "run" ? command : command - 1, arguments.end());
+  const std::string& file = std::filesystem::exists(beside, ignored) ? beside : name;
+  std::vector<char*> words{arguments.front()};
+  words.insert(words.end(), std::find(arguments.begin() + 1, arguments.end(), chosen),
+               arguments.end());
   words.push_back(nullptr);
-  words.front() = std::filesystem::exists(beside, ignored) ? beside.data() : name.data();
-  ::execvp(words.front(), words.data());
+  ::execvp(file.c_str(), words.data());
   throw sim::UsageError(
       fmt::format("cannot start `{}`: {}; install it beside `piccolo` or in PATH (x86-64 only)",
-                  words.front(), std::generic_category().message(errno)));
+                  file, std::generic_category().message(errno)));
 }
 
 }  // namespace

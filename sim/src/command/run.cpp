@@ -1,26 +1,57 @@
 #include "piccolo/sim/run.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/generate/generate_option.hpp"
+#include "command/output_guard.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
+#include "piccolo/sim/detail/command_help.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/frameworks/test_framework.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-std::string call_of(int argc, char** argv, const Application& program) {
-  std::string call = shell_word(argc > 0 ? argv[0] : program.name);
+constexpr std::string_view find_group = "Find failures";
+constexpr std::string_view understand_group = "Understand a failure";
+constexpr std::string_view look_up_group = "See what can be simulated";
+
+constexpr auto simulator_help = std::to_array<piccolo::detail::CommandHelp>({
+    {"sim", find_group,
+     "sim --seeds 1..20 --faults crash,partition\n"
+     "sim --seeds 1..20 --out failures  # also shrinks the failures"},
+    {"merge", find_group,
+     "sim --seeds 1..20 --shard 1/2 --jsonl 1.jsonl\n"
+     "sim --seeds 1..20 --shard 2/2 --jsonl 2.jsonl\n"
+     "merge 1.jsonl 2.jsonl --junit junit.xml"},
+    {"replay", understand_group, "replay 7\nreplay 7 --report run.html"},
+    {"shrink", understand_group,
+     "shrink 7 -o repro.toml  # if seed 7 has failed\nreplay repro.toml"},
+    {"when", understand_group, "when 7 --continuations 10  # if seed 7 has failed"},
+    {"debug", understand_group, "debug 7 --at 1s"},
+    {"diff", understand_group, "diff 7 8"},
+    {"list", look_up_group, "list"},
+    {"scenario", look_up_group, "scenario list"},
+    {"scenario list", "Commands", "scenario list"},
+    {"scenario keys", "Commands", "scenario keys"},
+    {"scenario show", "Commands", "scenario show wan"},
+    {"scenario check", "Commands", "scenario show wan > mine.toml\nscenario check mine.toml"},
+});
+
+std::string call_of(const std::string& path, const Application& program) {
+  std::string call = shell_word(path);
   for (const std::string& word : program.first_words) call += " " + shell_word(word);
   return call;
 }
@@ -28,7 +59,7 @@ std::string call_of(int argc, char** argv, const Application& program) {
 // The value of this flag is optional, so the parser only takes it after `=`.
 std::vector<std::string> with_joined_values(std::vector<std::string> words) {
   const auto flag = std::ranges::find(words, "--emit-test");
-  if (words.end() - flag > 1 && (flag[1] == "gtest" || flag[1] == "catch2")) {
+  if (words.end() - flag > 1 && std::ranges::count(framework_names, flag[1]) > 0) {
     *flag += "=" + flag[1];
     words.erase(flag + 1);
   }
@@ -45,7 +76,9 @@ int run_program(int argc, char** argv, const Application& program) {
   app.set_help_flag("-h,--help", "Print this help");
   add_generate_option(app, program);
   app.require_subcommand(1);
-  const std::string called = call_of(argc, argv, program);
+  OutputGuard guard(app);
+  const std::filesystem::path path = argc > 0 ? argv[0] : program.name;
+  const std::string called = call_of(path, program);
   for (const AddCommand& add : program.commands) add(app, exit_code);
   add_sim_command(app, exit_code, program, called);
   add_replay_command(app, exit_code, program, called);
@@ -58,6 +91,7 @@ int run_program(int argc, char** argv, const Application& program) {
   add_merge_command(app, exit_code);
   for (const WorldExtension* const each : extensions_of(program.worlds))
     each->add_commands(app, exit_code, called);
+  piccolo::detail::describe_commands(app, call_of(path.filename(), program), simulator_help);
   return run_commands(app, with_joined_values({argv, argv + argc}), program.default_command,
                       exit_code);
 }

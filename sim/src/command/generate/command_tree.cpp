@@ -1,10 +1,60 @@
 #include "command/generate/command_tree.hpp"
 
+#include <sstream>
 #include <string_view>
 #include <utility>
 
 namespace piccolo::sim {
 namespace {
+
+// From a footer that begins with "Example:" or "Examples:". A backslash continues a line.
+std::vector<std::string> examples_of(const CLI::App& command) {
+  std::vector<std::string> examples;
+  std::istringstream lines(command.get_footer());
+  std::string line;
+  if (!std::getline(lines, line) || !line.starts_with("Example")) return examples;
+  while (std::getline(lines, line) && line.starts_with("  ")) {
+    if (!examples.empty() && examples.back().ends_with('\\')) {
+      examples.back() += "\n" + line.substr(2);
+    } else {
+      examples.push_back(line.substr(2));
+    }
+  }
+  return examples;
+}
+
+// That in "...; starts `PROGRAM`", or else PROGRAM-COMMAND.
+std::string external_program(const CLI::App& command, const std::string& path) {
+  constexpr std::string_view marker = "; starts `";
+  const std::string about = command.get_description();
+  const std::size_t at = about.rfind(marker);
+  if (at == std::string::npos || !about.ends_with('`'))
+    return command.get_parent()->get_name() + "-" + path.substr(1);
+  return about.substr(at + marker.size(), about.size() - at - marker.size() - 1);
+}
+
+void add_command_specs(const CLI::App& app, const std::string& path,
+                       std::vector<CommandSpec>& tree) {
+  CommandSpec spec;
+  spec.path = path;
+  spec.examples = examples_of(app);
+  spec.about = app.get_description();
+  if (app.get_prefix_command() && app.get_parent() != nullptr)
+    spec.external = external_program(app, path);
+  for (const CLI::Option* const option : app.get_options()) {
+    if (option->get_group().empty()) continue;
+    (option->nonpositional() ? spec.options : spec.positionals).push_back(option_spec(*option));
+  }
+  const auto below =
+      app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
+  for (const CLI::App* const each : below)
+    spec.commands.push_back({{each->get_name()}, {}, {}, each->get_description()});
+  tree.push_back(std::move(spec));
+  for (const CLI::App* const each : below)
+    add_command_specs(*each, path + " " + each->get_name(), tree);
+}
+
+}  // namespace
 
 OptionSpec option_spec(const CLI::Option& option) {
   OptionSpec spec;
@@ -26,38 +76,6 @@ OptionSpec option_spec(const CLI::Option& option) {
   }
   return spec;
 }
-
-// That in "...; starts `PROGRAM`", or else PROGRAM-COMMAND.
-std::string external_program(const CLI::App& command, const std::string& path) {
-  constexpr std::string_view marker = "; starts `";
-  const std::string about = command.get_description();
-  const std::size_t at = about.rfind(marker);
-  if (at == std::string::npos || !about.ends_with('`'))
-    return command.get_parent()->get_name() + "-" + path.substr(1);
-  return about.substr(at + marker.size(), about.size() - at - marker.size() - 1);
-}
-
-void add_command_specs(const CLI::App& app, const std::string& path,
-                       std::vector<CommandSpec>& tree) {
-  CommandSpec spec;
-  spec.path = path;
-  spec.about = app.get_description();
-  if (app.get_prefix_command() && app.get_parent() != nullptr)
-    spec.external = external_program(app, path);
-  for (const CLI::Option* const option : app.get_options()) {
-    if (option->get_group().empty()) continue;
-    (option->nonpositional() ? spec.options : spec.positionals).push_back(option_spec(*option));
-  }
-  const auto below =
-      app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
-  for (const CLI::App* const each : below)
-    spec.commands.push_back({{each->get_name()}, {}, {}, each->get_description()});
-  tree.push_back(std::move(spec));
-  for (const CLI::App* const each : below)
-    add_command_specs(*each, path + " " + each->get_name(), tree);
-}
-
-}  // namespace
 
 std::vector<CommandSpec> command_tree(const CLI::App& app) {
   std::vector<CommandSpec> tree;

@@ -18,12 +18,15 @@ struct OptionSpec {
 struct CommandSpec {
   std::string path;  // the words after the program's name, each after a space: " member add"
   std::string about;
+  std::vector<std::string> examples;  // commands for a shell
   std::vector<OptionSpec> positionals;
   std::vector<OptionSpec> options;
   std::vector<OptionSpec> commands;  // those directly below, each with its one name
   // The program to which it passes its arguments, as `piccolo run` does; empty if there is none.
   std::string external;
 };
+
+OptionSpec option_spec(const CLI::Option& option);
 
 // `app` itself, then all commands below it in the order of `--help`. What `--help` hides is left
 // out.

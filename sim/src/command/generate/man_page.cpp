@@ -68,6 +68,12 @@ std::string roff_options(const std::vector<OptionSpec>& options) {
   return out;
 }
 
+std::string roff_examples(const CommandSpec& command) {
+  if (command.examples.empty()) return {};
+  return fmt::format(".RS 2\n.nf\n{}\n.fi\n.RE\n",
+                     roff(fmt::format("{}", fmt::join(command.examples, "\n"))));
+}
+
 std::string roff_command(const std::string& program, const CommandSpec& command) {
   std::string usage = program + command.path;
   if (!command.commands.empty()) {
@@ -76,9 +82,10 @@ std::string roff_command(const std::string& program, const CommandSpec& command)
     usage += " [OPTION...]";
   }
   for (const OptionSpec& each : command.positionals) usage += " " + each.names.front();
-  const std::string head = fmt::format(".SS \"{}\"\n{}.\n", roff(usage), roff(command.about));
+  const std::string head = fmt::format(".SS \"{}\"\n{}.\n.PP\n{}", roff(usage), roff(command.about),
+                                       roff_examples(command));
   if (!command.external.empty())
-    return head + fmt::format("See\n.BR {} (1).\n", roff(command.external));
+    return head + fmt::format(".PP\nSee\n.BR {} (1).\n", roff(command.external));
   return head + roff_options(command.positionals) + roff_options(command.options);
 }
 
@@ -102,6 +109,7 @@ std::string man_page(const Application& program, const std::vector<CommandSpec>&
   out += ".SH OPTIONS\n" + roff_options(tree.front().options) + ".SH COMMANDS\n";
   for (std::size_t index = 1; index < tree.size(); ++index)
     out += roff_command(program.name, tree[index]);
+  if (!tree.front().examples.empty()) out += ".SH EXAMPLES\n" + roff_examples(tree.front());
   out += ".SH \"EXIT STATUS\"\n";
   for (const auto& [code, meaning] : exit_meanings)
     out += fmt::format(".TP\n.B {}\n{}\n", code, meaning);

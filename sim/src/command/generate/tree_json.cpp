@@ -23,6 +23,7 @@ std::string tree_json(const Application& program, const std::vector<CommandSpec>
   for (const CommandSpec& each : tree) {
     commands.push_back({{"command", program.name + each.path},
                         {"description", each.about},
+                        {"examples", each.examples},
                         {"arguments", json_of_options(each.positionals)},
                         {"options", json_of_options(each.options)}});
   }

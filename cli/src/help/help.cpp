@@ -1,0 +1,54 @@
+#include "help/help.hpp"
+
+#include <array>
+#include <string_view>
+
+#include "piccolo/sim/detail/command_help.hpp"
+
+namespace piccolo::cli {
+namespace {
+
+constexpr std::string_view programs_group = "Test your programs";
+constexpr std::string_view built_in_group =
+    "Simulate the built-in worlds (for your piccolo.toml, use `piccolo run COMMAND`)";
+constexpr std::string_view store_group = "Run the store";
+constexpr std::string_view operate_group = "Operate a store";
+
+constexpr auto help_table = std::to_array<piccolo::detail::CommandHelp>({
+    {"", "",
+     "run init           # writes piccolo.toml; edit it\n"
+     "run --seeds 1..20  # tests it\n"
+     "run shrink --help  # each command has options and examples"},
+    {"run", programs_group, "run --seeds 1..20"},
+    {"crash-test", programs_group,
+     "crash-test --setup 'echo a > f' --check 'test -s f' -- sed -i s/a/b/ f"},
+    {"sim", built_in_group},
+    {"replay", built_in_group},
+    // These worlds have no known bug, so the examples ask for the impossible.
+    {"shrink", built_in_group, "shrink 7 --recovery-timeout 1ms -o repro.toml\nreplay repro.toml"},
+    {"when", built_in_group, "when 7 --recovery-timeout 1ms --continuations 10"},
+    {"debug", built_in_group},
+    {"diff", built_in_group},
+    {"merge", built_in_group},
+    {"list", built_in_group},
+    {"scenario", built_in_group},
+    {"demo", store_group, "demo --directory demo-data"},
+    {"node", store_group, "node --directory data  # a store with one member\nnode -c config.toml"},
+    {"certs", store_group, "certs 10.0.0.1 10.0.0.2 10.0.0.3\ncerts --client billing"},
+    {"status", operate_group, "status 127.0.0.1:6379"},
+    {"member", operate_group, "member list 127.0.0.1:6379"},
+    {"member list", "Commands", "member list 127.0.0.1:6379"},
+    {"member add", "Commands", "member add 127.0.0.1:19920 127.0.0.1:6379"},
+    {"member remove", "Commands", "member remove 127.0.0.1:19920 127.0.0.1:6379"},
+    {"member lead", "Commands", "member lead 127.0.0.1:19920 127.0.0.1:6379"},
+    {"backup", operate_group, "backup -o monday.backup 127.0.0.1:6379"},
+    {"restore", operate_group, "restore monday.backup --directory restored"},
+});
+
+}  // namespace
+
+void add_help(CLI::App& app, int& /*exit_code*/) {
+  piccolo::detail::describe_commands_later(app, "piccolo", help_table);
+}
+
+}  // namespace piccolo::cli
