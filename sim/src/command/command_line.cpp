@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "campaign/simulator_limits.hpp"
 #include "command/default_command.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
@@ -122,6 +123,7 @@ int run_commands(CLI::App& app, std::vector<std::string> arguments,
   } catch (const UsageError& error) {
     return complain(app, exit_usage, error.what());
   } catch (const std::exception& error) {
+    if (const auto limit = limit_behind(error)) return complain(app, exit_not_tested, *limit);
     return complain(app, exit_internal, fmt::format("internal error: {}", error.what()));
   }
 }
