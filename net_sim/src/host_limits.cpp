@@ -11,9 +11,9 @@ HostLimits& host_limits(Env& env) noexcept {
 }
 
 std::string format_limit(std::uint64_t bytes) {
-  const double mebibytes = static_cast<double>(bytes) / (1U << 20U);
-  return mebibytes < 1024 ? fmt::format("{:.4g} MiB", mebibytes)
-                          : fmt::format("{:.4g} GiB", mebibytes / 1024);
+  if (bytes % (1U << 30U) == 0) return fmt::format("{} GiB", bytes >> 30U);
+  if (bytes % (1U << 20U) == 0) return fmt::format("{} MiB", bytes >> 20U);
+  return fmt::format("{} bytes", bytes);
 }
 
 }  // namespace piccolo::detail

@@ -1,12 +1,16 @@
 #include "piccolo/posix/executable.hpp"
 
 #include <algorithm>
+#include <exception>
 #include <filesystem>
 #include <memory>
+#include <new>
 #include <utility>
 
 #include "calls/find_program.hpp"
 #include "debug/debugger.hpp"
+#include "memory/machine_limits.hpp"
+#include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "proc/system_mounts.hpp"
 #include "process/line_buffering.hpp"
@@ -49,11 +53,34 @@ std::shared_ptr<const StartInfo> start_info(Process& process, const Executable& 
   return std::make_shared<const StartInfo>(std::move(info));
 }
 
-Task<int> run_once(Env& env, const Executable* what, std::uint64_t start) {
+void set_host_limits(Env& env, const Executable::Limits& wanted) noexcept {
+  detail::HostLimits& limits = detail::host_limits(env);
+  limits.memory = wanted.memory.value_or(limits.memory);
+  limits.disk_size = wanted.disk_size.value_or(limits.disk_size);
+  limits.processes = wanted.processes.value_or(limits.processes);
+}
+
+Task<int> run_tree(Env& env, const Executable* what, std::uint64_t start) {
   ProcessTree processes(env, &run_thread, *what, start,
                         FsContext(env, what->directory, &system_mounts));
   const DebuggedTree debugged(processes);
   co_return co_await processes.run(start_info(processes.processes().front(), *what));
+}
+
+// An exception may only be the consequence of a limit of the real machine.
+Task<int> run_once(Env& env, const Executable* what, std::uint64_t start) {
+  const MachineUse machine;
+  set_host_limits(env, what->limits);
+  std::exception_ptr error;
+  try {
+    co_return co_await run_tree(env, what, start);
+  } catch (const std::bad_alloc&) {
+    note_lack_of_memory();
+  } catch (const std::exception&) {
+    error = std::current_exception();
+  }
+  report_reached_limit();
+  std::rethrow_exception(error);
 }
 
 Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {

@@ -17,6 +17,7 @@
 #include "calls/make_call.hpp"
 #include "fs/mounts.hpp"
 #include "machine/debug_hooks.hpp"
+#include "memory/machine_limits.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "process/computation.hpp"
 #include "process/crash.hpp"
@@ -104,7 +105,9 @@ bool is_alive(const Process& process, const Thread& thread) noexcept {
 SysResult attempt_call(Process& process, Thread& thread) {
   process.table.caller = {&process, &thread};
   if (debug_hooks != nullptr) debug_hooks->thread_runs(process, thread);
-  return make_call(process, thread);
+  const SysResult result = make_call(process, thread);
+  if (result == call_waits && thread.has_deadline()) process.has_slept = true;
+  return result;
 }
 
 void set_result(Thread& thread, SysResult result) noexcept {
@@ -124,6 +127,7 @@ void leave_wait(Process& process, Thread& thread) {
 }
 
 void finish_call(Process& process, Thread& thread, SysResult result) {
+  if (reached_limit != MachineLimit::none) report_reached_limit();
   thread.held_files.clear();
   if (result == call_waits) return leave_wait(process, thread);
   set_result(thread, result);
@@ -199,6 +203,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
     if (!std::exchange(thread->repeats_call, false)) {
       prepare_to_run(*process, *thread);
       const CpuStop stop = computation.run();
+      if (process->has_ended()) break;
       if (stop.reason == CpuStop::Reason::fault) {
         raise_fault(*process, *thread, stop.fault);
       } else if (stop.reason != CpuStop::Reason::call) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "calls/call_names.hpp"
+#include "calls/optional_features.hpp"
 #include "calls/row.hpp"
 #include "sockets/option_table.hpp"
 
@@ -30,7 +31,7 @@ A refusal can be the cause of a failure, so campaigns and failure reports list t
 `replay SEED --detail syscalls` shows where it happened.
 
 ```text
-warning: db used an unsimulated feature: io_uring_setup(...) = ENOSYS
+warning: db used an unsimulated feature: chroot(...) = EPERM
 ```
 )";
 
@@ -93,6 +94,12 @@ void print_options(SocketOption::Status status, std::string_view meaning) {
 
 void print_page() {
   fmt::print("{}", introduction);
+  fmt::print(
+      "\n## Optional features\n\nMany real kernels, containers or file systems lack these features "
+      "too, so programs try them and fall back on something else.\n"
+      "Such a probe passes `--strict`, and only a failure report lists it. The same holds for "
+      "calls that are newer than Linux 6.1.\n\n`{}`\n",
+      fmt::join(optional_features(), "`, `"));
   print_heading("Complete", Status::complete,
                 "behave as on Linux. A test runs each on both kernels.");
   fmt::print("{}\n", names_of(rows_with(Status::complete)));

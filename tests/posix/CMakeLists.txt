@@ -57,6 +57,8 @@ if(NOT PICCOLO_SANITIZE)
   endforeach()
 endif()
 
+add_subdirectory(limits)
+
 # The command line, with programs that everybody has. A sanitizer makes it too slow.
 if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   set(server "web=/usr/bin/python3 -m http.server 80")

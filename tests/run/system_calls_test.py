@@ -1,15 +1,21 @@
 """What the simulated kernel refuses is reported, and `--detail syscalls` shows each call."""
 
+import os
+import shlex
+import subprocess
+import sys
+
 from support import main
 from workspace import CALM, FEW, IDLE, RunTest
 
+RUN = shlex.quote(os.path.abspath(sys.argv[1]))
 PYTHON = "/usr/bin/python3 -S"
-REFUSAL = "c1 used an unsimulated feature: io_uring_setup(...) = ENOSYS"
+REFUSAL = "c1 used an unsimulated feature: chroot(...) = EPERM"
 
 
 class Refusals(RunTest):
     def client(self, rest=""):
-        self.write("client.py", f"import ctypes\nfor _ in range(3):\n    ctypes.CDLL(None).syscall(425, 0, 0)\n{rest}")
+        self.write("client.py", f"import ctypes\nfor _ in range(3):\n    ctypes.CDLL(None).syscall(161, 0, 0)\n{rest}")
         return [*IDLE, "--client", f"{PYTHON} client.py", *CALM]
 
     def test_the_summary_names_each_refusal_once(self):
@@ -27,19 +33,36 @@ class Refusals(RunTest):
 
     def test_a_failure_names_the_refusals_of_its_run(self):
         self.expect(1, [*self.client("print('@fail x: y')"), *FEW],
-                    "c1 used an unsimulated feature, which may be the cause: io_uring_setup(...) = ENOSYS")
+                    "c1 used an unsimulated feature, which may be the cause: chroot(...) = EPERM")
 
-    def test_protocols_that_linux_has_are_reported(self):
-        self.write("client.py", """import ctypes, socket
+    def test_probes_pass_strict_and_are_named_in_a_failure(self):
+        self.write("client.py", """import ctypes, socket, sys, time
 ctypes.CDLL(None).socket(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_MPTCP)
 ctypes.CDLL(None).socket(socket.AF_NETLINK, socket.SOCK_RAW, 9)
+ctypes.CDLL(None).setsockopt(socket.socket().detach(), socket.IPPROTO_TCP, 31, b"tls", 4)
+for call in 425, 452:  # io_uring_setup, fchmodat2
+    ctypes.CDLL(None).syscall(call, 0, 0)
+print(*sys.argv[1:], int(time.time()))
 """)
-        self.expect(0, [*IDLE, "--client", f"{PYTHON} client.py", *CALM, "--seeds=1"],
+        output = self.expect(0, [*IDLE, "--client", f"{PYTHON} client.py @rises n", *CALM, "--seeds=1", "--strict"])
+        self.assertNotIn("unsimulated", output)
+        self.expect(1, [*IDLE, "--client", f"{PYTHON} client.py @fail x: y", *CALM, "--seeds=1"], "io_uring_setup(...) = ENOSYS",
                     "socket(IPPROTO_MPTCP) = EPROTONOSUPPORT", "socket(NETLINK_AUDIT) = EPROTONOSUPPORT")
 
     def test_the_trace_marks_a_refusal(self):
-        self.expect(0, [*self.client(), "replay", "1", "--detail", "syscalls"], "not simulated: io_uring_setup(...) = ENOSYS",
-                    "] io_uring_setup(...) = -1 ENOSYS (Function not implemented)\n")
+        self.expect(0, [*self.client(), "replay", "1", "--detail", "syscalls"], "not simulated: chroot(...) = EPERM",
+                    "] chroot(...) = -1 EPERM (Operation not permitted)\n")
+
+
+class MachineLimits(RunTest):
+    def test_a_limit_of_the_real_machine_is_named_and_fails_no_program(self):
+        self.write("client.py", "import mmap, os\nf = os.memfd_create('')\nos.ftruncate(f, 9**7)\nmmap.mmap(f, 0)\nb'x' * 2**28")
+        words = shlex.join([*IDLE, "--client", f"{PYTHON} client.py", *CALM, "replay", "1"])
+        for limit, name in ("-v 4000000", "-v"), ("-d 200000", "-d"), ("-n 6", "-Hn"), ("-n 9", "-Hn"), ("-f 2000", "-f"):
+            with self.subTest(limit):
+                done = subprocess.run(["bash", "-c", f"ulimit {limit}; exec {RUN} {words}"], capture_output=True, text=True)
+                self.assertEqual(done.returncode, 6, done.stdout + done.stderr)
+                self.assertIn(f"`ulimit {name}`", done.stdout)
 
 
 class BusyLoops(RunTest):

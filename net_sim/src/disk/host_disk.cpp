@@ -1,15 +1,20 @@
 #include "piccolo/net_sim/host_disk.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <new>
 #include <system_error>
 #include <utility>
 
 #include "disk/volume.hpp"
 #include "piccolo/core/operation.hpp"
 #include "piccolo/core/timer.hpp"
+#include "piccolo/net_sim/detail/kernel_events.hpp"
+#include "piccolo/net_sim/detail/simulator_limit.hpp"
 #include "process_instance.hpp"
 
 namespace piccolo {
@@ -24,6 +29,10 @@ ProcessInstance& disk_user(Env& env) noexcept {
 DiskFile::Pages pages_of(HostDisk::Extent extent) noexcept {
   constexpr std::uint64_t page = HostDisk::page_bytes;
   return {extent.begin / page, (extent.end + page - 1) / page};
+}
+
+std::uint64_t pages_within(const detail::HostLimits& limits, bool is_in_memory) noexcept {
+  return (is_in_memory ? limits.memory / 2 : limits.disk_size) / HostDisk::page_bytes;
 }
 
 // Whether a fault of this kind is in place. Then it counts as observed.
@@ -62,11 +71,22 @@ class DiskOperation final : public BasicOperation<DiskOperation, std::int64_t>, 
     if (!user_.storage.hold_back(*this, call_.request->path)) finish(perform());
   }
 
+  std::int64_t try_effect() {
+    try {
+      return (*call_.effect)(*call_.request);
+    } catch (const std::bad_alloc&) {
+      user_.world.fail(detail::simulator_limit,
+                       "the simulator has no memory left for the disks of the hosts; raise `ulimit "
+                       "-d`, or lower `disk_size`");
+      return -ENOMEM;
+    }
+  }
+
   std::int64_t perform() {
     using Kind = StorageRequest::Kind;
     StorageRequest& request = *call_.request;
     const OnFile faults(user_, request.path);
-    const std::int64_t result = (*call_.effect)(request);
+    const std::int64_t result = try_effect();
     const std::error_code error(result < 0 ? static_cast<int>(-result) : 0,
                                 std::generic_category());
     const auto bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(result, 0));
@@ -105,6 +125,8 @@ const DiskNodePtr& HostDisk::root() const noexcept { return volume_->root(); }
 
 DiskNodePtr HostDisk::create(Env& env, const DiskNodePtr& directory, std::string_view name,
                              bool is_directory, std::string path) {
+  volume_->bound_journal();
+  ++volume_->space.inodes;
   DiskNodePtr created =
       volume_->create({directory, std::string(name)}, is_directory, std::move(path), now(env));
   if (is_in_memory_) volume_->sync_names();
@@ -115,6 +137,7 @@ DiskNodePtr HostDisk::create(Env& env, const DiskNodePtr& directory, std::string
 
 void HostDisk::change_names(Env& env, std::span<const NewName> names, const DiskNodePtr& node,
                             std::string path) {
+  volume_->bound_journal();
   Volume::Change change{{}, node, std::move(path), volume_->stamp(now(env)), {}};
   for (const NewName& each : names)
     change.edits.push_back(Volume::put({each.directory, std::string(each.name)}, each.node));
@@ -130,6 +153,7 @@ void HostDisk::change_attributes(Env& env, const DiskNodePtr& node, std::string 
 void HostDisk::change_attributes(Env& env, const DiskNodePtr& node, std::string path,
                                  std::function<void(DiskNode&)> undo) {
   if (is_in_memory_) return;
+  volume_->bound_journal();
   volume_->add_change({{}, node, std::move(path), volume_->stamp(now(env)), std::move(undo)});
   volume_->report(Reported::set_attributes, *node);
 }
@@ -190,13 +214,13 @@ std::int64_t HostDisk::write(Env& env, DiskNode& node, std::uint64_t offset,
                              std::span<const std::byte> data) {
   DiskFile& file = *node.file;
   ProcessInstance& user = disk_user(env);
-  if (!is_in_memory_ && user.host.disk_faults.full > 0 && !data.empty()) {
-    const DiskFile::Pages pages = pages_of({offset, offset + data.size()});
+  const DiskFile::Pages pages = pages_of({offset, offset + data.size()});
+  if (const std::uint64_t left = free_pages(env); left < pages.end - pages.begin && !data.empty()) {
     std::uint64_t missing = 0;
     for (std::uint64_t page = pages.begin; page < pages.end; ++page) {
       missing += file.missing_pages({page, page + 1});
-      if (missing <= volume_->space.spare) continue;
-      ++user.world.faults[FaultKind::full_disk].observed;
+      if (missing <= left) continue;
+      report_full(env);
       if (page == pages.begin) return -ENOSPC;
       data = data.first(page * page_bytes - offset);
       break;
@@ -238,6 +262,11 @@ bool HostDisk::write_changes(DiskNode& node, std::uint64_t offset, std::span<con
 }
 
 std::int64_t HostDisk::resize(Env& env, DiskNode& node, std::uint64_t size) {
+  // Stores to mappings cannot fail, so they can overfill the disk. It stops here.
+  if (size > node.file->size() && volume_->space.used > all_pages(env)) {
+    report_full(env);
+    return -ENOSPC;
+  }
   if (fails_writes(env)) return -EIO;
   const std::uint64_t before = node.file->used_pages();
   const bool differs = size != node.file->size();
@@ -250,7 +279,7 @@ std::int64_t HostDisk::resize(Env& env, DiskNode& node, std::uint64_t size) {
 
 std::int64_t HostDisk::reserve(Env& env, DiskNode& node, Extent extent) {
   if (node.file->missing_pages(pages_of(extent)) > free_pages(env)) {
-    if (!is_in_memory_) observes(env, &DiskFaults::full, FaultKind::full_disk);
+    report_full(env);
     return -ENOSPC;
   }
   if (fails_writes(env)) return -EIO;
@@ -317,13 +346,48 @@ std::uint64_t HostDisk::used_pages(const DiskNode& node) noexcept {
   return node.file->used_pages();
 }
 
+std::uint64_t HostDisk::all_pages(Env& env) const noexcept {
+  return pages_within(disk_user(env).host.limits, is_in_memory_);
+}
+
+std::uint64_t HostDisk::all_pages() const noexcept { return pages_within({}, is_in_memory_); }
+
 std::uint64_t HostDisk::free_pages(Env& env) const noexcept {
-  if (!is_in_memory_ && disk_user(env).host.disk_faults.full > 0) return volume_->space.spare;
-  return all_pages() - std::min(all_pages(), volume_->space.used);
+  const std::uint64_t left = all_pages(env) - std::min(all_pages(env), volume_->space.used);
+  const bool is_filled = !is_in_memory_ && disk_user(env).host.disk_faults.full > 0;
+  return is_filled ? std::min(left, volume_->space.spare) : left;
+}
+
+std::uint64_t HostDisk::free_inodes(Env& env) const noexcept {
+  const std::uint64_t all = all_pages(env) / 4;
+  return all - std::min(all, volume_->space.inodes);
+}
+
+bool HostDisk::lacks_inode(Env& env) const {
+  if (free_inodes(env) > 0) return false;
+  report_full(env);
+  return true;
+}
+
+void HostDisk::report_full(Env& env) const {
+  if (!is_in_memory_ && observes(env, &DiskFaults::full, FaultKind::full_disk)) return;
+  if (std::exchange(volume_->space.was_full, true)) return;
+  const std::string size = detail::format_limit(all_pages(env) * page_bytes);
+  program_events::hit_limit(
+      env,
+      is_in_memory_
+          ? fmt::format("no space in /dev/shm or for memfds: the host allows {}, half of its "
+                        "memory (raise it with `memory`)",
+                        size)
+          : fmt::format("no space on the disk: the host has {} (raise it with `disk_size`)", size));
 }
 
 void HostDisk::release(const DiskNode& node) noexcept {
-  if (node.file != nullptr) volume_->space.change(node.file->used_pages(), 0);
+  Volume::Space& space = volume_->space;
+  if (space.inodes > 0) --space.inodes;
+  if (node.file == nullptr) return;
+  space.change(node.file->used_pages(), 0);
+  space.removed += node.file->used_pages();
 }
 
 // ---- faults ----

@@ -212,6 +212,13 @@ void Volume::sync_names() noexcept {
   changes_.clear();
 }
 
+void Volume::bound_journal() noexcept {
+  constexpr std::size_t changes_max = 200'000;
+  constexpr std::uint64_t removed_pages_max = 65'536;
+  if (changes_.size() > changes_max || space.removed > removed_pages_max) sync_names();
+  if (changes_.empty()) space.removed = 0;
+}
+
 void Volume::add_files(const Node& folder, const std::string& path, std::vector<NamedFile>& to) {
   for (const auto& [name, node] : folder.entries) {
     if (node->file != nullptr) to.push_back({path + name, node.get()});
@@ -282,10 +289,11 @@ void Volume::undo_names(Undoing& undoing) {
 
 void Volume::lose_power(Undoing& undoing) {
   undo_names(undoing);
-  space.used = 0;
+  space.used = space.inodes = 0;
   for (const NamedFile& each : all_files()) {
     each.node->file->lose_power(shown(each.path), undoing);
     space.used += each.node->file->used_pages() / each.node->names;
+    if (each.node->file->was_changed()) ++space.inodes;
   }
 }
 

@@ -53,6 +53,9 @@ class Volume {
   struct Space {
     std::uint64_t used = 0;
     std::uint64_t spare = 0;  // freed since the disk was filled, and not used again
+    std::uint64_t inodes = 0;
+    std::uint64_t removed = 0;  // of files that `changes_` keeps for a power loss
+    bool was_full = false;
 
     void change(std::uint64_t before, std::uint64_t after) noexcept {
       used = std::max(used + after, before) - before;
@@ -90,6 +93,8 @@ class Volume {
   // A null `node` frees the name. A `Change` must have the result.
   static Edit put(const Place& place, NodePtr node);
   void add_change(Change change) { changes_.push_back(std::move(change)); }
+  // Commits the journal if it takes much memory, as the kernel may at any time.
+  void bound_journal() noexcept;
   void sync_folder(Node& folder);
   // What fsync(2) does beyond fdatasync(2): the attributes become durable, and on ext4 and XFS the
   // last change of the name.

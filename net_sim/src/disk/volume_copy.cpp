@@ -70,6 +70,7 @@ std::shared_ptr<Volume> Volume::copy(SyncedFiles synced_files) const {
   auto made = std::make_shared<Volume>(*this);
   made->collect_stores = nullptr;
   made->watcher = nullptr;
+  made->space.was_full = false;
   NodeCopies copies(emulation, synced_files);
   made->root_ = copies.of(root_);
   for (Change& change : made->changes_) {

@@ -137,7 +137,8 @@ constexpr Row table[]{
     partial<&sys_getrusage>(
         SYS_getrusage,
         "CPU time grows with system calls; `ru_maxrss` is 10 MiB, and the counters are 0"),
-    partial<&sys_sysinfo>(SYS_sysinfo, "6 GiB of 8 GiB are always free, and the load is 0"),
+    partial<&sys_sysinfo>(SYS_sysinfo,
+                          "three quarters of the memory are always free, and the load is 0"),
     complete<&sys_times>(SYS_times),
     refused(SYS_ptrace, EPERM, "use the `debug` command"),
     complete<&sys_getuid>(SYS_getuid),

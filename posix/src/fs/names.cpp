@@ -53,7 +53,7 @@ std::int64_t create_now(Env& env, Place& place, mode_t mode, const std::string& 
   HostDisk& disk = directory.disk();
   if (S_ISREG(mode) && disk.lacks_descriptor(env)) return -EMFILE;
   const bool needs_page = S_ISDIR(mode) || target.size() > longest_target_in_inode;
-  if (needs_page && disk.lacks_page(env)) return -ENOSPC;
+  if ((needs_page && disk.lacks_page(env)) || disk.lacks_inode(env)) return -ENOSPC;
   if (S_ISDIR(mode)) mode |= directory.metadata.mode & S_ISGID;
   const DiskNodePtr node = disk.create(env, directory.node, place.name, S_ISDIR(mode),
                                        disk_path(*place.directory, place.name));

@@ -2,13 +2,14 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <vector>
+
+#include "memory/machine_limits.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -33,18 +34,6 @@ std::int64_t read_real(int file, std::uint64_t offset, std::span<std::byte> into
   return static_cast<std::int64_t>(done);
 }
 
-// Each open original and each mapped file takes a descriptor of the simulator. Its soft limit is
-// often 1024, and must not be that of all programs together.
-template <class Open>
-int open_beyond_soft_limit(const Open& open_file) noexcept {
-  const int opened = open_file();
-  rlimit limit{};
-  if (opened >= 0 || errno != EMFILE || ::getrlimit(RLIMIT_NOFILE, &limit) != 0) return opened;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-  return open_file();
-}
-
 // A comparison of the whole file takes about a thousandth of this in real time. Write-back may come
 // 5 s earlier than `write_back_time`, so stores are never dated too early.
 Duration time_between_comparisons(std::uint64_t pages) noexcept {
@@ -63,9 +52,9 @@ PageCache::~PageCache() {
 std::int64_t PageCache::open_original() {
   if (!is_original() || original_.valid()) return 0;
   // It was a regular file when it was looked up. The flags are for one that was replaced since.
-  original_ = os::FileDescriptor(open_beyond_soft_limit([&path = metadata_.origin.path] {
-    return ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
-  }));
+  original_ = os::FileDescriptor(::open(metadata_.origin.path.c_str(),
+                                        O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
+  if (!original_.valid()) note_if_out_of_descriptors();
   return original_.valid() ? 0 : -errno;
 }
 
@@ -140,6 +129,7 @@ std::int64_t PageCache::punch_hole(Env& env, Extent extent) {
 void PageCache::update_memfd(std::uint64_t size_before, Extent changed) {
   if (!memfd_.valid()) return;
   const std::uint64_t end = size();
+  if (end > size_before && !may_have_file_size(end)) memfd_ = os::FileDescriptor();
   if (end != size_before && ::ftruncate(memfd_.get(), static_cast<off_t>(end)) != 0) return;
   // A program may have stored something after the old end, which is no part of the file.
   if (end > size_before) update_memfd(end, {size_before, round_up_to_page(size_before)});
@@ -160,9 +150,11 @@ std::int64_t PageCache::host_descriptor() {
     return opened < 0 ? opened : original_.get();
   }
   if (memfd_.valid()) return memfd_.get();
-  memfd_ = os::FileDescriptor(
-      open_beyond_soft_limit([] { return ::memfd_create("page cache", MFD_CLOEXEC); }));
-  if (!memfd_.valid()) return -ENOMEM;
+  memfd_ = os::FileDescriptor(::memfd_create("page cache", MFD_CLOEXEC));
+  if (!memfd_.valid()) {
+    note_if_out_of_descriptors();
+    return -ENOMEM;
+  }
   update_memfd(0, {0, 0});
   for (std::uint64_t at = HostDisk::next_data(node_, 0); at < size();) {
     const std::uint64_t hole = HostDisk::next_hole(node_, at);

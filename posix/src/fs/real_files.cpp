@@ -7,6 +7,7 @@
 #include <climits>
 #include <memory>
 
+#include "memory/machine_limits.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo::posix {
@@ -78,7 +79,10 @@ std::optional<Metadata> RealFiles::find(const std::string& directory, std::strin
 std::vector<DirectoryEntry> RealFiles::list(const std::string& directory, ino_t its_number) const {
   std::vector<DirectoryEntry> entries;
   const std::unique_ptr<DIR, CloseDirectory> real(::opendir(directory.c_str()));
-  if (real == nullptr) return entries;
+  if (real == nullptr) {
+    note_if_out_of_descriptors();
+    return entries;
+  }
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread uses this stream
   while (const dirent* const each = ::readdir(real.get())) {
     const std::string_view name = each->d_name;

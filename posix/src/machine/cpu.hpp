@@ -131,6 +131,7 @@ struct RunningCpu {
   // For stall_timer.hpp.
   volatile bool has_timer = false;
   volatile bool has_entered = false;  // a program, since the last tick
+  volatile bool has_ticked = false;   // since someone has reset this
   int timer = -1;
 };
 

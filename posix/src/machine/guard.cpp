@@ -23,6 +23,8 @@
 #include "machine/hidden_faults.hpp"
 #include "machine/signal_safe.hpp"
 #include "machine/stall_timer.hpp"
+#include "piccolo/net_sim/detail/simulator_limit.hpp"
+#include "piccolo/net_sim/rule_failed.hpp"
 
 extern "C" {
 // Returns the number of bytes that were not copied, because of a fault at the label.
@@ -123,6 +125,7 @@ PICCOLO_SIGNAL_SAFE void on_tick(int, siginfo_t*, void* context) {
   greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
   RunningCpu* const cpu = running_from_handler();
   if (cpu == nullptr) return;
+  cpu->has_ticked = true;
   const greg_t place = registers[REG_RIP];
   // This process may be at low addresses itself.
   const bool is_in_program = !is_of_host(static_cast<std::uint64_t>(place)) &&
@@ -184,7 +187,11 @@ PICCOLO_SIGNAL_SAFE void on_fault(int signal, siginfo_t* info, void* context) {
 }
 
 void require(long result, const char* what) {
-  if (result < 0) throw std::system_error(errno, std::generic_category(), what);
+  if (result >= 0) return;
+  const std::string why = std::generic_category().message(errno);
+  throw RuleFailed(std::string(detail::simulator_limit),
+                   std::string("this machine refuses ") + what + " (" + why +
+                       "); run the simulator on x86-64 Linux, without an emulator or sandbox");
 }
 
 // Others may have installed their handlers since the last program.
@@ -256,6 +263,8 @@ void guard_thread() {
   constexpr int set_gs = 0x1001;  // ARCH_SET_GS
   require(syscall(SYS_arch_prctl, set_gs, &running), "arch_prctl(ARCH_SET_GS)");
   stop_system_calls();
+  // With huge pages, the memory that a program uses would depend on the machine.
+  prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
   guarded = true;
 }
 

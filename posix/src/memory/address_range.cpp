@@ -1,9 +1,8 @@
 #include "memory/address_range.hpp"
 
-#include <stdexcept>
-
 #include "machine/guard.hpp"
 #include "memory/layout.hpp"
+#include "memory/machine_limits.hpp"
 #include "memory/parking.hpp"
 
 namespace piccolo::posix {
@@ -22,7 +21,8 @@ std::shared_ptr<AddressRange> AddressRange::for_thread_sanitizer() {
   for (std::uint64_t begin = tsan_program_begin; begin < tsan_program_end; begin += bytes) {
     if (auto range = claim(extent_around(begin))) return range;
   }
-  throw std::runtime_error("only five programs at a time can have ThreadSanitizer");
+  fail_at_simulator_limit(
+      "only five programs at a time can have ThreadSanitizer; build the others without it");
 }
 
 std::shared_ptr<AddressRange> AddressRange::containing(std::uint64_t address) {

@@ -67,6 +67,7 @@ class CommonPages {
 
   std::uint64_t address() const noexcept { return pages_.begin; }
   bool is_parked() const noexcept { return parked_ != 0; }
+  std::uint64_t location() const noexcept { return is_parked() ? parked_ : pages_.begin; }
   // Returns where they are then.
   std::uint64_t park();
   void move_in();

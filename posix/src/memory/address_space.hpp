@@ -121,6 +121,15 @@ class AddressSpace : public MemorySettings {
   // Fills the unused part of the stack with zeros.
   void clear_stack_below(std::uint64_t pointer);
 
+  // ---- for `HostMemory` ----
+  struct Account {
+    bool is_open = false;
+    bool is_exact = false;        // then it gets no `SparePages`
+    std::uint64_t granted = 0;    // bytes that were made accessible since this was reset
+    std::uint64_t inherited = 0;  // bytes that Linux would share with the parent
+  };
+  Account account;
+
  private:
   using Entry = Areas::Map::value_type;
 

@@ -12,6 +12,8 @@
 #include <system_error>
 
 #include "machine/debug_hooks.hpp"
+#include "memory/layout.hpp"
+#include "memory/machine_limits.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -26,8 +28,13 @@ void before_change(std::uint64_t address, std::uint64_t size) noexcept {
   if (debug_hooks != nullptr) debug_hooks->pages_change(address, size);
 }
 
+std::int64_t real_error() noexcept {
+  if (errno == ENOMEM) note_lack_of_memory();
+  return -errno;
+}
+
 std::int64_t result_of(const void* mapped) noexcept {
-  return mapped == MAP_FAILED ? -errno : std::bit_cast<std::int64_t>(mapped);
+  return mapped == MAP_FAILED ? real_error() : std::bit_cast<std::int64_t>(mapped);
 }
 
 // /proc/self/pagemap has a number for each page of this process.
@@ -41,7 +48,20 @@ void read_page_map(std::uint64_t address, std::span<std::uint64_t> into) {
   const auto at = static_cast<off_t>(address / page_bytes * sizeof(std::uint64_t));
   if (descriptor < 0 ||
       ::pread(descriptor, bytes.data(), bytes.size(), at) != static_cast<ssize_t>(bytes.size())) {
+    note_if_out_of_descriptors();
     throw std::system_error(errno, std::generic_category(), "/proc/self/pagemap");
+  }
+}
+
+constexpr std::uint64_t page_of_file = std::uint64_t{1} << 61U;
+
+template <class Use>
+void for_each_page(std::uint64_t address, std::uint64_t size, Use use) {
+  std::array<std::uint64_t, 1024> known{};
+  for (std::uint64_t done = 0; done < size; done += known.size() * page_bytes) {
+    const std::uint64_t count = std::min<std::uint64_t>(known.size(), (size - done) / page_bytes);
+    read_page_map(address + done, std::span(known).first(count));
+    for (std::uint64_t i = 0; i < count; ++i) use(address + done + i * page_bytes, known[i]);
   }
 }
 
@@ -54,13 +74,15 @@ std::span<std::byte> bytes_at(std::uint64_t address, std::uint64_t size) noexcep
 // The simulated kernel decides how much a program may map, whatever memory this machine has.
 std::int64_t map_pages(std::uint64_t address, std::uint64_t size, int protection, int flags,
                        int file, std::uint64_t offset) noexcept {
+  const bool is_data = (protection & PROT_WRITE) != 0 && (flags & MAP_SHARED) == 0;
+  if (is_data && !may_map_data(size)) return -ENOMEM;
   before_change(address, size);
   return result_of(::mmap(pointer(address), size, protection, flags | MAP_FIXED | MAP_NORESERVE,
                           file, static_cast<off_t>(offset)));
 }
 
 std::int64_t protect_pages(std::uint64_t address, std::uint64_t size, int protection) noexcept {
-  return ::mprotect(pointer(address), size, protection) == 0 ? 0 : -errno;
+  return ::mprotect(pointer(address), size, protection) == 0 ? 0 : real_error();
 }
 
 std::int64_t advise_pages(std::uint64_t address, std::uint64_t size, int advice) noexcept {
@@ -78,6 +100,7 @@ std::int64_t reserve_pages(std::uint64_t address, std::uint64_t size) noexcept {
 }
 
 std::int64_t reserve_free_pages(std::uint64_t address, std::uint64_t size) noexcept {
+  if (address + size > layout::highest) return -ENOMEM;
   return result_of(
       ::mmap(pointer(address), size, PROT_NONE, reserved | MAP_FIXED_NOREPLACE, -1, 0));
 }
@@ -95,20 +118,35 @@ std::int64_t share_pages(std::uint64_t from, std::uint64_t size, std::uint64_t t
 
 std::vector<Extent> used_pages(std::uint64_t address, std::uint64_t size) {
   constexpr std::uint64_t present_or_swapped = std::uint64_t{3} << 62U;
-  constexpr std::uint64_t of_file = std::uint64_t{1} << 61U;
   std::vector<Extent> used;
-  std::array<std::uint64_t, 1024> known{};
-  for (std::uint64_t done = 0; done < size; done += known.size() * page_bytes) {
-    const std::uint64_t count = std::min<std::uint64_t>(known.size(), (size - done) / page_bytes);
-    read_page_map(address + done, std::span(known).first(count));
-    for (std::uint64_t i = 0; i < count; ++i) {
-      if ((known[i] & present_or_swapped) == 0 || (known[i] & of_file) != 0) continue;
-      const std::uint64_t page = address + done + i * page_bytes;
-      if (used.empty() || used.back().end != page) used.push_back({page, page});
-      used.back().end += page_bytes;
-    }
-  }
+  for_each_page(address, size, [&used](std::uint64_t page, std::uint64_t state) {
+    if ((state & present_or_swapped) == 0 || (state & page_of_file) != 0) return;
+    if (used.empty() || used.back().end != page) used.push_back({page, page});
+    used.back().end += page_bytes;
+  });
   return used;
+}
+
+std::uint64_t written_bytes(Extent pages) {
+  // Pages that were only read are the kernel's one page of zeros, or those of the file.
+  constexpr std::uint64_t exclusive_or_swapped = std::uint64_t{1} << 56U | std::uint64_t{1} << 62U;
+  std::uint64_t bytes = 0;
+  for_each_page(pages.begin, pages.size(), [&bytes](std::uint64_t /*page*/, std::uint64_t state) {
+    if ((state & exclusive_or_swapped) != 0 && (state & page_of_file) == 0) bytes += page_bytes;
+  });
+  return bytes;
+}
+
+std::uint64_t shared_bytes(Extent pages) noexcept {
+  std::array<unsigned char, 4096> states{};
+  std::uint64_t bytes = 0;
+  for (std::uint64_t at = pages.begin; at < pages.end; at += states.size() * page_bytes) {
+    const std::uint64_t size = std::min<std::uint64_t>(states.size() * page_bytes, pages.end - at);
+    if (::mincore(pointer(at), size, states.data()) != 0) break;
+    for (const unsigned char state : std::span(states).first(size / page_bytes))
+      bytes += (state & 1U) * page_bytes;
+  }
+  return bytes;
 }
 
 void require_pages(std::int64_t result) {

@@ -1,7 +1,7 @@
 #pragma once
 
 // The real mmap(2) and its relatives at fixed addresses. They return the address or 0, or a
-// negative error number.
+// negative error number. A lack of real memory also sets `reached_limit`.
 
 #include <cstddef>
 #include <cstdint>
@@ -44,6 +44,9 @@ std::int64_t share_pages(std::uint64_t from, std::uint64_t size, std::uint64_t t
 
 // The pages of a private mapping that can differ from zeros, or from its file.
 std::vector<Extent> used_pages(std::uint64_t address, std::uint64_t size);
+// The real memory that a private mapping takes, and that which a shared one shows.
+std::uint64_t written_bytes(Extent pages);
+std::uint64_t shared_bytes(Extent pages) noexcept;
 
 // For the results above, where the simulation cannot continue. Throws std::system_error.
 void require_pages(std::int64_t result);

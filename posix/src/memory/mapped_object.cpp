@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "memory/machine_limits.hpp"
 #include "memory/map.hpp"
 
 namespace piccolo::posix {
@@ -37,6 +38,7 @@ std::shared_ptr<const MappedObject> MappedObject::private_file(Name name, int de
   if (::fstat(descriptor, &status) == 0 && status.st_nlink == 0) {
     object->own_descriptor_ = os::FileDescriptor(::fcntl(descriptor, F_DUPFD_CLOEXEC, 0));
     object->descriptor_ = object->own_descriptor_.get();
+    if (object->descriptor_ < 0) note_if_out_of_descriptors();
   } else {
     object->host_path_ = std::move(host_path);
   }
@@ -51,15 +53,20 @@ std::shared_ptr<const MappedObject> MappedObject::segment(Name name, std::uint64
   auto object = std::make_shared<MappedObject>(Kind::segment, std::move(name));
   void* const mapped =
       ::mmap(nullptr, size, PROT_NONE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-  if (mapped == MAP_FAILED) return nullptr;
+  if (mapped == MAP_FAILED) {
+    note_lack_of_memory();
+    return nullptr;
+  }
   object->segment_address_ = std::bit_cast<std::uint64_t>(mapped);
   object->segment_bytes_ = size;
   return object;
 }
 
 int MappedObject::open() const noexcept {
-  if (descriptor_ >= 0) return ::fcntl(descriptor_, F_DUPFD_CLOEXEC, 0);
-  return ::open(host_path_.c_str(), O_RDONLY | O_CLOEXEC);
+  const int opened = descriptor_ >= 0 ? ::fcntl(descriptor_, F_DUPFD_CLOEXEC, 0)
+                                      : ::open(host_path_.c_str(), O_RDONLY | O_CLOEXEC);
+  if (opened < 0) note_if_out_of_descriptors();
+  return opened;
 }
 
 std::string MappedObject::host_path() const {

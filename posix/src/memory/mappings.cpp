@@ -8,12 +8,12 @@
 #include <cerrno>
 #include <map>
 #include <span>
-#include <stdexcept>
 #include <tuple>
 #include <utility>
 
 #include "machine/guard.hpp"
 #include "memory/address_space.hpp"
+#include "memory/machine_limits.hpp"
 #include "memory/parking.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
@@ -73,7 +73,7 @@ AddressSpace::AddressSpace(std::shared_ptr<AddressRange> home) : ranges_{std::mo
 
 std::int64_t AddressSpace::map_anonymous(Extent addresses, int protection) {
   SparePages& spare = range_of(addresses.begin).spare;
-  if (spare.reuse(addresses)) {
+  if (!account.is_exact && spare.reuse(addresses)) {
     if (protection == read_write) return 0;
     return protect_pages(addresses.begin, addresses.size(), protection);
   }
@@ -171,6 +171,7 @@ std::int64_t AddressSpace::add(std::uint64_t begin, Area area) {
   if (has_pages && !join_ranges(addresses)) return -EBUSY;
   has_pages ? remove(addresses) : unmap(addresses);
   const bool is_sparse = !has_pages && area.protection != PROT_NONE;
+  if (has_pages || is_sparse) account.granted += addresses.size();
   areas_.add(begin, std::move(area));
   if (is_sparse) clear_sparse_areas();
   const std::int64_t mapped = has_pages ? provide_pages(addresses) : 0;
@@ -205,6 +206,7 @@ std::int64_t AddressSpace::protect(Extent addresses, int protection) {
     auto& [begin, area] = each;
     if (area.protection == protection) continue;
     make_own(each);
+    account.granted += area.end - begin;
     const int before = std::exchange(area.protection, protection);
     area.withheld = withheld_from(area);
     std::int64_t result = 0;
@@ -325,7 +327,9 @@ bool AddressSpace::set_heap_end(std::uint64_t end) {
 
 void AddressSpace::add_stubs(Extent addresses) {
   if (add(addresses.begin, {{.protection = all_access}, addresses.end}) < 0)
-    throw std::runtime_error("this machine does not allow memory that is writable and executable");
+    fail_at_simulator_limit(
+        "this machine does not allow memory that is writable and executable; allow it for the "
+        "simulator in SELinux or systemd");
 }
 
 std::uint64_t AddressSpace::add_code_page() {
@@ -338,7 +342,7 @@ void AddressSpace::claim_low(Extent addresses) {
   const Extent stubs{addresses.end, addresses.end + layout::low_stubs_bytes};
   move_in();
   if (addresses.begin < layout::lowest || stubs.end > layout::low_end || !join_ranges(addresses))
-    throw std::runtime_error("its addresses are in use; compile and link it with -pie");
+    fail_at_simulator_limit("its addresses are in use; compile and link it with -pie");
   add_stubs(stubs);
   low_stubs_ = CallStubs(bytes_at(stubs.begin, stubs.size()));
 }

@@ -6,6 +6,7 @@
 #include <exception>
 
 #include "memory/address_space.hpp"
+#include "memory/machine_limits.hpp"
 
 namespace piccolo::posix {
 
@@ -26,7 +27,8 @@ bool AddressSpace::repair(const PageFault& fault) noexcept {
     }
     return (found->second.withheld & fault.access) != 0 && current->inspect_code(fault, *found);
   } catch (const std::exception&) {
-    return false;  // out of memory: the program crashes
+    note_lack_of_memory();
+    return false;
   }
 }
 

@@ -3,9 +3,9 @@
 #include <iterator>
 #include <map>
 #include <mutex>
-#include <stdexcept>
 
 #include "memory/layout.hpp"
+#include "memory/machine_limits.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -14,7 +14,9 @@ struct Parking {
   Parking() {
     constexpr std::uint64_t size = layout::wide - layout::parking;
     if (reserve_free_pages(layout::parking, size) < 0)
-      throw std::runtime_error("the addresses for simulated programs are in use");
+      fail_at_simulator_limit(
+          "the addresses for simulated programs are in use; run the simulator without "
+          "ThreadSanitizer or Valgrind");
     unmap_pages(layout::parking, size);  // moves into a reservation would have to split it
   }
 
@@ -44,7 +46,8 @@ std::uint64_t take_parking(Extent pages) {
     if (at == begin) all.free.erase(each);
     return at;
   }
-  throw std::runtime_error("the simulated processes have mapped too much memory");
+  fail_at_simulator_limit(
+      "forked processes can map at most 8 TiB together; start fewer, or let them map less");
 }
 
 // NOLINTNEXTLINE(bugprone-exception-escape): `take_parking` has created the list

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "memory/machine_limits.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/host_info.hpp"
@@ -34,6 +35,7 @@ Node etc_file(std::string name, std::string text, bool varies = false) {
 // with the id 1000 is the same everywhere.
 std::string with_own_account(const char* path, std::string_view own) {
   std::ifstream real(path);
+  if (!real) note_if_out_of_descriptors();
   std::string text;
   for (std::string line; std::getline(real, line);) {
     const std::size_t id_at = line.find(':', line.find(':') + 1);

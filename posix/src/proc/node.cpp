@@ -188,6 +188,10 @@ Node variable_node(std::string name, Node::Text text) {
   return {.name = std::move(name), .mode = S_IFREG | 0444, .varies = true, .text = std::move(text)};
 }
 
+Node memory_node(std::string name, Node::Text text) {
+  return {.name = std::move(name), .mode = S_IFREG | 0444, .text = std::move(text)};
+}
+
 Node link_node(std::string name, std::string target) {
   const auto size = static_cast<off_t>(target.size());
   Node link = constant_node(std::move(name), std::move(target));
@@ -202,7 +206,9 @@ Nodes constant_nodes(std::span<const Constant> table, std::string_view prefix) {
     if (!each.path.starts_with(prefix)) continue;
     const std::size_t slash = each.path.find('/', prefix.size());
     std::string name(each.path.substr(0, slash).substr(prefix.size()));
-    if (slash == std::string_view::npos) {
+    if (slash == std::string_view::npos && each.by_memory != nullptr) {
+      nodes.push_back(memory_node(std::move(name), each.by_memory));
+    } else if (slash == std::string_view::npos) {
       nodes.push_back(constant_node(std::move(name), std::string(each.line) + '\n'));
     } else if (nodes.empty() || nodes.back().name != name) {
       const std::string_view below = each.path.substr(0, slash + 1);

@@ -53,12 +53,15 @@ std::optional<Node> find_node(const Nodes& nodes, std::string_view name);
 Node directory_node(std::string name, Node::List list, Node::Find find = {});
 Node constant_node(std::string name, std::string text);
 Node variable_node(std::string name, Node::Text text);
+// Its text depends only on the size of the host's memory, which `LinkInputs` cover.
+Node memory_node(std::string name, Node::Text text);
 Node link_node(std::string name, std::string target);
 
 // A file with one line, which is the same on all hosts.
 struct Constant {
   std::string_view path;
   std::string_view line;
+  std::string (*by_memory)(Env&) = nullptr;  // replaces `line`; see `memory_node`
 };
 // The entries of the directory `prefix`, which is empty or ends with a slash. `table` must be
 // static, and have the files of each directory side by side.

@@ -36,11 +36,11 @@ std::string cpuinfo() {
   return text;
 }
 
-std::string meminfo() {
-  constexpr std::uint64_t total = hardware::memory_bytes / 1024;
-  constexpr std::uint64_t unused = hardware::free_bytes / 1024;
-  constexpr std::uint64_t cached = (total - unused) / 2;
-  constexpr auto lines =
+std::string meminfo(Env& env) {
+  const std::uint64_t total = detail::host_limits(env).memory / 1024;
+  const std::uint64_t unused = hardware::free_bytes(total);
+  const std::uint64_t cached = (total - unused) / 2;
+  const auto lines =
       std::to_array<std::pair<std::string_view, std::uint64_t>>({{"MemTotal:", total},
                                                                  {"MemFree:", unused},
                                                                  {"MemAvailable:", unused + cached},
@@ -78,11 +78,11 @@ std::string meminfo() {
          "HugePages_Surp:        0\nHugepagesize:       2048 kB\nHugetlb:               0 kB\n";
 }
 
-std::string vmstat() {
+std::string vmstat(Env& env) {
   return fmt::format(
       "nr_free_pages {}\nnr_dirty 0\nnr_writeback 0\npgpgin 0\npgpgout 0\npswpin 0\npswpout 0\n"
       "pgfault 0\npgmajfault 0\noom_kill 0\n",
-      hardware::free_bytes / 4096);
+      hardware::free_bytes(detail::host_limits(env).memory) / 4096);
 }
 
 // Computing takes no time, so the processors are always idle.
@@ -125,7 +125,7 @@ const Nodes& files_of_machine() {
                     "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\nnodev\tcgroup2\nnodev\tdevtmpfs\n"
                     "nodev\tdevpts\n\text4\n"),
       variable_node("loadavg", &load_average),
-      constant_node("meminfo", meminfo()),
+      memory_node("meminfo", &meminfo),
       link_node("mounts", "self/mounts"),
       link_node("net", "self/net"),
       variable_node("stat", &kernel_statistics),
@@ -134,7 +134,7 @@ const Nodes& files_of_machine() {
       variable_node("uptime", &uptime_and_idle_time),
       constant_node("version", fmt::format("Linux version {} (piccolo@localhost) (gcc) {}\n",
                                            kernel_release, kernel_version)),
-      constant_node("vmstat", vmstat()),
+      memory_node("vmstat", &vmstat),
   };
   return nodes;
 }

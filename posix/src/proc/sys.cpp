@@ -15,6 +15,17 @@
 namespace piccolo::posix {
 namespace {
 
+std::string used_memory(Env& env) {
+  const std::uint64_t total = detail::host_limits(env).memory;
+  return fmt::format("{}\n", total - hardware::free_bytes(total));
+}
+
+std::string memory_of_node(Env& env) {
+  const std::uint64_t total = detail::host_limits(env).memory / 1024;
+  return fmt::format("Node 0 MemTotal:       {:8} kB\nNode 0 MemFree:        {:8} kB\n", total,
+                     hardware::free_bytes(total));
+}
+
 static_assert(hardware::processors == 4, "the lists and masks below are those of four");
 
 // clang-format off
@@ -32,7 +43,7 @@ constexpr auto sys_constants = std::to_array<Constant>({
     {"fs/cgroup/cpu.weight", "100"},
     {"fs/cgroup/cpuset.cpus.effective", "0-3"},
     {"fs/cgroup/cpuset.mems.effective", "0"},
-    {"fs/cgroup/memory.current", "2147483648"},
+    {"fs/cgroup/memory.current", {}, &used_memory},
     {"fs/cgroup/memory.high", "max"},
     {"fs/cgroup/memory.max", "max"},
     {"fs/cgroup/memory.swap.max", "max"},
@@ -64,7 +75,7 @@ constexpr auto numa_constants = std::to_array<Constant>({
     {"node/node0/cpulist", "0-3"},
     {"node/node0/cpumap", "f"},
     {"node/node0/distance", "10"},
-    {"node/node0/meminfo", "Node 0 MemTotal:        8388608 kB\nNode 0 MemFree:         6291456 kB"},
+    {"node/node0/meminfo", {}, &memory_of_node},
     {"node/online", "0"},
     {"node/possible", "0"},
 });

@@ -104,6 +104,8 @@ CpuStop Computation::run_long() {
   std::size_t ticks = 0;
   CpuStop stop{CpuStop::Reason::stalled, {}};
   while (stop.reason == CpuStop::Reason::stalled) {
+    check_limits();
+    if (process_.has_ended()) break;
     const Duration used = real_processor_time() - begin;
     if (used >= next_note) {
       // Not in the log, which must not depend on real time. The report of a `hang` shows it.

@@ -11,9 +11,12 @@
 #include <string_view>
 
 #include "machine/cpu.hpp"
+#include "machine/guard.hpp"
 #include "machine/spin_loop.hpp"
+#include "memory/machine_limits.hpp"
 #include "piccolo/core/task.hpp"
 #include "process/process.hpp"
+#include "process/process_table.hpp"
 
 namespace piccolo::posix {
 
@@ -43,9 +46,11 @@ class Computation {
   Computation(Process& process, Thread& thread) noexcept : process_(process), thread_(thread) {}
 
   // Continues the thread until it makes a system call, has a fault, yields or spins. Where it stops
-  // does not depend on real time.
+  // does not depend on real time. The result means nothing if the OOM killer has ended the process.
   CpuStop run() {
     process_.memory->move_in();
+    const AddressSpace::Account& account = process_.memory->account;
+    if (account.granted != 0 || !account.is_open) process_.table.memory.update(process_);
     CpuStop stop = has_spun_ ? search_at_once() : run_until_call(thread_.cpu);
     if (stop.reason == CpuStop::Reason::stalled) stop = run_long();
     // A prepared program takes no time to link, and no other thread runs meanwhile.
@@ -55,6 +60,7 @@ class Computation {
     }
     if (stop.reason == CpuStop::Reason::yields) stop = search_after_yield();
     if (stop.reason != CpuStop::Reason::yields) yields_ = 0;
+    check_limits();
     return stop;
   }
   // Call it after the thread has yielded or begun to spin. Returns when it should continue, or act
@@ -64,6 +70,14 @@ class Computation {
  private:
   static constexpr Duration first_pause = std::chrono::microseconds(1);
 
+  void check_limits() {
+    if (RunningCpu& cpu = running_cpu(); cpu.has_ticked) {
+      cpu.has_ticked = false;
+      watch_real_memory();
+    }
+    if (reached_limit != MachineLimit::none) report_reached_limit();
+    process_.table.memory.enforce(process_);
+  }
   CpuStop search_at_once();
   CpuStop search_after_yield();
   CpuStop run_long();

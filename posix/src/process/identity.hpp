@@ -5,9 +5,12 @@
 #include <sys/resource.h>
 #include <sys/types.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string_view>
+
+#include "piccolo/net_sim/detail/host_limits.hpp"
 
 namespace piccolo::posix {
 
@@ -15,10 +18,13 @@ namespace piccolo::posix {
 namespace hardware {
 inline constexpr unsigned processors = 4;
 inline constexpr std::uint64_t all_processors = (1U << processors) - 1;
-inline constexpr std::uint64_t memory_bytes = std::uint64_t{8} << 30U;
+// As in a container, one mapping can be larger than the limit of the memory.
+constexpr std::uint64_t largest_mapping(std::uint64_t memory) noexcept {
+  return std::max(memory, std::uint64_t{8} << 30U);
+}
 // What the host and each process report, whatever they use.
 inline constexpr std::uint64_t resident_bytes = std::uint64_t{10} << 20U;
-inline constexpr std::uint64_t free_bytes = std::uint64_t{6} << 30U;
+constexpr std::uint64_t free_bytes(std::uint64_t memory) noexcept { return memory / 4 * 3; }
 }  // namespace hardware
 
 inline constexpr std::string_view kernel_release = "6.1.0";
@@ -32,15 +38,17 @@ struct Identity {
   static constexpr gid_t group = 1000;
 
   using Limits = std::array<rlimit, RLIM_NLIMITS>;
-  // Those of a Debian 12 with this memory.
-  static constexpr Limits default_limits() noexcept {
+  // Those of a Debian 12 with this memory. As part of `LinkInputs`, they keep a program that
+  // has seen one size of the memory from being reused for another.
+  static constexpr Limits default_limits(const detail::HostLimits& host) noexcept {
     Limits all{};
     all.fill({RLIM_INFINITY, RLIM_INFINITY});
     all[RLIMIT_STACK].rlim_cur = 8U << 20U;
     all[RLIMIT_CORE].rlim_cur = 0;
     all[RLIMIT_NOFILE] = {1024, 1U << 20U};
-    all[RLIMIT_MEMLOCK] = {hardware::memory_bytes / 8, hardware::memory_bytes / 8};
-    all[RLIMIT_NPROC] = all[RLIMIT_SIGPENDING] = {31'000, 31'000};
+    all[RLIMIT_MEMLOCK] = {host.memory / 8, host.memory / 8};
+    all[RLIMIT_NPROC] = {host.processes, host.processes};
+    all[RLIMIT_SIGPENDING] = {31'000, 31'000};
     all[RLIMIT_MSGQUEUE] = {819'200, 819'200};
     all[RLIMIT_NICE] = all[RLIMIT_RTPRIO] = {0, 0};
     return all;
@@ -51,7 +59,7 @@ struct Identity {
     return limits[static_cast<std::size_t>(resource)].rlim_cur;
   }
 
-  Limits limits = default_limits();
+  Limits limits = default_limits({});
   std::uint32_t personality = 0;
   int oom_score_adjustment = 0;
   std::uint32_t coredump_filter = 0x33;

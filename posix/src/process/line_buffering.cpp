@@ -6,10 +6,26 @@
 #include <array>
 #include <cstdint>
 
-#include "process/stdio_layouts.hpp"
-
 namespace piccolo::posix {
 namespace {
+
+// The first members of its `FILE`.
+struct MuslFile {
+  bool is_writing() const noexcept {
+    return buffer != 0 && write_base == buffer && write_end == buffer + buffer_size;
+  }
+
+  std::array<std::uint64_t, 4> flags_and_input;
+  std::uint64_t write_end;
+  std::uint64_t write_position;
+  std::uint64_t zero;
+  std::uint64_t write_base;
+  std::array<std::uint64_t, 3> functions;
+  std::uint64_t buffer;
+  std::uint64_t buffer_size;
+  std::array<std::uint64_t, 2> neighbours;
+  std::int32_t descriptor;
+};
 
 void add_to_variable(std::vector<std::string>& environment, const std::string& prefix,
                      const std::string& option) {

@@ -3,13 +3,13 @@
 #include <sys/stat.h>
 
 #include <ranges>
-#include <stdexcept>
 #include <utility>
 
 #include "fs/resolve.hpp"
 #include "fs/stored_inode.hpp"
 #include "image/late_arguments.hpp"
 #include "image/late_variables.hpp"
+#include "memory/machine_limits.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -93,7 +93,10 @@ StartPlace PreparedPrograms::find(const LinkInputs& program, const Caller& calle
     }
     if (auto range = AddressRange::at(place)) return {std::move(range), nullptr};
   }
-  throw std::runtime_error("too many simulated processes run at the same time");
+  static_assert(AddressRange::places == 128);
+  fail_at_simulator_limit(
+      "at most 128 executed programs can run at a time on all hosts together (threads and forks "
+      "without `exec` do not count); start fewer, or lower the hosts' `processes`");
 }
 
 std::shared_ptr<const PreparedProgram> PreparedPrograms::keep(const LinkInputs& program,

@@ -34,6 +34,7 @@ Process::Process(ProcessTree& of_tree)
       session(init_id),
       lock_delays(of_tree.lock_delays),
       file_system(of_tree.file_system) {
+  identity.limits = Identity::default_limits(detail::host_limits(env));
   threads_.emplace_back(clocks, id);
   open_standard_streams({env, file_system, *this, id}, files, tree.settings);
   table.add(*this);

@@ -145,6 +145,8 @@ class Process {
   std::optional<int> unreported_status;  // for wait(2): it has stopped or continued
   bool has_executed = false;             // it is no longer a copy of its parent
   bool has_sent_request = false;         // see `Executable::request_ended`
+  bool has_slept = false;                // in a call with a deadline; for buffered_lines.hpp
+  bool has_written_check = false;        // a line that begins with `@`
   const TimePoint started_at = env.clock.now();
   ProcessOptions options;
   Identity identity;

@@ -9,6 +9,7 @@
 
 #include "files/watch_list.hpp"
 #include "process/futexes.hpp"
+#include "process/host_memory.hpp"
 #include "process/timers.hpp"
 
 namespace piccolo::posix {
@@ -75,6 +76,7 @@ class ProcessTable {
   void reap(int zombie) noexcept;
 
   Futexes futexes;
+  HostMemory memory;
   WatchList process_ended;
   // For signalfd(2), which shows the signals of whoever looks at it. That is `caller`: the thread
   // that makes a system call, or the receiver while `signal_sent` notifies.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "piccolo/net_sim/host_state.hpp"
+#include "process/buffered_lines.hpp"
 #include "process/robust_list.hpp"
 
 namespace piccolo::posix {
@@ -38,6 +39,11 @@ ProcessTree::~ProcessTree() {
   running_.reset();
   background.reset();
   release_shared_locks();
+  try {
+    for (Process& each : processes_) report_lost_lines(each);
+  } catch (const std::exception& error) {
+    env.log.warn("cannot read the output buffers of a killed process: {}", error.what());
+  }
   for (Process& each : processes_) each.files.close_all();
 }
 
@@ -99,6 +105,7 @@ Process* ProcessTree::find(int id) noexcept {
 }
 
 Task<void> ProcessTree::end(Process* process) {
+  if (asked_to_stop_ || WIFSIGNALED(process->status())) report_lost_lines(*process);
   process->files.close_all();
   process->semaphore_undo.reset();
   if (process->terminal != nullptr) process->terminal->process_ends(*process);

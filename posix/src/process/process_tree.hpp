@@ -46,6 +46,7 @@ class ProcessTree {
   Draws random;
   const LockDelays lock_delays;     // for new programs
   std::optional<Scope> background;  // for what the kernel does while programs continue
+  bool has_hit_process_limit = false;
 
  private:
   void ask_to_stop() noexcept;

@@ -110,10 +110,11 @@ class HostDisk {
 
   // ---- space ----
   static std::uint64_t used_pages(const DiskNode& node) noexcept;
-  // 256 GiB, or 4 GiB in memory. Only `reserve` fails when they are used up.
-  std::uint64_t all_pages() const noexcept {
-    return std::uint64_t{is_in_memory_ ? 1U : 64U} << 20U;
-  }
+  // The host's `disk_size`, or in memory half of its `memory`. There is an inode for 4 pages.
+  std::uint64_t all_pages(Env& env) const noexcept;
+  std::uint64_t all_pages() const noexcept;  // with the default limits
+  std::uint64_t free_inodes(Env& env) const noexcept;
+  bool lacks_inode(Env& env) const;
   std::uint64_t free_pages(Env& env) const noexcept;
   // The file has no name and is no longer open.
   void release(const DiskNode& node) noexcept;
@@ -127,6 +128,7 @@ class HostDisk {
   bool fails_writes(Env& env) const noexcept;
   bool fails_syncs(Env& env) const noexcept;
   bool ignores_syncs(Env& env) const noexcept;
+  void report_full(Env& env) const;
   void changed(DiskFile& file, std::uint64_t pages_before);
 
   std::shared_ptr<Volume> volume_;

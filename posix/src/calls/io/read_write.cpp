@@ -16,6 +16,7 @@
 #include "calls/io/terminals.hpp"
 #include "calls/io/waiting.hpp"
 #include "files/pipe.hpp"
+#include "process/buffered_lines.hpp"
 #include "sockets/socket.hpp"
 
 namespace piccolo::posix {
@@ -116,6 +117,8 @@ SysResult write_step(const Call& call, File& file, const GuestBuffers& from, std
     if (copied < page_bytes) return -EFAULT;
     data = data.first(copied - copied % page_bytes);
   }
+  if (call.process.tree.settings.line_buffered && done == 0)
+    report_late_lines(call.process, file, data);
   const std::optional<std::uint64_t> offset = how.offset_after(done);
   return offset ? file.write_at(*offset, data) : file.write(data);
 }

@@ -40,7 +40,8 @@ SysResult check_growth(const Process& process, const Mapping& mapping, std::uint
   const bool is_data = (mapping.protection & PROT_WRITE) != 0 && !mapping.is_shared;
   const bool is_shared_memory =
       mapping.object != nullptr && mapping.object->kind == MappedObject::Kind::anonymous;
-  if (is_reserved && (is_data || is_shared_memory) && added > hardware::memory_bytes)
+  if (is_reserved && (is_data || is_shared_memory) &&
+      added > hardware::largest_mapping(detail::host_limits(process.env).memory))
     return -ENOMEM;
   const std::uint64_t all = process.identity.limit(RLIMIT_AS);
   if (all != RLIM_INFINITY && process.memory->mapped_bytes() + added > all) return -ENOMEM;

@@ -63,7 +63,9 @@ SysResult create_segment(const Call& call, Segments& segments, key_t key, std::s
                          Flags<shmget_names> flags) {
   if (size == 0 || size > largest_segment) return -EINVAL;
   if (flags.has(SHM_HUGETLB)) return -EPERM;  // the user is not in vm.hugetlb_shm_group
-  if (size > (flags.has(SHM_NORESERVE) ? layout::tebibyte : hardware::memory_bytes)) return -ENOMEM;
+  const std::uint64_t largest =
+      hardware::largest_mapping(detail::host_limits(call.process.env).memory);
+  if (size > (flags.has(SHM_NORESERVE) ? layout::tebibyte : largest)) return -ENOMEM;
   if (segments.by_index.size() >= most_segments) return -ENOSPC;
   while (segments.by_index.contains(segments.next_id % ids_of_index)) ++segments.next_id;
   Segment segment;

@@ -88,9 +88,10 @@ SysResult report_file_system(const Call& call, const OrErrno<DentryPtr>& file,
   if (const StoredInode* const stored = inode.stored()) {
     const HostDisk& disk = stored->disk();
     call.process.can_be_prepared = false;  // the free space varies
-    status.f_blocks = disk.all_pages();
+    status.f_blocks = disk.all_pages(call.process.env);
     status.f_bfree = status.f_bavail = disk.free_pages(call.process.env);
-    status.f_files = status.f_ffree = disk.all_pages() / 4;
+    status.f_files = status.f_blocks / 4;
+    status.f_ffree = disk.free_inodes(call.process.env);
   }
   return call.write(to, status);
 }

@@ -1,5 +1,7 @@
 // The start and the end of threads and processes.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <memory>
@@ -8,6 +10,8 @@
 #include <vector>
 
 #include "calls/process/processes.hpp"
+#include "piccolo/net_sim/detail/host_limits.hpp"
+#include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "process/crash.hpp"
 #include "process/pid_file.hpp"
 
@@ -21,6 +25,20 @@ constexpr std::uint64_t clone_into_cgroup = std::uint64_t{1} << 33U;
 
 bool has_any_flag(const CloneArguments& wanted, std::uint64_t flags) noexcept {
   return (wanted.flags & flags) != 0;
+}
+
+bool is_at_process_limit(const Process& process) {
+  const std::size_t count = process.table.thread_count();
+  const std::uint64_t of_host = detail::host_limits(process.env).processes;
+  if (count < of_host) return count >= process.identity.limit(RLIMIT_NPROC);
+  if (!std::exchange(process.tree.has_hit_process_limit, true)) {
+    program_events::hit_limit(
+        process.env,
+        fmt::format(
+            "too many processes and threads: the host allows {} (raise it with `processes`)",
+            of_host));
+  }
+  return true;
 }
 
 // 0 if the flags go together.
@@ -37,7 +55,7 @@ SysResult check_clone(const Call& call, const CloneArguments& wanted) {
   }
   if (has(CLONE_NEWUSER)) return call.refuse(EPERM, "CLONE_NEWUSER");
   const Process& process = call.process;
-  if (process.table.thread_count() >= process.identity.limit(RLIMIT_NPROC)) return -EAGAIN;
+  if (is_at_process_limit(process)) return -EAGAIN;
   if (has(namespaces) || wanted.set_tid != 0) return -EPERM;
   if (has(CLONE_SETTLS) && wanted.tls >= end_of_user_addresses) return -EPERM;
   if (has(clone_into_cgroup)) return call.refuse(EBADF, "CLONE_INTO_CGROUP");
@@ -82,6 +100,7 @@ SysResult clone_process(const Call& call, const CloneArguments& wanted) {
   Process& creator = call.process;
   if (has(CLONE_PIDFD) && !creator.write_value(wanted.pidfd, -1)) return -EFAULT;
   Process& child = creator.tree.fork(creator, call.thread, wanted.flags);
+  creator.table.memory.update(child);
   child.exit_signal = static_cast<int>(wanted.exit_signal);
   if (has(CLONE_PARENT)) {
     child.parent = creator.parent;

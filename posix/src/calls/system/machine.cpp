@@ -38,8 +38,8 @@ SysResult sys_sysinfo(const Call& call, GuestPtr<struct sysinfo> about) {
   const Duration uptime =
       process.is_linking() ? process.monotonic() : process.clocks.peek(ClockBase::boot);
   answer.uptime = std::chrono::ceil<std::chrono::seconds>(uptime).count();
-  answer.totalram = hardware::memory_bytes;
-  answer.freeram = hardware::free_bytes;
+  answer.totalram = detail::host_limits(process.env).memory;
+  answer.freeram = hardware::free_bytes(answer.totalram);
   answer.mem_unit = 1;
   const std::size_t threads = call.process.is_linking() ? 1 : call.process.table.thread_count();
   answer.procs = static_cast<std::uint16_t>(threads + 1);  // with init
