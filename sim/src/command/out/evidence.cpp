@@ -13,6 +13,7 @@
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/disk_image.hpp"
+#include "piccolo/os/portable_names.hpp"
 #include "piccolo/sim/detail/report_page.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -115,7 +116,7 @@ class Evidence {
     constexpr std::size_t listed_max = 1000;
     const std::filesystem::path directory = unused_path(parent, host);
     const auto left_out = write_image(image, directory, limits_of_host);
-    if (const std::size_t renamed = make_names_portable(directory); renamed > 0) {
+    if (const std::size_t renamed = os::make_names_portable(directory); renamed > 0) {
       remark(
           fmt::format("{} of the files of {} renamed, such as `:` to `%3A`, because CI systems "
                       "refuse their names",

@@ -18,10 +18,6 @@ std::filesystem::path unused_path(const std::filesystem::path& parent, std::stri
 std::filesystem::path create_new_directory(const std::filesystem::path& parent,
                                            std::string_view name);
 
-// Percent-encodes the characters that GitHub's artifacts and Windows refuse, in all names below the
-// directory. Replaces no file. Returns the number of changed names.
-std::size_t make_names_portable(const std::filesystem::path& directory);
-
 [[noreturn]] void refuse_directory(const std::filesystem::path& path, const std::error_code& why);
 
 }  // namespace piccolo::sim
