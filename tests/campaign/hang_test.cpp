@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "campaign/checked_run.hpp"
+#include "campaign/run_seeds.hpp"
 #include "campaign/run_timer.hpp"
 #include "catch.hpp"
 #include "child.hpp"
@@ -76,7 +77,8 @@ TEST_CASE("a seed that is killed or out of memory is unfinished, and the others 
     if (seed == 5) throw std::bad_alloc();
     return Deed::nothing;
   });
-  const auto result = run(world, options_for(20, 3));
+  CHECK_THROWS_WITH(run(world, options_for(3, 1)), test::contains_text("seed 3 did not finish"));
+  const auto result = sim::run_seeds(world, sim::Scenario(world), options_for(20, 3));
   CHECK(result.failed == 0);
   CHECK(result.totals.runs == 18);
   CHECK(result.unfinished.seeds == 2);

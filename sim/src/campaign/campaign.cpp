@@ -1,8 +1,12 @@
 #include "piccolo/sim/campaign.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <stdexcept>
 
 #include "campaign/checked_run.hpp"
+#include "campaign/run_seeds.hpp"
 #include "campaign/seed_ledger.hpp"
 #include "campaign/time_limit.hpp"
 #include "campaign/worker_pool.hpp"
@@ -90,11 +94,20 @@ class Campaign {
 
 }  // namespace
 
-CampaignResult run_campaign(const WorldDescription& world, const Scenario& scenario,
-                            const CampaignOptions& options) {
+CampaignResult run_seeds(const WorldDescription& world, const Scenario& scenario,
+                         const CampaignOptions& options) {
   CampaignResult result = Campaign(world, scenario, options).run();
   for (const FailureGroup& group : result.groups) fail_test_for(group.examples.front());
   return result;
+}
+
+CampaignResult run_campaign(const WorldDescription& world, const Scenario& scenario,
+                            const CampaignOptions& options) {
+  CampaignResult result = run_seeds(world, scenario, options);
+  if (result.failed > 0 || result.unfinished.seeds == 0) return result;
+  // Callers take `failed == 0` for a pass.
+  throw std::runtime_error(fmt::format("seed {} did not finish: {}", result.unfinished.first_seed,
+                                       result.unfinished.reason));
 }
 
 }  // namespace piccolo::sim

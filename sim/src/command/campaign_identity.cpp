@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "campaign/run_seeds.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/sim/scenario_file.hpp"
@@ -70,7 +71,7 @@ InputDigests observed_inputs(const ChosenWorld& chosen, const CampaignOptions& o
   first.fork = options.fork;
   first.seed_patience = options.seed_patience;
   first.interrupted = options.interrupted;
-  const RunTotals totals = run_campaign(*chosen.world, chosen.scenario, first).totals;
+  const RunTotals totals = run_seeds(*chosen.world, chosen.scenario, first).totals;
   if (totals.runs == 1)
     inputs["trace of the first seed"] = fmt::format("{:016x}", totals.fingerprint);
   return inputs;

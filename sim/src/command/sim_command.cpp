@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "campaign/run_seeds.hpp"
 #include "command/campaign_identity.hpp"
 #include "command/campaign_log.hpp"
 #include "command/command_line.hpp"
@@ -163,7 +164,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   const bool saves = out && (exit_code == exit_failed || exit_code == exit_liveness);
   if (!saves && !flags.junit) return exit_code;
   Report report{head_of(called, chosen, options.seeds, flags.strict),
-                run_campaign(*chosen.world, chosen.scenario, options)};
+                run_seeds(*chosen.world, chosen.scenario, options)};
   report.result.planned = 0;  // a single run
   if (flags.junit) write_whole_file("--junit", *flags.junit, junit_report(report));
   if (saves) save_groups(*out, flags, report.result);
@@ -222,7 +223,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       if (log) log->failed(run);
       if (run.is_wrong_setup) wrong_setup = run;
     };
-    CampaignResult& result = report.result = run_campaign(*chosen.world, chosen.scenario, options);
+    CampaignResult& result = report.result = run_seeds(*chosen.world, chosen.scenario, options);
     if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
       extension_of(*chosen.world)
           .test_checks(*chosen.world, chosen.scenario, options, result.totals);

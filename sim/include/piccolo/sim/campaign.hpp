@@ -142,7 +142,8 @@ struct CampaignOptions {
 };
 
 // Throws the exception that `run_world` throws for one of the seeds. From a worker process it
-// arrives as a `std::runtime_error` or `std::invalid_argument` with the same text.
+// arrives as a `std::runtime_error` or `std::invalid_argument` with the same text. Also throws a
+// `std::runtime_error`, which names the limit, if a seed is unfinished and none has failed.
 CampaignResult run_campaign(const WorldDescription& world, const Scenario& scenario,
                             const CampaignOptions& options);
 

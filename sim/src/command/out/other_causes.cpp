@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <string_view>
 
+#include "campaign/run_seeds.hpp"
+
 namespace piccolo::sim {
 namespace {
 
@@ -57,7 +59,7 @@ std::string tell_other_cause(const ChosenWorld& chosen, const FailureGroup& grou
   for (const RunResult& example : group.examples) {
     if (example.seed == group.quickest.seed) continue;
     one.seeds = {example.seed, example.seed};
-    const CampaignResult result = run_campaign(*chosen.world, rest, one);
+    const CampaignResult result = run_seeds(*chosen.world, rest, one);
     if (result.groups.empty() || result.groups.front().signature != group.signature) continue;
     return fmt::format(
         "  seed {} also fails without {}, so it may have another cause; use `--faults {}`\n",
