@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <utility>
 
 #include "faults/rules.hpp"
@@ -201,13 +203,13 @@ std::string tell_exits(const RunWarning& warning, std::uint64_t runs) {
 void add_warnings(const Report& report, std::vector<Shortfall>& to) {
   constexpr std::size_t seeded_shown = 8;
   const RunTotals& totals = report.result.totals;
-  std::vector<RunWarning> warnings = totals.relevant_warnings();
-  std::ranges::stable_sort(warnings, {}, &RunWarning::seed);
+  std::multimap<std::optional<std::uint64_t>, RunWarning> by_seed;
+  for (const RunWarning& each : totals.relevant_warnings()) by_seed.emplace(each.seed, each);
   std::size_t seeded = 0;
-  for (const RunWarning& each : warnings) {
+  for (const auto& [seed, each] : by_seed) {
     if (each.is_expected) continue;
     const bool fails = each.is_refusal && report.head.strict;
-    if (each.seed && !fails && !report.head.verbose && ++seeded > seeded_shown) continue;
+    if (seed && !fails && !report.head.verbose && ++seeded > seeded_shown) continue;
     to.push_back({each.text, warning_text(each, totals.runs), fails});
   }
   if (seeded <= seeded_shown) return;
