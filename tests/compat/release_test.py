@@ -62,6 +62,8 @@ class ReleaseTest(unittest.TestCase):
             then = tomllib.loads(records(trace)[0]["scenario"])
             if "events_max" in then:  # still read, but written with its new name
                 then["iterations_max"] = then.pop("events_max")
+            if then.get("directory") == ".":  # the default, which need not be written
+                del then["directory"]
             [command] = [line.partition(" ")[2] for line in commands if line.endswith(trace.name)]
             self.assertEqual(self.workspace.run(command).returncode, 0, command)
             self.assert_contains(tomllib.loads(records(trace)[0]["scenario"]), then, trace.name)
