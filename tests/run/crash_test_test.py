@@ -85,6 +85,9 @@ class CrashTest(RunTest):
     def test_a_check_that_ignores_the_output_gets_a_note(self):
         command = shell("echo new > t; sync t; mv t f; sync .; echo done")
         self.crash(0, ["--strict", *PROMISE[:3], "test -s f", *command], "note: durability was not tested")
+        for expanded in ("", '""'):
+            check = PROMISE[3].replace('"$PICCOLO_OUTPUT"', expanded)
+            self.crash(6, ["--strict", *PROMISE[:3], check, *command], "warning: ", "inside single quotes")
         self.assertNotIn("note:", self.crash(0, ["--strict", *PROMISE, *command]))
 
     def test_an_assertion_can_fail_the_check(self):

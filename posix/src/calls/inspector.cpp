@@ -3,6 +3,7 @@
 #include <sys/ipc.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -31,7 +32,7 @@ bool contains_text(std::string_view bytes, const detail::Inspection& inspection)
 
 std::unique_ptr<Inspector> Inspector::create(Process& process, const Thread& thread) {
   auto inspection = detail::Inspection::find(process.env);
-  if (inspection == nullptr || inspection->text.empty()) return nullptr;
+  if (inspection == nullptr || !inspection->watches_calls) return nullptr;
   return std::make_unique<Inspector>(process, thread, std::move(inspection));
 }
 
@@ -39,7 +40,17 @@ Inspector::Inspector(Process& process, const Thread& thread,
                      std::shared_ptr<detail::Inspection> inspection)
     : process_(process), thread_(thread), inspection_(std::move(inspection)) {}
 
+bool Inspector::misses_input() {
+  const CpuState& cpu = thread_.cpu;
+  if (cpu.rax == SYS_open || cpu.rax == SYS_openat)
+    return process_.read_value<char>(cpu.rax == SYS_open ? cpu.rdi : cpu.rsi) == '\0';
+  if (cpu.rax != SYS_read || static_cast<int>(cpu.rdi) != STDIN_FILENO) return false;
+  const File* const input = process_.files.find(STDIN_FILENO);
+  return input != nullptr && input->dentry != nullptr && input->dentry->path() == "/dev/null";
+}
+
 void Inspector::before_call() {
+  if (!process_.is_linking() && misses_input()) inspection_->has_missed_input = true;
   const CpuState& cpu = thread_.cpu;
   if (cpu.rax == SYS_execve || cpu.rax == SYS_execveat) search_memory({0, layout::highest});
   if (cpu.rax == SYS_munmap && cpu.rdi % page_bytes == 0 && cpu.rdi < cpu.rdi + cpu.rsi)
@@ -110,6 +121,7 @@ void Inspector::search_memory(Extent addresses) {
 // Page by page, because a mapping can reach past the end of its file.
 void Inspector::search(Extent addresses, std::string& tail) {
   const std::string& text = inspection_->text;
+  if (text.empty()) return;
   for (std::uint64_t at = addresses.begin; at < addresses.end && !inspection_->has_seen_text;
        at += page_bytes) {
     const std::size_t kept = tail.size();

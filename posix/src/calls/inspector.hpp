@@ -14,7 +14,7 @@ namespace piccolo::posix {
 
 class Inspector {
  public:
-  // Null unless the host is being searched for a text.
+  // Null unless `Inspection::watches_calls` is set.
   static std::unique_ptr<Inspector> create(Process& process, const Thread& thread);
   Inspector(Process& process, const Thread& thread, std::shared_ptr<detail::Inspection> inspection);
 
@@ -24,6 +24,7 @@ class Inspector {
   void thread_ends();
 
  private:
+  bool misses_input();
   void search_memory(Extent addresses);
   // `tail`: the bytes before these. Keeps the last ones in it, where the text may begin.
   void search(Extent addresses, std::string& tail);

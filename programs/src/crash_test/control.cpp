@@ -98,6 +98,18 @@ bool is_true_in_child(const std::function<bool()>& condition) {
 
 }  // namespace
 
+std::string_view warning_about(ControlResult result) noexcept {
+  if (result == ControlResult::misses_output) {
+    return "the check still passes when the command's work is lost, and it reads an empty file "
+           "name or "
+           "standard input; put $PICCOLO_OUTPUT inside single quotes, or your own shell expands it";
+  }
+  if (result != ControlResult::cannot_fail) return {};
+  return "the check still passes when the data is destroyed, so it tests nothing; look for a "
+         "pipeline "
+         "or a `!` that hides an error, and for a `$` that your own shell has expanded";
+}
+
 ControlResult run_controls(Runner& runner, const Recording& recording) {
   static_cast<void>(std::signal(SIGCHLD, SIG_DFL));  // if it is ignored, a child has no status
   const bool has_output = !recording.output.empty();
@@ -105,7 +117,12 @@ ControlResult run_controls(Runner& runner, const Recording& recording) {
     return ControlResult::can_fail;
   if (is_true_in_child([&] { return accepts_any_loss(runner, recording); }))
     return ControlResult::cannot_fail;
-  return has_output ? ControlResult::ignores_output : ControlResult::can_fail;
+  if (!has_output) return ControlResult::can_fail;
+  const bool misses_input = is_true_in_child([&] {
+    return runner.check(recording.before, recording.output, sim::exit_failed, "", true)
+        .has_missed_input;
+  });
+  return misses_input ? ControlResult::misses_output : ControlResult::ignores_output;
 }
 
 }  // namespace piccolo::programs::crash_test

@@ -14,12 +14,12 @@ enum class ControlResult : std::uint8_t {
   not_run,
   can_fail,
   ignores_output,  // it can fail, but accepts the old files after all that the command has printed
+  misses_output,   // the same, and it reads from a file name that is missing
   cannot_fail,
 };
 
-inline constexpr std::string_view cannot_fail_warning =
-    "the check still passes when the data is destroyed, so it tests nothing; look for a pipeline "
-    "or a `!` that hides an error, and for a `$` that your own shell has expanded";
+// Empty unless the check is wrong.
+std::string_view warning_about(ControlResult result) noexcept;
 
 // Removes, empties and overwrites the files of the setup and the command, until the check fails.
 ControlResult run_controls(Runner& runner, const Recording& recording);

@@ -54,7 +54,7 @@ class CrashTest {
 
  private:
   bool is_untested(const Findings& findings) const noexcept {
-    return options_.is_strict && findings.control == ControlResult::cannot_fail;
+    return options_.is_strict && !warning_about(findings.control).empty();
   }
 
   // A watchdog may end the process at any time.
@@ -129,7 +129,7 @@ class CrashTest {
     if (is_untested(findings)) {
       test.outcome = sim::JunitCase::Outcome::failed;
       test.type = "not tested";
-      test.message = cannot_fail_warning;
+      test.message = warning_about(findings.control);
     }
     sim::write_junit(options_.junit, {"crash-test", {test}, Duration(0), summary(findings)});
   }
@@ -151,15 +151,15 @@ class CrashTest {
             ? "each"
             : fmt::format("{} steps, for lack of memory,", recording_.points.size() - 1));
     const std::string states = counted(findings.checked, "distinct state");
-    if (findings.control == ControlResult::cannot_fail)
-      text += fmt::format("warning: {}\n", cannot_fail_warning);
+    if (!warning_about(findings.control).empty())
+      text += fmt::format("warning: {}\n", warning_about(findings.control));
     if (findings.control == ControlResult::ignores_output) {
       text +=
           "note: durability was not tested: the check accepts the old files, whatever "
           "$PICCOLO_OUTPUT says\n";
     }
     if (is_untested(findings))
-      return text + fmt::format("not tested: {}, but the check cannot fail\n", states);
+      return text + fmt::format("not tested: {}, but the check misses lost data\n", states);
     text += findings.failed == 0 ? "passed: " + states
                                  : fmt::format("failed: {} of {}", findings.failed, states);
     if (findings.is_exhaustive) return text + ", exhaustive\n";

@@ -43,7 +43,7 @@ std::string result_json(const Options& options, const Recording& recording,
   }
   const bool cannot_fail = findings.control == ControlResult::cannot_fail;
   Json warnings = Json::array();
-  if (cannot_fail) warnings.push_back(cannot_fail_warning);
+  if (const auto text = warning_about(findings.control); !text.empty()) warnings.push_back(text);
   const Json result{
       {"steps", recording.steps.size()},
       {"states", findings.checked},

@@ -142,9 +142,10 @@ Recording Runner::record() {
 }
 
 FinishedProgram Runner::check(const DiskImage& files, std::string_view output, int code_of_hang,
-                              std::string message_of_hang) {
+                              std::string message_of_hang, bool watches_calls) {
   const Watchdog watchdog(options_.timeout, code_of_hang, std::move(message_of_hang));
   LoneHost host = boot(options_.seed, "check", boot_time_, files);
+  host.inspection().watches_calls = watches_calls;
   const auto program = [this, output](Env& env) {
     write_output_file(env, output);
     return check_(env);

@@ -40,6 +40,7 @@ FinishedProgram LoneHost::run(Program program, Duration limit, LineSink on_repor
     program_.failure = fmt::format("{}: {}", world_.failure()->rule, world_.failure()->detail);
   }
   on_report_ = nullptr;
+  program_.has_missed_input = inspection_->has_missed_input;
   program_.took = world_.now() - start;
   return std::exchange(program_, {});
 }

@@ -27,6 +27,7 @@ struct FinishedProgram {
   bool has_reached_limit = false;  // of the simulator, which `failure` names
   bool has_reports = false;        // assertions, or lines in $PICCOLO_CHECKS
   std::string host_limit;          // the first of `Observer::program_hit_limit`
+  bool has_missed_input = false;   // see `Inspection`
   Duration took{0};
   std::set<std::string> loaded;   // see `Observer::program_loaded`
   std::set<std::string> refused;  // see `Observer::program_refused`

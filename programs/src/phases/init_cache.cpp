@@ -76,6 +76,7 @@ std::optional<CachedInit> run_if_independent_of_seed(const std::vector<std::stri
   const auto run_with = [&](std::string_view variable, int value) {
     LoneHost alone(site_hash(hosts[host]), start, hosts, host, {});
     if (variable != seed_variable) {
+      alone.inspection().watches_calls = true;
       // A name that is built at run time may be overwritten soon, but its first part stays.
       alone.inspection().text = "PICCOLO_";
       alone.inspection().endings = {"SEED", "$", "{", "%", "'", "\""};

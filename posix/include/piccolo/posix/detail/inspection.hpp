@@ -28,8 +28,11 @@ struct Inspection {
   // Gets each write to standard output or error, after the observers have got its complete lines.
   std::function<void(const void* stream, std::string_view bytes)> wrote;
 
-  // The members below are only updated if this is not empty.
-  std::string text;
+  // The members below are only updated if this is set.
+  bool watches_calls = false;
+  // A process has opened the empty path, or read /dev/null as its standard input.
+  bool has_missed_input = false;
+  std::string text;                  // to search for; may be empty
   std::vector<std::string> endings;  // it only counts before one of these, which are no longer
   // A process has read it, or had it in private memory at `munmap`, `execve` or its end.
   bool has_seen_text = false;
