@@ -75,7 +75,7 @@ class Acked(ChecksTest):
     def test_processes_can_share_a_line_but_do_not_mix_theirs(self):
         self.system("(printf '@acked s '; sleep 1; printf '1\\n') & sleep 0.5; echo @acked s 2",
                     final="printf '@has s '; seq -s ' ' 2")
-        self.expect(0, ONE, "2 acknowledged values")
+        self.expect(0, [*ONE, "--verbose"], "2 acknowledged values")
 
     def test_threads_do_not_mix_their_lines(self):
         self.write("threads.py", "import threading, time\n"
@@ -289,7 +289,7 @@ class Routes(ChecksTest):
         self.expect(2, ONE, "the Antithesis SDK has printed its banner")
 
     def test_late_checks_are_named_beside_their_failure(self):
-        self.write("late.py", "import os, time\ntime.sleep(1)\nos.write(1, b'@call 1 write k x\\n@return 1\\n')\n")
+        self.write("late.py", "import os, select\nselect.select([], [], [], 1)\nos.write(1, b'@call 1 write k x\\n@return 1\\n')\n")
         self.system("python3 -S late.py", lines("@call 1 read k", "@return 1 x"))
         self.expect(1, ONE, "this may be a false alarm: a buffers its checks, so they count too late")
 
@@ -300,7 +300,7 @@ class Routes(ChecksTest):
 
 class World(ChecksTest):
     def run_world(self, code, text):
-        done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", *ONE, "--faults", "none", "--duration", "1s"],
+        done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "sim", *ONE, "--faults", "none", "--duration", "1s"],
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         self.assertEqual(done.returncode, code, done.stdout)
         self.assertIn(text, done.stdout)
