@@ -289,7 +289,8 @@ class Routes(ChecksTest):
         self.expect(2, ONE, "the Antithesis SDK has printed its banner")
 
     def test_late_checks_are_named_beside_their_failure(self):
-        self.write("late.py", "import os, select\nselect.select([], [], [], 1)\nos.write(1, b'@call 1 write k x\\n@return 1\\n')\n")
+        self.write("late.py",
+                   "import os, select\nselect.select([], [], [], 1)\nos.write(1, b'@call 1 write k x\\n@return 1\\n')\n")
         self.system("python3 -S late.py", lines("@call 1 read k", "@return 1 x"))
         self.expect(1, ONE, "this may be a false alarm: a buffers its checks, so they count too late")
 

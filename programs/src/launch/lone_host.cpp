@@ -30,7 +30,7 @@ FinishedProgram LoneHost::run(Program program, Duration limit, LineSink on_repor
   on_report_ = std::move(on_report);
   const TimePoint start = world_.now();
   const auto inspected = [this, start_program = std::move(program)](Env& env) {
-    host_states(env)[typeid(posix::detail::Inspection)] = inspection_;
+    host_states(env)[typeid(piccolo::detail::Inspection)] = inspection_;
     return start_program(env);
   };
   world_.start(world_.add_process(host_, world_.host_name(host_), inspected));

@@ -51,7 +51,7 @@ class LoneHost final : private Observer {
   const FinishedProgram& so_far() const noexcept { return program_; }
 
   // For the following programs.
-  posix::detail::Inspection& inspection() noexcept { return *inspection_; }
+  piccolo::detail::Inspection& inspection() noexcept { return *inspection_; }
   World& world() noexcept { return world_; }
   DiskImage durable_files();
 
@@ -70,8 +70,8 @@ class LoneHost final : private Observer {
 
   FinishedProgram program_;
   LineSink on_report_;
-  std::shared_ptr<posix::detail::Inspection> inspection_ =
-      std::make_shared<posix::detail::Inspection>();
+  std::shared_ptr<piccolo::detail::Inspection> inspection_ =
+      std::make_shared<piccolo::detail::Inspection>();
   World world_;
   const HostId host_;
 };

@@ -35,7 +35,7 @@ std::optional<FinishedProgram> run_init(LoneHost& host, const InitCommand& init,
       fmt::format("piccolo-run: {}: `{}` is stuck computing; fix it, or raise `setup_timeout`\n",
                   one_line(init.command.place), printable(init.command.text)));
   FinishedProgram finished = host.run(posix::executable(init.executable), timeout);
-  const posix::detail::Inspection& seen = host.inspection();
+  const piccolo::detail::Inspection& seen = host.inspection();
   if (!finished.succeeded() || finished.used_network || finished.is_output_cut ||
       finished.has_reports || !finished.host_limit.empty() || seen.has_seen_text ||
       seen.has_files_in_shm || !seen.ipc_objects.empty()) {

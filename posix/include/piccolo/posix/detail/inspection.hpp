@@ -15,7 +15,7 @@
 
 #include "piccolo/net_sim/host_state.hpp"
 
-namespace piccolo::posix::detail {
+namespace piccolo::detail {
 
 struct Inspection {
   // Null if the host has none.
@@ -43,4 +43,4 @@ struct Inspection {
   std::set<std::pair<std::string, std::uint64_t>> searched;
 };
 
-}  // namespace piccolo::posix::detail
+}  // namespace piccolo::detail
