@@ -27,11 +27,11 @@ HEAD = f"""# Commands
 `piccolo`, `piccolo run` and every program that calls `sim::run` have the simulator commands. A world's parameters are options
 too; `list` shows them. Defaults are in brackets. See also the [exit codes](exit-codes.md).
 
-`piccolo run COMMAND` tests your `piccolo.toml`. `piccolo COMMAND` simulates the built-in worlds, and warns if it ignores such a file.
+`piccolo run COMMAND` tests your `piccolo.toml`. `piccolo COMMAND` simulates the built-in worlds, and ignores that file.
 
 A command exits with 2 before it starts if an output option names one of its inputs, a program, or the path of another output.
-Inputs include the files that the commands in `piccolo.toml` name, but not other files that those programs open. The one exception is
-`shrink repro.toml -o repro.toml`, which continues to shrink in place.
+Inputs include the files that the commands in `piccolo.toml` name, but not other files that those programs open. The exception
+is `shrink repro.toml -o repro.toml`, which continues to shrink in place.
 """
 OWN, RUN = "piccolo", "piccolo-run"
 

@@ -26,6 +26,7 @@ void check_pass(const Build& build) {
 
 }  // namespace
 
+// NOLINTBEGIN(readability-identifier-naming): each is a struct, named as in doctest_cases.cpp
 BOOST_AUTO_TEST_CASE(passes) {
   check_pass(counter([](int previous, int count) {
     BOOST_REQUIRE(count > 0);
@@ -52,5 +53,6 @@ BOOST_AUTO_TEST_CASE(continues) {
   BOOST_TEST(sim::check(counter([](int, int) {}), 20).exit_code() == 0);
   BOOST_ERROR("after the campaign");
 }
+// NOLINTEND(readability-identifier-naming)
 
 }  // namespace piccolo::test

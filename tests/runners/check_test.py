@@ -49,7 +49,8 @@ class GoogleTestWithoutAdapter(Report):
 
     def test_the_message_is_the_report_of_the_command(self):
         def plain(text):
-            return [re.sub(r"\(.* seeds/s\)", "", line) for line in text.splitlines() if not re.match("(  replay|  shrink|next):", line)]
+            return [re.sub(r"\(.* seeds/s\)", "", line) for line in text.splitlines()
+                    if not re.match("(  replay|  shrink|next):", line)]
 
         report = self.expect(1, self.only("Counter.Invariant"))
         printed = self.expect(1, [PLAIN, "sim", "--seeds", "1..20"], errors=subprocess.DEVNULL)
@@ -120,11 +121,17 @@ class Debugger(Report):
 class Catch2WithoutAdapter(Report):
     program = PROGRAMS / "catch2_bare"
 
+    def setUp(self):
+        super().setUp()
+        self.failed = subprocess.run([self.program, "fail in build"], capture_output=True, check=False).returncode
+        self.assertIn(self.failed, (1, 42), "the exit code of a failed test depends on the version of Catch2")
+
     def test_what_passes(self):
         self.expect(0, [self.program, "passes"], "All tests passed (2 assertions")
 
     def test_an_assertion_fails_its_seed_and_shrinks(self):
-        report = self.expect(1, [self.program, "check"], "CHECK(count > previous): 1 > ", "it began again", "assertions: 1 | 1 failed")
+        report = self.expect(self.failed, [self.program, "check"], "CHECK(count > previous): 1 > ", "it began again",
+                             "assertions: 1 | 1 failed")
         self.assertNotIn("out of scope", report)
         self.assertIn(place("catch_cases.cpp", "CHECK(count > previous)"), self.replays(report, "assertion"))
         self.assertIn("shrunk to 1 of", self.shrinks(report, "assertion"))
@@ -135,15 +142,16 @@ class Catch2WithoutAdapter(Report):
                             (["fail in build"], "no world"), (["throws"], "unexpected exception"),
                             (["does not throw"], "nothing was thrown")):
             with self.subTest(words):
-                self.assertIn(text, self.replays(self.expect(1, [self.program, *words]), "assertion"))
+                self.assertIn(text, self.replays(self.expect(self.failed, [self.program, *words]), "assertion"))
 
     def test_an_assertion_is_not_lost_when_the_result_is_ignored(self):
         for name in ("ignored", "run_campaign"):
-            self.expect(1, [self.program, name], "failed `assertion` at", "it began again")
+            self.expect(self.failed, [self.program, name], "failed `assertion` at", "it began again")
 
     def test_workers_do_not_write_to_the_report_of_catch2(self):
         for name in ("check", "crash"):
-            suite = ET.fromstring(self.expect(1, [self.program, name, "--reporter", "junit"], errors=subprocess.DEVNULL))
+            text = self.expect(self.failed, [self.program, name, "--reporter", "junit"], errors=subprocess.DEVNULL)
+            suite = ET.fromstring(text)
             self.assertEqual(len(suite.findall(".//failure")), 1)
 
 
@@ -151,7 +159,7 @@ class Catch2(Catch2WithoutAdapter):
     program = CATCH2
 
     def test_emitted_tests_fail_until_the_bug_is_fixed(self):
-        self.expect(1, [self.program, "repro: *"], "still fails `assertion`", "test cases: 2 | 2 failed")
+        self.expect(self.failed, [self.program, "repro: *"], "still fails `assertion`", "test cases: 2 | 2 failed")
         self.expect(0, [self.program, "repro: *"], "in 2 test cases", FIXED="1")
 
 

@@ -51,12 +51,10 @@ class HelpFormatter final : public CLI::Formatter {
   }
 
   std::string make_subcommands(const CLI::App* app, CLI::AppFormatMode /*mode*/) const override {
-    auto commands =
-        app->get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
-    std::ranges::stable_sort(commands, {}, [this](const CLI::App* each) {
-      const auto found = std::ranges::find(order_, each->get_name());
-      return found == order_.end() ? -1 : found - order_.begin();
+    auto commands = app->get_subcommands([this](const CLI::App* each) {
+      return !each->get_group().empty() && std::ranges::count(order_, each->get_name()) == 0;
     });
+    for (const std::string& name : order_) commands.push_back(app->get_subcommand(name));
     std::string text;
     std::string group;
     for (const CLI::App* const each : commands) {
@@ -102,7 +100,7 @@ void piccolo::detail::describe_commands(CLI::App& app, std::string_view program,
     command->formatter(std::make_shared<sim::HelpFormatter>(std::vector<std::string>()));
     if (!each.group.empty()) command->group(std::string(each.group));
     if (!each.examples.empty()) command->footer(sim::example_footer(program, each.examples));
-    order.emplace_back(each.command);
+    if (command->get_parent() == &app) order.emplace_back(each.command);
   }
   app.formatter(std::make_shared<sim::HelpFormatter>(std::move(order)));
 }

@@ -6,13 +6,9 @@
 #include <memory>
 #include <string>
 
-#if defined(TWOBLUECUBES_SINGLE_INCLUDE_CATCH_HPP_INCLUDED) || \
-    !(defined(CATCH_TEST_MACROS_HPP_INCLUDED) || __has_include(<catch2/catch_test_macros.hpp>))
-#include "piccolo/sim/adapters/detail/catch2_v2.ipp"
-#else
-#include "piccolo/sim/adapters/detail/catch2_v3.ipp"
-#endif
 #include "piccolo/sim/adapters/detail/adapter.hpp"
+#include "piccolo/sim/adapters/detail/catch2_v2.hpp"
+#include "piccolo/sim/adapters/detail/catch2_v3.hpp"
 
 namespace piccolo::detail::adapters::for_catch2 {
 

@@ -5,6 +5,9 @@
 // a run replaces the reporter, and restores the counters. Both are private members: if a version of
 // Catch2 changes them, this file does not compile.
 
+#include "piccolo/sim/adapters/detail/catch2_version.hpp"
+
+#if PICCOLO_CATCH2_MAJOR == 3
 #ifndef CATCH_AMALGAMATED_HPP_INCLUDED
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/internal/catch_context.hpp>
@@ -19,8 +22,14 @@
 
 namespace piccolo::detail::adapters::for_catch2 {
 
+#ifdef CATCH_THREAD_SUPPORT_HPP_INCLUDED
+using Counters = Catch::Detail::AtomicCounts;
+#else
+using Counters = Catch::Totals;
+#endif
+
 inline Catch::IEventListenerPtr& reporter_of(Catch::RunContext& context);
-inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts);
+inline Counters& counters_of(Catch::RunContext& context);
 
 // The arguments of an explicit instantiation may name private members.
 template <auto Reporter, auto Totals>
@@ -28,24 +37,27 @@ struct Access {
   friend Catch::IEventListenerPtr& reporter_of(Catch::RunContext& context) {
     return context.*Reporter;
   }
-  friend Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts) {
-    auto& own = context.*Totals;
-    if constexpr (requires { own.assertions; }) {
-      return std::exchange(own.assertions, counts);
-    } else {  // they may be atomic
-      const Catch::Counts before{own.passed, own.failed, own.failedButOk, own.skipped};
-      own.passed = counts.passed;
-      own.failed = counts.failed;
-      own.failedButOk = counts.failedButOk;
-      return before;
-    }
-  }
+  friend Counters& counters_of(Catch::RunContext& context) { return context.*Totals; }
 };
 
 #ifdef CATCH_THREAD_SUPPORT_HPP_INCLUDED
 template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_atomicAssertionCount>;
+
+inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts) {
+  Counters& own = counters_of(context);
+  const Catch::Counts before{own.passed, own.failed, own.failedButOk, own.skipped};
+  own.passed = counts.passed;
+  own.failed = counts.failed;
+  own.failedButOk = counts.failedButOk;
+  own.skipped = counts.skipped;
+  return before;
+}
 #else
 template struct Access<&Catch::RunContext::m_reporter, &Catch::RunContext::m_totals>;
+
+inline Catch::Counts exchange_counts(Catch::RunContext& context, const Catch::Counts& counts) {
+  return std::exchange(counters_of(context).assertions, counts);
+}
 #endif
 
 class Reporter final : public Catch::EventListenerBase {
@@ -99,3 +111,4 @@ class Diversion {
 };
 
 }  // namespace piccolo::detail::adapters::for_catch2
+#endif

@@ -2,6 +2,9 @@
 
 // Part of catch2.hpp. The macros of Catch2 2 report to an interface, which a run replaces.
 
+#include "piccolo/sim/adapters/detail/catch2_version.hpp"
+
+#if PICCOLO_CATCH2_MAJOR == 2
 #ifndef TWOBLUECUBES_SINGLE_INCLUDE_CATCH_HPP_INCLUDED
 #include <catch2/catch.hpp>
 #endif
@@ -107,3 +110,4 @@ class Diversion final : public Catch::IResultCapture {
 };
 
 }  // namespace piccolo::detail::adapters::for_catch2
+#endif
