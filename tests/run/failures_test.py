@@ -103,7 +103,7 @@ class TimeAndEvents(RunTest):
             numbers = [each["number"] for each in map(json.loads, trace) if each["type"] == "event"]
         self.assertEqual(result["events"], len(numbers))
         self.assertIn(result["violation"]["event"], numbers)
-        self.expect(1, self.FAILING, f"  after event {result['violation']['event']};")
+        self.expect(1, [*self.FAILING, "--verbose"], f"  after event {result['violation']['event']};")
         self.expect(-signal.SIGTRAP, [*self.FAILING, "--break", str(result["events"] - 1)], "process started")
         self.expect(2, [*self.FAILING, "--break", str(result["events"])], "the run has no event")
 

@@ -35,17 +35,17 @@ class Clients(RunTest):
                         "--client", "sh -c 'echo @failed 7; echo no @fail x: y'", *CALM, *FEW], "all 3 seeds passed",
                     "warning: c1 printed `@fail` inside a line")
 
-    def test_an_error_during_the_faults_is_a_warning(self):
+    def test_an_error_during_the_faults_is_listed_with_verbose(self):
         self.write("client", "#!/bin/sh\necho x >> starts\ncase $(wc -l < starts) in\n"
                    "1) echo refused 1; exit 1;; 2) echo a write is lost; exit 1;; 3) exit 4;; esac\n")
         words = [*IDLE, "--client", "./client", "--faults", "none", "--duration", "9s"]
-        warnings = ("warning: c1 ended with exit code 1, 6 times in 3 of 3 seeds; "
+        warnings = ("expected: c1 ended with exit code 1, 6 times in 3 of 3 seeds; "
                     "last line in seed 1: `a write is lost`; or in seed 1: `refused 1`\n",
-                    "warning: c1 ended with exit code 4, 3 times in 3 of 3 seeds; it printed nothing\n")
-        self.expect(0, [*words, *FEW], "all 3 seeds passed", *warnings)
+                    "expected: c1 ended with exit code 4, 3 times in 3 of 3 seeds; it printed nothing\n")
+        self.expect(0, [*words, *FEW, "--verbose"], "all 3 seeds passed", *warnings)
         for shard in "12":
             self.expect(0, [*words, "--seeds", "1..3", "--shard", f"{shard}/2", "--jsonl", shard], "passed")
-        self.expect(0, ["merge", "1", "2"], *warnings)
+        self.expect(0, ["merge", "1", "2", "--verbose"], *warnings)
 
     def test_the_crash_of_a_child_can_be_allowed(self):
         command = """sh -c 'python3 -c "import os; os.abort()"; true'"""
@@ -110,7 +110,7 @@ class Nodes(RunTest):
 
     def test_a_slow_stop_is_no_failure(self):
         self.write("node", "#!/bin/sh\ntrap 'sleep $1; echo bye; exit 0' TERM\nsleep 1000 & wait\n")
-        self.expect(0, ["--node", "a=./node 2", "replay", "1", *CALM], "bye", "events in 5 s of virtual time")
+        self.expect(0, ["--node", "a=./node 2", "replay", "1", *CALM, "--verbose"], "bye", "events in 5 s of virtual time")
         killed = self.expect(0, ["--node", "a=./node 20", "replay", "1", *CALM], "seed 1 passed",
                              "13.000000  *     a did not stop within 10s; killing it", "in 13 s of")
         self.assertNotIn("bye", killed)
