@@ -1,13 +1,8 @@
 #include "campaign/worker_record.hpp"
 
-#include <sys/mman.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <cstring>
-#include <new>
-#include <system_error>
 
 namespace piccolo::sim {
 namespace {
@@ -19,18 +14,6 @@ void copy_name(const std::string& name, std::array<char, 64>& to) noexcept {
 }
 
 }  // namespace
-
-SharedRecord::SharedRecord() {
-  void* const memory = mmap(nullptr, sizeof(WorkerRecord), PROT_READ | PROT_WRITE,
-                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (memory == MAP_FAILED) {
-    throw std::system_error(errno, std::generic_category(),
-                            "cannot allocate memory to share with a worker");
-  }
-  record_ = new (memory) WorkerRecord;
-}
-
-SharedRecord::~SharedRecord() { munmap(record_, sizeof(WorkerRecord)); }
 
 RunWatch::RunWatch(WorkerRecord& record)
     : LogPrinter([this](std::string_view line) { keep_line(line); }, LogOptions()),

@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "campaign/printed_lines.hpp"
+#include "piccolo/os/shared_value.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 
 namespace piccolo::sim {
@@ -37,19 +38,7 @@ struct WorkerRecord {
 static_assert(std::atomic<std::uint64_t>::is_always_lock_free);
 
 // A record in memory that is shared with processes forked later.
-class SharedRecord {
- public:
-  SharedRecord();  // throws `std::system_error`
-  ~SharedRecord();
-  SharedRecord(const SharedRecord&) = delete;
-  SharedRecord& operator=(const SharedRecord&) = delete;
-
-  WorkerRecord& operator*() const noexcept { return *record_; }
-  WorkerRecord* operator->() const noexcept { return record_; }
-
- private:
-  WorkerRecord* record_;
-};
+using SharedRecord = os::SharedValue<WorkerRecord>;
 
 // Observes the runs of a worker and writes its record. If the log of a run is not kept, the record
 // only gets what existing programs print.
