@@ -22,7 +22,8 @@ run = "echo @reached locked; t=$(date +%s); sleep 1; [ $(($(date +%s) - t)) -le 
 class Aim(RunTest):
     def test_a_fault_hits_the_leader_and_the_log_says_who_it_was(self):
         self.write("piccolo.toml", NODES + LEADER)
-        self.expect(0, ["replay", "1", "--fault", "1s kill leader, restart in 1s", "--fault", "1.5s pause leader for 1s"],
+        self.expect(0, ["replay", "1", "--verbose",
+                        "--fault", "1s kill leader, restart in 1s", "--fault", "1.5s pause leader for 1s"],
                     "fault: kill n2, restart in 1s (aimed at leader)", "1 faults hit the role `leader`",
                     "warning: `pause leader for 1s` did not begin, because no running process had the role `leader`")
 
@@ -65,8 +66,8 @@ damage.rate = "1 per second"
 
     def test_upgrades_mix_two_versions_whatever_the_kinds_are(self):
         self.write("piccolo.toml", NODES + 'upgrade = "echo version 2; exec sleep 1000"\n')
-        log = self.expect(0, ["replay", "1", "--faults", "clock-drift"], "version 2", "fault: upgrade n")
-        self.assertNotIn("exited", log.split("seed 1 passed")[1])
+        log = self.expect(0, ["replay", "1", "--faults", "clock-drift", "--verbose"], "version 2", "fault: upgrade n")
+        self.assertNotIn("exited", log.split("statistics:")[1])
         self.assertRegex(log, r"(?m)^  upgrade +([1-3]) +\1$")
         for words in (["--faults", "none"], ["--faults-max", "upgrade=0"]):
             self.assertNotIn("version 2", self.expect(0, ["replay", "1", *words]))
@@ -74,7 +75,7 @@ damage.rate = "1 per second"
     def test_flags_limit_the_faults_and_are_printed_for_a_replay(self):
         self.write("piccolo.toml", NODES)
         words = ["--faults", "crash,power-loss", "--hosts-max", "1", "--faults-max", "1,crash=0"]
-        log = self.expect(0, ["replay", "1", *words], " ".join(words[:4]), "1,crash=0")
+        log = self.expect(0, ["replay", "--verbose", "1", *words], " ".join(words[:4]), "1,crash=0")
         self.assertEqual((log.count("fault: power off"), log.count("fault: kill")), (1, 0))
 
     def test_a_kind_has_its_own_duration(self):

@@ -111,7 +111,7 @@ class Nodes(RunTest):
     def test_a_slow_stop_is_no_failure(self):
         self.write("node", "#!/bin/sh\ntrap 'sleep $1; echo bye; exit 0' TERM\nsleep 1000 & wait\n")
         self.expect(0, ["--node", "a=./node 2", "replay", "1", *CALM, "--verbose"], "bye", "events in 5 s of virtual time")
-        killed = self.expect(0, ["--node", "a=./node 20", "replay", "1", *CALM], "seed 1 passed",
+        killed = self.expect(0, ["--node", "a=./node 20", "replay", "1", *CALM, "--verbose"], "seed 1 passed",
                              "13.000000  *     a did not stop within 10s; killing it", "in 13 s of")
         self.assertNotIn("bye", killed)
         self.expect(0, ["--node", "a=./node 20", "replay", "1", *CALM, "--stop-timeout", "30s"], "bye")
