@@ -33,8 +33,6 @@ LANGUAGES = {
     "shell": ((".sh", ".bash"), rb"(?:ba|da|k)?sh"),
     "JavaScript": ((".js", ".mjs", ".cjs"), rb"node(?:js)?"),
 }
-# Each needs its own version of Catch2. The one for the installed version is checked with adapters/catch2.hpp, which includes it.
-ONLY_INCLUDED = "sim/include/piccolo/sim/adapters/detail/catch2_v"
 # A run of one linter. It returns the findings, or an empty string.
 Job = Callable[[], str]
 
@@ -91,7 +89,7 @@ def cxx_jobs(root: Path, build: Path, names: list[str], exempt: set[str], tidied
         if command.file.is_relative_to(root / directory) and command.output().is_relative_to(build / directory)
     ]
     ignored = {root / name for name in exempt}.union(*clang_tidy.files_read_by_each(elsewhere).values())
-    files = [root / name for name in names if root / name not in ignored and not name.startswith(ONLY_INCLUDED)]
+    files = [root / name for name in names if root / name not in ignored]
     return [partial(clang_tidy.check, group, database, ignored) for group in clang_tidy.groups(files)]
 
 
