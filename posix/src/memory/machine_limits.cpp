@@ -1,11 +1,13 @@
 #include "memory/machine_limits.hpp"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <cstdlib>
 
@@ -21,6 +23,24 @@ namespace {
 
 thread_local int machine_users = 0;
 thread_local rlim_t real_data_limit = RLIM_INFINITY;
+
+// At vm.max_map_count, even `malloc` fails. Freeing these mappings lets the run end in order.
+constexpr std::uint64_t emergency_bytes = 64 * page_bytes;
+std::atomic<void*> emergency_mappings = nullptr;
+
+void replace_emergency_mappings(void* next) noexcept {
+  if (void* const old = emergency_mappings.exchange(next)) ::munmap(old, emergency_bytes);
+}
+
+void provide_emergency_mappings() noexcept {
+  if (emergency_mappings != nullptr) return;
+  void* const pages =
+      ::mmap(nullptr, emergency_bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (pages == MAP_FAILED) return;
+  for (std::uint64_t at = 0; at < emergency_bytes; at += 2 * page_bytes)
+    ::mprotect(static_cast<char*>(pages) + at, page_bytes, PROT_READ);
+  replace_emergency_mappings(pages);
+}
 
 rlim_t real_limit(decltype(RLIMIT_AS) resource) noexcept {
   rlimit limit{};
@@ -101,6 +121,7 @@ MachineUse::~MachineUse() { --machine_users; }
 MachineUse::MachineUse() noexcept {
   if (machine_users++ > 0) return;
   reached_limit = MachineLimit::none;
+  provide_emergency_mappings();
   real_data_limit = real_limit(RLIMIT_DATA);
   // The soft limit is often 1024, and must not be that of all programs together.
   rlimit files{};
@@ -112,6 +133,7 @@ MachineUse::MachineUse() noexcept {
 void note_lack_of_memory() noexcept {
   const int error = errno;
   if (reached_limit == MachineLimit::none) reached_limit = why_no_memory();
+  replace_emergency_mappings(nullptr);
   errno = error;
 }
 

@@ -13,6 +13,7 @@
 #include "machine/debug_hooks.hpp"
 #include "machine/guard.hpp"
 #include "memory/address_space.hpp"
+#include "memory/machine_limits.hpp"
 #include "memory/parking.hpp"
 
 namespace piccolo::posix {
@@ -287,7 +288,8 @@ void AddressSpace::free_pages(AddressRange& range) noexcept {
   const bool is_in_place = range.present == this;
   if (is_in_place) range.present = nullptr;
   // If one member is left at home, it is probably the prepared program.
-  const bool keeps = &range == home().get() && range.members == 1 && !is_time_to_free();
+  const bool keeps = &range == home().get() && range.members == 1 &&
+                     reached_limit == MachineLimit::none && !is_time_to_free();
   for_each_run(areas_.in(range.extent), [&](auto run, Extent addresses) {
     if (const std::uint64_t parked = run.front().second.parked; parked != 0) {
       unmap_pages(parked, addresses.size());

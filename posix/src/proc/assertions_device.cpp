@@ -57,6 +57,8 @@ class SinkFile final : public File {
   // Python, Perl, Ruby and musl write each line at once to what answers like a terminal.
   std::int64_t ioctl(const Ioctl& request) override {
     using KernelTermios = std::array<std::byte, 36>;
+    // Tcl would take it for a serial port, to which it cannot append.
+    if (request.process.name().starts_with("tclsh")) return -ENOTTY;
     if (request.request == TCGETS) return request.output(KernelTermios{});
     return request.request == TIOCGWINSZ ? request.output(winsize{}) : -ENOTTY;
   }

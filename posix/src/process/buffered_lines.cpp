@@ -21,7 +21,7 @@ namespace piccolo::posix {
 namespace {
 
 constexpr std::uint64_t largest_buffer = std::uint64_t{1} << 24U;
-constexpr std::uint64_t default_buffer = 8192;  // of Rust and Java
+constexpr std::uint64_t default_buffer = 8192;  // of Perl, Rust and Java
 constexpr std::size_t record_words = 16;
 
 // Counts the lines that begin with `@`, up to two.
@@ -37,8 +37,15 @@ bool can_carry_checks(File* file) noexcept {
   return file != nullptr && (file->is_sink() || pipe_of(*file) != nullptr);
 }
 
+// The layer is a PerlIOUnix. This reads only the lowest byte of its descriptor.
+File* file_of_perl_layer(const Process& process, std::uint64_t layer) {
+  constexpr std::uint64_t descriptor = 32;
+  const std::string number = text_in(*process.memory, {layer + descriptor, layer + descriptor + 1});
+  return number.empty() ? nullptr : process.files.find(static_cast<unsigned char>(number.front()));
+}
+
 // The addresses of the unwritten bytes if a record begins at `word`, which is not 0.
-Extent pending_output(const Process& process, const std::uint64_t* word) noexcept {
+Extent pending_output(const Process& process, const std::uint64_t* word) {
   // glibc's FILE: the flags, three pointers for input, and the start and position for output.
   constexpr std::size_t descriptor = 14;
   if (static_cast<std::uint32_t>(word[0]) >> 16U == 0xfbad && word[4] == word[7] &&
@@ -54,6 +61,13 @@ Extent pending_output(const Process& process, const std::uint64_t* word) noexcep
   if (word[1] == word[2] && word[3] <= word[1] && word[1] <= largest_buffer &&
       word[4] >= layout::lowest && word[5] > largest_buffer) {
     return {word[0], word[0] + word[3]};
+  }
+  // PerlIOBuf: two links, the flags, another link, and the buffer's start, end and position.
+  constexpr std::uint64_t is_writing = 0x2'0200;  // PERLIO_F_WRBUF | PERLIO_F_CANWRITE
+  if (word[5] - word[4] == default_buffer && word[6] <= word[5] &&
+      (word[2] & is_writing) == is_writing &&
+      can_carry_checks(file_of_perl_layer(process, word[0]))) {
+    return {word[4], word[6]};
   }
   // Rust's BufWriter: a Vec, in either order of its pointer and capacity. A BufReader has
   // another length after it. Moves leave stale copies of the record.
@@ -99,18 +113,32 @@ void find_pending_text(Process& process, Extent pages, std::set<std::string>& fo
 
 }  // namespace
 
+void note_read_lines(Process& process, File& file, std::span<const std::byte> data) {
+  const std::string_view text(reinterpret_cast<const char*>(data.data()), data.size());
+  if (text.starts_with('@') && process.held_input.first.empty() && can_carry_checks(&file) &&
+      marked_lines(text) == 1)
+    process.held_input = {std::string(text), process.env.clock.now()};
+}
+
 void report_late_lines(Process& process, File& file, std::span<const std::byte> data) {
   const std::string_view text(reinterpret_cast<const char*>(data.data()), data.size());
   const int lines = text.contains('@') && can_carry_checks(&file) ? marked_lines(text) : 0;
   if (lines == 0) return;
   process.has_written_check = true;
-  if (lines > 1 && (process.has_sent_request || process.has_slept))
+  const HeldInput input = std::exchange(process.held_input, {});
+  const bool has_held =
+      !input.first.empty() && input.since < process.env.clock.now() && text.contains(input.first);
+  if (lines > 1 && (has_held || process.has_sent_request || process.has_slept))
     program_events::buffered(process.env, text, false);
 }
 
 void report_lost_lines(Process& process) {
   if (!process.tree.settings.line_buffered || process.memory == nullptr) return;
   std::set<std::string> found;
+  // These collect their input before they print. Other filters may have dropped it on purpose.
+  constexpr std::array<std::string_view, 4> collectors{"awk", "mawk", "sort", "tail"};
+  if (!process.held_input.first.empty() && std::ranges::count(collectors, process.name()) > 0)
+    found.insert(process.held_input.first);
   for (const Extent pages : data_pages(*process.memory)) find_pending_text(process, pages, found);
   for (const std::string& text : found) program_events::buffered(process.env, text, true);
 }

@@ -10,6 +10,9 @@
 
 namespace piccolo::posix {
 
+// The process has read this from a file that is not on a disk.
+void note_read_lines(Process& process, File& file, std::span<const std::byte> data);
+
 // The process is about to write this to a file that is not on a disk.
 void report_late_lines(Process& process, File& file, std::span<const std::byte> data);
 

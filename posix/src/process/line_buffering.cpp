@@ -27,6 +27,11 @@ struct MuslFile {
   std::int32_t descriptor;
 };
 
+bool has_python_variable(const std::vector<std::string>& environment) {
+  return std::ranges::any_of(
+      environment, [](const std::string& each) { return each.starts_with("PYTHONUNBUFFERED="); });
+}
+
 void add_to_variable(std::vector<std::string>& environment, const std::string& prefix,
                      const std::string& option) {
   const auto found = std::ranges::find_if(
@@ -51,27 +56,20 @@ bool follows_setvbuf_test(Process& process, std::uint64_t instruction) {
 }  // namespace
 
 void add_unbuffered_variables(std::vector<std::string>& environment) {
-  const auto is_python = [](const std::string& each) {
-    return each.starts_with("PYTHONUNBUFFERED=");
-  };
-  if (std::ranges::none_of(environment, is_python)) environment.emplace_back("PYTHONUNBUFFERED=1");
+  if (!has_python_variable(environment)) environment.emplace_back("PYTHONUNBUFFERED=1");
   // Perl turns `-Mtext` into `use text;`, and `use 5` loads nothing.
   add_to_variable(environment, "PERL5OPT=", "-M5;BEGIN{$|=!-f(STDOUT)}");
   add_to_variable(environment, "RUBYOPT=", std::string("-r").append(ruby_prelude_path));
 }
 
 void unbuffer_isolated_python(StartInfo& program) {
-  if (!std::string_view(program.path).substr(program.path.rfind('/') + 1).starts_with("python"))
-    return;
+  const std::string_view name = std::string_view(program.path).substr(program.path.rfind('/') + 1);
+  if (name.substr(0, name.find_last_not_of("0123456789.") + 1) != "python") return;
   std::vector<std::string>& words = program.arguments;
-  for (std::size_t at = 1; at < words.size() && words[at].starts_with('-'); ++at) {
-    // After the other letters comes a value.
-    const std::size_t letter = words[at].find_first_of("IEcmWX-", 1);
-    if (letter == std::string::npos || (words[at][letter] != 'I' && words[at][letter] != 'E'))
-      continue;
-    words[at].insert(letter, 1, 'u');
-    return;
-  }
+  bool is_isolated = !has_python_variable(program.environment);
+  for (std::size_t at = 1; at < words.size() && words[at].starts_with('-'); ++at)
+    is_isolated = is_isolated || words[at].find_first_of("IE") != std::string::npos;
+  if (is_isolated) words.insert(words.begin() + 1, "-u");
 }
 
 bool is_musl_choosing_buffering(Process& process, const CpuState& cpu) {

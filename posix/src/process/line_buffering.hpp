@@ -19,7 +19,7 @@ inline constexpr std::string_view ruby_prelude = "STDOUT.sync = true unless STDO
 // Adds the variables for Python, Perl and Ruby. Options that these already have stay.
 void add_unbuffered_variables(std::vector<std::string>& environment);
 
-// Adds `-u` for a Python that `-I` or `-E` tells to ignore its variables.
+// Adds `-u` for a Python that has lost its variable, or that `-I` or `-E` tells to ignore it.
 void unbuffer_isolated_python(StartInfo& program);
 
 // Whether the thread's TIOCGWINSZ is the one by which musl chooses the buffering of `stdout`. Its

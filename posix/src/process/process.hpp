@@ -48,6 +48,12 @@ struct ProcessOptions {
   bool has_no_huge_pages = false;
 };
 
+// The check lines that a filter has read from a pipe, one at a time, since it last wrote any.
+struct HeldInput {
+  std::string first;
+  TimePoint since;
+};
+
 class Process {
  public:
   // The first one of a tree. It has no program yet.
@@ -147,6 +153,7 @@ class Process {
   bool has_sent_request = false;         // see `Executable::request_ended`
   bool has_slept = false;                // in a call with a deadline; for buffered_lines.hpp
   bool has_written_check = false;        // a line that begins with `@`
+  HeldInput held_input;
   const TimePoint started_at = env.clock.now();
   ProcessOptions options;
   Identity identity;

@@ -15,6 +15,7 @@ TEST_CASE("interpreters write each line at once, and see no terminal") {
         R"(perl -e 'binmode STDOUT, q{:encoding(UTF-8)}; print "a\n\@b\n"; sleep' | cat)",
         R"(ruby --disable-gems -e 'puts "a"; puts "@b" unless STDOUT.tty?; sleep')",
         R"(python3 -Sc 'import time; print("a\n@b"); time.sleep(99)')",
+        R"(env -i python3 -Sc 'import time; print("a\n@b"); time.sleep(99)')",
         R"(python3 -SIc 'import time; print("a\n@b"); time.sleep(99)')"}) {
     CAPTURE(command);
     const ShellRun run(command);
@@ -40,6 +41,10 @@ TEST_CASE("check lines that stay in a buffer are reported") {
   CHECK(ShellRun("$greedy hold stdio | grep @").lost == lines);
   CHECK(ShellRun("$greedy hold iostream").lost == lines);
   CHECK(ShellRun("timeout 1 $greedy hold iostream").lost == lines);
+  CHECK(ShellRun(R"(perl -Te 'print "\@a\n"; sleep')").lost == "@a\n");
+  const std::string slow = "(echo @rises n 1; sleep 1; echo @rises n 2";
+  CHECK(ShellRun(slow + ") | grep @ | cat").late == lines);
+  CHECK(ShellRun(slow + "; sleep 99) | sort").lost == "@rises n 1\n");
   const ShellRun flushed("$greedy hold flushed | grep @");
   CHECK(flushed.late == lines);
   CHECK(flushed.lost.empty());
@@ -47,7 +52,7 @@ TEST_CASE("check lines that stay in a buffer are reported") {
 
 TEST_CASE("files and the text of scripts are not buffered checks") {
   for (const std::string command :
-       {"$greedy hold stdio >file",
+       {"$greedy hold stdio >file", R"(perl -e 'print "\@a\n"; sleep' >file)",
         "cat >history <<END\n@a 1\n@a 2\nEND\nsleep 1; cat history; tail -f history",
         "bash -c 'sleep 99; echo \"\n@fail a\n@fail b\n\"'",
         R"(perl -e 'sleep 99; print "\@fail a\n"')"}) {
