@@ -106,7 +106,8 @@ SysResult attempt_call(Process& process, Thread& thread) {
   process.table.caller = {&process, &thread};
   if (debug_hooks != nullptr) debug_hooks->thread_runs(process, thread);
   const SysResult result = make_call(process, thread);
-  if (result == call_waits && thread.has_deadline()) process.has_slept = true;
+  if (result == call_waits && (thread.has_deadline() || thread.cpu.rax == SYS_clock_nanosleep))
+    process.has_slept = true;
   return result;
 }
 

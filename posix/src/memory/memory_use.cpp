@@ -43,10 +43,12 @@ void drop_zeros_in(Extent pages) noexcept {
 
 }  // namespace
 
-std::uint64_t usable_bytes(const AddressSpace& memory) noexcept {
+std::uint64_t usable_bytes(const AddressSpace& memory, std::set<const CommonPages*>& counted) {
   std::uint64_t bytes = 0;
   for (const auto& [begin, area] : memory.areas().map()) {
-    if (takes_memory(area)) bytes += area.end - begin;
+    const bool is_common = area.is_shared && area.common != nullptr;
+    if (takes_memory(area) && (!is_common || counted.insert(area.common.get()).second))
+      bytes += area.end - begin;
   }
   return bytes;
 }

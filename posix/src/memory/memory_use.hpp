@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,8 +13,9 @@
 
 namespace piccolo::posix {
 
-// The most that it can use without changing its mappings.
-std::uint64_t usable_bytes(const AddressSpace& memory) noexcept;
+// The most that it can use without changing its mappings. Skips the pages in `counted`, and adds
+// its own.
+std::uint64_t usable_bytes(const AddressSpace& memory, std::set<const CommonPages*>& counted);
 
 // Its private pages that were written. Pages from earlier processes (`SparePages`) count too,
 // unless `drop_zero_pages` has removed them.

@@ -62,10 +62,9 @@ Extent pending_output(const Process& process, const std::uint64_t* word) {
       word[4] >= layout::lowest && word[5] > largest_buffer) {
     return {word[0], word[0] + word[3]};
   }
-  // PerlIOBuf: two links, the flags, another link, and the buffer's start, end and position.
+  // PerlIOBuf: two links, the flags, another link, and the buffer's start, end, position and size.
   constexpr std::uint64_t is_writing = 0x2'0200;  // PERLIO_F_WRBUF | PERLIO_F_CANWRITE
-  if (word[5] - word[4] == default_buffer && word[6] <= word[5] &&
-      (word[2] & is_writing) == is_writing &&
+  if (word[7] == default_buffer && (word[2] & is_writing) == is_writing &&
       can_carry_checks(file_of_perl_layer(process, word[0]))) {
     return {word[4], word[6]};
   }

@@ -83,7 +83,8 @@ void HostMemory::update(Process& process) {
   AddressSpace::Account& account = process.memory->account;
   std::uint64_t added = std::exchange(account.granted, 0);
   if (!std::exchange(account.is_open, true)) {
-    added = is_exact_ ? make_account_exact(process) : usable_bytes(*process.memory);
+    std::set<const CommonPages*> counted;
+    added = is_exact_ ? make_account_exact(process) : usable_bytes(*process.memory, counted);
     const std::uint64_t limit = detail::host_limits(process.env).memory;
     if (std::exchange(limit_, limit) != limit) headroom_ = -1;
   }
@@ -94,7 +95,8 @@ void HostMemory::update(Process& process) {
 void HostMemory::count_mappings(Process& process) {
   const std::vector<Process*> users = memory_users(process.table);
   headroom_ = signed_bytes(std::min(limit_ / 4, detail::host_limits(process.env).disk_size));
-  for (const Process* each : users) headroom_ -= signed_bytes(usable_bytes(*each->memory));
+  std::set<const CommonPages*> counted;
+  for (const Process* each : users) headroom_ -= signed_bytes(usable_bytes(*each->memory, counted));
   if (headroom_ >= 0) return;
   is_exact_ = true;
   for (const Process* each : users) make_account_exact(*each);
