@@ -20,6 +20,7 @@
 namespace piccolo::posix {
 namespace {
 
+constexpr std::uint64_t smallest_buffer = 256;
 constexpr std::uint64_t largest_buffer = std::uint64_t{1} << 24U;
 constexpr std::uint64_t default_buffer = 8192;  // of Perl, Rust and Java
 constexpr std::size_t record_words = 16;
@@ -58,13 +59,14 @@ Extent pending_output(const Process& process, const std::uint64_t* word) {
     return {word[3], word[4]};
   }
   // Go's bufio.Writer: a slice, the number of bytes in it, and an interface.
-  if (word[1] == word[2] && word[3] <= word[1] && word[1] <= largest_buffer &&
-      word[4] >= layout::lowest && word[5] > largest_buffer) {
+  if (word[1] == word[2] && word[3] <= word[1] && word[1] >= smallest_buffer &&
+      word[1] <= largest_buffer && word[4] >= layout::lowest && word[5] > largest_buffer) {
     return {word[0], word[0] + word[3]};
   }
-  // PerlIOBuf: two links, the flags, another link, and the buffer's start, end, position and size.
+  // PerlIOBuf: two links, the flags, another link, the buffer's start, end and position, an offset,
+  // and the size.
   constexpr std::uint64_t is_writing = 0x2'0200;  // PERLIO_F_WRBUF | PERLIO_F_CANWRITE
-  if (word[7] == default_buffer && (word[2] & is_writing) == is_writing &&
+  if (word[8] == default_buffer && (word[2] & is_writing) == is_writing &&
       can_carry_checks(file_of_perl_layer(process, word[0]))) {
     return {word[4], word[6]};
   }
