@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "piccolo/config/printable.hpp"
+#include "piccolo/config/quantities.hpp"
 #include "program_names.hpp"
 #include "run/scenario/keys.hpp"
 #include "run/scenario/toml_writer.hpp"
@@ -74,6 +76,30 @@ std::string TimeoutValue::text(const std::optional<Duration>& timeout) {
 
 void HostCountValue::read(const KeyInput& input, std::uint32_t& count) {
   input.value.integer(count, 1, program_hosts_max);
+}
+
+void SizeValue::read(const KeyInput& input, std::optional<std::uint64_t>& bytes) {
+  constexpr std::uint64_t smallest = 1'000'000;
+  constexpr std::uint64_t largest = std::uint64_t{1} << 40U;
+  const ConfigValue& value = input.value;
+  const std::string* const text = value.string("a size in quotes");
+  if (text == nullptr) return;
+  bytes = parse_size(*text);
+  if (bytes >= smallest && bytes <= largest) return;
+  value.report(fmt::format("`{}` cannot be `{}`; write {}, {}", value.key(), printable(*text),
+                           valid, value.for_example()));
+}
+
+std::string SizeValue::text(const std::optional<std::uint64_t>& bytes) {
+  return bytes ? sim::toml_string(format_size(*bytes)) : "";
+}
+
+void ProcessCountValue::read(const KeyInput& input, std::optional<std::uint32_t>& count) {
+  input.value.integer(count.emplace(1), 1, 30'000);
+}
+
+std::string ProcessCountValue::text(const std::optional<std::uint32_t>& count) {
+  return count ? std::to_string(*count) : "";
 }
 
 void EnvironmentValue::read(const KeyInput& input, std::vector<std::string>& variables) {

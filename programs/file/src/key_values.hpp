@@ -68,6 +68,18 @@ struct HostCountValue {
   static std::string text(std::uint32_t count) { return std::to_string(count); }
 };
 
+struct SizeValue {
+  static constexpr std::string_view valid = "a size from 1MB to 1024GiB";
+  static void read(const KeyInput& input, std::optional<std::uint64_t>& bytes);
+  static std::string text(const std::optional<std::uint64_t>& bytes);
+};
+
+struct ProcessCountValue {
+  static constexpr std::string_view valid = "1 to 30000";
+  static void read(const KeyInput& input, std::optional<std::uint32_t>& count);
+  static std::string text(const std::optional<std::uint32_t>& count);
+};
+
 struct EnvironmentValue {
   static constexpr std::string_view valid = "a table";
   static void read(const KeyInput& input, std::vector<std::string>& variables);

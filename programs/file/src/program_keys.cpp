@@ -40,6 +40,12 @@ constexpr std::array of_top_level{
         "directory", R"("..")", "the file's directory", "working directory of the commands"),
     key<SearchPathValue, &Top::setup, &Section::path>("path", R"("/usr/bin:/bin")", "your `PATH`",
                                                       "the `PATH` of commands"),
+    key<SizeValue, &Top::setup, &Section::memory>("memory", R"("4GiB")", "2GiB",
+                                                  "memory of each host"),
+    key<SizeValue, &Top::setup, &Section::disk_size>(
+        "disk_size", R"("500MB")", "2GiB", "what programs can write to the disk of each host"),
+    key<ProcessCountValue, &Top::setup, &Section::processes>("processes", "100", "2048",
+                                                             "processes and threads of each host"),
 };
 
 constexpr std::array of_nodes_and_clients{
@@ -60,6 +66,12 @@ constexpr std::array of_nodes_and_clients{
                                              "working directory of its commands"),
     key<SearchPathValue, &Section::path>("path", R"("/usr/bin:/bin")", "the top-level value",
                                          "the `PATH` of its commands"),
+    key<SizeValue, &Section::memory>("memory", R"("4GiB")", "the top-level value",
+                                     "memory of its hosts"),
+    key<SizeValue, &Section::disk_size>("disk_size", R"("500MB")", "the top-level value",
+                                        "what programs can write to the disk of its hosts"),
+    key<ProcessCountValue, &Section::processes>("processes", "100", "the top-level value",
+                                                "processes and threads of its hosts"),
 };
 
 template <std::size_t size>
@@ -85,6 +97,9 @@ constexpr auto of_nodes = with_shared_keys(std::array{
         "the node that printed a matching line last has the role `leader`"),
     key<CommandValue, &Section::upgrade>("upgrade", R"("./server-2 --port 80")", "",
                                          "replaces `run` at a random restart"),
+    key<FlagValue, &Section::may_panic>(
+        "may_panic", "false", "true",
+        "a panic or an uncaught exception after a fault is listed, but is no failure"),
     key<HostValue, &Section::on>("on", R"("db")", "",
                                  "it runs on each host of that node, or on that host"),
 });

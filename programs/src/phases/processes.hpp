@@ -3,6 +3,7 @@
 // The processes of a run, by their parts in it.
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
@@ -14,10 +15,12 @@ struct RunProcesses {
     ProcessId run = 0;
     std::optional<ProcessId> init = {};
     std::optional<ProcessId> ready = {};
+    bool may_panic = true;
   };
   struct Client {
     ProcessId run = 0;
     bool must_succeed = false;
+    std::string section = {};
   };
 
   std::vector<Node> nodes;

@@ -35,6 +35,14 @@ bool ProgramState::lacks_program() const noexcept {
          (last_exit->code == exit_not_executable && line.ends_with(": Permission denied"));
 }
 
+// Later starts may evaluate text that a fault has damaged.
+bool ProgramState::has_syntax_error() const noexcept {
+  return starts_of_command == 1 && last_exit && last_exit->code == 2 &&
+         last_exit->last_line.starts_with("sh: ") &&
+         last_exit->last_line.contains(": Syntax error: ") &&
+         !last_exit->last_line.contains(": eval: ");
+}
+
 std::string ProgramState::describe_exit() const {
   if (!last_exit) return {};
   if (last_exit->last_line.empty()) return fmt::format("{}, without any output", last_exit->code);

@@ -30,6 +30,8 @@ struct ProgramState {
   bool has_failed() const noexcept { return last_exit && last_exit->code != 0; }
   // Whether a shell has exited because it could not find or execute a program.
   bool lacks_program() const noexcept;
+  // Whether `sh -c` could not parse the command.
+  bool has_syntax_error() const noexcept;
   // "1, after `no such table`"
   std::string describe_exit() const;
   // "piccolo.toml:3:7: `./server`"

@@ -10,11 +10,15 @@
 #include <utility>
 
 #include "checks/checks.hpp"
+#include "control_run.hpp"
+#include "data_loss.hpp"
+#include "file_extension.hpp"
 #include "init_cache.hpp"
 #include "launch/find_executable.hpp"
 #include "line_patterns.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "program_errors.hpp"
 #include "recovery.hpp"
 #include "restart_delays.hpp"
 #include "set_up.hpp"
@@ -49,10 +53,11 @@ class Builder {
         processes_(simulation.keep<RunProcesses>()),
         states_(simulation.keep<ProgramStates>(simulation.world())),
         patterns_(simulation.keep<LinePatterns>(simulation)),
-        checks_(simulation.keep<Checks>(simulation)) {}
+        checks_(simulation.keep<Checks>(simulation)),
+        clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
   // Throws CannotStart.
-  void build() {
+  void build(bool is_control) {
     const std::vector<Instance> nodes = node_instances();
     for (const Instance& node : nodes) {
       if (node.section->init) hosts_with_init_.insert(node.host);
@@ -68,9 +73,14 @@ class Builder {
     add_setup_and_final();
     for (const ProgramSection& section : programs_.nodes) name_group(section);
     sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
-    sim_.keep<Recovery>(sim_, processes_, states_, recovery_timeout_,
-                        [&checks = checks_] { checks.check_history(); });
-    sim_.keep<WorkingClients>(sim_, processes_, states_);
+    auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, recovery_timeout_,
+                                         [&checks = checks_] { checks.check_history(); });
+    const auto& traffic = sim_.keep<Traffic>(sim_.world());
+    sim_.keep<ProgramErrors>(sim_, processes_, states_, traffic);
+    clients_.emplace(sim_, processes_, states_, traffic, checks_);
+    if (is_control)
+      recovery.before_final(
+          [&loss = sim_.keep<DataLoss>(sim_, processes_, checks_)] { loss.destroy(); });
   }
 
  private:
@@ -104,7 +114,7 @@ class Builder {
     const ProcessId process = sim_.add_node(host->second, claim(node.name),
                                             [&version](Env& env) { return version(env); });
     watch(process, *node.section);
-    processes_.nodes.push_back({process});
+    processes_.nodes.push_back({.run = process, .may_panic = node.section->may_panic});
     const ShellCommand& upgrade = node.section->upgrade;
     if (!upgrade) return;
     sim_.upgradable(process,
@@ -130,14 +140,19 @@ class Builder {
     posix::Executable found = find(node, command);
     found.next_start = delays_of_node(sim_.world(), recovery_timeout_);
     found.may_daemonize = true;
-    if (node.section->never_prints || node.section->leader) write_lines_at_once(found);
+    // A line that is judged must not wait in a buffer that is lost when its program is stopped.
+    found.line_buffered = node.section->never_prints || node.section->leader;
     return posix::executable(std::move(found));
   }
 
   void add_client(const Instance& client) {
     const ProgramSection& section = *client.section;
-    const ProcessId process =
-        sim_.add_client(claim(client.name), posix::executable(tool(client, section.run, nullptr)));
+    posix::Executable program = tool(client, section.run, nullptr);
+    const auto process = static_cast<ProcessId>(sim_.world().process_count());
+    program.request_ended = [&clients = clients_, process](int code) {
+      if (clients) clients->request_ended(process, code);
+    };
+    sim_.add_client(claim(client.name), posix::executable(std::move(program)));
     watch(process, section);
     // `final` waits for the clients, and one that ignores SIGTERM must not use up its time.
     const Duration stop_timeout =
@@ -145,7 +160,7 @@ class Builder {
     if (programs_.final.run && stop_timeout > recovery_timeout_ / 2)
       sim_.set_stop_timeout(process, recovery_timeout_ / 2);
     checks_.add(process, Checks::Source::client);
-    processes_.clients.push_back({process, section.must_succeed});
+    processes_.clients.push_back({process, section.must_succeed, section.name});
   }
 
   void use_cached_init(HostId host, const std::vector<Instance>& nodes) {
@@ -208,16 +223,10 @@ class Builder {
     return [](int) { return std::nullopt; };
   }
 
-  // A line that is judged must not wait in a buffer that is lost when its program is stopped.
-  static void write_lines_at_once(posix::Executable& program) {
-    program.line_buffered = true;
-    program.environment.insert(program.environment.begin(), "PYTHONUNBUFFERED=1");
-  }
-
   posix::Executable tool(const Instance& instance, const ShellCommand& command,
                          RestartDelay delay) {
     posix::Executable found = find(instance, command);
-    write_lines_at_once(found);
+    found.line_buffered = true;
     found.ends_daemons = true;
     found.next_start = std::move(delay);
     return found;
@@ -241,8 +250,26 @@ class Builder {
     found->restarts_after = 1s;
     found->may_abort = section.may_abort;
     found->children_may_crash |= section.children_may_crash;
+    set_limits(instance, *found);
     Checks::prepare(*found);
     return std::move(*found);
+  }
+
+  // Nodes that share a host share its limits, whichever of them sets them.
+  void set_limits(const Instance& instance, posix::Executable& program) const {
+    const auto take = [&limits = program.limits](const ProgramSection& section) {
+      limits.memory = std::max(limits.memory, section.memory);
+      limits.disk_size = std::max(limits.disk_size, section.disk_size);
+      if (section.processes > limits.processes) limits.processes = section.processes;
+    };
+    take(*instance.section);
+    for (const ProgramSection& node : programs_.nodes) {
+      if (std::ranges::count(programs_.hosts_of(node), instance.host) > 0) take(node);
+    }
+    const ProgramSection& top = programs_.setup;
+    if (!program.limits.memory) program.limits.memory = top.memory;
+    if (!program.limits.disk_size) program.limits.disk_size = top.disk_size;
+    if (!program.limits.processes) program.limits.processes = top.processes;
   }
 
   void watch(ProcessId process, const ProgramSection& section) {
@@ -264,13 +291,14 @@ class Builder {
   ProgramStates& states_;
   LinePatterns& patterns_;
   Checks& checks_;
-  std::map<std::string, HostId> hosts_;  // of nodes
+  std::optional<WorkingClients>& clients_;  // once all processes exist
+  std::map<std::string, HostId> hosts_;     // of nodes
   std::set<std::string> hosts_with_init_;
   std::map<std::string, Program> cached_inits_;  // by the name of the process
   std::set<std::string> names_;
 };
 
-void build(sim::Simulation& sim) {
+void build(sim::Simulation& sim, bool is_control) {
   const sim::Scenario& scenario = sim.scenario();
   if (scenario.programs.nodes.empty() && scenario.repro)
     return sim.refuse("the repro file has no programs; add `--node NAME=COMMAND`, and the clients");
@@ -280,21 +308,33 @@ void build(sim::Simulation& sim) {
         "`piccolo run init` writes, or with `--node NAME=COMMAND`");
   }
   try {
-    Builder(sim).build();
+    Builder(sim).build(is_control);
   } catch (const CannotStart& error) {
     sim.refuse(error.what());
   }
 }
 
+class ProgramsExtension final : public FileExtension {
+ public:
+  void test_checks(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                   const sim::CampaignOptions& options, sim::RunTotals& totals) const override {
+    sim::WorldDescription control = world;
+    control.build = [](sim::Simulation& sim) { build(sim, true); };
+    run_control(control, scenario, options, totals);
+  }
+};
+
 }  // namespace
 
 sim::WorldDescription programs_world() {
+  static const ProgramsExtension extension;
   sim::WorldDescription world;
   world.name = "programs";
   world.about = "the programs of piccolo.toml, or of --node and --client";
   world.storage = true;
   world.runs_programs = true;
-  world.build = &build;
+  world.extension = &extension;
+  world.build = [](sim::Simulation& sim) { build(sim, false); };
   return world;
 }
 

@@ -68,7 +68,7 @@ void Recovery::program_exited(ProcessId process, int code) {
   const ProgramState& program = states_.of(process);
   const bool has_no_disk_faults = is_of_client || process == processes_.final;
   const bool is_first_start = process < processes_.nodes.size() && program.starts_of_command == 1;
-  if ((has_no_disk_faults && code == exit_not_found) ||
+  if (program.has_syntax_error() || (has_no_disk_faults && code == exit_not_found) ||
       ((has_no_disk_faults || is_first_start) && program.lacks_program())) {
     simulation_.reject(fmt::format("{} failed with exit code {}; fix the command",
                                    program.describe_command(), program.describe_exit()));
@@ -104,6 +104,7 @@ void Recovery::advance() {
   const auto runs = [this](const auto& client) { return world_.running(client.run); };
   if (std::ranges::any_of(processes_.clients, runs)) return;
   has_final_begun_ = true;
+  if (before_final_) before_final_();
   world_.start(*processes_.final);
 }
 

@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "piccolo/sim/simulation.hpp"
 #include "processes.hpp"
@@ -23,6 +24,9 @@ class Recovery final : public Observer {
   // needs its whole time, so that it can report a worse failure.
   Recovery(sim::Simulation& simulation, const RunProcesses& processes, const ProgramStates& states,
            Duration timeout, std::function<void()> at_timeout);
+
+  // `action` is called when the clients have ended and `final` is about to start.
+  void before_final(std::function<void()> action) { before_final_ = std::move(action); }
 
  private:
   void program_started(ProcessId process) override;
@@ -49,6 +53,7 @@ class Recovery final : public Observer {
   const ProgramStates& states_;
   const Duration timeout_;
   const std::function<void()> at_timeout_;
+  std::function<void()> before_final_;
   std::optional<TimePoint> deadline_;     // once the recovery has begun
   std::set<ProcessId> awaited_;           // must still exit with 0 in the recovery
   std::map<ProcessId, unsigned> errors_;  // exits with an error in the recovery

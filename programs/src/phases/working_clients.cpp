@@ -2,41 +2,135 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "program_errors.hpp"
+
 namespace piccolo::programs {
 
 WorkingClients::WorkingClients(sim::Simulation& simulation, const RunProcesses& processes,
-                               const ProgramStates& states)
-    : simulation_(simulation), states_(states) {
+                               const ProgramStates& states, const Traffic& traffic,
+                               const Checks& checks)
+    : simulation_(simulation),
+      processes_(processes),
+      states_(states),
+      traffic_(traffic),
+      checks_(checks) {
+  if (processes.clients.empty()) return;
   World& world = simulation.world();
   world.add_observer(*this);
   for (const RunProcesses::Client& each : processes.clients) {
-    if (each.must_succeed) continue;
     const Client& client = clients_[each.run];
+    if (each.must_succeed) continue;
     simulation.require_in_some_run(
         fmt::format("the client {} only failed; correct its command, or let `ready` wait for what "
                     "it needs",
                     world.process_name(each.run)),
-        [&simulation, &client] {
-          return client.has_worked || (simulation.healed() && !client.has_failed);
+        [this, &client, process = each.run] {
+          return client.has_worked || checks_.has_reported(process) ||
+                 (simulation_.healed() && !client.has_failed);
         });
   }
+  simulation.expect_in_some_run(
+      "only crashes and recovery were tested: no client printed a check or exited with 0",
+      [this] { return has_result(); });
+  simulation.at_end("clients make progress", [this] {
+    require_progress(&WorkingClients::progress_of_connections,
+                     "no connection succeeded; check the command, host and port");
+    require_progress(&WorkingClients::progress_of_requests,
+                     "every request command failed; `replay` shows the errors");
+    return std::string();
+  });
 }
 
-// A call that fails is announced, too.
+// A command that a signal ends, as `timeout` does, may have worked until then.
+void WorkingClients::request_ended(ProcessId process, int code) {
+  constexpr int first_signal_code = 129;
+  constexpr int last_signal_code = 192;
+  Client& client = clients_.at(process);
+  if (client.is_stopping) return;
+  client.has_good_request |= code == 0;
+  const ProgramTraffic& traffic = traffic_.of(process);
+  const bool is_killed = code >= first_signal_code && code <= last_signal_code;
+  if (code == 0 || !traffic.has_reached_peer) return;
+  ++client.failed_requests;
+  if (!is_killed || traffic.replies == 0)
+    client.has_unexcused_request |= !has_fault_had_effect(simulation_.world());
+}
+
 void WorkingClients::program_printed(ProcessId process, std::string_view line) {
-  const auto found = clients_.find(process);
-  if (found == clients_.end() || !line.starts_with('@')) return;
-  if (!line.starts_with("@call") && !line.starts_with("@failed")) found->second.has_worked = true;
+  if (!line.ends_with(": not found") && !line.ends_with(": command not found")) return;
+  if (const auto found = clients_.find(process); found != clients_.end())
+    found->second.lacks_command = true;
+}
+
+void WorkingClients::process_asked_to_stop(ProcessId process) {
+  if (const auto found = clients_.find(process); found != clients_.end())
+    found->second.is_stopping = true;
 }
 
 // One that works until a fault hits it never exits with 0.
 void WorkingClients::program_exited(ProcessId process, int code) {
   constexpr Duration long_run = std::chrono::seconds(10);
   const auto found = clients_.find(process);
-  if (found == clients_.end() || simulation_.healed()) return;
+  if (found == clients_.end()) return;
+  Client& client = found->second;
+  client.has_succeeded |= code == 0 && !client.is_stopping;
+  if (simulation_.healed()) return;
   const auto& exit = states_.of(process).last_exit;
-  if (code == 0 || (exit && exit->uptime > long_run)) found->second.has_worked = true;
-  if (code != 0) found->second.has_failed = true;
+  client.has_worked |= code == 0 || (exit && exit->uptime > long_run);
+  client.has_failed |= code != 0;
+}
+
+WorkingClients::Progress WorkingClients::progress_of_connections(ProcessId process) const {
+  const ProgramTraffic& traffic = traffic_.of(process);
+  if (traffic.has_reached_peer) return Progress::some;
+  const bool lacks_command = clients_.at(process).lacks_command && !checks_.has_reported(process);
+  return traffic.has_tried || lacks_command ? Progress::nowhere : Progress::untried;
+}
+
+// A load generator fails at each fault, but gets many replies in between. A refused request gets
+// at most those of its handshake.
+WorkingClients::Progress WorkingClients::progress_of_requests(ProcessId process) const {
+  constexpr std::uint64_t handshake_replies_max = 16;
+  const Client& client = clients_.at(process);
+  const ProgramTraffic& traffic = traffic_.of(process);
+  if (!traffic.has_reached_peer) return Progress::untried;
+  if (checks_.has_reported(process) || client.has_good_request ||
+      traffic.replies > handshake_replies_max * (client.failed_requests + 1))
+    return Progress::some;
+  return client.has_unexcused_request && client.failed_requests > 1 ? Progress::nowhere
+                                                                    : Progress::unclear;
+}
+
+// Beside clients that work, one may test on purpose that it is refused, so that is only a warning.
+void WorkingClients::require_progress(Progress (WorkingClients::*progress_of)(ProcessId) const,
+                                      std::string_view otherwise) {
+  using enum Progress;
+  std::map<std::string, Progress> sections;
+  Progress best = untried;
+  for (const RunProcesses::Client& each : processes_.clients) {
+    sections[each.section] = std::max(sections[each.section], (this->*progress_of)(each.run));
+    best = std::max(best, sections[each.section]);
+  }
+  if (best == nowhere || best == some) {
+    simulation_.require_in_some_run(fmt::format("the clients got nowhere: {}", otherwise),
+                                    [best] { return best == some; });
+  }
+  if (best == nowhere || sections.size() == 1) return;
+  for (const auto& [name, progress] : sections) {
+    if (progress != nowhere && progress != some) continue;
+    simulation_.expect_in_some_run(fmt::format("the client {} got nowhere: {}", name, otherwise),
+                                   [is_met = progress == some] { return is_met; });
+  }
+}
+
+// The assertions of a node count, too.
+bool WorkingClients::has_result() const {
+  const auto has_reported = [this](const auto& each) { return checks_.has_reported(each.run); };
+  return std::ranges::any_of(processes_.clients, has_reported) ||
+         std::ranges::any_of(processes_.nodes, has_reported) ||
+         std::ranges::any_of(clients_, [](const auto& each) { return each.second.has_succeeded; });
 }
 
 }  // namespace piccolo::programs

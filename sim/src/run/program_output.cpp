@@ -18,6 +18,10 @@ constexpr std::size_t line_characters_max = 300;
 constexpr std::size_t program_files_max = 256;
 constexpr std::size_t refusals_per_program = 32;
 
+void add_bounded(std::set<std::string, std::less<>>& texts, std::string_view text) {
+  if (texts.size() < refusals_per_program) texts.insert(printable(text, line_characters_max));
+}
+
 std::string shown_line(std::string text) {
   std::ranges::replace(text, '\t', ' ');
   return printable(text, line_characters_max);
@@ -97,8 +101,15 @@ void ProgramOutput::killed(ProcessId process) {
 }
 
 void ProgramOutput::refused(ProcessId process, std::string_view call) {
-  auto& calls = programs_[process].refused;
-  if (calls.size() < refusals_per_program) calls.insert(printable(call, line_characters_max));
+  add_bounded(programs_[process].refused, call);
+}
+
+void ProgramOutput::probed(ProcessId process, std::string_view call) {
+  add_bounded(programs_[process].probed, call);
+}
+
+void ProgramOutput::hit_limit(ProcessId process, std::string_view what) {
+  add_bounded(programs_[process].limits, what);
 }
 
 std::string ProgramOutput::last_words(ProcessId process) const {
@@ -111,12 +122,17 @@ std::string ProgramOutput::last_words(ProcessId process) const {
   return text;
 }
 
-std::string ProgramOutput::refusals(const World& world) const {
+std::string ProgramOutput::refusals(const World& world, ProcessId subject) const {
   std::string text;
   for (const auto& [process, program] : programs_) {
-    if (program.refused.empty()) continue;
+    for (const std::string& limit : program.limits)
+      text += fmt::format("\n{}: {}", world.process_name(process), limit);
+    auto calls = program.refused;
+    if (process == subject || program.failing_since)
+      calls.insert(program.probed.begin(), program.probed.end());
+    if (calls.empty()) continue;
     text += fmt::format("\n{} used an unsimulated feature, which may be the cause: {}",
-                        world.process_name(process), fmt::join(program.refused, "; "));
+                        world.process_name(process), fmt::join(calls, "; "));
   }
   return text;
 }
@@ -197,13 +213,15 @@ std::vector<TimedLine> ProgramOutput::lines_around(TimePoint cause, const World&
           later + std::min(each_side, near.end() - later)};
 }
 
-std::vector<RunWarning> ProgramOutput::warnings(const World& world) const {
+std::vector<RunWarning> ProgramOutput::warnings(const World& world, std::uint64_t seed) const {
   std::vector<RunWarning> all;
   for (const auto& [process, program] : programs_) {
     for (const auto& [code, warning] : program.errors) {
       all.push_back(warning);
       all.back().is_expected = clients_.contains(process) || world.failure().has_value();
     }
+    for (const std::string& limit : program.limits)
+      all.push_back({.text = world.process_name(process) + ": " + limit, .runs = 1, .seed = seed});
     for (const std::string& call : program.refused) {
       all.push_back({.text = fmt::format("{} used an unsimulated feature: {}",
                                          world.process_name(process), call),

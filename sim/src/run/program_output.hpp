@@ -37,6 +37,8 @@ class ProgramOutput {
   void exited(ProcessId process, int code, const World& world, std::uint64_t seed);
   void killed(ProcessId process);
   void refused(ProcessId process, std::string_view call);
+  void probed(ProcessId process, std::string_view call);
+  void hit_limit(ProcessId process, std::string_view what);
 
   bool is_existing_program(ProcessId process) const { return programs_.contains(process); }
   bool has_programs() const noexcept { return !programs_.empty(); }
@@ -53,10 +55,11 @@ class ProgramOutput {
   std::vector<TimedLine> lines_around(TimePoint cause, const World& world) const;
   // The last lines of one program since its start, as it printed them, each after a newline.
   std::string last_words(ProcessId process) const;
-  // As `last_lines`, for the calls that the simulated kernel has refused, as they may be the cause.
-  std::string refusals(const World& world) const;
+  // As `last_lines`, for the calls that the simulated kernel has refused and the limits of hosts
+  // that were reached, as they may be the cause. Probes only matter for programs that fail.
+  std::string refusals(const World& world, ProcessId subject) const;
   // One for each program and exit code other than 0, and for each call that it was refused.
-  std::vector<RunWarning> warnings(const World& world) const;
+  std::vector<RunWarning> warnings(const World& world, std::uint64_t seed) const;
   std::vector<std::string> files() const { return {files_.begin(), files_.end()}; }
 
  private:
@@ -80,6 +83,8 @@ class ProgramOutput {
     TimePoint last_active;
     std::map<int, RunWarning> errors;  // by exit code
     std::set<std::string, std::less<>> refused;
+    std::set<std::string, std::less<>> probed;
+    std::set<std::string, std::less<>> limits;
   };
 
   static std::string describe(const std::string& name, const Program& program,

@@ -144,6 +144,12 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void program_refused(ProcessId process, std::string_view call) override {
     output.refused(process, call);
   }
+  void program_probed(ProcessId process, std::string_view call) override {
+    output.probed(process, call);
+  }
+  void program_hit_limit(ProcessId process, std::string_view what) override {
+    output.hit_limit(process, what);
+  }
   bool tolerates_crash(ProcessId process, std::string_view what) override;
   void run_failed() override;
   void settled() override;

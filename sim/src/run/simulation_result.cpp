@@ -31,7 +31,7 @@ RunResult Simulation::Impl::result() const {
   for (const auto& [site, count] : the_world->probe_counts()) {
     totals.sites.push_back({site, count.passed, count.fired});
   }
-  std::ranges::move(output.warnings(*the_world), std::back_inserter(totals.warnings));
+  std::ranges::move(output.warnings(*the_world, seed), std::back_inserter(totals.warnings));
   if (used_storage_ && !scenario.storage) {
     totals.warnings.push_back(
         {"programs used files, but the world does not set `storage`, so disks "
@@ -64,7 +64,8 @@ void Simulation::Impl::explain(Violation& violation) const {
   if (scenario.repro) violation.invariant = invariant_in(*scenario.repro, violation);
   if (violation.liveness) violation.detail += addresses_.text(ended);
   if (!output.has_programs()) return;
-  violation.detail += output.refusals(ended);
+  const ProcessId subject = output.subject_of(*ended.failure(), ended);
+  violation.detail += output.refusals(ended, subject);
   if (const auto cause = verdict.cause_at()) {
     std::vector<TimedLine> lines = output.lines_around(*cause, ended);
     std::ranges::move(begun_faults_.around(*cause, true, scene(), ended.fault_counts()),
@@ -73,7 +74,6 @@ void Simulation::Impl::explain(Violation& violation) const {
         fmt::format("around {} s", format_seconds(cause->time_since_epoch())), std::move(lines));
     return;
   }
-  const ProcessId subject = output.subject_of(*ended.failure(), ended);
   const auto since =
       violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
   const std::string heading =

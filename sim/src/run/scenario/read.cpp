@@ -121,7 +121,7 @@ constexpr std::array of_top{
     TopKey{"", "known", R"(["lost write"])", read_known, "a list of regular expressions", "",
            "failures that are counted, but do not fail a campaign"},
     TopKey{"", "iterations_max", "20000000", read_iterations_max, "a count, 0 for no limit",
-           "20000000", "iterations of the event loop after which a run fails as endless"},
+           "20000000", "iterations of the event loop after which a run is unfinished"},
 };
 
 constexpr std::array old_keys{

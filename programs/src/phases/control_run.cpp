@@ -1,0 +1,95 @@
+#include "control_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data_loss.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+constexpr std::string_view history_check = "@call";
+constexpr std::string_view values_check = "@acked ";
+
+struct StoredDataCheck {
+  sim::RunTotals::Check* check;
+  std::string pattern;  // for `known`, so that a run goes on to its other checks
+  bool has_passed = false;
+};
+
+std::string exact_pattern(std::string_view invariant) {
+  std::string pattern = "^";
+  for (const char c : invariant) {
+    if (std::string_view(R"(\^$.|?*+()[]{})").contains(c)) pattern += '\\';
+    pattern += c;
+  }
+  return pattern + "$";
+}
+
+std::vector<StoredDataCheck> stored_data_checks(sim::RunTotals& totals) {
+  std::vector<StoredDataCheck> found;
+  for (sim::RunTotals::Check& each : totals.checks) {
+    if (each.name == history_check && each.evaluations > 0)
+      found.push_back({&each, exact_pattern("linearizable")});
+    if (each.name.starts_with(values_check) && each.during_faults > 0)
+      found.push_back({&each, exact_pattern(each.name.substr(values_check.size()))});
+  }
+  return found;
+}
+
+void take_outcome(const sim::RunTotals& run, StoredDataCheck& of) {
+  const std::string& name = of.check->name;
+  of.check->detects_loss |= std::ranges::any_of(run.known, [&of](const sim::KnownCount& each) {
+    return each.pattern == of.pattern && each.runs > 0;
+  });
+  const bool has_lost_call = std::ranges::any_of(run.counters, [](const sim::NamedCount& each) {
+    return each.name == lost_calls_counter && each.value > 0;
+  });
+  of.has_passed |= std::ranges::any_of(run.checks, [&](const sim::RunTotals::Check& each) {
+    return each.name == name && (name == history_check ? has_lost_call : each.during_faults > 0);
+  });
+}
+
+std::string blind_check_warning(const std::string& name) {
+  return fmt::format("`{}` still passes in a control run that destroys the data of all nodes; {}",
+                     name,
+                     name == history_check
+                         ? "let the clients read from the nodes what was written earlier"
+                         : "let `final` print `@has` only for values that it reads from the nodes");
+}
+
+}  // namespace
+
+void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
+                 const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
+  constexpr std::uint64_t runs_max = 3;
+  std::vector<StoredDataCheck> checks = stored_data_checks(totals);
+  scenario.listed.emplace();
+  scenario.repro.reset();
+  for (const StoredDataCheck& each : checks) scenario.known.push_back(each.pattern);
+  sim::CampaignOptions options;
+  options.fork = campaign.fork;
+  options.time_budget = campaign.time_budget;
+  options.seed_patience = campaign.seed_patience;
+  options.interrupted = campaign.interrupted;
+  const auto detects_loss = [](const StoredDataCheck& each) { return each.check->detects_loss; };
+  for (std::uint64_t run = 0; run < runs_max && !std::ranges::all_of(checks, detects_loss); ++run) {
+    options.seeds = {campaign.seeds.first + run, campaign.seeds.first + run};
+    const sim::CampaignResult result = sim::run_campaign(control, scenario, options);
+    for (StoredDataCheck& each : checks) take_outcome(result.totals, each);
+    // Something else has noticed the loss, such as a `final` that fails, or the run was cut short.
+    if (result.failed > 0 || result.totals.runs == 0 || result.end != sim::CampaignEnd::all_seeds)
+      return;
+  }
+  for (const StoredDataCheck& each : checks) {
+    if (each.has_passed && !detects_loss(each))
+      totals.requirements.push_back(
+          {blind_check_warning(each.check->name), totals.runs, 0, campaign.seeds.first, true});
+  }
+}
+
+}  // namespace piccolo::programs

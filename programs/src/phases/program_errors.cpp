@@ -1,0 +1,159 @@
+#include "program_errors.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "piccolo/sim/run_result.hpp"
+
+namespace piccolo::programs {
+
+using namespace std::chrono_literals;
+
+// The other kinds can matter before any packet or call has met them, as a crash does.
+bool has_fault_had_effect(const World& world) {
+  using enum FaultKind;
+  constexpr std::array act_when_observed{
+      refuse,  delay,      hup,      partition, loss,       duplicate,    hold,       throttle,
+      swizzle, port_taken, short_io, names,     disk_error, ignored_sync, read_error, filter};
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const FaultCount& count = world.fault_counts()[kind];
+    if (count.observed > 0 ||
+        (count.injected > 0 && std::ranges::count(act_when_observed, kind) == 0))
+      return true;
+  }
+  return false;
+}
+
+ProgramErrors::ProgramErrors(sim::Simulation& simulation, const RunProcesses& processes,
+                             const ProgramStates& states, const Traffic& traffic)
+    : simulation_(simulation),
+      world_(simulation.world()),
+      processes_(processes),
+      states_(states),
+      traffic_(traffic),
+      outputs_(processes.nodes.size()) {
+  world_.add_observer(*this);
+  simulation_.at_end("errors without a fault", [this] {
+    for (const Failure& each : deferred_)
+      simulation_.violated_since(each.at, each.invariant, each.detail);
+    return std::string();
+  });
+}
+
+void ProgramErrors::program_started(ProcessId process) {
+  stopping_.erase(process);
+  if (process < outputs_.size()) outputs_[process] = {};
+}
+
+void ProgramErrors::program_printed(ProcessId process, std::string_view line) {
+  if (process >= outputs_.size() || stopping_.contains(process)) return;
+  NodeOutput& output = outputs_[process];
+  std::optional<Panic> panic = output.scanner.scan(line);
+  if (!panic) return;
+  if (!panic->needs_exit) report_panic(processes_.nodes[process], panic->message);
+  output.panic = std::move(panic->message);
+  output.panic_at = world_.now();
+}
+
+void ProgramErrors::program_exited(ProcessId process, int code) {
+  if (stopping_.contains(process)) return;
+  if (process < processes_.nodes.size()) return node_exited(processes_.nodes[process], code);
+  if (code == 0) succeeded_.insert(process);
+  const auto client = std::ranges::find(processes_.clients, process, &RunProcesses::Client::run);
+  if (code != 0 && client != processes_.clients.end() && client->must_succeed &&
+      !has_fault_had_effect(world_))
+    client_failed(process);
+}
+
+// Behind a pipe, as in `server | tee log`, a server that panics exits with 0.
+void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
+  const NodeOutput& output = outputs_[node.run];
+  const ProgramTraffic::Start& traffic = traffic_.of(node.run).start;
+  const std::string& name = world_.process_name(node.run);
+  const bool has_panicked =
+      !output.panic.empty() && world_.now() - output.panic_at <= (code == 0 ? 100ms : 2s);
+  if (has_fault_had_effect(world_)) {
+    if (has_panicked) report_panic(node, output.panic);
+    return;
+  }
+  if (code == 0 && !has_panicked) {
+    if (traffic.is_listening)
+      simulation_.warn_with_seed(name + " was listening, and exited with 0 without a fault");
+    return;
+  }
+  const bool was_ready = node.ready ? succeeded_.contains(*node.ready) : traffic.has_served;
+  if (!was_ready && (node.ready || !has_started_up(node.run, has_panicked))) return;
+  fail(name + " keeps running",
+       has_panicked ? fmt::format("{}, after `{}`", code, output.panic)
+                    : states_.of(node.run).describe_exit(),
+       was_ready);
+}
+
+// For a node without `ready`. Services often exit at their start until the database is up.
+bool ProgramErrors::has_started_up(ProcessId node, bool has_panicked) const {
+  const ProgramTraffic::Start& traffic = traffic_.of(node).start;
+  const auto& exit = states_.of(node).last_exit;
+  if (!exit || traffic.has_failed_to_connect) return false;
+  if (!traffic.peers.empty()) return exit->uptime >= 5s;
+  return traffic.is_listening || exit->uptime >= (has_panicked ? 100ms : 1s);
+}
+
+void ProgramErrors::client_failed(ProcessId client) {
+  const std::string& name = world_.process_name(client);
+  if (has_timed_out_on_slow_link(client)) return;
+  if (const auto node = starting_node_used_by(client)) {
+    if (traffic_.of(client).start.has_failed_to_connect) return;
+    return simulation_.warn_with_seed(
+        fmt::format("{} failed without a fault, perhaps because {} was still starting; with a "
+                    "`ready` command, such an error fails the seed",
+                    name, world_.process_name(*node)));
+  }
+  const bool are_all_ready = std::ranges::all_of(
+      processes_.nodes, [](const auto& node) { return node.ready.has_value(); });
+  fail(name + " succeeds", states_.of(client).describe_exit(),
+       are_all_ready || succeeded_.contains(client));
+}
+
+// Without `ready`, only the first success of a client shows that its servers are up.
+std::optional<ProcessId> ProgramErrors::starting_node_used_by(ProcessId client) const {
+  if (succeeded_.contains(client)) return std::nullopt;
+  for (const RunProcesses::Node& node : processes_.nodes) {
+    if (!node.ready && traffic_.has_contacted(client, world_.process_host(node.run)))
+      return node.run;
+  }
+  return std::nullopt;
+}
+
+// Many seeds have a slow or lossy network even without faults.
+bool ProgramErrors::has_timed_out_on_slow_link(ProcessId client) const {
+  const auto& since = traffic_.of(client).start.waiting_since;
+  return since && world_.now() - *since > 1ms &&
+         std::ranges::any_of(simulation_.links(), [](const LinkOptions& link) {
+           return link.loss_ppm > 0 || link.latency.base + link.latency.spread > 5ms;
+         });
+}
+
+void ProgramErrors::report_panic(const RunProcesses::Node& node, const std::string& message) {
+  constexpr std::size_t listed_max = 10;
+  const std::string& name = world_.process_name(node.run);
+  if (!node.may_panic) return simulation_.violated("panic", fmt::format("{}: {}", name, message));
+  const std::string text = fmt::format("{} panicked: `{}`", name, message);
+  if (panics_.size() < listed_max && panics_.insert(sim::signature({"panic", text})).second)
+    simulation_.warn_with_seed(text + "; `may_panic = false` makes this a failure");
+}
+
+// If nothing shows that the system is up, it may never work, which the recovery explains better.
+// The failure then waits for the end of the run.
+void ProgramErrors::fail(std::string invariant, const std::string& exit, bool is_system_up) {
+  std::string detail =
+      fmt::format("its last exit code was {}, before any fault had an effect", exit);
+  if (is_system_up) return simulation_.violated(invariant, std::move(detail));
+  if (std::ranges::count(deferred_, invariant, &Failure::invariant) == 0)
+    deferred_.push_back({world_.now(), std::move(invariant), std::move(detail)});
+}
+
+}  // namespace piccolo::programs

@@ -1,0 +1,133 @@
+"""A pass says what it proved: errors need a fault, clients must get somewhere, and checks must be able to fail."""
+
+from support import main
+from workspace import RunTest
+
+REDIS = '[node.db]\nrun = "redis-server --protected-mode no --appendonly yes"\nready = "redis-cli -e PING"\n'
+IDLE = '[node.db]\nrun = "sleep 1000"\n'
+KILL = ["--fault", "500ms kill db, restart in 100ms"]
+
+
+def section(header, command, *keys):
+    return "\n".join([f"[{header}]", f"run = '''{command} '''", *keys, ""])
+
+
+def client(command, *keys):
+    return section("client.c", command, *keys)
+
+
+def in_start(number, command):
+    return f"echo >> starts; if [ $(wc -l < starts) = {number} ]; then {command}; fi"
+
+
+class ProofTest(RunTest):
+    def campaign(self, code, text, *expected, more=(), latency="100us"):
+        self.write("piccolo.toml", f'duration = "3s"\n{text}[link]\nlatency = "{latency}"\n[faults]\nkinds = "none"\n')
+        return self.expect(code, ["--seeds", "1..1", "--check", "none", "--shard", "none", *more], *expected)
+
+
+class ErrorsOfClients(ProofTest):
+    def test_one_without_a_fault_fails_the_seed(self):
+        for node, start in ((IDLE, 1), (IDLE, 2), (REDIS, 1)):
+            with self.subTest(node=node, start=start):
+                self.campaign(1, node + client(in_start(start, "echo 1 failed; exit 1"), "must_succeed = true"),
+                              "failed `c succeeds`", "was 1, after `1 failed`, before any fault had an effect")
+
+    def test_only_a_fault_with_an_effect_excuses_it(self):
+        text = REDIS + client(in_start(2, "exit 1"), "must_succeed = true")
+        self.assertNotIn("warning: c", self.campaign(0, text, more=KILL))
+        self.campaign(1, text, "failed `c succeeds`", more=["--fault", "100ms isolate db for 2s"])
+
+    def test_a_server_without_ready_may_still_be_starting(self):
+        late = section("node.db", "sleep 1.5; exec redis-server --protected-mode no")
+        self.campaign(0, late + client("redis-cli -e -h db PING", "must_succeed = true"), more=["--strict"])
+
+    def test_a_slow_network_excuses_a_timeout(self):
+        command = in_start(2, "exec timeout 0.15 redis-cli -h db PING") + "; redis-cli -h db PING"
+        self.campaign(0, REDIS + client(command, "must_succeed = true"), "exit code 124", latency="50ms", more=["--verbose"])
+
+    def test_it_can_be_known(self):
+        self.campaign(0, 'known = ["^c succeeds"]\n' + IDLE + client(in_start(2, "exit 1"), "must_succeed = true"), "known failure")
+
+
+class ErrorsOfNodes(ProofTest):
+    def test_one_after_it_was_ready_fails_the_seed(self):
+        for keys in ([], ['ready = "true"']):
+            for command, text in (("sleep 2; echo bad; exit 9", "was 9, after `bad`"),
+                                  ("perl -e 'sleep 1; die 7' 2>&1 | cat; exit", "was 0, after `7 at -e line 1.`")):
+                with self.subTest(keys=keys, command=command):
+                    self.campaign(1, section("node.db", in_start(1, command) + "; sleep 1000", *keys), "failed `db keeps running`", text)
+
+    def test_one_at_its_start_does_not(self):
+        self.campaign(0, section("node.db", in_start(1, "sleep 2; exit 1") + "; touch up; sleep 1000", 'ready = "test -e up"'))
+        self.campaign(0, IDLE + section("node.app", in_start(1, "sleep 1; exec redis-cli -h db PING") + "; sleep 1000"))
+
+    def test_a_panic_after_a_fault_is_listed_or_fails(self):
+        node = section("node.db", in_start(2, "exec python3 -S -c 'assert False, \"no log\"'") + "; exec redis-server")
+        self.campaign(0, node, "warning: db panicked: `AssertionError: no log`", more=KILL)
+        self.campaign(1, node + "may_panic = false\n", "failed `panic`", "db: AssertionError: no log", "fault: kill db", more=KILL)
+
+
+class Progress(ProofTest):
+    def test_clients_that_get_nowhere_do_not_pass(self):
+        for command, text in (("redis-cli -h db -p 1 PING", "no connection"), ("redis-cli -h bd PING", "no connection"),
+                              ("redis-clii -h db PING", "no connection"), ("redis-cli -e -h db PONG", "every request command")):
+            for form in ("while :; do %s; sleep 0.5; done", "%s; true"):
+                with self.subTest(form % command):
+                    self.campaign(6, REDIS + client(form % command), "the clients got nowhere: " + text)
+
+    def test_one_of_several_is_a_warning(self):
+        text = REDIS + client("redis-cli -h db PING") + section("client.d", "redis-cli -h db -p 1 PING; true")
+        self.campaign(0, text, "warning: the client d got nowhere")
+
+    def test_load_passes_unless_it_is_strict(self):
+        for command in ("redis-cli -h db -r -1 -i 0.5 PING", "while :; do timeout 0.7 redis-cli -h db -r -1 -i 0.5 PING; done"):
+            with self.subTest(command):
+                self.campaign(0, REDIS + client(command), "warning: only crashes and recovery were tested")
+        self.campaign(6, REDIS + client(command), "only crashes and recovery were tested", more=["--strict"])
+
+    def test_servers_stop_after_the_clients(self):
+        command = "trap 'sleep 2; redis-cli -e -h db PING && echo @fail reached; exit' TERM; sleep 1000 & wait"
+        self.campaign(1, REDIS + client(command), "failed `reached`")
+
+
+class ControlRun(ProofTest):
+    WRITER = REDIS + client("redis-cli -e -h db SADD s 1 && echo @acked a 1 && echo @acked 'b+' 1")
+    READS = "all=$(redis-cli -e -h db SMEMBERS s) && echo @has a $all && echo @has b+"
+
+    def test_sound_checks_fail_in_it(self):
+        output = self.campaign(0, f"final = '{self.READS} $all'\n" + self.WRITER, more=["--strict"])
+        self.assertEqual(output.count("data is destroyed"), 2, output)
+
+    def test_each_blind_check_is_named(self):
+        text = f"final = '{self.READS} 1'\n" + self.WRITER
+        self.assertNotIn("a` still", self.campaign(0, text, "warning: `@acked b+` still passes in a control run"))
+        self.campaign(6, text, "`@acked b+` still passes", more=["--strict"])
+
+    def test_what_the_setup_has_stored_survives(self):
+        top = "setup = 'redis-cli -h db SET table 1'\nfinal = 'redis-cli -h db GET table | grep 1 && echo @has a 1 && echo @has b+ 1'\n"
+        self.campaign(0, top + self.WRITER, "`@acked a` still passes")
+
+    def test_a_history_needs_real_reads(self):
+        calls = "echo @call 1 write k 1; redis-cli -e -h db SET k 1 && echo @return 1 && echo @call 2 read k && v=%s && echo @return 2 $v"
+        self.campaign(0, REDIS + client(calls % "$(redis-cli -e -h db GET k)"), "data is destroyed", more=["--strict"])
+        self.campaign(6, REDIS + client(calls % "1"), "`@call` still passes", more=["--strict"])
+
+
+class Cause(ProofTest):
+    def test_a_lost_write_shows_its_moment_and_not_the_last_lines(self):
+        text = ("final = 'all=$(redis-cli -e -h db SMEMBERS s) && echo @has s $all'\n" + REDIS.replace("yes", "no")
+                + client("n=$(date +%S); r=$(redis-cli -e -h db SADD s $n) && echo @acked s $n"))
+        output = self.campaign(1, text, "c: @acked s 00\n", "0.500000  fault: kill db", more=[*KILL, "--duration", "9s"])
+        self.assertNotIn("@acked s 08", output)
+
+
+class Flags(RunTest):
+    def test_the_simulated_shell_expands_them(self):
+        command = "touch x.made; echo *.made; echo @fail seen: *.made ~/f $((MINE + 1)) $$ $PICCOLO_SEED $(env | grep -c ^MI.=)"
+        self.expect(1, ["--node", "a=sleep 9", "--client", command, "replay", "4", "--faults", "none"], "c1: x.made /home/f 3 1000 4 0\n",
+                    env={"HOME": "/home", "MINE": "2", "MIN": "1", "PICCOLO_SEED": "9"})
+
+
+if __name__ == "__main__":
+    main()
