@@ -36,6 +36,9 @@ endif()
 
 if(PICCOLO_SANITIZE)
   add_compile_options(-fsanitize=${PICCOLO_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
+  if(PICCOLO_SANITIZE MATCHES address)  # which finds these overflows too
+    add_compile_options(-fno-sanitize=object-size)
+  endif()
   add_link_options(-fsanitize=${PICCOLO_SANITIZE})
   add_compile_definitions(FMT_CONSTEVAL=)  # the other builds check format strings, which takes a tenth of their time
 endif()
@@ -75,6 +78,13 @@ piccolo_add_directory(compat compat)
 piccolo_add_directory(compat/sim compat_sim)
 piccolo_add_directory(cli/run piccolo-run)
 piccolo_add_directory(cli piccolo)
+
+# Command lines, piccolo.toml and deprecated functions need no speed.
+foreach(target IN ITEMS piccolo_program_file piccolo_compat piccolo_compat_sim piccolo)
+  if(TARGET ${target})
+    piccolo_optimise_less(${target} RELEASE -Og)
+  endif()
+endforeach()
 
 if(PROJECT_IS_TOP_LEVEL)
   include(cmake/install.cmake)

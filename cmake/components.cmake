@@ -1,4 +1,5 @@
 # Chooses the components that can be built on this machine, and has the functions that define them.
+include(${CMAKE_CURRENT_LIST_DIR}/compile_time.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/dependencies.cmake)
 
 # In the order of their dependencies.
@@ -65,6 +66,9 @@ function(piccolo_component name)
   list(TRANSFORM arg_BUILD_DEPENDS REPLACE "(.+)" "$<BUILD_INTERFACE:\\1>")
   target_link_libraries(piccolo_${name} PUBLIC ${arg_DEPENDS}
     PRIVATE $<BUILD_INTERFACE:piccolo_options> ${arg_PRIVATE_DEPENDS} ${arg_BUILD_DEPENDS})
+  if(arg_DEPENDS OR arg_PRIVATE_DEPENDS)  # then it links fmt, through core
+    piccolo_reuse_headers(piccolo_${name})
+  endif()
 endfunction()
 
 # piccolo_in_pieces(target [PIECE source...]...)

@@ -13,6 +13,13 @@ if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
   add_subdirectory(threads)
 endif()
 
+# The worlds spend their time in the simulator. The programs under test keep their options, on which their repro files depend.
+foreach(target IN ITEMS counter hello tickets piccolo_zoo zoo asio raft)
+  if(TARGET ${target} AND NOT PICCOLO_SANITIZE)
+    piccolo_optimise_less(${target} RELEASE -Og)
+  endif()
+endforeach()
+
 # The target `examples` builds them all.
 add_custom_target(examples)
 get_directory_property(directories SUBDIRECTORIES)

@@ -12,16 +12,21 @@ piccolo_component(posix
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/call_names.cpp
   DEPENDS piccolo::net_sim
   PRIVATE_DEPENDS piccolo::os piccolo_libdw Zydis::Zydis)
-piccolo_in_pieces(piccolo_posix)
-# A translation unit for each directory.
-get_target_property(sources piccolo_posix SOURCES)
-foreach(source IN LISTS sources)
-  if(source MATCHES "/posix/src/(.+)/[^/]+$")
-    string(REPLACE / _ directory ${CMAKE_MATCH_1})
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${directory})
-  endif()
+
+# The directories of each translation unit. Few units compile faster, as each instantiates the same templates.
+set(machine machine)
+set(memory memory image files time)
+set(processes fs process calls/paths)
+set(sockets sockets calls/sockets calls/memory)
+set(calls calls calls/io calls/time)
+set(process_calls calls/process)
+set(rarely_used proc terminal debug calls/ipc calls/system)
+set(pieces)
+foreach(unit IN ITEMS machine memory processes sockets calls process_calls rarely_used)
+  list(TRANSFORM ${unit} REPLACE ".+" "src/\\0/*.cpp")
+  file(GLOB ${unit} ${${unit}})
+  list(APPEND pieces PIECE ${${unit}})
 endforeach()
-if(PICCOLO_UNITY)
-  target_precompile_headers(piccolo_posix PRIVATE
-    <algorithm> <deque> <filesystem> <functional> <list> <map> <set> <fmt/format.h> <piccolo/core/env.hpp> <piccolo/core/scope.hpp>)
-endif()
+piccolo_in_pieces(piccolo_posix ${pieces})
+piccolo_optimise_less(piccolo_posix RELEASE -O2 UNITS_OF ${processes} ${sockets} ${calls} ${process_calls})
+piccolo_optimise_less(piccolo_posix RELEASE -Og UNITS_OF ${rarely_used})

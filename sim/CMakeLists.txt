@@ -35,3 +35,9 @@ piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/comman
   PIECE src/command/in_test/check.cpp src/command/in_test/restart.cpp)
 # Generated sources are long and only exist after a build. clang-tidy does not check them.
 set_source_files_properties(${built_in} ${report_pages} ${gdb_script} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+# In a campaign, these run once for a seed or for a command, and not for each event.
+file(GLOB_RECURSE per_seed src/campaign/*.cpp src/trace/*.cpp)
+piccolo_optimise_less(piccolo_sim RELEASE -O1 UNITS_OF ${per_seed})
+file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/*.cpp)
+piccolo_optimise_less(piccolo_sim RELEASE -Og UNITS_OF ${per_command})

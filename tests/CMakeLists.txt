@@ -28,6 +28,9 @@ function(piccolo_test_settings name)
   target_precompile_headers(${name} PRIVATE precompiled.hpp)
 endfunction()
 piccolo_test_settings(plain_tests -O0)
+if(PICCOLO_SANITIZE MATCHES undefined)  # these checks at each use of a pointer are slow to compile; the libraries have them
+  target_compile_options(plain_tests_options INTERFACE -fno-sanitize=null,alignment)
+endif()
 # GCC PR 105651 and similar: false warnings about optimised copies of std::string.
 piccolo_test_settings(optimised_tests -O1 -Wno-maybe-uninitialized
   "$<$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
@@ -134,6 +137,14 @@ endif()
 include(components.cmake)
 piccolo_add_test_directories(${folders})
 set_property(DIRECTORY PROPERTY LABELS component:examples)  # the tests below
+
+# Helpers of the tests, which take longer to compile than to run.
+foreach(target IN ITEMS piccolo_netns storage_states storage_live store_files store_bare_server wires page_intruder)
+  if(TARGET ${target})
+    piccolo_optimise_less(${target} RELEASE -Og)
+    piccolo_reuse_headers(${target})
+  endif()
+endforeach()
 
 # The example of the README, simulated and on real sockets.
 if(TARGET hello)

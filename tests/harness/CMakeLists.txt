@@ -5,6 +5,7 @@ piccolo_test(harness_tests SOURCES run_to_end_test.cpp LIBRARIES piccolo::core p
 add_executable(harness_samples samples.cpp)
 target_include_directories(harness_samples PRIVATE ..)
 target_link_libraries(harness_samples PRIVATE piccolo_options piccolo_test_main Catch2::Catch2)
+target_compile_options(harness_samples PRIVATE -O0)
 
 add_test(NAME "harness:scripts and exit codes"
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/harness_test.py)

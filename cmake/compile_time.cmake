@@ -1,0 +1,53 @@
+# Shortens the build: one precompiled header for all components, and little optimisation for code whose speed does not matter.
+
+# piccolo_reuse_headers(target) gives the precompiled header to a target that links fmt. Without unity builds there is none, so that
+# a missing include is an error.
+function(piccolo_reuse_headers target)
+  if(NOT PICCOLO_UNITY)
+    return()
+  endif()
+  if(NOT TARGET piccolo_headers)
+    file(CONFIGURE OUTPUT headers.cpp CONTENT "")
+    add_library(piccolo_headers OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
+    target_link_libraries(piccolo_headers PRIVATE piccolo_options fmt::fmt)
+    target_precompile_headers(piccolo_headers PRIVATE <algorithm> <charconv> <chrono> <coroutine> <deque> <expected> <filesystem>
+      <functional> <list> <map> <memory> <optional> <ranges> <set> <span> <variant> <fmt/format.h>)
+  endif()
+  target_precompile_headers(${target} REUSE_FROM piccolo_headers)
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-error=invalid-pch>)
+endfunction()
+
+# piccolo_optimise_less(target [RELEASE -Olevel] [UNITS_OF source...])
+# compiles a target, or its translation units with these sources, with this level in an optimised build with g++, and with -O0 under
+# the address sanitizer. Call it after piccolo_in_pieces. -Og takes about 60 % of the time of -O3, and -O0 under the sanitizer half of
+# that of -O1.
+function(piccolo_optimise_less target)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "RELEASE" "UNITS_OF")
+  if(PICCOLO_SANITIZE MATCHES address)
+    set(options -O0)
+    set(skips_headers ON)  # they were precompiled with optimisation
+  elseif(arg_RELEASE AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # These warnings depend on the optimiser, and misfire in the standard library at lower levels (GCC PR 105651 and similar).
+    set(options ${arg_RELEASE} -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
+      -Wno-format-truncation -Wno-free-nonheap-object -Wno-mismatched-new-delete)
+    set(skips_headers OFF)
+  else()
+    return()
+  endif()
+  if(NOT "UNITS_OF" IN_LIST ARGN)
+    target_compile_options(${target} PRIVATE ${options})
+    if(skips_headers)
+      set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+    endif()
+  endif()
+  foreach(unit IN LISTS arg_UNITS_OF)
+    if(PICCOLO_UNITY)  # options of a source itself would take it out of its unit
+      get_source_file_property(group ${unit} UNITY_GROUP)
+      set(unit ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${group}_cxx.cxx)
+    endif()
+    set_source_files_properties(${unit} PROPERTIES COMPILE_OPTIONS "${options}")
+    if(skips_headers)
+      set_source_files_properties(${unit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+    endif()
+  endforeach()
+endfunction()
