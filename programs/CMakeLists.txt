@@ -6,6 +6,9 @@ target_include_directories(piccolo_programs PRIVATE file/src ${PROJECT_SOURCE_DI
 target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 file(GLOB checks src/checks/*.cpp)
 file(GLOB crash_test src/crash_test/*.cpp)
-piccolo_in_pieces(piccolo_programs PIECE ${checks} PIECE ${crash_test} src/command_line.cpp)
+piccolo_in_pieces(piccolo_programs PIECE ${checks} PIECE ${crash_test} src/command_line.cpp PIECE src/checks/linearize.cpp)
+# All but the search for a linearization runs once for a process or a printed line.
+piccolo_optimise_less(piccolo_programs RELEASE -Og)
+piccolo_optimise_less(piccolo_programs RELEASE -O2 UNITS_OF src/checks/linearize.cpp)
 # `sim` only has a weak reference to it, which takes nothing from a static library.
 target_link_options(piccolo_programs INTERFACE "LINKER:--undefined=piccolo_check_executables")
