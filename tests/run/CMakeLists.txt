@@ -18,7 +18,8 @@ if(NOT PICCOLO_SANITIZE)
     target_compile_options(${program} PRIVATE -O0 -g)
   endforeach()
 
-  foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign)
+  foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
+      proof)
     add_test(NAME "run:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
@@ -29,8 +30,10 @@ if(NOT PICCOLO_SANITIZE)
   piccolo_test(image_tests SOURCES disk_image_test.cpp LIBRARIES piccolo::posix)
 endif()
 
-piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp LIBRARIES piccolo::programs)
-target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/posix/src)
+piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp
+  LIBRARIES piccolo::programs)
+target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/programs/file/src
+  ${PROJECT_SOURCE_DIR}/posix/src)
 
 # ./dev fuzz
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)

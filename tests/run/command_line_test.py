@@ -108,10 +108,14 @@ class Commands(RunTest):
         for command, *texts in (("nosuch", "there is no program `nosuch` in PATH"), ("./nosuch", "no program `./nosuch`"),
                                 ("here", "write `./here`"), ("./data", "chmod +x ./data"), ("/tmp/", "directory"),
                                 ("./windows", "line endings"), ("./other", "`/no/such/shell`"), ("./binary", "neither"),
-                                ("./arm", "x86-64"), ("A=1", "add a program"), ("", "empty"), ("echo 'a", "unclosed")):
+                                ("./arm", "x86-64"), ("A=1", "add a program"), ("", "empty")):
             with self.subTest(command):
                 self.refuse(["--node", "a=" + command], *texts)
                 self.refuse([*IDLE, "--client", command], *texts)
+
+    def test_a_syntax_error_is_the_users_mistake(self):
+        for words in (["--node", "a=echo 'a"], [*IDLE, "--client", "echo 'a"]):
+            self.expect(2, words, "Unterminated quoted string", "fix the command")
 
 
 class PiccoloRun(RunTest):

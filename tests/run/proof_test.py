@@ -63,7 +63,8 @@ class ErrorsOfNodes(ProofTest):
         self.campaign(0, IDLE + section("node.app", in_start(1, "sleep 1; exec redis-cli -h db PING") + "; sleep 1000"))
 
     def test_a_panic_after_a_fault_is_listed_or_fails(self):
-        node = section("node.db", in_start(2, "exec python3 -S -c 'assert False, \"no log\"'") + "; exec redis-server")
+        panic = in_start(2, "exec python3 -S -c 'assert False, \"no log\"'")
+        node = client("redis-cli -h db BLPOP q 1") + section("node.db", panic + "; exec redis-server --protected-mode no")
         self.campaign(0, node, "warning: db panicked: `AssertionError: no log`", more=KILL)
         self.campaign(1, node + "may_panic = false\n", "failed `panic`", "db: AssertionError: no log", "fault: kill db", more=KILL)
 
@@ -120,6 +121,18 @@ class Cause(ProofTest):
                 + client("n=$(date +%S); r=$(redis-cli -e -h db SADD s $n) && echo @acked s $n"))
         output = self.campaign(1, text, "c: @acked s 00\n", "0.500000  fault: kill db", more=[*KILL, "--duration", "9s"])
         self.assertNotIn("@acked s 08", output)
+
+
+class HostLimits(ProofTest):
+    def test_a_node_that_reaches_one_is_told_its_key(self):
+        for key, value, command in (("memory", '"50MiB"', "perl -e 'push @a, q(x) x 1e6 for 1..200'"),
+                                    ("disk_size", '"2MB"', "head -c 3000000 /dev/zero > f"),
+                                    ("processes", "3", "sleep 1 | sleep 1 | sleep 1 | sleep 1")):
+            node = section("node.db", f"sleep 1; {command} && sleep 1000", 'ready = "true"')
+            with self.subTest(key):
+                self.campaign(1, f"{node}{key} = {value}\n", "failed `db keeps running`", f"`{key}`")
+                self.campaign(1, f"{key} = {value}\n{node}", f"`{key}`")
+                self.campaign(2, f"{node}{key} = 0\n", f"`{key}`")
 
 
 class Flags(RunTest):

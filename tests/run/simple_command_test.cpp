@@ -1,6 +1,6 @@
 // A command that starts without a shell gets the words that the shell would give it.
 
-#include "../../programs/file/src/simple_command.hpp"
+#include "simple_command.hpp"
 
 #include <string>
 #include <vector>

@@ -37,6 +37,7 @@ ready = "redis-cli -e PING"       # until it exits with 0, before and after the 
 # init = "./format_disk.sh"       # once, before the first start
 # leader = "became leader"        # faults are aimed at the node that printed this last
 # never_prints = "panic|corrupt"  # a line that fails the seed
+# may_panic = false               # a panic fails the seed even after a fault
 # env = { LOG_LEVEL = "info" }
 
 [client.writer]                   # runs during the faults, and is restarted when it exits

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "campaign/run_seeds.hpp"
 #include "data_loss.hpp"
 
 namespace piccolo::programs {
@@ -79,7 +80,7 @@ void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
   const auto detects_loss = [](const StoredDataCheck& each) { return each.check->detects_loss; };
   for (std::uint64_t run = 0; run < runs_max && !std::ranges::all_of(checks, detects_loss); ++run) {
     options.seeds = {campaign.seeds.first + run, campaign.seeds.first + run};
-    const sim::CampaignResult result = sim::run_campaign(control, scenario, options);
+    const sim::CampaignResult result = sim::run_seeds(control, scenario, options);
     for (StoredDataCheck& each : checks) take_outcome(result.totals, each);
     // Something else has noticed the loss, such as a `final` that fails, or the run was cut short.
     if (result.failed > 0 || result.totals.runs == 0 || result.end != sim::CampaignEnd::all_seeds)

@@ -332,7 +332,6 @@ sim::WorldDescription programs_world() {
   world.name = "programs";
   world.about = "the programs of piccolo.toml, or of --node and --client";
   world.storage = true;
-  world.runs_programs = true;
   world.extension = &extension;
   world.build = [](sim::Simulation& sim) { build(sim, false); };
   return world;

@@ -11,7 +11,7 @@
 #include "piccolo/sim/parameters.hpp"
 
 namespace piccolo::detail {
-class WorldExtension;  // in sim/detail/world_extension.hpp
+class WorldExtension;
 }
 
 namespace piccolo::sim {
@@ -33,7 +33,7 @@ struct WorldDescription {
   // `build` starts the commands in `Scenario::programs`: scenarios can list them, and the command
   // line has `--node` and `--client`.
   bool runs_programs = false;
-  // Adds keys, flags and policies to this world. It must outlive the world. May be null.
+  // For Piccolo's own components: adds keys, flags and policies. It must outlive the world.
   const piccolo::detail::WorldExtension* extension = nullptr;
 };
 
