@@ -11,6 +11,8 @@ Needs Debian's python3-markdown-it. The words after the language of a code block
   console       `$ COMMAND` and all of its output, if any is shown: standard output, then standard error without progress lines.
                 `…` stands for any text, and alone on a line for any lines.
                 exit=N is the exit code of the last command, and exit=N,N,... that of each
+                sample=N in its place marks real output that varies: each shown line that is not indented must occur
+                somewhere, with any numbers
 
 Write `…` for all that depends on real time, the number of cores, paths, or the versions of Debian's programs. Each command has
 its own shell, and /usr/local stands for PREFIX. A later command must compile each C++ file. The commands of elsewhere.toml are
@@ -56,6 +58,14 @@ def mismatch(shown, actual):
         if not ends:
             return line
     return None if len(actual) in ends else "(nothing more)"
+
+
+def missing_from_sample(shown, actual):
+    """The first of the shown lines that is not indented and has no counterpart, or None."""
+    def shape(line):
+        return re.sub(r"\d[\d.,]*", "#", line)
+    shapes = set(map(shape, actual.splitlines()))
+    return next((line for line in shown.splitlines() if line != GAP and line[:1].strip() and shape(line) not in shapes), None)
 
 
 def commands_of(language, text):
@@ -150,18 +160,18 @@ class Reader:
             shown = [GAP if line == f"// {GAP}" else line for line in lines_of(text)]
             if line := mismatch([GAP, *shown, GAP], lines_of(whole)):
                 raise Failure(f"{value} does not have this line at that place: {line}")
-        elif (language, kind) in (("sh", ""), ("console", ""), ("console", "exit")):
+        elif (language, kind) in (("sh", ""), ("console", ""), ("console", "exit"), ("console", "sample")):
             commands = commands_of(language, text)
             codes = value.split(",") if value else ["0"]
             codes = ["0"] * (len(commands) - 1) + codes if len(codes) == 1 else codes
             if len(codes) != len(commands):
                 raise Failure(f"{len(codes)} exit codes for {len(commands)} commands")
             for (command, shown), code in zip(commands, codes):
-                self.run(command, shown, code)
+                self.run(command, shown, code, kind == "sample")
         else:
             raise Failure("the test cannot check this kind of block: see tests/docs/run_page.py")
 
-    def run(self, command, shown, code):
+    def run(self, command, shown, code, is_sample):
         if without_comment(command) in ELSEWHERE:
             if shown.strip() or code != "0":
                 raise Failure(f"`{command}` is not run here, so its result cannot be checked")
@@ -176,7 +186,8 @@ class Reader:
         output = PROGRESS.sub("", f"{done.stdout}\n{done.stderr}")
         if str(done.returncode) != code:
             raise Failure(f"`{command}` exited with {done.returncode} instead of {code}:\n{output}")
-        if shown.strip() and (line := mismatch(lines_of(shown), lines_of(output))):
+        line = missing_from_sample(shown, output) if is_sample else mismatch(lines_of(shown), lines_of(output))
+        if shown.strip() and line:
             raise Failure(f"the page shows this for `{command}`: {line}\nThe output is:\n{output}")
         self.uncompiled = {name for name in self.uncompiled if not self.objects(name)}
 
