@@ -56,6 +56,7 @@ class Acked(ChecksTest):
         self.system("seq -f '@acked s %g' 30", final="true")
         self.expect(1, ONE, "`1` is missing, which a acknowledged at 0.000000 s\n  | `30` is missing",
                     "lacks 30 of 30 acknowledged values; it printed no `@has s`")
+        self.expect(1, [*ONE, "--verbose"], "`10` is missing", "| …\n  | `30` is missing")
 
     def test_values_that_are_listed_wrongly_get_a_hint(self):
         for final, hint in (('echo "@has s $(seq 2)"', "| it printed `2` on a line without `@has s`, which does not count\n"),

@@ -89,6 +89,7 @@ void AckedValues::attempt_succeeded(ProcessId process) {
 
 // A `final` that prints a line for each value prints none if all are lost. So that is a failure.
 void AckedValues::check(const std::string& reader, const std::string& name, Set& set) const {
+  constexpr std::size_t listed_max = 10;
   std::size_t due = 0;
   std::size_t during_faults = 0;
   std::vector<const std::pair<const std::string, Value>*> missing;
@@ -108,7 +109,10 @@ void AckedValues::check(const std::string& reader, const std::string& name, Set&
                        judge_.who(value.origin.process), Judge::when(value.origin));
   };
   std::string detail = tell(0);
-  if (missing.size() > 1) detail += '\n' + tell(missing.size() - 1);
+  const std::size_t listed = std::min(missing.size(), listed_max);
+  for (std::size_t index = 1; index < listed; ++index) detail += '\n' + tell(index);
+  if (missing.size() > listed + 1) detail += "\n…";
+  if (missing.size() > listed) detail += '\n' + tell(missing.size() - 1);
   detail += fmt::format("\n{} lacks {} of {} acknowledged values", reader, missing.size(), due);
   if (set.listed_by != attempt_) detail += fmt::format("; it printed no `@has {}`", one_line(name));
   // The usual mistakes: newlines or commas between the values.

@@ -50,6 +50,17 @@ std::string shrink_command(const CampaignHead& head, std::uint64_t seed) {
   return command_with(head, fmt::format("shrink {}", seed)) + " --out piccolo-out";
 }
 
+// Of the lines that repeat the first one with other values, only the last is kept.
+std::string_view without_repetitions(const Violation& violation, std::string_view lines) {
+  auto repeats = [first = wording(violation), other = violation](std::string_view text) mutable {
+    other.detail = text.substr(0, text.find('\n'));
+    return !first.empty() && (other.detail == "…" || wording(other) == first);
+  };
+  while (lines.contains('\n') && repeats(lines) && repeats(lines.substr(lines.find('\n') + 1)))
+    lines.remove_prefix(lines.find('\n') + 1);
+  return lines;
+}
+
 std::string tell_violation(const CampaignHead& head, const RunResult& run, bool in_full) {
   const Violation& violation = *run.violation;
   const std::size_t line = violation.detail.find('\n');
@@ -57,7 +68,8 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
                                  format_seconds(violation.at), violation.detail.empty() ? "" : ": ",
                                  std::string_view(violation.detail).substr(0, line));
   if (line != std::string::npos && in_full) {
-    text += indented(std::string_view(violation.detail).substr(line + 1), "  | ");
+    const std::string_view rest = std::string_view(violation.detail).substr(line + 1);
+    text += indented(head.verbose ? rest : without_repetitions(violation, rest), "  | ");
   }
   if (violation.event && head.verbose)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
