@@ -14,7 +14,9 @@ function(piccolo_reuse_headers target)
       <functional> <list> <map> <memory> <optional> <ranges> <set> <span> <variant> <fmt/format.h>)
   endif()
   target_precompile_headers(${target} REUSE_FROM piccolo_headers)
-  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-error=invalid-pch>)
+  # With a precompiled <string>, g++ warns of impossible sizes in its inlined copies (GCC PR 105329).
+  target_compile_options(${target} PRIVATE
+    "$<$<CXX_COMPILER_ID:GNU>:-Wno-error=invalid-pch;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
 endfunction()
 
 # piccolo_optimise_less(target [RELEASE -Olevel] [UNITS_OF source...])
