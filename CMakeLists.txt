@@ -52,6 +52,8 @@ target_compile_options(piccolo_options INTERFACE
   $<$<CXX_COMPILER_ID:Clang>:-Wnull-dereference>
   # GCC PR 105329: "literal" + std::string, optimised, is taken for an overlapping copy.
   $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-restrict>)
+# With this much heap, in kB, g++ rarely collects garbage, and compiles faster.
+target_compile_options(piccolo_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
 if(PICCOLO_SANITIZE OR NOT PROJECT_IS_TOP_LEVEL)
   # The checks that a sanitizer inserts hide initialisations from g++, and so do some optimisation levels that a user may choose.
   target_compile_options(piccolo_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

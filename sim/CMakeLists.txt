@@ -26,7 +26,7 @@ piccolo_component(sim
 
 # A piece for each folder, whose sources include much the same headers.
 set(pieces)
-foreach(folder IN ITEMS faults run check trace trace/export campaign command)
+foreach(folder IN ITEMS faults run run/scenario check trace trace/export campaign command)
   file(GLOB_RECURSE sources src/${folder}/*.cpp)
   list(APPEND pieces PIECE ${sources})
 endforeach()
@@ -39,5 +39,5 @@ set_source_files_properties(${built_in} ${report_pages} ${gdb_script} PROPERTIES
 # In a campaign, these run once for a seed or for a command, and not for each event.
 file(GLOB_RECURSE per_seed src/campaign/*.cpp src/trace/*.cpp)
 piccolo_optimise_less(piccolo_sim RELEASE -O1 UNITS_OF ${per_seed})
-file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/*.cpp)
+file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/*.cpp src/run/scenario/*.cpp)
 piccolo_optimise_less(piccolo_sim RELEASE -Og UNITS_OF ${per_command})
