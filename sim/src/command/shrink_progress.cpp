@@ -63,8 +63,10 @@ void ShrinkProgressLine::show(const ShrinkProgress& progress) {
 std::expected<ShrinkResult, std::string> shrink_with_progress(const WorldDescription& world,
                                                               const Scenario& scenario,
                                                               std::uint64_t seed,
-                                                              ShrinkOptions options) {
-  ShrinkProgressLine line(extension_of(world).policy().has_costly_runs);
+                                                              ShrinkOptions options,
+                                                              bool logs_steps) {
+  ShrinkProgressLine line((logs_steps || is_interactive()) &&
+                          extension_of(world).policy().has_costly_runs);
   options.progress = [&line](const ShrinkProgress& progress) { line.show(progress); };
   return shrink(world, scenario, seed, options);
 }

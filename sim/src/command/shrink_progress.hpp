@@ -27,10 +27,12 @@ class ShrinkProgressLine {
 };
 
 // `shrink`, with such a line.
+// Without `logs_steps`, a log file only gets a line now and then, even if runs are slow.
 std::expected<ShrinkResult, std::string> shrink_with_progress(const WorldDescription& world,
                                                               const Scenario& scenario,
                                                               std::uint64_t seed,
-                                                              ShrinkOptions options);
+                                                              ShrinkOptions options,
+                                                              bool logs_steps = true);
 
 // The sizes before and after as a table, and why the search has ended.
 std::string shrink_summary(const ShrinkResult& result);

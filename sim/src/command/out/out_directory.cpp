@@ -71,7 +71,7 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
   const bool separates_causes = extension_of(*chosen_.world).policy().has_independent_checks;
   if (separates_causes)
     std::ranges::move(patterns_of_rivals(group, groups), std::back_inserter(scenario.known));
-  auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options);
+  auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options, false);
   if (!shrunk) return save_unshrunk(run, "it does not fail again: " + one_line(shrunk.error()));
   shrunk->scenario.known = chosen_.scenario.known;
   std::string replay = save(*shrunk, options);
