@@ -55,13 +55,13 @@ class Crashes(RunTest):
 
 
 class Output(RunTest):
-    def test_a_failure_has_the_last_lines_of_all_programs(self):
+    def test_a_failure_has_the_last_lines_of_the_client_and_its_server(self):
         output = self.expect(3, ["--node", "db=sh -c 'seq 100; echo listening on 127.0.0.1; exec sleep 1000'",
                                  "--client", "sh -c 'echo connection refused >&2; exit 7'", *CALM, *FEW],
                              "failed `c1 succeeds` at 63.000000 s: its last exit code was 7, after `connection refused`",
                              "| last lines of c1 (exit code 7 at ", "| last lines of db:\n")
         self.assertRegex(output, r"connection refused \(6\d times\)\n")
-        self.assertRegex(output, r"last lines of db:\n.*  94\n(.*\n){6}.*  listening on 127.0.0.1\n")
+        self.assertRegex(output, r"last lines of db:\n.*  100\n.*  listening on 127.0.0.1\n")
 
     def test_so_has_a_hang(self):
         # The loop counts. One that changes nothing is recognised sooner or later, and then virtual time goes on.

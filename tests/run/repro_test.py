@@ -25,6 +25,8 @@ invariant = "exception"
 
 
 class Repro(RunTest):
+    shrunk = ""  # the repro file, which is the same for all cases
+
     def setUp(self):
         super().setUp()
         self.write("project/bin/server", SERVER)
@@ -32,9 +34,13 @@ class Repro(RunTest):
         self.write("project/client.sh", "true\n")
         os.mkdir("project/repros")
         os.chdir("project")
+        if Repro.shrunk:
+            self.write("repros/r.toml", Repro.shrunk, 0o644)
+            return
         self.expect(0, ["--node", "db=MODE='a b' $START /", "--node", "db=sleep 1000", "--client", "sh client.sh",
                         "shrink", "1", "--fault", "2s kill db, restart in 1s", "-o", "repros/r.toml"],
                     "no simpler run fails", env={"PATH": "repros:bin:/usr/bin", "START": "./start"})
+        Repro.shrunk = Path("repros/r.toml").read_text()
 
     def test_it_replays_alone_from_any_directory(self):
         first = self.expect(1, ["replay", "repros/r.toml"], STILL)

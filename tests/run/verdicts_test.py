@@ -38,7 +38,8 @@ class Clients(RunTest):
     def test_an_error_during_the_faults_is_listed_with_verbose(self):
         self.write("client", "#!/bin/sh\necho x >> starts\ncase $(wc -l < starts) in\n"
                    "1) echo refused 1; exit 1;; 2) echo a write is lost; exit 1;; 3) exit 4;; esac\n")
-        words = [*IDLE, "--client", "./client", "--faults", "none", "--duration", "9s"]
+        self.write("piccolo.toml", '[node.a]\nrun = "sleep 1000"\n[client.c1]\nrun = "./client"\n')
+        words = ["--faults", "none", "--duration", "9s"]
         warnings = ("expected: c1 ended with exit code 1, 6 times in 3 of 3 seeds; "
                     "last line in seed 1: `a write is lost`; or in seed 1: `refused 1`\n",
                     "expected: c1 ended with exit code 4, 3 times in 3 of 3 seeds; it printed nothing\n")

@@ -10,6 +10,7 @@
 #include "catch.hpp"
 #include "piccolo/sim/fault.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "run/world_extension.hpp"
 #include "worlds.hpp"
 
 using namespace piccolo;
@@ -21,10 +22,9 @@ namespace {
 const std::string page = "docs/reference/scenario-file.md";
 
 bool is_key_of_programs(const ScenarioKey& key) {
-  constexpr std::array<std::string_view, 6> of_top{"setup", "final",     "setup_timeout",
-                                                   "env",   "directory", "path"};
-  if (key.section.empty()) return std::ranges::find(of_top, key.name) != of_top.end();
-  return key.section == "node.NAME" || key.section == "client.NAME";
+  return std::ranges::any_of(linked_extension().keys(), [&key](const ScenarioKey& each) {
+    return each.section == key.section && each.name == key.name;
+  });
 }
 
 // The text under the heading of the key's section; empty if there is no such heading.
