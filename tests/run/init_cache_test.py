@@ -9,9 +9,9 @@ RANDOM = "od -An -N8 -tx8 /dev/urandom > f"
 
 
 class InitCache(RunTest):
-    def values(self, init, seeds=("1", "2")):
+    def values(self, init, seeds=("1", "2"), keys=""):
         """What the nodes find in the file `f`, for each seed."""
-        self.write("piccolo.toml", f"[node.n]\ncount = 2\ninit = '''{init}'''\nrun = 'echo has $(cat f); exec sleep 1000'\n")
+        self.write("piccolo.toml", f"[node.n]\ncount = 2\ninit = '''{init}'''\nrun = 'echo has $(cat f); exec sleep 1000'\n{keys}")
         logs = [self.expect(0, ["replay", seed, *CALM]) for seed in seeds]
         return [[re.search(rf"{host} +has (\w+)", log)[1] for host in ("n1", "n2")] for log in logs]
 
@@ -27,6 +27,10 @@ class InitCache(RunTest):
             self.assertEqual(self.values(init), [["1", "1"], ["2", "2"]], init)
         for other in ("bash -c ': > /dev/udp/n1/9; echo > /dev/udp/n1/9'", ": > /dev/shm/f"):
             self.assertNotEqual(*self.values(f"{other}; {RANDOM}"), other)
+
+    def test_the_cache_can_be_switched_off(self):
+        self.assertNotEqual(*self.values(RANDOM, keys="cache_init = false"))
+        self.assertNotEqual(*self.values(RANDOM + " # PICCOLO_SEED"))
 
     def test_it_gets_the_seed_however_it_asks_for_it(self):
         self.write("module.py", "import os\nprint(os.environ.get('PICCOLO_SEED'), file=open('f', 'w'))\n")

@@ -62,9 +62,18 @@ class ErrorsOfNodes(ProofTest):
         self.campaign(0, section("node.db", in_start(1, "sleep 2; exit 1") + "; touch up; sleep 1000", 'ready = "test -e up"'))
         self.campaign(0, IDLE + section("node.app", in_start(1, "sleep 1; exec redis-cli -h db PING") + "; sleep 1000"))
 
+    def test_a_pipe_does_not_hide_that_no_server_runs(self):
+        self.campaign(6, section("node.db", "redis-server --bad 1 | cat"), "all nodes exited with 0", more=["--strict"])
+        self.campaign(0, IDLE + section("node.job", "true"), more=["--strict"])
+
+    def test_the_crash_of_a_child_can_be_allowed(self):
+        node = section("node.db", "sh -c 'kill -ABRT $$'; sleep 1000")
+        self.campaign(1, node, "failed `crash`")
+        self.campaign(0, node + "children_may_crash = true\n")
+
     def test_a_panic_after_a_fault_is_listed_or_fails(self):
         panic = in_start(2, "exec python3 -S -c 'assert False, \"no log\"'")
-        node = client("redis-cli -h db BLPOP q 1") + section("node.db", panic + "; exec redis-server --protected-mode no")
+        node = client("sleep 0.2; redis-cli -h db BLPOP q 0.4; true") + section("node.db", panic + "; exec redis-server --protected-mode no")
         self.campaign(0, node, "warning: db panicked: `AssertionError: no log`", more=KILL)
         self.campaign(1, node + "may_panic = false\n", "failed `panic`", "db: AssertionError: no log", "fault: kill db", more=KILL)
 

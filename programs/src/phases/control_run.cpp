@@ -83,7 +83,8 @@ void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
     const sim::CampaignResult result = sim::run_seeds(control, scenario, options);
     for (StoredDataCheck& each : checks) take_outcome(result.totals, each);
     // Something else has noticed the loss, such as a `final` that fails, or the run was cut short.
-    if (result.failed > 0 || result.totals.runs == 0 || result.end != sim::CampaignEnd::all_seeds)
+    if (result.failed > 0 || result.totals.runs_ended_by_known > 0 || result.totals.runs == 0 ||
+        result.end != sim::CampaignEnd::all_seeds)
       return;
   }
   for (const StoredDataCheck& each : checks) {

@@ -80,17 +80,28 @@ void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
     if (has_panicked) report_panic(node, output.panic);
     return;
   }
-  if (code == 0 && !has_panicked) {
-    if (traffic.is_listening)
-      simulation_.warn_with_seed(name + " was listening, and exited with 0 without a fault");
-    return;
-  }
+  if (code == 0 && !has_panicked) return node_ended(node);
   const bool was_ready = node.ready ? succeeded_.contains(*node.ready) : traffic.has_served;
   if (!was_ready && (node.ready || !has_started_up(node.run, has_panicked))) return;
   fail(name + " keeps running",
        has_panicked ? fmt::format("{}, after `{}`", code, output.panic)
                     : states_.of(node.run).describe_exit(),
        was_ready);
+}
+
+// Beside a server, a node may be a job that runs again and again.
+void ProgramErrors::node_ended(const RunProcesses::Node& node) {
+  const std::string& name = world_.process_name(node.run);
+  const bool is_server = traffic_.of(node.run).start.is_listening;
+  if (!succeeded_.insert(node.run).second) return;
+  if (is_server)
+    return simulation_.warn_with_seed(name + " was listening, and exited with 0 without a fault");
+  if (std::ranges::all_of(processes_.nodes,
+                          [this](const auto& each) { return succeeded_.contains(each.run); })) {
+    simulation_.expect_in_some_run(
+        "all nodes exited with 0 without a fault; a pipe such as `| tee` hides a server's error",
+        [] { return false; });
+  }
 }
 
 // For a node without `ready`. Services often exit at their start until the database is up.

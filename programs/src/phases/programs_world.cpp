@@ -169,7 +169,8 @@ class Builder {
     for (const Instance& node : nodes) {
       const ShellCommand& init = node.section->init;
       if (!init || hosts_.at(node.host) != host) continue;
-      if (!node.section->cache_init) return;
+      // The comment is the deprecated way to write `cache_init = false`.
+      if (!node.section->cache_init || init.text.contains("# PICCOLO_SEED")) return;
       commands.push_back({init, tool(node, init, once())});
       names.push_back(node.name + "-init");
     }
