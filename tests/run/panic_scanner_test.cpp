@@ -41,6 +41,9 @@ TEST_CASE("the message of a panic is found among its stack frames") {
   CHECK(panic_in("AssertionError [ERR]: no\n    at f (s.js:1)") == "AssertionError [ERR]: no");
   CHECK(panic_in("s.rb:3:in `f': no (RuntimeError)\n\tfrom s.rb:5") ==
         "s.rb:3:in `f': no (RuntimeError)");
+  CHECK(panic_in("Exception occurred during processing of request from a\n" + traceback) ==
+        "!KeyError: 1");
+  CHECK(panic_in("#<Thread:0x1 s.rb:1 run> terminated with exception:\nno (E)") == "!no (E)");
   CHECK(panic_in("no at s.pl line 3.") == "no at s.pl line 3.");
   CHECK(panic_in("terminate called after throwing an instance of 'E'\n  what():  no") ==
         "what():  no");

@@ -31,7 +31,7 @@ class ErrorsOfClients(ProofTest):
         for node, start in ((IDLE, 1), (IDLE, 2), (REDIS, 1)):
             with self.subTest(node=node, start=start):
                 self.campaign(1, node + client(in_start(start, "echo 1 failed; exit 1"), "must_succeed = true"),
-                              "failed `c succeeds`", "was 1, after `1 failed`, before any fault had an effect")
+                              "failed `c succeeds`", "was 1, after `1 failed`, ", "before any fault had an effect")
 
     def test_only_a_fault_with_an_effect_excuses_it(self):
         text = REDIS + client(in_start(2, "exit 1"), "must_succeed = true")
@@ -46,17 +46,24 @@ class ErrorsOfClients(ProofTest):
         command = in_start(2, "exec timeout 0.15 redis-cli -h db PING") + "; redis-cli -h db PING"
         self.campaign(0, REDIS + client(command, "must_succeed = true"), "exit code 124", latency="50ms", more=["--verbose"])
 
+    def test_random_faults_do_not_hide_a_broken_test(self):
+        self.campaign(0, IDLE + client(in_start(1, "sleep 31; exit 1"), "must_succeed = true"),
+                      "warning: the faults hide a failure", "fails `c succeeds`", more=["--faults", "all", "--duration", "30s"])
+
     def test_it_can_be_known(self):
         self.campaign(0, 'known = ["^c succeeds"]\n' + IDLE + client(in_start(2, "exit 1"), "must_succeed = true"), "known failure")
 
 
 class ErrorsOfNodes(ProofTest):
     def test_one_after_it_was_ready_fails_the_seed(self):
-        for keys in ([], ['ready = "true"']):
-            for command, text in (("sleep 2; echo bad; exit 9", "was 9, after `bad`"),
-                                  ("perl -e 'sleep 1; die 7' 2>&1 | cat; exit", "was 0, after `7 at -e line 1.`")):
-                with self.subTest(keys=keys, command=command):
-                    self.campaign(1, section("node.db", in_start(1, command) + "; sleep 1000", *keys), "failed `db keeps running`", text)
+        for keys, command, text in (("", "sleep 2; echo bad; exit 9", "was 9, after `bad`"),
+                                    ('ready = "true"', "sleep 0.1; echo bad; exit 9", "was 9, after `bad`"),
+                                    ('ready = "true"', "perl -e 'sleep 1; die 7' 2>&1 | cat; exit", "was 0, after `7 at -e line 1.`")):
+            with self.subTest(command):
+                self.campaign(1, section("node.db", in_start(1, command) + "; sleep 1000", keys), "failed `db keeps running`", text)
+
+    def test_a_job_may_log_an_error(self):
+        self.campaign(0, IDLE + section("node.job", "perl -e 'sleep 1; warn 7'"), more=["--strict"])
 
     def test_one_at_its_start_does_not(self):
         self.campaign(0, section("node.db", in_start(1, "sleep 2; exit 1") + "; touch up; sleep 1000", 'ready = "test -e up"'))
@@ -90,6 +97,9 @@ class Progress(ProofTest):
         text = REDIS + client("redis-cli -h db PING") + section("client.d", "redis-cli -h db -p 1 PING; true")
         self.campaign(0, text, "warning: the client d got nowhere")
 
+    def test_a_test_may_expect_to_be_refused(self):
+        self.campaign(0, REDIS + client("! redis-cli -e -h db AUTH wrong", "must_succeed = true"), "warning: the client c got nowhere")
+
     def test_load_passes_unless_it_is_strict(self):
         for command in ("redis-cli -h db -r -1 -i 0.5 PING", "while :; do timeout 0.7 redis-cli -h db -r -1 -i 0.5 PING; done"):
             with self.subTest(command):
@@ -122,6 +132,8 @@ class ControlRun(ProofTest):
         calls = "echo @call 1 write k 1; redis-cli -e -h db SET k 1 && echo @return 1 && echo @call 2 read k && v=%s && echo @return 2 $v"
         self.campaign(0, REDIS + client(calls % "$(redis-cli -e -h db GET k)"), "data is destroyed", more=["--strict"])
         self.campaign(6, REDIS + client(calls % "1"), "`@call` still passes", more=["--strict"])
+        slow = REDIS.replace("redis-server", "sleep 0.8; exec redis-server")
+        self.campaign(0, slow + client(calls % "$(redis-cli -e -h db GET k)"), more=["--strict"])
 
 
 class Cause(ProofTest):

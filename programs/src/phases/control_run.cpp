@@ -47,11 +47,11 @@ void take_outcome(const sim::RunTotals& run, StoredDataCheck& of) {
   of.check->detects_loss |= std::ranges::any_of(run.known, [&of](const sim::KnownCount& each) {
     return each.pattern == of.pattern && each.runs > 0;
   });
-  const bool has_lost_call = std::ranges::any_of(run.counters, [](const sim::NamedCount& each) {
-    return each.name == lost_calls_counter && each.value > 0;
+  const bool is_conclusive = std::ranges::any_of(run.counters, [](const sim::NamedCount& each) {
+    return each.name == conclusive_history_counter && each.value > 0;
   });
   of.has_passed |= std::ranges::any_of(run.checks, [&](const sim::RunTotals::Check& each) {
-    return each.name == name && (name == history_check ? has_lost_call : each.during_faults > 0);
+    return each.name == name && (name == history_check ? is_conclusive : each.during_faults > 0);
   });
 }
 
@@ -63,24 +63,46 @@ std::string blind_check_warning(const std::string& name) {
                          : "let `final` print `@has` only for values that it reads from the nodes");
 }
 
-}  // namespace
-
-void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
-                 const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
-  constexpr std::uint64_t runs_max = 3;
-  std::vector<StoredDataCheck> checks = stored_data_checks(totals);
+// One seed of the campaign, counted from its first.
+sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
+                                       const sim::CampaignOptions& campaign, std::uint64_t index) {
   scenario.listed.emplace();
   scenario.repro.reset();
-  for (const StoredDataCheck& each : checks) scenario.known.push_back(each.pattern);
   sim::CampaignOptions options;
   options.fork = campaign.fork;
   options.time_budget = campaign.time_budget;
   options.seed_patience = campaign.seed_patience;
   options.interrupted = campaign.interrupted;
+  options.seeds = {campaign.seeds.first + index, campaign.seeds.first + index};
+  return sim::run_seeds(world, scenario, options);
+}
+
+}  // namespace
+
+void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                           const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
+  const bool has_test =
+      std::ranges::any_of(scenario.programs.clients, &sim::ProgramSection::must_succeed);
+  if (!has_test || scenario.listed || scenario.faults.empty()) return;
+  const std::uint64_t seed = campaign.seeds.first;
+  const sim::CampaignResult result =
+      run_without_faults(world, sim::settled(world, scenario, seed), campaign, 0);
+  if (result.groups.empty()) return;
+  const sim::Violation& failure = *result.groups.front().quickest.violation;
+  totals.requirements.push_back(
+      {fmt::format("the faults hide a failure: with `--faults none`, seed {} fails `{}`: {}", seed,
+                   failure.invariant, failure.detail.substr(0, failure.detail.find('\n'))),
+       totals.runs, 0, seed, true});
+}
+
+void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
+                 const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
+  constexpr std::uint64_t runs_max = 3;
+  std::vector<StoredDataCheck> checks = stored_data_checks(totals);
+  for (const StoredDataCheck& each : checks) scenario.known.push_back(each.pattern);
   const auto detects_loss = [](const StoredDataCheck& each) { return each.check->detects_loss; };
   for (std::uint64_t run = 0; run < runs_max && !std::ranges::all_of(checks, detects_loss); ++run) {
-    options.seeds = {campaign.seeds.first + run, campaign.seeds.first + run};
-    const sim::CampaignResult result = sim::run_seeds(control, scenario, options);
+    const sim::CampaignResult result = run_without_faults(control, scenario, campaign, run);
     for (StoredDataCheck& each : checks) take_outcome(result.totals, each);
     // Something else has noticed the loss, such as a `final` that fails, or the run was cut short.
     if (result.failed > 0 || result.totals.runs_ended_by_known > 0 || result.totals.runs == 0 ||

@@ -1,12 +1,18 @@
 #pragma once
 
-// Tests the user's test: a check about stored data must fail when that data is destroyed.
+// Tests the user's test, after its campaign has passed.
 
 #include "piccolo/sim/campaign.hpp"
 
 namespace piccolo::programs {
 
-// `control` is the world of a campaign that has passed, with a `DataLoss`. Runs up to three seeds
+// Random faults may begin early in every seed, and excuse a `must_succeed` client that is simply
+// broken. So this runs one seed without them, and warns if it fails.
+void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                           const sim::CampaignOptions& campaign, sim::RunTotals& totals);
+
+// A check about stored data must fail when that data is destroyed.
+// `control` is the world of the campaign, with a `DataLoss`. Runs up to three seeds
 // without faults. Marks the checks of `totals` that fail there, and warns of those that pass.
 void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
                  const sim::CampaignOptions& campaign, sim::RunTotals& totals);

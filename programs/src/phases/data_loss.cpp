@@ -8,7 +8,9 @@ namespace piccolo::programs {
 DataLoss::DataLoss(sim::Simulation& simulation, const RunProcesses& processes, const Checks& checks)
     : simulation_(simulation), world_(simulation.world()), processes_(processes), checks_(checks) {
   world_.add_observer(*this);
-  simulation_.counter(std::string(lost_calls_counter), [this] { return lost_calls_; });
+  simulation_.counter(std::string(conclusive_history_counter), [this] {
+    return has_read_lost_key_ || (lost_calls_ > 0 && !reads_written_keys_) ? 1U : 0U;
+  });
 }
 
 void DataLoss::destroy() {
@@ -30,14 +32,36 @@ void DataLoss::process_started(ProcessId process) {
   }
 }
 
-void DataLoss::program_wrote(ProcessId /*process*/, const ProgramLine& /*line*/) {
+void DataLoss::program_wrote(ProcessId process, const ProgramLine& line) {
   constexpr std::uint64_t losses_max = 8;
+  if (const auto text = check_text_of(line.text)) {
+    if (const auto check = parse_check_line(*text)) follow_call(process, *check);
+  }
   if (simulation_.is_setting_up()) next_write_ = checks_.acknowledged_writes() + 1;
   if (simulation_.healed() || lost_calls_ == losses_max ||
       checks_.acknowledged_writes() < next_write_)
     return;
   next_write_ = std::numeric_limits<std::uint64_t>::max();
+  lost_keys_ = written_keys_;
   world_.at(world_.now(), [this] { destroy_between_calls(); });
+}
+
+void DataLoss::follow_call(ProcessId process, const CheckLine& line) {
+  if (line.kind == CheckLine::Kind::call) {
+    const std::string& verb = line.fields[1];
+    const std::string& key = line.fields[2];
+    reads_written_keys_ |= verb == "cas" || (verb == "read" && written_keys_.contains(key));
+    if (verb != "read") lost_keys_.erase(key);
+    calls_[{process, line.fields[0]}] = {key, verb == "write", lost_keys_.contains(key)};
+  } else if (line.kind == CheckLine::Kind::returned) {
+    const auto call = calls_.extract({process, line.fields[0]});
+    if (call.empty() || simulation_.is_setting_up()) return;
+    const OpenCall& ended = call.mapped();
+    has_read_lost_key_ |= ended.reads_lost_key && lost_keys_.contains(ended.key);
+    if (!ended.is_write) return;
+    written_keys_.insert(ended.key);
+    lost_keys_.erase(ended.key);
+  }
 }
 
 // The clients wait while the nodes restart, so that their next read can succeed.

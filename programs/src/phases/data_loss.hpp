@@ -6,7 +6,10 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "checks/checks.hpp"
@@ -16,9 +19,10 @@
 
 namespace piccolo::programs {
 
-// A history is checked while the clients run, so some of its writes are followed by a loss. This
-// counter of the run says how many.
-inline constexpr std::string_view lost_calls_counter = "losses after a `@call`";
+// A history is checked while the clients run, so some of its writes are followed by a loss. That
+// says nothing about the test if the next read fails, or a write comes first. This counter of the
+// run is 1 if the history should not have passed.
+inline constexpr std::string_view conclusive_history_counter = "conclusive histories";
 
 class DataLoss final : public Observer {
  public:
@@ -29,9 +33,16 @@ class DataLoss final : public Observer {
   void destroy();
 
  private:
+  struct OpenCall {
+    std::string key;
+    bool is_write = false;
+    bool reads_lost_key = false;
+  };
+
   void process_started(ProcessId process) override;
   void program_wrote(ProcessId process, const ProgramLine& line) override;
 
+  void follow_call(ProcessId process, const CheckLine& line);
   void destroy_between_calls();
 
   sim::Simulation& simulation_;
@@ -39,7 +50,12 @@ class DataLoss final : public Observer {
   const RunProcesses& processes_;
   const Checks& checks_;
   std::map<HostId, DiskImage> images_;
-  std::vector<InjectedFault> pauses_;  // of the clients
+  std::vector<InjectedFault> pauses_;                            // of the clients
+  std::map<std::pair<ProcessId, std::string>, OpenCall> calls_;  // by client and ID
+  std::set<std::string> written_keys_;
+  std::set<std::string> lost_keys_;  // and not written since
+  bool reads_written_keys_ = false;
+  bool has_read_lost_key_ = false;
   std::uint64_t lost_calls_ = 0;
   std::uint64_t next_write_ = 1;  // the number of the write that is lost next
 };

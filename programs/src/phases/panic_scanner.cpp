@@ -50,6 +50,7 @@ std::optional<Panic> PanicScanner::scan(std::string_view line) {
     return std::nullopt;
   }
   if (state == State::after_rust_location) return panic_of(held_.append(" ").append(line), false);
+  if (state == State::after_ruby_thread) return panic_of(line, false);
   if (state == State::after_caret && !is_indented(line)) return panic_of(line, true);
   if (state == State::after_error_name && line.starts_with("    at ")) return panic_of(held_, true);
   return scan_first_line(line);
@@ -67,7 +68,10 @@ std::optional<Panic> PanicScanner::scan_first_line(std::string_view line) {
     if (!line.ends_with(':')) return panic_of(line, false);
     state_ = State::after_rust_location;
     held_ = line;
-  } else if (line.starts_with("Exception in thread ")) {
+  } else if (line.starts_with("#<Thread:") && line.contains(" terminated with exception")) {
+    state_ = State::after_ruby_thread;
+  } else if (line.starts_with("Exception in thread ") ||
+             line.starts_with("Exception occurred during processing of request")) {
     state_ = State::after_python_thread;
   } else if (line.substr(0, line.find_first_of(": ")).ends_with("Error")) {
     state_ = State::after_error_name;

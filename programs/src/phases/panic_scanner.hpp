@@ -24,6 +24,7 @@ class PanicScanner {
   enum class State : std::uint8_t {
     idle,
     after_rust_location,
+    after_ruby_thread,
     after_python_thread,
     in_traceback,
     in_thread_traceback,

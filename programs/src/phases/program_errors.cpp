@@ -64,28 +64,33 @@ void ProgramErrors::program_exited(ProcessId process, int code) {
   if (process < processes_.nodes.size()) return node_exited(processes_.nodes[process], code);
   if (code == 0) succeeded_.insert(process);
   const auto client = std::ranges::find(processes_.clients, process, &RunProcesses::Client::run);
-  if (code != 0 && client != processes_.clients.end() && client->must_succeed &&
-      !has_fault_had_effect(world_))
-    client_failed(process);
+  if (client == processes_.clients.end() || !client->must_succeed || has_fault_had_effect(world_))
+    return;
+  if (!simulation_.healed())
+    simulation_.evaluated(world_.process_name(process) + " succeeds", 1, 0);
+  if (code != 0) client_failed(process);
 }
 
-// Behind a pipe, as in `server | tee log`, a server that panics exits with 0.
+// Behind a pipe, as in `server | tee log`, a server that dies exits with 0. So does a job that has
+// logged an error and handled it.
 void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
   const NodeOutput& output = outputs_[node.run];
   const ProgramTraffic::Start& traffic = traffic_.of(node.run).start;
-  const std::string& name = world_.process_name(node.run);
-  const bool has_panicked =
-      !output.panic.empty() && world_.now() - output.panic_at <= (code == 0 ? 100ms : 2s);
+  const ProgramState& program = states_.of(node.run);
+  const bool is_piped = program.command.text.contains(" | ");
+  const bool may_have_died = code != 0 || traffic.is_listening || (node.ready && is_piped);
+  const bool has_panicked = may_have_died && !output.panic.empty() &&
+                            world_.now() - output.panic_at <= (code == 0 ? 100ms : 2s);
   if (has_fault_had_effect(world_)) {
     if (has_panicked) report_panic(node, output.panic);
     return;
   }
   if (code == 0 && !has_panicked) return node_ended(node);
+  if (simulation_.is_setting_up() && traffic.has_failed_to_connect) return;
   const bool was_ready = node.ready ? succeeded_.contains(*node.ready) : traffic.has_served;
   if (!was_ready && (node.ready || !has_started_up(node.run, has_panicked))) return;
-  fail(name + " keeps running",
-       has_panicked ? fmt::format("{}, after `{}`", code, output.panic)
-                    : states_.of(node.run).describe_exit(),
+  fail(world_.process_name(node.run) + " keeps running",
+       has_panicked ? fmt::format("{}, after `{}`", code, output.panic) : program.describe_exit(),
        was_ready);
 }
 
@@ -125,7 +130,9 @@ void ProgramErrors::client_failed(ProcessId client) {
   }
   const bool are_all_ready = std::ranges::all_of(
       processes_.nodes, [](const auto& node) { return node.ready.has_value(); });
-  fail(name + " succeeds", states_.of(client).describe_exit(),
+  const char* const rerun =
+      succeeded_.contains(client) ? ", when it ran again after a success" : "";
+  fail(name + " succeeds", states_.of(client).describe_exit() + rerun,
        are_all_ready || succeeded_.contains(client));
 }
 

@@ -319,6 +319,7 @@ class ProgramsExtension final : public FileExtension {
  public:
   void test_checks(const sim::WorldDescription& world, const sim::Scenario& scenario,
                    const sim::CampaignOptions& options, sim::RunTotals& totals) const override {
+    run_tests_undisturbed(world, scenario, options, totals);
     sim::WorldDescription control = world;
     control.build = [](sim::Simulation& sim) { build(sim, true); };
     run_control(control, scenario, options, totals);

@@ -77,7 +77,9 @@ void Traffic::datagram_received(ProcessId process, const Endpoint& from, const E
 
 void Traffic::received(ProcessId process) {
   ProgramTraffic& program = programs_[process];
-  if (std::exchange(program.start.waiting_since, std::nullopt)) ++program.replies;
+  if (!std::exchange(program.start.waiting_since, std::nullopt)) return;
+  ++program.replies;
+  program.last_reply_at = world_.now();
 }
 
 }  // namespace piccolo::programs

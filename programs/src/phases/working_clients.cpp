@@ -43,7 +43,8 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const RunProcesses& 
   });
 }
 
-// A command that a signal ends, as `timeout` does, may have worked until then.
+// A command that is refused exits as soon as it has the reply. One that reads a stream until its
+// timeout, or that a signal ends, may have worked until then.
 void WorkingClients::request_ended(ProcessId process, int code) {
   constexpr int first_signal_code = 129;
   constexpr int last_signal_code = 192;
@@ -54,7 +55,9 @@ void WorkingClients::request_ended(ProcessId process, int code) {
   const bool is_killed = code >= first_signal_code && code <= last_signal_code;
   if (code == 0 || !traffic.has_reached_peer) return;
   ++client.failed_requests;
-  if (!is_killed || traffic.replies == 0)
+  const bool has_lingered =
+      simulation_.world().now() - traffic.last_reply_at > std::chrono::milliseconds(400);
+  if ((!is_killed && !has_lingered) || traffic.replies == 0)
     client.has_unexcused_request |= !has_fault_had_effect(simulation_.world());
 }
 
@@ -103,7 +106,8 @@ WorkingClients::Progress WorkingClients::progress_of_requests(ProcessId process)
                                                                     : Progress::unclear;
 }
 
-// Beside clients that work, one may test on purpose that it is refused, so that is only a warning.
+// A test may check on purpose that it is refused. So beside clients that work, or for a
+// `must_succeed` client that has reached its server, that is only a warning.
 void WorkingClients::require_progress(Progress (WorkingClients::*progress_of)(ProcessId) const,
                                       std::string_view otherwise) {
   using enum Progress;
@@ -112,12 +116,13 @@ void WorkingClients::require_progress(Progress (WorkingClients::*progress_of)(Pr
   for (const RunProcesses::Client& each : processes_.clients) {
     sections[each.section] = std::max(sections[each.section], (this->*progress_of)(each.run));
     best = std::max(best, sections[each.section]);
+    if (each.must_succeed && traffic_.of(each.run).has_reached_peer) best = std::max(best, unclear);
   }
   if (best == nowhere || best == some) {
     simulation_.require_in_some_run(fmt::format("the clients got nowhere: {}", otherwise),
                                     [best] { return best == some; });
   }
-  if (best == nowhere || sections.size() == 1) return;
+  if (best == nowhere) return;
   for (const auto& [name, progress] : sections) {
     if (progress != nowhere && progress != some) continue;
     simulation_.expect_in_some_run(fmt::format("the client {} got nowhere: {}", name, otherwise),
