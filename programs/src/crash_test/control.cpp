@@ -55,7 +55,9 @@ DataFiles data_files(const Recording& recording) {
       (file.type == Type::removed ? files.removed : files.changed).push_back(file.path);
   }
   for (const auto& [path, file] : old) files.removed.push_back(path);
-  files.all.insert(files.all.end(), unchanged.begin(), unchanged.end());
+  // Other files are spared, because the check may need them, such as its configuration. But a
+  // command can also rewrite a file with the same content.
+  if (files.all.empty()) files.all = unchanged;
   files.all.resize(std::min(files.all.size(), all_max));
   files.changed.resize(std::min(files.changed.size(), single_max));
   files.removed.resize(std::min(files.removed.size(), single_max));

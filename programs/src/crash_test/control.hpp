@@ -21,7 +21,7 @@ enum class ControlResult : std::uint8_t {
 // Empty unless the check is wrong.
 std::string_view warning_about(ControlResult result) noexcept;
 
-// Removes, empties and overwrites the files of the setup and the command, until the check fails.
+// Removes, empties and overwrites the files that the command has changed, until the check fails.
 ControlResult run_controls(Runner& runner, const Recording& recording);
 
 }  // namespace piccolo::programs::crash_test
