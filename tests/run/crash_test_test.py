@@ -69,8 +69,8 @@ class CrashTest(RunTest):
         self.crash(0, [*PROMISE, *shell("printf 'saving: '; echo new > t; sync t; mv t f; sync .; printf done")])
 
     def test_a_check_that_cannot_fail_is_reported(self):
-        for check in ("cat f | wc -c", "! no-such-checker f", "sh made.sh"):
-            words = ["--setup", "echo old > f; echo true > made.sh", "--check", check, *shell("echo new > f")]
+        for check in ("cat f | wc -c", "! no-such-checker f", ". ./made"):
+            words = ["--setup", "echo old > f; echo true > made", "--check", check, *shell("echo new > f")]
             self.crash(0, words, "\nwarning: the check still passes when the data is destroyed")
         result = self.result_of(6, ["--strict", "--junit", "junit", *words])
         self.assertEqual((result["check_can_fail"], len(result["warnings"])), (False, 1))

@@ -11,7 +11,8 @@ RANDOM = "od -An -N8 -tx8 /dev/urandom > f"
 class InitCache(RunTest):
     def values(self, init, seeds=("1", "2"), keys=""):
         """What the nodes find in the file `f`, for each seed."""
-        self.write("piccolo.toml", f"[node.n]\ncount = 2\ninit = '''{init}'''\nrun = 'echo has $(cat f); exec sleep 1000'\n{keys}")
+        self.write("piccolo.toml",
+                   f"[node.n]\ncount = 2\ninit = '''{init}'''\nrun = 'echo has $(cat f); exec sleep 1000'\n{keys}")
         logs = [self.expect(0, ["replay", seed, *CALM]) for seed in seeds]
         return [[re.search(rf"{host} +has (\w+)", log)[1] for host in ("n1", "n2")] for log in logs]
 

@@ -49,12 +49,12 @@ void parse_as_assertion(std::string_view line) {
 // NOLINTNEXTLINE(readability-identifier-naming): the name is libFuzzer's
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace piccolo::programs;
-  posix::LineBuffer lines([](std::string_view line, piccolo::ProgramLine::End /*end*/) {
+  piccolo::posix::LineBuffer lines([](std::string_view line, piccolo::ProgramLine::End /*end*/) {
     PICCOLO_ASSERT(!line.contains('\n'), "two lines");
     parse_as_check(line);
     parse_as_assertion(line);
   });
-  posix::LineBuffer::Writer writer;
+  piccolo::posix::LineBuffer::Writer writer;
   for (std::string_view rest(reinterpret_cast<const char*>(data), size);;) {
     const std::size_t end = rest.find_first_of("\1\2\3\4");
     lines.write(writer, rest.substr(0, end));

@@ -51,16 +51,19 @@ class ErrorsOfClients(ProofTest):
                       "warning: the faults hide a failure", "fails `c succeeds`", more=["--faults", "all", "--duration", "30s"])
 
     def test_it_can_be_known(self):
-        self.campaign(0, 'known = ["^c succeeds"]\n' + IDLE + client(in_start(2, "exit 1"), "must_succeed = true"), "known failure")
+        self.campaign(0, 'known = ["^c succeeds"]\n' + IDLE + client(in_start(2, "exit 1"), "must_succeed = true"),
+                      "known failure")
 
 
 class ErrorsOfNodes(ProofTest):
     def test_one_after_it_was_ready_fails_the_seed(self):
         for keys, command, text in (("", "sleep 2; echo bad; exit 9", "was 9, after `bad`"),
                                     ('ready = "true"', "sleep 0.1; echo bad; exit 9", "was 9, after `bad`"),
-                                    ('ready = "true"', "perl -e 'sleep 1; die 7' 2>&1 | cat; exit", "was 0, after `7 at -e line 1.`")):
+                                    ('ready = "true"', "perl -e 'sleep 1; die 7' 2>&1 | cat; exit",
+                                     "was 0, after `7 at -e line 1.`")):
             with self.subTest(command):
-                self.campaign(1, section("node.db", in_start(1, command) + "; sleep 1000", keys), "failed `db keeps running`", text)
+                self.campaign(1, section("node.db", in_start(1, command) + "; sleep 1000", keys),
+                              "failed `db keeps running`", text)
 
     def test_a_job_may_log_an_error(self):
         self.campaign(0, IDLE + section("node.job", "perl -e 'sleep 1; warn 7'"), more=["--strict"])
@@ -80,9 +83,11 @@ class ErrorsOfNodes(ProofTest):
 
     def test_a_panic_after_a_fault_is_listed_or_fails(self):
         panic = in_start(2, "exec python3 -S -c 'assert False, \"no log\"'")
-        node = client("sleep 0.2; redis-cli -h db BLPOP q 0.4; true") + section("node.db", panic + "; exec redis-server --protected-mode no")
+        node = client("sleep 0.2; redis-cli -h db BLPOP q 0.4; true")
+        node += section("node.db", panic + "; exec redis-server --protected-mode no")
         self.campaign(0, node, "warning: db panicked: `AssertionError: no log`", more=KILL)
-        self.campaign(1, node + "may_panic = false\n", "failed `panic`", "db: AssertionError: no log", "fault: kill db", more=KILL)
+        self.campaign(1, node + "may_panic = false\n", "failed `panic`",
+                      "db: AssertionError: no log", "fault: kill db", more=KILL)
 
 
 class Progress(ProofTest):
@@ -98,7 +103,8 @@ class Progress(ProofTest):
         self.campaign(0, text, "warning: the client d got nowhere")
 
     def test_a_test_may_expect_to_be_refused(self):
-        self.campaign(0, REDIS + client("! redis-cli -e -h db AUTH wrong", "must_succeed = true"), "warning: the client c got nowhere")
+        self.campaign(0, REDIS + client("! redis-cli -e -h db AUTH wrong", "must_succeed = true"),
+                      "warning: the client c got nowhere")
 
     def test_load_passes_unless_it_is_strict(self):
         for command in ("redis-cli -h db -r -1 -i 0.5 PING", "while :; do timeout 0.7 redis-cli -h db -r -1 -i 0.5 PING; done"):
@@ -125,11 +131,13 @@ class ControlRun(ProofTest):
         self.campaign(6, text, "`@acked b+` still passes", more=["--strict"])
 
     def test_what_the_setup_has_stored_survives(self):
-        top = "setup = 'redis-cli -h db SET table 1'\nfinal = 'redis-cli -h db GET table | grep 1 && echo @has a 1 && echo @has b+ 1'\n"
+        top = "setup = 'redis-cli -h db SET table 1'\n"
+        top += "final = 'redis-cli -h db GET table | grep 1 && echo @has a 1 && echo @has b+ 1'\n"
         self.campaign(0, top + self.WRITER, "`@acked a` still passes")
 
     def test_a_history_needs_real_reads(self):
-        calls = "echo @call 1 write k 1; redis-cli -e -h db SET k 1 && echo @return 1 && echo @call 2 read k && v=%s && echo @return 2 $v"
+        calls = "echo @call 1 write k 1; redis-cli -e -h db SET k 1 && echo @return 1"
+        calls += " && echo @call 2 read k && v=%s && echo @return 2 $v"
         self.campaign(0, REDIS + client(calls % "$(redis-cli -e -h db GET k)"), "data is destroyed", more=["--strict"])
         self.campaign(6, REDIS + client(calls % "1"), "`@call` still passes", more=["--strict"])
         slow = REDIS.replace("redis-server", "sleep 0.8; exec redis-server")
@@ -159,7 +167,8 @@ class HostLimits(ProofTest):
 class Flags(RunTest):
     def test_the_simulated_shell_expands_them(self):
         command = "touch x.made; echo *.made; echo @fail seen: *.made ~/f $((MINE + 1)) $$ $PICCOLO_SEED $(env | grep -c ^MI.=)"
-        self.expect(1, ["--node", "a=sleep 9", "--client", command, "replay", "4", "--faults", "none"], "c1: x.made /home/f 3 1000 4 0\n",
+        self.expect(1, ["--node", "a=sleep 9", "--client", command, "replay", "4", "--faults", "none"],
+                    "c1: x.made /home/f 3 1000 4 0\n",
                     env={"HOME": "/home", "MINE": "2", "MIN": "1", "PICCOLO_SEED": "9"})
 
 
