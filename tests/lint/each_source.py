@@ -3,8 +3,10 @@
 
 In a unity build, another source of its piece might include what it lacks. BUILD is a configured tree without unity build.
 To save time, large headers are precompiled, but a source only gets those that it includes anyway.
+Sources that the commit $CHECKED_COMMIT has with the same content are left out, if the checkout has that commit.
 """
 
+import hashlib
 import os
 import subprocess
 import sys
@@ -58,6 +60,16 @@ def check(commands: list[Command], directory: Path) -> str:
         return "".join(pool.map(precompile, common)) or "".join(pool.map(check_source, commands))
 
 
+def changed_since(commit: str, commands: list[Command]) -> list[Command]:
+    listing = subprocess.run(["git", "ls-tree", "-r", "--object-only", commit], capture_output=True, text=True, check=False)
+    blobs = set(listing.stdout.split())
+
+    def blob_of(content: bytes) -> str:
+        return hashlib.sha1(b"blob %d\0" % len(content) + content).hexdigest()
+
+    return [command for command in commands if blob_of(command.file.read_bytes()) not in blobs]
+
+
 def main() -> int:
     build, directories = Path(sys.argv[1]).resolve(), sys.argv[2:]
     by_file = {
@@ -66,9 +78,13 @@ def main() -> int:
     }
     if not by_file:
         sys.exit(f"each_source.py: {build} compiles no source of these directories")
+    commands = list(by_file.values())
+    if commit := os.environ.get("CHECKED_COMMIT"):
+        commands = changed_since(commit, commands)
+        print(f"each_source.py: {len(by_file) - len(commands)} sources are left out, because they are as in {commit}")
     with tempfile.TemporaryDirectory() as scratch:
-        findings = check(list(by_file.values()), Path(scratch))
-    print(f"{findings}each_source.py: {'FAILED' if findings else 'no findings'} ({len(by_file)} sources)")
+        findings = check(commands, Path(scratch)) if commands else ""
+    print(f"{findings}each_source.py: {'FAILED' if findings else 'no findings'} ({len(commands)} sources)")
     return 1 if findings else 0
 
 

@@ -2,6 +2,7 @@
 """A header that each_source.py precompiles for other sources does not hide a missing include."""
 
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -13,7 +14,7 @@ USE = "std::string text;\n"
 
 
 class EachSource(unittest.TestCase):
-    def check(self, last_source):
+    def check(self, last_source, checked=()):
         root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         (root / "build").mkdir()
         (root / "core").mkdir()
@@ -25,7 +26,11 @@ class EachSource(unittest.TestCase):
             entries.append({"directory": f"{root}/build", "file": str(file), "command": command})
         (root / "build/compile_commands.json").write_text(json.dumps(entries))
         command = [sys.executable, Path(__file__).resolve().with_name("each_source.py"), "build", "core"]
-        return subprocess.run(command, cwd=root, capture_output=True, text=True, check=False)
+        environment = dict(os.environ)
+        if checked:
+            script = f"git init -q && git add {' '.join(checked)} && git write-tree"
+            environment["CHECKED_COMMIT"] = subprocess.check_output(["sh", "-c", script], cwd=root, text=True).strip()
+        return subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
 
     def test_complete_sources_pass(self):
         done = self.check("int number;\n")
@@ -35,6 +40,9 @@ class EachSource(unittest.TestCase):
         done = self.check(USE)
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertIn("core/3.cpp:1:1: error:", done.stdout)
+
+    def test_only_changed_sources_are_checked_again(self):
+        self.assertIn("FAILED (1 sources)", self.check(USE, ["core/0.cpp"]).stdout)
 
 
 if __name__ == "__main__":
