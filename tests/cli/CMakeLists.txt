@@ -10,6 +10,9 @@ foreach(name help old_names generate story replay when sweep fault_kinds listed_
 endforeach()
 set_tests_properties(cli_errors PROPERTIES COST 150)  # starts hundreds of processes
 set_tests_properties(cli_fault_kinds PROPERTIES LABELS "cli;slow")  # runs 1,000 seeds
+if(PICCOLO_SANITIZE)
+  set_tests_properties(cli_listed_faults cli_old_names cli_output PROPERTIES LABELS "cli;slow;long")
+endif()
 
 if(TARGET piccolo-run)
   foreach(name examples output_paths)

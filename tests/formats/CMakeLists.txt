@@ -23,3 +23,6 @@ piccolo_test(formats_tests
   LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json
   PIECES
     PIECE perfetto_test.cpp)
+if(PICCOLO_SANITIZE AND TEST formats_pcapng)
+  set_tests_properties(formats_pcapng PROPERTIES LABELS "formats;slow;long")
+endif()
