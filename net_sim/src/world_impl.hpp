@@ -22,6 +22,7 @@
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
+#include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "slot_list.hpp"
@@ -290,6 +291,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   Trace trace;
   PacketTap* tap = nullptr;
   FaultCounts faults;
+  detail::Preemptions preemptions;
   std::vector<std::string> posix_only_losses;
   std::optional<WorldFailure> failure;
   std::vector<Observer*> observers;

@@ -15,7 +15,7 @@ RUNNING, REPLY, WATCHED = 88, 104, 120
 WATCHED_MAX = 128
 # The values of `Wants` and `DebugEvent`.
 NOTHING, NEW_CODE, EACH_SWITCH = range(3)
-FIRST_PROGRAM, THREAD_RUNS, CODE_MOVES, THREAD_FAILS, SIMULATOR_FAULTS, SINGLE_STEPS = range(6)
+FIRST_PROGRAM, THREAD_RUNS, CODE_MOVES, THREAD_FAILS, SIMULATOR_FAULTS, SINGLE_STEPS, THREAD_IS_PREEMPTED = range(7)
 LIST_THREADS = -1
 OWN_SIGNALS = "SIGSYS SIGSEGV SIGBUS SIGILL SIGFPE"
 
@@ -45,10 +45,10 @@ class Thread(NamedTuple):
 class Programs:
     """Lives as long as one process of the simulator."""
 
-    def __init__(self, link: int, hook: int, call: int, failed: Callable[[str], None]) -> None:
+    def __init__(self, link: int, hook: int, call: int, thread_stops: Callable[[str, bool], None]) -> None:
         self._link = link
         self._call = call
-        self._failed = failed
+        self._thread_stops = thread_stops
         self._images = Images()
         self._hook = Hook(hook, self._handle_event)
         self._host_storage = 0  # the FS register of the simulator; 0 until the first program starts
@@ -90,8 +90,8 @@ class Programs:
             lifted = self._images.lift(read_word(self._link + BEGIN), read_word(self._link + END))
             if self._step and lifted:
                 self._step[1].lift(lifted)
-        elif event == THREAD_FAILS:
-            self._failed(" ".join(read_table(self._link + REPLY)[0]))
+        elif event in (THREAD_FAILS, THREAD_IS_PREEMPTED):
+            self._thread_stops(" ".join(read_table(self._link + REPLY)[0]), event == THREAD_FAILS)
         elif event == SIMULATOR_FAULTS:
             run(f"handle {signal.Signals(read_word(self._link + BEGIN)).name} stop print")
         elif event == SINGLE_STEPS:
@@ -99,7 +99,7 @@ class Programs:
             self._trap_catchpoint = max(gdb.breakpoints(), key=lambda each: int(each.number))
             self._trap_catchpoint.condition = "$_piccolo_trap()"
         self._watch_code()
-        return event == THREAD_FAILS
+        return event in (THREAD_FAILS, THREAD_IS_PREEMPTED)
 
     def _is_stepping(self) -> bool:
         return read_word(read_word(self._link + IS_STEPPING)) & 1 != 0

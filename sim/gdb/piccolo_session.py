@@ -32,6 +32,7 @@ class Session:
         self._stop: tuple[str, str | None] | None = None  # why the simulator stops, and the node that it is executing
         self._is_starting = False
         self._has_failed = False
+        self._is_in_thread = False  # a thread, and not the simulator, has caused this stop
         self._has_stopped = False
         self._has_tasks = False  # the simulator has listed them at this stop
         self._matched: set[int] = set()  # the numbers of the breakpoints that had a location
@@ -80,7 +81,7 @@ class Session:
         self._hook = Hook(self._address("stop"), self._simulator_stops)
         if "programs" in self._offsets:
             link, hook, call = (self._address(name) for name in ("programs", "event", "call"))
-            self._programs = Programs(link, hook, call, self._thread_fails)
+            self._programs = Programs(link, hook, call, self._thread_stops)
 
     def _exited(self, event: Any) -> None:
         if self._hook is not None:
@@ -112,16 +113,18 @@ class Session:
         self._stop = (reason, node or None)
         return True
 
-    def _thread_fails(self, reason: str) -> None:
+    def _thread_stops(self, reason: str, has_failed: bool) -> None:
         thread = self._programs.running() if self._programs else None
-        self._has_failed = True
+        self._has_failed |= has_failed
+        self._is_in_thread = True
         self._stop = (reason, thread.node if thread else None)
 
     def _stopped(self, event: Any) -> None:
         if self._entry == 0 or self._is_starting:
             return
         reason, node = self._stop or (None, None)
-        self._has_stopped, self._has_tasks, self._stop = True, reason is not None and not self._has_failed, None
+        self._has_stopped, self._has_tasks, self._stop = True, reason is not None and not (self._has_failed or self._is_in_thread), None
+        self._is_in_thread = False
         is_signal = hasattr(event, "stop_signal")
         had_symbols = gdb.newest_frame().name() is not None
         if self._programs is not None:

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "campaign/simulator_limits.hpp"
+#include "run/run_preemptions.hpp"
 
 namespace piccolo::sim {
 
@@ -33,6 +34,7 @@ void check_setup(RunResult& run, const WorldDescription& world, const Scenario& 
   if (!run.violation || !run.is_precondition) return;
   Scenario calm = settled(world, scenario, run.seed);
   calm.listed.emplace();
+  turn_off_random_preemptions(calm);
   calm.broken.clear();
   calm.heal = Heal::all;
   const RunResult control = rerun(calm);

@@ -12,6 +12,7 @@
 
 #include "campaign/simulator_limits.hpp"
 #include "campaign/stack_text.hpp"
+#include "piccolo/net_sim/detail/simulator_limit.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -170,6 +171,12 @@ RunResult crashed_run(std::uint64_t seed, const WorkerDeath& death) {
 }
 
 RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration patience) {
+  if (const std::size_t at = death.errors.rfind(piccolo::detail::may_wait_in_loop);
+      at != std::string::npos) {
+    const std::size_t begin = death.errors.rfind('\n', at) + 1;
+    return unfinished_run(
+        seed, death.errors.substr(begin, death.errors.find_last_not_of('\n') + 1 - begin));
+  }
   std::string detail =
       fmt::format("did not end within {} of real time", format_duration(patience)) +
       details(death, lines_of(death.errors), functions_of(death.frames));

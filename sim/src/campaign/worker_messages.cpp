@@ -178,7 +178,7 @@ void pass_run(auto& way, auto& run) {
   way(run.seed);
   way(run.trace_hash);
   pass_totals(way, run.totals);
-  for (auto* const texts : {&run.posix_only_losses, &run.program_files}) {
+  for (auto* const texts : {&run.posix_only_losses, &run.program_files, &run.preemptions}) {
     size_of(way, *texts);
     for (auto& text : *texts) way(text);
   }

@@ -60,6 +60,7 @@ RunWork within_limits(RunWork work) {
 RunWork runs_of(const WorldDescription& world, const Scenario& scenario) {
   return [&world, &scenario](const RunRequest& request, RunWatch& watch) {
     const Rerun run = [&](const Scenario& chosen) {
+      watch.explain(request.explained);
       watch.begin();
       return run_world(world, chosen, request.seed, &watch, request.reseed);
     };

@@ -48,6 +48,7 @@ class RunWatch final : public LogPrinter {
 
   // Whether to keep the last log lines of the following runs in the record.
   void keep_log(bool keep) noexcept { keeps_log_ = keep; }
+  void explain(bool wanted) noexcept { explains_ = wanted; }
   // Call it before each run. Restarts the time after which a run counts as hung.
   // `output`, unless it is null, gets what the programs of that run print.
   void begin(PrintedLines* output = nullptr) noexcept;
@@ -57,6 +58,7 @@ class RunWatch final : public LogPrinter {
   void note_place() noexcept;
 
   bool listens() const noexcept override { return keeps_log_; }
+  bool wants_explanation() const noexcept override { return explains_; }
   void follow(World& world) override;
   void program_printed(ProcessId process, std::string_view line) override;
 
@@ -79,6 +81,7 @@ class RunWatch final : public LogPrinter {
   World* seen_ = nullptr;
   PrintedLines* output_ = nullptr;
   bool keeps_log_ = false;
+  bool explains_ = false;
 };
 
 }  // namespace piccolo::sim

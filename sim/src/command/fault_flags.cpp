@@ -113,7 +113,11 @@ void set_fault_aims(const WorldFlags& flags, Scenario& scenario) {
     if (!count) throw UsageError("--hosts-max: " + count.error());
     profile.hosts_max = *count;
   }
-  if (scenario.listed && (flags.targets || flags.faults_max)) {
+  // A repro file lists its preemptions, so random faults in their place include random ones.
+  if (flags.faults && scenario.repro) profile.of(FaultKind::preempt) = {};
+  const bool limits_others = flags.faults_max && (!flags.faults_max->starts_with("preempt=") ||
+                                                  flags.faults_max->contains(','));
+  if (scenario.listed && (flags.targets || limits_others)) {
     throw UsageError(fmt::format(
         "{}: it applies to random faults, but the faults are listed; remove one of the two",
         flags.targets ? "--targets" : "--faults-max"));

@@ -11,6 +11,7 @@
 #include "campaign/shell_word.hpp"
 #include "campaign/wording.hpp"
 #include "command/verdict.hpp"
+#include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -135,14 +136,15 @@ std::string tell_counts(const RunTotals& totals) {
 }
 
 std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
-  if (head.faults.empty()) return "  no faults\n";
+  if (head.faults.empty() && totals.faults[FaultKind::preempt].injected == 0)
+    return "  no faults\n";
   std::string text =
       fmt::format("  {:<14} {:>14} {:>16}\n", "fault", "times injected", "effects observed");
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     const FaultCount& count = totals.faults[kind];
     const bool is_added =  // by the world, or by power losses
-        (kind == FaultKind::upgrade || kind == FaultKind::torn_write) && count.injected > 0;
+        (is_always_enabled(kind) || kind == FaultKind::torn_write) && count.injected > 0;
     if (!head.faults.has(kind) && !is_added) continue;
     std::string_view remark;
     if (count.injected == 0)

@@ -227,6 +227,10 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
     if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
       extension_of(*chosen.world)
           .test_checks(*chosen.world, chosen.scenario, options, result.totals);
+    if (result.failed > 0 && result.failed == result.totals.runs && !wrong_setup &&
+        result.end != CampaignEnd::interrupted)
+      report.head.warnings +=
+          extension_of(*chosen.world).explain_failures(*chosen.world, chosen.scenario, options);
     if (is_merged) inputs.merge(observed_inputs(chosen, options, result));
   }
   if (log) log->finished(report.result, inputs);

@@ -19,7 +19,7 @@ std::string complaint_about_time(const Fault& fault, const FaultScene& scene) {
   if (fault.at.count() < 0 || fault.lasting.count() < 0) {
     return "a fault has a negative time; use 0s or more";
   }
-  if (fault.at >= scene.duration) {
+  if (fault.at >= scene.duration && fault.kind != FaultKind::preempt) {
     return fmt::format("it begins at {}, after the fault phase of this run; use a time before {}",
                        format_duration(fault.at), duration);
   }
@@ -107,7 +107,7 @@ std::string complaint_about_moment(const Fault& fault, const FaultScene& scene) 
 }
 
 std::string complaint_about_hosts_max(const Fault& fault, const FaultScene& scene) {
-  if (!scene.hosts_max) return {};
+  if (!scene.hosts_max || fault.kind == FaultKind::preempt) return {};
   const std::size_t hosts = FaultyHosts::needed_by(fault, scene);
   if (hosts <= *scene.hosts_max) return {};
   return fmt::format(

@@ -207,7 +207,7 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::u
                      profile.of(FaultKind::torn_write) == KindProfile();
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
-    if (kind == FaultKind::upgrade || (kind == FaultKind::torn_write && tears)) continue;
+    if (is_always_enabled(kind) || (kind == FaultKind::torn_write && tears)) continue;
     if (!kinds.has(kind) || scene.hosts.size() < rules_of(kind).hosts_min) continue;
     draw_kind(scene, kind, kinds.by_name(), profile, pace, random, faults);
   }

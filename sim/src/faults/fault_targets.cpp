@@ -156,7 +156,7 @@ std::string complaint_about_aims(const FaultProfile& profile, const FaultSet& ki
   }
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
-    if (!kinds.has(kind) || kind == FaultKind::upgrade) continue;
+    if (!kinds.has(kind) || is_always_enabled(kind)) continue;
     const FaultAim aim = aim_of(kind, profile);
     for (const std::string& word : aim.targets) {
       const std::string complaint = complaint_about_target(word, scene);

@@ -140,7 +140,8 @@ std::string_view placeholder_words(std::string_view placeholder) noexcept {
       Pair{"hosts", "HOST,HOST"}, Pair{"for", "TIME"},  Pair{"by", "TIME"},
       Pair{"step", "[-]TIME"},    Pair{"percent", "N"}, Pair{"ppm", "[-]N"},
       Pair{"rate", "N"},          Pair{"port", "PORT"}, Pair{"pick", "N"},
-      Pair{"nth", "N"},           Pair{"undo", "N,N"},  Pair{"selector", "SELECTOR"}};
+      Pair{"nth", "N"},           Pair{"undo", "N,N"},  Pair{"selector", "SELECTOR"},
+      Pair{"point", "POINT"}};
   for (const auto& [name, words] : pairs) {
     if (name == placeholder) return words;
   }
@@ -164,6 +165,7 @@ std::string print_value(std::string_view placeholder, const Fault& fault, const 
   if (placeholder == "pick") return std::to_string(fault.pick);
   if (placeholder == "undo") return print_bits(fault.pick);
   if (placeholder == "selector") return print_selector(fault);
+  if (placeholder == "point") return fault.point;
   return std::to_string(fault.amount);
 }
 
@@ -178,6 +180,10 @@ std::optional<std::string> read_value(std::string_view placeholder, std::string_
   if (placeholder == "percent") return read_percent(text, fault.amount);
   if (placeholder == "undo") return read_bits(text, fault.pick);
   if (placeholder == "selector") return read_selector(text, fault);
+  if (placeholder == "point") {
+    fault.point = text;
+    return std::nullopt;
+  }
   if (placeholder == "pick") {
     const auto pick = whole<std::uint64_t>(text);
     if (!pick) return wrong_number(text, "an integer, such as 17");

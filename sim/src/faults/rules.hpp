@@ -28,7 +28,8 @@ enum class Traced : std::uint8_t { host, process, link, connection };
 // the subjects, in their order: a {host} runs nodes; an {end} of a link, and {hosts}, can also
 // belong to clients. {for} is `lasting`. {by} and {step}, which can be negative, are `by`.
 // {percent}, {ppm}, {rate}, {port} and {nth} are `amount`. {pick} is `pick`, and {undo} the numbers
-// of its bits that are set. {selector} is `packets`, and `pick` if that chooses the port.
+// of its bits that are set. {selector} is `packets`, and `pick` if that chooses the port. {point}
+// is `point`.
 class FaultForms {
  public:
   constexpr FaultForms(std::initializer_list<std::string_view> forms) {
@@ -56,10 +57,11 @@ struct FaultRules {
   // What a world must contain for the kind to have an effect; part of the message that it had none.
   std::string_view needs;
   FaultForms forms;
-  // Chooses everything except `at` and `lasting`, which are already set. Null for `upgrade`.
+  // Chooses everything except `at` and `lasting`, which are already set. Null for `upgrade` and
+  // `preempt`.
   void (*draw)(Fault& fault, const FaultScene& scene, Draws& draws);
-  Injected (*inject)(World& world,
-                     const Fault& fault);  // null for `upgrade`, which needs the `Cast`
+  // Null for the same two: an upgrade needs the `Cast`, and a preemption the simulated kernel.
+  Injected (*inject)(World& world, const Fault& fault);
   Traced traced = Traced::host;
   // Two faults of the kind must not be active at the same time if this returns the same value for
   // both. Null: they can always overlap.
@@ -84,6 +86,11 @@ PICCOLO_FAULT_KINDS(PICCOLO_DECLARE_RULES)
 #undef PICCOLO_DECLARE_RULES
 
 const FaultRules& rules_of(FaultKind kind) noexcept;
+
+// These come on top of the kinds that a scenario names, unless their `max` is 0.
+constexpr bool is_always_enabled(FaultKind kind) noexcept {
+  return kind == FaultKind::upgrade || kind == FaultKind::preempt;
+}
 
 inline std::string_view form_of(const Fault& fault) noexcept {
   return rules_of(fault.kind).forms[fault.form];
@@ -119,6 +126,9 @@ struct PartitionForm {
 };
 struct PowerLossForm {
   enum : std::uint8_t { undoing_any, undoing_some, undoing_nothing, tearing_any, tearing_some };
+};
+struct PreemptForm {
+  enum : std::uint8_t { before, after };
 };
 struct RefuseForm {
   enum : std::uint8_t { all, one };

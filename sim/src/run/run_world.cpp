@@ -12,6 +12,7 @@
 #include "run/core_liveness.hpp"
 #include "run/earliest_fault.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
 #include "run/skipped_faults.hpp"
 
@@ -34,6 +35,10 @@ class Run {
 
   // The phases before the faults.
   bool begin() {
+    piccolo::detail::Preemptions::of(world_).explains =
+        sim_.watcher == nullptr || sim_.watcher->wants_explanation();
+    plan_preemptions(world_, sim_.scenario, sim_.listed, sim_.scene(),
+                     sim_.is_logging() ? sim_.watcher : nullptr);
     if (sim_.set_up && !set_up()) return false;
     sim_.phase = RunPhase::faults;
     for (const ProcessId process : sim_.processes) world_.start(process);
@@ -78,6 +83,7 @@ class Run {
   // trace as a random one that had to wait, each is scheduled just before its first fault.
   bool inject_faults() {
     FaultPlan plan = sim_.plan(seed_, earliest_);
+    std::erase_if(plan, [](const Fault& each) { return each.kind == FaultKind::preempt; });
     if (sim_.is_logging()) sim_.watcher->planned(plan, sim_.scene());
     if (reseed_) plan_ = plan;
     const TimePoint before((plan.empty() ? Duration(0) : plan.front().at) - Duration(1));

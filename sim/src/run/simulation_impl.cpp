@@ -8,6 +8,7 @@
 #include "faults/fault_targets.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
+#include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "run/core_liveness.hpp"
 #include "run/damage_limit.hpp"
@@ -303,7 +304,8 @@ void Simulation::Impl::process_started(ProcessId process) {
 void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   stopping.erase(process);
   if (killed) return output.killed(process);
-  if (the_world->now() == TimePoint() && phase != RunPhase::setup) {
+  if (the_world->now() == TimePoint() && phase != RunPhase::setup &&
+      !piccolo::detail::Preemptions::of(*the_world).is_stress_test) {
     warn(fmt::format("{} ended as soon as it started", the_world->process_name(process)), true);
   }
   if (const std::size_t open = the_world->open_sockets(process); open > 0) {

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "run/repro_invariant.hpp"
+#include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
 
 namespace piccolo::sim {
@@ -38,11 +39,23 @@ RunResult Simulation::Impl::result() const {
          "had no faults",
          1, false});
   }
-  if (!used_network_ && !used_storage_)
+  const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
+  if (!used_network_ && !used_storage_ && !preemptions.is_stress_test)
     totals.warnings.push_back({"no program sent a packet", 1, true});
   result.program_files = output.files();
   verdict.add_to(result, *the_world);
-  if (result.violation) explain(*result.violation);
+  if (!result.violation && !preemptions.listed.empty()) {
+    for (const std::string& line : missed_preemptions(*the_world, scene()))
+      totals.warnings.push_back(
+          {fmt::format(
+               "`{}` did not happen: the thread did not get there, or the program has changed",
+               line),
+           1});
+  }
+  if (!result.violation) return result;
+  explain(*result.violation);
+  if (preemptions.explains && !preemptions.made.empty())
+    result.preemptions = random_preemptions(*the_world, scene());
   return result;
 }
 
@@ -66,6 +79,7 @@ void Simulation::Impl::explain(Violation& violation) const {
   if (!output.has_programs()) return;
   const ProcessId subject = output.subject_of(*ended.failure(), ended);
   violation.detail += output.refusals(ended, subject);
+  violation.detail += timeline("preemptions", explain_preemptions(ended, scene()));
   if (const auto cause = verdict.cause_at()) {
     std::vector<TimedLine> lines = output.lines_around(*cause, ended);
     std::ranges::move(begun_faults_.around(*cause, true, scene(), ended.fault_counts()),

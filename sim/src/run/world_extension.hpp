@@ -97,6 +97,11 @@ class WorldExtension {
   // Called after a campaign without failures. Adds to its totals whether its checks can fail.
   virtual void test_checks(const sim::WorldDescription&, const sim::Scenario&,
                            const sim::CampaignOptions&, sim::RunTotals&) const {}
+  // Called after a campaign in which every seed has failed. Returns lines for its summary.
+  virtual std::string explain_failures(const sim::WorldDescription&, const sim::Scenario&,
+                                       const sim::CampaignOptions&) const {
+    return {};
+  }
 };
 
 }  // namespace piccolo::detail

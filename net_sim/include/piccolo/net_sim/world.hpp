@@ -23,6 +23,10 @@
 
 namespace piccolo {
 
+namespace detail {
+struct Preemptions;
+}
+
 // The code of a process. The same code can run on the real network.
 using Program = std::function<Task<void>(Env&)>;
 
@@ -192,6 +196,7 @@ class World {
 
  private:
   friend struct DiskAccess;
+  friend struct detail::Preemptions;
 
   std::shared_ptr<WorldImpl> impl_;  // the only owner; handles of faults have weak pointers
 };

@@ -60,6 +60,7 @@ struct Fault {
   std::string aimed_at = {};
   // For a fault of a gateway. If `pick` is not 0, it chooses the port when the fault begins.
   PacketSelector packets = {};
+  std::string point = {};  // of a preemption: a system call, or a file and an offset in it
 
   bool operator==(const Fault&) const = default;
 };

@@ -53,6 +53,8 @@ struct ProgramSection {
   std::optional<std::uint64_t> disk_size = {};  // bytes
   std::optional<std::uint32_t> processes = {};  // including threads
   bool cache_init = true;                       // false: `init` runs in every seed
+  // For a node that is the only program: it is a test, which runs once and must exit with 0.
+  bool stress = false;
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;

@@ -30,6 +30,8 @@ class RunObserver : public Observer {
   // False: the run only calls `follow` and `program_printed`, so the observer does not slow it
   // down.
   virtual bool listens() const noexcept { return true; }
+  // Whether a failure should say what its listed preemptions have done, which takes time.
+  virtual bool wants_explanation() const noexcept { return true; }
   // Lower levels are not even formatted.
   virtual LogLevel level() const noexcept = 0;
   // Called before the first host is added. The world exists until the last call of this observer,

@@ -157,6 +157,9 @@ struct RunResult {
   bool is_precondition = false;                     // see `Simulation::precondition`
   // After `Simulation::reject`. Campaigns also set it if a precondition fails without faults, too.
   bool is_wrong_setup = false;
+  // Its random preemptions, as lines of a fault list, if `RunObserver::wants_explanation` and there
+  // were at most some thousands.
+  std::vector<std::string> preemptions = {};
 };
 
 }  // namespace piccolo::sim

@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "campaign/shrink/preemption_cases.hpp"
 #include "campaign/shrink/simpler_faults.hpp"
 #include "campaign/shrink/simpler_worlds.hpp"
 #include "campaign/shrink/trials.hpp"
 #include "campaign/simulator_limits.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/repro_invariant.hpp"
+#include "run/run_preemptions.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::sim {
@@ -27,6 +29,7 @@ class Shrinker {
         violation_(*original.violation),
         program_files_(original.program_files),
         probes_(original.totals.depth.probes),
+        was_preempted_(original.totals.faults[FaultKind::preempt].injected > 0),
         before_(now_.size()) {
     before_.events = original.totals.events;
     events_ = before_.events;
@@ -48,12 +51,14 @@ class Shrinker {
 
   void shrink_thoroughly() {
     drop_what_came_later();
+    drop_random_preemptions();
     plainer_world();
     // From now on, candidates must fail with about as many other seeds as the current case.
     guards_min_ = trials_.guards_broken(now_.whole());
     bool changed = true;
     for (int round = 0; changed && round < rounds_max && !trials_.over(); ++round) {
       changed = fewer_faults();
+      changed = fewer_preemptions() || changed;
       changed = smaller_parameters() || changed;
       changed = shorter_run() || changed;
       changed = plainer_world() || changed;
@@ -65,12 +70,16 @@ class Shrinker {
   // cheaper and remove most come first, and only the later ones run with other seeds.
   void shrink_with_few_runs() {
     halve_duration();
+    drop_random_preemptions();
     keep_likely_kinds();
     drop_chunks();
+    if (!drop_random_preemptions() && is_preempted_at_random()) halve_duration();
+    fewer_preemptions();
     guards_min_ = trials_.guards_broken(now_.whole());
     bool changed = true;
     for (int round = 0; changed && round < rounds_max && !trials_.over(); ++round) {
       changed = drop_chunks();
+      changed = fewer_preemptions() || changed;
       changed = shorter_run() || changed;
       changed = plainer_world() || changed;
       changed = simpler_faults() || changed;
@@ -185,6 +194,34 @@ class Shrinker {
     return now_.plan.size() < had;
   }
 
+  // ---- preemptions, which only a run can tell ----
+
+  bool is_preempted_at_random() const {
+    return was_preempted_ && has_random_preemptions(now_.scenario);
+  }
+
+  bool drop_random_preemptions() {
+    step_ = "preemptions";
+    return is_preempted_at_random() && take({with_listed_preemptions(now_, {})});
+  }
+
+  // Lists those of the current run. From then on, they shrink like other faults.
+  bool fewer_preemptions() {
+    if (!is_preempted_at_random() || trials_.over()) return false;
+    if (drop_random_preemptions()) return true;
+    const std::vector<std::string> lines = trials_.explain(now_.whole()).preemptions;
+    const auto guards_min = std::exchange(guards_min_, std::nullopt);
+    const bool is_listed = !lines.empty() && take({with_listed_preemptions(now_, lines)});
+    if (is_listed) {
+      before_.faults += lines.size();
+      while (take(with_fewer_points(now_))) continue;
+      drop_chunks();
+    }
+    guards_min_ =
+        guards_min && is_listed ? std::optional(trials_.guards_broken(now_.whole())) : guards_min;
+    return is_listed;
+  }
+
   // ---- everything else ----
 
   bool smaller_parameters() {
@@ -291,6 +328,7 @@ class Shrinker {
   Violation violation_;
   std::vector<std::string> program_files_;
   const std::vector<ProbeDepth> probes_;  // of the original run
+  const bool was_preempted_;
   ShrinkSize before_;
   std::uint64_t events_ = 0;
   std::optional<unsigned> guards_min_;

@@ -211,6 +211,7 @@ void add_rounder_amounts(Faults& faults, const Fault& fault) {
   const bool share = has_value(fault, "{percent}");
   constexpr std::int64_t always = 1'000'000;
   if (share && fault.amount != always) add(always);
+  if (fault.kind == FaultKind::preempt && fault.amount > 1) add(1);
   const bool counts = has_value(fault, "{rate}") || has_value(fault, "{ppm}");
   if (!share && !counts) return;
   for (const std::int64_t amount : rounder_than(fault.amount)) {
@@ -220,7 +221,7 @@ void add_rounder_amounts(Faults& faults, const Fault& fault) {
 
 void add_rounder_picks(Faults& faults, const Fault& fault) {
   constexpr std::uint64_t tried = 8;
-  if (!has_value(fault, "{pick}")) return;
+  if (!has_value(fault, "{pick}") || fault.kind == FaultKind::preempt) return;
   for (std::uint64_t pick = 0; pick < std::min(fault.pick, tried); ++pick) {
     faults.push_back(fault);
     faults.back().pick = pick;

@@ -42,8 +42,8 @@ void cut_to(FailingCase& of, Duration duration) {
   of.scene.duration = duration;
   FaultPlan kept;
   for (Fault& fault : of.plan) {
-    if (fault.at >= duration) continue;
-    fault.lasting = std::min(fault.lasting, duration - fault.at);
+    if (fault.at >= duration && fault.kind != FaultKind::preempt) continue;
+    if (fault.lasting.count() > 0) fault.lasting = std::min(fault.lasting, duration - fault.at);
     kept.push_back(std::move(fault));
   }
   of.plan = std::move(kept);

@@ -153,6 +153,13 @@ void check_keys_of_kind(const TomlValue& section, FaultKind kind, const KindProf
                                   "use `max` to limit them",
                                   entry.key));
     }
+    if (kind == FaultKind::preempt && entry.key != "max") {
+      problems.report(
+          entry.key_at,
+          fmt::format("preemptions have no `{}`: each seed chooses them; use `max` to limit them",
+                      printable(entry.key)));
+      continue;
+    }
     if (entry.key == "files" && !rules_of(kind).takes_files)
       problems.report(entry.key_at, complaint_about_files(kind));
     if (entry.key == "lasts" &&

@@ -98,7 +98,8 @@ constexpr std::array of_faults{
              [](const ConfigValue& value, FaultTarget& into) {
                read_count_max(value, into.scenario.profile.count_max);
              },
-             "a number", "", "at most this many faults in a run, not counting upgrades"},
+             "a number", "",
+             "at most this many faults in a run, not counting upgrades and preemptions"},
     FaultKey{"faults", "targets", R"("leader,clients")",
              [](const ConfigValue& value, FaultTarget& into) {
                read_targets(value, into.scenario.profile.aim);
@@ -216,7 +217,7 @@ void read_profile(const TomlValue& section, FaultKind kind, Scenario& scenario, 
                                     "its keys below it",
                                     section.key, with_article(section.type)));
   }
-  if (!scenario.faults.has(kind) && kind != FaultKind::upgrade) {
+  if (!scenario.faults.has(kind) && !is_always_enabled(kind)) {
     reading.problems.report(
         section.key_at,
         fmt::format(
@@ -274,7 +275,7 @@ void read_faults(const TomlValue& section, Scenario& scenario, Reading& reading)
   // The sections of single kinds check whether the kind is enabled.
   if (const TomlValue* const kinds = section.find("kinds")) read_entry(*kinds, scenario, reading);
   for (const TomlValue& entry : section.items) {
-    if (listed && entry.key != "list" && entry.key != "hosts_max") {
+    if (listed && entry.key != "list" && entry.key != "hosts_max" && entry.key != "preempt") {
       reading.problems.report(
           entry.key_at,
           fmt::format(

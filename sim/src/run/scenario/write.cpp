@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "faults/rules.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "run/scenario/aim_keys.hpp"
 #include "run/scenario/fault_keys.hpp"
@@ -175,7 +176,7 @@ void write_drawn(TomlWriter& out, const Scenario& scenario) {
   write_aim(out, scenario.profile.count_max, scenario.profile.aim);
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
-    if (scenario.faults.has(kind) || kind == FaultKind::upgrade)
+    if (scenario.faults.has(kind) || is_always_enabled(kind))
       write_profile(out, kind, scenario.profile.of(kind));
   }
 }
@@ -191,6 +192,7 @@ std::string to_toml(const Scenario& scenario, std::string_view world) {
   if (scenario.disk) write_disk(out, *scenario.disk);
   if (scenario.listed) {
     write_listed(out, scenario);
+    write_profile(out, FaultKind::preempt, scenario.profile.of(FaultKind::preempt));
   } else {
     write_drawn(out, scenario);
   }

@@ -1,0 +1,33 @@
+#include "piccolo/net_sim/detail/preemptions.hpp"
+
+#include "process_instance.hpp"
+
+namespace piccolo::detail {
+namespace {
+
+ProcessInstance& holder_of(Env& env) noexcept {
+  return static_cast<SimNetwork&>(env.network).holder();
+}
+
+}  // namespace
+
+Preemptions& Preemptions::of(const World& world) noexcept { return world.impl_->preemptions; }
+Preemptions& Preemptions::of(Env& env) noexcept { return holder_of(env).world.preemptions; }
+ProcessId Preemptions::process_of(Env& env) noexcept { return holder_of(env).process.id; }
+std::uint64_t Preemptions::seed_of(Env& env) noexcept { return holder_of(env).world.seed; }
+
+std::optional<Duration> Preemptions::now(Env& env) noexcept {
+  const WorldImpl& world = holder_of(env).world;
+  if (world.is_setting_up()) return std::nullopt;
+  return world.trace.since_origin(world.now).time_since_epoch();
+}
+
+void Preemptions::count(Env& env, Duration length) noexcept {
+  holder_of(env).world.fault_begins(FaultKind::preempt, process_of(env), length.count());
+}
+
+void Preemptions::count_effects(Env& env, std::uint64_t effects) noexcept {
+  holder_of(env).world.faults[FaultKind::preempt].observed += effects;
+}
+
+}  // namespace piccolo::detail
