@@ -1,17 +1,13 @@
 #include "run_thread.hpp"
 
-#include <fmt/format.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
 #include <optional>
-#include <string>
 #include <utility>
 
-#include "calls/call_names.hpp"
 #include "calls/call_trace.hpp"
 #include "calls/inspector.hpp"
 #include "calls/make_call.hpp"
@@ -19,84 +15,14 @@
 #include "machine/debug_hooks.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/net_sim/program_events.hpp"
-#include "process/computation.hpp"
 #include "process/crash.hpp"
 #include "process/deadlock.hpp"
 #include "process/process_tree.hpp"
 #include "process/signal_delivery.hpp"
+#include "scheduler/computation.hpp"
 
 namespace piccolo::posix {
 namespace {
-
-// Errors that a fault causes for as long as it lasts.
-bool is_lack_of_resource(SysResult result) noexcept {
-  constexpr std::array errors{-EMFILE, -ENFILE, -ENOSPC, -EIO};
-  return result < 0 && std::ranges::find(errors, result) != errors.end();
-}
-
-// A program that never waits must not stop the virtual time. So after many system calls without a
-// wait, a thread sleeps for as long as they would take.
-class BusyCalls {
- public:
-  // True if the thread must pause.
-  bool count(TimePoint now, std::uint64_t call, SysResult result) noexcept {
-    // A prime, so that the pauses fall at all places of a loop.
-    constexpr std::uint32_t calls_before_pause = 997;
-    if (now != until_) *this = BusyCalls(now);
-    if (result < 0 && result != call_waits && result != -EAGAIN) {
-      failed_call_ = call;
-      error_ = static_cast<int>(-result);
-      // In a long loop, ten of these fill the longest pause: 1 ms each, as in `FailingCalls`.
-      if (is_lack_of_resource(result) && until_ - since_ >= GrowingPause::longest)
-        calls_ += calls_before_pause / 10;
-    }
-    return ++calls_ >= calls_before_pause;
-  }
-
-  Task<void> pause(Process* process, Thread* thread) {
-    std::string detail;
-    if (error_ != 0 && process->tree.settings.busy_max) {
-      detail = fmt::format("; its last error was {} from `{}`", ::strerrorname_np(error_),
-                           call_name(failed_call_));
-    }
-    check_busy_time(*process, *thread, until_ - since_, detail);
-    co_await pause_thread(process, thread, pauses_.next());
-    until_ = process->env.clock.now();
-    calls_ = 0;
-  }
-
-  explicit BusyCalls(TimePoint now = {}) noexcept : since_(now), until_(now) {}
-
- private:
-  TimePoint since_;
-  TimePoint until_;  // the end of the last pause
-  std::uint32_t calls_ = 0;
-  GrowingPause pauses_{std::chrono::microseconds(200)};
-  std::uint64_t failed_call_ = 0;
-  int error_ = 0;
-};
-
-// A thread that lacks a resource may try again at once until the fault ends. If some of its calls
-// take microseconds, `BusyCalls` does not notice it, and millions of attempts would be simulated.
-class FailingCalls {
- public:
-  static constexpr Duration pause = std::chrono::milliseconds(1);
-
-  // True if the thread must pause.
-  bool count(TimePoint now, SysResult result) noexcept {
-    // More than `BusyCalls` allows, which therefore keeps the loops that it notices.
-    constexpr std::uint32_t failures_before_pause = 1000;
-    if (!is_lack_of_resource(result)) return false;
-    failures_ = now - last_ < pause ? std::min(failures_ + 1, failures_before_pause) : 1;
-    const bool must_pause = failures_ == failures_before_pause;
-    last_ = must_pause ? now + pause : now;
-    return must_pause;
-  }
-
- private:
-  TimePoint last_;
-  std::uint32_t failures_ = 0;  // each soon after the one before
-};
 
 bool is_alive(const Process& process, const Thread& thread) noexcept {
   return !process.has_ended() && !thread.ended;
@@ -167,30 +93,41 @@ void act_on_signals(Process& process, Thread& thread) {
 
 void prepare_to_run(Process& process, Thread& thread) {
   // Readings of the counter advance it, so it can be ahead of the clock.
-  const auto now = static_cast<std::uint64_t>(process.monotonic().count());
-  thread.cpu.time_stamp = std::max(thread.cpu.time_stamp, now);
+  const auto now = static_cast<std::uint64_t>(process.clocks.peek(ClockBase::monotonic).count());
+  if (!process.is_linking()) thread.cpu.time_stamp = std::max(thread.cpu.time_stamp, now);
   process.file_system.mounts().collect_stores(process.env);
   if (debug_hooks != nullptr) debug_hooks->thread_runs(process, thread);
 }
 
-// How often a heap grows depends on the lengths of paths, and a run must be the same in another
-// directory.
-bool takes_time(std::uint64_t call) noexcept { return call != SYS_brk; }
+// A prepared program does not make the linker's calls. How often a heap grows depends on the
+// lengths of paths, and a run must be the same in another directory.
+bool takes_time(const Process& process, std::uint64_t call) noexcept {
+  return !process.is_linking() && call != SYS_brk;
+}
 
-void begin_call(Process& process, Thread& thread) {
+// True if the scheduler stops the thread first.
+bool begin_call(Process& process, Thread& thread, Computation& computation) {
   thread.begin_call();
-  thread.naps.note_call(thread.cpu.rax);
   if (thread.crash_origin != nullptr) forget_recovered_fault(thread);
-  if (!process.is_linking() && takes_time(thread.cpu.rax))
-    process.timers.charge(thread.id, thread.cpu_time, cost_of_call);
+  if (!takes_time(process, thread.cpu.rax)) return false;
+  process.timers.charge(thread.id, thread.cpu_time, cost_of_call);
+  return computation.begin_call(thread.cpu.rax);
+}
+
+// After a stop before the call: a signal that has come meanwhile is delivered first, as on Linux.
+void postpone_call(const Process& process, Thread& thread) noexcept {
+  constexpr std::uint64_t size_of_syscall = 2;
+  if (process.is_interrupted(thread)) {
+    thread.cpu.rip -= size_of_syscall;
+  } else {
+    thread.repeats_call = true;
+  }
 }
 
 }  // namespace
 
 Task<void> run_thread(Process* process, Thread* thread) {
   Computation computation(*process, *thread);
-  BusyCalls busy;
-  FailingCalls failing;
   const bool is_traced = program_events::traces_calls(process->env);
   std::optional<CallTrace> trace;
   const auto inspector = Inspector::create(*process, *thread);
@@ -211,11 +148,15 @@ Task<void> run_thread(Process* process, Thread* thread) {
         co_await computation.let_others_run(stop.reason);
       }
       if (stop.reason != CpuStop::Reason::call) continue;
-      begin_call(*process, *thread);
+      if (begin_call(*process, *thread, computation)) {
+        co_await computation.let_others_run(stop.reason);
+        postpone_call(*process, *thread);
+        continue;
+      }
     }
     const std::uint64_t call = thread->cpu.rax;
-    const bool is_of_linker = process->is_linking();
-    if (is_traced && !is_of_linker) trace.emplace(*process, *thread);
+    const bool is_charged = takes_time(*process, call);
+    if (is_traced && !process->is_linking()) trace.emplace(*process, *thread);
     if (inspector) inspector->before_call();
     SysResult result = attempt_call(*process, *thread);
     while (result == call_waits && is_alive(*process, *thread) &&
@@ -238,16 +179,11 @@ Task<void> run_thread(Process* process, Thread* thread) {
     trace.reset();
     if (inspector) inspector->after_call(result);
     finish_call(*process, *thread, result);
-    // The linker's calls leave no trace here, because a prepared program does not make them.
-    if (is_of_linker || !takes_time(call)) continue;
-    const TimePoint now = process->env.clock.now();
-    const bool can_pause = !process->is_linking() && is_alive(*process, *thread);
-    if (busy.count(now, call, result) && can_pause) {
-      failing = {};
-      co_await busy.pause(process, thread);
-    } else if (failing.count(now, result) && can_pause) {
-      co_await pause_thread(process, thread, FailingCalls::pause);
-    }
+    // After `execve`, only a program that is not prepared is still being linked.
+    const bool has_executed = (call == SYS_execve || call == SYS_execveat) && result == 0;
+    if (is_charged && !has_executed && is_alive(*process, *thread) &&
+        computation.end_call(call, result))
+      co_await computation.let_others_run(CpuStop::Reason::call);
   }
   if (inspector) inspector->thread_ends();
   process->remove(*thread);

@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "calls/call_names.hpp"
 #include "calls/row.hpp"
+#include "machine/call_names.hpp"
 #include "on_linux.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "run_to_end.hpp"

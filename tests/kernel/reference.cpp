@@ -10,9 +10,9 @@
 #include <tuple>
 #include <vector>
 
-#include "calls/call_names.hpp"
 #include "calls/optional_features.hpp"
 #include "calls/row.hpp"
+#include "machine/call_names.hpp"
 #include "sockets/option_table.hpp"
 
 namespace piccolo::posix {

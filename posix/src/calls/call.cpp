@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cstring>
 
-#include "calls/call_names.hpp"
 #include "calls/optional_features.hpp"
 #include "calls/row.hpp"
+#include "machine/call_names.hpp"
 #include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "calls/argument_text.hpp"
-#include "calls/call_names.hpp"
+#include "machine/call_names.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 
 namespace piccolo::posix {

@@ -13,44 +13,12 @@ namespace {
 
 // Calls whose results are the same in each run, and that change only the memory of the program.
 bool is_part_of_linking(const CpuState& cpu) noexcept {
-  constexpr std::array known{SYS_access,
-                             SYS_arch_prctl,
-                             SYS_brk,
-                             SYS_clock_gettime,
-                             SYS_close,
-                             SYS_fstat,
-                             SYS_futex,
-                             SYS_getcwd,
-                             SYS_getrandom,
-                             SYS_getrlimit,
-                             SYS_geteuid,
-                             SYS_getuid,
-                             SYS_getegid,
-                             SYS_getgid,
-                             SYS_gettimeofday,
-                             SYS_lseek,
-                             SYS_madvise,
-                             SYS_mmap,
-                             SYS_mprotect,
-                             SYS_munmap,
-                             SYS_newfstatat,
-                             SYS_open,
-                             SYS_openat,
-                             SYS_prctl,
-                             SYS_pread64,
-                             SYS_prlimit64,
-                             SYS_read,
-                             SYS_readlink,
-                             SYS_rseq,
-                             SYS_sched_getaffinity,
-                             SYS_set_robust_list,
-                             SYS_set_tid_address,
-                             SYS_stat,
-                             SYS_statfs,
-                             SYS_sysinfo,
-                             SYS_time,
-                             SYS_uname,
-                             static_cast<int>(LockDelays::call)};
+  constexpr std::array known{
+      SYS_access,          SYS_arch_prctl,      SYS_brk,        SYS_close,    SYS_fstat,
+      SYS_getcwd,          SYS_getrlimit,       SYS_lseek,      SYS_madvise,  SYS_mmap,
+      SYS_mprotect,        SYS_munmap,          SYS_newfstatat, SYS_open,     SYS_openat,
+      SYS_pread64,         SYS_prlimit64,       SYS_read,       SYS_readlink, SYS_rseq,
+      SYS_set_robust_list, SYS_set_tid_address, SYS_stat};
   return std::ranges::find(known, static_cast<int>(cpu.rax)) != known.end();
 }
 

@@ -423,7 +423,6 @@ constexpr Row table[]{
     complete<&sys_futex_waitv>(SYS_futex_waitv),
     refused(SYS_set_mempolicy_home_node, ENOSYS, "as before Linux 5.17"),
     internal<&sys_end_of_linking>(end_of_linking),
-    internal<&sys_delay_at_lock>(LockDelays::call),
 };
 
 static_assert(std::ranges::adjacent_find(table, std::ranges::greater_equal(), &Row::number) ==

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "calls/call_names.hpp"
 #include "debug/debugger_link.hpp"
+#include "machine/call_names.hpp"
 #include "machine/debug_hooks.hpp"
 #include "machine/guard.hpp"
 #include "piccolo/net_sim/program_events.hpp"
@@ -107,6 +107,13 @@ class Debugger {
     failed_cpu_ = nullptr;
   }
 
+  void thread_is_preempted(const Process& process, const Thread& thread, std::string_view why) {
+    set_running(process, thread);
+    set_reply(cell_of(why));
+    static_cast<void>(std::fflush(stdout));
+    tell_debugger(DebugEvent::thread_is_preempted);
+  }
+
   void serve(std::int64_t request) {
     std::string rows;
     std::int64_t index = 0;
@@ -181,6 +188,9 @@ constexpr DebugHooks hooks_of_debugger{
     [](Process& process, const Thread& thread) { debugger().thread_runs(process, thread); },
     [](const Process& process, const CpuState& cpu, std::string_view why) {
       debugger().thread_fails(process, cpu, why);
+    },
+    [](const Process& process, const Thread& thread, std::string_view why) {
+      debugger().thread_is_preempted(process, thread, why);
     },
     []() noexcept {
       if (std::exchange(debugger_link().passes_traps, 1) == 0)

@@ -13,11 +13,12 @@ namespace piccolo::posix {
 
 enum class DebugEvent : std::uint8_t {
   first_program,
-  thread_runs,       // see `running`
-  code_moves,        // from `begin` to `end`
-  thread_fails,      // the reason is in `reply`
-  simulator_faults,  // the signal is in `begin`
-  single_steps,      // gdb must pass SIGTRAP while `is_stepping`
+  thread_runs,          // see `running`
+  code_moves,           // from `begin` to `end`
+  thread_fails,         // the reason is in `reply`
+  simulator_faults,     // the signal is in `begin`
+  single_steps,         // gdb must pass SIGTRAP while `is_stepping`
+  thread_is_preempted,  // the reason is in `reply`
 };
 
 // When gdb wants `thread_runs`.

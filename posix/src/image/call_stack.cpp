@@ -115,6 +115,10 @@ class StackReader {
     if (of_system && !stack_.functions.empty()) return;
     add_function(fmt::format("{} at {}:{}", frame.function, file_name(frame.path), frame.line),
                  of_system);
+    const bool is_of_rust =
+        frame.path.starts_with("/rustc/") || frame.path.starts_with("/usr/src/rustc");
+    if (stack_.source_line.empty() && !of_system && !is_of_rust)
+      stack_.source_line = stack_.functions.back();
   }
 
   const os::Symbolizer& symbolizer_;

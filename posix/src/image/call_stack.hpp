@@ -14,7 +14,8 @@ struct CallStack {
   // Innermost first, inlined ones included: "insert at cache.cpp:12", or "raise (libc.so.6)" for
   // libraries of the system and files without debug information.
   std::vector<std::string> functions;
-  std::string place;  // the innermost one that is not in a library of the system
+  std::string place;        // the innermost one that is not in a library of the system
+  std::string source_line;  // the same among those with a source line, outside of Rust's library
 };
 
 // Reads debug information from the files of the program, and from those that belong to them. It

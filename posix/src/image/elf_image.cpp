@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <climits>
 #include <cstring>
@@ -163,6 +164,23 @@ void ElfImage::load(const Elf64_Phdr& segment) {
   if (end > zeros) map({zeros, end}, {protection});
 }
 
+// Makes the first call of the linker in its place. Another linker, such as musl's, just runs.
+void stop_before_constructors(AddressSpace& space, StartState& start) {
+  constexpr std::string_view endbr64 = "\xf3\x0f\x1e\xfa";
+  constexpr std::string_view call_with_stack = "\x48\x89\xe7\xe8";  // mov %rsp, %rdi; call
+  std::array<char, 12> bytes{};
+  if (!copy_from_program(std::as_writable_bytes(std::span(bytes)), start.instruction)) return;
+  const std::string_view code(bytes.data(), bytes.size());
+  const std::size_t first = code.starts_with(endbr64) ? endbr64.size() : 0;
+  if (!code.substr(first).starts_with(call_with_stack)) return;
+  std::int32_t distance = 0;
+  std::memcpy(&distance, &bytes[first + call_with_stack.size()], sizeof distance);
+  const std::uint64_t stub = space.add_call(end_of_linking);
+  if (!copy_to_program(start.stack - sizeof stub, std::as_bytes(std::span(&stub, 1)))) return;
+  start.after_linking = start.instruction + first + call_with_stack.size() + sizeof distance;
+  start.instruction = start.after_linking + static_cast<std::uint64_t>(distance);
+}
+
 }  // namespace
 
 std::expected<std::string, std::string_view> interpreter_of(int descriptor) {
@@ -184,13 +202,13 @@ StartState load_program(AddressSpace& space, const StartInfo& info, const Progra
                  fmt::format("cannot execute its interpreter `{}`", headers.interpreter));
     const ElfImage interpreter(space, *file);
     program.interpreter_base = interpreter.base();
-    program.entry = space.add_call(end_of_linking);
     start.instruction = interpreter.entry();
-    start.entry = image.entry();
   }
   const FirstStack stack = create_first_stack(space, info, program);
   start.stack = stack.pointer;
   start.random_at = stack.random_at;
+  start.entry = image.entry();
+  if (!headers.interpreter.empty()) stop_before_constructors(space, start);
   return start;
 }
 

@@ -43,12 +43,15 @@ struct StartInfo {
 struct StartState {
   std::uint64_t instruction = 0;
   std::uint64_t stack = 0;
-  std::uint64_t entry = 0;      // of the program itself; 0: it is `instruction`
   std::uint64_t random_at = 0;  // 16 bytes for its stack protector and hash tables (AT_RANDOM)
+  // For glibc's dynamic linker, whose entry calls a function that loads and relocates all files.
+  // `instruction` is then that function, and returns to the system call `end_of_linking`. The code
+  // at `after_linking` runs the constructors, and takes the program's `entry` in rax.
+  std::uint64_t after_linking = 0;
+  std::uint64_t entry = 0;
 };
 
-// The dynamic linker ends with this system call, which Linux does not use, and with `entry` still
-// to be called.
+// A system call that Linux does not have.
 inline constexpr std::uint32_t end_of_linking = 510;
 
 // Loads both files, and creates the first stack, of `space.stack_bytes`. Throws std::runtime_error

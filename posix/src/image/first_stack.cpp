@@ -10,8 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "image/late_arguments.hpp"
-#include "image/late_variables.hpp"
+#include "image/late_strings.hpp"
 #include "machine/guard.hpp"
 #include "machine/processor.hpp"
 
@@ -90,8 +89,7 @@ FirstStack create_first_stack(AddressSpace& space, const StartInfo& info,
   strings.append(info.path).push_back('\0');
   // With a gap above them, the addresses below do not depend on the lengths of paths.
   constexpr std::uint64_t step = 32 << 10;
-  const std::uint64_t first =
-      stack.end - early_arguments_bytes - (strings.size() / step + 1) * step;
+  const std::uint64_t first = stack.end - (strings.size() / step + 1) * step;
   put(first, std::as_bytes(std::span(strings)));
   space.arguments = {first, first + space.arguments.end};
   for (std::size_t i = 1; i + 1 < words.size(); ++i) {

@@ -2,6 +2,8 @@
 
 #include <immintrin.h>
 
+#include <utility>
+
 #include "machine/debug_hooks.hpp"
 #include "machine/guard.hpp"
 #include "machine/stall_timer.hpp"
@@ -252,6 +254,11 @@ CpuStop run_until_call(CpuState& cpu) noexcept {
 
 CpuStop run_one_instruction(CpuState& cpu) noexcept {
   if (debug_hooks != nullptr) debug_hooks->steps();
+  if (std::exchange(cpu.has_all_registers, 1) == 0) {  // as after a system call
+    cpu.rcx = cpu.rip;
+    cpu.r11 = cpu.flags = initial_flags;
+    cpu.wide = {};
+  }
   running_cpu().is_stepping = true;
   piccolo_posix_is_stepping = 1;
   cpu.flags |= trap_flag;

@@ -97,7 +97,8 @@ struct CpuStop {
     yields,   // it has executed many `pause` or `rdtsc`, so it probably waits for something
     stalled,  // it has computed for some real time; nothing in a run may depend on this
     stepped,
-    spins,  // see spin_loop.hpp
+    spins,      // see spin_loop.hpp
+    preempted,  // by the scheduler, at one of its breakpoints
   };
   Reason reason = Reason::call;
   CpuFault fault;
@@ -105,8 +106,7 @@ struct CpuStop {
 
 // Continues the program until it stops. The thread must be guarded.
 CpuStop run_until_call(CpuState& cpu) noexcept;
-// The same for one instruction, after a stop that was no call. The instruction must not be emulated
-// or read the flags register.
+// The same for one instruction, which must not be emulated or read the flags register.
 CpuStop run_one_instruction(CpuState& cpu) noexcept;
 
 // ---- for the other files of this folder ----

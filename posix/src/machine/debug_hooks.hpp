@@ -18,6 +18,7 @@ struct DebugHooks {
   // Before the thread continues its code, and before each attempt of a system call.
   void (*thread_runs)(Process& process, const Thread& thread);
   void (*thread_fails)(const Process& process, const CpuState& cpu, std::string_view why);
+  void (*thread_is_preempted)(const Process& process, const Thread& thread, std::string_view why);
   // Before `run_one_instruction` sets the trap flag.
   void (*steps)() noexcept;
   // In the handler of a fault that is not a program's, before it happens again.

@@ -40,7 +40,9 @@ Instruction::Kind kind_of(const ZydisDecodedInstruction& found) noexcept {
                                 ZYDIS_MNEMONIC_RDRAND, ZYDIS_MNEMONIC_RDSEED, ZYDIS_MNEMONIC_CPUID,
                                 ZYDIS_MNEMONIC_XGETBV, ZYDIS_MNEMONIC_PAUSE};
   constexpr std::array simple{ZYDIS_MNEMONIC_MOV, ZYDIS_MNEMONIC_MOVSXD, ZYDIS_MNEMONIC_LEA,
-                              ZYDIS_MNEMONIC_XOR, ZYDIS_MNEMONIC_CMP,    ZYDIS_MNEMONIC_TEST};
+                              ZYDIS_MNEMONIC_XOR, ZYDIS_MNEMONIC_CMP,    ZYDIS_MNEMONIC_TEST,
+                              ZYDIS_MNEMONIC_ADD, ZYDIS_MNEMONIC_SUB,    ZYDIS_MNEMONIC_INC,
+                              ZYDIS_MNEMONIC_DEC};
   if (is_any(found.mnemonic, simple))
     return has_safe_operands(found) ? Instruction::Kind::movable : Instruction::Kind::other;
   if (found.mnemonic == ZYDIS_MNEMONIC_SYSCALL) return Instruction::Kind::system_call;
@@ -48,6 +50,27 @@ Instruction::Kind kind_of(const ZydisDecodedInstruction& found) noexcept {
   const unsigned jumps = found.opcode_map == ZYDIS_OPCODE_MAP_DEFAULT ? 0x70 : 0x80;
   const bool is_jump = found.raw.imm[0].is_relative != 0 && (found.opcode & 0xf0U) == jumps;
   return is_jump ? Instruction::Kind::conditional_jump : Instruction::Kind::other;
+}
+
+Instruction::Access access_of(const ZydisDecodedInstruction& found) noexcept {
+  using enum Instruction::Access;
+  constexpr unsigned rsp = 4;
+  if (found.mnemonic == ZYDIS_MNEMONIC_CALL) return call;
+  const auto& modrm = found.raw.modrm;
+  const bool is_hint = found.opcode_map == ZYDIS_OPCODE_MAP_0F &&
+                       (found.opcode == 0x0d || (found.opcode & 0xf8U) == 0x18U);
+  const bool is_on_stack = modrm.rm == rsp && found.raw.sib.base == rsp && found.raw.rex.B == 0;
+  if ((found.attributes & ZYDIS_ATTRIB_HAS_MODRM) == 0 || modrm.mod == 3 || is_hint ||
+      is_on_stack || found.mnemonic == ZYDIS_MNEMONIC_LEA || found.mnemonic == ZYDIS_MNEMONIC_JMP) {
+    return none;
+  }
+  bool is_locked = found.mnemonic == ZYDIS_MNEMONIC_XCHG;
+  for (std::size_t i = 0; i < found.raw.prefix_count; ++i) {
+    const unsigned prefix = found.raw.prefixes[i].value;
+    if (prefix == 0x64 || prefix == 0x65) return none;
+    is_locked = is_locked || prefix == 0xf0;
+  }
+  return is_locked ? atomic : plain;
 }
 
 std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at) noexcept {
@@ -70,6 +93,7 @@ std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at) n
   decoded.opcode = at + found.raw.prefix_count;
   decoded.end = at + found.length;
   decoded.kind = kind_of(found);
+  decoded.access = access_of(found);
   if (found.mnemonic == ZYDIS_MNEMONIC_PAUSE) decoded.opcode = decoded.end - 2;  // f3 90
   decoded.last_opcode = found.opcode;
   decoded.continues = !is_any(found.mnemonic, last);
@@ -149,13 +173,46 @@ class Disassembler::Walk {
     return std::nullopt;
   }
 
+  std::vector<Instruction> all() && {
+    keeps_all_ = true;
+    const auto follow_all = [this] {
+      while (!next_.empty()) follow(next_.extract(next_.begin()).value(), SIZE_MAX);
+    };
+    follow_all();
+    for (std::size_t at = begin_; has_size_ && has_hidden_targets_ && at < code_.size();) {
+      std::size_t end = at;
+      while (end < code_.size() && lengths_[end - begin_] == 0) ++end;
+      if (end > at && is_all_code(at, end)) {
+        for (; at < end; at += std::max<std::size_t>(lengths_[at - begin_], 1))
+          follow(at, SIZE_MAX);
+        follow_all();
+      }
+      at = end < code_.size() ? end + lengths_[end - begin_] : end;
+    }
+    std::ranges::sort(kept_, {}, &Instruction::begin);
+    return std::move(kept_);
+  }
+
  private:
+  // Whether a gap consists of whole instructions, and no operand points there.
+  bool is_all_code(std::size_t from, std::size_t end) const {
+    const auto data = mentioned_.lower_bound(from);
+    if (data != mentioned_.end() && *data <= end) return false;
+    while (from < end) {
+      const std::optional<Decoded> each = decode(code_, from);
+      if (!each) return false;
+      from = each->end;
+    }
+    return from == end;
+  }
+
   // Decodes from `from` on, up to a jump or to the instruction with the byte `wanted`.
   std::optional<Decoded> follow(std::size_t from, std::size_t wanted) {
     while (from < code_.size() && lengths_[from - begin_] == 0) {
       const std::optional<Decoded> each = decode(code_, from);
       if (!each) break;
       lengths_[from - begin_] = static_cast<std::uint8_t>(each->end - from);
+      if (keeps_all_) kept_.push_back(static_cast<const Instruction&>(*each));
       if (each->mentioned) mentioned_.insert(*each->mentioned);
       has_hidden_targets_ = has_hidden_targets_ || each->is_indirect_jump;
       const bool is_inside =
@@ -190,6 +247,8 @@ class Disassembler::Walk {
   std::vector<std::uint8_t> lengths_;  // of the instruction that begins at each byte; 0: none
   std::set<std::size_t> next_;         // targets that may not be decoded yet
   std::set<std::size_t> mentioned_;
+  bool keeps_all_ = false;
+  std::vector<Instruction> kept_;
 };
 
 Disassembler::Disassembler(std::span<const std::byte> code, int file, std::uint64_t offset)
@@ -217,15 +276,25 @@ Disassembler::Disassembler(std::span<const std::byte> code) : code_(code), funct
 
 Disassembler::~Disassembler() = default;
 
-std::optional<Instruction> Disassembler::in_function(std::size_t at) {
+std::size_t Disassembler::end_of(const FunctionRange& function) const noexcept {
+  if (function.size != 0) return function.begin + function.size;
+  return &function == &functions_.back() ? code_.size() : std::next(&function)->begin;
+}
+
+const FunctionRange* Disassembler::function_at(std::size_t at) const noexcept {
   const auto next = std::ranges::upper_bound(functions_, at, {}, &FunctionRange::begin);
-  if (next == functions_.begin()) return std::nullopt;
-  const FunctionRange& function = *std::prev(next);
-  const std::size_t before_next = next == functions_.end() ? code_.size() : next->begin;
-  const std::size_t end = function.size != 0 ? function.begin + function.size : before_next;
-  if (at >= end) return std::nullopt;
-  if (walk_ == nullptr || walk_->begin() != function.begin)
-    walk_ = std::make_unique<Walk>(code_, function, end);
+  return next == functions_.begin() || at >= end_of(*std::prev(next)) ? nullptr : &*std::prev(next);
+}
+
+std::vector<Instruction> Disassembler::instructions_of(const FunctionRange& function) const {
+  return Walk(code_, function, end_of(function)).all();
+}
+
+std::optional<Instruction> Disassembler::in_function(std::size_t at) {
+  const FunctionRange* const function = function_at(at);
+  if (function == nullptr) return std::nullopt;
+  if (walk_ == nullptr || walk_->begin() != function->begin)
+    walk_ = std::make_unique<Walk>(code_, *function, end_of(*function));
   const std::optional<Decoded> reached = walk_->reach(at);
   return reached ? reached : walk_->in_gap(at);
 }

@@ -27,11 +27,14 @@ struct Instruction {
     movable,           // cannot fault, and does the same elsewhere if `mentioned` is adjusted
     conditional_jump,  // with its condition in the low four bits of `last_opcode`
   };
+  // How it can meet another thread. Accesses relative to rsp and to FS do not count.
+  enum class Access : std::uint8_t { none, plain, atomic, call };
 
   std::size_t begin = 0;
   std::size_t opcode = 0;  // after its prefixes
   std::size_t end = 0;
   Kind kind = Kind::other;
+  Access access = Access::none;
   std::uint8_t last_opcode = 0;
   std::optional<std::size_t> target;     // of a direct call or jump
   std::optional<std::size_t> mentioned;  // by an operand that is relative to rip
@@ -58,12 +61,20 @@ class Disassembler {
   // tables, but reads all of the code.
   [[nodiscard]] std::vector<Instruction> after_jumps(std::span<const std::size_t> places);
 
+  // Ascending, as offsets in the code.
+  std::span<const FunctionRange> functions() const noexcept { return functions_; }
+  // The function with this byte, or null.
+  const FunctionRange* function_at(std::size_t at) const noexcept;
+  // Of one of `functions`, in ascending order. A jump past a prefix makes two of them overlap.
+  [[nodiscard]] std::vector<Instruction> instructions_of(const FunctionRange& function) const;
+  std::size_t end_of(const FunctionRange& function) const noexcept;
+
  private:
   class Walk;
 
   std::span<const std::byte> code_;
-  std::vector<FunctionRange> functions_;  // ascending, as offsets in `code_`
-  std::unique_ptr<Walk> walk_;            // through the function of the last question
+  std::vector<FunctionRange> functions_;
+  std::unique_ptr<Walk> walk_;  // through the function of the last question
 };
 
 }  // namespace piccolo::posix

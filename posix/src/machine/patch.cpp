@@ -1,5 +1,6 @@
 #include "machine/patch.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdlib>
@@ -32,6 +33,14 @@ constexpr auto count_pause = std::to_array<std::uint8_t>({
     invalid_opcode});                          // 2:
 // clang-format on
 
+// The same before moved instructions. Only the signal handler makes the jump, back to the `pause`.
+constexpr auto count_unpadded_pause = [] {
+  constexpr std::size_t distance_to_2 = count_pause.size() - 11;
+  auto code = count_pause;
+  code[distance_to_2] += near_jump_bytes;
+  return code;
+}();
+
 template <class T>
 bool read_code(T& into, std::uint64_t address) noexcept {
   return copy_from_program(std::as_writable_bytes(std::span(&into, 1)), address);
@@ -53,15 +62,20 @@ void write_distance(std::byte* at, const std::byte* to) noexcept {
 
 }  // namespace
 
-bool is_patched_pause(std::uint64_t address) noexcept {
+std::uint64_t after_patched_pause(std::uint64_t address) noexcept {
   std::array<std::uint8_t, 2> code{};
-  if (!read_code(code, address)) return false;
-  if (code[0] == invalid_opcode) return code[1] == 0x90;
+  if (!read_code(code, address)) return 0;
+  const std::uint64_t next = address + code.size();
+  if (code[0] == invalid_opcode) return code[1] == 0x90 ? next : 0;
   const std::uint64_t in_nop = target_of_jump<std::int8_t>(address, short_jump);
-  const std::uint64_t stub = in_nop == 0 ? 0 : target_of_jump<std::int32_t>(in_nop, near_jump);
+  const std::uint64_t stub =
+      target_of_jump<std::int32_t>(in_nop != 0 ? in_nop : address, near_jump);
   std::array<std::uint8_t, count_pause.size()> found{};
-  return stub != 0 && read_code(found, stub) && found == count_pause &&
-         target_of_jump<std::int32_t>(stub + found.size(), near_jump) == address + code.size();
+  if (stub == 0 || !read_code(found, stub)) return 0;
+  const std::uint64_t back = target_of_jump<std::int32_t>(stub + found.size(), near_jump);
+  if (found == count_pause && back == next) return next;
+  return found == count_unpadded_pause && back == address ? stub + found.size() + near_jump_bytes
+                                                          : 0;
 }
 
 CallStubs::CallStubs(std::span<std::byte> memory) noexcept : left_(memory), leave_(memory.data()) {
@@ -82,11 +96,28 @@ void CallStubs::put_distance(const std::byte* to) noexcept {
   left_ = left_.subspan(sizeof(std::int32_t));
 }
 
-void CallStubs::add(std::span<std::byte> code, const CallSite& site) noexcept {
-  std::byte* const stub = left_.data();
+void CallStubs::put_moved(std::span<std::byte> code, const CallSite& site) noexcept {
+  std::byte* const moved = left_.data();
   put(site.moved);
   for (const CallSite::Distance& each : site.distances)
-    write_distance(stub + each.in_stub, code.data() + each.to);
+    write_distance(moved + each.in_stub, code.data() + each.to);
+}
+
+void CallStubs::add_unpadded_pause(std::span<std::byte> code, const CallSite& site) noexcept {
+  const std::byte* const stub = left_.data();
+  put(count_unpadded_pause);
+  put(jmp);
+  put_distance(code.data() + site.at);
+  put_moved(code, site);
+  put(jmp);
+  put_distance(code.data() + site.end);
+  code[site.at] = std::byte{near_jump};
+  write_distance(&code[site.at + 1], stub);
+}
+
+void CallStubs::add(std::span<std::byte> code, const CallSite& site) noexcept {
+  const std::byte* const stub = left_.data();
+  put_moved(code, site);
   constexpr std::array<std::uint8_t, 3> lea_rcx{0x48, 0x8d, 0x0d};  // lea to(%rip), %rcx
   put(lea_rcx);
   put_distance(code.data() + site.end);
@@ -129,15 +160,20 @@ void CallStubs::patch(std::span<std::byte> code, const PatchSites& sites) noexce
     return std::abs(reinterpret_cast<std::int64_t>(code.data()) + offset -
                     reinterpret_cast<std::int64_t>(left_.data())) < reach;
   };
+  const auto fits = [&](const CallSite& site, std::size_t other_bytes) {
+    return left_.size() >= site.moved.size() + other_bytes && is_near(site.at) &&
+           std::ranges::all_of(site.distances, is_near, &CallSite::Distance::to);
+  };
   constexpr std::size_t end_of_stub = 12;
   for (const CallSite& site : sites.calls) {
-    bool fits = left_.size() >= site.moved.size() + end_of_stub && is_near(site.at);
-    for (const CallSite::Distance& each : site.distances) fits = fits && is_near(each.to);
-    if (fits) add(code, site);
+    if (fits(site, end_of_stub)) add(code, site);
   }
   for (const std::uint32_t at : sites.emulated) code[at] = std::byte{invalid_opcode};
   for (const PauseSite& site : sites.pauses) {
     if (left_.size() >= count_pause.size() + near_jump_bytes && is_near(site.at)) add(code, site);
+  }
+  for (const CallSite& site : sites.unpadded_pauses) {
+    if (fits(site, count_pause.size() + 2 * near_jump_bytes)) add_unpadded_pause(code, site);
   }
 }
 

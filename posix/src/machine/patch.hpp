@@ -13,8 +13,8 @@
 
 namespace piccolo::posix {
 
-// A system call, and the instructions before it that move to its stub. Places are offsets in the
-// code.
+// A system call, and the instructions before it that move to its stub; or a `pause`, and those
+// after it. Places are offsets in the code.
 struct CallSite {
   // Four bytes of `moved` that must lead to a place.
   struct Distance {
@@ -23,7 +23,7 @@ struct CallSite {
   };
 
   std::uint32_t at = 0;   // of the first of them
-  std::uint32_t end = 0;  // of the call
+  std::uint32_t end = 0;  // of the last one
   std::vector<std::uint8_t> moved;
   std::vector<Distance> distances;
 };
@@ -43,15 +43,18 @@ struct PatchSites {
   // this. Only some processors can stop at cpuid. Some virtual machines ignore PR_SET_TSC, and
   // elsewhere it also stops the clocks of this process and of all its children.
   std::vector<std::uint32_t> emulated;
-  std::vector<PauseSite> pauses;  // these are also in `emulated`
+  // These are also in `emulated`. Without padding nearby, the jump replaces a `pause` and the next
+  // instructions, if nothing jumps to those.
+  std::vector<PauseSite> pauses;
+  std::vector<CallSite> unpadded_pauses;
 };
 
 // `push %es`, which 64-bit code does not have. Unlike `ud2`, compilers never use it for a trap.
 inline constexpr std::uint8_t invalid_opcode = 0x06;
 inline constexpr std::uint8_t near_jump = 0xe9;  // with a distance of four bytes
 
-// Whether the two bytes at this address of a program were a `pause`.
-bool is_patched_pause(std::uint64_t address) noexcept;
+// Where a program continues if it had a `pause` at this address; otherwise 0.
+std::uint64_t after_patched_pause(std::uint64_t address) noexcept;
 
 // `code` has the content of the open file from `offset` on.
 PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint64_t offset);
@@ -74,7 +77,7 @@ class CallStubs {
   // to them. The code must be writable. Other system calls stay as they are, and work.
   //
   // The stub of a `pause` counts it as the signal handler would, and only traps when the thread
-  // must yield. So a run is the same with and without it.
+  // must yield.
   void patch(std::span<std::byte> code, const PatchSites& sites) noexcept;
   // Adds code that makes a system call, and returns its address. It uses only rax. The address to
   // return to is unknown.
@@ -83,6 +86,8 @@ class CallStubs {
  private:
   void add(std::span<std::byte> code, const CallSite& site) noexcept;
   void add(std::span<std::byte> code, const PauseSite& site) noexcept;
+  void add_unpadded_pause(std::span<std::byte> code, const CallSite& site) noexcept;
+  void put_moved(std::span<std::byte> code, const CallSite& site) noexcept;
   void put(std::span<const std::uint8_t> bytes) noexcept;
   void put_distance(const std::byte* to) noexcept;  // from the end of the four bytes
 

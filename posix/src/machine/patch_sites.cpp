@@ -9,6 +9,7 @@
 #include <cstring>
 #include <initializer_list>
 #include <optional>
+#include <utility>
 
 #include "machine/disassembler.hpp"
 #include "machine/patch.hpp"
@@ -64,6 +65,11 @@ bool may_be_call(std::span<const std::byte> code, std::size_t at) noexcept {
           follows(code, at, {0x24, 8}));
 }
 
+bool is_movable(const Instruction& instruction) noexcept {
+  return instruction.kind == Instruction::Kind::movable ||
+         instruction.kind == Instruction::Kind::conditional_jump;
+}
+
 void append_moved(CallSite& site, std::span<const std::byte> code, const Instruction& moved) {
   const auto in_stub = static_cast<std::uint32_t>(site.moved.size());
   if (moved.kind == Instruction::Kind::conditional_jump) {
@@ -96,10 +102,7 @@ std::optional<CallSite> site_of(std::span<const std::byte> code, const Disassemb
   do {
     const std::optional<Instruction> before = disassembler.before(moved.back());
     if (!before || moved.size() > most_moved) return std::nullopt;
-    if (before->kind != Instruction::Kind::movable &&
-        before->kind != Instruction::Kind::conditional_jump) {
-      return std::nullopt;
-    }
+    if (!is_movable(*before)) return std::nullopt;
     moved.push_back(*before);
   } while (!has_room());
   CallSite site;
@@ -159,6 +162,44 @@ std::optional<PauseSite> site_of_pause(std::span<const std::byte> code, Disassem
   return std::nullopt;
 }
 
+// `instructions` are those of its function.
+std::optional<CallSite> site_of_unpadded_pause(std::span<const std::byte> code,
+                                               std::span<const Instruction> instructions,
+                                               std::uint32_t at) {
+  constexpr std::size_t jump_bytes = 5;
+  CallSite site{at, at + 2, {}, {}};
+  auto next =
+      std::ranges::lower_bound(instructions, std::size_t{site.end}, {}, &Instruction::begin);
+  for (; site.end < at + jump_bytes; ++next) {
+    if (next == instructions.end() || next->begin != site.end || !is_movable(*next))
+      return std::nullopt;
+    append_moved(site, code, *next);
+    site.end = static_cast<std::uint32_t>(next->end);
+  }
+  const auto enters = [at](const Instruction& each) {
+    return each.target && *each.target > at && *each.target < at + jump_bytes;
+  };
+  if (std::ranges::any_of(instructions, enters)) return std::nullopt;
+  return site;
+}
+
+void add_unpadded_pauses(std::span<const std::byte> code, const Disassembler& disassembler,
+                         std::span<const std::uint32_t> places, PatchSites& sites) {
+  const FunctionRange* decoded = nullptr;
+  std::vector<Instruction> instructions;
+  for (const std::uint32_t at : places) {
+    const FunctionRange* const function = disassembler.function_at(at);
+    if (std::exchange(decoded, function) != function)
+      instructions = disassembler.instructions_of(*function);
+    auto site = site_of_unpadded_pause(code, instructions, at);
+    const auto overlaps = [&](const CallSite& call) {
+      return call.at < site->end && at < call.end;
+    };
+    if (site && std::ranges::none_of(sites.calls, overlaps))
+      sites.unpadded_pauses.push_back(std::move(*site));
+  }
+}
+
 // Whether the instruction that ends here puts the number of a leaf into this register.
 bool follows_load(std::span<const std::byte> code, std::size_t at, std::uint8_t number) noexcept {
   const auto both_operands = static_cast<std::uint8_t>(0xc0 + 9 * number);
@@ -189,6 +230,7 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
     if (auto site = site_of(code, disassembler, *found)) sites.calls.push_back(std::move(*site));
   }
   std::vector<std::size_t> elsewhere;
+  std::vector<std::uint32_t> unpadded;
   for (const std::uint32_t at : emulated) {
     const std::optional<Instruction> found = disassembler.in_function(at);
     if (!found) elsewhere.push_back(at);
@@ -196,9 +238,10 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
     sites.emulated.push_back(at);
     if (found->begin != at || !has(code, at, {0xf3, 0x90})) continue;
     const std::uint32_t free = sites.pauses.empty() ? 1 : sites.pauses.back().nop_end;
-    if (const auto site = site_of_pause(code, disassembler, at, free))
-      sites.pauses.push_back(*site);
+    const auto site = site_of_pause(code, disassembler, at, free);
+    site ? sites.pauses.push_back(*site) : unpadded.push_back(at);
   }
+  add_unpadded_pauses(code, disassembler, unpadded, sites);
   for (const Instruction& each : disassembler.after_jumps(elsewhere)) {
     if (each.kind == Instruction::Kind::emulated)
       sites.emulated.push_back(static_cast<std::uint32_t>(each.opcode));

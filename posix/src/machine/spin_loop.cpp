@@ -1,8 +1,5 @@
 #include "machine/spin_loop.hpp"
 
-#include <Zydis/Decoder.h>
-#include <Zydis/Register.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
@@ -11,76 +8,20 @@
 #include <tuple>
 #include <utility>
 
+#include "machine/counting_loop.hpp"
 #include "machine/guard.hpp"
+#include "machine/next_instruction.hpp"
 #include "machine/patch.hpp"
 
 namespace piccolo::posix {
 namespace {
 
-// By their numbers in instructions.
-std::array<std::uint64_t, 16> general_registers(const CpuState& cpu) noexcept {
-  return {cpu.rax, cpu.rcx, cpu.rdx, cpu.rbx, cpu.rsp, cpu.rbp, cpu.rsi, cpu.rdi,
-          cpu.r8,  cpu.r9,  cpu.r10, cpu.r11, cpu.r12, cpu.r13, cpu.r14, cpu.r15};
-}
-
 // All that the instructions of a cycle can change.
 auto register_state(const CpuState& cpu) noexcept {
-  return std::tuple(cpu.rip, general_registers(cpu), cpu.flags, cpu.vector_control, cpu.vectors,
-                    cpu.wide.masks, cpu.wide.upper_halves, cpu.wide.others);
-}
-
-struct NextInstruction {
-  ZydisDecodedInstruction decoded{};
-  std::array<ZydisDecodedOperand, ZYDIS_MAX_OPERAND_COUNT> operands{};
-};
-
-std::optional<NextInstruction> next_instruction(const CpuState& cpu) noexcept {
-  std::array<std::byte, ZYDIS_MAX_INSTRUCTION_LENGTH> code{};
-  std::size_t size = code.size();
-  while (size > 0 && !copy_from_program(std::span(code).first(size), cpu.rip)) --size;
-  ZydisDecoder decoder{};
-  ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-  NextInstruction next;
-  if (ZydisDecoderDecodeFull(&decoder, code.data(), size, &next.decoded, next.operands.data()) !=
-      ZYAN_STATUS_SUCCESS) {
-    return std::nullopt;
-  }
-  return next;
-}
-
-// False if it would see the trap flag, or if its operands do not tell all that it uses.
-bool can_be_followed(const NextInstruction& next) noexcept {
-  constexpr std::array mnemonics{
-      ZYDIS_MNEMONIC_PUSHF,    ZYDIS_MNEMONIC_PUSHFQ, ZYDIS_MNEMONIC_POPF,   ZYDIS_MNEMONIC_POPFQ,
-      ZYDIS_MNEMONIC_IRETQ,    ZYDIS_MNEMONIC_ENTER,  ZYDIS_MNEMONIC_XLAT,   ZYDIS_MNEMONIC_CPUID,
-      ZYDIS_MNEMONIC_WRFSBASE, ZYDIS_MNEMONIC_RDTSC,  ZYDIS_MNEMONIC_RDTSCP, ZYDIS_MNEMONIC_XBEGIN};
-  constexpr std::array categories{ZYDIS_CATEGORY_SYSCALL, ZYDIS_CATEGORY_INTERRUPT,
-                                  ZYDIS_CATEGORY_STRINGOP};
-  const ZydisDecodedInstruction& decoded = next.decoded;
-  const bool tests_far_bit = decoded.meta.category == ZYDIS_CATEGORY_BITBYTE &&
-                             next.operands[0].type == ZYDIS_OPERAND_TYPE_MEMORY &&
-                             next.operands[1].type == ZYDIS_OPERAND_TYPE_REGISTER;
-  return std::ranges::find(mnemonics, decoded.mnemonic) == mnemonics.end() &&
-         std::ranges::find(categories, decoded.meta.category) == categories.end() &&
-         decoded.meta.isa_ext != ZYDIS_ISA_EXT_X87 && decoded.meta.isa_ext != ZYDIS_ISA_EXT_MMX &&
-         !tests_far_bit;
-}
-
-std::uint64_t operand_address(const CpuState& cpu, const ZydisDecodedInstruction& decoded,
-                              const ZydisDecodedOperand& operand) noexcept {
-  const auto value = [&](ZydisRegister name) -> std::uint64_t {
-    if (name == ZYDIS_REGISTER_NONE) return 0;
-    if (name == ZYDIS_REGISTER_RIP || name == ZYDIS_REGISTER_EIP) return cpu.rip + decoded.length;
-    return general_registers(cpu)[static_cast<std::uint8_t>(ZydisRegisterGetId(name)) & 15U];
-  };
-  std::uint64_t address = value(operand.mem.base) + value(operand.mem.index) * operand.mem.scale +
-                          static_cast<std::uint64_t>(operand.mem.disp.value);
-  if (decoded.address_width == 32) address &= UINT32_MAX;
-  const bool pushes = operand.visibility == ZYDIS_OPERAND_VISIBILITY_HIDDEN &&
-                      operand.mem.base == ZYDIS_REGISTER_RSP &&
-                      (operand.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) != 0;
-  if (pushes) return cpu.rsp - operand.size / 8U;
-  return operand.mem.segment == ZYDIS_REGISTER_FS ? address + cpu.thread_storage : address;
+  std::array<std::uint64_t, general_registers.size()> general{};
+  for (std::size_t i = 0; i < general.size(); ++i) general[i] = cpu.*general_registers[i];
+  return std::tuple(cpu.rip, general, cpu.flags, cpu.vector_control, cpu.vectors, cpu.wide.masks,
+                    cpu.wide.upper_halves, cpu.wide.others);
 }
 
 // Each byte as it was before its first use.
@@ -88,22 +29,13 @@ using TouchedBytes = std::map<std::uint64_t, std::byte>;
 
 // False if the next instruction cannot be part of a cycle.
 bool note_operands(const CpuState& cpu, TouchedBytes& touched) {
-  const std::optional<NextInstruction> next = next_instruction(cpu);
-  if (!next || !can_be_followed(*next)) return false;
-  const ZydisDecodedInstruction& decoded = next->decoded;
-  if (decoded.mnemonic == ZYDIS_MNEMONIC_NOP || decoded.meta.category == ZYDIS_CATEGORY_PREFETCH)
-    return true;
-  for (const ZydisDecodedOperand& each : std::span(next->operands).first(decoded.operand_count)) {
-    if (each.type != ZYDIS_OPERAND_TYPE_MEMORY || each.mem.type == ZYDIS_MEMOP_TYPE_AGEN) continue;
+  const std::optional<NextInstruction> next = NextInstruction::of(cpu);
+  const auto accesses = next ? next->accesses(cpu) : std::nullopt;
+  if (!accesses) return false;
+  for (const MemoryAccess& each : *accesses) {
     std::array<std::byte, 64> bytes{};
-    const std::size_t size = each.size / 8U;
-    if (each.mem.type != ZYDIS_MEMOP_TYPE_MEM || each.mem.segment == ZYDIS_REGISTER_GS ||
-        size > bytes.size()) {
-      return false;
-    }
-    const std::uint64_t address = operand_address(cpu, decoded, each);
-    if (!copy_from_program(std::span(bytes).first(size), address)) return false;
-    for (std::size_t i = 0; i < size; ++i) touched.try_emplace(address + i, bytes[i]);
+    if (!copy_from_program(std::span(bytes).first(each.size), each.address)) return false;
+    for (std::size_t i = 0; i < each.size; ++i) touched.try_emplace(each.address + i, bytes[i]);
   }
   return true;
 }
@@ -120,9 +52,9 @@ std::vector<SpinLoop::Range> ranges_of(const TouchedBytes& touched) {
 
 // False if the next instruction is another one.
 bool skip_pause(CpuState& cpu) noexcept {
-  if (!is_patched_pause(cpu.rip)) return false;
-  cpu.rip += 2;
-  return true;
+  const std::uint64_t next = after_patched_pause(cpu.rip);
+  if (next != 0) cpu.rip = next;
+  return next != 0;
 }
 
 // Within a known cycle.
@@ -155,14 +87,34 @@ CpuStop SpinLoop::search(CpuState& cpu, std::size_t most, bool skips_pauses) {
   return not_found;
 }
 
+CpuStop SpinLoop::search_counting(CpuState& cpu, std::size_t most) {
+  std::vector<std::uint64_t> path;
+  do {
+    const std::optional<NextInstruction> next = NextInstruction::of(cpu);
+    if (path.size() == most || !next || !next->accesses(cpu) || (cpu.flags & trap_flag) != 0)
+      return {CpuStop::Reason::stalled, {}};
+    path.push_back(cpu.rip);
+    const CpuStop stop = run_one_instruction(cpu);
+    if (stop.reason != CpuStop::Reason::stepped) return stop;
+  } while (cpu.rip != path.front());
+  const CountingLoop loop = follow_counting_loop(cpu, path);
+  if (loop.stop.reason != CpuStop::Reason::spins) return loop.stop;
+  ranges_.clear();
+  for (const MemoryAccess& each : loop.watched) ranges_.push_back({each.address, each.size});
+  content_ = read_ranges();
+  length_ = path.size();
+  kind_ = Kind::counts;
+  return loop.stop;
+}
+
 void SpinLoop::go_to_smallest_state(CpuState& cpu) {
   auto smallest = std::pair(register_state(cpu), read_ranges());
   std::size_t steps_to_it = 0;
-  changes_memory_ = false;
+  kind_ = Kind::reads;
   for (std::size_t steps = 1; steps <= length_; ++steps) {
     run_instructions(cpu, 1);
     auto state = std::pair(register_state(cpu), read_ranges());
-    changes_memory_ = changes_memory_ || state.second != smallest.second;
+    if (state.second != smallest.second) kind_ = Kind::changes_memory;
     if (state >= smallest) continue;
     smallest = std::move(state);
     steps_to_it = steps;
@@ -173,7 +125,8 @@ void SpinLoop::go_to_smallest_state(CpuState& cpu) {
 }
 
 void SpinLoop::turn(CpuState& cpu) {
-  if (!changes_memory_) return;
+  if (kind_ == Kind::reads) return;
+  if (kind_ == Kind::counts) return run_instructions(cpu, length_);
   constexpr std::uint64_t golden_ratio = 0x9e37'79b9'7f4a'7c15U;
   run_instructions(cpu, ((++turns_ * golden_ratio) >> 32U) % length_);
   content_ = read_ranges();

@@ -33,23 +33,28 @@ class SpinLoop {
   // `pause` ends the search, because the number of these decides when the thread yields. Only a
   // search that begins at the same place in each run may skip them.
   CpuStop search(CpuState& cpu, std::size_t most, bool skips_pauses = false);
+  // The same for a loop that counts; see counting_loop.hpp.
+  CpuStop search_counting(CpuState& cpu, std::size_t most);
 
   // The memory that the loop reads or writes.
   const std::vector<Range>& ranges() const noexcept { return ranges_; }
   // Whether the thread may leave the loop now.
   bool has_memory_changed() const { return read_ranges() != content_; }
   // A loop that changes memory and changes it back may hold a lock where it was stopped. This moves
-  // it to another place. The memory must not have changed.
+  // it to another place, and lets a counting loop count. The memory must not have changed.
   void turn(CpuState& cpu);
+  bool needs_turns() const noexcept { return kind_ != Kind::reads; }
 
  private:
+  enum class Kind : std::uint8_t { reads, changes_memory, counts };
+
   std::vector<std::byte> read_ranges() const;
   void go_to_smallest_state(CpuState& cpu);
 
   std::vector<Range> ranges_;
   std::vector<std::byte> content_;
   std::size_t length_ = 0;
-  bool changes_memory_ = false;
+  Kind kind_ = Kind::reads;
   std::uint64_t turns_ = 0;
 };
 

@@ -37,6 +37,15 @@ std::shared_ptr<AddressRange> AddressRange::containing(std::uint64_t address) {
   return range;
 }
 
+// Above `wide_end`, the real kernel puts the simulator at random addresses.
+bool AddressRange::are_available(Extent addresses) {
+  if (addresses.end > layout::wide_end) return false;
+  for (std::uint64_t at = addresses.begin; at < addresses.end; at = extent_around(at).end) {
+    if (containing(at) == nullptr) return false;
+  }
+  return true;
+}
+
 std::map<std::uint64_t, std::weak_ptr<AddressRange>>& AddressRange::away_from_homes() noexcept {
   thread_local std::map<std::uint64_t, std::weak_ptr<AddressRange>> claimed;
   return claimed;

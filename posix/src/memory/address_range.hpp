@@ -1,9 +1,9 @@
 #pragma once
 
 // The address space of the simulator is divided into ranges of 64 GiB. Several processes can have
-// memory in one range: those that were forked from each other, programs without -pie, and programs
-// that ask for the same fixed addresses. The memory of one of them is there, and that of the others
-// is parked until they run.
+// memory in one range: those that were forked from each other, programs without -pie, programs that
+// ask for the same fixed addresses, and any programs once all homes are taken. The memory of one of
+// them is there, and that of the others is parked until they run.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,6 +12,7 @@
 #include <set>
 #include <utility>
 
+#include "memory/breakpoints.hpp"
 #include "memory/file_version.hpp"
 #include "memory/map.hpp"
 #include "memory/spare_pages.hpp"
@@ -32,6 +33,8 @@ class AddressRange {
   static std::shared_ptr<AddressRange> for_thread_sanitizer();
   // For memory away from the home. Null if the simulator needs these addresses itself.
   static std::shared_ptr<AddressRange> containing(std::uint64_t address);
+  // Whether it can give all of these addresses, on any machine.
+  static bool are_available(Extent addresses);
   // Those that `containing` has given to this thread, by their first addresses.
   static std::map<std::uint64_t, std::weak_ptr<AddressRange>>& away_from_homes() noexcept;
   static Extent extent_around(std::uint64_t address) noexcept;
@@ -73,6 +76,9 @@ class CommonPages {
   void move_in();
   // Leaves them in place for their last user.
   void disown() noexcept;
+  void clear_breakpoints() noexcept { breakpoints.clear(location()); }
+
+  Breakpoints breakpoints;
 
  private:
   AddressRange& range_;

@@ -110,6 +110,12 @@ std::uint64_t AddressSpace::find_room(std::uint64_t size, Room room) const noexc
   return found != 0 ? found : first_fit({layout::wide, layout::wide_end}, size);
 }
 
+bool AddressSpace::can_use(Extent addresses) const {
+  const Extent own = home()->extent;
+  return (own.contains(addresses.begin) && addresses.end <= own.end) ||
+         AddressRange::are_available(addresses);
+}
+
 bool AddressSpace::is_near_home(Extent addresses) const noexcept {
   const auto is_in = [&](Extent window) {
     return addresses.begin >= window.begin && addresses.end <= window.end;

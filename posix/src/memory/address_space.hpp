@@ -30,8 +30,9 @@ struct MemorySettings {
   Extent arguments;                                  // the strings of argv
   std::uint64_t stack_bytes = 8 * layout::mebibyte;  // the limit for memory that grows down
   bool locks_new_mappings = false;                   // MCL_FUTURE
-  std::uint64_t early_arguments = 0;                 // see late_arguments.hpp; 0 if there are none
   int barriers = 0;                                  // registered with membarrier(2)
+  // It has had a second thread, or memory that another process can write.
+  bool is_concurrent = false;
 };
 
 class AddressSpace : public MemorySettings {
@@ -84,6 +85,9 @@ class AddressSpace : public MemorySettings {
   // Whether `find_room` can give addresses like these.
   bool is_near_home(Extent addresses) const noexcept;
 
+  // Whether memory at these free addresses could be made accessible.
+  bool can_use(Extent addresses) const;
+
   // ---- changes ----
   // Replaces what was there. -EBUSY if the simulator needs these addresses itself, and -ENOEXEC
   // for code where its system calls would not be stopped. `protect` and `remap` can fail so too.
@@ -112,14 +116,18 @@ class AddressSpace : public MemorySettings {
   void share_low_constants(const FileVersion& file);
   // See `CallStubs::add_call`.
   std::uint64_t add_call(std::uint32_t number) noexcept { return stubs_.add_call(number); }
-  // Writable memory for code of the simulator; 0 if there is none.
-  std::uint64_t add_code_page();
-  // Notices the first access to these addresses, which must be in one area of private memory.
-  void watch(Extent addresses);
-  // Whether there was one.
-  bool end_watch(std::uint64_t address);
   // Fills the unused part of the stack with zeros.
   void clear_stack_below(std::uint64_t pointer);
+
+  // ---- for the scheduler; the memory must be moved in ----
+  // Unless they have this version, gives each mapping of code the breakpoints for its file.
+  using PointsOfFile =
+      std::function<const std::vector<CodePoint>&(const std::shared_ptr<const MappedObject>&)>;
+  void set_breakpoints(std::uint64_t version, const PointsOfFile& points_of);
+  bool has_breakpoints(std::uint64_t version) const noexcept {
+    return breakpoint_version_ == version && known_code_changes_ == code_changes;
+  }
+  void clear_breakpoints() noexcept;
 
   // ---- for `HostMemory` ----
   struct Account {
@@ -173,6 +181,8 @@ class AddressSpace : public MemorySettings {
   Extent heap_;
   CallStubs stubs_;
   CallStubs low_stubs_;
+  std::uint64_t breakpoint_version_ = 0;  // 0: it has set none
+  std::uint64_t known_code_changes_ = 0;
   bool has_sparse_areas_ = false;               // that are accessible, but have no pages yet
   int inspections_left_ = 16;                   // see `inspect_code`
   std::optional<std::vector<Extent>> content_;  // for `start_copy`: the pages that are not zero

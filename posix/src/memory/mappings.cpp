@@ -11,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "machine/caches.hpp"
 #include "machine/guard.hpp"
 #include "memory/address_space.hpp"
 #include "memory/machine_limits.hpp"
@@ -50,7 +51,8 @@ const PatchSites& sites_of(int descriptor, const struct stat& file, std::uint64_
   using Key = std::tuple<FileVersion, std::uint64_t, std::size_t>;
   thread_local std::map<Key, PatchSites> known;
   thread_local PatchSites of_simulated_file;
-  if (file.st_nlink == 0) return of_simulated_file = find_patch_sites(code, descriptor, offset);
+  if (file.st_nlink == 0 || !uses_caches())
+    return of_simulated_file = find_patch_sites(code, descriptor, offset);
   const Key key{version_of(file), offset, code.size()};
   const auto found = known.find(key);
   return found != known.end()
@@ -86,6 +88,7 @@ std::int64_t AddressSpace::map_code(Entry& entry) {
   const os::FileDescriptor file(area.object->open());
   if (!file.valid()) return -errno;
   const std::uint64_t size = area.end - begin;
+  ++code_changes;
   struct stat status{};
   const std::int64_t mapped =
       ::fstat(file.get(), &status) != 0
@@ -156,6 +159,7 @@ void AddressSpace::split(Extent addresses) {
 void AddressSpace::remove(Extent addresses) {
   split(addresses);
   for (auto& [begin, area] : areas_.in(addresses)) {
+    if (area.common != nullptr) area.common->clear_breakpoints();
     if (area.common.use_count() > 1) area.common->park();
   }
   areas_.remove(addresses);
@@ -171,6 +175,7 @@ std::int64_t AddressSpace::add(std::uint64_t begin, Area area) {
   if (has_pages && !join_ranges(addresses)) return -EBUSY;
   has_pages ? remove(addresses) : unmap(addresses);
   const bool is_sparse = !has_pages && area.protection != PROT_NONE;
+  is_concurrent = is_concurrent || (area.is_shared && area.may_write);
   if (has_pages || is_sparse) account.granted += addresses.size();
   areas_.add(begin, std::move(area));
   if (is_sparse) clear_sparse_areas();
@@ -206,6 +211,7 @@ std::int64_t AddressSpace::protect(Extent addresses, int protection) {
     auto& [begin, area] = each;
     if (area.protection == protection) continue;
     make_own(each);
+    if (area.object != nullptr && (protection & PROT_EXEC) != 0) ++code_changes;
     account.granted += area.end - begin;
     const int before = std::exchange(area.protection, protection);
     area.withheld = withheld_from(area);
@@ -323,6 +329,32 @@ bool AddressSpace::set_heap_end(std::uint64_t end) {
   return true;
 }
 
+// ---- for the scheduler ----
+
+void AddressSpace::set_breakpoints(std::uint64_t version, const PointsOfFile& points_of) {
+  for (auto& [begin, area] : areas_.in({0, layout::highest})) {
+    if (area.object == nullptr || area.is_shared || area.protection != (PROT_READ | PROT_EXEC))
+      continue;
+    if (area.common != nullptr && area.common->breakpoints.version == version) continue;
+    const Extent addresses{begin, area.end};
+    unpark(addresses);
+    if (area.common == nullptr)
+      area.common = std::make_shared<CommonPages>(range_of(begin), addresses);
+    area.common->breakpoints.set(addresses, area.offset, points_of(area.object));
+    area.common->breakpoints.version = version;
+  }
+  breakpoint_version_ = version;
+  known_code_changes_ = code_changes;
+}
+
+// A prepared program that shares the code must not keep them for a later run.
+void AddressSpace::clear_breakpoints() noexcept {
+  if (std::exchange(breakpoint_version_, 0) == 0) return;
+  for (const auto& [begin, area] : areas_.map()) {
+    if (area.common != nullptr) area.common->clear_breakpoints();
+  }
+}
+
 // ---- for the loader ----
 
 void AddressSpace::add_stubs(Extent addresses) {
@@ -330,12 +362,6 @@ void AddressSpace::add_stubs(Extent addresses) {
     fail_at_simulator_limit(
         "this machine does not allow memory that is writable and executable; allow it for the "
         "simulator in SELinux or systemd");
-}
-
-std::uint64_t AddressSpace::add_code_page() {
-  const std::uint64_t page = find_room(page_bytes, Room::anywhere);
-  if (page != 0) add_stubs({page, page + page_bytes});
-  return page;
 }
 
 void AddressSpace::claim_low(Extent addresses) {

@@ -21,34 +21,11 @@ bool AddressSpace::repair(const PageFault& fault) noexcept {
       return true;
     }
     if (found->second.pages == Area::Pages::none) return current->first_use(fault.address, *found);
-    if ((found->second.withheld & PROT_READ) != 0) {
-      current->end_watch(found->first);
-      return true;
-    }
     return (found->second.withheld & fault.access) != 0 && current->inspect_code(fault, *found);
   } catch (const std::exception&) {
     note_lack_of_memory();
     return false;
   }
-}
-
-void AddressSpace::watch(Extent addresses) {
-  move_in();
-  split(addresses);
-  Area& area = areas_.find(addresses.begin)->second;
-  area.withheld = PROT_READ | PROT_WRITE | PROT_EXEC;
-  require_pages(protect_pages(addresses.begin, addresses.size(), PROT_NONE));
-}
-
-bool AddressSpace::end_watch(std::uint64_t address) {
-  move_in();
-  Entry* const found = areas_.find(address);
-  if (found == nullptr || (found->second.withheld & PROT_READ) == 0) return true;
-  auto& [begin, area] = *found;
-  unpark({begin, area.end});
-  area.withheld = withheld_from(area);
-  require_pages(protect_pages(begin, area.end - begin, area.real_protection()));
-  return false;
 }
 
 bool AddressSpace::first_use(std::uint64_t address, const Entry& entry) {

@@ -187,6 +187,7 @@ void AddressSpace::make_own(Entry& entry) {
   auto& [begin, area] = entry;
   const std::shared_ptr<CommonPages> common = std::move(area.common);
   if (common == nullptr) return;
+  common->clear_breakpoints();
   if (common.use_count() == 1) return common->disown();
   const std::uint64_t from = common->park();
   area.pages = copy_pages(area, {from, from + area.end - begin}, begin);
@@ -308,6 +309,7 @@ void AddressSpace::free_pages(AddressRange& range) noexcept {
 
 AddressSpace::~AddressSpace() {
   if (current == this) current = nullptr;
+  clear_breakpoints();
   for (const auto& range : ranges_) {
     --range->members;
     free_pages(*range);

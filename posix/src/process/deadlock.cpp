@@ -12,6 +12,7 @@
 
 #include "image/call_stack.hpp"
 #include "machine/debug_hooks.hpp"
+#include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "process/process_tree.hpp"
 
@@ -83,8 +84,10 @@ Threads find_circle(Process& process, const Thread& first) {
 bool can_be_woken(Process& process) {
   if (process.tree.processes().size() > 1) return true;
   constexpr SignalSet standard = signal_set(first_real_time_signal) - 1;
-  if ((process.signals.caught() & standard & ~(crash_signals | signal_set(SIGPIPE))) != 0)
-    return true;
+  const bool has_handlers =
+      (process.signals.caught() & standard & ~(crash_signals | signal_set(SIGPIPE))) != 0;
+  // Nobody sends a signal to a stress test.
+  if (has_handlers && !piccolo::detail::Preemptions::of(process.env).is_stress_test) return true;
   return process.timers.can_wake();
 }
 

@@ -7,8 +7,7 @@
 
 #include "fs/resolve.hpp"
 #include "fs/stored_inode.hpp"
-#include "image/late_arguments.hpp"
-#include "image/late_variables.hpp"
+#include "image/late_strings.hpp"
 #include "memory/machine_limits.hpp"
 
 namespace piccolo::posix {
@@ -32,19 +31,13 @@ int first_place(const LinkInputs& program) {
   return static_cast<int>(hash(words) % AddressRange::places);
 }
 
-LinkInputs inputs_that_matter(LinkInputs inputs, const PreparedProgram& prepared) {
-  if (!prepared.has_read_arguments)
-    inputs.arguments = without_late_arguments(std::move(inputs.arguments));
-  return inputs;
-}
-
 }  // namespace
 
 LinkInputs::LinkInputs(const StartInfo& program, const ExecutableFile& file,
                        const FsContext& context, const DescriptorTable& files,
                        const Identity& identity, const Scheduling& scheduling)
     : path(program.path),
-      arguments(program.arguments),
+      arguments(without_late_arguments(program.arguments)),
       environment(without_late_values(program.environment)),
       directory(context.working_directory->path()),
       descriptors(files.all_open()),
@@ -77,34 +70,41 @@ std::optional<LinkedFiles> look_for_files(const Caller& caller, std::vector<std:
   return files;
 }
 
+std::shared_ptr<const PreparedProgram> PreparedPrograms::prepared_at(int place,
+                                                                     const LinkInputs& program,
+                                                                     const Caller& caller) {
+  const auto found = entries_.find(place);
+  if (found == entries_.end()) return nullptr;
+  if (const Entry& known = found->second; known.inputs == program) {
+    const LinkedFiles& then = known.program->files;
+    const std::optional<LinkedFiles> now = look_for_files(caller, then.paths);
+    if (now && now->found == then.found) return known.program;
+  }
+  entries_.erase(found);
+  return nullptr;
+}
+
 StartPlace PreparedPrograms::find(const LinkInputs& program, const Caller& caller) {
   const int first = first_place(program);
-  for (int i = 0; i < AddressRange::places; ++i) {
+  for (int i = 0; i < 2 * AddressRange::places; ++i) {
     const int place = (first + i) % AddressRange::places;
-    if (const auto found = entries_.find(place); found != entries_.end()) {
-      const Entry& known = found->second;
-      if (known.range()->members > 1) continue;  // a process runs there
-      if (known.inputs == inputs_that_matter(program, *known.program)) {
-        const LinkedFiles& then = known.program->files;
-        const std::optional<LinkedFiles> now = look_for_files(caller, then.paths);
-        if (now && now->found == then.found) return {known.range(), known.program};
-      }
-      entries_.erase(found);
-    }
-    if (auto range = AddressRange::at(place)) return {std::move(range), nullptr};
+    std::weak_ptr<AddressRange>& home = homes_[static_cast<std::size_t>(place)];
+    const bool is_taken = !home.expired() && home.lock()->members > entries_.count(place);
+    if (is_taken && i < AddressRange::places) continue;
+    auto prepared = prepared_at(place, program, caller);
+    std::shared_ptr<AddressRange> range = home.lock();
+    if (range == nullptr) home = range = AddressRange::at(place);
+    if (range != nullptr) return {std::move(range), std::move(prepared)};
   }
-  static_assert(AddressRange::places == 128);
   fail_at_simulator_limit(
-      "at most 128 executed programs can run at a time on all hosts together (threads and forks "
-      "without `exec` do not count); start fewer, or lower the hosts' `processes`");
+      "other threads of this process use all addresses for simulated programs; run fewer worlds at "
+      "a time");
 }
 
 std::shared_ptr<const PreparedProgram> PreparedPrograms::keep(const LinkInputs& program,
                                                               PreparedProgram prepared) {
   const int place = prepared.memory->home()->place();
-  LinkInputs inputs = inputs_that_matter(program, prepared);
-  entries_[place] = {std::move(inputs),
-                     std::make_shared<const PreparedProgram>(std::move(prepared))};
+  entries_[place] = {program, std::make_shared<const PreparedProgram>(std::move(prepared))};
   return entries_[place].program;
 }
 

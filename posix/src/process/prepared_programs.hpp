@@ -1,12 +1,13 @@
 #pragma once
 
-// Programs as they were when the dynamic linker had loaded their libraries, just before their first
-// instruction. Most of the time of a start is spent until then, and it always gives the same memory
-// at the same addresses. So the next start, in this run or a later one, copies it.
+// Programs as they were when glibc's dynamic linker had loaded and relocated their libraries, just
+// before the first constructor. Most of the time of a start is spent until then, and it always
+// gives the same memory at the same addresses. So the next start, in this run or a later one,
+// copies it.
 //
-// A run cannot tell whether a program was copied. Until its first instruction, all programs get the
-// same time and random numbers, and one that asks for anything else that can differ is not kept.
-// One that is kept continues in a copy at its first start, too.
+// A run cannot tell whether a program was copied: linking takes no time and leaves no trace, and a
+// program whose linker asks for anything that can differ between starts is not kept. One that is
+// kept continues in a copy at its first start, too.
 
 #include <array>
 #include <map>
@@ -24,7 +25,6 @@
 #include "memory/address_space.hpp"
 #include "memory/file_version.hpp"
 #include "process/identity.hpp"
-#include "process/lock_delays.hpp"
 #include "process/thread.hpp"
 
 namespace piccolo::posix {
@@ -43,10 +43,8 @@ struct PreparedProgram {
   CpuState cpu;
   std::uint64_t thread_id_at = 0;  // where the C library keeps the id of the thread
   std::uint64_t random_at = 0;     // see AT_RANDOM in getauxval(3)
-  LockDelays lock_delays;
   LinkedFiles files;
   RegisteredMemory registered;
-  bool has_read_arguments = true;  // otherwise it serves for all of the same lengths
 };
 
 // Everything that the linker depends on, apart from the files that it reads.
@@ -79,7 +77,8 @@ class PreparedPrograms {
   static PreparedPrograms& of_thread();
 
   // The place depends only on the program and on the places that other processes have. Libraries
-  // on the simulated disk are not those of the real machine.
+  // on the simulated disk are not those of the real machine. If all places are taken, the process
+  // shares one.
   StartPlace find(const LinkInputs& program, const Caller& caller);
   std::shared_ptr<const PreparedProgram> keep(const LinkInputs& program, PreparedProgram prepared);
 
@@ -87,10 +86,14 @@ class PreparedPrograms {
   struct Entry {
     LinkInputs inputs;
     std::shared_ptr<const PreparedProgram> program;
-
-    const std::shared_ptr<AddressRange>& range() const noexcept { return program->memory->home(); }
   };
+
+  // Removes an entry that does not fit.
+  std::shared_ptr<const PreparedProgram> prepared_at(int place, const LinkInputs& program,
+                                                     const Caller& caller);
+
   std::map<int, Entry> entries_;  // by place
+  std::array<std::weak_ptr<AddressRange>, AddressRange::places> homes_;
 };
 
 }  // namespace piccolo::posix

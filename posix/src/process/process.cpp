@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "image/dynamic_symbols.hpp"
-#include "image/late_arguments.hpp"
-#include "image/late_variables.hpp"
+#include "image/late_strings.hpp"
+#include "machine/caches.hpp"
 #include "machine/guard.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "process/line_buffering.hpp"
@@ -32,7 +32,6 @@ Process::Process(ProcessTree& of_tree)
       id(table.next_id()),
       parent(init_id),
       session(init_id),
-      lock_delays(of_tree.lock_delays),
       file_system(of_tree.file_system) {
   identity.limits = Identity::default_limits(detail::host_limits(env));
   threads_.emplace_back(clocks, id);
@@ -56,7 +55,6 @@ Process::Process(const Process& forked_from, const Thread& thread, std::uint64_t
       started_with(forked_from.started_with),
       memory((shared & CLONE_VM) != 0 ? forked_from.memory : forked_from.memory->fork()),
       files(forked_from.files),
-      lock_delays(forked_from.lock_delays),
       signals(forked_from.signals.inherited((shared & CLONE_SIGHAND) != 0)),
       file_system(forked_from.file_system),
       executable(forked_from.executable) {
@@ -82,7 +80,6 @@ void Process::execute(Thread& thread, StartInfo program) {
   async_queues.clear();
   signals.forget_handlers();
   timers.exec();
-  lock_delays = LockDelays(tree.lock_delays);
   thread.restart();
   has_executed = true;
   const bool is_sanitized = has_thread_sanitizer(executable_descriptor(*this));
@@ -100,17 +97,15 @@ void Process::execute(Thread& thread, StartInfo program) {
   memory = std::move(loaded);
   thread.cpu.rip = start.instruction;
   thread.cpu.rsp = start.stack;
-  if (start.entry == 0) return begin(thread, start.random_at);
-  entry_ = start.entry;
-  random_at_ = start.random_at;
-  watch_arguments(*memory, start.stack, started_with.arguments);
-  can_be_prepared = !is_sanitized && executable.is_original;
+  if (start.after_linking == 0) return begin(thread, start.random_at);
+  start_ = start;
+  thread.cpu.rdi = start.stack;
+  thread.cpu.rsp -= sizeof thread.cpu.rip;
+  can_be_prepared = !is_sanitized && executable.is_original && uses_caches();
 }
 
 void Process::copy_prepared(Thread& thread, const PreparedProgram& prepared) {
   memory = prepared.memory->start_copy();
-  if (!prepared.has_read_arguments) write_late_arguments(*memory, started_with.arguments);
-  lock_delays.use_code_of(prepared.lock_delays);
   thread.cpu = prepared.cpu;
   thread.clear_at_end = prepared.thread_id_at;
   thread.registered = prepared.registered;
@@ -120,22 +115,24 @@ void Process::copy_prepared(Thread& thread, const PreparedProgram& prepared) {
 }
 
 void Process::finish_linking(Thread& thread) {
-  thread.cpu.rip = std::exchange(entry_, 0);
-  // The id of the thread may be left there, which is another one at the next start.
-  memory->clear_stack_below(thread.cpu.rsp);
-  thread.cpu.rax = thread.cpu.rdi = thread.cpu.rsi = 0;
-  thread.cpu.r8 = thread.cpu.r9 = thread.cpu.r10 = 0;
-  thread.cpu.vectors = {};  // string functions read past the end of `argv[0]`
-  const bool has_read = stop_watching_arguments(*memory, thread.cpu.rsp, started_with.arguments);
+  const StartState start = std::exchange(start_, {});
+  // The id of the thread may be left on the stack or in registers, and differs at the next start.
+  memory->clear_stack_below(start.stack);
+  thread.cpu = {.rax = start.entry,
+                .rsp = start.stack,
+                .rip = start.after_linking,
+                .thread_storage = thread.cpu.thread_storage,
+                .has_all_registers = 1,
+                .wide = {}};
   auto found = look_for_files({env, file_system, *this, id}, std::move(linked_files));
   if (!can_be_prepared || threads_.size() > 1 || !found ||
       link_inputs !=
           LinkInputs(started_with, executable, file_system, files, identity, thread.scheduling)) {
-    return begin(thread, random_at_);
+    return begin(thread, start.random_at);
   }
   const auto prepared = PreparedPrograms::of_thread().keep(
-      link_inputs, {memory->fork(), thread.cpu, thread.clear_at_end, random_at_, lock_delays,
-                    std::move(*found), thread.registered, has_read});
+      link_inputs, {memory->fork(), thread.cpu, thread.clear_at_end, start.random_at,
+                    std::move(*found), thread.registered});
   memory.reset();
   copy_prepared(thread, *prepared);
 }
@@ -144,15 +141,10 @@ void Process::begin(Thread& thread, std::uint64_t random_at) {
   const std::array numbers{random.next(), random.next()};
   static_cast<void>(write(random_at, std::as_bytes(std::span(numbers))));
   thread.cpu.random_number = random.next();
-  write_late_values(memory->arguments.end, started_with.environment);
+  write_late_strings(memory->arguments.begin, started_with);
 }
 
 Scope& Process::background() noexcept { return *tree.background; }
-
-Duration Process::monotonic() const noexcept {
-  // The least that the clock can show, so that it never goes back when linking ends.
-  return is_linking() ? Clocks::uptime_after_reboot : clocks.peek(ClockBase::monotonic);
-}
 
 void Process::end(int with_status) noexcept {
   if (status_) return;

@@ -23,7 +23,6 @@
 #include "process/async_files.hpp"
 #include "process/futexes.hpp"
 #include "process/identity.hpp"
-#include "process/lock_delays.hpp"
 #include "process/prepared_programs.hpp"
 #include "process/signals.hpp"
 #include "process/thread.hpp"
@@ -67,8 +66,8 @@ class Process {
   // Replaces the program, as execve(2). The process must have no other thread. Throws
   // std::runtime_error with the reason if the program cannot be loaded.
   void execute(Thread& thread, StartInfo program);
-  // Until its first instruction, the program cannot ask for anything that differs from run to run.
-  bool is_linking() const noexcept { return entry_ != 0; }
+  // Whether the dynamic linker is at work. Constructors run afterwards; see `PreparedPrograms`.
+  bool is_linking() const noexcept { return start_.after_linking != 0; }
   void finish_linking(Thread& thread);
 
   // ---- for system calls ----
@@ -90,7 +89,6 @@ class Process {
   // To the parent, if it was borrowed.
   void return_memory() noexcept;
   Scope& background() noexcept;
-  Duration monotonic() const noexcept;  // CLOCK_MONOTONIC
   FutexPlace futex_place(std::uint64_t address) const noexcept;
   // False if the program has no such memory.
   bool write(std::uint64_t to, std::span<const std::byte> bytes);
@@ -168,7 +166,6 @@ class Process {
   bool borrows_memory = false;  // the parent waits until it has its memory again (vfork(2))
   DescriptorTable files;
   AsyncQueues async_queues;
-  LockDelays lock_delays;
   Signals signals;
   FsContext file_system;
   ExecutableFile executable;              // set before `execute`
@@ -196,8 +193,7 @@ class Process {
   std::string name_after_main_thread_;
   int stop_signal_ = 0;
   bool is_stopped_ = false;
-  std::uint64_t entry_ = 0;  // of a program that is being linked
-  std::uint64_t random_at_ = 0;
+  StartState start_;  // of a program that is being linked
   std::optional<int> status_;
 };
 

@@ -28,10 +28,10 @@ ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
       table(host_state<ProcessTable>(environment)),
       file_system(std::move(with_file_system)),
       random(environment.random.stream("getrandom", start)),
-      lock_delays(environment.random.stream("lock delays", start), settings.lock_delay_max),
       run_thread_(run_thread),
       supervisor_(environment.clock) {
   first_id_ = processes_.emplace_back(*this).id;
+  processes_.front().threads().front().lineage = start;
 }
 
 // Processes can wait for files of each other, so all files end before the first process does.

@@ -44,7 +44,6 @@ class ProcessTree {
   const std::shared_ptr<ProcessTable> table;  // of the host
   const FsContext file_system;                // of the first process
   Draws random;
-  const LockDelays lock_delays;     // for new programs
   std::optional<Scope> background;  // for what the kernel does while programs continue
   bool has_hit_process_limit = false;
 

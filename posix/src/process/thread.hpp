@@ -15,7 +15,6 @@
 #include "piccolo/core/task.hpp"
 #include "process/futexes.hpp"
 #include "process/identity.hpp"
-#include "process/naps.hpp"
 #include "process/signal_stack.hpp"
 #include "process/signals.hpp"
 #include "process/timers.hpp"
@@ -23,6 +22,8 @@
 #include "time/clocks.hpp"
 
 namespace piccolo::posix {
+
+class TimeSlice;
 
 inline constexpr std::uint64_t end_of_user_addresses = 0x7fff'ffff'f000;
 
@@ -136,7 +137,10 @@ class Thread final : public Waiter {
   Scheduling scheduling;
   CpuTime cpu_time;
   ThreadOptions options;
-  Naps naps;
+  TimeSlice* time_slice = nullptr;  // while its fiber runs
+  // For random choices. Unlike its id, it depends only on its ancestors.
+  std::uint64_t lineage = 0;
+  std::uint64_t clones = 0;
   std::uint64_t clear_at_end = 0;  // see CLONE_CHILD_CLEARTID in clone(2)
   RegisteredMemory registered;
   bool ended = false;
@@ -151,8 +155,6 @@ class Thread final : public Waiter {
   std::uint64_t written = 0;  // bytes, which become the result if a signal interrupts the call
   int started_child = 0;      // that the thread waits for (vfork(2))
   FutexWait futex;
-  std::uint64_t yields = 0;  // calls of sched_yield(2) without another wait between them
-  TimePoint last_yield;
   std::shared_ptr<void> wait_state;  // what a handler keeps while it waits; it knows the type
 
   // ---- signals ----

@@ -52,15 +52,14 @@ class Clocks {
   // The time since the boot or since 1970. It is the same until virtual time passes or `read` is
   // called.
   Duration peek(ClockBase base) const noexcept { return now().time_since_epoch() + offset(base); }
-  // The same for a program: later than all earlier readings.
-  Duration read(ClockBase base) const noexcept {
-    host_->last_reading = std::max(clock_->now(), host_->last_reading + reading_time);
+  // The same for a program: later than all earlier readings, by at least `step`.
+  Duration read(ClockBase base, Duration step) const noexcept {
+    host_->last_reading = std::max(clock_->now(), host_->last_reading + step);
     return host_->last_reading.time_since_epoch() + offset(base);
   }
   // The time at the last timer interrupt, as in CLOCK_MONOTONIC_COARSE.
-  Duration read_coarse(ClockBase base) const noexcept {
-    const Duration since_boot = read(ClockBase::monotonic);
-    return peek(base) - since_boot % jiffy;
+  Duration peek_coarse(ClockBase base) const noexcept {
+    return peek(base) - peek(ClockBase::monotonic) % jiffy;
   }
   // When a clock will show `time`, on the scale of `Clock::now`. Except for the monotonic clock,
   // ask again after `wall_stepped` has notified. It also does so when the host wakes up.
@@ -71,8 +70,6 @@ class Clocks {
   Clock& clock() const noexcept { return *clock_; }
 
  private:
-  static constexpr Duration reading_time{20};
-
   struct OfHost {
     TimePoint last_reading;
     WatchList wall_stepped;

@@ -32,9 +32,9 @@ struct Executable {
   std::string called_as;                 // the program's name for itself; empty: the path
   std::vector<std::string> environment;  // "NAME=value"; adds to or replaces HOME, LANG and PATH
   std::function<void(int code)> ended;   // called when the program has ended by itself
-  // Threads are held up at some of their locks, as the seed says, for at most this time. Without
-  // this they would rarely overlap, because computing takes no virtual time.
-  Duration lock_delay_max = std::chrono::milliseconds(2);
+  // The longest time for which the seed preempts one of its threads; 0: it is never preempted.
+  // Threads would then rarely overlap, because computing takes no virtual time.
+  Duration lock_delay_max = std::chrono::milliseconds(20);
   std::function<void(std::string_view line)> printed = {};  // called with each line that it writes
   // Starts the program again so long after it has ended by itself, as a supervisor does. If its
   // first process then ends with an error, the others are killed.

@@ -34,9 +34,15 @@ SysResult choose_address(const AddressSpace& memory, std::uint64_t address, std:
                          int protection, MmapFlags flags) {
   if (flags.has(MAP_FIXED | MAP_FIXED_NOREPLACE)) {
     if (const SysResult checked = check_fixed(address, size); checked < 0) return checked;
+    const Extent wanted{address, address + size};
     const bool is_taken =
-        flags.has(MAP_FIXED_NOREPLACE) && !memory.is_free({address, address + size});
-    return is_taken ? -EEXIST : static_cast<SysResult>(address);
+        flags.has(MAP_FIXED_NOREPLACE) && (!memory.is_free(wanted) || !memory.can_use(wanted));
+    if (is_taken) return -EEXIST;
+    // Sanitizers reserve terabytes, the simulator's addresses included, to keep them unused.
+    const bool is_reserved_for_use = protection == PROT_NONE && size < AddressRange::bytes;
+    const bool is_unusable =
+        is_reserved_for_use && memory.is_free(wanted) && !memory.can_use(wanted);
+    return is_unusable ? -EBUSY : static_cast<SysResult>(address);
   }
   if (size > layout::highest) return -ENOMEM;
   const std::uint64_t hint = address / page_bytes * page_bytes;
@@ -133,7 +139,7 @@ SysResult sys_mmap(const Call& call, Address address, std::size_t size, Protecti
                   .grows_down = flags.has(MAP_GROWSDOWN),
                   .is_locked = flags.has(MAP_LOCKED) || memory.locks_new_mappings};
   const SysResult chosen = choose_address(memory, address.value, size, mapping.protection, flags);
-  if (chosen < 0) return chosen;
+  if (chosen < 0) return or_refusal(call, chosen);
   const Extent addresses{static_cast<std::uint64_t>(chosen),
                          static_cast<std::uint64_t>(chosen) + size};
   if (file != nullptr && offset > INT64_MAX - size) return -EOVERFLOW;
@@ -155,11 +161,6 @@ SysResult sys_mmap(const Call& call, Address address, std::size_t size, Protecti
   if (mapped < 0) return mapped;
   if (mapping.is_locked || (flags.has(MAP_POPULATE) && !flags.has(MAP_NONBLOCK)))
     memory.populate(addresses);
-  // As the dynamic linker begins to load a library.
-  if (*pages != nullptr && !mapping.is_shared && offset == 0 && flags.has(MAP_DENYWRITE)) {
-    process.lock_delays.watch_library(memory, addresses.begin, size, (*pages)->host_descriptor,
-                                      mapping.protection);
-  }
   return mapped;
 }
 

@@ -87,7 +87,6 @@ SysResult report_file_system(const Call& call, const OrErrno<DentryPtr>& file,
   status.f_fsid = {{static_cast<int>(device_of(inode)), 0}};
   if (const StoredInode* const stored = inode.stored()) {
     const HostDisk& disk = stored->disk();
-    call.process.can_be_prepared = false;  // the free space varies
     status.f_blocks = disk.all_pages(call.process.env);
     status.f_bfree = status.f_bavail = disk.free_pages(call.process.env);
     status.f_files = status.f_blocks / 4;

@@ -72,6 +72,8 @@ SysResult check_clone(const Call& call, const CloneArguments& wanted) {
 // Linux ignores addresses for ids that cannot be written.
 void start_clone(const Call& call, const CloneArguments& wanted, Process& process, Thread& thread) {
   const auto has = [&wanted](std::uint64_t flags) { return has_any_flag(wanted, flags); };
+  thread.lineage = mix(call.thread.lineage, ++call.thread.clones);
+  if (has(CLONE_VM) && !has(CLONE_VFORK)) process.memory->is_concurrent = true;
   if (wanted.stack != 0) thread.cpu.rsp = wanted.stack + wanted.stack_size;
   if (has(CLONE_SETTLS)) thread.cpu.thread_storage = wanted.tls;
   if (has(CLONE_CHILD_CLEARTID)) thread.clear_at_end = wanted.child_tid;

@@ -187,7 +187,6 @@ SysResult sys_prctl(const Call& call, Symbol<prctl_options> option, std::uint64_
                     std::uint64_t second, std::uint64_t third, std::uint64_t fourth) {
   const PrctlArguments given{first, second, third, fourth};
   if (const auto result = constant_option(call, option.value, given)) return *result;
-  call.process.can_be_prepared = false;
   if (const auto result = thread_option(call, option.value, given)) return *result;
   return process_option(call, option.value, given);
 }

@@ -1,20 +1,13 @@
 #include "calls/process/threads.hpp"
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
-#include <chrono>
 
 #include "process/rseq.hpp"
+#include "scheduler/time_slice.hpp"
 
 namespace piccolo::posix {
 namespace {
-
-// The thread only loses its processor for this time, so no signal interrupts it.
-SysResult hold_up(const Call& call, Duration time) {
-  call.thread.interruption = Interruption::none;
-  return call.thread.wait_at_most(time) ? call_waits : 0;
-}
 
 SysResult unregister_rseq(const Call& call, Address area, std::uint32_t size,
                           std::uint32_t signature) {
@@ -67,25 +60,12 @@ SysResult sys_rseq(const Call& call, Address area, std::uint32_t size, int flags
   return -EFAULT;
 }
 
-// It takes time, so that a program can spin until another thread has slept. After thousands in a
-// row it takes longer, so that a long wait does not slow down the run.
+// The thread only loses its processor, so no signal interrupts it.
 SysResult sys_sched_yield(const Call& call) {
-  constexpr std::uint64_t per_doubling = 4096;
-  constexpr std::uint64_t most_doublings = 7;
   Thread& thread = call.thread;
-  const TimePoint now = call.process.env.clock.now();
-  if (!thread.is_repeated) thread.yields = now == thread.last_yield ? thread.yields + 1 : 0;
-  thread.last_yield = now;
   thread.cpu.pauses_left = pauses_before_yield;
-  const std::uint64_t doublings = std::min(thread.yields / per_doubling, most_doublings);
-  return hold_up(call, std::chrono::microseconds(1U << doublings));
-}
-
-SysResult sys_delay_at_lock(const Call& call) {
-  Process& process = call.process;
-  if (process.is_linking()) return 0;
-  if (call.thread.has_deadline()) return hold_up(call, Duration(0));
-  return hold_up(call, process.lock_delays.next(process.monotonic(), process.threads().size() > 1));
+  thread.interruption = Interruption::none;
+  return thread.wait_at_most(thread.time_slice->time_of_yield()) ? call_waits : 0;
 }
 
 }  // namespace piccolo::posix

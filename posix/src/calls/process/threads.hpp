@@ -48,7 +48,5 @@ SysResult sys_get_robust_list(const Call& call, int tid, GuestPtr<std::uint64_t>
 SysResult sys_rseq(const Call& call, Address area, std::uint32_t size, int flags,
                    std::uint32_t signature);
 SysResult sys_sched_yield(const Call& call);
-// See `LockDelays`.
-SysResult sys_delay_at_lock(const Call& call);
 
 }  // namespace piccolo::posix

@@ -19,7 +19,6 @@
 namespace piccolo::posix {
 
 SysResult sys_uname(const Call& call, GuestPtr<utsname> names) {
-  call.process.can_be_prepared = false;  // each host has its own name
   utsname answer{};
   const auto set = [](auto& to, std::string_view text) { text.copy(to, sizeof to - 1); };
   set(answer.sysname, "Linux");
@@ -35,13 +34,12 @@ SysResult sys_uname(const Call& call, GuestPtr<utsname> names) {
 SysResult sys_sysinfo(const Call& call, GuestPtr<struct sysinfo> about) {
   struct sysinfo answer{};
   const Process& process = call.process;
-  const Duration uptime =
-      process.is_linking() ? process.monotonic() : process.clocks.peek(ClockBase::boot);
+  const Duration uptime = process.clocks.peek(ClockBase::boot);
   answer.uptime = std::chrono::ceil<std::chrono::seconds>(uptime).count();
   answer.totalram = detail::host_limits(process.env).memory;
   answer.freeram = hardware::free_bytes(answer.totalram);
   answer.mem_unit = 1;
-  const std::size_t threads = call.process.is_linking() ? 1 : call.process.table.thread_count();
+  const std::size_t threads = process.table.thread_count();
   answer.procs = static_cast<std::uint16_t>(threads + 1);  // with init
   return call.write(about, answer);
 }
@@ -52,8 +50,6 @@ SysResult sys_getrandom(const Call& call, GuestPtr<std::byte> into, std::size_t 
   if (flags.unknown() != 0 || (flags.has(GRND_RANDOM) && flags.has(GRND_INSECURE))) return -EINVAL;
   constexpr std::size_t most = 0x7fff'f000;
   size = std::min(size, most);
-  Draws for_linking(0);
-  Draws& random = call.process.is_linking() ? for_linking : call.process.random;
   std::array<std::byte, 256> buffer{};
   std::size_t done = 0;
   while (done < size) {
@@ -61,7 +57,7 @@ SysResult sys_getrandom(const Call& call, GuestPtr<std::byte> into, std::size_t 
     const std::uint64_t to = into.address + done;
     const auto part = std::span(buffer).first(
         std::min({size - done, buffer.size(), page_bytes - to % page_bytes}));
-    random.fill(part);
+    call.process.random.fill(part);
     if (!call.process.write(to, part)) return done > 0 ? static_cast<SysResult>(done) : -EFAULT;
     done += part.size();
   }

@@ -29,7 +29,6 @@ bool is_real_time(int policy) noexcept { return policy == SCHED_FIFO || policy =
 
 OrErrno<Scheduling*> scheduling_to_change(const Call& call, pid_t tid) {
   if (tid == 0) return &call.thread.scheduling;
-  call.process.can_be_prepared = false;
   Thread* const thread = call.process.table.find_thread(tid).thread;
   if (thread == nullptr) return std::unexpected(tid == 1 ? -EPERM : -ESRCH);
   return &thread->scheduling;

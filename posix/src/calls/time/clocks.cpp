@@ -9,21 +9,19 @@
 #include "calls/time/kernel_clock.hpp"
 #include "calls/time/time.hpp"
 #include "files/times.hpp"
+#include "scheduler/time_slice.hpp"
 
 namespace piccolo::posix {
 namespace {
 
-// A program that is being linked sees the same times in each run: see `PreparedPrograms`.
-Duration read_clock(const Process& process, ClockBase base, bool is_coarse = false) noexcept {
-  constexpr auto date_of_linking = std::chrono::sys_days(std::chrono::year(2026) / 1 / 1);
-  if (process.is_linking())
-    return base == ClockBase::wall ? Duration(date_of_linking.time_since_epoch())
-                                   : process.monotonic();
-  return is_coarse ? process.clocks.read_coarse(base) : process.clocks.read(base);
+Duration read_clock(const Call& call, ClockBase base, bool is_coarse = false) noexcept {
+  const Clocks& clocks = call.process.clocks;
+  const Duration time = clocks.read(base, call.thread.time_slice->time_of_reading());
+  return is_coarse ? clocks.peek_coarse(base) : time;
 }
 
-timeval time_of_day(const Process& process) noexcept {
-  return to_timeval(read_clock(process, ClockBase::wall));
+timeval time_of_day(const Call& call) noexcept {
+  return to_timeval(read_clock(call, ClockBase::wall));
 }
 
 }  // namespace
@@ -32,9 +30,8 @@ SysResult sys_clock_gettime(const Call& call, ClockId id, GuestPtr<timespec> tim
   const auto clock = find_clock(call, id.value);
   if (!clock) return -EINVAL;
   if (clock->account == nullptr)
-    return call.write(time, to_timespec(read_clock(call.process, clock->base(), clock->is_coarse)));
-  return call.write(time,
-                    to_timespec(call.process.is_linking() ? Duration(0) : clock->processor_time()));
+    return call.write(time, to_timespec(read_clock(call, clock->base(), clock->is_coarse)));
+  return call.write(time, to_timespec(clock->processor_time()));
 }
 
 SysResult sys_clock_getres(const Call& call, ClockId id, GuestPtr<timespec> resolution) {
@@ -45,12 +42,12 @@ SysResult sys_clock_getres(const Call& call, ClockId id, GuestPtr<timespec> reso
 
 SysResult sys_gettimeofday(const Call& call, GuestPtr<timeval> time,
                            GuestPtr<struct timezone> zone) {
-  if (call.write_if_wanted(time, time_of_day(call.process)) < 0) return -EFAULT;
+  if (call.write_if_wanted(time, time_of_day(call)) < 0) return -EFAULT;
   return call.write_if_wanted(zone, {});
 }
 
 SysResult sys_time(const Call& call, GuestPtr<time_t> time) {
-  const time_t now = time_of_day(call.process).tv_sec;
+  const time_t now = time_of_day(call).tv_sec;
   return call.write_if_wanted(time, now) < 0 ? -EFAULT : now;
 }
 
@@ -76,7 +73,7 @@ SysResult sys_clock_adjtime(const Call& call, ClockId id, GuestPtr<timex> state)
   answer.constant = 2;
   answer.precision = 1;
   answer.tolerance = 500L << 16U;  // ppm
-  answer.time = time_of_day(call.process);
+  answer.time = time_of_day(call);
   answer.tick = 10'000;
   return call.write(state, answer) < 0 ? -EFAULT : TIME_OK;
 }
@@ -87,7 +84,7 @@ SysResult sys_times(const Call& call, GuestPtr<tms> used) {
   const tms ticks{to_ticks(own.user), to_ticks(own.system), to_ticks(children.user),
                   to_ticks(children.system)};
   if (call.write_if_wanted(used, ticks) < 0) return -EFAULT;
-  return to_ticks(read_clock(call.process, ClockBase::monotonic));
+  return to_ticks(read_clock(call, ClockBase::monotonic));
 }
 
 SysResult sys_getrusage(const Call& call, int who, GuestPtr<rusage> used) {

@@ -9,6 +9,7 @@
 #include "calls/time/time.hpp"
 #include "files/times.hpp"
 #include "process/deadline.hpp"
+#include "scheduler/time_slice.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -21,7 +22,7 @@ SysResult keep_sleeping(const Call& call, Duration left, GuestPtr<timespec> rema
 // No step of the wall clock affects it.
 SysResult sleep_for(const Call& call, Duration time, GuestPtr<timespec> remaining) {
   if (!call.thread.is_repeated)
-    time = call.thread.naps.time_for(time, call.thread.options.timer_slack);
+    time = call.thread.time_slice->time_of_sleep(time, call.thread.options.timer_slack);
   const TimePoint end = call.thread.deadline_after(time);
   const Duration left = end - call.process.clocks.now();
   if (left.count() <= 0) return 0;

@@ -1,6 +1,9 @@
-#include "image/late_variables.hpp"
+#include "image/late_strings.hpp"
 
+#include <algorithm>
 #include <array>
+#include <ranges>
+#include <span>
 #include <string_view>
 
 #include "machine/guard.hpp"
@@ -31,11 +34,23 @@ std::vector<std::string> without_late_values(std::vector<std::string> environmen
   return environment;
 }
 
-void write_late_values(std::uint64_t address, std::span<const std::string> environment) noexcept {
-  for (const std::string& each : environment) {
+std::vector<std::string> without_late_arguments(std::vector<std::string> arguments) {
+  for (std::string& each : arguments | std::views::drop(1)) std::ranges::fill(each, '\0');
+  return arguments;
+}
+
+void write_late_strings(std::uint64_t address, const StartInfo& program) noexcept {
+  // This fails only if an audit library has unmapped the stack.
+  const auto write = [&address](const std::string& text) {
+    static_cast<void>(copy_to_program(address, std::as_bytes(std::span(text))));
+  };
+  for (const std::string& each : program.arguments) {
+    write(each);
+    address += each.size() + 1;
+  }
+  for (const std::string& each : program.environment) {
     const std::size_t value = begin_of_late_value(each);
-    // This fails only if a library has unmapped the stack.
-    if (value != 0) static_cast<void>(copy_to_program(address, std::as_bytes(std::span(each))));
+    if (value != 0) write(each);
     address += (value == 0 ? each.size() : value + room_for_value) + 1;
   }
 }

@@ -1,0 +1,131 @@
+#include "machine/code_points.hpp"
+
+#include <sys/mman.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <iterator>
+
+#include "piccolo/core/random.hpp"
+
+namespace piccolo::posix {
+namespace {
+
+std::span<const std::byte> map_whole_file(int file) noexcept {
+  struct stat status{};
+  if (::fstat(file, &status) != 0 || status.st_size > UINT32_MAX) return {};
+  const auto size = static_cast<std::size_t>(status.st_size);
+  const void* const content = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, file, 0);
+  if (content == MAP_FAILED) return {};
+  return {static_cast<const std::byte*>(content), size};
+}
+
+// `lock`, and then an instruction that can have it.
+bool looks_locked(const std::uint8_t* code) noexcept {
+  constexpr auto after_escape =
+      std::to_array<std::uint8_t>({0xab, 0xb0, 0xb1, 0xb3, 0xba, 0xbb, 0xc0, 0xc1, 0xc7});
+  if (*++code == 0x66) ++code;
+  if ((*code & 0xf0U) == 0x40U) ++code;
+  if (*code == 0x0f) return std::ranges::count(after_escape, code[1]) > 0 && code[2] < 0xc0;
+  const bool is_arithmetic = (*code < 0x38 && (*code & 7U) <= 1) || (*code & 0xfcU) == 0x80U;
+  const bool counts = *code >= 0xfe && (code[1] & 0x30U) == 0;
+  return (is_arithmetic || counts) && code[1] < 0xc0;
+}
+
+// `xchg` with memory. Its opcode is also frequent before and in displacements.
+bool looks_like_exchange(const std::uint8_t* code) noexcept {
+  const auto is_extension = [](std::uint8_t byte) { return byte == 0 || byte == 0xff; };
+  if (code[-1] == 0x0f || code[1] >= 0xc0) return false;
+  return (code[1] & 0xc7U) == 5 || (!is_extension(code[2]) && !is_extension(code[3]));
+}
+
+// Saves decoding most functions.
+bool may_have_atomics(std::span<const std::byte> file, std::size_t begin,
+                      std::size_t end) noexcept {
+  constexpr std::size_t looked_ahead = 6;
+  const auto* const code = reinterpret_cast<const std::uint8_t*>(file.data());
+  for (std::size_t at = std::max<std::size_t>(begin, 1);
+       at < end && at + looked_ahead < file.size(); ++at) {
+    if (code[at] == 0xf0 && looks_locked(code + at)) return true;
+    if ((code[at] & 0xfeU) == 0x86U && looks_like_exchange(code + at)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+void sort_points(std::vector<CodePoint>& points) {
+  if (!std::ranges::is_sorted(points, {}, &CodePoint::offset))
+    std::ranges::sort(points, {}, &CodePoint::offset);
+  points.erase(std::ranges::unique(points, {}, &CodePoint::offset).begin(), points.end());
+}
+
+CodePoints::CodePoints(int file)
+    : content_(map_whole_file(file)), disassembler_(content_, file, 0) {}
+
+CodePoints::~CodePoints() {
+  if (!content_.empty()) ::munmap(std::bit_cast<void*>(content_.data()), content_.size());
+}
+
+std::vector<CodePoint> CodePoints::decode(const FunctionRange& function) const {
+  constexpr std::size_t jump_bytes = 5;
+  std::vector<CodePoint> points;
+  std::size_t free = 0;  // bytes before it belong to another instruction, or to a patch
+  for (const Instruction& each : disassembler_.instructions_of(function)) {
+    if (each.access != Instruction::Access::none && each.begin >= free) {
+      const auto key = static_cast<std::uint32_t>(mix(function.size, each.begin - function.begin));
+      points.push_back(
+          {static_cast<std::uint32_t>(each.begin), key, each.access, content_[each.begin]});
+    }
+    free = std::max(free,
+                    each.kind == Instruction::Kind::emulated ? each.begin + jump_bytes : each.end);
+  }
+  return points;
+}
+
+const std::vector<CodePoint>& CodePoints::points_of(const FunctionRange& function) {
+  const auto [found, is_new] = by_function_.try_emplace(function.begin);
+  if (is_new) found->second = decode(function);
+  return found->second;
+}
+
+const std::vector<CodePoint>& CodePoints::atomics() {
+  if (atomics_) return *atomics_;
+  std::vector<CodePoint> found;
+  for (const FunctionRange& each : disassembler_.functions()) {
+    if (!may_have_atomics(content_, each.begin, disassembler_.end_of(each))) continue;
+    for (const CodePoint& point : decode(each)) {
+      if (point.access == Instruction::Access::atomic) found.push_back(point);
+    }
+  }
+  sort_points(found);
+  return atomics_.emplace(std::move(found));
+}
+
+std::vector<CodePoint> CodePoints::sample(std::uint64_t random, std::uint64_t bytes) {
+  std::uint64_t total = 0;
+  for (const FunctionRange& each : disassembler_.functions()) total += each.size;
+  std::vector<CodePoint> found;
+  for (const FunctionRange& each : disassembler_.functions()) {
+    if (scale_to(mix(random, each.size), total) < bytes)
+      std::ranges::copy(points_of(each), std::back_inserter(found));
+  }
+  sort_points(found);
+  return found;
+}
+
+// A function can contain the entry of another one, and then has points that the latter lacks.
+std::optional<CodePoint> CodePoints::at(std::uint64_t offset) {
+  const FunctionRange* function = disassembler_.function_at(offset);
+  for (; function != nullptr && offset < disassembler_.end_of(*function); --function) {
+    const std::vector<CodePoint>& points = points_of(*function);
+    const auto found = std::ranges::lower_bound(points, offset, {}, &CodePoint::offset);
+    if (found != points.end() && found->offset == offset) return *found;
+    if (function == disassembler_.functions().data()) break;
+  }
+  return std::nullopt;
+}
+
+}  // namespace piccolo::posix

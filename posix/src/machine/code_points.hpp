@@ -1,0 +1,51 @@
+#pragma once
+
+// The instructions of an executable or a library at which a thread can be preempted. A function is
+// decoded when its points are first needed.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <unordered_map>
+#include <vector>
+
+#include "machine/disassembler.hpp"
+
+namespace piccolo::posix {
+
+struct CodePoint {
+  std::uint32_t offset = 0;  // in the file
+  std::uint32_t key = 0;     // for random choices; a change to another function does not change it
+  Instruction::Access access = Instruction::Access::none;
+  std::byte first_byte{};
+};
+
+class CodePoints {
+ public:
+  // Maps the open file. It has no points if that fails, or if it is not an ELF file.
+  explicit CodePoints(int file);
+  ~CodePoints();
+  CodePoints(const CodePoints&) = delete;
+  CodePoints& operator=(const CodePoints&) = delete;
+
+  // All results are in ascending order.
+  const std::vector<CodePoint>& atomics();
+  // Those of random functions with about so many bytes together.
+  std::vector<CodePoint> sample(std::uint64_t random, std::uint64_t bytes);
+  std::optional<CodePoint> at(std::uint64_t offset);
+
+ private:
+  const std::vector<CodePoint>& points_of(const FunctionRange& function);
+  std::vector<CodePoint> decode(const FunctionRange& function) const;
+
+  std::span<const std::byte> content_;
+  Disassembler disassembler_;
+  std::optional<std::vector<CodePoint>> atomics_;
+  std::unordered_map<std::uint64_t, std::vector<CodePoint>> by_function_;
+};
+
+// Sorts them by offset, and removes duplicates.
+void sort_points(std::vector<CodePoint>& points);
+
+}  // namespace piccolo::posix

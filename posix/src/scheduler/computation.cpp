@@ -1,0 +1,252 @@
+#include "scheduler/computation.hpp"
+
+#include <fmt/format.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <bit>
+#include <cstdio>
+#include <ctime>
+#include <fstream>
+#include <stdexcept>
+#include <utility>
+
+#include "machine/debug_hooks.hpp"
+#include "piccolo/net_sim/detail/simulator_limit.hpp"
+#include "piccolo/net_sim/rule_failed.hpp"
+#include "process/crash.hpp"
+#include "process/deadlock.hpp"
+#include "process/process_tree.hpp"
+#include "process/program_name.hpp"
+#include "process/rseq.hpp"
+#include "process/signal_delivery.hpp"
+
+namespace piccolo::posix {
+namespace {
+
+Duration real_processor_time() noexcept {
+  timespec now{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+  return std::chrono::seconds(now.tv_sec) + Duration(now.tv_nsec);
+}
+
+bool has_debugger() {
+  static const bool is_traced = [] {
+    std::ifstream status("/proc/self/status");
+    std::string word;
+    while (status >> word && word != "TracerPid:") continue;
+    return status >> word && word != "0";
+  }();
+  return is_traced;
+}
+
+// The number of instructions to search after so many ticks. A step costs microseconds, so this
+// keeps searches to a few percent of a long computation.
+std::size_t search_length(std::size_t ticks) noexcept {
+  constexpr std::size_t rarest = 256;
+  constexpr std::size_t per_tick = 32;
+  if (!std::has_single_bit(ticks) && ticks % rarest != 0) return 0;
+  return std::min(ticks * per_tick, SpinLoop::longest);
+}
+
+}  // namespace
+
+Computation::Computation(Process& process, Thread& thread)
+    : process_(process), thread_(thread), preemptor_(process, thread) {
+  thread.time_slice = &slice_;
+}
+
+// ---- running ----
+
+CpuStop Computation::run() {
+  process_.memory->move_in();
+  const AddressSpace::Account& account = process_.memory->account;
+  if (account.granted != 0 || !account.is_open) process_.table.memory.update(process_);
+  preemptor_.prepare_to_run();
+  CpuStop stop = run_to_stop();
+  while (!process_.has_ended() && preemptor_.is_breakpoint(stop)) {
+    is_preempted_ = preemptor_.stops_at_breakpoint();
+    stop = is_preempted_ ? CpuStop{CpuStop::Reason::preempted, {}} : run_to_stop();
+  }
+  if (stop.reason == CpuStop::Reason::yields) stop = search_after_yield();
+  if (stop.reason != CpuStop::Reason::yields) yields_ = 0;
+  check_limits();
+  return stop;
+}
+
+CpuStop Computation::run_to_stop() {
+  CpuStop stop = preemptor_.step();
+  if (stop.reason == CpuStop::Reason::stepped)
+    stop = has_spun_ ? search_at_once() : run_until_call(thread_.cpu);
+  if (stop.reason == CpuStop::Reason::stalled) stop = run_long();
+  // A prepared program takes no time to link, and no other thread runs meanwhile.
+  while (stop.reason == CpuStop::Reason::yields && process_.is_linking() &&
+         process_.threads().size() == 1) {
+    stop = run_long();
+  }
+  return stop;
+}
+
+// Through the vsyscall page, a call cannot be made again after a signal handler.
+bool Computation::begin_call(std::uint64_t call) {
+  slice_.begin_call(call, process_.env.clock.now());
+  const bool may_be_vsyscall = call == SYS_gettimeofday || call == SYS_time || call == SYS_getcpu;
+  return is_preempted_ = !may_be_vsyscall && preemptor_.stops_at_call(call, false);
+}
+
+// After a signal has interrupted the call, it is not over.
+bool Computation::end_call(std::uint64_t call, std::int64_t result) {
+  end_of_slice_ = slice_.end_call(call, result, process_.env.clock.now());
+  is_preempted_ = !thread_.repeats_call && preemptor_.stops_at_call(call, true);
+  return is_preempted_ || end_of_slice_.count() > 0;
+}
+
+// ---- loops ----
+
+CpuStop Computation::search(std::size_t most) {
+  const CpuStop stop = loop_.search(thread_.cpu, most);
+  return stop.reason == CpuStop::Reason::stalled ? loop_.search_counting(thread_.cpu, most) : stop;
+}
+
+// A thread that has just left a loop often enters the next one, and the timer takes milliseconds.
+CpuStop Computation::search_at_once() {
+  has_spun_ = false;
+  constexpr std::size_t longest = 64;
+  for (std::size_t most = 8; most <= longest && !has_debugger(); most *= 2) {
+    const CpuStop stop = loop_.search(thread_.cpu, most);
+    if (stop.reason != CpuStop::Reason::stalled) return stop;
+  }
+  return run_until_call(thread_.cpu);
+}
+
+// Watching the memory of a loop is cheaper than running it, and notices its end.
+CpuStop Computation::search_after_yield() {
+  constexpr std::size_t first_search = 4;
+  constexpr std::size_t per_yield = 16;
+  const CpuStop yields{CpuStop::Reason::yields, {}};
+  if (++yields_ == 1) pauses_ = GrowingPause(first_pause);
+  if (yields_ < first_search || !std::has_single_bit(yields_)) return yields;
+  const std::size_t most = std::min(yields_ * per_yield, SpinLoop::longest);
+  process_.memory->clear_breakpoints();  // or the result would depend on them
+  const CpuStop stop = loop_.search(thread_.cpu, most, true);
+  return stop.reason == CpuStop::Reason::stalled ? yields : stop;
+}
+
+CpuStop Computation::run_long() {
+  const Duration begin = real_processor_time();
+  // A debugger sees each step, which makes it a hundred times as slow.
+  const Duration first_search = std::chrono::seconds(has_debugger() ? 2 : 0);
+  Duration next_note = std::chrono::seconds(1);
+  std::size_t ticks = 0;
+  CpuStop stop{CpuStop::Reason::stalled, {}};
+  while (stop.reason == CpuStop::Reason::stalled) {
+    check_limits();
+    if (process_.has_ended()) break;
+    const Duration used = real_processor_time() - begin;
+    if (used >= next_note) {
+      note_long_run(next_note);
+      next_note *= 4;
+    }
+    if (used >= first_search) stop = search(search_length(++ticks));
+    if (stop.reason == CpuStop::Reason::stalled) stop = run_until_call(thread_.cpu);
+  }
+  return stop;
+}
+
+// Not in the log, which must not depend on real time. The report of a `hang` shows it.
+void Computation::note_long_run(Duration used) {
+  constexpr Duration longest_beside_others = std::chrono::seconds(16);
+  const bool may_wait = can_others_wake(process_, thread_);
+  const std::string what =
+      fmt::format("has computed for {} of real time without a system call", format_duration(used));
+  const std::string advice = may_wait ? fmt::format("; {}", piccolo::detail::may_wait_in_loop) : "";
+  if (may_wait && used >= longest_beside_others && !has_debugger()) {
+    fail_at_simulator_limit(
+        describe(what, advice + ", which needs a sleep or another system call in its loop"));
+  }
+  fmt::print(stderr, "{}\n", describe(what, advice));
+}
+
+// ---- waiting ----
+
+Task<void> Computation::let_others_run(CpuStop::Reason reason) {
+  process_.can_be_prepared = false;
+  const TimePoint stopped_at = process_.env.clock.now();
+  if (std::exchange(is_preempted_, false)) co_await preemptor_.wait();
+  if (const Duration time = std::exchange(end_of_slice_, Duration(0)); time.count() > 0) {
+    check_busy_time(slice_.time_without_wait(), slice_.last_error());
+    if (!process_.has_ended() && !thread_.ended) co_await pause(time);
+  }
+  if (reason == CpuStop::Reason::spins) {
+    co_await wait_for_memory();
+    has_spun_ = true;
+  } else if (reason == CpuStop::Reason::yields) {
+    co_await pause(pauses_.next());
+  } else {
+    slice_.resume(stopped_at, process_.env.clock.now());
+  }
+  if (reason != CpuStop::Reason::call && !process_.has_ended() && !abort_rseq(process_, thread_))
+    raise_fault(process_, thread_, protection_fault);
+}
+
+// It counts as processor time. Returns early if something wakes the thread.
+Task<void> Computation::pause(Duration time) {
+  const TimePoint begin = process_.env.clock.now();
+  thread_.end_wait();
+  thread_.wait_until(begin + time);
+  const Result<void> woken = co_await thread_.park();
+  if (!woken) process_.exit(1);  // another thread has thrown an exception
+  thread_.end_wait();
+  const CpuTime used{process_.env.clock.now() - begin, Duration(0)};
+  process_.timers.charge(thread_.id, thread_.cpu_time, used);
+}
+
+void Computation::check_busy_time(Duration time, std::string_view detail) const {
+  const std::optional<Duration> longest = process_.tree.settings.busy_max;
+  if (!longest || time < *longest) return;
+  note_failure(process_, thread_.cpu, "the thread busy-looped");
+  throw std::runtime_error(fmt::format("`{}` busy-looped for {}{}", process_.started_with.path,
+                                       format_duration(time), detail));
+}
+
+Task<void> Computation::wait_for_memory() {
+  constexpr Duration worth_a_warning = std::chrono::seconds(10);
+  const TimePoint begin = process_.env.clock.now();
+  GrowingPause pauses(first_pause);
+  bool has_warned = false;
+  for (;;) {
+    co_await pause(pauses.next());
+    if (process_.has_ended() || thread_.ended || process_.is_interrupted(thread_)) break;
+    process_.memory->move_in();
+    if (loop_.has_memory_changed()) break;
+    const Duration time = process_.env.clock.now() - begin;
+    check_busy_time(time, {});
+    if (time >= worth_a_warning && !std::exchange(has_warned, true)) {
+      const std::string text = describe("has busy-looped for 10 s");
+      if (is_loop_endless()) {
+        note_failure(process_, thread_.cpu, text);
+        throw RuleFailed("hang", text);
+      }
+      process_.env.log.warn("{}", text.substr(0, text.find('\n')));
+    }
+    if (loop_.needs_turns()) process_.memory->clear_breakpoints();
+    loop_.turn(thread_.cpu);
+  }
+}
+
+bool Computation::is_loop_endless() {
+  const auto is_shared = [this](const SpinLoop::Range& range) {
+    return process_.futex_place(range.address).memory != process_.memory.get();
+  };
+  return std::ranges::none_of(loop_.ranges(), is_shared) && !can_others_wake(process_, thread_);
+}
+
+// The stack follows on further lines.
+std::string Computation::describe(std::string_view what, std::string_view advice) const {
+  std::string place = place_and_stack(process_, thread_.cpu);
+  place.insert(std::min(place.find('\n'), place.size()), advice);
+  return fmt::format("thread {} of `{}` {}{}", thread_.id, program_name(process_.started_with),
+                     what, place);
+}
+
+}  // namespace piccolo::posix

@@ -1,0 +1,67 @@
+#include "scheduler/policy.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace piccolo::posix {
+namespace {
+
+enum class Depth : std::uint8_t { nothing, calls, atomics, accesses };
+
+Depth draw_depth(Draws& random, bool is_stress_test) noexcept {
+  using enum Depth;
+  constexpr std::array of_campaigns{nothing, calls,   calls,    atomics,
+                                    atomics, atomics, accesses, accesses};
+  constexpr std::array of_stress_tests{calls,    calls,    atomics,  atomics,
+                                       accesses, accesses, accesses, accesses};
+  return (is_stress_test ? of_stress_tests : of_campaigns)[random.below(of_campaigns.size())];
+}
+
+std::uint32_t power_of_two(Draws& random, std::uint64_t least, std::uint64_t most) noexcept {
+  return 1U << random.between(least, most);
+}
+
+// So that a fault list is easy to read.
+Duration with_two_digits(Duration time) noexcept {
+  Duration unit(1);
+  while (time >= 100 * unit) unit *= 10;
+  return time - time % unit;
+}
+
+}  // namespace
+
+SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noexcept {
+  Draws random = Random(seed).stream("scheduling policy");
+  const Depth depth = draw_depth(random, is_stress_test);
+  // Fewer kinds of points make it likelier that no other preemption undoes the one that matters.
+  const auto rarity = [&](Depth of, std::uint64_t rarest) {
+    const bool is_used = depth == of || (depth > of && random.chance(1, 2));
+    return is_used ? power_of_two(random, 1, rarest) : 0;
+  };
+  call_rarity = rarity(Depth::calls, 6);
+  atomic_rarity = rarity(Depth::atomics, 4);
+  access_rarity = rarity(Depth::accesses, 6);
+  spares_half = random.chance(1, 3);
+  delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
+  sampled_bytes = power_of_two(random, 17, 21);
+  samples_c_library = random.chance(1, 8);
+  passes_per_point = power_of_two(random, 2, depth == Depth::accesses ? 6 : 8);
+  const bool is_thorough = is_stress_test || depth == Depth::accesses;
+  passes = is_thorough ? power_of_two(random, 12, 14) : 1024;
+  calls_per_pass = is_thorough ? 16 : 128;
+}
+
+bool SchedulingPolicy::preempts(Draws& random, std::uint32_t rarity, std::uint64_t count) noexcept {
+  constexpr std::uint64_t first_passes = 4;
+  return rarity != 0 && random.chance(first_passes, rarity * std::max(count, first_passes));
+}
+
+// Timers fire when no thread can run, so among short preemptions, the length is the priority.
+Duration SchedulingPolicy::length(Draws& random, Duration longest) const noexcept {
+  const Duration most = longest / (1U << (delay_halvings + random.below(3)));
+  if (most < 2 * shortest_delay || random.chance(1, 2))
+    return with_two_digits(random.between(Duration(1), shortest_delay - Duration(1)));
+  return with_two_digits(random.between(most / 2, most));
+}
+
+}  // namespace piccolo::posix

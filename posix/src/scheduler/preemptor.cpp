@@ -1,0 +1,269 @@
+#include "scheduler/preemptor.hpp"
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "machine/call_names.hpp"
+#include "machine/debug_hooks.hpp"
+#include "machine/next_instruction.hpp"
+#include "piccolo/net_sim/host_state.hpp"
+#include "process/process_tree.hpp"
+#include "scheduler/explanation.hpp"
+
+namespace piccolo::posix {
+namespace {
+
+using piccolo::detail::Preemptions;
+
+// Such a thread, like that of a shell, only continues when another process has ended.
+bool waits_for_child(const Thread& thread) noexcept {
+  const std::uint64_t call = thread.cpu.rax;
+  return thread.is_parked() && thread.cpu.has_all_registers == 0 &&
+         (call == SYS_wait4 || call == SYS_waitid || call == SYS_rt_sigsuspend ||
+          thread.started_child != 0);
+}
+
+}  // namespace
+
+Preemptor::Preemptor(Process& process, Thread& thread)
+    : process_(process),
+      thread_(thread),
+      scheduler_(Scheduler::of(process.env)),
+      host_(host_state<Host>(process.env)),
+      is_spared_(process.tree.settings.lock_delay_max.count() <= 0 ||
+                 scheduler_.plan.spared.contains(Preemptions::process_of(process.env))) {
+  if (!host_->began) host_->began = Preemptions::now(process.env).value_or(Duration(0));
+}
+
+Preemptor::~Preemptor() = default;
+
+// ---- running ----
+
+void Preemptor::prepare_to_run() {
+  if (process_.is_linking()) return;
+  if (host_->unobserved != 0) {
+    Preemptions::count_effects(process_.env, std::exchange(host_->unobserved, 0));
+    ++host_->observations;
+  }
+  std::erase_if(host_->explanations, [](const auto& each) { return each.expired(); });
+  for (const auto& each : host_->explanations) each.lock()->thread_runs(process_, thread_);
+  if (process_.memory->is_concurrent && !is_spared_ && scheduler_.advance(process_.env))
+    scheduler_.set_breakpoints(*process_.memory);
+}
+
+const CodePoint* Preemptor::breakpoint() const noexcept {
+  const auto* const code = process_.memory->areas().find(thread_.cpu.rip);
+  if (code == nullptr || code->second.common == nullptr) return nullptr;
+  return code->second.common->breakpoints.find(thread_.cpu.rip);
+}
+
+// False if no explanation watches the next instruction.
+bool Preemptor::note_instruction() {
+  bool is_watched = false;
+  for (const auto& each : host_->explanations) {
+    const std::shared_ptr<Explanation> explanation = each.lock();
+    if (explanation == nullptr || !explanation->watches(thread_) || process_.is_linking()) continue;
+    const std::optional<NextInstruction> next = NextInstruction::of(thread_.cpu);
+    if (!next || !next->can_be_stepped() || !process_.memory->is_mapped(thread_.cpu.rip))
+      return false;
+    explanation->note_instruction(
+        process_, thread_, next->accesses(thread_.cpu).value_or(std::vector<MemoryAccess>()));
+    is_watched = true;
+  }
+  return is_watched;
+}
+
+CpuStop Preemptor::step_slowly() {
+  CpuStop stop{CpuStop::Reason::stepped, {}};
+  const CodePoint* const point =
+      std::exchange(resumes_at_, 0) == thread_.cpu.rip ? breakpoint() : nullptr;
+  if (point != nullptr) {
+    const Breakpoints& all =
+        process_.memory->areas().find(thread_.cpu.rip)->second.common->breakpoints;
+    all.lift(*point);
+    note_instruction();
+    stop = run_one_instruction(thread_.cpu);
+    all.put_back(*point);
+  }
+  while (stop.reason == CpuStop::Reason::stepped && note_instruction())
+    stop = run_one_instruction(thread_.cpu);
+  return stop;
+}
+
+// ---- passes ----
+
+std::uint64_t Preemptor::count(std::uint64_t key) {
+  if (std::exchange(window_, scheduler_.window()) != scheduler_.window()) counts_.clear();
+  return ++counts_[key];
+}
+
+bool Preemptor::is_listed(PointId point) {
+  if (scheduler_.listed.empty()) return false;
+  const auto* const listed =
+      scheduler_.listed.pass(point, Preemptions::process_of(process_.env), thread_.id);
+  if (listed != nullptr) due_ = {*listed, {}, true};
+  return listed != nullptr;
+}
+
+bool Preemptor::has_rival() const {
+  return std::ranges::any_of(process_.table.processes(), [this](const auto& process) {
+    return std::ranges::any_of(process.second->threads(), [this](const Thread& each) {
+      return &each != &thread_ && !waits_for_child(each);
+    });
+  });
+}
+
+// The choice depends on the point, the thread's last system calls, and how often it has passed the
+// point after the same calls. So other code, and earlier windows, do not affect it.
+bool Preemptor::is_chosen(PointId point, std::uint64_t key, std::uint32_t rarity) {
+  // Delays take at most a quarter of a host's time, apart from a few in a row.
+  constexpr int time_per_delay = 4;
+  constexpr int delays_in_a_row = 3;
+  last_count_ = count(mix(point.name, point.offset));
+  const std::uint64_t context = mix(key, recent_calls_);
+  const std::uint64_t passes = count(context);
+  const Random& of_node = process_.env.random;
+  const auto window = static_cast<std::uint64_t>(window_.count());
+  Draws random = of_node.stream("preemption", mix(mix(context, passes), thread_.lineage + window));
+  const SchedulingPolicy& policy = scheduler_.policy;
+  if (!SchedulingPolicy::preempts(random, rarity, passes) || !scheduler_.has_random_left())
+    return false;
+  if (policy.spares_half && of_node.stream("priority", thread_.lineage).chance(1, 2)) return false;
+  if (!has_rival()) return false;
+  const Duration longest = process_.tree.settings.lock_delay_max;
+  const Duration paid_until = std::max(host_->delays_paid_until, scheduler_.now());
+  const bool can_delay =
+      (paid_until - scheduler_.now()) / (time_per_delay * delays_in_a_row) < longest;
+  const Duration length = policy.length(random, can_delay ? longest : Duration(0));
+  host_->delays_paid_until = paid_until + time_per_delay * length;
+  due_ = {{Preemptions::process_of(process_.env),
+           thread_.id,
+           {},
+           false,
+           std::max(window_, *host_->began),
+           last_count_,
+           length},
+          {}};
+  return true;
+}
+
+// A process with one thread can only race in shared memory.
+bool Preemptor::can_race_at(const CodePoint& point) const {
+  constexpr std::uint64_t near_stack_pointer = 4096;
+  const bool has_threads = process_.threads().size() > 1;
+  if (point.access == Instruction::Access::call) return has_threads;
+  const std::optional<NextInstruction> next = NextInstruction::of(thread_.cpu);
+  const auto accesses = next ? next->accesses(thread_.cpu) : std::nullopt;
+  if (!accesses || accesses->empty()) return false;
+  const std::uint64_t address = accesses->front().address;
+  const auto* const area = process_.memory->areas().find(address);
+  if (area == nullptr || (area->second.is_shared && area->second.may_write)) return area != nullptr;
+  return has_threads && (area->second.protection & PROT_WRITE) != 0 &&
+         (point.access == Instruction::Access::atomic ||
+          address - (thread_.cpu.rsp - 128) >= near_stack_pointer);
+}
+
+bool Preemptor::stops_at_breakpoint() {
+  const Area& code = process_.memory->areas().find(thread_.cpu.rip)->second;
+  const CodePoint point = *breakpoint();
+  const Breakpoints& all = code.common->breakpoints;
+  if (!process_.memory->is_concurrent || is_spared_ || !scheduler_.advance(process_.env)) {
+    code.common->clear_breakpoints();  // they are those of another process with the same code
+    return false;
+  }
+  all.lift(point);
+  const std::string& file = scheduler_.name_of(code.object);
+  const PointId id = PointId::in_file(file, point.offset);
+  bool stops = is_listed(id);
+  if (scheduler_.is_sampled(code.object, point)) {
+    const SchedulingPolicy& policy = scheduler_.policy;
+    const bool is_atomic = point.access == Instruction::Access::atomic;
+    const bool can_race = can_race_at(point);
+    const std::uint32_t rarity =
+        is_atomic && policy.atomic_rarity != 0 ? policy.atomic_rarity : policy.access_rarity;
+    if (is_chosen(id, mix(id.name, point.key), can_race && !stops ? rarity : 0)) {
+      due_.what.point = fmt::format("{}+{:#x}", file, point.offset);
+      stops = true;
+    }
+    scheduler_.charge(id, last_count_);
+    if (!can_race && !is_atomic) scheduler_.drop(id);
+  }
+  if (scheduler_.listed.waits_at(id) || scheduler_.is_sampled(code.object, point))
+    all.put_back(point);
+  resumes_at_ = thread_.cpu.rip;
+  return stops;
+}
+
+bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
+  constexpr std::uint64_t most_calls = 512;
+  if (is_spared_ || call >= most_calls) return false;
+  if (is_after) {
+    recent_calls_ = (recent_calls_ * most_calls + call) % (most_calls * most_calls * most_calls);
+    scheduler_.count_call();
+  }
+  const std::uint32_t rarity = scheduler_.has_random_left() ? scheduler_.policy.call_rarity : 0;
+  if ((rarity == 0 && scheduler_.plan.listed.empty()) || !scheduler_.advance(process_.env))
+    return false;
+  const PointId id = PointId::of_call(call, is_after);
+  const bool stops = is_listed(id);
+  if (rarity == 0 || !is_chosen(id, id.name + id.offset, stops ? 0 : rarity)) return stops;
+  due_.what.point = call_name(call);
+  due_.what.is_after = is_after;
+  return true;
+}
+
+// ---- preemptions ----
+
+// Returns its index in `Preemptions::made`, which may lack it.
+std::size_t Preemptor::record() {
+  constexpr std::size_t most_explained = 16;
+  Preemptions& plan = scheduler_.plan;
+  const std::size_t index = plan.made.size();
+  due_.at = TimePoint(scheduler_.now());
+  if (!due_.is_listed) ++scheduler_.random_made;
+  Preemptions::count(process_.env, due_.what.length);
+  if (index >= Preemptions::made_max) return index;
+  plan.made.push_back(due_);
+  if (due_.is_listed && plan.explains && plan.listed.size() <= most_explained) {
+    explanation_ = std::make_shared<Explanation>(process_, thread_, [&plan, index](auto lines) {
+      plan.made[index].explanation = std::move(lines);
+    });
+    host_->explanations.push_back(explanation_);
+  }
+  return index;
+}
+
+// No signal ends it, except one that ends the process.
+Task<void> Preemptor::wait() {
+  Preemptions& plan = scheduler_.plan;
+  explanation_.reset();
+  const std::size_t index = record();
+  const auto made = [&]() -> const Preemptions::Made& {
+    return index < plan.made.size() ? plan.made[index] : due_;
+  };
+  if (plan.began) plan.began(made());
+  if (due_.is_listed && debug_hooks != nullptr) {
+    debug_hooks->thread_is_preempted(
+        process_, thread_,
+        fmt::format("the thread is preempted for {}", format_duration(due_.what.length)));
+  }
+  const std::uint64_t observations = host_->observations;
+  ++host_->unobserved;
+  const TimePoint until = process_.env.clock.now() + due_.what.length;
+  while (process_.env.clock.now() < until && !process_.has_ended() && !thread_.ended) {
+    thread_.end_wait();
+    thread_.wait_until(until);
+    const Result<void> woken = co_await thread_.park();
+    if (!woken) process_.exit(1);  // another thread has thrown an exception
+  }
+  thread_.end_wait();
+  if (host_->observations == observations) --host_->unobserved;
+  if (explanation_ != nullptr && !process_.has_ended()) explanation_->resume(process_);
+  if (plan.ended) plan.ended(made());
+}
+
+}  // namespace piccolo::posix

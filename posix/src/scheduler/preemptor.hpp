@@ -1,0 +1,77 @@
+#pragma once
+
+// Preempts one thread at the points that it passes, as the seed or a fault list says.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "piccolo/core/task.hpp"
+#include "process/process.hpp"
+#include "scheduler/scheduler.hpp"
+
+namespace piccolo::posix {
+
+class Explanation;
+
+class Preemptor {
+ public:
+  Preemptor(Process& process, Thread& thread);
+  ~Preemptor();
+  Preemptor(const Preemptor&) = delete;
+  Preemptor& operator=(const Preemptor&) = delete;
+
+  // ---- while the thread runs its code; its memory must be moved in ----
+  void prepare_to_run();
+  // Executes the instructions that need single steps. Gives `stepped` if the thread can run on.
+  CpuStop step() {
+    if (resumes_at_ == 0 && host_->explanations.empty()) return {CpuStop::Reason::stepped, {}};
+    return step_slowly();
+  }
+  bool is_breakpoint(const CpuStop& stop) const noexcept {
+    return stop.reason == CpuStop::Reason::fault && breakpoint() != nullptr;
+  }
+
+  // These count a pass. If they return true, call `wait`.
+  bool stops_at_breakpoint();
+  bool stops_at_call(std::uint64_t call, bool is_after);
+  Task<void> wait();
+
+ private:
+  // What the threads of a host share, until it reboots.
+  struct Host {
+    std::optional<Duration> began;  // ids of threads are unique from then on
+    Duration delays_paid_until{0};
+    std::uint64_t unobserved = 0;  // preemptions during which no other thread has run yet
+    std::uint64_t observations = 0;
+    std::vector<std::weak_ptr<Explanation>> explanations;
+  };
+
+  const CodePoint* breakpoint() const noexcept;
+  CpuStop step_slowly();
+  bool note_instruction();
+  bool can_race_at(const CodePoint& point) const;
+  bool has_rival() const;
+  std::uint64_t count(std::uint64_t key);
+  bool is_listed(PointId point);
+  bool is_chosen(PointId point, std::uint64_t key, std::uint32_t rarity);
+  std::size_t record();
+
+  Process& process_;
+  Thread& thread_;
+  Scheduler& scheduler_;
+  const std::shared_ptr<Host> host_;
+  const bool is_spared_;
+
+  Duration window_{-1};
+  std::unordered_map<std::uint64_t, std::uint64_t> counts_;  // in that window
+  std::uint64_t last_count_ = 0;                             // of the last point
+  std::uint64_t recent_calls_ = 0;                           // the last three numbers
+  std::uint64_t resumes_at_ = 0;                             // a breakpoint that it has counted
+  piccolo::detail::Preemptions::Made due_;
+  std::shared_ptr<Explanation> explanation_;  // of its last preemption
+};
+
+}  // namespace piccolo::posix

@@ -1,0 +1,152 @@
+#include "scheduler/scheduler.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <iterator>
+
+#include "machine/caches.hpp"
+#include "memory/machine_limits.hpp"
+#include "piccolo/os/file_descriptor.hpp"
+
+namespace piccolo::posix {
+namespace {
+
+using piccolo::detail::Preemptions;
+
+// One word of a fault's line.
+std::string name_in_faults(std::string_view path) {
+  std::string name(path.substr(path.rfind('/') + 1));
+  std::ranges::replace_if(
+      name, [](char each) { return each <= ' ' || each == '"' || each > '~'; }, '_');
+  return name;
+}
+
+std::shared_ptr<CodePoints> code_of_real_file(int descriptor, const FileVersion& version) {
+  thread_local std::map<FileVersion, std::shared_ptr<CodePoints>> known;
+  std::shared_ptr<CodePoints>& code = known[version];
+  if (code == nullptr || !uses_caches()) code = std::make_shared<CodePoints>(descriptor);
+  return code;
+}
+
+}  // namespace
+
+Scheduler& Scheduler::of(Env& env) {
+  std::shared_ptr<void>& state = Preemptions::of(env).scheduler;
+  if (state == nullptr) state = std::make_shared<Scheduler>(env);
+  return *static_cast<Scheduler*>(state.get());
+}
+
+Scheduler::Scheduler(Env& env)
+    : plan(Preemptions::of(env)),
+      policy(Preemptions::seed_of(env), plan.is_stress_test),
+      listed(plan.listed),
+      seed_(Preemptions::seed_of(env)),
+      most_credit_(policy.passes * policy.calls_per_pass),
+      credit_(most_credit_) {}
+
+bool Scheduler::advance(Env& env) {
+  const std::optional<Duration> now = Preemptions::now(env);
+  if (!now || std::exchange(now_, *now) == *now) return now.has_value();
+  if (listed.advance(now_)) change_version();
+  if (window_.count() < 0 || now_ - window_ >= window_length) begin_window();
+  return true;
+}
+
+// Setting the breakpoints is only worth it with credit for many passes.
+void Scheduler::begin_window() {
+  constexpr std::int64_t least_passes = 512;
+  window_ = now_ - now_ % window_length;
+  const bool has_points = policy.atomic_rarity != 0 || policy.access_rarity != 0;
+  const bool samples =
+      has_points && has_random_left() && credit_ >= least_passes * policy.calls_per_pass;
+  if (std::exchange(samples_, samples) != samples || !passes_.empty()) change_version();
+  passes_.clear();
+}
+
+// Versions are unique in this thread, because code outlives a world.
+void Scheduler::change_version() noexcept {
+  thread_local std::uint64_t last = 0;
+  version_ = samples_ || listed.has_code_points() ? ++last : 0;
+}
+
+void Scheduler::set_breakpoints(AddressSpace& memory) {
+  if (version_ == 0) return memory.clear_breakpoints();
+  if (memory.has_breakpoints(version_)) return;
+  memory.set_breakpoints(version_, [this](const auto& object) -> const std::vector<CodePoint>& {
+    return points_of(file_of(object));
+  });
+}
+
+Scheduler::File& Scheduler::file_of(const std::shared_ptr<const MappedObject>& object) {
+  if (const auto found = files_.find(object); found != files_.end()) return *found->second;
+  std::erase_if(files_, [](const auto& each) { return each.first.expired(); });
+  const os::FileDescriptor descriptor(object->open());
+  if (!descriptor.valid()) note_if_out_of_descriptors();
+  const std::string name = name_in_faults(object->name.path);
+  struct stat status{};
+  if (object->can_change() || ::fstat(descriptor.get(), &status) != 0)
+    return *(files_[object] = std::make_shared<File>(
+                 File{name, std::make_shared<CodePoints>(descriptor.get())}));
+  std::shared_ptr<File>& file = real_files_[{version_of(status), name}];
+  if (file == nullptr)
+    file =
+        std::make_shared<File>(File{name, code_of_real_file(descriptor.get(), version_of(status))});
+  return *(files_[object] = file);
+}
+
+// The C library would use up the credit, and its own races are not what users look for.
+const std::vector<CodePoint>& Scheduler::sample_of(File& file) const {
+  if (file.sample) return *file.sample;
+  std::vector<CodePoint> points;
+  const bool is_c_library = file.name.starts_with("libc.") || file.name.starts_with("ld-");
+  if (policy.access_rarity != 0 && (!is_c_library || policy.samples_c_library))
+    points = file.code->sample(mix(seed_, site_hash(file.name)), policy.sampled_bytes);
+  if (policy.atomic_rarity != 0)
+    std::ranges::copy(file.code->atomics(), std::back_inserter(points));
+  sort_points(points);
+  return file.sample.emplace(std::move(points));
+}
+
+const std::vector<CodePoint>& Scheduler::points_of(File& file) {
+  if (std::exchange(file.version, version_) == version_) return file.wanted;
+  file.wanted.clear();
+  if (samples_) {
+    const PointId first = PointId::in_file(file.name, 0);
+    auto dropped = dropped_.lower_bound(first);
+    for (const CodePoint& each : sample_of(file)) {
+      const PointId point{first.name, each.offset};
+      while (dropped != dropped_.end() && *dropped < point) ++dropped;
+      if (dropped == dropped_.end() || *dropped != point) file.wanted.push_back(each);
+    }
+  }
+  for (const std::uint64_t offset : listed.offsets_in(file.name)) {
+    if (const std::optional<CodePoint> point = file.code->at(offset)) file.wanted.push_back(*point);
+  }
+  sort_points(file.wanted);
+  return file.wanted;
+}
+
+bool Scheduler::is_sampled(const std::shared_ptr<const MappedObject>& object,
+                           const CodePoint& point) {
+  if (!samples_) return false;
+  File& file = file_of(object);
+  const PointId id = PointId::in_file(file.name, point.offset);
+  const auto passes = passes_.find(id);
+  if (dropped_.contains(id) || (passes != passes_.end() && passes->second == UINT64_MAX))
+    return false;
+  return std::ranges::binary_search(sample_of(file), point.offset, {}, &CodePoint::offset);
+}
+
+void Scheduler::charge(PointId point, std::uint64_t count) {
+  constexpr std::uint64_t threads_per_point = 4;
+  std::uint64_t& passes = passes_[point];
+  if (++passes >= threads_per_point * policy.passes_per_point || count >= policy.passes_per_point)
+    passes = UINT64_MAX;
+  credit_ -= policy.calls_per_pass;
+  if (credit_ > 0) return;
+  samples_ = false;
+  change_version();
+}
+
+}  // namespace piccolo::posix

@@ -1,0 +1,106 @@
+#include "scheduler/time_slice.hpp"
+
+#include <fmt/format.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "machine/call_names.hpp"
+
+namespace piccolo::posix {
+namespace {
+
+constexpr std::int64_t last_error_number = 4095;
+
+bool reads_clock(std::uint64_t call) noexcept {
+  return call == SYS_clock_gettime || call == SYS_gettimeofday;
+}
+
+// Errors that a fault causes for as long as it lasts.
+bool is_lack_of_resource(std::int64_t result) noexcept {
+  return result == -EMFILE || result == -ENFILE || result == -ENOSPC || result == -EIO;
+}
+
+}  // namespace
+
+Duration GrowingPause::next() noexcept {
+  constexpr Duration longest = std::chrono::milliseconds(10);
+  return std::exchange(next_, std::min(2 * next_, longest));
+}
+
+void TimeSlice::begin_call(std::uint64_t call, TimePoint now) noexcept {
+  const bool sleeps = call == SYS_nanosleep || call == SYS_clock_nanosleep;
+  // A thread that sleeps without reading the clock may be counting its sleeps to measure time.
+  if (sleeps ? readings_ == 0 : !reads_clock(call)) last_nap_ = Duration(0);
+  readings_ = reads_clock(call) ? readings_ + 1 : 0;
+  if (call == SYS_sched_yield) yields_ = now == last_yield_ ? yields_ + 1 : 0;
+}
+
+Duration TimeSlice::end_call(std::uint64_t call, std::int64_t result, TimePoint now) noexcept {
+  constexpr std::uint32_t calls_per_slice = 997;  // a prime, so pauses fall at all places of a loop
+  constexpr std::uint32_t free_failures = 100;
+  constexpr Duration time_of_failure = std::chrono::milliseconds(1);
+  if (std::exchange(now_, now) != now) {
+    last_wait_ = now;
+    calls_ = 0;
+    pauses_ = GrowingPause(slice);
+    error_ = 0;
+  }
+  if (call == SYS_sched_yield) last_yield_ = now;
+  if (result < 0 && result >= -last_error_number && result != -EAGAIN) {
+    failed_call_ = call;
+    error_ = static_cast<int>(-result);
+  }
+  if (is_lack_of_resource(result)) {
+    // Short waits do not end the series: each attempt may wait for the disk.
+    failures_ = now - std::exchange(last_failure_, now) < 2 * time_of_failure ? failures_ + 1 : 1;
+    if (failures_ > free_failures) return time_of_failure;
+  }
+  if (++calls_ < calls_per_slice) return Duration(0);
+  calls_ = 0;
+  return pauses_.next();
+}
+
+void TimeSlice::resume(TimePoint stopped_at, TimePoint now) noexcept {
+  for (TimePoint* const each : {&now_, &last_yield_}) {
+    if (*each == stopped_at) *each = now;
+  }
+}
+
+// A calibration loop doubles its work until two readings are a microsecond apart. It needs only
+// dozens, and the clock must not get far ahead of the virtual time.
+Duration TimeSlice::time_of_reading() const noexcept {
+  constexpr Duration shortest(20);
+  constexpr std::uint64_t per_doubling = 4;
+  constexpr std::uint64_t most_doublings = 7;
+  constexpr std::uint64_t longest_calibration = 256;
+  if (readings_ > longest_calibration) return shortest;
+  return shortest * (1U << std::min(readings_ / per_doubling, most_doublings));
+}
+
+Duration TimeSlice::time_of_yield() const noexcept {
+  constexpr std::uint64_t per_doubling = 4096;
+  constexpr std::uint64_t most_doublings = 7;
+  return std::chrono::microseconds(1U << std::min(yields_ / per_doubling, most_doublings));
+}
+
+// On Linux, a sleep takes at least the timer slack. Go's runtime polls with such naps.
+Duration TimeSlice::time_of_sleep(Duration wanted, std::uint64_t slack) noexcept {
+  constexpr std::uint64_t default_slack = 50'000;
+  constexpr Duration longest = std::chrono::microseconds(800);
+  const Duration shortest(std::min(slack, default_slack));
+  const bool is_nap = wanted.count() > 0 && wanted < shortest;
+  last_nap_ = is_nap ? std::clamp(4 * last_nap_, shortest, longest) : Duration(0);
+  return std::max(wanted, last_nap_);
+}
+
+std::string TimeSlice::last_error() const {
+  if (error_ == 0) return {};
+  return fmt::format("; its last error was {} from `{}`", ::strerrorname_np(error_),
+                     call_name(failed_call_));
+}
+
+}  // namespace piccolo::posix

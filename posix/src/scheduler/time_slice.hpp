@@ -1,0 +1,64 @@
+#pragma once
+
+// Computing takes no virtual time, so a thread that never waits would stop the world. This charges
+// a thread for the system calls that it makes without waiting, and charges more, the longer it goes
+// on: so a polling loop ends, and takes few iterations for each virtual second.
+// docs/internals/scheduler.md has the table.
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "piccolo/core/time.hpp"
+
+namespace piccolo::posix {
+
+// Each is twice as long as the one before.
+class GrowingPause {
+ public:
+  explicit GrowingPause(Duration first) noexcept : next_(first) {}
+  Duration next() noexcept;
+
+ private:
+  Duration next_;
+};
+
+// All times are those of the host's clock.
+class TimeSlice {
+ public:
+  void begin_call(std::uint64_t call, TimePoint now) noexcept;
+  // For how long the thread must pause; mostly 0.
+  Duration end_call(std::uint64_t call, std::int64_t result, TimePoint now) noexcept;
+  // The thread continues after a pause or a preemption, neither of which is a wait.
+  void resume(TimePoint stopped_at, TimePoint now) noexcept;
+
+  // ---- for the current call ----
+  Duration time_of_reading() const noexcept;
+  Duration time_of_yield() const noexcept;
+  // `slack` is the timer slack, in nanoseconds.
+  Duration time_of_sleep(Duration wanted, std::uint64_t slack) noexcept;
+
+  Duration time_without_wait() const noexcept { return now_ - last_wait_; }
+  // "; its last error was EMFILE from `accept`", if there was one since the last wait.
+  std::string last_error() const;
+
+ private:
+  static constexpr Duration slice = std::chrono::microseconds(200);
+
+  TimePoint now_;  // at the end of the last call or pause
+  TimePoint last_wait_;
+  std::uint32_t calls_ = 0;  // in this slice
+  GrowingPause pauses_{slice};
+  std::uint64_t failed_call_ = 0;
+  int error_ = 0;
+
+  // What it has done in a row.
+  std::uint64_t readings_ = 0;
+  std::uint64_t yields_ = 0;
+  TimePoint last_yield_;
+  Duration last_nap_{0};
+  std::uint32_t failures_ = 0;
+  TimePoint last_failure_;
+};
+
+}  // namespace piccolo::posix
