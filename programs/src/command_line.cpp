@@ -1,13 +1,21 @@
 #include "piccolo/programs/command_line.hpp"
 
+#include <unistd.h>
+
 #include <array>
+#include <cerrno>
+#include <filesystem>
+#include <span>
+#include <string>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 #include "crash_test/command.hpp"
 #include "phases/programs_world.hpp"
 #include "piccolo/sim/detail/command_help.hpp"
 #include "piccolo/sim/run.hpp"
+#include "stress_command.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -33,6 +41,8 @@ constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
     {"init", "Describe your programs", "init\ninit -f staging.toml"},
     {"sim", ""},
     {"crash-test", "Find failures"},
+    {"stress", "Find failures",
+     "stress -- ./queue_test\nstress --out failures -- ./queue_test  # also shrinks the failures"},
     {"merge", ""},
     {"replay", ""},
     {"shrink", ""},
@@ -43,10 +53,25 @@ constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
     {"scenario", ""},
 });
 
+// Starts this program again, because `debug` and the reports take their words from the kernel.
+void restart_if_stress(std::span<char*> arguments) {
+  const std::size_t at = arguments.size() > 1 && std::string_view(arguments[1]) == "run" ? 2 : 1;
+  if (arguments.size() <= at || std::string_view(arguments[at]) != "stress") return;
+  const auto rest = arguments.subspan(at + 1);
+  std::vector<std::string> expanded = expand_stress({rest.begin(), rest.end()});
+  if (expanded.empty()) return;
+  std::vector<char*> words(arguments.begin(), arguments.begin() + static_cast<std::ptrdiff_t>(at));
+  for (std::string& each : expanded) words.push_back(each.data());
+  words.push_back(nullptr);
+  ::execv(std::filesystem::read_symlink("/proc/self/exe").c_str(), words.data());
+  throw std::system_error(errno, std::generic_category(), "cannot start piccolo-run again");
+}
+
 }  // namespace
 }  // namespace piccolo::programs
 
 int piccolo::programs::run(int argc, char** argv) {
+  restart_if_stress({argv, argv + argc});
   piccolo::sim::Application program;
   // `piccolo run` passes all its words, so that reports print commands as the user types them.
   std::vector<char*> words(argv, argv + argc);
@@ -60,6 +85,7 @@ int piccolo::programs::run(int argc, char** argv) {
   program.worlds = {piccolo::programs::programs_world()};
   program.commands.emplace_back([&words](CLI::App& app, int& exit_code) {
     piccolo::programs::crash_test::add_command(app, exit_code, words);
+    piccolo::programs::add_stress_command(app);
     piccolo::detail::describe_commands_later(app, "piccolo run", tool_help);
   });
   program.default_command = "sim";

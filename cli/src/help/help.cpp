@@ -22,6 +22,7 @@ constexpr auto help_table = std::to_array<piccolo::detail::CommandHelp>({
     {"run", programs_group, "run --seeds 1..20"},
     {"crash-test", programs_group,
      "crash-test --setup 'echo a > f' --check 'test -s f' -- sed -i s/a/b/ f"},
+    {"stress", programs_group, "stress -- ./queue_test"},
     {"sim", built_in_group},
     {"replay", built_in_group},
     // These worlds have no known bug, so the examples ask for the impossible.

@@ -24,6 +24,9 @@ namespace {
       std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path() / name;
   const std::string& file = std::filesystem::exists(beside, ignored) ? beside : name;
   std::vector<char*> words{arguments.front()};
+  // So that reports print `piccolo run replay`, and not `piccolo replay`.
+  std::string run = "run";
+  if (chosen == "stress") words.push_back(run.data());
   words.insert(words.end(), std::find(arguments.begin() + 1, arguments.end(), chosen),
                arguments.end());
   words.push_back(nullptr);
@@ -42,6 +45,10 @@ void add_run_command(CLI::App& app, std::span<char*> arguments) {
   app.add_subcommand("crash-test", "Test every crash point of a program; starts `piccolo-run`")
       ->prefix_command()
       ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments, "crash-test"); });
+  app.add_subcommand("stress",
+                     "Run a test program under many thread schedules; starts `piccolo-run`")
+      ->prefix_command()
+      ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments, "stress"); });
 }
 
 }  // namespace piccolo::cli

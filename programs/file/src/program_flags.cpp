@@ -113,6 +113,20 @@ void set_programs(const ProgramFlags& flags, sim::Programs& programs) {
   }
 }
 
+// What is not a schedule is the same for all seeds. Death tests let children crash, so only the
+// exit code of the test counts.
+void set_stress_test(const std::string& command, sim::Scenario& scenario) {
+  sim::ProgramSection test = program_of("--stress", command);
+  test.name = "test";
+  test.stress = true;
+  test.children_may_crash = true;
+  scenario.programs.nodes = {std::move(test)};
+  scenario.faults = FaultSet::none();
+  scenario.duration = std::chrono::seconds(1);
+  scenario.usual_kernels = true;
+  scenario.disk.emplace();
+}
+
 // The file of -f; or piccolo.toml, if there is one and nothing else names nodes.
 std::optional<std::string> program_file(const ProgramFlags& flags, const sim::Scenario& scenario) {
   if (flags.file) return flags.file;
@@ -152,6 +166,7 @@ void ignore_program_flags(CLI::App& command, sim::ExtensionFlags& ignored) {
 
 ProgramFlags::ProgramFlags(sim::ExtensionFlags typed)
     : nodes(std::move(typed["--node"])), clients(std::move(typed["--client"])) {
+  if (!typed["--stress"].empty()) stress = typed["--stress"].back();
   if (!typed["--file"].empty()) file = typed["--file"].front();
 }
 
@@ -175,6 +190,8 @@ void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std:
   add("--client", "COMMAND",
       "Program that must exit with 0 once the faults end; printing `@fail NAME: text` fails the "
       "seed; repeatable");
+  add("--stress", "COMMAND",
+      "Test that runs alone, under many schedules; `stress -- COMMAND` is short for it");
 }
 
 void FileExtension::add_commands(CLI::App& app, int& exit_code, const std::string& called) const {
@@ -198,6 +215,9 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
   find_moved_programs(chosen.scenario);
   sim::Programs& programs = chosen.scenario.programs;
   const sim::Programs recorded = programs;
+  if (own.stress && (own.file || !own.nodes.empty() || !own.clients.empty()))
+    throw sim::UsageError("a stress test runs alone; omit -f, --node and --client");
+  if (own.stress) set_stress_test(*own.stress, chosen.scenario);
   chosen.file = program_file(own, chosen.scenario);
   if (chosen.file) load_program_file(*chosen.file, flags.scenario.has_value(), chosen);
   set_programs(own, programs);
@@ -207,6 +227,7 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
   chosen.warnings = program_changes(chosen.scenario, recorded);
   std::vector<std::string> again;
   if (chosen.file) again.push_back("-f " + sim::shell_word(*chosen.file));
+  if (own.stress) again.push_back("--stress " + sim::shell_word(*own.stress));
   for (const std::string& node : own.nodes) again.push_back("--node " + sim::shell_word(node));
   for (const std::string& client : own.clients)
     again.push_back("--client " + sim::shell_word(client));

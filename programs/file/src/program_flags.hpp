@@ -1,6 +1,6 @@
 #pragma once
 
-// The options -f, --node and --client, for worlds that run existing programs.
+// The options -f, --node, --client and --stress, for worlds that run existing programs.
 
 #include <CLI/CLI.hpp>
 #include <optional>
@@ -16,6 +16,7 @@ struct ProgramFlags {
   explicit ProgramFlags(sim::ExtensionFlags typed);
 
   std::optional<std::string> file;
+  std::optional<std::string> stress;
   std::vector<std::string> nodes;
   std::vector<std::string> clients;
 };

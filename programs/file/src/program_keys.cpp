@@ -100,6 +100,9 @@ constexpr auto of_nodes = with_shared_keys(std::array{
     key<FlagValue, &Section::may_panic>(
         "may_panic", "false", "true",
         "a panic or an uncaught exception after a fault is listed, but is no failure"),
+    key<FlagValue, &Section::stress>(
+        "stress", "true", "false",
+        "the only program is a test, which runs once under each schedule and must exit with 0"),
     key<HostValue, &Section::on>("on", R"("db")", "",
                                  "it runs on each host of that node, or on that host"),
 });

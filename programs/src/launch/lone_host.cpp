@@ -5,6 +5,7 @@
 #include <typeinfo>
 #include <utility>
 
+#include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
 
 namespace piccolo::programs {
@@ -22,6 +23,8 @@ LoneHost::LoneHost(std::uint64_t seed, WallTime start, std::span<const std::stri
                    HostId host, const DiskImage& files)
     : world_(seed, starting_at(start)), host_(host) {
   for (const std::string& name : names) world_.add_host(name);
+  // As in the setup of a run: what a command leaves on the disk should not depend on a schedule.
+  piccolo::detail::Preemptions::of(world_).random_max = 0;
   restore_image(world_, host_, files);
   world_.add_observer(*this);
 }

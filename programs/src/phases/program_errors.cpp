@@ -20,6 +20,7 @@ bool has_fault_had_effect(const World& world) {
       swizzle, port_taken, short_io, names,     disk_error, ignored_sync, read_error, filter};
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
+    if (kind == preempt) continue;  // a correct program survives it, as on any busy machine
     const FaultCount& count = world.fault_counts()[kind];
     if (count.observed > 0 ||
         (count.injected > 0 && std::ranges::count(act_when_observed, kind) == 0))

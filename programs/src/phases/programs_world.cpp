@@ -22,6 +22,7 @@
 #include "recovery.hpp"
 #include "restart_delays.hpp"
 #include "set_up.hpp"
+#include "stress_test.hpp"
 #include "working_clients.hpp"
 
 namespace piccolo::programs {
@@ -59,6 +60,12 @@ class Builder {
   // Throws CannotStart.
   void build(bool is_control) {
     const std::vector<Instance> nodes = node_instances();
+    if (is_stress_test(sim_.scenario())) {
+      add_stress_test(sim_, tool(nodes.front(), nodes.front().section->run, nullptr), states_);
+      if (sim_.world().process_count() == 0) return;  // refused
+      watch(0, *nodes.front().section);
+      return checks_.add(0, Checks::Source::client);
+    }
     for (const Instance& node : nodes) {
       if (node.section->init) hosts_with_init_.insert(node.host);
     }
@@ -323,6 +330,11 @@ class ProgramsExtension final : public FileExtension {
     sim::WorldDescription control = world;
     control.build = [](sim::Simulation& sim) { build(sim, true); };
     run_control(control, scenario, options, totals);
+  }
+
+  std::string explain_failures(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                               const sim::CampaignOptions& options) const override {
+    return is_stress_test(scenario) ? explain_broken_test(world, scenario, options) : "";
   }
 };
 

@@ -1,0 +1,81 @@
+"""A simulated process behaves like a real one from its first constructor on, and no cache shows."""
+
+import os
+import re
+import subprocess
+
+from schedules import subject
+from support import main, piccolo
+from workspace import CALM, RunTest
+
+LIBRARY = r"""
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/auxv.h>
+#include <sys/random.h>
+#include <time.h>
+#include <unistd.h>
+static long now(clockid_t clock) { struct timespec t; clock_gettime(clock, &t); return t.tv_sec * 1000 + t.tv_nsec / 1000000; }
+__attribute__((constructor)) static void start(void) {
+  const long before = now(CLOCK_MONOTONIC);
+  usleep(10000);
+  unsigned long id = 0;
+  getrandom(&id, sizeof id, 0);
+  printf("slept %ld at %ld on %s with %lx and %lx\n", now(CLOCK_MONOTONIC) - before, now(CLOCK_REALTIME) / 1000 % 60,
+         getenv("PICCOLO_HOST"), id, *(unsigned long*)getauxval(AT_RANDOM));
+}
+"""
+
+
+class Constructors(RunTest):
+    def setUp(self):
+        super().setUp()
+        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", "library.so"], input=LIBRARY, text=True, check=True)
+        command = "sleep 1; LD_PRELOAD=./library.so /bin/true; " * 2 + "sleep 1000"
+        self.nodes = ["--node", f"a={command}", "--node", f"b={command}"]
+
+    def test_they_see_the_clock_the_environment_and_random_numbers(self):
+        logs = "".join(self.expect(0, ["replay", seed, *self.nodes, *CALM]) for seed in "12")
+        starts = re.findall(r"slept (\d+) at (\d+) on (\w+) with (\w+) and (\w+)", logs)
+        self.assertEqual(sorted(each[:3] for each in starts), sorted([("10", second, host) for second in "12" for host in "ab"] * 2))
+        self.assertEqual(len({number for each in starts for number in each[3:]}), 16)
+
+    def test_a_run_is_the_same_without_caches(self):
+        clients = ["--client", f"{subject()} sections fixed", "--client", "python3 -c 'import threading as t; t.Thread(target=print).start()'",
+                   "--client", "echo a | sed s/a/b/ | grep b"]
+        words = [*self.nodes, *clients, "--seeds", "1..8", "--shard", "none", "--jobs", "1", "--check", "none", "--duration", "2s",
+                 "--faults", "crash", "--json"]
+        outputs = [piccolo(*words, env=os.environ | {"PICCOLO_CACHES": caches}).out for caches in ("on", "off")]
+        fingerprints = [re.search(r'"fingerprint": *"(\w+)"', each)[1] for each in outputs]
+        self.assertEqual(fingerprints[0], fingerprints[1])
+
+
+class Processes(RunTest):
+    def passes(self, *command, seeds="1..3"):
+        return self.expect(0, ["stress", "--seeds", seeds, "--shard", "none", "--check", "all", "--", *command])
+
+    def test_musl_knows_its_thread_in_each_start(self):
+        self.passes("sh", "-c", f"{subject('musl')} raise && {subject('musl')} raise")
+
+    def test_what_is_reserved_can_be_used(self):
+        self.passes(subject(), "reserve")
+
+    def test_a_world_holds_two_thousand_programs(self):
+        self.write("piccolo.toml", '[node.n]\ncount = 4\nrun = "for i in $(seq 500); do sleep 2 & done; wait; echo done; sleep 1000"\n')
+        self.assertEqual(len(re.findall(r"n\d +done\n", self.expect(0, ["replay", "1", *CALM]))), 4)
+
+    def test_a_loop_that_counts_while_it_waits_ends_with_the_same_count(self):
+        for loop in ("count-atomically", "count-in-memory", "count-in-registers", "spin"):
+            with self.subTest(loop=loop):
+                self.passes(subject(), loop)
+
+    def test_so_does_a_calibration(self):
+        self.passes(subject(), "calibrate")
+
+    def test_another_loop_is_a_limit_and_not_a_bug(self):
+        self.expect(6, ["stress", "--seeds", "1..1", "--seed-timeout", "3s", "--", subject(), "hash"],
+                    "simulator limit: seed 1 did not finish", "in hash at schedules.c:", "may be waiting for time or another thread")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,201 @@
+// Programs for schedules_test.py and processes_test.py, chosen by the first argument. With a second
+// argument, a race is fixed. In C, so that they also link with musl.
+
+#define _GNU_SOURCE
+#include <errno.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { rounds = 100 };
+static int is_fixed;
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static void run_twice(void* (*work)(void*)) {
+  pthread_t threads[2];
+  for (int i = 0; i < 2; ++i) pthread_create(&threads[i], NULL, work, NULL);
+  for (int i = 0; i < 2; ++i) pthread_join(threads[i], NULL);
+}
+
+// ---- races ----
+
+static volatile long total;
+
+static void* add(void* unused) {
+  for (int i = 0; i < rounds; ++i) {
+    if (is_fixed) pthread_mutex_lock(&mutex);
+    const long seen = total;  // reads
+    total = seen + 1;         // writes
+    if (is_fixed) pthread_mutex_unlock(&mutex);
+  }
+  return unused;
+}
+
+static int plain(void) {
+  run_twice(add);
+  return total != 2 * rounds;
+}
+
+static void* add_in_two_sections(void* unused) {
+  for (int i = 0; i < rounds; ++i) {
+    pthread_mutex_lock(&mutex);
+    const long seen = total;
+    if (!is_fixed) pthread_mutex_unlock(&mutex), pthread_mutex_lock(&mutex);
+    total = seen + 1;
+    pthread_mutex_unlock(&mutex);
+  }
+  return unused;
+}
+
+static int sections(void) {
+  run_twice(add_in_two_sections);
+  return total != 2 * rounds;
+}
+
+static int processes(void) {
+  volatile long* const shared = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  const pid_t child = fork();
+  for (int i = 0; i < rounds; ++i) {
+    if (is_fixed) __atomic_fetch_add(shared, 1, __ATOMIC_SEQ_CST);
+    if (!is_fixed) *shared = *shared + 1;
+  }
+  if (child == 0) _exit(0);
+  wait(NULL);
+  return *shared != 2 * rounds;
+}
+
+static volatile sig_atomic_t has_signal;
+
+static void note_signal(int signal) { has_signal = signal; }
+
+// The signal can come between the check and the wait.
+static int lost_signal(void) {
+  sigset_t blocked, none;
+  sigemptyset(&none), sigemptyset(&blocked), sigaddset(&blocked, SIGUSR1);
+  signal(SIGUSR1, note_signal);
+  if (is_fixed) sigprocmask(SIG_BLOCK, &blocked, NULL);
+  if (fork() == 0) _exit(kill(getppid(), SIGUSR1));
+  if (!has_signal) sigsuspend(&none);
+  return 0;
+}
+
+static void* lock_forever(void* unused) {
+  pthread_mutex_lock(&mutex);
+  return unused;
+}
+
+static int deadlock(void) {
+  signal(SIGINT, note_signal);
+  run_twice(lock_forever);
+  return 0;
+}
+
+// ---- loops ----
+
+static atomic_int stop;
+static atomic_long atomic_count;
+static volatile int narrow_count;
+
+static void* count_atomically(void* unused) {
+  while (!stop) ++atomic_count;
+  return unused;
+}
+
+static void* count_in_memory(void* unused) {
+  while (!stop) narrow_count = narrow_count + 1;
+  return unused;
+}
+
+static void* count_in_registers(void* unused) {
+  long up = 0, down = 0;
+  while (!stop) {
+    up += 3, down -= 1;
+    __asm__ volatile("" : "+r"(up), "+r"(down));
+  }
+  printf("%ld %ld\n", up, down);
+  return unused;
+}
+
+// Its count decides a branch, so nothing proves that it waits.
+static void* hash(void* unused) {
+  for (unsigned long state = 1; !stop && state != 0;) state = state * 6364136223846793005U + 1;
+  return unused;
+}
+
+static int stop_later(void* (*work)(void*)) {
+  pthread_t threads[2];
+  for (int i = 0; i < 2; ++i) pthread_create(&threads[i], NULL, work, NULL);
+  usleep(500000);
+  stop = 1;
+  for (int i = 0; i < 2; ++i) pthread_join(threads[i], NULL);
+  printf("counted %ld %d\n", (long)atomic_count, narrow_count);
+  return 0;
+}
+
+static long now(void) {
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  return time.tv_sec * 1000000000 + time.tv_nsec;
+}
+
+static int calibrate(void) {
+  for (long work = 16; work < 1 << 24; work *= 2) {
+    const long before = now();
+    for (volatile long i = 0; i < work; i = i + 1) continue;
+    if (now() - before >= 1000) return 0;
+  }
+  return 1;
+}
+
+// There is no padding within reach of a short jump.
+static void* spin_without_padding(void* unused) {
+  long sum = 0, turns = 0;
+  for (; !stop; ++turns) __asm__ volatile(".rept 50; add $1, %0; .endr; pause; .rept 50; add $1, %0; .endr" : "+a"(sum));
+  if (sum != 100 * turns) abort();
+  return unused;
+}
+
+// ---- processes ----
+
+static int reserve(void) {
+  int usable = 0;
+  for (unsigned long tebibytes = 1; tebibytes < 128; ++tebibytes) {
+    char* const at = mmap((void*)(tebibytes << 40), 1 << 30, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
+    if (at == MAP_FAILED && errno == EEXIST) continue;
+    if (at == MAP_FAILED || mprotect(at, 1 << 21, PROT_READ | PROT_WRITE) != 0) return 1;
+    usable += ++*at;
+  }
+  return usable < 32;
+}
+
+static int raise_signal(void) {
+  signal(SIGUSR1, note_signal);
+  raise(SIGUSR1);
+  return has_signal != SIGUSR1;
+}
+
+int main(int count, char** words) {
+  const char* const name = words[1];
+  is_fixed = count > 2;
+  if (strcmp(name, "plain") == 0) return plain();
+  if (strcmp(name, "sections") == 0) return sections();
+  if (strcmp(name, "processes") == 0) return processes();
+  if (strcmp(name, "lost-signal") == 0) return lost_signal();
+  if (strcmp(name, "deadlock") == 0) return deadlock();
+  if (strcmp(name, "count-atomically") == 0) return stop_later(count_atomically);
+  if (strcmp(name, "count-in-memory") == 0) return stop_later(count_in_memory);
+  if (strcmp(name, "count-in-registers") == 0) return stop_later(count_in_registers);
+  if (strcmp(name, "hash") == 0) return stop_later(hash);
+  if (strcmp(name, "spin") == 0) return stop_later(spin_without_padding);
+  if (strcmp(name, "calibrate") == 0) return calibrate();
+  if (strcmp(name, "reserve") == 0) return reserve();
+  if (strcmp(name, "raise") == 0) return raise_signal();
+  return 2;
+}

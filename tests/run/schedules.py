@@ -1,0 +1,23 @@
+"""Builds schedules.c for the tests that run it."""
+
+import functools
+import subprocess
+import tempfile
+from pathlib import Path
+
+SOURCE = Path(__file__).resolve().with_name("schedules.c")
+LINKINGS = {"dynamic": ["cc"], "static": ["cc", "-static"], "musl": ["musl-gcc"]}
+_DIRECTORY = tempfile.TemporaryDirectory()
+
+
+@functools.cache
+def subject(linking="dynamic"):
+    program = Path(_DIRECTORY.name, linking, "subject")
+    program.parent.mkdir()
+    subprocess.run([*LINKINGS[linking], "-O1", "-g", "-pthread", str(SOURCE), "-o", str(program)], check=True)
+    return str(program)
+
+
+def line_of(comment):
+    lines = SOURCE.read_text().split("\n")
+    return f"schedules.c:{next(number for number, line in enumerate(lines, 1) if line.endswith('// ' + comment))}"

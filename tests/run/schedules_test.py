@@ -1,0 +1,144 @@
+"""The scheduler finds races, its preemptions are faults like others, and `stress` is the short way to use it."""
+
+import os
+import re
+import shutil
+import subprocess
+import tomllib
+from pathlib import Path
+
+from schedules import LINKINGS, SOURCE, line_of, subject
+from support import main, piccolo
+from workspace import CALM, RunTest
+
+ONE_SHARD = ["--shard", "none", "--jobs", "1"]
+
+
+class ScheduleTest(RunTest):
+    def first_failure(self, *command):
+        words = ["stress", *ONE_SHARD, "--max-failures", "1", "--seeds", "1..300", "--", *command]
+        return re.search(r"(?m)^seed (\d+) failed", self.expect(1, words))[1]
+
+    def shrunk(self, *command):
+        """Writes repro.toml, and returns its faults."""
+        self.expect(0, ["stress", "shrink", self.first_failure(*command), "-o", "repro.toml", "--", *command])
+        return tomllib.loads(Path("repro.toml").read_text())["faults"]
+
+
+class Races(ScheduleTest):
+    def test_they_are_found_however_the_program_is_linked(self):
+        for linking in LINKINGS:
+            for race in ("plain", "sections", "processes"):
+                with self.subTest(linking=linking, race=race):
+                    self.first_failure(subject(linking), race)
+
+    def test_their_fixes_pass(self):
+        for linking in LINKINGS:
+            for race in ("plain", "sections", "processes", "lost-signal"):
+                with self.subTest(linking=linking, race=race):
+                    self.expect(0, ["stress", *ONE_SHARD, "--seeds", "1..40", "--check", "all", "--strict", "--",
+                                    subject(linking), race, "fixed"], "all 40 seeds passed")
+
+    def test_none_shows_without_preemptions(self):
+        self.expect(0, ["stress", *ONE_SHARD, "--seeds", "1..50", "--faults-max", "preempt=0", "--", subject(), "plain"])
+
+    def test_a_signal_can_come_just_before_a_call(self):
+        self.expect(3, ["stress", *ONE_SHARD, "--max-failures", "1", "--", subject(), "lost-signal"],
+                    "failed `test ends`", "thread 1000 of `subject` waits at `rt_sigsuspend` in lost_signal at schedules.c:")
+
+    def test_an_ordinary_campaign_finds_them_and_no_preemption_excuses_an_error(self):
+        self.expect(1, ["--node", "a=sleep 1000", "--client", f"{subject()} plain", *CALM, *ONE_SHARD, "--max-failures", "1"],
+                    "failed `c1 succeeds`", "before any fault had an effect")
+
+
+class Faults(ScheduleTest):
+    def test_they_are_counted(self):
+        result = piccolo("stress", *ONE_SHARD, "--seeds", "1..20", "--verbose", "--", subject(), "plain", "fixed")
+        injected, observed = re.search(r"(?m)^  preempt +(\d+) +(\d+)$", result.out).groups()
+        self.assertTrue(0 < int(observed) <= int(injected), result.out)
+
+    def test_a_race_shrinks_to_one_and_is_explained_by_two_lines(self):
+        faults = self.shrunk(subject(), "plain")
+        self.assertEqual(faults["preempt"], {"max": 0})
+        self.assertRegex(" ".join(faults["list"]), r"\A0s preempt test thread 100[12] before subject\+0x\w+ #1 for \w+\Z")
+        self.expect(1, ["replay", "repro.toml"], f"of `subject` was stopped in add at {line_of('writes')}\n",
+                    "meanwhile thread 100", f"wrote `total` in add at {line_of('writes')}\n", "still fails")
+
+    def test_a_preemption_in_a_library_names_the_line_of_the_caller(self):
+        self.shrunk(subject("static"), "sections")
+        self.assertRegex(self.expect(1, ["replay", "repro.toml"]), r"was stopped in add_in_two_sections at schedules\.c:\d+\n")
+
+    def test_a_list_of_them_gives_the_same_run_with_and_without_its_explanation(self):
+        words = ["--stress", f"{subject()} sections fixed"]
+        compared = 0
+        for seed in map(str, range(1, 13)):
+            log = self.expect(0, ["replay", seed, *words, "--log-level", "trace"])
+            # Those of this test all fall into the first window.
+            lines = re.findall(r"fault: (preempt .*)", log)
+            self.write("faults.txt", "".join(f"0s {line}\n" for line in lines))
+            listed = self.expect(0, ["replay", seed, *words, "--fault-list", "faults.txt", "--faults-max", "preempt=0"])
+            self.assertEqual(self.hash_of(listed), self.hash_of(log), seed)
+            compared += len(lines) > 1
+        self.assertGreater(compared, 3)
+
+    def test_one_that_never_comes_is_reported(self):
+        line = "0s preempt test thread 1001 before subject+0x1 #1 for 1ms"
+        self.expect(6, ["sim", "--seeds", "1..2", "--shard", "none", "--stress", f"{subject()} plain", "--fault", line,
+                        "--faults-max", "preempt=0"], f"`{line}` did not happen", "preempt had no effect")
+
+    def test_wrong_lines_and_keys_are_refused(self):
+        words = ["--stress", subject(), "--fault"]
+        self.refuse([*words, "0s preempt test thread 1000 before a+0xg #1 for 1ms"], "server+0x11a9")
+        self.refuse([*words, "0s preempt test thread 1000 after a+0x1 #1 for 1ms"], "`before`")
+        self.refuse([*words, "0s preempt all thread 1000 after read #1 for 1ms"], "one node or client")
+        self.refuse(["--node", "a=true", "--faults", "all,-preempt"], "preempt=0")
+        self.write("piccolo.toml", '[node.a]\nrun = "true"\n[faults.preempt]\nrate = "1 per second"\n')
+        self.refuse([], "piccolo.toml:4", "use `max`")
+
+    def test_debug_stops_there(self):
+        if shutil.which("gdb") is None:
+            self.skipTest("no gdb")
+        self.shrunk(subject(), "plain")
+        done = piccolo("debug", "repro.toml", "--", "-nx", "-batch", "-iex", "set debuginfod enabled off", "-d", str(SOURCE.parent),
+                       "-ex", "print total", "-ex", "continue", "-ex", "continue")
+        self.assertRegex(done.out, rf"(?s)the thread is preempted for .* add .*{line_of('writes')}\n.*\$1 = \d+\n.*failed `test succeeds`")
+
+
+class Stress(ScheduleTest):
+    def test_a_test_that_always_fails_is_broken(self):
+        self.expect(1, ["stress", *ONE_SHARD, "--", "sh", "-c", "echo 'no such table'; exit 4"],
+                    "its exit code was 4, after `no such table`", "broken rather than flaky")
+
+    def test_a_flaky_one_is_not(self):
+        seed = self.first_failure(subject(), "plain")
+        self.assertNotIn("broken", self.expect(1, ["stress", *ONE_SHARD, "--seeds", f"{seed}..{seed}", "--", subject(), "plain"]))
+
+    def test_a_deadlock_fails_although_a_signal_could_end_it(self):
+        self.expect(1, ["stress", *ONE_SHARD, "--seeds", "1..1", "--", subject(), "deadlock"], "failed `deadlock`", "lock_forever")
+
+    def test_a_program_without_threads_has_proved_little(self):
+        words = [*ONE_SHARD, "--seeds", "1..5", "--", "true"]
+        self.expect(0, ["stress", *words], "all schedules were alike")
+        self.expect(6, ["stress", "--strict", *words])
+
+    def test_arguments_stay_as_they_are(self):
+        self.expect(0, ["stress", "replay", "1", "--", "printf", "[%s]", "a b", "$HOME", "*", "", "--", "it's"], "[a b][$HOME][*][][--][it's]")
+
+    def test_piccolo_prints_commands_that_work(self):
+        words = [os.environ["PICCOLO"], "stress", *ONE_SHARD, "--max-failures", "1", "--out", "found", "--", subject(), "plain"]
+        output = subprocess.run(words, capture_output=True, text=True, check=False).stdout
+        commands = re.findall(r"(?m)^ *(?:replay|next): +(.*)$", output)
+        self.assertEqual(len(commands), 3, output)
+        for command in commands:
+            self.assertEqual(subprocess.run(command, shell=True, capture_output=True, check=False).returncode, 1, command)
+
+    def test_mistakes_are_named(self):
+        self.refuse(["stress", "./test"], "after `--`")
+        self.refuse(["stress", "--"], "after `--`")
+        self.refuse(["stress", "--", "./missing"], "./missing")
+        self.refuse(["stress", "--faults", "crash", "--", "true"], "no faults but preemptions")
+        self.refuse(["stress", "--node", "a=true", "--", "true"], "runs alone")
+
+
+if __name__ == "__main__":
+    main()
