@@ -45,6 +45,8 @@ std::vector<std::string> expand_stress(std::vector<std::string> words) {
     if (!has_any(words, {"--time-budget"})) words.insert(words.end(), {"--time-budget", "1m"});
     words.insert(words.end(), {"--seeds", "1..1000"});
   }
+  // A failing seed is run again in any case, and a pass does not depend on determinism.
+  if (!has_command && !has_any(words, {"--check"})) words.insert(words.end(), {"--check", "none"});
   words.insert(words.end(), {"--stress", command});
   return words;
 }

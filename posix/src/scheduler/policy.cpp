@@ -8,13 +8,14 @@ namespace {
 
 enum class Depth : std::uint8_t { nothing, calls, atomics, accesses };
 
-Depth draw_depth(Draws& random, bool is_stress_test) noexcept {
+// In turn and not at random, so that a few consecutive seeds try each depth.
+Depth depth_of(std::uint64_t seed, bool is_stress_test) noexcept {
   using enum Depth;
-  constexpr std::array of_campaigns{nothing, calls,   calls,    atomics,
-                                    atomics, atomics, accesses, accesses};
-  constexpr std::array of_stress_tests{calls,    calls,    atomics,  atomics,
-                                       accesses, accesses, accesses, accesses};
-  return (is_stress_test ? of_stress_tests : of_campaigns)[random.below(of_campaigns.size())];
+  constexpr std::array of_campaigns{nothing, atomics, accesses, calls,
+                                    atomics, calls,   accesses, atomics};
+  constexpr std::array of_stress_tests{calls, atomics, accesses, accesses,
+                                       calls, atomics, accesses, accesses};
+  return (is_stress_test ? of_stress_tests : of_campaigns)[seed % of_campaigns.size()];
 }
 
 std::uint32_t power_of_two(Draws& random, std::uint64_t least, std::uint64_t most) noexcept {
@@ -32,7 +33,7 @@ Duration with_two_digits(Duration time) noexcept {
 
 SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noexcept {
   Draws random = Random(seed).stream("scheduling policy");
-  const Depth depth = draw_depth(random, is_stress_test);
+  const Depth depth = depth_of(seed, is_stress_test);
   // Fewer kinds of points make it likelier that no other preemption undoes the one that matters.
   const auto rarity = [&](Depth of, std::uint64_t rarest) {
     const bool is_used = depth == of || (depth > of && random.chance(1, 2));
@@ -40,10 +41,11 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noex
   };
   call_rarity = rarity(Depth::calls, 6);
   atomic_rarity = rarity(Depth::atomics, 4);
-  access_rarity = rarity(Depth::accesses, 6);
+  access_rarity = rarity(Depth::accesses, 3);
+  point_rarity = power_of_two(random, is_stress_test ? 0 : 2, 4);
   spares_half = random.chance(1, 3);
   delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
-  sampled_bytes = power_of_two(random, 17, 21);
+  sampled_bytes = power_of_two(random, 19, 21);
   samples_c_library = random.chance(1, 8);
   passes_per_point = power_of_two(random, 2, depth == Depth::accesses ? 6 : 8);
   const bool is_thorough = is_stress_test || depth == Depth::accesses;

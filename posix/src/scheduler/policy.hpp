@@ -23,6 +23,7 @@ struct SchedulingPolicy {
   std::uint32_t call_rarity = 0;
   std::uint32_t atomic_rarity = 0;
   std::uint32_t access_rarity = 0;  // also of call instructions
+  std::uint32_t point_rarity = 1;   // a window looks at one in so many of those points
   bool spares_half = false;         // of the threads
   unsigned delay_halvings = 0;      // how far delays stay below the longest
 

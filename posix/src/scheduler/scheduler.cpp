@@ -60,7 +60,9 @@ void Scheduler::begin_window() {
   const bool has_points = policy.atomic_rarity != 0 || policy.access_rarity != 0;
   const bool samples =
       has_points && has_random_left() && credit_ >= least_passes * policy.calls_per_pass;
-  if (std::exchange(samples_, samples) != samples || !passes_.empty()) change_version();
+  if (std::exchange(samples_, samples) != samples || !passes_.empty() ||
+      (samples && policy.access_rarity != 0))
+    change_version();
   passes_.clear();
 }
 
@@ -108,6 +110,13 @@ const std::vector<CodePoint>& Scheduler::sample_of(File& file) const {
   return file.sample.emplace(std::move(points));
 }
 
+// A pass costs a signal, so it is cheaper to preempt often at few points than rarely at all.
+bool Scheduler::is_in_window(const CodePoint& point) const noexcept {
+  if (point.access == Instruction::Access::atomic && policy.atomic_rarity != 0) return true;
+  const auto window = static_cast<std::uint64_t>(window_.count());
+  return scale_to(mix(seed_ + window, point.key), policy.point_rarity) == 0;
+}
+
 const std::vector<CodePoint>& Scheduler::points_of(File& file) {
   if (std::exchange(file.version, version_) == version_) return file.wanted;
   file.wanted.clear();
@@ -115,6 +124,7 @@ const std::vector<CodePoint>& Scheduler::points_of(File& file) {
     const PointId first = PointId::in_file(file.name, 0);
     auto dropped = dropped_.lower_bound(first);
     for (const CodePoint& each : sample_of(file)) {
+      if (!is_in_window(each)) continue;
       const PointId point{first.name, each.offset};
       while (dropped != dropped_.end() && *dropped < point) ++dropped;
       if (dropped == dropped_.end() || *dropped != point) file.wanted.push_back(each);
@@ -129,7 +139,7 @@ const std::vector<CodePoint>& Scheduler::points_of(File& file) {
 
 bool Scheduler::is_sampled(const std::shared_ptr<const MappedObject>& object,
                            const CodePoint& point) {
-  if (!samples_) return false;
+  if (!samples_ || !is_in_window(point)) return false;
   File& file = file_of(object);
   const PointId id = PointId::in_file(file.name, point.offset);
   const auto passes = passes_.find(id);

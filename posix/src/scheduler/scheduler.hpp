@@ -68,6 +68,7 @@ class Scheduler {
   void change_version() noexcept;
   File& file_of(const std::shared_ptr<const MappedObject>& object);
   const std::vector<CodePoint>& sample_of(File& file) const;
+  bool is_in_window(const CodePoint& point) const noexcept;
   const std::vector<CodePoint>& points_of(File& file);
 
   const std::uint64_t seed_;
