@@ -52,12 +52,13 @@ std::vector<std::string> expand_stress(std::vector<std::string> words) {
 }
 
 void add_stress_command(CLI::App& app) {
-  app.add_subcommand("stress", "Run a test program under many thread schedules")
-      ->footer(stress_footer)
-      ->allow_extras()
-      ->callback([] {
-        throw sim::UsageError("stress: name the program after `--`: `stress -- ./test --flag`");
-      });
+  CLI::App* const command =
+      app.add_subcommand("stress", "Run a test program under many thread schedules");
+  command->add_option("COMMAND", "After `--`: the program and its arguments")->type_name("");
+  command->set_help_flag("-h,--help", "Print this help");
+  command->footer(stress_footer)->allow_extras()->callback([] {
+    throw sim::UsageError("stress: name the program after `--`: `stress -- ./test --flag`");
+  });
 }
 
 }  // namespace piccolo::programs

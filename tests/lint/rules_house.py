@@ -80,7 +80,8 @@ _WRAPPED = re.compile(
 # Where the rule applies, and the files there that need the calls themselves.
 _USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
-_COMMAND_LINES = ("cli/", "sim/src/command/", "programs/file/src/program_flags.", "programs/src/crash_test/command.cpp")
+_COMMAND_LINES = ("cli/", "sim/src/command/", "programs/file/src/program_flags.", "programs/src/crash_test/command.cpp",
+                  "programs/src/stress_command.cpp")
 _FUNCTION_LINES = 70
 _CODE = (".cpp", ".hpp", ".h", ".py", ".sh", ".cmake", ".js", ".html", "CMakeLists.txt", "/dev", "/.ci/run")
 # Split, so that this file does not contain them.

@@ -37,14 +37,16 @@ class Constructors(RunTest):
     def test_they_see_the_clock_the_environment_and_random_numbers(self):
         logs = "".join(self.expect(0, ["replay", seed, *self.nodes, *CALM]) for seed in "12")
         starts = re.findall(r"slept (\d+) at (\d+) on (\w+) with (\w+) and (\w+)", logs)
-        self.assertEqual(sorted(each[:3] for each in starts), sorted([("10", second, host) for second in "12" for host in "ab"] * 2))
+        self.assertEqual(sorted(each[:3] for each in starts),
+                         sorted([("10", second, host) for second in "12" for host in "ab"] * 2))
         self.assertEqual(len({number for each in starts for number in each[3:]}), 16)
 
     def test_a_run_is_the_same_without_caches(self):
-        clients = ["--client", f"{subject()} sections fixed", "--client", "python3 -c 'import threading as t; t.Thread(target=print).start()'",
+        clients = ["--client", f"{subject()} sections fixed",
+                   "--client", "python3 -c 'import threading as t; t.Thread(target=print).start()'",
                    "--client", "echo a | sed s/a/b/ | grep b"]
-        words = [*self.nodes, *clients, "--seeds", "1..8", "--shard", "none", "--jobs", "1", "--check", "none", "--duration", "2s",
-                 "--faults", "crash", "--json"]
+        words = [*self.nodes, *clients, "--seeds", "1..8", "--shard", "none", "--jobs", "1", "--check", "none",
+                 "--duration", "2s", "--faults", "crash", "--json"]
         outputs = [piccolo(*words, env=os.environ | {"PICCOLO_CACHES": caches}).out for caches in ("on", "off")]
         fingerprints = [re.search(r'"fingerprint": *"(\w+)"', each)[1] for each in outputs]
         self.assertEqual(fingerprints[0], fingerprints[1])
@@ -61,7 +63,8 @@ class Processes(RunTest):
         self.passes(subject(), "reserve")
 
     def test_a_world_holds_two_thousand_programs(self):
-        self.write("piccolo.toml", '[node.n]\ncount = 4\nrun = "for i in $(seq 500); do sleep 2 & done; wait; echo done; sleep 1000"\n')
+        self.write("piccolo.toml",
+                   '[node.n]\ncount = 4\nrun = "for i in $(seq 500); do sleep 2 & done; wait; echo done; sleep 1000"\n')
         self.assertEqual(len(re.findall(r"n\d +done\n", self.expect(0, ["replay", "1", *CALM]))), 4)
 
     def test_a_loop_that_counts_while_it_waits_ends_with_the_same_count(self):
@@ -74,7 +77,8 @@ class Processes(RunTest):
 
     def test_another_loop_is_a_limit_and_not_a_bug(self):
         self.expect(6, ["stress", "--seeds", "1..1", "--seed-timeout", "3s", "--", subject(), "hash"],
-                    "simulator limit: seed 1 did not finish", "in hash at schedules.c:", "may be waiting for time or another thread")
+                    "simulator limit: seed 1 did not finish", "in hash at schedules.c:",
+                    "may be waiting for time or another thread")
 
 
 if __name__ == "__main__":

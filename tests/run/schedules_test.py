@@ -99,9 +99,10 @@ class Faults(ScheduleTest):
         if shutil.which("gdb") is None:
             self.skipTest("no gdb")
         self.shrunk(subject(), "plain")
-        done = piccolo("debug", "repro.toml", "--", "-nx", "-batch", "-iex", "set debuginfod enabled off", "-d", str(SOURCE.parent),
-                       "-ex", "print total", "-ex", "continue", "-ex", "continue")
-        self.assertRegex(done.out, rf"(?s)the thread is preempted for .* add .*{line_of('writes')}\n.*\$1 = \d+\n.*failed `test succeeds`")
+        done = piccolo("debug", "repro.toml", "--", "-nx", "-batch", "-iex", "set debuginfod enabled off",
+                       "-d", str(SOURCE.parent), "-ex", "print total", "-ex", "continue", "-ex", "continue")
+        self.assertRegex(done.out,
+                         rf"(?s)the thread is preempted for .* add .*{line_of('writes')}\n.*\$1 = \d+\n.*failed `test succeeds`")
 
 
 class Stress(ScheduleTest):
@@ -114,7 +115,8 @@ class Stress(ScheduleTest):
         self.assertNotIn("broken", self.expect(1, ["stress", *ONE_SHARD, "--seeds", f"{seed}..{seed}", "--", subject(), "plain"]))
 
     def test_a_deadlock_fails_although_a_signal_could_end_it(self):
-        self.expect(1, ["stress", *ONE_SHARD, "--seeds", "1..1", "--", subject(), "deadlock"], "failed `deadlock`", "lock_forever")
+        self.expect(1, ["stress", *ONE_SHARD, "--seeds", "1..1", "--", subject(), "deadlock"],
+                    "failed `deadlock`", "lock_forever")
 
     def test_a_program_without_threads_has_proved_little(self):
         words = [*ONE_SHARD, "--seeds", "1..5", "--", "true"]
@@ -122,7 +124,8 @@ class Stress(ScheduleTest):
         self.expect(6, ["stress", "--strict", *words])
 
     def test_arguments_stay_as_they_are(self):
-        self.expect(0, ["stress", "replay", "1", "--", "printf", "[%s]", "a b", "$HOME", "*", "", "--", "it's"], "[a b][$HOME][*][][--][it's]")
+        self.expect(0, ["stress", "replay", "1", "--", "printf", "[%s]", "a b", "$HOME", "*", "", "--", "it's"],
+                    "[a b][$HOME][*][][--][it's]")
 
     def test_piccolo_prints_commands_that_work(self):
         words = [os.environ["PICCOLO"], "stress", *ONE_SHARD, "--max-failures", "1", "--out", "found", "--", subject(), "plain"]

@@ -26,7 +26,6 @@ namespace piccolo::posix {
 class Computation {
  public:
   Computation(Process& process, Thread& thread);
-  ~Computation() { thread_.time_slice = nullptr; }
   Computation(const Computation&) = delete;
   Computation& operator=(const Computation&) = delete;
 

@@ -42,7 +42,7 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noex
   call_rarity = rarity(Depth::calls, 6);
   atomic_rarity = rarity(Depth::atomics, 4);
   access_rarity = rarity(Depth::accesses, 3);
-  point_rarity = power_of_two(random, is_stress_test ? 0 : 2, 4);
+  point_rarity = is_stress_test ? power_of_two(random, 0, 1) : power_of_two(random, 2, 4);
   spares_half = random.chance(1, 3);
   delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
   sampled_bytes = power_of_two(random, 19, 21);
