@@ -123,7 +123,8 @@ class Session:
         if self._entry == 0 or self._is_starting:
             return
         reason, node = self._stop or (None, None)
-        self._has_stopped, self._has_tasks, self._stop = True, reason is not None and not (self._has_failed or self._is_in_thread), None
+        self._has_tasks = reason is not None and not (self._has_failed or self._is_in_thread)
+        self._has_stopped, self._stop = True, None
         self._is_in_thread = False
         is_signal = hasattr(event, "stop_signal")
         had_symbols = gdb.newest_frame().name() is not None

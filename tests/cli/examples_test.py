@@ -40,6 +40,8 @@ class Simulator(RunTest):
             for command, examples in examples_of(*program).items():
                 for line in [] if command.startswith(STORE) else examples:
                     self.write("piccolo.toml", FAILING)
+                    self.write("queue_test", "#!/bin/sh\n")
+                    os.chmod("queue_test", 0o755)
                     if " init" in line:
                         os.remove("piccolo.toml")
                     self.works(line)

@@ -49,6 +49,7 @@ void simulate(const std::string& name, std::uint64_t seed, Recorder& recorder) {
   const std::string before = sandbox.fingerprint();
   posix::Executable program;
   program.children_may_crash = true;
+  program.lock_delay_max = Duration(0);  // a preemption is a fault
   program.path = PICCOLO_CASES;
   program.arguments = {name};
   program.directory = sandbox.working_directory();

@@ -234,7 +234,7 @@ TEST_CASE("random operations under random faults leak nothing and keep streams i
   for (std::size_t number = 0; number < fault_kinds; ++number) {
     const auto kind = static_cast<FaultKind>(number);
     INFO(fault_kind_name(kind));
-    CHECK(coverage.faults[kind].injected > 0);
+    CHECK((coverage.faults[kind].injected > 0) == (kind != FaultKind::preempt));
   }
 }
 

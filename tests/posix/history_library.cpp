@@ -1,4 +1,4 @@
-// A library of `history`. Its constructor runs while the program is linked.
+// A library of `history`. Its constructor runs before `main`.
 
 #include "history_library.hpp"
 
@@ -21,7 +21,6 @@ std::uint64_t read_number(int from) {
   return read(from, &number, sizeof number) < 0 ? 0 : number;
 }
 
-// As the linker's locks do.
 [[gnu::noinline]] void leave_traces_on_stack() {
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): the loop writes every byte
   std::array<volatile std::uint8_t, 32 << 10> bytes;

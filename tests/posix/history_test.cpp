@@ -35,7 +35,8 @@ std::string shell(const std::string& script) {
 }
 
 TEST_CASE("the second start of a program is like its first one") {
-  const std::string name = GENERATE("open", "set limit", "shared", "discard", "protect", "map");
+  const std::string name =
+      GENERATE("open", "set limit", "shared", "discard", "protect", "map", "stack");
   INFO(name);
   const std::string first = history(name);
   CHECK(history(name) == first);
@@ -51,10 +52,6 @@ TEST_CASE("the constructor of a library sees the present run") {
   CHECK(shell("printf a | $0 input; printf b | $0 input") == "97\n98\n");
   CHECK(shell("$0 marker; : > /marker; $0 marker") == "0\n1\n");
   CHECK(shell("$0 limit; ulimit -n 50; $0 limit") == "1024\n50\n");
-}
-
-TEST_CASE("a start does not find the stack of an earlier one") {
-  CHECK(history("stack") == "used: 0\n");
 }
 
 TEST_CASE("a start does not find the memory of an earlier one") {

@@ -113,6 +113,11 @@ void choose_faults(Scenario& scenario) {
       profile.rate.reset();
       profile.aim.targets.clear();
     }
+    if (kind == FaultKind::preempt) {  // it only has a limit
+      const auto count_max = profile.count_max;
+      profile = {};
+      profile.count_max = count_max;
+    }
     if (kind == FaultKind::damage) {
       profile.form = "flip";
       profile.shortest = any_time(1ns, 1h);

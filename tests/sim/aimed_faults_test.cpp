@@ -219,7 +219,8 @@ TEST_CASE("random faults of every kind can begin just after a probe") {
       CHECK(std::min(probe % milliseconds(700), probe % milliseconds(1100)) == Duration(0));
     }
   }
-  CHECK(kinds.size() == fault_kinds - 1);  // tearing is part of the power losses
+  // Tearing is part of the power losses, and only existing programs are preempted.
+  CHECK(kinds.size() == fault_kinds - 2);
 }
 
 TEST_CASE("random faults hit roles by default, and clients or all nodes only on request") {

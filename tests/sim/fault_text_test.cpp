@@ -98,6 +98,8 @@ constexpr std::array examples{
     "8s move n1 to a new address, back in 1s",
     "8s suspend n1 for 1s",
     "9s upgrade n1, restart in 1s",
+    "9s preempt n1 thread 1001 before counter+0x1160 #1 for 1ms",
+    "9s preempt n1 thread 1000 after munmap #2 for 8ms",
     "9s kill leader, restart in 1s",
     "9s power off all, back in 1s",
     "9s delay leader <-> all by 1s for 1s",

@@ -65,9 +65,10 @@ TEST_CASE("programs see the limits of their host") {
   CHECK(ShellRun(command).output == "MemTotal: 2097152 kB 524288 2048\n");
 }
 
-TEST_CASE("too many programs are a limit of the simulator") {
-  const ShellRun run("for i in $(seq 130); do sleep 9 & done; wait");
-  CHECK(run.failure.starts_with("simulator limit: sh: at most 128 executed programs"));
+TEST_CASE("hundreds of programs run at once") {
+  const ShellRun run("for i in $(seq 300); do sleep 9 & done; wait; echo done");
+  CHECK(run.failure.empty());
+  CHECK(run.output == "done\n");
 }
 
 }  // namespace
