@@ -59,10 +59,19 @@ class Faults(ScheduleTest):
 
     def test_a_race_shrinks_to_one_and_is_explained_by_two_lines(self):
         faults = self.shrunk(subject(), "plain")
-        self.assertEqual(faults["preempt"], {"max": 0})
+        self.assertNotIn("preempt", faults)
         self.assertRegex(" ".join(faults["list"]), r"\A0s preempt test thread 100[12] before subject\+0x\w+ #1 for \w+\Z")
         self.expect(1, ["replay", "repro.toml"], f"of `subject` was stopped in add at {line_of('writes')}\n",
                     "meanwhile thread 100", f"wrote `total` in add at {line_of('writes')}\n", "still fails")
+
+    def test_a_repro_file_has_random_ones_only_if_it_says_so(self):
+        seed = self.first_failure(subject(), "plain")
+        self.shrunk(subject(), "plain")
+        text = re.sub(r"(?s)list = \[.*?\]\n", "list = []\n", Path("repro.toml").read_text())
+        self.write("none.toml", text)
+        self.expect(0, ["sim", "--scenario", "none.toml", "--seeds", f"1..{seed}", *ONE_SHARD], f"{seed} seed")
+        self.write("random.toml", text + "[faults.preempt]\nmax = 1000\n")
+        self.expect(1, ["sim", "--scenario", "random.toml", "--seeds", "1..300", "--max-failures", "1", *ONE_SHARD])
 
     def test_a_preemption_in_a_library_names_the_line_of_the_caller(self):
         self.shrunk(subject("static"), "sections")

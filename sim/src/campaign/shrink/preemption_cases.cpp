@@ -5,6 +5,7 @@
 #include <span>
 
 #include "run/run_preemptions.hpp"
+#include "run/scenario/aim_keys.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -24,6 +25,11 @@ FailingCase with_listed_preemptions(FailingCase from, const std::vector<std::str
     if (auto fault = parse_fault(line, from.scene)) from.plan.push_back(std::move(*fault));
   }
   return from;
+}
+
+void limit_random_preemptions(Scenario& scenario, bool was_preempted) {
+  auto& most = scenario.profile.of(FaultKind::preempt).count_max;
+  most = was_preempted ? most.value_or(limit_max) : 0;
 }
 
 FailingCases with_fewer_points(const FailingCase& from) {

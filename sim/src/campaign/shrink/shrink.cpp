@@ -302,6 +302,7 @@ class Shrinker {
   ShrinkResult result() {
     constexpr unsigned others_tried = 20;
     std::ranges::sort(now_.plan, {}, [](const Fault& fault) { return fault.at; });
+    limit_random_preemptions(now_.scenario, was_preempted_);
     ShrinkResult result{now_.whole(), violation_, before_, size_now()};
     result.program_files = program_files_;
     step_ = "done, trying other seeds";

@@ -14,7 +14,6 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr std::uint32_t limit_max = 1'000'000;
 // So that a fault with a pattern and a probe fits into `fault_line_max`.
 constexpr std::size_t aim_text_max = 200;
 

@@ -16,6 +16,7 @@
 namespace piccolo::sim {
 
 inline constexpr std::string_view minority_word = "minority";
+inline constexpr std::uint32_t limit_max = 1'000'000;  // of faults, and of hosts
 
 // "leader,clients"
 std::expected<std::vector<std::string>, std::string> parse_targets(std::string_view text);

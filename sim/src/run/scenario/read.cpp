@@ -276,6 +276,9 @@ void read_root(const TomlValue& root, const WorldDescription* world, Scenario& s
   if (const auto* const link = root.find("link")) read_link(*link, scenario, reading);
   if (const auto* const links = root.find("links")) read_links(*links, scenario, reading);
   if (world != nullptr) set_nodes_to_hosts(root, *world, scenario);
+  // A repro file has all faults of its run. Its times are too tight for further ones.
+  auto& preemptions = scenario.profile.of(FaultKind::preempt).count_max;
+  if (scenario.repro && scenario.listed && !preemptions) preemptions = 0;
 }
 
 std::string name_of(std::string_view source_name) {

@@ -192,7 +192,9 @@ std::string to_toml(const Scenario& scenario, std::string_view world) {
   if (scenario.disk) write_disk(out, *scenario.disk);
   if (scenario.listed) {
     write_listed(out, scenario);
-    write_profile(out, FaultKind::preempt, scenario.profile.of(FaultKind::preempt));
+    const KindProfile& preemptions = scenario.profile.of(FaultKind::preempt);
+    if (!scenario.repro || preemptions.count_max != 0U)
+      write_profile(out, FaultKind::preempt, preemptions);
   } else {
     write_drawn(out, scenario);
   }
