@@ -14,6 +14,7 @@
 #include "fs/mounts.hpp"
 #include "machine/debug_hooks.hpp"
 #include "memory/machine_limits.hpp"
+#include "piccolo/core/assert.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "process/crash.hpp"
 #include "process/deadlock.hpp"
@@ -38,6 +39,8 @@ SysResult attempt_call(Process& process, Thread& thread) {
 }
 
 void set_result(Thread& thread, SysResult result) noexcept {
+  PICCOLO_ASSERT(result != call_waits && result != call_continues,
+                 "a program would see an internal result");
   // rt_sigreturn(2) has no result.
   if (thread.cpu.has_all_registers == 0) thread.cpu.rax = static_cast<std::uint64_t>(result);
   thread.end_call();
@@ -92,6 +95,7 @@ void act_on_signals(Process& process, Thread& thread) {
 }
 
 void prepare_to_run(Process& process, Thread& thread) {
+  PICCOLO_ASSERT(!thread.is_parked() && !thread.futex.is_queued, "a waiting thread would run");
   // Readings of the counter advance it, so it can be ahead of the clock.
   const auto now = static_cast<std::uint64_t>(process.clocks.peek(ClockBase::monotonic).count());
   if (!process.is_linking()) thread.cpu.time_stamp = std::max(thread.cpu.time_stamp, now);
@@ -171,6 +175,7 @@ Task<void> run_thread(Process* process, Thread* thread) {
     }
     thread->end_wait();
     if (result == call_continues) {
+      PICCOLO_ASSERT(thread->rest_of_call.has_value(), "a call continues without a task");
       Task<SysResult> rest = std::move(*thread->rest_of_call);
       thread->rest_of_call.reset();
       result = co_await std::move(rest);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "files/file_locks.hpp"
+#include "piccolo/core/assert.hpp"
 
 namespace piccolo::posix {
 
@@ -33,6 +34,7 @@ int DescriptorTable::add(FilePtr file, bool close_on_exec, int least) {
 }
 
 void DescriptorTable::replace(int descriptor, FilePtr file, bool close_on_exec) {
+  PICCOLO_ASSERT(descriptor >= 0 && file != nullptr, "a descriptor needs a number and a file");
   const auto index = static_cast<std::size_t>(descriptor);
   if (index >= entries_.size()) entries_.resize(index + 1);
   const Entry old = std::exchange(entries_[index], {std::move(file), close_on_exec});

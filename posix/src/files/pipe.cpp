@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "piccolo/core/assert.hpp"
+
 namespace piccolo::posix {
 
 // ---- content ----
@@ -52,6 +54,7 @@ void Pipe::discard(std::size_t bytes) {
     bytes -= count;
     if (first.unread().empty()) pages_.pop_front();
   }
+  PICCOLO_ASSERT(pages_.empty() == (unread_bytes_ == 0), "a pipe has miscounted its bytes");
   if (was_full && free_pages() > 0) notify(POLLOUT);
 }
 
@@ -153,7 +156,8 @@ PipeEnd::PipeEnd(std::shared_ptr<Pipe> pipe, int status_flags, bool is_named)
 }
 
 PipeEnd::~PipeEnd() {
-  std::erase(pipe_->ends_, this);
+  const std::size_t closed = std::erase(pipe_->ends_, this);
+  PICCOLO_ASSERT(closed == 1, "a pipe does not know its end");
   pipe_->readers_ -= reads_ ? 1 : 0;
   pipe_->writers_ -= writes_ ? 1 : 0;
   if (pipe_->has_readers() != (pipe_->writers_ > 0)) pipe_->notify(any_event);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "memory/address_range.hpp"
+#include "piccolo/core/assert.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -50,18 +51,26 @@ bool Area::is_away() const noexcept {
 }
 
 Area& Areas::add(std::uint64_t begin, Area area) {
+  PICCOLO_ASSERT(begin < area.end, "an area is empty");
+  PICCOLO_ASSERT(in({begin, area.end}).empty(), "an area overlaps another");
   return map_.emplace(begin, std::move(area)).first->second;
 }
 
 void Areas::remove(Extent addresses) {
-  map_.erase(map_.lower_bound(addresses.begin), map_.lower_bound(addresses.end));
+  const auto removed = in(addresses);
+  PICCOLO_ASSERT(removed.empty() || (removed.front().first >= addresses.begin &&
+                                     removed.back().second.end <= addresses.end),
+                 "an area is removed in part");
+  map_.erase(removed.begin(), removed.end());
 }
 
 void Areas::split(std::uint64_t address) {
   Map::value_type* const first = find(address);
   if (first == nullptr || first->first == address) return;
-  add(address, first->second).offset += address - first->first;
+  Area second = first->second;
+  second.offset += address - first->first;
   first->second.end = address;
+  add(address, std::move(second));
 }
 
 const Areas::Map::value_type* Areas::find(std::uint64_t address) const noexcept {

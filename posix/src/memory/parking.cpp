@@ -6,6 +6,7 @@
 
 #include "memory/layout.hpp"
 #include "memory/machine_limits.hpp"
+#include "piccolo/core/assert.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -56,6 +57,9 @@ void return_parking(std::uint64_t address, std::uint64_t size) noexcept {
   const std::scoped_lock lock(all.mutex);
   std::uint64_t end = address + size;
   auto next = all.free.lower_bound(address);
+  PICCOLO_ASSERT((next == all.free.end() || next->first >= end) &&
+                     (next == all.free.begin() || std::prev(next)->second <= address),
+                 "parking addresses are returned twice");
   if (next != all.free.end() && next->first == end) {
     end = next->second;
     next = all.free.erase(next);

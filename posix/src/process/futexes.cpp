@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "piccolo/core/assert.hpp"
 #include "process/process.hpp"
 
 namespace piccolo::posix {
@@ -22,6 +23,7 @@ void Futexes::stop_waiting(Thread& thread) noexcept {
 
 void Futexes::wake(const FutexWaiter& waiter) noexcept {
   Thread& thread = *waiter.thread;
+  PICCOLO_ASSERT(thread.futex.is_queued, "a futex wakes a thread that no longer waits");
   const int index = waiter.index;
   stop_waiting(thread);
   thread.futex.woken_at = index;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/core/assert.hpp"
 #include "process/process_tree.hpp"
 
 namespace piccolo::posix {
@@ -102,7 +103,10 @@ bool ProcessTable::signal_group(int group, const siginfo_t& info) const noexcept
   return session_of(group) != 0;
 }
 
-void ProcessTable::add(Process& process) { processes_.emplace(process.id, &process); }
+void ProcessTable::add(Process& process) {
+  const bool is_new = processes_.emplace(process.id, &process).second;
+  PICCOLO_ASSERT(is_new && !zombies_.contains(process.id), "two processes have the same id");
+}
 
 void ProcessTable::remove(const Process& process) noexcept {
   if (caller.process == &process) caller = {};
@@ -168,7 +172,8 @@ void ProcessTable::report_end(Zombie zombie) {
   const bool is_ignored = is_usual && action.handler == SignalAction::ignore;
   if (!is_ignored && !(is_usual && action.has(SA_NOCLDWAIT))) {
     const int id = zombie.id;
-    zombies_.emplace(id, std::move(zombie));
+    const bool is_new = zombies_.emplace(id, std::move(zombie)).second;
+    PICCOLO_ASSERT(is_new && find(id) == nullptr, "a zombie's id is in use");
   }
   if (!is_ignored && is_signal(info.si_signo)) parent->send_signal(info);
   parent->children_changed.notify();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "piccolo/core/assert.hpp"
+
 namespace piccolo::posix {
 
 void Waiter::wait_for(WatchList& list) {
@@ -31,6 +33,7 @@ void Waiter::ended(WatchList& list) noexcept {
 }
 
 void ParkOperation::start() {
+  PICCOLO_ASSERT(!waiter_.is_parked(), "a thread is parked twice");
   if (waiter_.woken_) return finish({});
   if (waiter_.wake_at_) {
     waiter_.clock_.arm(*this, *waiter_.wake_at_);
