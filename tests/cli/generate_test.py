@@ -51,7 +51,7 @@ def commands_of(program, *words):
     options = {name for names in re.findall(r"(?m)^  (-[-\w,]+)", text) for name in names.split(",")}
     yield words, below, options
     for name in below:
-        if program.name != "piccolo" or name not in ("run", "crash-test"):
+        if program.name != "piccolo" or name not in ("run", "crash-test", "stress"):
             yield from commands_of(program, *words, name)
 
 

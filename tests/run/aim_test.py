@@ -15,7 +15,7 @@ run = "[ $PICCOLO_HOST = n2 ] && echo I lead; echo version 1; exec sleep 1000"
 LEADER = 'leader = "I lead"\n'
 # The lease of the lock is over after two seconds.
 HOLDER = """[client.holder]
-run = "echo @reached locked; t=$(date +%s); sleep 1; [ $(($(date +%s) - t)) -le 2 ] || echo @fail lease"
+run = "t=$(date +%s); echo @reached locked; sleep 1; [ $(($(date +%s) - t)) -le 2 ] || echo @fail lease"
 """
 
 

@@ -172,6 +172,8 @@ Scenario any_scenario(const WorldDescription& world) {
   choose_parameters(scenario);
   choose_links(scenario);
   choose_faults(scenario);
+  auto& preemptions = scenario.profile.of(FaultKind::preempt).count_max;
+  if (scenario.repro && scenario.listed && !preemptions) preemptions = 0;  // the default there
   return scenario;
 }
 
