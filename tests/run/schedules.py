@@ -1,6 +1,5 @@
 """Builds schedules.c for the tests that run it."""
 
-import functools
 import subprocess
 import tempfile
 from pathlib import Path
@@ -10,11 +9,11 @@ LINKINGS = {"dynamic": ["cc"], "static": ["cc", "-static"], "musl": ["musl-gcc"]
 _DIRECTORY = tempfile.TemporaryDirectory()
 
 
-@functools.cache
 def subject(linking="dynamic"):
     program = Path(_DIRECTORY.name, linking, "subject")
-    program.parent.mkdir()
-    subprocess.run([*LINKINGS[linking], "-O1", "-g", "-pthread", str(SOURCE), "-o", str(program)], check=True)
+    if not program.exists():
+        program.parent.mkdir()
+        subprocess.run([*LINKINGS[linking], "-O1", "-g", "-pthread", str(SOURCE), "-o", str(program)], check=True)
     return str(program)
 
 

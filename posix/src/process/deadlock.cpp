@@ -41,12 +41,13 @@ bool waits_forever(const Process& process, const Thread& thread) {
          !process.is_interrupted(thread);
 }
 
-// The thread whose end `thread` waits for, or null.
+// The thread whose end `thread` waits for, or null. In musl, all threads clear the same word, which
+// is a lock.
 const Thread* joined_by(const Process& process, const Thread& thread) {
   const std::uint64_t address = address_of_wait(process, thread);
   const auto& all = process.threads();
-  const auto found = std::ranges::find(all, address, &Thread::clear_at_end);
-  return found != all.end() ? &*found : nullptr;
+  if (std::ranges::count(all, address, &Thread::clear_at_end) != 1) return nullptr;
+  return &*std::ranges::find(all, address, &Thread::clear_at_end);
 }
 
 // The thread that has locked the mutex that `thread` waits for. Null if that is not a mutex.
