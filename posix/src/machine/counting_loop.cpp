@@ -16,6 +16,8 @@ namespace {
 // The number of a general register, or an address.
 using Location = std::uint64_t;
 
+constexpr std::size_t widest_counter = sizeof(std::uint64_t);  // in bytes
+
 bool is_register(Location location) noexcept { return location < general_registers.size(); }
 
 // Follows the counters through the instructions, as in a taint analysis.
@@ -43,7 +45,7 @@ class Taint {
       if (!location || (each.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) == 0) continue;
       const std::size_t size = each.size / 8U;
       if (*uses_counter) {
-        if (size > sizeof(std::uint64_t) || (width != 0 && width != size)) return false;
+        if (size > widest_counter || (width != 0 && width != size)) return false;
         width = size;
         locations.insert(*location);
       } else if (each.actions == ZYDIS_OPERAND_ACTION_WRITE &&
@@ -146,9 +148,11 @@ class LoopFollower {
       const auto accesses = next ? next->accesses(cpu_) : std::nullopt;
       if (!accesses || (taint != nullptr && !taint->follow(*next, cpu_))) return false;
       for (const MemoryAccess& each : *accesses) {
-        if (is_register(each.address) || (each.writes && each.size > sizeof(std::uint64_t)))
-          return false;
-        sizes_[each.address] = std::max(sizes_[each.address], each.size);
+        if (is_register(each.address)) return false;
+        for (std::size_t offset = 0; offset < each.size; offset += widest_counter) {
+          std::size_t& size = sizes_[each.address + offset];
+          size = std::max(size, std::min(each.size - offset, widest_counter));
+        }
       }
       if (const CpuStop stop = run_one_instruction(cpu_); stop.reason != CpuStop::Reason::stepped) {
         result_.stop = stop;
@@ -166,7 +170,7 @@ class LoopFollower {
       values[i] = cpu_.*general_registers[i];
     for (const auto& [address, size] : sizes_) {
       const auto bytes = std::as_writable_bytes(std::span(&values[address], 1));
-      static_cast<void>(copy_from_program(bytes.first(std::min(size, bytes.size())), address));
+      static_cast<void>(copy_from_program(bytes.first(size), address));
     }
     return values;
   }
