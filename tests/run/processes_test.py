@@ -59,6 +59,9 @@ class Processes(RunTest):
     def test_musl_knows_its_thread_in_each_start(self):
         self.passes("sh", "-c", f"{subject('musl')} raise && {subject('musl')} raise")
 
+    def test_a_copy_of_code_with_breakpoints_runs(self):
+        self.passes(subject(), "copy-code", seeds="1..16")
+
     def test_what_is_reserved_can_be_used(self):
         self.passes(subject(), "reserve")
 
@@ -68,7 +71,7 @@ class Processes(RunTest):
         self.assertEqual(len(re.findall(r"n\d +done\n", self.expect(0, ["replay", "1", *CALM]))), 4)
 
     def test_a_loop_that_counts_while_it_waits_ends_with_the_same_count(self):
-        for loop in ("count-atomically", "count-in-memory", "count-in-registers", "spin"):
+        for loop in ("count-atomically", "count-in-memory", "count-in-registers", "count-among-copies", "spin"):
             with self.subTest(loop=loop):
                 self.passes(subject(), loop)
 

@@ -113,6 +113,33 @@ static void* count_in_memory(void* unused) {
   return unused;
 }
 
+// As MongoDB does while a new primary drains its log.
+static void* count_among_copies(void* unused) {
+  static volatile long wide_count;
+  static volatile long __attribute__((vector_size(16))) from, to;
+  while (!stop) {
+    wide_count = wide_count + 2;
+    to = from;
+  }
+  printf("%ld %ld\n", wide_count, to[0]);
+  return unused;
+}
+
+__attribute__((noinline, aligned(64))) static int add_and_read(int* to) {
+  __atomic_fetch_add(to, 3, __ATOMIC_SEQ_CST);
+  return *(volatile int*)to;
+}
+
+// As .NET does with its stubs.
+static void* run_copy(void* unused) {
+  void* copy = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  memcpy(copy, (void*)add_and_read, 64);
+  mprotect(copy, 4096, PROT_READ | PROT_EXEC);
+  int sum = 0;
+  if (((int (*)(int*))copy)(&sum) != 3) _exit(1);
+  return unused;
+}
+
 static void* count_in_registers(void* unused) {
   long up = 0, down = 0;
   while (!stop) {
@@ -191,7 +218,9 @@ int main(int count, char** words) {
   if (strcmp(name, "deadlock") == 0) return deadlock();
   if (strcmp(name, "count-atomically") == 0) return stop_later(count_atomically);
   if (strcmp(name, "count-in-memory") == 0) return stop_later(count_in_memory);
+  if (strcmp(name, "count-among-copies") == 0) return stop_later(count_among_copies);
   if (strcmp(name, "count-in-registers") == 0) return stop_later(count_in_registers);
+  if (strcmp(name, "copy-code") == 0) return stop_later(run_copy);
   if (strcmp(name, "hash") == 0) return stop_later(hash);
   if (strcmp(name, "spin") == 0) return stop_later(spin_without_padding);
   if (strcmp(name, "calibrate") == 0) return calibrate();

@@ -56,6 +56,20 @@ bool may_have_atomics(std::span<const std::byte> file, std::size_t begin,
 
 }  // namespace
 
+std::size_t CodePoints::common_bytes(const CodePoint& point,
+                                     std::span<const std::byte> copy) const noexcept {
+  const auto is_common = [&](std::size_t index) {
+    const std::size_t offset = point.offset + index - copy.size() / 2;
+    return index < copy.size() && offset < content_.size() &&
+           (copy[index] == content_[offset] || copy[index] == breakpoint_opcode);
+  };
+  std::size_t begin = copy.size() / 2;
+  std::size_t end = begin + 1;
+  while (is_common(begin - 1)) --begin;
+  while (is_common(end)) ++end;
+  return end - begin;
+}
+
 void sort_points(std::vector<CodePoint>& points) {
   if (!std::ranges::is_sorted(points, {}, &CodePoint::offset))
     std::ranges::sort(points, {}, &CodePoint::offset);

@@ -14,6 +14,9 @@
 
 namespace piccolo::posix {
 
+// `pop %es`, which 64-bit code does not have. It raises SIGILL, which leaves `int3` to gdb.
+inline constexpr std::byte breakpoint_opcode{0x07};
+
 struct CodePoint {
   std::uint32_t offset = 0;  // in the file
   std::uint32_t key = 0;     // for random choices; a change to another function does not change it
@@ -34,6 +37,8 @@ class CodePoints {
   // Those of random functions with about so many bytes together.
   std::vector<CodePoint> sample(std::uint64_t random, std::uint64_t bytes);
   std::optional<CodePoint> at(std::uint64_t offset);
+  // How many bytes around the point are those around the middle of `copy`, apart from breakpoints.
+  std::size_t common_bytes(const CodePoint& point, std::span<const std::byte> copy) const noexcept;
 
  private:
   const std::vector<CodePoint>& points_of(const FunctionRange& function);

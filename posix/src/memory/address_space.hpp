@@ -128,6 +128,8 @@ class AddressSpace : public MemorySettings {
     return breakpoint_version_ == version && known_code_changes_ == code_changes;
   }
   void clear_breakpoints() noexcept;
+  // Whatever the permissions of this mapped address are. False if its file is read-only.
+  bool overwrite_code(std::uint64_t address, std::byte value);
 
   // ---- for `HostMemory` ----
   struct Account {

@@ -7,12 +7,6 @@
 #include "machine/debug_hooks.hpp"
 
 namespace piccolo::posix {
-namespace {
-
-// `pop %es`, which 64-bit code does not have. It raises SIGILL, which leaves `int3` to gdb.
-constexpr std::byte breakpoint_opcode{0x07};
-
-}  // namespace
 
 std::byte& Breakpoints::byte_of(const CodePoint& point, std::uint64_t begin) const noexcept {
   return bytes_at(begin + point.offset - offset_, 1).front();

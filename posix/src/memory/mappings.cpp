@@ -355,6 +355,16 @@ void AddressSpace::clear_breakpoints() noexcept {
   }
 }
 
+bool AddressSpace::overwrite_code(std::uint64_t address, std::byte value) {
+  Entry& entry = *areas_.find(address);
+  make_own(entry);
+  const std::uint64_t page = address / page_bytes * page_bytes;
+  if (protect_pages(page, page_bytes, PROT_READ | PROT_WRITE) < 0) return false;
+  bytes_at(address, 1).front() = value;
+  require_pages(protect_pages(page, page_bytes, entry.second.real_protection()));
+  return true;
+}
+
 // ---- for the loader ----
 
 void AddressSpace::add_stubs(Extent addresses) {

@@ -64,8 +64,12 @@ CpuStop Computation::run() {
   if (account.granted != 0 || !account.is_open) process_.table.memory.update(process_);
   preemptor_.prepare_to_run();
   CpuStop stop = run_to_stop();
-  while (!process_.has_ended() && preemptor_.is_breakpoint(stop)) {
-    is_preempted_ = preemptor_.stops_at_breakpoint();
+  while (!process_.has_ended()) {
+    if (preemptor_.is_breakpoint(stop)) {
+      is_preempted_ = preemptor_.stops_at_breakpoint();
+    } else if (!preemptor_.repairs(stop)) {
+      break;
+    }
     stop = is_preempted_ ? CpuStop{CpuStop::Reason::preempted, {}} : run_to_stop();
   }
   if (stop.reason == CpuStop::Reason::yields) stop = search_after_yield();

@@ -2,6 +2,7 @@
 
 // Preempts one thread at the points that it passes, as the seed or a fault list says.
 
+#include <csignal>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -32,6 +33,11 @@ class Preemptor {
   }
   bool is_breakpoint(const CpuStop& stop) const noexcept {
     return stop.reason == CpuStop::Reason::fault && breakpoint() != nullptr;
+  }
+  // True if the thread has stopped at a copy of a breakpoint, which is now gone.
+  bool repairs(const CpuStop& stop) {
+    return stop.reason == CpuStop::Reason::fault && stop.fault.signal == SIGILL &&
+           scheduler_.repair_copy(*process_.memory, thread_.cpu.rip);
   }
 
   // These count a pass. If they return true, call `wait`.

@@ -1,11 +1,14 @@
 #include "scheduler/scheduler.hpp"
 
+#include <sys/mman.h>
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 
 #include "machine/caches.hpp"
+#include "machine/guard.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
@@ -131,8 +134,12 @@ const std::vector<CodePoint>& Scheduler::points_of(File& file) {
     }
   }
   for (const std::uint64_t offset : listed.offsets_in(file.name)) {
-    if (const std::optional<CodePoint> point = file.code->at(offset)) file.wanted.push_back(*point);
+    const std::optional<CodePoint> point = file.code->at(offset);
+    if (!point) continue;
+    file.wanted.push_back(*point);
+    file.listed.push_back(*point);
   }
+  sort_points(file.listed);
   sort_points(file.wanted);
   return file.wanted;
 }
@@ -146,6 +153,27 @@ bool Scheduler::is_sampled(const std::shared_ptr<const MappedObject>& object,
   if (dropped_.contains(id) || (passes != passes_.end() && passes->second == UINT64_MAX))
     return false;
   return std::ranges::binary_search(sample_of(file), point.offset, {}, &CodePoint::offset);
+}
+
+bool Scheduler::repair_copy(AddressSpace& memory, std::uint64_t address) {
+  constexpr std::size_t reach = 32;
+  std::array<std::byte, 2 * reach + 1> copy{};
+  for (std::size_t i = 0; i < copy.size(); ++i) {
+    if (memory.accessible_bytes(address - reach + i, 1, PROT_READ) == 1)
+      static_cast<void>(copy_from_program(std::span(copy).subspan(i, 1), address - reach + i));
+  }
+  if (copy[reach] != breakpoint_opcode) return false;
+  std::pair<std::size_t, std::byte> best{};
+  for (const auto& [object, file] : files_) {
+    const auto compare = [&best, &copy, &code = *file->code](const std::vector<CodePoint>& points) {
+      for (const CodePoint& each : points)
+        best = std::max(best, {code.common_bytes(each, copy), each.first_byte});
+    };
+    if (file->sample) compare(*file->sample);
+    compare(file->listed);
+  }
+  constexpr std::size_t least_common_bytes = 8;
+  return best.first >= least_common_bytes && memory.overwrite_code(address, best.second);
 }
 
 void Scheduler::charge(PointId point, std::uint64_t count) {

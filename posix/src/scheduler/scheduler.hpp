@@ -49,6 +49,9 @@ class Scheduler {
   void charge(PointId point, std::uint64_t count);
   // The point has accessed memory that no other thread can write, so it is no longer sampled.
   void drop(PointId point) { dropped_.insert(point); }
+  // A program can copy its code while that has breakpoints, as .NET does with its stubs. If the
+  // byte at this address is such a copy of a breakpoint, restores it and returns true.
+  bool repair_copy(AddressSpace& memory, std::uint64_t address);
 
   piccolo::detail::Preemptions& plan;
   const SchedulingPolicy policy;
@@ -60,6 +63,7 @@ class Scheduler {
     std::string name;
     std::shared_ptr<CodePoints> code;
     std::optional<std::vector<CodePoint>> sample = {};
+    std::vector<CodePoint> listed = {};  // so far
     std::vector<CodePoint> wanted = {};
     std::uint64_t version = 0;  // of `wanted`
   };
