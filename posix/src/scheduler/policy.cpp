@@ -6,7 +6,7 @@
 namespace piccolo::posix {
 namespace {
 
-enum class Depth : std::uint8_t { nothing, calls, atomics, accesses };
+enum class Depth : std::uint8_t { nothing, wakes, calls, atomics, accesses };
 
 // In turn and not at random, so that a few consecutive seeds try each depth.
 Depth depth_of(std::uint64_t seed, bool is_stress_test) noexcept {
@@ -14,7 +14,7 @@ Depth depth_of(std::uint64_t seed, bool is_stress_test) noexcept {
   constexpr std::array of_campaigns{nothing, atomics, accesses, calls,
                                     atomics, calls,   accesses, atomics};
   constexpr std::array of_stress_tests{calls, atomics, accesses, accesses,
-                                       calls, atomics, accesses, accesses};
+                                       wakes, atomics, accesses, accesses};
   return (is_stress_test ? of_stress_tests : of_campaigns)[seed % of_campaigns.size()];
 }
 
@@ -43,7 +43,7 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noex
   atomic_rarity = rarity(Depth::atomics, 4);
   access_rarity = rarity(Depth::accesses, 3);
   point_rarity = is_stress_test ? power_of_two(random, 0, 1) : power_of_two(random, 2, 4);
-  spares_half = random.chance(1, 3);
+  spares_half = random.chance(1, 3) || depth == Depth::wakes;
   delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
   sampled_bytes = power_of_two(random, 19, 21);
   samples_c_library = random.chance(1, 8);
@@ -51,10 +51,12 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noex
   const bool is_thorough = is_stress_test || depth == Depth::accesses;
   passes = is_thorough ? power_of_two(random, 12, 14) : 1024;
   calls_per_pass = is_thorough ? 16 : 128;
+  // Linux often runs the woken thread first, which shows what the waker has left unfinished.
+  if (depth == Depth::wakes) wake_rarity = 1;
 }
 
 bool SchedulingPolicy::preempts(Draws& random, std::uint32_t rarity, std::uint64_t count) noexcept {
-  constexpr std::uint64_t first_passes = 4;
+  const std::uint64_t first_passes = rarity == 1 ? 256 : 4;
   return rarity != 0 && random.chance(first_passes, rarity * std::max(count, first_passes));
 }
 

@@ -14,13 +14,14 @@ struct SchedulingPolicy {
   SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noexcept;
 
   // A thread that passes a point for the `count`th time is preempted about once in `rarity` times
-  // at first, and ever more rarely after that. A rarity of 0 means never.
+  // at first, and ever more rarely after that. A rarity of 0 means never, and 1 lasts longer.
   static bool preempts(Draws& random, std::uint32_t rarity, std::uint64_t count) noexcept;
   // Below a microsecond, the thread only gets a lower priority than all others.
   Duration length(Draws& random, Duration longest) const noexcept;
   static constexpr Duration shortest_delay = std::chrono::microseconds(1);
 
   std::uint32_t call_rarity = 0;
+  std::uint32_t wake_rarity = 0;  // after a call that has woken or created a thread
   std::uint32_t atomic_rarity = 0;
   std::uint32_t access_rarity = 0;  // also of call instructions
   std::uint32_t point_rarity = 1;   // a window looks at one in so many of those points

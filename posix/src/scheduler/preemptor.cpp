@@ -27,6 +27,12 @@ bool waits_for_child(const Thread& thread) noexcept {
           thread.started_child != 0);
 }
 
+// The call has just ended. A wait of futex(2) returns 0.
+bool has_woken_thread(const Thread& thread, std::uint64_t call) noexcept {
+  return (call == SYS_futex || call == SYS_clone || call == SYS_clone3) &&
+         static_cast<std::int64_t>(thread.cpu.rax) > 0;
+}
+
 }  // namespace
 
 Preemptor::Preemptor(Process& process, Thread& thread)
@@ -205,7 +211,10 @@ bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
     recent_calls_ = (recent_calls_ * most_calls + call) % (most_calls * most_calls * most_calls);
     scheduler_.count_call();
   }
-  const std::uint32_t rarity = scheduler_.has_random_left() ? scheduler_.policy.call_rarity : 0;
+  const SchedulingPolicy& policy = scheduler_.policy;
+  const bool has_woken = is_after && policy.wake_rarity != 0 && has_woken_thread(thread_, call);
+  std::uint32_t rarity = has_woken ? policy.wake_rarity : policy.call_rarity;
+  if (!scheduler_.has_random_left()) rarity = 0;
   if ((rarity == 0 && scheduler_.plan.listed.empty()) || !scheduler_.advance(process_.env))
     return false;
   const PointId id = PointId::of_call(call, is_after);
