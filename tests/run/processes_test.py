@@ -75,7 +75,10 @@ class Processes(RunTest):
             with self.subTest(loop=loop):
                 self.passes(subject(), loop)
 
-    def test_so_does_a_calibration(self):
+    def test_pause_does_not_renew_a_time_slice(self):
+        self.passes(subject(), "spin-with-calls")
+
+    def test_a_calibration_ends(self):
         self.passes(subject(), "calibrate")
 
     def test_another_loop_is_a_limit_and_not_a_bug(self):

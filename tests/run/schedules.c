@@ -189,6 +189,16 @@ static void* spin_without_padding(void* unused) {
   return unused;
 }
 
+// As Erlang's threads do. Each call must take ever more time.
+static void* spin_with_calls(void* unused) {
+  for (long turns = 0; !stop; ++turns) {
+    if (turns > 200000) abort();
+    __asm__ volatile("pause");
+    getppid();
+  }
+  return unused;
+}
+
 // ---- processes ----
 
 static int reserve(void) {
@@ -223,6 +233,7 @@ int main(int count, char** words) {
   if (strcmp(name, "copy-code") == 0) return stop_later(run_copy);
   if (strcmp(name, "hash") == 0) return stop_later(hash);
   if (strcmp(name, "spin") == 0) return stop_later(spin_without_padding);
+  if (strcmp(name, "spin-with-calls") == 0) return stop_later(spin_with_calls);
   if (strcmp(name, "calibrate") == 0) return calibrate();
   if (strcmp(name, "reserve") == 0) return reserve();
   if (strcmp(name, "raise") == 0) return raise_signal();

@@ -184,9 +184,8 @@ Task<void> Computation::let_others_run(CpuStop::Reason reason) {
   if (reason == CpuStop::Reason::spins) {
     co_await wait_for_memory();
     has_spun_ = true;
-  } else if (reason == CpuStop::Reason::yields) {
-    co_await pause(pauses_.next());
   } else {
+    if (reason == CpuStop::Reason::yields) co_await pause(pauses_.next());
     slice_.resume(stopped_at, process_.env.clock.now());
   }
   if (reason != CpuStop::Reason::call && !process_.has_ended() && !abort_rseq(process_, thread_))
