@@ -25,6 +25,14 @@ bool has_any(const std::vector<std::string>& words,
   });
 }
 
+// Printed commands have `$'\012'` for a line break, but sh does not know that form.
+std::string word_for_sh(std::string_view text) {
+  if (std::string word = sim::shell_word(text); !word.starts_with('$')) return word;
+  std::string word = "'";
+  for (const char each : text) word += each == '\'' ? R"('\'')" : std::string(1, each);
+  return word + "'";
+}
+
 }  // namespace
 
 std::vector<std::string> expand_stress(std::vector<std::string> words) {
@@ -39,7 +47,7 @@ std::vector<std::string> expand_stress(std::vector<std::string> words) {
   if (words.end() - mark < 2) return {};
   std::string command;
   for (auto word = mark + 1; word != words.end(); ++word)
-    command += (command.empty() ? "" : " ") + sim::shell_word(*word);
+    command += (command.empty() ? "" : " ") + word_for_sh(*word);
   words.erase(mark, words.end());
   if (!has_command && !has_any(words, {"--seed", "--seeds"})) {
     if (!has_any(words, {"--time-budget"})) words.insert(words.end(), {"--time-budget", "1m"});

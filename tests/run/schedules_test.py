@@ -135,6 +135,7 @@ class Stress(ScheduleTest):
     def test_arguments_stay_as_they_are(self):
         self.expect(0, ["stress", "replay", "1", "--", "printf", "[%s]", "a b", "$HOME", "*", "", "--", "it's"],
                     "[a b][$HOME][*][][--][it's]")
+        self.expect(0, ["stress", "replay", "1", "--", "sh", "-c", "a='x'\n\techo [$a]"], "[x]")
 
     def test_piccolo_prints_commands_that_work(self):
         words = [os.environ["PICCOLO"], "stress", *ONE_SHARD, "--max-failures", "1", "--out", "found", "--", subject(), "plain"]
