@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="crashes detection fidelity flame headers memory planted posix races shrink store zoo"
+bench_words="crashes detection fidelity flame headers memory planted posix races servers shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -94,6 +94,13 @@ bench_posix() {
     need "${build_packages[@]}" python3 curl linux-perf redis-server redis-tools etcd-server
     build release --target piccolo-run
     bench/posix/ratios build/release/bin/piccolo-run "$@"
+}
+
+bench_servers() {
+    need "${build_packages[@]}"
+    need_gallery
+    build release --target piccolo-run
+    bench/posix/servers build/release/bin/piccolo-run "$@"
 }
 
 # Compilers are looked for by program, because Go, Rust and Java often come from elsewhere.

@@ -49,7 +49,8 @@ class Taint {
         width = size;
         locations.insert(*location);
       } else if (each.actions == ZYDIS_OPERAND_ACTION_WRITE &&
-                 size >= std::max<std::size_t>(width, 4)) {
+                 size >= (is_register(*location) ? 4 : std::max<std::size_t>(width, 4))) {
+        // A write to the lower half of a register clears the upper one.
         locations.erase(*location);
       }
     }
