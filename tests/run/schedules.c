@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 enum { rounds = 100 };
-static int is_fixed;
+static int is_fixed, naps;
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 
 static void run_twice(void* (*work)(void*)) {
@@ -50,6 +50,7 @@ static void* add_in_two_sections(void* unused) {
     if (!is_fixed) pthread_mutex_unlock(&mutex), pthread_mutex_lock(&mutex);
     total = seen + 1;
     pthread_mutex_unlock(&mutex);
+    if (naps) usleep(100);
   }
   return unused;
 }
@@ -223,6 +224,7 @@ int main(int count, char** words) {
   is_fixed = count > 2;
   if (strcmp(name, "plain") == 0) return plain();
   if (strcmp(name, "sections") == 0) return sections();
+  if (strcmp(name, "sleepers") == 0) return naps = 1, sections();
   if (strcmp(name, "processes") == 0) return processes();
   if (strcmp(name, "lost-signal") == 0) return lost_signal();
   if (strcmp(name, "deadlock") == 0) return deadlock();

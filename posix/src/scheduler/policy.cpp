@@ -39,31 +39,37 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noex
     const bool is_used = depth == of || (depth > of && random.chance(1, 2));
     return is_used ? power_of_two(random, 1, rarest) : 0;
   };
-  call_rarity = rarity(Depth::calls, 6);
-  atomic_rarity = rarity(Depth::atomics, 4);
-  access_rarity = rarity(Depth::accesses, 3);
+  at_calls = {rarity(Depth::calls, 6)};
+  // Locks are passed often, so many short delays find more there than a few long ones.
+  at_atomics = {rarity(Depth::atomics, 3), 32, is_stress_test ? 2U : 8U};
+  at_accesses = {rarity(Depth::accesses, 3)};
   point_rarity = is_stress_test ? power_of_two(random, 0, 1) : power_of_two(random, 2, 4);
-  spares_half = random.chance(1, 3) || depth == Depth::wakes;
+  spares_half = random.chance(1, 4) || depth == Depth::wakes;
   delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
   sampled_bytes = power_of_two(random, 19, 21);
   samples_c_library = random.chance(1, 8);
-  passes_per_point = power_of_two(random, 2, depth == Depth::accesses ? 6 : 8);
+  passes_per_point =
+      depth == Depth::accesses ? power_of_two(random, 2, 6) : power_of_two(random, 5, 8);
   const bool is_thorough = is_stress_test || depth == Depth::accesses;
   passes = is_thorough ? power_of_two(random, 12, 14) : 1024;
   calls_per_pass = is_thorough ? 16 : 128;
   // Linux often runs the woken thread first, which shows what the waker has left unfinished.
-  if (depth == Depth::wakes) wake_rarity = 1;
+  if (depth == Depth::wakes) at_wakes = {1, 256};
 }
 
-bool SchedulingPolicy::preempts(Draws& random, std::uint32_t rarity, std::uint64_t count) noexcept {
-  const std::uint64_t first_passes = rarity == 1 ? 256 : 4;
-  return rarity != 0 && random.chance(first_passes, rarity * std::max(count, first_passes));
+bool PreemptionRate::preempts(Draws& random, std::uint64_t pass) const noexcept {
+  return rarity != 0 &&
+         random.chance(first_passes, rarity * std::max<std::uint64_t>(pass, first_passes));
 }
 
 // Timers fire when no thread can run, so among short preemptions, the length is the priority.
-Duration SchedulingPolicy::length(Draws& random, Duration longest) const noexcept {
-  const Duration most = longest / (1U << (delay_halvings + random.below(3)));
-  if (most < 2 * shortest_delay || random.chance(1, 2))
+Duration SchedulingPolicy::length(Draws& random, Duration longest,
+                                  bool can_others_run) const noexcept {
+  // A long delay can outlast all that the others have to do.
+  const std::uint64_t halvings = delay_halvings + random.below(3);
+  const Duration most =
+      longest / (1U << (random.chance(1, 3) ? std::max<std::uint64_t>(halvings, 6) : halvings));
+  if (most < 2 * shortest_delay || (can_others_run && random.chance(1, 2)))
     return with_two_digits(random.between(Duration(1), shortest_delay - Duration(1)));
   return with_two_digits(random.between(most / 2, most));
 }

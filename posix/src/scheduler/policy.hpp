@@ -10,23 +10,32 @@
 
 namespace piccolo::posix {
 
+// A thread is preempted at one in `rarity` of its first passes of a point, and ever more rarely
+// after those. A rarity of 0 means never.
+struct PreemptionRate {
+  explicit operator bool() const noexcept { return rarity != 0; }
+  bool preempts(Draws& random, std::uint64_t pass) const noexcept;
+
+  std::uint32_t rarity = 0;
+  std::uint32_t first_passes = 4;
+  std::uint32_t shortening = 1;  // divides the longest delay
+};
+
 struct SchedulingPolicy {
   SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noexcept;
 
-  // A thread that passes a point for the `count`th time is preempted about once in `rarity` times
-  // at first, and ever more rarely after that. A rarity of 0 means never, and 1 lasts longer.
-  static bool preempts(Draws& random, std::uint32_t rarity, std::uint64_t count) noexcept;
   // Below a microsecond, the thread only gets a lower priority than all others.
-  Duration length(Draws& random, Duration longest) const noexcept;
+  // That is pointless unless one of them can run.
+  Duration length(Draws& random, Duration longest, bool can_others_run) const noexcept;
   static constexpr Duration shortest_delay = std::chrono::microseconds(1);
 
-  std::uint32_t call_rarity = 0;
-  std::uint32_t wake_rarity = 0;  // after a call that has woken or created a thread
-  std::uint32_t atomic_rarity = 0;
-  std::uint32_t access_rarity = 0;  // also of call instructions
-  std::uint32_t point_rarity = 1;   // a window looks at one in so many of those points
-  bool spares_half = false;         // of the threads
-  unsigned delay_halvings = 0;      // how far delays stay below the longest
+  PreemptionRate at_calls;
+  PreemptionRate at_wakes;  // after a call that has woken or created a thread
+  PreemptionRate at_atomics;
+  PreemptionRate at_accesses;      // also at call instructions
+  std::uint32_t point_rarity = 1;  // a window looks at one in so many of those points
+  bool spares_half = false;        // of the threads
+  unsigned delay_halvings = 0;     // how far delays stay below the longest
 
   // What the breakpoints may cost.
   std::uint64_t sampled_bytes = 0;  // of the code of each file

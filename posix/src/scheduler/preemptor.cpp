@@ -115,17 +115,17 @@ bool Preemptor::is_listed(PointId point) {
   return listed != nullptr;
 }
 
-bool Preemptor::has_rival() const {
-  return std::ranges::any_of(process_.table.processes(), [this](const auto& process) {
-    return std::ranges::any_of(process.second->threads(), [this](const Thread& each) {
-      return &each != &thread_ && !waits_for_child(each);
+bool Preemptor::has_rival(bool must_be_runnable) const {
+  return std::ranges::any_of(process_.table.processes(), [&](const auto& process) {
+    return std::ranges::any_of(process.second->threads(), [&](const Thread& each) {
+      return &each != &thread_ && !(must_be_runnable ? each.is_parked() : waits_for_child(each));
     });
   });
 }
 
 // The choice depends on the point, the thread's last system calls, and how often it has passed the
 // point after the same calls. So other code, and earlier windows, do not affect it.
-bool Preemptor::is_chosen(PointId point, std::uint64_t key, std::uint32_t rarity) {
+bool Preemptor::is_chosen(PointId point, std::uint64_t key, PreemptionRate rate) {
   // Delays take at most a quarter of a host's time, apart from a few in a row.
   constexpr int time_per_delay = 4;
   constexpr int delays_in_a_row = 3;
@@ -136,15 +136,15 @@ bool Preemptor::is_chosen(PointId point, std::uint64_t key, std::uint32_t rarity
   const auto window = static_cast<std::uint64_t>(window_.count());
   Draws random = of_node.stream("preemption", mix(mix(context, passes), thread_.lineage + window));
   const SchedulingPolicy& policy = scheduler_.policy;
-  if (!SchedulingPolicy::preempts(random, rarity, passes) || !scheduler_.has_random_left())
-    return false;
+  if (!rate.preempts(random, passes) || !scheduler_.has_random_left()) return false;
   if (policy.spares_half && of_node.stream("priority", thread_.lineage).chance(1, 2)) return false;
-  if (!has_rival()) return false;
+  if (!has_rival(false)) return false;
   const Duration longest = process_.tree.settings.lock_delay_max;
   const Duration paid_until = std::max(host_->delays_paid_until, scheduler_.now());
   const bool can_delay =
       (paid_until - scheduler_.now()) / (time_per_delay * delays_in_a_row) < longest;
-  const Duration length = policy.length(random, can_delay ? longest : Duration(0));
+  const Duration length =
+      policy.length(random, can_delay ? longest / rate.shortening : Duration(0), has_rival(true));
   host_->delays_paid_until = paid_until + time_per_delay * length;
   due_ = {{Preemptions::process_of(process_.env),
            thread_.id,
@@ -189,9 +189,9 @@ bool Preemptor::stops_at_breakpoint() {
     const SchedulingPolicy& policy = scheduler_.policy;
     const bool is_atomic = point.access == Instruction::Access::atomic;
     const bool can_race = can_race_at(point);
-    const std::uint32_t rarity =
-        is_atomic && policy.atomic_rarity != 0 ? policy.atomic_rarity : policy.access_rarity;
-    if (is_chosen(id, mix(id.name, point.key), can_race && !stops ? rarity : 0)) {
+    const PreemptionRate rate =
+        is_atomic && policy.at_atomics ? policy.at_atomics : policy.at_accesses;
+    if (is_chosen(id, mix(id.name, point.key), can_race && !stops ? rate : PreemptionRate())) {
       due_.what.point = fmt::format("{}+{:#x}", file, point.offset);
       stops = true;
     }
@@ -212,14 +212,13 @@ bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
     scheduler_.count_call();
   }
   const SchedulingPolicy& policy = scheduler_.policy;
-  const bool has_woken = is_after && policy.wake_rarity != 0 && has_woken_thread(thread_, call);
-  std::uint32_t rarity = has_woken ? policy.wake_rarity : policy.call_rarity;
-  if (!scheduler_.has_random_left()) rarity = 0;
-  if ((rarity == 0 && scheduler_.plan.listed.empty()) || !scheduler_.advance(process_.env))
-    return false;
+  const bool has_woken = is_after && policy.at_wakes && has_woken_thread(thread_, call);
+  PreemptionRate rate = has_woken ? policy.at_wakes : policy.at_calls;
+  if (!scheduler_.has_random_left()) rate = {};
+  if ((!rate && scheduler_.plan.listed.empty()) || !scheduler_.advance(process_.env)) return false;
   const PointId id = PointId::of_call(call, is_after);
   const bool stops = is_listed(id);
-  if (rarity == 0 || !is_chosen(id, id.name + id.offset, stops ? 0 : rarity)) return stops;
+  if (!rate || !is_chosen(id, id.name + id.offset, stops ? PreemptionRate() : rate)) return stops;
   due_.what.point = call_name(call);
   due_.what.is_after = is_after;
   return true;

@@ -59,10 +59,10 @@ class Preemptor {
   CpuStop step_slowly();
   bool note_instruction();
   bool can_race_at(const CodePoint& point) const;
-  bool has_rival() const;
+  bool has_rival(bool must_be_runnable) const;
   std::uint64_t count(std::uint64_t key);
   bool is_listed(PointId point);
-  bool is_chosen(PointId point, std::uint64_t key, std::uint32_t rarity);
+  bool is_chosen(PointId point, std::uint64_t key, PreemptionRate rate);
   std::size_t record();
 
   Process& process_;

@@ -60,11 +60,11 @@ bool Scheduler::advance(Env& env) {
 void Scheduler::begin_window() {
   constexpr std::int64_t least_passes = 512;
   window_ = now_ - now_ % window_length;
-  const bool has_points = policy.atomic_rarity != 0 || policy.access_rarity != 0;
+  const bool has_points = policy.at_atomics || policy.at_accesses;
   const bool samples =
       has_points && has_random_left() && credit_ >= least_passes * policy.calls_per_pass;
   if (std::exchange(samples_, samples) != samples || !passes_.empty() ||
-      (samples && policy.access_rarity != 0))
+      (samples && policy.at_accesses))
     change_version();
   passes_.clear();
 }
@@ -105,17 +105,16 @@ const std::vector<CodePoint>& Scheduler::sample_of(File& file) const {
   if (file.sample) return *file.sample;
   std::vector<CodePoint> points;
   const bool is_c_library = file.name.starts_with("libc.") || file.name.starts_with("ld-");
-  if (policy.access_rarity != 0 && (!is_c_library || policy.samples_c_library))
+  if (policy.at_accesses && (!is_c_library || policy.samples_c_library))
     points = file.code->sample(mix(seed_, site_hash(file.name)), policy.sampled_bytes);
-  if (policy.atomic_rarity != 0)
-    std::ranges::copy(file.code->atomics(), std::back_inserter(points));
+  if (policy.at_atomics) std::ranges::copy(file.code->atomics(), std::back_inserter(points));
   sort_points(points);
   return file.sample.emplace(std::move(points));
 }
 
 // A pass costs a signal, so it is cheaper to preempt often at few points than rarely at all.
 bool Scheduler::is_in_window(const CodePoint& point) const noexcept {
-  if (point.access == Instruction::Access::atomic && policy.atomic_rarity != 0) return true;
+  if (point.access == Instruction::Access::atomic && policy.at_atomics) return true;
   const auto window = static_cast<std::uint64_t>(window_.count());
   return scale_to(mix(seed_ + window, point.key), policy.point_rarity) == 0;
 }
