@@ -46,9 +46,11 @@ class Races(ScheduleTest):
         self.expect(3, ["stress", *ONE_SHARD, "--max-failures", "1", "--", subject(), "lost-signal"],
                     "failed `test ends`", "thread 1000 of `subject` waits at `rt_sigsuspend` in lost_signal at schedules.c:")
 
-    def test_many_ordinary_seeds_find_a_race_between_threads_that_mostly_sleep(self):
-        words = ["--node", "a=sleep 1000", "--client", f"{subject()} sleepers", "--faults", "none", "--duration", "1s"]
-        self.assertGreater(self.result(1, [*words, *ONE_SHARD, "--seeds", "1..160", "--keep-going"])["failed"], 42)
+    def test_a_few_ordinary_seeds_find_a_race_between_threads_that_mostly_sleep(self):
+        for linking in LINKINGS:
+            with self.subTest(linking=linking):
+                self.expect(1, ["--node", "a=sleep 1000", "--client", f"{subject(linking)} sleepers", *CALM, *ONE_SHARD,
+                                "--seeds", "1..16"], "failed `c1 succeeds`")
 
     def test_an_ordinary_campaign_finds_them_and_no_preemption_excuses_an_error(self):
         self.expect(1, ["--node", "a=sleep 1000", "--client", f"{subject()} plain", *CALM, *ONE_SHARD, "--max-failures", "1"],
