@@ -43,7 +43,7 @@ class Constructors(RunTest):
 
     def test_a_run_is_the_same_without_caches(self):
         clients = ["--client", f"{subject()} sections fixed",
-                   "--client", "python3 -c 'import threading as t; t.Thread(target=print).start()'",
+                   "--client", "/usr/bin/python3 -c 'import threading as t; t.Thread(target=print).start()'",
                    "--client", "echo a | sed s/a/b/ | grep b"]
         words = [*self.nodes, *clients, "--seeds", "1..8", "--shard", "none", "--jobs", "1", "--check", "none",
                  "--duration", "2s", "--faults", "crash", "--json"]

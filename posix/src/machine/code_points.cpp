@@ -60,14 +60,15 @@ std::size_t CodePoints::common_bytes(const CodePoint& point,
                                      std::span<const std::byte> copy) const noexcept {
   const auto is_common = [&](std::size_t index) {
     const std::size_t offset = point.offset + index - copy.size() / 2;
-    return index < copy.size() && offset < content_.size() &&
-           (copy[index] == content_[offset] || copy[index] == breakpoint_opcode);
+    return offset < content_.size() && copy[index] == content_[offset];
   };
-  std::size_t begin = copy.size() / 2;
-  std::size_t end = begin + 1;
-  while (is_common(begin - 1)) --begin;
-  while (is_common(end)) ++end;
-  return end - begin;
+  const std::size_t next = copy.size() / 2 + 1;
+  if (!is_common(next) && copy[next] != breakpoint_opcode) return 0;
+  std::size_t count = 0;
+  for (std::size_t index = 0; index < copy.size(); ++index) {
+    if (copy[index] != std::byte{0} && is_common(index)) ++count;
+  }
+  return count;
 }
 
 void sort_points(std::vector<CodePoint>& points) {

@@ -37,7 +37,7 @@ class CodePoints {
   // Those of random functions with about so many bytes together.
   std::vector<CodePoint> sample(std::uint64_t random, std::uint64_t bytes);
   std::optional<CodePoint> at(std::uint64_t offset);
-  // How many bytes around the point are those around the middle of `copy`, apart from breakpoints.
+  // How many bytes around the point are those around the middle of `copy`, apart from zeros.
   std::size_t common_bytes(const CodePoint& point, std::span<const std::byte> copy) const noexcept;
 
  private:

@@ -171,7 +171,7 @@ bool Scheduler::repair_copy(AddressSpace& memory, std::uint64_t address) {
     if (file->sample) compare(*file->sample);
     compare(file->listed);
   }
-  constexpr std::size_t least_common_bytes = 8;
+  constexpr std::size_t least_common_bytes = 6;
   return best.first >= least_common_bytes && memory.overwrite_code(address, best.second);
 }
 
