@@ -55,6 +55,7 @@ run = "mkdir -p data; while :; do echo x >> data/1.blk; echo y >> data/meta; rea
 kinds = "damage"
 files = "data/*.blk"
 damage.rate = "1 per second"
+preempt.max = 0
 """)
         log = self.expect(0, ["replay", "1"], "damage: flipped a bit of byte", "of `data/1.blk`", "to `data/1.blk` went to")
         self.assertNotIn("data/meta`", log)

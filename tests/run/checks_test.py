@@ -54,7 +54,8 @@ class Acked(ChecksTest):
 
     def test_the_loss_of_all_values_is_a_failure(self):
         self.system("seq -f '@acked s %g' 30", final="true")
-        self.expect(1, ONE, "`1` is missing, which a acknowledged at 0.000000 s\n  | `30` is missing",
+        self.expect(1, [*ONE, "--faults-max", "preempt=0"],
+                    "`1` is missing, which a acknowledged at 0.000000 s\n  | `30` is missing",
                     "lacks 30 of 30 acknowledged values; it printed no `@has s`")
         self.expect(1, [*ONE, "--verbose"], "`10` is missing", "| …\n  | `30` is missing")
 
