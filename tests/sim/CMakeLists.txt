@@ -39,6 +39,7 @@ piccolo_test(sim_tests
     signature_test.cpp
     simulation_test.cpp
     sizes_test.cpp
+    transactions_test.cpp
   LIBRARIES piccolo::node_world fmt::fmt
   COST 40
   PIECES
