@@ -3,14 +3,17 @@
 #include <algorithm>
 #include <cstdint>
 #include <numeric>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "checks/assertion_line.hpp"
 #include "checks/check_line.hpp"
+#include "checks/judge.hpp"
 #include "checks/linearize.hpp"
 #include "checks/ordinary_lines.hpp"
+#include "checks/transaction_line.hpp"
 #include "files/line_buffer.hpp"
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
@@ -74,6 +77,9 @@ TEST_CASE("source code and documentation are not checks, but misspelt checks are
                                  "@fail_fast",
                                  "@call(1)",
                                  "@smoke @slow",
+                                 "@once",
+                                 "@end",
+                                 "@name x",
                                  "@Test void adds() {"}) {
     INFO(text);
     CHECK(intent_of(text, {}) == LineIntent::ordinary);
@@ -103,6 +109,28 @@ TEST_CASE("any check is parsed, or refused in one line") {
         line ? !line->fields.at(0).empty() : !has_control_characters(line.error());
     RC_ASSERT(is_usable);
   });
+}
+
+TEST_CASE("the lists of a transaction are those that were printed") {
+  rc::prop("as shells, Python and JSON print them", [] {
+    std::vector<std::vector<std::string>> lists(one_of<std::size_t>({0, 1, 3}));
+    const auto comma = one_of<std::string>({",", ", "});
+    const auto quote = one_of<std::string>({"", "'", comma == "," ? "\"" : ""});
+    std::string text = "@return 1";
+    for (std::vector<std::string>& list : lists) {
+      list.resize(one_of<std::size_t>({0, 1, 4}));
+      text += " [";
+      for (std::string& value : list) {
+        value = "v" + any_pieces({"1", "-", "\xff"});
+        text.append(text.ends_with('[') ? "" : comma).append(quote).append(value).append(quote);
+      }
+      text += ']';
+    }
+    const CheckLine line = parse_check_line(text).value();
+    RC_ASSERT(parse_lists(std::span(line.fields).subspan(1)) == lists);
+  });
+  for (const char* const text : {"[", "]", "[[1]]", "1", "[1]x", "[1],[2]"})
+    CHECK_THROWS_AS(parse_lists(std::vector<std::string>{text}), BadLine);
 }
 
 TEST_CASE("numbers of @rises compare as their values do") {

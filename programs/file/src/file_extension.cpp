@@ -1,6 +1,8 @@
 #include "file_extension.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <string>
 
 piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
   return {.has_costly_runs = true, .has_independent_checks = true, .has_opaque_programs = true};
@@ -9,6 +11,19 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
 bool piccolo::programs::FileExtension::waits_until_ready(const sim::Scenario& scenario) const {
   return std::ranges::any_of(scenario.programs.nodes,
                              [](const auto& node) { return !node.ready.text.empty(); });
+}
+
+bool piccolo::programs::FileExtension::is_trusted(const sim::Scenario& scenario,
+                                                  std::string_view node) const {
+  for (const sim::ProgramSection& section : scenario.programs.nodes) {
+    if (!section.trusted) continue;
+    const std::uint32_t count = scenario.programs.count_of(section);
+    if (count == 0 && node == section.name) return true;
+    for (std::uint32_t index = 1; index <= count; ++index) {
+      if (node == section.name + std::to_string(index)) return true;
+    }
+  }
+  return false;
 }
 
 const piccolo::detail::WorldExtension* piccolo_program_file_extension() {

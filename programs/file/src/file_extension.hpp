@@ -31,6 +31,7 @@ class FileExtension : public sim::WorldExtension {
 
   sim::RunPolicy policy() const override;
   bool waits_until_ready(const sim::Scenario& scenario) const override;
+  bool is_trusted(const sim::Scenario& scenario, std::string_view node) const override;
 };
 
 }  // namespace piccolo::programs

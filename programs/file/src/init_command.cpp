@@ -50,6 +50,9 @@ reply=$(timeout 2 redis-cli -e -h db SADD numbers $n) && echo @acked writes $n
 #   @fail NAME: text              fails the seed
 #   @rises NAME N                 N is greater than every earlier N
 #   @enter NAME, @leave NAME      one client at a time
+#   @once NAME VALUE              no VALUE is printed twice
+#   @same NAME VALUE              all VALUEs are equal
+#   @begin NAME ID, @end NAME ID  each request ends after the faults at the latest
 #   @call ID write KEY VALUE, @call ID read KEY, @return ID [VALUE]
 #                                 the history is linearizable
 

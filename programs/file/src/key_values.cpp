@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "program_names.hpp"
@@ -100,6 +101,22 @@ void ProcessCountValue::read(const KeyInput& input, std::optional<std::uint32_t>
 
 std::string ProcessCountValue::text(const std::optional<std::uint32_t>& count) {
   return count ? std::to_string(*count) : "";
+}
+
+void IsolationValue::read(const KeyInput& input, sim::Isolation& isolation) {
+  const std::string* const text = input.value.string("an isolation level in quotes");
+  if (text == nullptr) return;
+  const auto found = find_name(*text, sim::isolation_names);
+  if (!found) {
+    return input.value.report(
+        fmt::format("`{}` is not an isolation level; {}", printable(*text), found.error()));
+  }
+  isolation = static_cast<sim::Isolation>(*found);
+}
+
+std::string IsolationValue::text(sim::Isolation isolation) {
+  return sim::toml_string(
+      std::string(sim::isolation_names.at(static_cast<std::size_t>(isolation))));
 }
 
 void EnvironmentValue::read(const KeyInput& input, std::vector<std::string>& variables) {

@@ -80,6 +80,13 @@ struct ProcessCountValue {
   static std::string text(const std::optional<std::uint32_t>& count);
 };
 
+struct IsolationValue {
+  static constexpr std::string_view valid =
+      "read-committed, snapshot, serializable or strict-serializable";
+  static void read(const KeyInput& input, sim::Isolation& isolation);
+  static std::string text(sim::Isolation isolation);
+};
+
 struct EnvironmentValue {
   static constexpr std::string_view valid = "a table";
   static void read(const KeyInput& input, std::vector<std::string>& variables);

@@ -34,6 +34,11 @@ constexpr std::array of_top_level{
         "for `piccolo run`: runs after the recovery, until it exits with 0"),
     key<TimeoutValue, &Top::setup_timeout>("setup_timeout", R"("5m")", "2m",
                                            "virtual time for `init`, `ready` and `setup`"),
+    key<IsolationValue, &Top::isolation>("isolation", R"("snapshot")", "serializable",
+                                         "what the transactions of `@call` must satisfy"),
+    key<FlagValue, &Top::has_waits>(
+        "has_waits", "true", "false",
+        "`final` repeats while `@has` lacks a value, until the recovery times out"),
     key<EnvironmentValue, &Top::setup, &Section::environment>(
         "env", R"({ PORT = "80" })", "", "environment variables of all commands"),
     key<DirectoryValue, &Top::setup, &Section::directory>(
@@ -103,6 +108,11 @@ constexpr auto of_nodes = with_shared_keys(std::array{
     key<FlagValue, &Section::stress>(
         "stress", "true", "false",
         "the only program is a test, which runs once under each schedule and must exit with 0"),
+    key<FlagValue, &Section::checks>("checks", "true", "false",
+                                     "its `@` lines count, as those of a client do"),
+    key<FlagValue, &Section::trusted>(
+        "trusted", "true", "false",
+        "a dependency: it gets outages, but no fault that loses its data or steps its clock"),
     key<HostValue, &Section::on>("on", R"("db")", "",
                                  "it runs on each host of that node, or on that host"),
 });

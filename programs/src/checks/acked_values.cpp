@@ -77,31 +77,50 @@ void AckedValues::printed(std::string_view line) {
 }
 
 // Correct systems have both kinds of extra values: a client retries, or misses a reply.
-void AckedValues::attempt_succeeded(ProcessId process) {
+void AckedValues::attempt_succeeded(ProcessId reader) {
   if (duplicates_ > 0)
     judge_.simulation.counter("duplicates in `@has`", [this] { return duplicates_; });
   if (unacknowledged_ > 0) {
     judge_.simulation.counter("unacknowledged values in `@has`",
                               [this] { return unacknowledged_; });
   }
-  for (auto& [name, set] : sets_) check(judge_.who(process), name, set);
+  for (auto& [name, set] : sets_) count_checked(name, set);
+  for (const CheckFailure& each : losses(reader))
+    judge_.fail(each.name, each.detail, each.cause_at);
+}
+
+void AckedValues::count_checked(const std::string& name, Set& set) const {
+  std::size_t due = 0;
+  std::size_t during_faults = 0;
+  for (const auto& [text, value] : set.values) {
+    if (value.number >= values_before_attempt_) continue;
+    ++due;
+    if (value.origin.phase == CheckPhase::faults) ++during_faults;
+  }
+  set.is_checked |= due > 0;
+  judge_.simulation.evaluated("@acked " + one_line(name), due, during_faults);
+}
+
+std::vector<CheckFailure> AckedValues::losses(ProcessId reader) const {
+  std::vector<CheckFailure> failures;
+  for (const auto& [name, set] : sets_) {
+    if (auto failure = loss(judge_.who(reader), name, set)) failures.push_back(std::move(*failure));
+  }
+  return failures;
 }
 
 // A `final` that prints a line for each value prints none if all are lost. So that is a failure.
-void AckedValues::check(const std::string& reader, const std::string& name, Set& set) const {
+std::optional<CheckFailure> AckedValues::loss(const std::string& reader, const std::string& name,
+                                              const Set& set) const {
   constexpr std::size_t listed_max = 10;
   std::size_t due = 0;
-  std::size_t during_faults = 0;
   std::vector<const std::pair<const std::string, Value>*> missing;
   for (const auto& each : set.values) {
     if (each.second.number >= values_before_attempt_) continue;
     ++due;
-    if (each.second.origin.phase == CheckPhase::faults) ++during_faults;
     if (each.second.found_by != attempt_) missing.push_back(&each);
   }
-  set.is_checked |= due > 0;
-  judge_.simulation.evaluated("@acked " + one_line(name), due, during_faults);
-  if (missing.empty()) return;
+  if (missing.empty()) return std::nullopt;
   std::ranges::sort(missing, {}, [](const auto* each) { return each->second.number; });
   const auto tell = [this, &missing](std::size_t index) {
     const auto& [text, value] = *missing[index];
@@ -122,7 +141,7 @@ void AckedValues::check(const std::string& reader, const std::string& name, Set&
   } else if (missing.size() == due && !set.stranger.empty()) {
     detail += "\nit listed only other values, such as " + Judge::shown(set.stranger);
   }
-  judge_.fail(name, std::move(detail), missing.front()->second.origin.at);
+  return CheckFailure{name, std::move(detail), missing.front()->second.origin.at};
 }
 
 }  // namespace piccolo::programs

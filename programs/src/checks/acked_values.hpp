@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "judge.hpp"
 
@@ -23,7 +25,9 @@ class AckedValues {
   void has(const std::string& name, std::span<const std::string> values);
   // A line of `final` that is no check.
   void printed(std::string_view line);
-  void attempt_succeeded(ProcessId process);
+  // One for each name of which this attempt of `reader` lacks a value.
+  std::vector<CheckFailure> losses(ProcessId reader) const;
+  void attempt_succeeded(ProcessId reader);
 
  private:
   struct Value {
@@ -41,7 +45,9 @@ class AckedValues {
     bool is_checked = false;
   };
 
-  void check(const std::string& reader, const std::string& name, Set& set) const;
+  void count_checked(const std::string& name, Set& set) const;
+  std::optional<CheckFailure> loss(const std::string& reader, const std::string& name,
+                                   const Set& set) const;
 
   Judge& judge_;
   std::map<std::string, Set> sets_;

@@ -41,7 +41,7 @@ bool has_delayed_check(std::string_view lines) {
   std::set<std::pair<CheckLine::Kind, std::string>> seen;
   for (const std::string& text : check_texts_in(lines)) {
     const auto line = parse_check_line(text);
-    if (!line || line->kind == has) continue;
+    if (!line || line->kind == has || line->kind == once || line->kind == same) continue;
     const auto follows = [&](CheckLine::Kind earlier, CheckLine::Kind later) {
       return line->kind == later && seen.contains({earlier, line->fields.front()});
     };

@@ -72,6 +72,10 @@ void Calls::returned(const LineOrigin& origin, std::span<const std::string> fiel
         "this process has no open call with this ID; print `@call ID ...` first, and give calls "
         "that overlap different IDs");
   }
+  if (fields.size() > 2) {
+    throw BadLine(
+        "too many fields; print `@return ID VALUE`, with double quotes around a field with spaces");
+  }
   ++returned_;
   has_observation_ |= operation->kind != ClientOperation::Kind::write;
   operation->outcome = ClientOperation::Outcome::ok;

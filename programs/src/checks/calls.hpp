@@ -26,6 +26,7 @@ class Calls {
   void failed(const LineOrigin& origin, const std::string& id);
   // The program has ended. The results of its open calls stay unknown, and their IDs are free.
   void forget_ids(ProcessId process) noexcept { open_.erase(process); }
+  void forget_id(ProcessId process, const std::string& id) { open_[process].erase(id); }
   // The end of the run calls it, too.
   void check();
   std::uint64_t acknowledged_writes() const noexcept { return acknowledged_writes_; }

@@ -25,23 +25,29 @@ struct LineForm {
 };
 
 // In the order of `CheckLine::Kind`.
-constexpr std::array<LineForm, 9> line_forms{{
+constexpr std::array<LineForm, 13> line_forms{{
     {"@acked", 2, 2, "`@acked NAME VALUE`"},
     {"@has", 1, any_number, "`@has NAME VALUE...`"},
     {"@rises", 2, 2, "`@rises NAME N`"},
     {"@enter", 1, 1, "`@enter NAME`"},
     {"@leave", 1, 1, "`@leave NAME`"},
     {"@call", 2, any_number,
-     "`@call ID read KEY`, `@call ID write KEY VALUE` or `@call ID cas KEY OLD NEW`"},
+     "`@call ID read KEY`, `@call ID write KEY VALUE`, `@call ID cas KEY OLD NEW` or "
+     "`@call ID txn STEP...`"},
     {"@return", 1, 2, "`@return ID` or `@return ID VALUE`"},
     {"@failed", 1, any_number, "`@failed ID`"},
     {"@reached", 1, any_number, "`@reached NAME`"},
+    {"@once", 1, any_number, "`@once NAME VALUE...`"},
+    {"@same", 2, 2, "`@same NAME VALUE`"},
+    {"@begin", 2, 2, "`@begin NAME ID`"},
+    {"@end", 2, 2, "`@end NAME ID`"},
 }};
 
-constexpr std::array<LineForm, 3> call_forms{{
+constexpr std::array<LineForm, 4> call_forms{{
     {"read", 3, 3, "`@call ID read KEY`"},
     {"write", 4, 4, "`@call ID write KEY VALUE`"},
     {"cas", 5, 5, "`@call ID cas KEY OLD NEW`"},
+    {"txn", 4, any_number, "`@call ID txn append KEY VALUE read KEY ...`"},
 }};
 
 bool is_letter(char c) noexcept { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
@@ -110,6 +116,8 @@ std::string mistake_in(const CheckLine& line, LineForm form) {
       return fmt::format("unknown operation `{}`; print {}", printable(fields[1]), form.usage);
     form = *found;
   }
+  if (line.kind == CheckLine::Kind::returned && fields.size() > 1 && fields[1].starts_with('['))
+    form.fields_max = any_number;  // the lists of a transaction
   if (fields.size() < form.fields_min || fields.front().empty())
     return fmt::format("a field is missing; print {}", form.usage);
   if (fields.size() > form.fields_max) {

@@ -25,7 +25,11 @@ struct CheckLine {
     call,
     returned,
     failed,
-    reached
+    reached,
+    once,
+    same,
+    begin,
+    end
   };
   Kind kind = Kind::acked;
   // Without their quotes, and as many as the kind needs. The first is the NAME or the ID.

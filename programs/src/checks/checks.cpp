@@ -14,6 +14,7 @@
 #include "ordinary_lines.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/posix/check_files.hpp"
+#include "piccolo/sim/scenario.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -62,7 +63,32 @@ void Checks::program_started(ProcessId process) {
   const auto found = printers_.find(process);
   if (found == printers_.end()) return;
   found->second = {.source = found->second.source};
-  if (found->second.source == Source::final) acked_.begin_attempt();
+  if (found->second.source != Source::final) return;
+  acked_.begin_attempt();
+  unique_.begin_attempt();
+  equal_.begin_attempt();
+}
+
+void Checks::finish_attempt(ProcessId final) {
+  const std::vector<CheckFailure> differences = equal_.differences();
+  if (!differences.empty() || simulation_.scenario().programs.has_waits)
+    postponed_ = acked_.losses(final);
+  postponed_.insert(postponed_.end(), differences.begin(), differences.end());
+  if (must_repeat_final()) {
+    return simulation_.note(fmt::format("`{}` does not hold yet; {} will run again",
+                                        one_line(postponed_.front().name), judge_.who(final)));
+  }
+  acked_.attempt_succeeded(final);
+  unique_.attempt_succeeded();
+  equal_.attempt_succeeded();
+}
+
+void Checks::recovery_timed_out() {
+  calls_.check();
+  transactions_.check();
+  for (const CheckFailure& each : std::exchange(postponed_, {}))
+    judge_.fail(each.name, each.detail + "\nfinal was repeated until the recovery timed out",
+                each.cause_at);
 }
 
 void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
@@ -119,9 +145,10 @@ void Checks::program_exited(ProcessId process, int code) {
   const auto found = printers_.find(process);
   if (found == printers_.end()) return;
   Printer& printer = found->second;
+  if (printer.source == Source::final) postponed_.clear();
   if (code == 0 && !printer.is_stopping && !simulation_.world().failure()) {
     for (const std::string& text : printer.unfinished) take_check(process, printer, text);
-    if (printer.source == Source::final) acked_.attempt_succeeded(process);
+    if (printer.source == Source::final) finish_attempt(process);
   }
   end(process, printer);
 }
@@ -135,6 +162,8 @@ void Checks::end(ProcessId process, Printer& printer) {
   printer.unfinished.clear();
   holders_.leave_all(process);
   calls_.forget_ids(process);
+  transactions_.forget_ids(process);
+  requests_.forget(process);
 }
 
 void Checks::take_assertion(ProcessId process, const ProgramLine& line) {
@@ -165,7 +194,7 @@ void Checks::warn_if_ignored(ProcessId process, const ProgramLine& line) const {
   if (!parse_fail_line(*text) && !parse_check_line(*text)) return;
   simulation_.warn(fmt::format(
       "{} printed `{}`, which is ignored: only the checks of clients, `setup` and `final` count; "
-      "for a node, use `never_prints` or an Antithesis assertion",
+      "for a node, set `checks = true`, or use `never_prints` or an Antithesis assertion",
       judge_.who(process), text->substr(0, text->find_first_of(" \t\r:"))));
 }
 
@@ -230,7 +259,7 @@ void Checks::take_check(ProcessId process, const Printer& printer, std::string_v
     const auto line = parse_check_line(text);
     if (!line) throw BadLine(line.error());
     apply(origin, printer, *line);
-    note_progress(origin, line->kind);
+    note_progress(origin, printer.source, line->kind);
   } catch (const BadLine& error) {
     reject(process, "printed", text, error.what());
   }
@@ -255,16 +284,42 @@ void Checks::apply(const LineOrigin& origin, const Printer& printer, const Check
     case CheckLine::Kind::leave:
       return holders_.leave(origin.process, name);
     case CheckLine::Kind::call:
-      outputs_[origin.process].has_called = true;
-      return calls_.call(origin, line.fields);
     case CheckLine::Kind::returned:
-      return calls_.returned(origin, line.fields);
     case CheckLine::Kind::failed:
-      return calls_.failed(origin, name);
+      return apply_call(origin, line);
+    case CheckLine::Kind::once:
+      if (printer.source == Source::final)
+        return unique_.once_in_attempt(origin, name, std::span(line.fields).subspan(1));
+      return unique_.once(origin, name, std::span(line.fields).subspan(1));
+    case CheckLine::Kind::same:
+      if (printer.source == Source::final)
+        return equal_.same_in_attempt(origin, name, line.fields[1]);
+      return equal_.same(origin, name, line.fields[1]);
+    case CheckLine::Kind::begin:
+      return requests_.begin(origin, name, line.fields[1]);
+    case CheckLine::Kind::end:
+      return requests_.end(origin, name, line.fields[1]);
     case CheckLine::Kind::reached:
       judge_.count_name(name);
       return simulation_.world().reached(origin.process, one_line(name));
   }
+}
+
+// Calls of registers and transactions share the IDs of a program.
+void Checks::apply_call(const LineOrigin& origin, const CheckLine& line) {
+  const std::string& id = line.fields.front();
+  if (line.kind == CheckLine::Kind::call) {
+    outputs_[origin.process].has_called = true;
+    calls_.forget_id(origin.process, id);
+    transactions_.forget_id(origin.process, id);
+    if (line.fields[1] == "txn") return transactions_.call(origin, line.fields);
+    return calls_.call(origin, line.fields);
+  }
+  const bool is_transaction = transactions_.is_open(origin.process, id);
+  if (line.kind == CheckLine::Kind::failed)
+    return is_transaction ? transactions_.failed(origin, id) : calls_.failed(origin, id);
+  if (is_transaction) return transactions_.returned(origin, line.fields);
+  calls_.returned(origin, line.fields);
 }
 
 void Checks::enter(const LineOrigin& origin, const Printer& printer, const std::string& name) {
@@ -275,13 +330,17 @@ void Checks::enter(const LineOrigin& origin, const Printer& printer, const std::
   if (printer.is_stopping) holders_.leave_all(origin.process);
 }
 
-void Checks::note_progress(const LineOrigin& origin, CheckLine::Kind kind) {
+void Checks::note_progress(const LineOrigin& origin, Source source, CheckLine::Kind kind) {
   using enum CheckLine::Kind;
-  if (kind != call && kind != failed) reporters_.insert(origin.process);
-  if (kind == reached || kind == failed) return;
-  const bool is_progress = kind == acked || kind == rises || kind == enter || kind == returned;
+  if (kind != call && kind != failed && kind != begin) reporters_.insert(origin.process);
+  if (kind == reached || kind == failed || kind == begin) return;
+  // Such a `final` can check the work of clients that print nothing.
+  if (source != Source::client && (kind == once || kind == same)) return;
+  const bool is_progress = kind != has && kind != leave && kind != call;
   has_progress_ |= is_progress && origin.phase == CheckPhase::faults;
   if (is_progress && origin.phase != CheckPhase::set_up) ++acknowledged_;
+  // These have their own requirements, and a client may print its digest only when it stops.
+  if (kind == once || kind == same || kind == end) return;
   if (std::exchange(needs_progress_, true)) return;
   judge_.require(
       "nothing was acknowledged during the faults: no client printed `@acked`, `@rises`, `@enter` "

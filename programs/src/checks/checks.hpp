@@ -16,11 +16,15 @@
 #include "assertions.hpp"
 #include "calls.hpp"
 #include "check_line.hpp"
+#include "equal_values.hpp"
 #include "holders.hpp"
 #include "judge.hpp"
+#include "open_requests.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "rising_numbers.hpp"
+#include "transaction_calls.hpp"
+#include "unique_values.hpp"
 
 namespace piccolo::programs {
 
@@ -44,11 +48,15 @@ class Checks final : public Observer {
 
   // For every program, also for nodes.
   static void prepare(posix::Executable& program);
-  // The lines that this process prints count. Those of nodes never do, because servers log their
-  // users' data. A second call for a process does nothing.
+  // The lines that this process prints count. Those of nodes do not by default, because servers log
+  // their users' data. A second call for a process does nothing.
   void add(ProcessId process, Source source);
-  // Checks the calls so far, for a run that will not reach its end.
-  void check_history() { calls_.check(); }
+  // Whether `final` must run again although it has exited with 0, because its values have not
+  // converged yet.
+  bool must_repeat_final() const noexcept { return !postponed_.empty(); }
+  // Gives the verdicts that would otherwise wait, for a run that will not reach its end.
+  void recovery_timed_out();
+  OpenRequests& requests() noexcept { return requests_; }
   // Whether a check or an assertion of this process has shown that it did some work.
   bool has_reported(ProcessId process) const { return reporters_.contains(process); }
   // The calls of `@call` that have returned after changing a key.
@@ -83,8 +91,10 @@ class Checks final : public Observer {
   void take_printed(ProcessId process, Printer& printer, const ProgramLine& line);
   void take_check(ProcessId process, const Printer& printer, std::string_view text);
   void apply(const LineOrigin& origin, const Printer& printer, const CheckLine& line);
+  void apply_call(const LineOrigin& origin, const CheckLine& line);
+  void finish_attempt(ProcessId final);
   void enter(const LineOrigin& origin, const Printer& printer, const std::string& name);
-  void note_progress(const LineOrigin& origin, CheckLine::Kind kind);
+  void note_progress(const LineOrigin& origin, Source source, CheckLine::Kind kind);
   void end(ProcessId process, Printer& printer);
   void reject(ProcessId process, std::string_view verb, std::string_view line,
               std::string_view why);
@@ -96,7 +106,12 @@ class Checks final : public Observer {
   RisingNumbers numbers_{judge_};
   Holders holders_{judge_};
   Calls calls_{judge_};
+  TransactionCalls transactions_{judge_};
+  UniqueValues unique_{judge_};
+  EqualValues equal_{judge_};
+  OpenRequests requests_{judge_};
   Assertions assertions_{judge_};
+  std::vector<CheckFailure> postponed_;  // of the last attempt of `final`
   std::map<ProcessId, Printer> printers_;
   std::map<ProcessId, Output> outputs_;
   std::set<ProcessId> reporters_;

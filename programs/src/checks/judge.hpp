@@ -31,6 +31,13 @@ class BadLine : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// A verdict that may still be withdrawn; the members are those of `Judge::fail`.
+struct CheckFailure {
+  std::string name;
+  std::string detail;
+  std::optional<TimePoint> cause_at = {};
+};
+
 class Judge {
  public:
   // `only_warns`: about checks that tested nothing.

@@ -19,6 +19,8 @@ constexpr std::string_view other_spellings =
 // English words that are one edit away from a keyword.
 constexpr std::string_view similar_words =
     " @all @as @asked @backed @cell @center @hash @inter @mail @packed @raises @react @tail @was ";
+// Keywords that are also decorators or directives, or one edit away from them, as `@name` is.
+constexpr std::string_view ambiguous_keywords = " @begin @end @once @same ";
 // Of Javadoc, JSDoc, Doxygen, YARD, CSS and Elixir.
 constexpr std::string_view documentation_tags =
     " @alias @api @arg @author @brief @callback @charset @class @code @copyright @covers @date "
@@ -59,6 +61,7 @@ std::vector<std::string_view> first_three_fields(std::string_view text) {
 bool resembles_keyword(std::string_view word) {
   return is_listed(other_spellings, word) ||
          std::ranges::any_of(check_keywords(), [word](std::string_view each) {
+           if (is_listed(ambiguous_keywords, each)) return false;
            return (word.size() > 3 && each.starts_with(word)) || edit_distance(word, each) <= 1;
          });
 }
@@ -82,7 +85,12 @@ LineIntent intent_of(std::string_view text, LineContext context) {
     return has_id || is_expected ? check : ordinary;
   }
   if (context.is_indented && fields.empty() && text != "@fail") return ordinary;
-  if (std::ranges::count(check_keywords(), word) > 0) return check;
+  if (is_listed(ambiguous_keywords, word)) {
+    // An empty digest must not go unnoticed.
+    if (parse_check_line(text) || (word == "@same" && !fields.empty())) return check;
+  } else if (std::ranges::count(check_keywords(), word) > 0) {
+    return check;
+  }
   const bool has_name_and_number = fields.size() == 2 && has_digit(fields[1].substr(0, 1));
   if (resembles_keyword(word) && (has_name_and_number || !is_listed(similar_words, word)))
     return check;

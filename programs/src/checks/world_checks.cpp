@@ -8,6 +8,7 @@
 
 #include "checks/checks.hpp"
 #include "piccolo/programs/checks.hpp"
+#include "piccolo/sim/scenario.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -29,17 +30,25 @@ Program checked(sim::Simulation& simulation, posix::Executable program) {
 ProcessId add_final(sim::Simulation& simulation, posix::Executable program, Duration within) {
   auto& exit_code = simulation.keep<std::optional<int>>();
   program.restarts_after = program.restarts_after.value_or(std::chrono::seconds(1));
-  program.next_start = [&exit_code, delay = program.restarts_after](int code) {
+  Checks& checks = checks_of_world(simulation, Checks::Mode::world);
+  program.next_start = [&exit_code, &checks, delay = program.restarts_after](int code) {
     exit_code = code;
-    return code == 0 ? std::nullopt : delay;
+    return code == 0 && !checks.must_repeat_final() ? std::nullopt : delay;
   };
   const HostId host = simulation.add_helper_host("final");
   const ProcessId process =
       simulation.add_helper(host, "final", checked(simulation, std::move(program)));
-  checks_of_world(simulation, Checks::Mode::world).add(process, Checks::Source::final);
-  simulation.at_heal([&world = simulation.world(), process] { world.start(process); });
+  checks.add(process, Checks::Source::final);
+  within = simulation.scenario().recovery_timeout.value_or(within);
+  simulation.at_heal([&world = simulation.world(), &checks, process, within] {
+    world.start(process);
+    world.at(world.now() + within, [&checks] {
+      if (checks.must_repeat_final()) checks.recovery_timed_out();
+    });
+  });
   simulation.eventually(
-      "final succeeds", within, [&exit_code] { return exit_code == 0; },
+      "final succeeds", within,
+      [&exit_code, &checks] { return exit_code == 0 && !checks.must_repeat_final(); },
       [&exit_code] {
         return exit_code ? fmt::format("its last exit code was {}", *exit_code)
                          : std::string("it has not exited");

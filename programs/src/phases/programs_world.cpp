@@ -80,8 +80,7 @@ class Builder {
     add_setup_and_final();
     for (const ProgramSection& section : programs_.nodes) name_group(section);
     sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
-    auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, recovery_timeout_,
-                                         [&checks = checks_] { checks.check_history(); });
+    auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
     const auto& traffic = sim_.keep<Traffic>(sim_.world());
     sim_.keep<ProgramErrors>(sim_, processes_, states_, traffic);
     clients_.emplace(sim_, processes_, states_, traffic, checks_);
@@ -121,6 +120,7 @@ class Builder {
     const ProcessId process = sim_.add_node(host->second, claim(node.name),
                                             [&version](Env& env) { return version(env); });
     watch(process, *node.section);
+    if (node.section->checks) checks_.add(process, Checks::Source::client);
     processes_.nodes.push_back({.run = process, .may_panic = node.section->may_panic});
     const ShellCommand& upgrade = node.section->upgrade;
     if (!upgrade) return;
@@ -148,7 +148,8 @@ class Builder {
     found.next_start = delays_of_node(sim_.world(), recovery_timeout_);
     found.may_daemonize = true;
     // A line that is judged must not wait in a buffer that is lost when its program is stopped.
-    found.line_buffered = node.section->never_prints || node.section->leader;
+    found.line_buffered =
+        node.section->never_prints || node.section->leader || node.section->checks;
     return posix::executable(std::move(found));
   }
 
@@ -210,8 +211,10 @@ class Builder {
       hosts_with_init_.insert(name);
     }
     if (final.run) {
-      processes_.final =
-          add_helper(host, "final", {&final, name, name, 1}, final.run, delays_until_success());
+      const auto delays = [&checks = checks_, next = delays_until_success()](int code) {
+        return next(checks.must_repeat_final() ? 1 : code);
+      };
+      processes_.final = add_helper(host, "final", {&final, name, name, 1}, final.run, delays);
       checks_.add(*processes_.final, Checks::Source::final);
     }
   }

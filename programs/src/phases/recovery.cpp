@@ -17,15 +17,17 @@ constexpr Duration uptime_min = std::chrono::seconds(5);
 
 // Of conditions that fail together, the first is reported. So causes come before their effects.
 Recovery::Recovery(sim::Simulation& simulation, const RunProcesses& processes,
-                   const ProgramStates& states, Duration timeout, std::function<void()> at_timeout)
+                   const ProgramStates& states, Checks& checks, Duration timeout)
     : simulation_(simulation),
       world_(simulation.world()),
       processes_(processes),
       states_(states),
-      timeout_(timeout),
-      at_timeout_(std::move(at_timeout)) {
+      checks_(checks),
+      timeout_(timeout) {
   world_.add_observer(*this);
   simulation_.at_heal([this] { begin(); });
+  checks_.requests().when_all_ended(
+      [this] { world_.at(world_.now(), [this] { stop_clients(); }); });
   for (const RunProcesses::Node& node : processes.nodes) require_running(node.run);
   for (const RunProcesses::Node& node : processes.nodes) {
     if (!node.ready) continue;
@@ -75,6 +77,7 @@ void Recovery::program_exited(ProcessId process, int code) {
   }
   if (!deadline_) return;
   if (code != 0) ++errors_[process];
+  if (process == processes_.final && checks_.must_repeat_final()) return;
   if (code == 0 && awaited_.erase(process) > 0) world_.at(world_.now(), [this] { advance(); });
 }
 
@@ -84,13 +87,19 @@ void Recovery::process_ended(ProcessId /*process*/, bool /*killed*/) {
 
 void Recovery::begin() {
   deadline_ = world_.now() + timeout_;
-  world_.at(*deadline_, at_timeout_);
+  // Before the verdicts of this class, because a failed check says more.
+  world_.at(*deadline_, [this] { checks_.recovery_timed_out(); });
   for (const RunProcesses::Node& node : processes_.nodes) {
     if (states_.of(node.run).running_since) check_again_at(stable_from(node.run));
     if (!node.ready) continue;
     world_.start(*node.ready);
     limit_attempt(*node.ready, timeout_ / 6);
   }
+  if (!checks_.requests().is_waiting()) stop_clients();
+}
+
+// All clients run until no request is awaited, because one may need another to finish.
+void Recovery::stop_clients() {
   for (const RunProcesses::Client& client : processes_.clients) {
     if (!client.must_succeed) simulation_.stop(client.run);
   }
@@ -99,7 +108,9 @@ void Recovery::begin() {
 
 // `final` waits until the clients have ended, so that it sees all that they were promised.
 void Recovery::advance() {
-  if (!processes_.final || has_final_begun_ || awaited_.size() > 1) return;
+  if (!processes_.final || has_final_begun_ || awaited_.size() > 1 ||
+      checks_.requests().is_waiting())
+    return;
   for (const RunProcesses::Client& client : processes_.clients) simulation_.stop(client.run);
   const auto runs = [this](const auto& client) { return world_.running(client.run); };
   if (std::ranges::any_of(processes_.clients, runs)) return;
@@ -146,9 +157,9 @@ bool Recovery::is_up(ProcessId node) const {
 }
 
 bool Recovery::is_complete() const {
-  return awaited_.empty() && std::ranges::all_of(processes_.nodes, [this](const auto& node) {
-           return is_up(node.run);
-         });
+  return awaited_.empty() && !checks_.requests().is_waiting() &&
+         std::ranges::all_of(processes_.nodes,
+                             [this](const auto& node) { return is_up(node.run); });
 }
 
 unsigned Recovery::errors_of(ProcessId process) const {

@@ -1,7 +1,7 @@
 #pragma once
 
 // The phase after the faults, and its verdicts:
-//   * clients are stopped, except those that must exit with 0 once;
+//   * clients finish their open requests, and are stopped, except those that must exit with 0 once;
 //   * the `ready` of each node must succeed, and then `final`;
 //   * at the end, each node must be running, or have exited with 0.
 
@@ -12,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "checks/checks.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "processes.hpp"
 #include "program_states.hpp"
@@ -20,10 +21,9 @@ namespace piccolo::programs {
 
 class Recovery final : public Observer {
  public:
-  // The references must outlive this. `at_timeout` is called before a verdict on the recovery that
-  // needs its whole time, so that it can report a worse failure.
+  // The references must outlive this.
   Recovery(sim::Simulation& simulation, const RunProcesses& processes, const ProgramStates& states,
-           Duration timeout, std::function<void()> at_timeout);
+           Checks& checks, Duration timeout);
 
   // `action` is called when the clients have ended and `final` is about to start.
   void before_final(std::function<void()> action) { before_final_ = std::move(action); }
@@ -36,6 +36,7 @@ class Recovery final : public Observer {
   void require_running(ProcessId node);
   void require_success(ProcessId process, std::string invariant);
   void begin();
+  void stop_clients();
   void advance();
   void limit_attempt(ProcessId ready, Duration limit);
   void check_again_at(TimePoint when);
@@ -51,8 +52,8 @@ class Recovery final : public Observer {
   World& world_;
   const RunProcesses& processes_;
   const ProgramStates& states_;
+  Checks& checks_;
   const Duration timeout_;
-  const std::function<void()> at_timeout_;
   std::function<void()> before_final_;
   std::optional<TimePoint> deadline_;     // once the recovery has begun
   std::set<ProcessId> awaited_;           // must still exit with 0 in the recovery

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "faults/subjects.hpp"
+#include "faults/trusted_nodes.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo {
@@ -126,6 +127,9 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
   const bool is_of_all = is_aimed(fault);
   FaultPlan parts = is_of_all ? for_each_node(fault, scene) : FaultPlan();
   if (is_of_all && parts.empty()) return std::unexpected("the world has too few nodes for `all`");
+  const auto harms = [&](const Fault& part) { return harms_trusted(part, cast_.trusted, scene); };
+  std::erase_if(parts, harms);
+  if (is_of_all ? parts.empty() : harms(fault)) return std::unexpected("the target is `trusted`");
   if (is_of_all ? std::ranges::all_of(parts, claimed) : claimed(fault)) {
     return std::unexpected(is_upgrade ? "the node had already been upgraded"
                                       : "the target already had a fault of this kind");

@@ -168,6 +168,10 @@ void Simulation::violated_since(TimePoint cause_at, std::string_view invariant,
   impl_.fail_check(invariant, std::move(detail), cause_at);
 }
 
+void Simulation::timed_out(std::string_view invariant, std::string detail) {
+  impl_.fail(invariant, std::move(detail), true);
+}
+
 void Simulation::evaluated(std::string_view check, std::uint64_t times,
                            std::uint64_t during_faults) {
   impl_.evidence.evaluated(check, times, during_faults);

@@ -64,6 +64,10 @@ std::optional<std::string> Simulation::Impl::build() {
   if (refusal) return refusal;
   world();
   if (&piccolo_check_executables != nullptr) piccolo_check_executables(face, nodes);
+  for (std::size_t node = 0; node < nodes; ++node) {
+    if (extension_of(description).is_trusted(scenario, the_world->process_name(processes[node])))
+      cast.trusted.push_back(processes[node]);
+  }
   trap.on_first = [this] { fail_assertion(); };
   if (*trap.first) fail_assertion();
   if (is_logging()) watcher->messages_described(describers);
@@ -357,7 +361,8 @@ void Simulation::Impl::program_printed(ProcessId process, std::string_view line)
   if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
   if (&piccolo_check_executables != nullptr || policy.has_opaque_programs || process < nodes)
     return;
-  for (const std::string_view check : {"@fail ", "@acked ", "@rises ", "@enter ", "@call "}) {
+  for (const std::string_view check :
+       {"@fail ", "@acked ", "@rises ", "@enter ", "@call ", "@once ", "@same ", "@begin "}) {
     if (!line.starts_with(check)) continue;
     reject(the_world->process_name(process) +
            " printed a check, but nothing reads it; link piccolo::programs");

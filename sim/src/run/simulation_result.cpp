@@ -64,7 +64,8 @@ void Simulation::Impl::count_invariants(RunTotals& totals) const {
   for (const Invariant& each : invariants)
     totals.checks.push_back({each.name, evaluations_, evaluations_during_faults_});
   for (const Eventually& each : eventuals) {
-    if (!verdict.is_precondition(each.name))
+    // The checks of printed lines count their evaluations themselves.
+    if (!verdict.is_precondition(each.name) && !each.name.starts_with('@'))
       totals.checks.push_back({each.name, phase >= RunPhase::recovery ? 1U : 0U});
   }
 }

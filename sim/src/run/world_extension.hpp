@@ -94,6 +94,8 @@ class WorldExtension {
   virtual sim::RunPolicy policy() const { return {}; }
   // Whether the setup of this scenario ends only when the system is up.
   virtual bool waits_until_ready(const sim::Scenario&) const { return false; }
+  // Whether the node with this name is spared the faults that can lose its data.
+  virtual bool is_trusted(const sim::Scenario&, std::string_view /*node*/) const { return false; }
   // Called after a campaign without failures. Adds to its totals whether its checks can fail.
   virtual void test_checks(const sim::WorldDescription&, const sim::Scenario&,
                            const sim::CampaignOptions&, sim::RunTotals&) const {}

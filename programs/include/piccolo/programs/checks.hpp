@@ -22,8 +22,9 @@ namespace piccolo::programs {
 Program checked(sim::Simulation& simulation, posix::Executable program);
 
 // Adds the helper `final`, which prints `@has`, on a host of that name. It starts when the faults
-// end, and again after each error. The run fails `final succeeds` unless it exits with 0 `within`
-// this time. Call it at most once, after adding all clients.
+// end, and again after each error or while its values of `@same` differ. The run fails `final
+// succeeds` unless it exits with 0 `within` this time. Call it at most once, after adding all
+// clients.
 ProcessId add_final(sim::Simulation& simulation, posix::Executable program,
                     Duration within = std::chrono::minutes(1));
 

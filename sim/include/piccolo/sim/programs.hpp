@@ -11,6 +11,7 @@
 
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/core/time.hpp"
+#include "piccolo/sim/isolation.hpp"
 
 namespace piccolo::sim {
 
@@ -55,6 +56,9 @@ struct ProgramSection {
   bool cache_init = true;                       // false: `init` runs in every seed
   // For a node that is the only program: it is a test, which runs once and must exit with 0.
   bool stress = false;
+  // Only for nodes:
+  bool checks = false;   // its `@` lines count
+  bool trusted = false;  // a dependency: no fault may lose its data or step its clock
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;
@@ -69,6 +73,8 @@ struct Programs {
   ProgramSection setup = {"setup"};
   ProgramSection final = {"final"};
   std::optional<Duration> setup_timeout = {};
+  Isolation isolation = Isolation::serializable;  // of the transactions of `@call`
+  bool has_waits = false;  // `final` repeats while its `@has` lacks an acknowledged value
 
   // Nodes, clients, `setup` and `final`, in this order.
   std::vector<ProgramSection*> sections();

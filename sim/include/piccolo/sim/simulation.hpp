@@ -149,6 +149,9 @@ class Simulation {
   // The same for a failure whose cause lies earlier, such as a write that was acknowledged at
   // `cause_at` and is missing now. The report shows the faults and the output around that time.
   void violated_since(TimePoint cause_at, std::string_view invariant, std::string detail);
+  // For observers: reports that something did not happen in time, as `eventually` does. The run
+  // ends.
+  void timed_out(std::string_view invariant, std::string detail);
   // For observers: adds to how often a check was evaluated, which summaries list. `during_faults`
   // of these `times` were about the fault phase. The invariants above are counted automatically.
   void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);

@@ -1,0 +1,84 @@
+#include "open_requests.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+
+#include "piccolo/config/printable.hpp"
+#include "piccolo/sim/scenario.hpp"
+
+namespace piccolo::programs {
+
+// The condition only keeps the recovery going. The verdict comes first, and has the user's NAME.
+void OpenRequests::await_in_recovery() {
+  sim::Simulation& simulation = judge_.simulation;
+  const Duration timeout = simulation.scenario().recovery_timeout.value_or(std::chrono::minutes(1));
+  simulation.eventually("@begin", timeout, [this] { return !is_waiting(); });
+  simulation.at_heal([this, timeout, &world = simulation.world()] {
+    if (is_waiting()) world.at(world.now() + timeout, [this] { report_open(); });
+  });
+}
+
+// A retry may begin an open request again.
+void OpenRequests::begin(const LineOrigin& origin, const std::string& name, const std::string& id) {
+  judge_.count_name(name);
+  judge_.count_stored(id.size());
+  const bool is_awaited = origin.phase != CheckPhase::recovery;
+  if (is_awaited && has_ended_.empty()) await_in_recovery();
+  if (const auto [found, is_new] = has_ended_.try_emplace(name, false); is_new) {
+    judge_.evaluated("@begin " + name, origin, false);
+    judge_.require(fmt::format("`@begin {0}` had nothing to check: no request that began before "
+                               "the end of the faults had an `@end {0}`",
+                               one_line(name)),
+                   [&has_ended = found->second] { return has_ended; });
+  }
+  const bool is_new = open_[origin.process].try_emplace({name, id}, origin).second;
+  if (is_new && is_awaited) ++awaited_;
+}
+
+void OpenRequests::end(const LineOrigin& origin, const std::string& name, const std::string& id) {
+  judge_.count_name(name);
+  const auto found = open_[origin.process].extract({name, id});
+  if (found.empty()) {
+    return judge_.simulation.warn(
+        fmt::format("{0} printed `@end {1} ID` without an open `@begin {1} ID` of its own",
+                    judge_.who(origin.process), one_line(name)));
+  }
+  const LineOrigin& begun = found.mapped();
+  const bool is_awaited = begun.phase != CheckPhase::recovery;
+  has_ended_.at(name) |= is_awaited;
+  judge_.evaluated("@begin " + name, begun, is_awaited);
+  remove(begun);
+}
+
+void OpenRequests::forget(ProcessId process) {
+  const auto found = open_.extract(process);
+  if (found.empty()) return;
+  for (const auto& [key, begun] : found.mapped()) remove(begun);
+}
+
+void OpenRequests::remove(const LineOrigin& begun) {
+  if (begun.phase == CheckPhase::recovery || --awaited_ > 0) return;
+  if (judge_.simulation.healed() && when_all_ended_) when_all_ended_();
+}
+
+void OpenRequests::report_open() const {
+  const std::pair<const Key, LineOrigin>* oldest = nullptr;
+  for (const auto& [process, requests] : open_) {
+    for (const auto& each : requests) {
+      if (each.second.phase == CheckPhase::recovery) continue;
+      if (oldest == nullptr || each.second.at < oldest->second.at) oldest = &each;
+    }
+  }
+  if (oldest == nullptr) return;
+  const auto& [key, begun] = *oldest;
+  std::string detail =
+      fmt::format("{}, which {} began {}, is still open at the end of the recovery",
+                  Judge::shown(key.second), judge_.who(begun.process), Judge::when(begun));
+  if (awaited_ > 1) detail += fmt::format("\n{} requests are open", awaited_);
+  const std::string invariant = one_line(key.first);
+  judge_.simulation.group_by_name(invariant);
+  judge_.simulation.timed_out(invariant, detail + judge_.caveat());
+}
+
+}  // namespace piccolo::programs

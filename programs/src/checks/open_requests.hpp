@@ -1,0 +1,44 @@
+#pragma once
+
+// `@begin` and `@end`: each request that is open when the faults end must end during the recovery,
+// unless its program does. Later requests are not awaited, because a client in a loop always has
+// one open.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "judge.hpp"
+
+namespace piccolo::programs {
+
+class OpenRequests {
+ public:
+  explicit OpenRequests(Judge& judge) noexcept : judge_(judge) {}
+
+  void begin(const LineOrigin& origin, const std::string& name, const std::string& id);
+  void end(const LineOrigin& origin, const std::string& name, const std::string& id);
+  // The program has ended, and its requests with it.
+  void forget(ProcessId process);
+  // Whether the recovery must wait for a request.
+  bool is_waiting() const noexcept { return awaited_ > 0; }
+  // `action` is called when the last awaited request ends during the recovery.
+  void when_all_ended(std::function<void()> action) { when_all_ended_ = std::move(action); }
+
+ private:
+  using Key = std::pair<std::string, std::string>;  // NAME and ID
+
+  void await_in_recovery();
+  void remove(const LineOrigin& begun);
+  void report_open() const;
+
+  Judge& judge_;
+  std::map<ProcessId, std::map<Key, LineOrigin>> open_;
+  std::map<std::string, bool> has_ended_;  // by NAME: whether some request has
+  std::uint64_t awaited_ = 0;
+  std::function<void()> when_all_ended_;
+};
+
+}  // namespace piccolo::programs

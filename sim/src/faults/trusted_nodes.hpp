@@ -1,0 +1,15 @@
+#pragma once
+
+// A trusted node is a dependency of the system under test. It gets outages, but no fault that can
+// lose its data or step its clock. That includes kills, because its data may be in memory.
+
+#include <span>
+
+#include "piccolo/sim/fault.hpp"
+
+namespace piccolo {
+
+// The subjects of the fault must be ids.
+bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted, const FaultScene& scene);
+
+}  // namespace piccolo
