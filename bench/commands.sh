@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="crashes detection fidelity flame headers memory planted posix races servers shrink store zoo"
+bench_words="blind crashes detection fidelity flame headers memory planted posix races servers shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -89,6 +89,15 @@ bench_planted() {
     python3 -B bench/planted/measure build/release/bin/piccolo_planted "$@"
 }
 
+# The script gets the packages of conda-forge and npm itself, for the cases that it runs.
+bench_blind() {
+    need "${build_packages[@]}" "${test_packages[@]}" sqlite3 libsqlite3-dev gunicorn python3-flask python3-psycopg2 python3-requests
+    need_gallery
+    command -v npm >/dev/null || need nodejs npm
+    build release --target piccolo-run piccolo_planted
+    python3 -B bench/blind/measure build/release/bin/{piccolo-run,piccolo_planted} "$@"
+}
+
 # The benchmarks of single calls are `./dev bench posix_`.
 bench_posix() {
     need "${build_packages[@]}" python3 curl linux-perf redis-server redis-tools etcd-server
@@ -111,7 +120,7 @@ bench_races() {
     done
     need "${build_packages[@]}" "${missing[@]}"
     build release --target piccolo-run
-    bench/races/measure build/release/bin/piccolo-run "$@"
+    python3 -B bench/races/measure build/release/bin/piccolo-run "$@"
 }
 
 # Where the time goes, as pictures for docs/internals/performance.md.
