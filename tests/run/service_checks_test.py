@@ -191,5 +191,12 @@ class Nodes(ServiceTest):
         self.assertNotIn("fault: power off db", output)
 
 
+class Clients(ServiceTest):
+    def test_the_clock_of_a_client_can_step(self):
+        self.system("""bash -c 'while a=$EPOCHSECONDS; sleep 1; do ((EPOCHSECONDS >= a)) || echo @fail clock; done' """)
+        self.expect(1, ["replay", "1", "--fault", "1500ms step the wall clock of a by -1h"], "failed `clock`")
+        self.expect(1, ["--seeds", "1..60", "--shard", "none", "--faults", "clock-step", "--targets", "clients"], "failed `clock`")
+
+
 if __name__ == "__main__":
     main()

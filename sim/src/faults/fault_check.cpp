@@ -73,8 +73,8 @@ std::string complaint_about_subjects(const Fault& fault, const FaultScene& scene
   const FaultRules& rules = rules_of(fault.kind);
   if (const auto client = misplaced_client(fault, scene)) {
     return fmt::format(
-        "`{0}` is a client; a client can only be killed, paused, or have faults on its links, such "
-        "as `isolate {0} for 3s`",
+        "`{0}` is a client; a client can only be killed, paused, have its clock stepped, or have "
+        "faults on its links, such as `isolate {0} for 3s`",
         scene.hosts[*client]);
   }
   if (scene.hosts.size() < rules.hosts_min) {

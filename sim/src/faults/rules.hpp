@@ -25,7 +25,7 @@ struct Injected {
 enum class Traced : std::uint8_t { host, process, link, connection };
 
 // The lines of a kind, with placeholders for their values. {host}, {end}, {process} and {hosts} are
-// the subjects, in their order: a {host} runs nodes; an {end} of a link, and {hosts}, can also
+// the subjects, in their order: a {host} runs nodes; an {end}, as of a link, and {hosts}, can also
 // belong to clients. {for} is `lasting`. {by} and {step}, which can be negative, are `by`.
 // {percent}, {ppm}, {rate}, {port} and {nth} are `amount`. {pick} is `pick`, and {undo} the numbers
 // of its bits that are set. {selector} is `packets`, and `pick` if that chooses the port. {point}

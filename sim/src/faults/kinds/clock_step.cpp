@@ -7,7 +7,7 @@ namespace piccolo {
 const FaultRules clock_step_rules{
     .kind = FaultKind::clock_step,
     .needs = "a program that reads the wall clock",
-    .forms = {"step the wall clock of {host} by {step}"},
+    .forms = {"step the wall clock of {end} by {step}"},
     .draw =
         [](Fault& fault, const FaultScene& scene, Draws& draws) {
           draw_one_host(fault, scene, draws);
