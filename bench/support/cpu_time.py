@@ -36,8 +36,12 @@ def wait_for(process: subprocess.Popen[bytes], limit: float) -> float:
     return used
 
 
-def run_for(command: list[str], limit: float, environment: Mapping[str, str], directory: Path | None = None) -> tuple[float, str]:
-    """Interrupts the command after so many CPU seconds. Returns those that it used, and its standard error."""
+def run_for(command: list[str], limit: float, environment: Mapping[str, str], directory: Path | None = None,
+            grace: float = 2) -> tuple[float, str]:
+    """Interrupts the command after `limit` CPU seconds, and kills it after `grace` more.
+
+    Returns the CPU seconds that it used, and its standard error.
+    """
     before = cpu_seconds_of_children()
     with tempfile.TemporaryFile("w+", errors="replace") as errors:
         process = subprocess.Popen(command, env=environment, cwd=directory, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
@@ -45,7 +49,7 @@ def run_for(command: list[str], limit: float, environment: Mapping[str, str], di
         try:
             used = wait_for(process, limit)
             process.send_signal(signal.SIGINT)
-            wait_for(process, limit + 2)
+            wait_for(process, limit + grace)
         finally:
             if process.poll() is None:  # a run hangs
                 os.killpg(process.pid, signal.SIGKILL)
