@@ -195,7 +195,8 @@ class Clients(ServiceTest):
     def test_the_clock_of_a_client_can_step(self):
         self.system("""bash -c 'while a=$EPOCHSECONDS; sleep 1; do ((EPOCHSECONDS >= a)) || echo @fail clock; done' """)
         self.expect(1, ["replay", "1", "--fault", "1500ms step the wall clock of a by -1h"], "failed `clock`")
-        self.expect(1, ["--seeds", "1..60", "--shard", "none", "--faults", "clock-step", "--targets", "clients"], "failed `clock`")
+        self.expect(1, ["--seeds", "1..60", "--shard", "none", "--faults", "clock-step", "--targets", "clients"],
+                    "failed `clock`")
 
 
 if __name__ == "__main__":
