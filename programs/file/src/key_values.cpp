@@ -5,6 +5,7 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
+#include "piccolo/sim/isolation.hpp"
 #include "program_names.hpp"
 #include "run/scenario/keys.hpp"
 #include "run/scenario/toml_writer.hpp"
@@ -103,7 +104,7 @@ std::string ProcessCountValue::text(const std::optional<std::uint32_t>& count) {
   return count ? std::to_string(*count) : "";
 }
 
-void IsolationValue::read(const KeyInput& input, sim::Isolation& isolation) {
+void IsolationValue::read(const KeyInput& input, std::string& isolation) {
   const std::string* const text = input.value.string("an isolation level in quotes");
   if (text == nullptr) return;
   const auto found = find_name(*text, sim::isolation_names);
@@ -111,12 +112,11 @@ void IsolationValue::read(const KeyInput& input, sim::Isolation& isolation) {
     return input.value.report(
         fmt::format("`{}` is not an isolation level; {}", printable(*text), found.error()));
   }
-  isolation = static_cast<sim::Isolation>(*found);
+  isolation = *text;
 }
 
-std::string IsolationValue::text(sim::Isolation isolation) {
-  return sim::toml_string(
-      std::string(sim::isolation_names.at(static_cast<std::size_t>(isolation))));
+std::string IsolationValue::text(const std::string& isolation) {
+  return sim::toml_string(isolation);
 }
 
 void EnvironmentValue::read(const KeyInput& input, std::vector<std::string>& variables) {

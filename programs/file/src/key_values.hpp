@@ -83,8 +83,8 @@ struct ProcessCountValue {
 struct IsolationValue {
   static constexpr std::string_view valid =
       "read-committed, snapshot, serializable or strict-serializable";
-  static void read(const KeyInput& input, sim::Isolation& isolation);
-  static std::string text(sim::Isolation isolation);
+  static void read(const KeyInput& input, std::string& isolation);
+  static std::string text(const std::string& isolation);
 };
 
 struct EnvironmentValue {

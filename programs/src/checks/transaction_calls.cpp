@@ -7,6 +7,7 @@
 #include <ranges>
 #include <utility>
 
+#include "piccolo/config/find_name.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "transaction_line.hpp"
 
@@ -93,7 +94,9 @@ void TransactionCalls::check() {
   if (!has_read_ || std::exchange(checked_events_, events_) == events_) return;
   judge_.simulation.evaluated(transactions_check, std::exchange(unchecked_, 0),
                               std::exchange(unchecked_during_faults_, 0));
-  const sim::Isolation isolation = judge_.simulation.scenario().programs.isolation;
+  const std::string& level = judge_.simulation.scenario().programs.isolation;
+  const auto isolation =
+      static_cast<sim::Isolation>(find_name(level, sim::isolation_names).value());
   const std::optional<sim::Anomaly> anomaly = sim::find_anomaly(history_, isolation);
   if (!anomaly) return;
   constexpr std::size_t listed_max = 20;
@@ -105,8 +108,7 @@ void TransactionCalls::check() {
     detail += fmt::format("\n{} is the call {} of {} {}", history_[index].name, Judge::shown(id),
                           judge_.who(origin.process), Judge::when(origin));
   }
-  judge_.fail(sim::isolation_names.at(static_cast<std::size_t>(isolation)),
-              detail + judge_.caveat(), cause_at);
+  judge_.fail(level, detail + judge_.caveat(), cause_at);
 }
 
 }  // namespace piccolo::programs

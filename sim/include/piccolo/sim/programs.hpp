@@ -11,7 +11,6 @@
 
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/core/time.hpp"
-#include "piccolo/sim/isolation.hpp"
 
 namespace piccolo::sim {
 
@@ -73,7 +72,7 @@ struct Programs {
   ProgramSection setup = {"setup"};
   ProgramSection final = {"final"};
   std::optional<Duration> setup_timeout = {};
-  Isolation isolation = Isolation::serializable;  // of the transactions of `@call`
+  std::string isolation = "serializable";  // of transactions: a name from isolation.hpp
   bool has_waits = false;  // `final` repeats while its `@has` lacks an acknowledged value
 
   // Nodes, clients, `setup` and `final`, in this order.
