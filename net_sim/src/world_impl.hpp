@@ -83,7 +83,10 @@ struct Host {
   detail::HostLimits limits;
 
   // ---- faults ----
-  std::uint32_t refusing = 0;                          // number of faults in place
+  std::uint32_t refusing = 0;  // number of faults in place
+  // Faults that wait for a segment to this host, by a number that identifies them.
+  std::map<std::uint64_t, Hup::InsideMessage> message_cuts;
+  std::uint64_t message_cuts_made = 0;
   std::uint32_t short_io = 0;                          // number of faults in place
   std::map<std::uint16_t, std::uint32_t> taken_ports;  // number of faults in place, by port
   std::uint64_t drifts = 0;                            // number of clock drifts so far

@@ -52,7 +52,7 @@ class Volume {
   // In pages. Only `HostDisk` counts them.
   struct Space {
     std::uint64_t used = 0;
-    std::uint64_t spare = 0;  // freed since the disk was filled, and not used again
+    std::uint64_t spare = 0;  // free while a fault has filled the disk
     std::uint64_t inodes = 0;
     std::uint64_t removed = 0;  // of files that `changes_` keeps for a power loss
     bool was_full = false;

@@ -70,7 +70,7 @@ InjectedFault ReadError::apply(WorldImpl& world) const {
 }
 
 InjectedFault FullDisk::apply(WorldImpl& world) const {
-  if (const auto& files = world.host(host).files) files->space.spare = 0;
+  if (const auto& files = world.host(host).files) files->space.spare = free_pages;
   return count(world, kind, host, &DiskFaults::full);
 }
 

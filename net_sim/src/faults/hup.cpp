@@ -1,18 +1,21 @@
 // A stream is reset, or ends although its peer did not close it.
 
+#include <algorithm>
+
 #include "process_instance.hpp"
 
 namespace piccolo {
 namespace {
 
-// `pick` selects one of `ends`. Both ends of its connection are hung up.
-void hang_up_one(WorldImpl& world, const std::vector<TcpEnd*>& ends, HangUp how,
-                 std::uint64_t pick) {
-  if (ends.empty()) return;
-  Connection& connection = ends[scale_to(mix64(pick), ends.size())]->connection();
-  world.fault_begins(FaultKind::hup, connection.id, static_cast<std::int64_t>(how));
+void hang_up_both(Connection& connection, HangUp how) {
+  connection.world.fault_begins(FaultKind::hup, connection.id, static_cast<std::int64_t>(how));
   connection.client.hang_up(how);
   connection.server.hang_up(how);
+}
+
+// `pick` selects one of `ends`.
+void hang_up_one(const std::vector<TcpEnd*>& ends, HangUp how, std::uint64_t pick) {
+  if (!ends.empty()) hang_up_both(ends[scale_to(mix64(pick), ends.size())]->connection(), how);
 }
 
 bool is_open(const TcpEnd& end) noexcept {
@@ -28,7 +31,7 @@ void Hup::apply(WorldImpl& world) const {
     const bool is_between = world.host_of(end->remote_endpoint().address, a) == b;
     if (is_open(*end) && is_between) candidates.push_back(end);
   }
-  hang_up_one(world, candidates, how, pick);
+  hang_up_one(candidates, how, pick);
 }
 
 void HupAny::apply(WorldImpl& world) const {
@@ -38,7 +41,29 @@ void HupAny::apply(WorldImpl& world) const {
       if (is_open(*end)) candidates.push_back(end);
     }
   }
-  hang_up_one(world, candidates, how, pick);
+  hang_up_one(candidates, how, pick);
+}
+
+InjectedFault Hup::InsideMessage::apply(WorldImpl& world) const {
+  world.host(from);  // must exist
+  Host& receiver = world.host(to);
+  const std::uint64_t number = receiver.message_cuts_made++;
+  receiver.message_cuts.emplace(number, *this);
+  return world.handle([&receiver, number] { receiver.message_cuts.erase(number); });
+}
+
+bool TcpEnd::cuts_message(const Segment& segment) noexcept {
+  if (segment.length < 2 || segment.sequence != incoming_.received() || !is_open(*this))
+    return false;
+  const HostId sender = world().host_of(remote_.address, host_->id);
+  const auto found = std::ranges::find_if(
+      host_->message_cuts, [sender](const auto& each) { return each.second.from == sender; });
+  if (found == host_->message_cuts.end()) return false;
+  const Hup::InsideMessage cut = host_->message_cuts.extract(found).mapped();
+  incoming_.take(segment.sequence, static_cast<std::uint32_t>(1 + cut.pick % (segment.length - 1)));
+  readiness_changed(Cause::input);
+  hang_up_both(connection_, cut.how);
+  return true;
 }
 
 }  // namespace piccolo

@@ -210,6 +210,10 @@ class TcpEnd final : public StreamBackend {
   void die(std::error_code error) noexcept;
   void detach() noexcept;
 
+  // ---- faults/hup.cpp ----
+  // True if a fault has ended the stream inside this segment.
+  bool cuts_message(const Segment& segment) noexcept;
+
   // ---- tcp_transfer.cpp: receiving ----
   void arrive_established(const Segment& segment);
   void take_acknowledgement(const Segment& segment) noexcept;

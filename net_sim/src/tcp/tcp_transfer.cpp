@@ -109,6 +109,7 @@ void TcpEnd::take_payload(const Segment& segment) noexcept {
     die({});
     return;
   }
+  if (!host_->message_cuts.empty() && cuts_message(segment)) return;
   const bool had_gap = incoming_.has_gap();
   const bool bytes = incoming_.take(segment.sequence, segment.length);
   const bool fin = take_fin(segment);

@@ -59,9 +59,21 @@ struct Delay {
 
 enum class HangUp : std::uint8_t { reset, end_of_stream };
 
-// One of the established streams between the two hosts is reset or ended, possibly in the middle of
-// a message. `pick` selects the stream. If there is none, nothing happens.
+// One of the established streams between the two hosts is reset or ended, between two segments.
+// `pick` selects the stream. If there is none, nothing happens.
 struct Hup {
+  // Of the next segment with two or more bytes between these hosts, only a part arrives, as behind
+  // a proxy. Then its stream is hung up. `pick` selects the length of the part. Healing only has an
+  // effect if there has been no such segment.
+  struct InsideMessage {
+    static constexpr FaultKind kind = FaultKind::hup;
+    HostId from;
+    HostId to;
+    HangUp how;
+    std::uint64_t pick;
+    InjectedFault apply(WorldImpl& world) const;
+  };
+
   static constexpr FaultKind kind = FaultKind::hup;
   HostId a;
   HostId b;
@@ -384,6 +396,8 @@ struct DiskError {
 struct FullDisk {
   static constexpr FaultKind kind = FaultKind::full_disk;
   HostId host;
+  // Existing programs can still use so many pages of 4 KiB. The write that needs more is short.
+  std::uint64_t free_pages = 0;
   InjectedFault apply(WorldImpl& world) const;
 };
 
@@ -441,7 +455,7 @@ using LastingFault =
                  Reorder, Hold, Throttle, Clog, Pause, ClockDrift, PortTaken, NoDescriptors,
                  ShortIo, NameTrouble, SlowDisk, StalledDisk, DiskError, FullDisk, TornWrites,
                  MisdirectedWrites, NewDisk, IgnoredSyncs, ReadError, Upgrade, Filter, DeadAddress,
-                 NewAddress, Suspend>;
+                 NewAddress, Suspend, Hup::InsideMessage>;
 
 // These are over at once, or end by themselves.
 using InstantFault =
