@@ -32,9 +32,11 @@ struct Flags {
   std::string seed = "1";
   std::string timeout = "30s";
   std::string state;
+  std::string error;
   std::string out;
   std::string junit;
   bool tears = false;
+  bool injects_errors = false;
   bool json = false;
   bool is_strict = false;
   std::vector<std::string> words;
@@ -88,6 +90,10 @@ Options read_flags(const Flags& flags, std::span<char*> arguments) {
   options.state = StateId::parse(flags.state);
   if (!options.state && !flags.state.empty())
     refuse_value("--state", flags.state, "copy it from a report, such as `6:0.1`");
+  options.error = ErrorId::parse(flags.error);
+  if (!flags.error.empty() && !(options.error && options.state))
+    refuse_value("--error", flags.error, "copy it from a report, together with `--state`");
+  options.injects_errors = flags.injects_errors;
   options.tears = flags.tears;
   options.json = flags.json;
   options.is_strict = flags.is_strict;
@@ -144,6 +150,8 @@ void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
       "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)");
   command->add_flag("--torn-writes", flags->tears,
                     "Let a power loss keep only the first sectors of a page write");
+  command->add_flag("--errors", flags->injects_errors,
+                    "Also give each write and sync an I/O error, a full disk and a short write");
   add("--max-states", "N", flags->states_max, "Check all states if there are at most N");
   add("--samples", "N", flags->samples, "States to sample if there are more");
   add("--seed", "N", flags->seed, "Seed for the sample, random numbers and scheduling");
@@ -151,6 +159,7 @@ void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
   command->add_flag("--strict", flags->is_strict,
                     "Exit with 6 if the check also passes when the data is destroyed");
   add("--state", "ID", flags->state, "Check and show only this state, named as in a report");
+  add("--error", "ID", flags->error, "With `--state`: the injected error, named as in a report");
   add("--out", "DIR", flags->out, "Write the files of the reported state to a new directory");
   add("--junit", "FILE", flags->junit, "Write the result as JUnit XML");
   command->add_flag("--json", flags->json,

@@ -4,10 +4,14 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <variant>
 #include <vector>
 
+#include "errors.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/junit.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -33,7 +37,20 @@ class CrashTest {
         states_(recording_, options),
         search_(options, runner_, recording_, states_) {}
 
-  int run() {
+  // Instead of an exit code, the options that show the failure after an injected error.
+  std::variant<int, Options> run() {
+    if (!options_.error) require_working_test();
+    const Findings findings = options_.state ? check_one(*options_.state) : check_all();
+    if (after_error_) return *after_error_;
+    if (options_.json)
+      fmt::print("{}", result_json(options_, recording_, findings, shown_, runner_.refused()));
+    if (!options_.junit.empty()) write_junit(findings);
+    if (is_untested(findings)) return sim::exit_not_tested;
+    return findings.failed == 0 ? sim::exit_passed : sim::exit_failed;
+  }
+
+ private:
+  void require_working_test() {
     if (std::ranges::none_of(recording_.steps,
                              [](const Step& step) { return step.operation && !step.is_sync(); })) {
       throw sim::UsageError(
@@ -44,15 +61,8 @@ class CrashTest {
     require_success(recording_.before, "", "before the command has started",
                     " to accept the old files too, unless $PICCOLO_OUTPUT shows that the command "
                     "has acknowledged the new ones");
-    const Findings findings = options_.state ? check_one(*options_.state) : check_all();
-    if (options_.json)
-      fmt::print("{}", result_json(options_, recording_, findings, shown_, runner_.refused()));
-    if (!options_.junit.empty()) write_junit(findings);
-    if (is_untested(findings)) return sim::exit_not_tested;
-    return findings.failed == 0 ? sim::exit_passed : sim::exit_failed;
   }
 
- private:
   bool is_untested(const Findings& findings) const noexcept {
     return options_.is_strict && !warning_about(findings.control).empty();
   }
@@ -79,7 +89,8 @@ class CrashTest {
 
   Findings check_one(const StateId& id) {
     const auto exists = [&] { return states_.make(id).id.to_string() == id.to_string(); };
-    if (!recording_.points.contains(id.step) || !exists()) {
+    const bool lacks_error = options_.error && recording_.error.empty();
+    if (lacks_error || !recording_.points.contains(id.step) || !exists()) {
       throw sim::UsageError(fmt::format(
           "--state: this command has no state `{}`; use the full command line from the report",
           id.to_string()));
@@ -87,6 +98,8 @@ class CrashTest {
     const CheckedState& checked = shown_.emplace_back(search_.examine(id));
     print_at_once(describe_state(recording_, checked));
     write_files(checked.state);
+    if (options_.injects_errors)
+      print_at_once(fmt::format("  repeat: {}\n", options_.command_to_repeat(id)));
     warn_of_refusals();
     Findings findings;
     findings.checked = 1;
@@ -97,6 +110,13 @@ class CrashTest {
   Findings check_all() {
     Findings findings = search_.check_states();
     if (findings.failed == 0) findings.control = run_controls(runner_, recording_);
+    if (findings.failed == 0 && options_.injects_errors) {
+      ErrorFindings errors = check_errors(options_, recording_);
+      after_error_ = std::move(errors.failure);
+      if (after_error_) return findings;
+      findings.errors = errors.tried;
+      findings.possible_errors = errors.possible;
+    }
     for (const StateId& id : findings.examples) {
       const CheckedState& checked = shown_.emplace_back(search_.examine(id));
       print_at_once(describe_state(recording_, checked));
@@ -150,6 +170,13 @@ class CrashTest {
         recording_.has_all_points
             ? "each"
             : fmt::format("{} steps, for lack of memory,", recording_.points.size() - 1));
+    if (findings.errors > 0) {
+      text += fmt::format(
+          "the check also passes after each of {}{}\n", counted(findings.errors, "injected error"),
+          findings.errors == findings.possible_errors
+              ? ""
+              : fmt::format(", a sample of {}; raise `--samples`", findings.possible_errors));
+    }
     const std::string states = counted(findings.checked, "distinct state");
     if (!warning_about(findings.control).empty())
       text += fmt::format("warning: {}\n", warning_about(findings.control));
@@ -179,10 +206,15 @@ class CrashTest {
   const States states_;
   Search search_;
   std::vector<CheckedState> shown_;
+  std::optional<Options> after_error_;
 };
 
 }  // namespace
 
-int run(const Options& options) { return CrashTest(options).run(); }
+int run(const Options& options) {
+  const std::variant<int, Options> result = CrashTest(options).run();
+  const Options* const after_error = std::get_if<Options>(&result);
+  return std::get<int>(after_error != nullptr ? CrashTest(*after_error).run() : result);
+}
 
 }  // namespace piccolo::programs::crash_test

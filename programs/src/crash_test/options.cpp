@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <climits>
 #include <ranges>
 
@@ -10,6 +11,11 @@
 #include "piccolo/sim/shell.hpp"
 
 namespace piccolo::programs::crash_test {
+namespace {
+
+constexpr std::array<std::string_view, 3> error_names{"write", "sync", "full"};
+
+}  // namespace
 
 std::string StateId::to_string() const {
   std::string text = std::to_string(step);
@@ -46,8 +52,30 @@ bool StateId::is_kill() const noexcept {
   return std::ranges::all_of(choices, [](std::uint64_t each) { return each == 0; });
 }
 
+std::string ErrorId::to_string() const {
+  return fmt::format("{}:{}{}", operation, error_names[static_cast<std::size_t>(kind)],
+                     free_pages == 0 ? "" : fmt::format(".{}", free_pages));
+}
+
+std::optional<ErrorId> ErrorId::parse(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  const auto number = parse_number(text.substr(0, colon), 1, UINT_MAX);
+  if (!number || colon == std::string_view::npos) return std::nullopt;
+  text.remove_prefix(colon + 1);
+  const std::size_t dot = text.find('.');
+  const auto* const name = std::ranges::find(error_names, text.substr(0, dot));
+  if (name == error_names.end()) return std::nullopt;
+  ErrorId id{*number, static_cast<Kind>(name - error_names.begin())};
+  if (dot == std::string_view::npos) return id;
+  const auto pages = parse_number(text.substr(dot + 1), 1, UINT_MAX);
+  if (!pages || id.kind != Kind::full) return std::nullopt;
+  id.free_pages = *pages;
+  return id;
+}
+
 std::string Options::command_to_repeat(const StateId& id) const {
-  std::string text = fmt::format("{} --state {} --", repeat, id.to_string());
+  std::string text = fmt::format("{}{} --state {} --", repeat,
+                                 error ? " --error " + error->to_string() : "", id.to_string());
   for (const std::string& word : command) text += " " + sim::shell_word(word);
   return text;
 }

@@ -28,6 +28,23 @@ struct StateId {
   bool is_kill() const noexcept;
 };
 
+// An error that one file operation of the command gets.
+struct ErrorId {
+  enum class Kind : std::uint8_t {
+    write,  // EIO, once
+    sync,   // EIO, once
+    full,   // the disk is full from then on
+  };
+
+  std::size_t operation = 0;  // among the file operations, from 1
+  Kind kind = Kind::write;
+  std::uint64_t free_pages = 0;  // on a full disk; then the write is short
+
+  // "7:write", "7:sync", "7:full" or "7:full.2".
+  std::string to_string() const;
+  static std::optional<ErrorId> parse(std::string_view text);
+};
+
 // For each of the three commands.
 inline constexpr std::chrono::hours virtual_time_max{1};
 
@@ -41,13 +58,15 @@ struct Options {
   std::uint64_t seed = 0;
   Duration timeout{0};
   std::optional<StateId> state;
+  std::optional<ErrorId> error;
   std::string out;
   std::string junit;
   bool tears = false;
+  bool injects_errors = false;
   bool json = false;
   bool is_strict = false;
   std::string called;  // the name of this command, for messages
-  std::string repeat;  // the command line without `--state`, `--out` and the command
+  std::string repeat;  // the command line without `--state`, `--error`, `--out` and the command
 
   std::string command_to_repeat(const StateId& id) const;
 };

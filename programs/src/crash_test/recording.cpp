@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
 
@@ -18,13 +19,14 @@ std::size_t Recording::step_of_change(std::uint64_t change) const {
   return std::min(static_cast<std::size_t>(found - steps.begin()) + 1, steps.size());
 }
 
-Recorder::Recorder(LoneHost& host, std::size_t wanted_step)
-    : host_(host), world_(host.world()), wanted_step_(wanted_step) {
+Recorder::Recorder(LoneHost& host, std::size_t wanted_step, std::optional<ErrorId> error)
+    : host_(host), world_(host.world()), wanted_step_(wanted_step), error_(error) {
   world_.add_observer(*this);
   host_.inspection().wrote = [this](const void* stream, std::string_view bytes) {
     note_write(stream, bytes);
   };
   watch_disk(world_, 0, [this](FileOperation operation) { add_operation(std::move(operation)); });
+  inject_error_if_due();
 }
 
 Recorder::~Recorder() {
@@ -34,6 +36,7 @@ Recorder::~Recorder() {
 }
 
 Recording Recorder::finish(DiskImage before, std::string output) {
+  note_error();
   recording_.after = take_image(world_, 0);
   if (!recording_.steps.empty())
     recording_.points.try_emplace(recording_.steps.size(),
@@ -51,10 +54,38 @@ void Recorder::storage_begun(ProcessId /*process*/, const StorageRequest& /*requ
 
 void Recorder::storage_used(ProcessId /*process*/, std::string_view /*path*/,
                             const StorageRequest& /*request*/, const std::error_code& /*error*/) {
+  note_error();
   offer_point();
 }
 
 void Recorder::settled() { offer_point(); }
+
+// Runs are deterministic, so the next operation is the one that was recorded without the error.
+void Recorder::inject_error_if_due() {
+  if (!error_ || operations_ + 1 != error_->operation) return;
+  using Of = DiskError::Of;
+  const Of of = error_->kind == ErrorId::Kind::sync ? Of::syncs : Of::writes;
+  injected_ = error_->kind == ErrorId::Kind::full ? world_.inject(FullDisk{0, error_->free_pages})
+                                                  : world_.inject(DiskError{0, of});
+}
+
+void Recorder::note_error() {
+  if (!error_ || !recording_.error.empty()) return;
+  const bool is_full = error_->kind == ErrorId::Kind::full;
+  if (world_.fault_counts()[is_full ? FaultKind::full_disk : FaultKind::disk_error].observed == 0)
+    return;
+  if (!is_full) injected_.heal();
+  constexpr std::array<std::string_view, 3> names{"a write that failed with EIO",
+                                                  "a sync that failed with EIO", "a full disk"};
+  const std::string_view name = error_->free_pages > 0
+                                    ? "a short write to a full disk"
+                                    : names[static_cast<std::size_t>(error_->kind)];
+  // A short write is a step itself, and a failed call is none.
+  const std::size_t steps = recording_.steps.size();
+  recording_.error = error_->free_pages > 0 ? fmt::format("{} in step {}", name, steps)
+                     : steps == 0           ? fmt::format("{} at the start", name)
+                                            : fmt::format("{} after step {}", name, steps);
+}
 
 // A promise counts from its first byte, not from the end of its line.
 void Recorder::note_write(const void* stream, std::string_view bytes) {
@@ -102,6 +133,8 @@ void Recorder::add_operation(FileOperation operation) {
   const bool is_complete = operation.kind == FileOperation::Kind::set_attributes;
   add_step(std::move(operation));
   if (is_complete) offer_point();
+  ++operations_;
+  inject_error_if_due();
 }
 
 void Recorder::add_step(std::optional<FileOperation> operation) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "launch/lone_host.hpp"
+#include "options.hpp"
 #include "piccolo/net_sim/crash_states.hpp"
 
 namespace piccolo::programs::crash_test {
@@ -40,6 +41,9 @@ struct Recording {
   DiskImage before;
   DiskImage after;
   std::string output;
+  // For `Options::error`: "a full disk after step 3". Empty if it had no effect.
+  std::string error;
+  std::string end;  // of the command: "exited with 1"
 
   const Step& step(std::size_t number) const { return steps.at(number - 1); }
   std::string output_until(std::size_t number) const;
@@ -53,7 +57,7 @@ class Recorder final : private Observer {
   static constexpr std::uint64_t memory_max = std::uint64_t{512} << 20U;
 
   // For the next program of the host. It keeps the point of `wanted_step` in any case.
-  Recorder(LoneHost& host, std::size_t wanted_step);
+  Recorder(LoneHost& host, std::size_t wanted_step, std::optional<ErrorId> error);
   Recorder(const Recorder&) = delete;
   Recorder& operator=(const Recorder&) = delete;
   ~Recorder() override;
@@ -68,6 +72,8 @@ class Recorder final : private Observer {
   void settled() override;
 
   void note_write(const void* stream, std::string_view bytes);
+  void inject_error_if_due();
+  void note_error();
   void add_output();
   void add_operation(FileOperation operation);
   void add_step(std::optional<FileOperation> operation);
@@ -77,6 +83,9 @@ class Recorder final : private Observer {
   LoneHost& host_;
   World& world_;
   const std::size_t wanted_step_;
+  const std::optional<ErrorId> error_;
+  InjectedFault injected_;
+  std::size_t operations_ = 0;
   Recording recording_;
   std::size_t offered_steps_ = 0;
   std::size_t offered_points_ = 0;

@@ -198,19 +198,6 @@ std::vector<std::string> describe_files(const DiskImage& before, const DiskImage
   return lines;
 }
 
-std::string describe_end(const FinishedProgram& program) {
-  if (program.code && !program.host_limit.empty())
-    return fmt::format("exited with {} ({})", *program.code,
-                       printable(program.host_limit, line_max));
-  if (program.code) return fmt::format("exited with {}", *program.code);
-  if (program.failure.empty()) {
-    return fmt::format("or a process that it started did not end within {} of virtual time",
-                       format_duration(virtual_time_max));
-  }
-  const std::string_view failure = program.failure;
-  return fmt::format("failed ({})", printable(failure.substr(0, failure.find('\n')), line_max));
-}
-
 std::string quote_lines(std::string_view output) {
   std::string text;
   for (const std::string_view line : last_lines_of(output, listed_max))
@@ -235,6 +222,19 @@ std::string describe_step(const Recording& recording, std::size_t number) {
   return fmt::format("print `{}`", printable(lines.empty() ? "" : lines.back()));
 }
 
+std::string describe_end(const FinishedProgram& program) {
+  if (program.code && !program.host_limit.empty())
+    return fmt::format("exited with {} ({})", *program.code,
+                       printable(program.host_limit, line_max));
+  if (program.code) return fmt::format("exited with {}", *program.code);
+  if (program.failure.empty()) {
+    return fmt::format("or a process that it started did not end within {} of virtual time",
+                       format_duration(virtual_time_max));
+  }
+  const std::string_view failure = program.failure;
+  return fmt::format("failed ({})", printable(failure.substr(0, failure.find('\n')), line_max));
+}
+
 std::string describe_end_in_line(const FinishedProgram& program) {
   std::vector<std::string> lines;
   for (const std::string_view line : last_lines_of(program.output, 3))
@@ -249,6 +249,10 @@ std::string describe_refusals(const std::set<std::string>& refused) {
 }
 
 std::string describe_crash(const Recording& recording, const StateId& id) {
+  if (!recording.error.empty() && id.step == recording.steps.size()) {
+    return fmt::format("{}; the command {}{}", recording.error, recording.end,
+                       id.is_kill() ? "" : ", and then the power failed");
+  }
   return fmt::format("a {} after {}", id.is_kill() ? "kill" : "power loss",
                      name_step(recording, id.step));
 }
@@ -259,7 +263,7 @@ std::string describe_state(const Recording& recording, const CheckedState& check
   std::string text =
       fmt::format("the check {} after {}\n\n{}\n", passed ? "passes" : "fails",
                   describe_crash(recording, state.id), list_steps(recording, checked));
-  if (!passed) {
+  if (!passed && recording.error.empty()) {
     text += checked.lost_steps.empty() ? explain_kill(recording, checked)
                                        : explain_power_loss(recording, checked);
     text += "\n";

@@ -33,6 +33,8 @@ struct Reordering {
 std::optional<Reordering> reordering_of(const Recording& recording, const CheckedState& checked);
 // "write `f`, 6 bytes at 0"
 std::string describe_step(const Recording& recording, std::size_t number);
+// "exited with 1"
+std::string describe_end(const FinishedProgram& program);
 // "exited with 1 after `gzip: f: No such file or directory`"
 std::string describe_end_in_line(const FinishedProgram& program);
 // Empty, or a clause that begins with a semicolon.

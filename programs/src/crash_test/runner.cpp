@@ -101,13 +101,14 @@ FinishedProgram Runner::run(LoneHost& host, Program program) {
   return finished;
 }
 
-FinishedProgram Runner::run_to_success(LoneHost& host, Program program, std::string_view what) {
+FinishedProgram Runner::run_to_end(LoneHost& host, Program program, std::string_view what,
+                                   bool must_succeed) {
   const Watchdog watchdog(
       options_.timeout, sim::exit_usage,
       fmt::format("{}: {} did not end within {} of CPU time; fix it, or raise `--timeout`\n",
                   options_.called, what, format_duration(options_.timeout)));
   FinishedProgram finished = run(host, std::move(program));
-  if (!finished.succeeded()) {
+  if (must_succeed && !finished.succeeded()) {
     throw sim::UsageError(fmt::format("{} {}; fix it{}", what, describe_end_in_line(finished),
                                       describe_refusals(refused_)));
   }
@@ -118,8 +119,8 @@ FinishedProgram Runner::run_to_success(LoneHost& host, Program program, std::str
 DiskImage Runner::set_up() {
   const std::string text = options_.setup.empty() ? ":" : options_.setup;
   LoneHost host = boot(options_.seed, "setup", boot_time_, {});
-  run_to_success(host, program_of(find_executable(text, context_of_commands(false)), "--setup"),
-                 "the setup");
+  run_to_end(host, program_of(find_executable(text, context_of_commands(false)), "--setup"),
+             "the setup", true);
   return host.durable_files();
 }
 
@@ -132,13 +133,16 @@ Recording Runner::record() {
   Program command = program_of(
       find_executable_of_words(options_.command, context_of_commands(may_be_made)), "the command");
   LoneHost host = boot(options_.seed, "command", boot_time_, before);
-  Recorder recorder(host, options_.state ? options_.state->step : 0);
-  FinishedProgram finished = run_to_success(host, std::move(command), "the command");
+  Recorder recorder(host, options_.state ? options_.state->step : 0, options_.error);
+  FinishedProgram finished = run_to_end(host, std::move(command), "the command", !options_.error);
   if (finished.is_output_cut) {
     throw sim::UsageError(fmt::format("the command printed more than {} MiB; redirect its output",
                                       FinishedProgram::output_max >> 20U));
   }
-  return recorder.finish(before, std::move(finished.output));
+  const std::string end = describe_end(finished);
+  Recording recording = recorder.finish(before, std::move(finished.output));
+  recording.end = end;
+  return recording;
 }
 
 FinishedProgram Runner::check(const DiskImage& files, std::string_view output, int code_of_hang,

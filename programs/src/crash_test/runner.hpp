@@ -18,7 +18,7 @@ class Runner {
  public:
   explicit Runner(const Options& options);
 
-  // The setup, and then the command.
+  // The setup, and then the command. After an injected error, the command may end in any way.
   Recording record();
   // A check that takes too much CPU time ends the process with this code and message.
   FinishedProgram check(const DiskImage& files, std::string_view output, int code_of_hang,
@@ -33,7 +33,8 @@ class Runner {
  private:
   DiskImage set_up();
   FinishedProgram run(LoneHost& host, Program program);
-  FinishedProgram run_to_success(LoneHost& host, Program program, std::string_view what);
+  FinishedProgram run_to_end(LoneHost& host, Program program, std::string_view what,
+                             bool must_succeed);
 
   const Options& options_;
   WallTime boot_time_;

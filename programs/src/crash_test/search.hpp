@@ -23,6 +23,8 @@ struct Findings {
   bool is_exhaustive = false;
   std::vector<StateId> examples;  // at most one of a kill, and one of a power loss
   ControlResult control = ControlResult::not_run;
+  std::size_t errors = 0;  // that were injected, one in each run of the command
+  std::size_t possible_errors = 0;
 };
 
 class Search {
