@@ -124,6 +124,9 @@ constexpr auto of_clients = with_shared_keys(std::array{
     key<FlagValue, &Section::must_succeed>(
         "must_succeed", "true", "false; true for `--client`",
         "it must exit with 0 before the first fault, and again after the faults"),
+    key<HostValue, &Section::on>(
+        "on", R"("db")", "",
+        "it runs on the hosts of that node, or on that host, and shares their disks and faults"),
 });
 
 }  // namespace

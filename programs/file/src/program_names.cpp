@@ -11,10 +11,6 @@ namespace {
 
 void check_placement(const TomlValue& section, const sim::ProgramSection& node,
                      const sim::Programs& programs, Problems& problems) {
-  if (const TomlValue* const count = section.find("count")) {
-    return problems.report(count->key_at,
-                           "with `on`, the hosts are those of the other node; remove `count`");
-  }
   if (!programs.hosts_of(node).empty()) return;
   std::vector<std::string> known;
   for (const sim::ProgramSection& other : programs.nodes) {
@@ -40,10 +36,16 @@ bool is_program_name(std::string_view name) noexcept {
 void check_program_names(const TomlValue& root, const sim::Programs& programs, Problems& problems) {
   std::set<std::string> taken;
   std::int64_t hosts = 0;
-  const auto check = [&](const TomlValue& section, sim::ProgramSection program) {
+  const auto check = [&](const TomlValue& section, sim::ProgramSection program, bool is_node) {
     if (!program.on.empty()) {
-      check_placement(section, program, programs, problems);
-      program.count = programs.count_of(program);
+      const TomlValue* const count = section.find("count");
+      if (is_node && count != nullptr) {
+        problems.report(count->key_at,
+                        "with `on`, the hosts are those of the other node; remove `count`");
+      } else {
+        check_placement(section, program, programs, problems);
+      }
+      if (is_node || program.count == 0) program.count = programs.count_of(program);
     }
     for (const std::string& name : program.numbered_names()) {
       hosts += program.on.empty() ? 1 : 0;
@@ -58,9 +60,9 @@ void check_program_names(const TomlValue& root, const sim::Programs& programs, P
                                                 program_hosts_max));
   };
   for (const sim::ProgramSection& node : programs.nodes)
-    check(*root.find("node")->find(node.name), node);
+    check(*root.find("node")->find(node.name), node, true);
   for (const sim::ProgramSection& client : programs.clients)
-    check(*root.find("client")->find(client.name), client);
+    check(*root.find("client")->find(client.name), client, false);
 }
 
 }  // namespace piccolo::programs

@@ -21,6 +21,7 @@ struct RunProcesses {
     ProcessId run = 0;
     bool must_succeed = false;
     std::string section = {};
+    bool has_own_host = true;
   };
 
   std::vector<Node> nodes;

@@ -70,11 +70,7 @@ class Builder {
       if (node.section->init) hosts_with_init_.insert(node.host);
     }
     for (const Instance& node : nodes) add_node(node);
-    for (const ProgramSection& section : programs_.clients) {
-      std::size_t index = 0;
-      for (const std::string& name : section.numbered_names())
-        add_client({&section, name, name, ++index});
-    }
+    for (const Instance& client : client_instances()) add_client(client);
     for (const auto& [name, host] : hosts_) use_cached_init(host, nodes);
     for (std::size_t at = 0; at < nodes.size(); ++at) add_helpers(nodes[at], processes_.nodes[at]);
     add_setup_and_final();
@@ -101,6 +97,25 @@ class Builder {
       }
     }
     return nodes;
+  }
+
+  // Those on the hosts of nodes come first. If there are more than hosts, they take them in turn.
+  std::vector<Instance> client_instances() const {
+    std::vector<Instance> guests;
+    std::vector<Instance> others;
+    for (const ProgramSection& section : programs_.clients) {
+      ProgramSection counted = section;
+      if (section.count == 0) counted.count = programs_.count_of(section);
+      const std::vector<std::string> hosts = programs_.hosts_of(section);
+      std::size_t index = 0;
+      for (const std::string& name : counted.numbered_names()) {
+        (section.on.empty() ? others : guests)
+            .push_back({&section, name, hosts[index % hosts.size()], index + 1});
+        ++index;
+      }
+    }
+    guests.insert(guests.end(), others.begin(), others.end());
+    return guests;
   }
 
   std::size_t index_of(const std::string& host) const {
@@ -160,7 +175,13 @@ class Builder {
     program.request_ended = [&clients = clients_, process](int code) {
       if (clients) clients->request_ended(process, code);
     };
-    sim_.add_client(claim(client.name), posix::executable(std::move(program)));
+    const bool has_own_host = section.on.empty();
+    if (has_own_host) {
+      sim_.add_client(claim(client.name), posix::executable(std::move(program)));
+    } else {
+      sim_.add_client_on(hosts_.at(client.host), claim(client.name),
+                         posix::executable(std::move(program)));
+    }
     watch(process, section);
     // `final` waits for the clients, and one that ignores SIGTERM must not use up its time.
     const Duration stop_timeout =
@@ -168,7 +189,7 @@ class Builder {
     if (programs_.final.run && stop_timeout > recovery_timeout_ / 2)
       sim_.set_stop_timeout(process, recovery_timeout_ / 2);
     checks_.add(process, Checks::Source::client);
-    processes_.clients.push_back({process, section.must_succeed, section.name});
+    processes_.clients.push_back({process, section.must_succeed, section.name, has_own_host});
   }
 
   void use_cached_init(HostId host, const std::vector<Instance>& nodes) {

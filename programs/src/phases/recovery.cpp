@@ -65,7 +65,7 @@ void Recovery::program_started(ProcessId process) {
 
 void Recovery::program_exited(ProcessId process, int code) {
   const bool is_of_client = std::ranges::any_of(processes_.clients, [process](const auto& client) {
-    return client.run == process && !client.must_succeed;
+    return client.run == process && !client.must_succeed && client.has_own_host;
   });
   const ProgramState& program = states_.of(process);
   const bool has_no_disk_faults = is_of_client || process == processes_.final;

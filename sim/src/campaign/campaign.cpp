@@ -11,6 +11,7 @@
 #include "campaign/time_limit.hpp"
 #include "campaign/worker_pool.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/planned_faults.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -21,7 +22,8 @@ constexpr std::chrono::seconds grace{2};
 class Campaign {
  public:
   Campaign(const WorldDescription& world, const Scenario& scenario, const CampaignOptions& options)
-      : options_(options),
+      : scenario_(scenario),
+        options_(options),
         limit_(options.time_budget, options.interrupted),
         ledger_(options, std::max(options.jobs, 1U) * SeedLedger::window_per_job),
         pool_(
@@ -66,6 +68,8 @@ class Campaign {
   void count(std::vector<FinishedRun> runs) {
     for (FinishedRun& run : runs) {
       if (run.error) std::rethrow_exception(run.error);
+      // A run that has crashed could not tell.
+      if (run.result.violation) run.result.theme = theme_name(scenario_, run.result.seed);
       ledger_.hand_in(run.number, std::move(run.result));
     }
   }
@@ -84,6 +88,7 @@ class Campaign {
                        options_.time_budget});
   }
 
+  const Scenario& scenario_;
   const CampaignOptions& options_;
   TimeLimit limit_;
   SeedLedger ledger_;

@@ -11,14 +11,16 @@ namespace {
 constexpr std::size_t groups_max = 64;
 constexpr std::size_t examples_max = 5;
 
-// A frequent cause must not hide a rare one that the check describes in other words.
+// A frequent cause must not hide a rare one, which the check may describe in other words, or which
+// may need another theme.
 bool is_example(const RunResult& run, const std::vector<RunResult>& examples) {
   if (examples.size() < examples_max) return true;
   const std::string words = wording(*run.violation);
   const auto is_alike = [&words](const RunResult& each) {
     return wording(*each.violation) == words;
   };
-  return examples.size() < 2 * examples_max && std::ranges::none_of(examples, is_alike);
+  return std::ranges::count(examples, run.theme, &RunResult::theme) == 0 ||
+         (examples.size() < 2 * examples_max && std::ranges::none_of(examples, is_alike));
 }
 
 bool is_quicker(const RunResult& run, const RunResult& than) {

@@ -161,6 +161,13 @@ void pass_totals(auto& way, auto& totals) {
       way(line.text);
     }
   }
+  size_of(way, totals.error_lines);
+  for (auto& line : totals.error_lines) {
+    way(line.words);
+    way(line.runs);
+    way(line.seed);
+    way(line.example);
+  }
   way(totals.fingerprint);
   size_of(way, totals.known);
   for (auto& count : totals.known) {
@@ -178,7 +185,8 @@ void pass_run(auto& way, auto& run) {
   way(run.seed);
   way(run.trace_hash);
   pass_totals(way, run.totals);
-  for (auto* const texts : {&run.posix_only_losses, &run.program_files, &run.preemptions}) {
+  for (auto* const texts :
+       {&run.posix_only_losses, &run.program_files, &run.preemptions, &run.fault_probes}) {
     size_of(way, *texts);
     for (auto& text : *texts) way(text);
   }
@@ -189,6 +197,7 @@ void pass_run(auto& way, auto& run) {
   way(run.violation->liveness);
   way(run.violation->cause);
   if (has_value(way, run.violation->event)) way(*run.violation->event);
+  way(run.theme);
   way(run.is_precondition);
   way(run.is_wrong_setup);
 }

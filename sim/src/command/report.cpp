@@ -14,6 +14,7 @@
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/error_lines.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -75,6 +76,7 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
   if (violation.event && head.verbose)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
                         *violation.event);
+  if (!run.theme.empty()) text += fmt::format("  theme: {}\n", run.theme);
   text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
   if (!head.is_in_test || !can_shrink(violation)) return text;
   return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));
@@ -143,8 +145,9 @@ std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     const FaultCount& count = totals.faults[kind];
-    const bool is_added =  // by the world, or by power losses
-        (is_always_enabled(kind) || kind == FaultKind::torn_write) && count.injected > 0;
+    const bool can_be_added = is_always_enabled(kind) || kind == FaultKind::torn_write ||
+                              rules_of(kind).is_usual_for_programs;
+    const bool is_added = can_be_added && count.injected > 0;
     if (!head.faults.has(kind) && !is_added) continue;
     std::string_view remark;
     if (count.injected == 0)
@@ -220,6 +223,17 @@ std::string tell_checks(const CampaignHead& head, std::vector<RunTotals::Check> 
   return text + fmt::format("and {} more checks; --verbose lists them\n", checks.size() - shown);
 }
 
+std::string tell_rare_errors(const Report& report) {
+  std::string text;
+  if (report.result.failed > 0) return text;
+  for (const RunTotals::ErrorLine& line : rare_error_lines(report.result.totals)) {
+    text += fmt::format("  seed {}{}: {}\n", line.seed,
+                        line.runs == 1 ? "" : fmt::format(" and {} more", grouped(line.runs - 1)),
+                        line.example);
+  }
+  return text.empty() ? text : "rare error lines of nodes, which no check has judged:\n" + text;
+}
+
 // Ten times as many seeds, after those that have passed.
 std::string more_seeds_command(const CampaignHead& head, std::uint64_t passed) {
   const std::uint64_t count = std::min<std::uint64_t>(passed, UINT32_MAX / 10) * 10;
@@ -271,7 +285,7 @@ std::string text_of_findings(const Report& report) {
   const RunTotals& totals = report.result.totals;
   std::string text = tell_groups(report) + tell_known(head, totals);
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
-  return printable_lines(text + head.warnings + tell_shortfalls(report));
+  return printable_lines(text + tell_rare_errors(report) + head.warnings + tell_shortfalls(report));
 }
 
 std::string next_command_line(const Report& report) {

@@ -184,6 +184,27 @@ std::vector<RunTotals::Check> checks_in(const Json& list) {
   return checks;
 }
 
+Json json_of_error_lines(const std::vector<RunTotals::ErrorLine>& lines) {
+  Json list = Json::array();
+  for (const RunTotals::ErrorLine& each : lines) {
+    list.push_back({{"words", each.words},
+                    {"seeds", each.runs},
+                    {"seed", each.seed},
+                    {"example", each.example}});
+  }
+  return list;
+}
+
+std::vector<RunTotals::ErrorLine> error_lines_in(const Json& list) {
+  std::vector<RunTotals::ErrorLine> lines;
+  for (const Json& each : list) {
+    lines.push_back({each.at("words").get<std::string>(), each.at("seeds").get<std::uint64_t>(),
+                     each.at("seed").get<std::uint64_t>(),
+                     one_line(each.at("example").get<std::string>())});
+  }
+  return lines;
+}
+
 Json json_of_known(const RunTotals& totals) {
   Json patterns = Json::array();
   for (const KnownCount& each : totals.known) {
@@ -269,6 +290,7 @@ Json json_of_totals(const RunTotals& totals) {
           {"buggify", sites},
           {"faults", json_of_faults(totals.faults)},
           {"warnings", json_of_warnings(totals.warnings)},
+          {"error_lines", json_of_error_lines(totals.error_lines)},
           {"known", json_of_known(totals)},
           {"fingerprint", hex(totals.fingerprint)}};
 }
@@ -288,6 +310,7 @@ RunTotals totals_in(const Json& json) {
   }
   totals.faults = faults_in(json.at("faults"));
   totals.warnings = warnings_in(json.at("warnings"));
+  totals.error_lines = error_lines_in(json.value("error_lines", Json::array()));
   totals.fingerprint = unhex(json.at("fingerprint"));
   if (json.contains("known")) read_known_counts(json.at("known"), totals);
   if (json.contains("depth")) totals.depth = depth_in(json.at("depth"));
@@ -301,6 +324,7 @@ Json json_of_failure(const CampaignHead& head, const RunResult& run) {
           {"cause", run.violation->cause},
           {"signature", signature(*run.violation)},
           {"liveness", run.violation->liveness},
+          {"theme", run.theme},
           {"virtual_time_ns", run.violation->at.count()},
           {"event", run.violation->event ? Json(*run.violation->event) : Json()},
           {"events", run.totals.events},
@@ -322,6 +346,7 @@ RunResult failure_in(const Json& json) {
   if (const Json event = json.value("event", Json()); !event.is_null())
     violation.event = event.get<std::uint64_t>();
   run.violation = std::move(violation);
+  run.theme = one_line(json.value("theme", ""));
   return run;
 }
 

@@ -15,6 +15,7 @@
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
+#include "command/unusual_faults.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
@@ -105,7 +106,12 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   if (!result) throw UsageError(one_line(result.error()));
   print_aside(shrink_summary(*result));
   if (flags.output || !out) write_repro(called, flags, chosen, *result);
-  if (out) out->save(*result, options);
+  if (out) {
+    out->save(*result, options);
+    return exit_passed;
+  }
+  for (const std::string& each : unusual_faults(*chosen.world, chosen.scenario, result->scenario))
+    print_aside(fmt::format("note: {}\n", each));
   return exit_passed;
 }
 

@@ -94,7 +94,7 @@ std::string complaint_about_moment(const Fault& fault, const FaultScene& scene) 
   const std::string& of = fault.moment->of;
   if (of.empty() && fault.subjects.empty())
     return "`its` refers to no host or node; use a fault that names one, or a time";
-  if (of.empty()) return {};
+  if (of.empty() || (of != all_word && find_aim(of, scene))) return {};
   std::vector<std::string_view> names{anyone_word};
   for (const auto* const more : {&scene.roles, &scene.hosts, &scene.processes}) {
     for (const std::string& name : *more) {

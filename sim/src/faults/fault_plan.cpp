@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "faults/fault_limits.hpp"
-#include "faults/fault_pace.hpp"
 #include "faults/fault_strength.hpp"
 #include "faults/fault_targets.hpp"
 #include "faults/incidents.hpp"
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
+#include "faults/themes.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/random.hpp"
 
@@ -54,7 +54,6 @@ struct KindChoice {
   FaultAim aim;
   FaultTargets targets;
   std::vector<bool> is_wanted;  // by form; empty: all are
-  const FaultPace* pace;        // null: its faults come at any time
 };
 
 std::vector<bool> wanted_forms(FaultKind kind, const std::string& text) {
@@ -81,7 +80,6 @@ std::optional<Fault> draw_fault(const FaultScene& scene, const KindChoice& choic
     if (const KindProfile& profile = *choice.profile; profile.longest.count() > 0)
       fault.lasting =
           std::min(draws.between(profile.shortest, profile.longest), scene.duration - fault.at);
-    if (choice.pace != nullptr) choice.pace->move_into_burst(fault, draws);
     rules_of(choice.kind).draw(fault, scene, draws);
     if (!has_value(fault, "{for}")) fault.lasting = Duration(0);
     if (!choice.targets.aim(fault, draws)) continue;
@@ -115,12 +113,9 @@ Moment draw_moment_at(const std::string& probe, const Fault& fault, const FaultS
 // Omits faults that contradict an earlier one. They still use their random numbers, so the others
 // do not depend on them.
 void draw_kind(const FaultScene& scene, FaultKind kind, bool is_named, const FaultProfile& profile,
-               const FaultPace& pace, const Random& random, std::vector<Fault>& faults) {
+               const Random& random, std::vector<Fault>& faults) {
   const KindProfile& of_kind = profile.of(kind);
   PICCOLO_ASSERT(complaint_about(of_kind).empty(), "fault plan: invalid profile");
-  const bool is_paced =
-      pace.applies_to(kind) && of_kind == KindProfile() && profile.aim.probe.empty();
-  if (is_paced && pace.leaves_out(kind)) return;
   const auto first = std::ssize(faults);
   const auto window = window_of(of_kind, scene);
   if (!window) return;
@@ -137,8 +132,7 @@ void draw_kind(const FaultScene& scene, FaultKind kind, bool is_named, const Fau
                           strength,
                           aim,
                           FaultTargets(kind, aim.targets, scene),
-                          wanted_forms(kind, of_kind.form),
-                          is_paced ? &pace : nullptr};
+                          wanted_forms(kind, of_kind.form)};
   if (choice.targets.empty()) return;
   for (std::uint64_t number = 0; number < count; ++number) {
     std::optional<Fault> drawn = draw_fault(scene, choice, subject.stream("fault", number));
@@ -201,7 +195,7 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::u
   if (scene.duration < 2 * shortest_fault || scene.processes.empty()) return faults;
   const Random random = Random(seed).child("fault plan");
   faults.reserve(128);  // most plans fit, and a fault is expensive to move
-  const FaultPace pace(scene, kinds, profile, random);
+  const Theme& theme = theme_of(seed, kinds, profile);
   const bool tears = !profile.steady && !profile.swarm && kinds.has(FaultKind::power_loss) &&
                      kinds.has(FaultKind::torn_write) &&
                      profile.of(FaultKind::torn_write) == KindProfile();
@@ -209,9 +203,10 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::u
     const auto kind = static_cast<FaultKind>(index);
     if (is_always_enabled(kind) || (kind == FaultKind::torn_write && tears)) continue;
     if (!kinds.has(kind) || scene.hosts.size() < rules_of(kind).hosts_min) continue;
-    draw_kind(scene, kind, kinds.by_name(), profile, pace, random, faults);
+    if (comes_at_random_times(kind, theme, kinds, profile, random))
+      draw_kind(scene, kind, kinds.by_name(), profile, random, faults);
   }
-  add_incidents(scene, kinds, profile, random, faults);
+  add_incidents(theme, scene, kinds, profile, random, faults);
   if (tears) tear_in_half(faults);
   if (!kinds.empty()) {
     for (Fault& fault :

@@ -49,6 +49,12 @@ FaultPlan for_each_node(const Fault& fault, const FaultScene& scene) {
   return parts;
 }
 
+std::string why_nobody_holds(std::uint32_t role, const FaultScene& scene) {
+  if (role == any_node || role == busiest_node) return "no node was running";
+  if (role == any_client) return "no client was running, or a check depends on their timing";
+  return "no running process had the role `" + scene.roles[role - first_role] + "`";
+}
+
 }  // namespace
 
 std::expected<FaultPlan, const SkippedFault*> FaultResolver::resolve(Fault&& fault,
@@ -74,10 +80,7 @@ std::expected<FaultPlan, std::string> FaultResolver::with_holders(const Fault& f
     if (!is_role(role)) continue;
     std::vector<std::uint32_t> subjects = holders(role, fault, occasion);
     ++counts_[role].sought;
-    if (subjects.empty() && role == any_node) return std::unexpected("no node was running");
-    if (subjects.empty())
-      return std::unexpected("no running process had the role `" + scene.roles[role - first_role] +
-                             "`");
+    if (subjects.empty()) return std::unexpected(why_nobody_holds(role, scene));
     ++counts_[role].held;
     for (std::uint32_t& subject : subjects) subject = subject_for(subject, fault, scene);
     choices = with_subjects(choices, at, subjects, scene);
@@ -101,6 +104,12 @@ std::expected<FaultPlan, std::string> FaultResolver::with_holders(const Fault& f
   return parts;
 }
 
+std::vector<ProcessId> FaultResolver::holders(std::uint32_t role) const {
+  if (role == busiest_node) return activity_.busiest();
+  if (role == any_client) return activity_.pausable_clients();
+  return cast_.roles[role - first_role].holders();
+}
+
 // In the order in which the fault prefers them. It depends on the fault's time, not on the seed, so
 // that a listed fault behaves like the random one.
 std::vector<ProcessId> FaultResolver::holders(std::uint32_t role, const Fault& fault,
@@ -108,7 +117,7 @@ std::vector<ProcessId> FaultResolver::holders(std::uint32_t role, const Fault& f
   const FaultScene& scene = occasion.scene;
   std::vector<ProcessId> found(role == any_node ? scene.processes.size() : 0);
   std::iota(found.begin(), found.end(), ProcessId{0});
-  if (role != any_node) found = cast_.roles[role - first_role].holders();
+  if (role != any_node) found = holders(role);
   std::erase_if(found, [&](ProcessId process) {
     return process >= scene.processes.size() + scene.clients || !occasion.world.running(process);
   });
@@ -168,12 +177,12 @@ Injected FaultResolver::inject(World& world, const Fault& fault) const {
 }
 
 bool FaultResolver::holds(ProcessId process, std::uint32_t role) const {
-  return std::ranges::count(cast_.roles[role - first_role].holders(), process) > 0;
+  return std::ranges::count(holders(role), process) > 0;
 }
 
 bool FaultResolver::is_of_clients(std::uint32_t role, const FaultScene& scene) const {
   if (role == any_node) return false;
-  return std::ranges::any_of(cast_.roles[role - first_role].holders(),
+  return std::ranges::any_of(holders(role),
                              [&](ProcessId process) { return process >= scene.processes.size(); });
 }
 

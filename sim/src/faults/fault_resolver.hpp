@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "faults/activity.hpp"
 #include "faults/cast.hpp"
 #include "faults/faulty_hosts.hpp"
 #include "faults/rules.hpp"
@@ -21,7 +22,6 @@ struct SkippedFault {
   std::string why;  // follows "because"; the same text for all faults with this cause
 };
 
-// One for each run; the schedules of a reseeded run share it.
 class FaultResolver {
  public:
   struct RoleCount {
@@ -37,7 +37,8 @@ class FaultResolver {
     std::optional<ProcessId> stepper;  // made the step of its moment; preferred among holders
   };
 
-  explicit FaultResolver(const Cast& cast) noexcept : cast_(cast) {}
+  FaultResolver(const Cast& cast, const Activity& activity) noexcept
+      : cast_(cast), activity_(activity) {}
 
   // The faults that begin now instead of this one, with ids as their subjects: one, or one for each
   // node if it names `all`.
@@ -60,12 +61,14 @@ class FaultResolver {
   };
 
   std::expected<FaultPlan, std::string> with_holders(const Fault& fault, const Occasion& occasion);
+  std::vector<ProcessId> holders(std::uint32_t role) const;  // not for `any_node`
   std::vector<ProcessId> holders(std::uint32_t role, const Fault& fault,
                                  const Occasion& occasion) const;
   std::expected<FaultPlan, std::string> admit(Fault& fault, const Occasion& occasion);
   bool is_claimed(const Fault& fault, const FaultScene& scene) const;
 
   const Cast& cast_;
+  const Activity& activity_;
   FaultyHosts faulty_;
   std::vector<Claim> claims_;
   std::map<std::uint32_t, RoleCount> counts_;  // by subject

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "faults/subjects.hpp"
-#include "piccolo/core/assert.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo {
@@ -17,18 +16,15 @@ FaultSchedule::FaultSchedule(World& world, FaultPlan plan, FaultScene scene, Lis
       phase_end_(scene_.duration),
       listener_(listener),
       resolver_(resolver) {
-  arm(std::move(plan));
+  for (Fault& fault : plan) add(std::move(fault));
 }
 
-void FaultSchedule::arm(FaultPlan plan) {
-  PICCOLO_ASSERT(plan_.empty(), "a schedule has only one plan");
-  plan_ = std::move(plan);
-  entries_.reserve(plan_.size());
-  for (Fault& fault : plan_) entries_.push_back({fault});
-  for (Entry& entry : entries_) schedule(entry);
+void FaultSchedule::cancel() noexcept {
+  for (Entry& entry : entries_) entry.is_canceled = true;
 }
 
-void FaultSchedule::schedule(Entry& entry) {
+void FaultSchedule::add(Fault added) {
+  Entry& entry = entries_.emplace_back(std::move(added));
   const Fault& fault = entry.fault;
   const TimePoint at(fault.at);
   if (fault.moment) return world_.at(at, [this, &entry] { wait_for_moment(entry); });
@@ -39,7 +35,7 @@ void FaultSchedule::schedule(Entry& entry) {
 
 void FaultSchedule::wait_for_moment(Entry& entry) {
   entry.steps_left = entry.fault.moment->nth;
-  ++waiting_;
+  waiting_.push_back(&entry);
   if (entry.fault.moment->name.empty() && !entry.fault.moment->is_probe) choose_moment(entry);
 }
 
@@ -64,7 +60,7 @@ void FaultSchedule::choose_moment(Entry& entry) {
 void FaultSchedule::begin_without_moment(Entry& entry) {
   if (entry.steps_left == 0) return;
   entry.steps_left = 0;
-  --waiting_;
+  std::erase(waiting_, &entry);
   entry.fault.moment.reset();
   begin_now(entry);
 }
@@ -87,6 +83,14 @@ void FaultSchedule::reached(ProcessId process, std::string_view name) {
   step(made);
 }
 
+void FaultSchedule::made_step(ProcessId process, std::string_view name) {
+  step({process, name, false});
+}
+
+void FaultSchedule::passed(ProcessId process, std::string_view probe, std::uint64_t count) {
+  step({process, probe, true, count});
+}
+
 std::uint64_t FaultSchedule::learn(const Step& step) {
   constexpr std::size_t known_max = 1000;  // a program can print new names without end
   if (known_.size() == known_max) return 0;
@@ -105,26 +109,29 @@ bool FaultSchedule::fits(const Fault& fault, const Step& step) {
   const Moment& moment = *fault.moment;
   if (step.is_probe != moment.is_probe) return false;
   if (!moment.name.empty()) return step.name == moment.name;
-  if (step.count == 0) return false;
+  if (step.count == 0 || step.count > UINT32_MAX) return false;
   const std::uint64_t key = mix(static_cast<std::uint64_t>(fault.at.count()), site_hash(step.name));
-  return key % 3 == 0 && mix(key, step.count) % step.count < 2;
+  return key % 3 == 0 && mix(key, step.count) % (step.count * step.count) < 9;
 }
 
 void FaultSchedule::step(const Step& step) {
-  if (waiting_ == 0) return;
-  for (Entry& entry : entries_) {
-    if (entry.steps_left == 0) continue;
+  bool has_taken_rare = false;  // two faults at one step would only hide each other
+  for (Entry* const waiting : waiting_) {
+    Entry& entry = *waiting;
+    if (has_taken_rare && entry.fault.moment->name.empty()) continue;
     if (!fits(entry.fault, step) || !concerns(entry, step.process, step.is_probe)) continue;
     if (--entry.steps_left > 0) continue;
     Moment& moment = *entry.fault.moment;
     if (moment.name.empty()) {  // for the log
       moment.name = step.name;
       entry.can_miss = false;
+      has_taken_rare = true;
+      rare_.insert(moment.name);
     }
-    --waiting_;
     entry.stepper = step.process;
     world_.at(world_.now() + moment.after, [this, &entry] { begin_now(entry); });
   }
+  std::erase_if(waiting_, [](const Entry* entry) { return entry->steps_left == 0; });
 }
 
 bool FaultSchedule::is_named(ProcessId process, const std::string& name) const {
@@ -166,7 +173,7 @@ void FaultSchedule::begin_now(Entry& entry) {
 }
 
 void FaultSchedule::begin(Entry& entry, TimePoint until) {
-  if (canceled_) return;
+  if (entry.is_canceled) return;
   entry.is_due = true;
   std::expected<FaultPlan, const SkippedFault*> parts =
       resolver_ == nullptr
@@ -198,7 +205,8 @@ FaultPlan FaultSchedule::missed() const {
   FaultPlan missed;
   for (const Entry& entry : entries_) {
     const std::optional<Moment>& moment = entry.fault.moment;
-    if (!entry.is_due && moment && (moment->is_probe || !moment->name.empty()) && entry.can_miss)
+    if (entry.is_due || entry.is_canceled) continue;
+    if (moment && (moment->is_probe || !moment->name.empty()) && entry.can_miss)
       missed.push_back(entry.fault);
   }
   return missed;

@@ -2,19 +2,21 @@
 
 // Injects the faults of a plan into a world, at their times or at steps of its programs.
 
+#include <deque>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "faults/activity.hpp"
 #include "faults/fault_resolver.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/sim/fault_plan.hpp"
 
 namespace piccolo {
 
-class FaultSchedule final : public Observer {
+class FaultSchedule final : public Observer, public Activity::Listener {
  public:
   class Listener {
    public:
@@ -27,30 +29,37 @@ class FaultSchedule final : public Observer {
   };
 
   // Must outlive the world. `listener` can be null. For faults with a `Moment`, the schedule must
-  // also receive the events `process_started`, `storage_begun` and `reached` of the world. Without
-  // a `resolver`, faults must not be aimed or upgrades, and `hosts_max` does not apply.
+  // also receive the events `process_started`, `storage_begun` and `reached` of the world, and the
+  // steps of an `Activity`. Without a `resolver`, faults must not be aimed or upgrades, and
+  // `hosts_max` does not apply.
   FaultSchedule(World& world, FaultPlan plan, FaultScene scene, Listener* listener,
                 FaultResolver* resolver = nullptr);
 
-  // Gives its faults to a schedule that had none so far, and has only watched the steps.
-  void arm(FaultPlan plan);
-  // Faults that have not begun do not begin.
-  void cancel() noexcept { canceled_ = true; }
+  // Its time must not have passed.
+  void add(Fault fault);
+  // The faults that were added so far do not begin any more.
+  void cancel() noexcept;
   // Those whose `Moment` has not come, or came after the fault phase.
   FaultPlan missed() const;
   // The probes that faults have named, and that came in time.
   const std::set<std::string>& met_probes() const noexcept { return met_; }
 
+  // Those at which a fault that waited for a `rare probe` has begun.
+  const std::set<std::string>& rare_probes() const noexcept { return rare_; }
+
   void process_started(ProcessId process) override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
   void reached(ProcessId process, std::string_view name) override;
+  void made_step(ProcessId process, std::string_view name) override;
+  void passed(ProcessId process, std::string_view probe, std::uint64_t count) override;
 
  private:
   struct Entry {
-    Fault& fault;                  // in `plan_`; moved from when it is due
+    Fault fault;                   // moved from when it is due
     std::uint64_t steps_left = 0;  // above 0: waits for its moment
     bool can_miss = true;          // false: begins soon, even without its moment
     bool is_due = false;
+    bool is_canceled = false;
     std::optional<ProcessId> stepper = {};
     FaultPlan parts = {};                 // what it was resolved to
     std::vector<Injected> injected = {};  // by part
@@ -68,7 +77,6 @@ class FaultSchedule final : public Observer {
     std::uint64_t count = 1;
   };
 
-  void schedule(Entry& entry);
   void wait_for_moment(Entry& entry);
   void choose_moment(Entry& entry);
   std::uint64_t learn(const Step& step);  // returns its count
@@ -82,16 +90,15 @@ class FaultSchedule final : public Observer {
   void end(Entry& entry);
 
   World& world_;
-  FaultPlan plan_;
   const FaultScene scene_;
   const TimePoint phase_end_;
   Listener* const listener_;
   FaultResolver* const resolver_;
-  std::vector<Entry> entries_;    // must not be reallocated: actions refer to its elements
-  std::size_t waiting_ = 0;       // entries that wait for their moment
+  std::deque<Entry> entries_;     // actions refer to its elements
+  std::vector<Entry*> waiting_;   // for their moment
   std::vector<KnownStep> known_;  // that a `Moment` without a name can select
   std::set<std::string> met_;
-  bool canceled_ = false;
+  std::set<std::string> rare_;
 };
 
 }  // namespace piccolo

@@ -77,6 +77,21 @@ FaultSet FaultSet::all() noexcept {
   return set;
 }
 
+bool FaultSet::implies_for_programs(FaultKind kind) const noexcept {
+  return from_all_ && rules_of(kind).is_usual_for_programs &&
+         !declined_[static_cast<std::size_t>(kind)];
+}
+
+void FaultSet::add(FaultKind kind) noexcept {
+  kinds_[static_cast<std::size_t>(kind)] = true;
+  declined_[static_cast<std::size_t>(kind)] = false;
+}
+
+void FaultSet::remove(FaultKind kind) noexcept {
+  kinds_[static_cast<std::size_t>(kind)] = false;
+  declined_[static_cast<std::size_t>(kind)] = from_all_ && rules_of(kind).is_usual_for_programs;
+}
+
 std::expected<FaultSet, std::string> FaultSet::parse(std::string_view text) {
   if (text == "none") return none();
   FaultSet set;
@@ -100,8 +115,9 @@ std::expected<FaultSet, std::string> FaultSet::parse(std::string_view text) {
       continue;
     }
     const bool in_all = set.from_all_ && rules_of(*kind).usual != Usual::by_name;
-    if (without != in_all) return std::unexpected(mixed(word, without));
-    set.kinds_[static_cast<std::size_t>(*kind)] = !without;
+    const bool is_implied = set.from_all_ && rules_of(*kind).is_usual_for_programs;
+    if (without != in_all && !is_implied) return std::unexpected(mixed(word, without));
+    without ? set.remove(*kind) : set.add(*kind);
     if (kind == FaultKind::torn_write) set.keeps_pages_ = false;
   }
   return set;
@@ -112,9 +128,9 @@ std::string FaultSet::to_string() const {
   const FaultSet standard = from_all_ ? all() : none();
   std::string text = from_all_ ? "all" : "";
   for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
-    if (kinds_[kind] == standard.kinds_[kind]) continue;
+    if (kinds_[kind] == standard.kinds_[kind] && !declined_[kind]) continue;
     if (!text.empty()) text += ',';
-    if (standard.kinds_[kind]) text += '-';
+    if (!kinds_[kind]) text += '-';
     text += fault_kind_name(static_cast<FaultKind>(kind));
   }
   const bool names_tearing = keeps_pages_ && has(FaultKind::power_loss);

@@ -13,6 +13,7 @@ using HostSet = std::set<std::uint32_t>;
 
 HostSet node_hosts_in(std::uint32_t subject, const Fault& fault, const FaultScene& scene) {
   const std::uint32_t host = host_of_subject(subject, fault, scene);
+  if (host == any_client) return {};
   if (is_role(host) || host < scene.node_hosts()) return {host};
   HostSet hosts;
   for (HostId each = 0; host == all_nodes && each < scene.node_hosts(); ++each) hosts.insert(each);

@@ -2,191 +2,324 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
+#include <chrono>
 #include <string>
-#include <utility>
 
-#include "faults/fault_pace.hpp"
 #include "faults/fault_strength.hpp"
-#include "faults/fault_targets.hpp"
 #include "faults/rules.hpp"
+#include "faults/steps.hpp"
 #include "faults/subjects.hpp"
 
 namespace piccolo {
 namespace {
 
-// Chooses the faults of one incident.
-class Incident {
- public:
-  Incident(const FaultScene& scene, Draws draws)
-      : scene_(scene),
-        round_(std::min(scene.duration - scene.earliest, fault_round)),
-        draws_(draws) {}
+// Guessed times are fractions of the fault phase, but do not grow beyond those of this length.
+constexpr Duration round_max = std::chrono::seconds(30);
 
-  std::vector<Fault> draw() {
-    constexpr std::size_t faults_max = 4;
-    std::vector<Fault> faults{first()};
-    if (is_of_disk(faults.front())) faults.push_back(power_loss_after(faults.front()));
-    while (faults.size() < faults_max && draws_.chance(3, 5)) {
-      Fault next = during_recovery_from(faults.back());
-      faults.push_back(std::move(next));
-    }
-    return faults;
-  }
-
- private:
-  Fault first() {
-    Fault fault = untimed_first();
-    // The first moments of a system have steps that never come again.
-    const bool is_early = draws_.chance(1, 8);
-    const Duration span = scene_.duration - scene_.earliest;
-    fault.at = scene_.earliest + (is_early ? soon() : draws_.between(Duration(0), span - span / 8));
-    return fault;
-  }
-
-  Fault untimed_first() {
-    const std::uint64_t which = draws_.below(10);
-    if (which < 4) return any_fault(role());
-    if (which < 7) return at_rare_step();
-    if (which < 9) return disk_trouble();
-    Fault fault = outage(all_nodes);
-    if (draws_.chance(1, 2)) fault.moment = step_of_anyone();
-    return fault;
-  }
-
-  Fault disk_trouble() {
-    Fault fault;
-    fault.kind = draws_.chance(1, 2) ? FaultKind::disk_error : FaultKind::slow_disk;
-    fault.form = 1;  // syncs fail, or the disk stalls
-    fault.subjects = {draws_.chance(1, 3) ? role() : draw_host(scene_, draws_)};
-    fault.lasting = draw_magnitude(round_ / 128, round_ / 8, draws_);
-    return fault;
-  }
-
-  static bool is_of_disk(const Fault& fault) noexcept {
-    return fault.kind == FaultKind::disk_error || fault.kind == FaultKind::slow_disk;
-  }
-
-  // Shows whether the program has relied on what its disk did not store.
-  Fault power_loss_after(const Fault& trouble) {
-    Fault fault = outage(draws_.chance(1, 4) ? all_nodes : trouble.subjects.front());
-    fault.kind = FaultKind::power_loss;
-    const Duration end = trouble.at + trouble.lasting;
-    fault.at = trouble.kind == FaultKind::slow_disk ? end - Duration(1) : end + soon();
-    return fault;
-  }
-
-  Fault during_recovery_from(const Fault& earlier) {
-    const bool restarts = earlier.kind == FaultKind::crash || earlier.kind == FaultKind::power_loss;
-    const Duration end = earlier.at + earlier.lasting;
-    const std::uint64_t which = draws_.below(restarts ? 5 : 3);
-    Fault fault = which == 0 ? any_fault(role()) : which < 3 ? at_rare_step() : outage(any_node);
-    if (which == 0) {  // the successor, while the others catch up
-      fault.at = draws_.between(end - earlier.lasting / 2, end + round_ / 16);
-    } else if (which < 3) {  // a step of the failover, or of the return
-      fault.at = (which == 1 ? earlier.at : end) + Duration(1);
-    } else {
-      fault.at = end - Duration(1);
-      fault.moment = Moment{.name = std::string(start_step), .after = soon()};
-    }
-    return fault;
-  }
-
-  Fault at_rare_step() {
-    Fault fault = draws_.chance(1, 3) ? any_fault(any_node) : outage(any_node);
-    const bool is_probe = draws_.chance(3, 4);
-    fault.moment = Moment{.name = {}, .is_probe = is_probe, .after = draw_delay(scene_, draws_)};
-    return fault;
-  }
-
-  Moment step_of_anyone() {
-    const bool is_probe = draws_.chance(1, 3);
-    return {.name = {}, .is_probe = is_probe, .after = draw_delay(scene_, draws_)};
-  }
-
-  std::uint32_t role() {
-    if (scene_.roles.empty()) return any_node;
-    return first_role + static_cast<std::uint32_t>(draws_.below(scene_.roles.size()));
-  }
-
-  Fault any_fault(std::uint32_t subject) {
-    const std::uint64_t which = draws_.below(8);
-    if (which < 2) return outage(subject);
-    Fault fault;
-    fault.kind = which == 2 ? FaultKind::pause : FaultKind::partition;
-    fault.subjects = {subject};
-    fault.lasting = draw_magnitude(round_ / 32, round_ / 2, draws_);
-    if (fault.kind == FaultKind::partition) cut_off(fault);
-    return fault;
-  }
-
-  // Many are over before anybody has noticed.
-  Fault outage(std::uint32_t subject) {
-    Fault fault;
-    fault.kind = draws_.chance(1, 3) ? FaultKind::crash : FaultKind::power_loss;
-    fault.subjects = {subject};
-    fault.lasting = draw_magnitude(round_ / 512, round_ / 4, draws_);
-    return fault;
-  }
-
-  void cut_off(Fault& fault) {
-    using Form = PartitionForm;
-    constexpr std::array<std::uint8_t, 6> forms{Form::isolate, Form::pair, Form::pair,
-                                                Form::split,   Form::cut,  Form::cut};
-    fault.form = scene_.node_hosts() < 2 ? forms[0] : forms[draws_.below(forms.size())];
-    if (fault.form == Form::pair || fault.form == Form::cut) fault.subjects.push_back(all_nodes);
-    if (fault.form == Form::cut && draws_.chance(1, 2))
-      std::swap(fault.subjects[0], fault.subjects[1]);
-    if (fault.form != Form::split) return;
-    for (std::size_t client = scene_.node_hosts(); client < scene_.hosts.size(); ++client) {
-      if (draws_.chance(1, 2)) fault.subjects.push_back(static_cast<HostId>(client));
-    }
-  }
-
-  Duration soon() {
-    using std::chrono::microseconds;
-    return std::chrono::floor<microseconds>(draw_magnitude(microseconds(16), round_ / 16, draws_));
-  }
-
-  const FaultScene& scene_;
-  const Duration round_;
-  Draws draws_;
-};
-
-bool has_own_times(const KindProfile& profile) noexcept {
-  return profile.rate || profile.from.count() > 0 || profile.until != Duration::max() ||
-         profile.longest.count() > 0;
+Duration round_of(const FaultScene& scene) noexcept {
+  return std::clamp(scene.duration - scene.earliest, 16 * shortest_fault, round_max);
 }
 
-bool is_left_to_incidents(const Fault& fault, const FaultProfile& profile) {
-  const KindProfile& of_kind = profile.of(fault.kind);
-  const FaultAim aim = aim_of(fault.kind, profile);
-  if (has_own_times(of_kind) || !of_kind.form.empty()) return false;
-  if (aim != FaultAim()) return false;
-  if (fault.moment && !profile.at_steps) return false;
-  // It could take the place of one that is sure to begin.
-  return !lies_in_wait(fault) || !(profile.count_max || of_kind.count_max);
+Duration in_microseconds(Duration time) noexcept {
+  return std::chrono::ceil<std::chrono::microseconds>(time);
 }
 
 }  // namespace
 
-void add_incidents(const FaultScene& scene, const FaultSet& kinds, const FaultProfile& profile,
-                   const Random& random, std::vector<Fault>& faults) {
-  if (profile.steady || profile.swarm || scene.duration - 2 * shortest_fault < scene.earliest)
-    return;
-  const auto rounds =
-      static_cast<std::uint64_t>(1 + (scene.duration - scene.earliest - Duration(1)) / fault_round);
-  const std::uint64_t count = rounds * random.stream("incidents").between(1, 4);
-  for (std::uint64_t number = 0; number < count; ++number) {
-    for (Fault& fault : Incident(scene, random.stream("incident", number)).draw()) {
-      if (fault.at > scene.duration - shortest_fault) continue;
-      fault.lasting = std::min(fault.lasting, scene.duration - fault.at);
-      if (!kinds.has(fault.kind) || !is_left_to_incidents(fault, profile)) continue;
-      const auto collides = [&](const Fault& other) { return contradict(other, fault, scene); };
-      if (complaint_about(fault, scene).empty() && std::ranges::none_of(faults, collides))
-        faults.push_back(std::move(fault));
-    }
+Duration end_of_first_outage(const FaultScene& scene) noexcept {
+  return scene.earliest + round_of(scene) / 4;
+}
+
+Incidents::Incidents(const FaultScene& scene, Draws draws)
+    : scene_(scene),
+      draws_(draws),
+      round_(round_of(scene)),
+      tempo_(draw_magnitude(round_ / 32, round_ / 6, draws_)),
+      now_(scene.earliest) {}
+
+// ---- themes ----
+
+void Incidents::failovers() {
+  const Duration end = end_of_first_outage(scene_);
+  now_ += draws_.between(round_ / 64, round_ / 16);
+  if (draws_.chance(1, 2)) {
+    add(FaultKind::partition, {leader()}, end - now_).form = PartitionForm::isolate;
+  } else {
+    add(draws_.chance(1, 2) ? FaultKind::pause : FaultKind::crash, {leader()}, end - now_);
   }
+  if (scene_.failover.count() > 0) tempo_ = std::max(scene_.failover, round_ / 48);
+  // In a hasty seed, the next leader often falls before its predecessor has returned.
+  const bool is_hasty = draws_.chance(1, 2);
+  const std::uint64_t strikes_in_4 = draws_.below(4);
+  for (now_ = end + tempos(0, 50); now_ < scene_.duration;) {
+    const Duration lasting = draws_.chance(1, 8) ? tempos(20, 500) : tempos(90, 220);
+    if (draws_.chance(1, 4)) {  // a follower lags, and may be elected all the same
+      cut_off(draw_host(scene_, draws_), tempos(20, 100));
+      now_ += tempos(10, 60);
+    }
+    depose_leader(lasting);
+    if (draws_.chance(strikes_in_4, 4)) strike_at_rare_step();
+    now_ += is_hasty ? tempos(70, 160) : lasting + tempos(0, 100);
+  }
+}
+
+void Incidents::blackouts() { repeat(&Incidents::blackout, 100, 300); }
+
+void Incidents::broken_connections() {
+  tempo_ /= 2;
+  repeat(&Incidents::break_connection, 30, 200);
+  if (!scene_.runs_programs || !draws_.chance(1, 2)) return;
+  now_ = draws_.between(scene_.earliest, scene_.duration);
+  lose_connections();
+}
+
+void Incidents::disk_errors() { repeat(&Incidents::disk_trouble, 50, 250); }
+
+void Incidents::restarts() { repeat(&Incidents::strike_at_rare_step, 50, 200); }
+
+void Incidents::clocks() { repeat(&Incidents::step_clock, 100, 300); }
+
+void Incidents::mixed() {
+  const auto rounds = static_cast<std::uint64_t>((scene_.duration - scene_.earliest) / round_);
+  for (std::uint64_t left = std::max<std::uint64_t>(rounds, 1) * draws_.between(2, 6); left > 0;
+       --left) {
+    now_ = draws_.between(scene_.earliest, scene_.duration);
+    const std::uint64_t which = draws_.below(10);
+    if (which < 3) depose_leader(tempos(50, 300));
+    if (which >= 2 && which < 6) strike_at_rare_step();
+    if (which == 6 || which == 7) disk_trouble();
+    if (which == 8) blackout();
+    if (which == 9) break_connection();
+  }
+}
+
+// ---- incidents ----
+
+void Incidents::depose_leader(Duration lasting) {
+  const std::uint32_t subject = leader();
+  const std::uint64_t which = draws_.below(10);
+  if (which < 5) return cut_off(subject, lasting);
+  if (which < 7) {
+    add(FaultKind::pause, {subject}, lasting);
+    return;
+  }
+  Fault& fault = add_outage(subject);
+  fault.lasting = lasting;
+  if (draws_.chance(1, 2)) fault.moment = at_exposed_step();
+}
+
+// Replicas hide and repair the loss of one node, so all must lose their data at once. They return
+// at different times, so that those with the least data can form a majority.
+void Incidents::blackout() {
+  if (draws_.chance(1, 2)) {  // widens the window between a write and its sync
+    const std::array subjects{all_nodes, leader(), draw_host(scene_, draws_)};
+    add(FaultKind::slow_disk, {subjects[draws_.below(subjects.size())]}, tempos(100, 200)).by =
+        in_microseconds(draw_magnitude(round_ / 1024, round_ / 32, draws_));
+  }
+  if (scene_.node_hosts() > 2 && draws_.chance(1, 2))
+    cut_off(draw_host(scene_, draws_), tempos(100, 200));
+  now_ += tempos(10, 80);
+  std::optional<Moment> moment;
+  if (draws_.chance(7, 8)) moment = at_exposed_step();
+  if (scene_.node_hosts() == 1 || draws_.chance(1, 3)) {
+    Fault& fault = add_outage(all_nodes);
+    fault.moment = moment;
+    if (draws_.chance(1, 4)) strike_recovery(Fault(fault));
+    return;
+  }
+  if (moment) moment->of = anyone_word;
+  if (moment && moment->name.empty()) moment = at_step(steps::unsynced_send, 8);
+  const HostId last = draw_host(scene_, draws_);
+  for (HostId host = 0; host < scene_.node_hosts(); ++host)
+    add(FaultKind::power_loss, {host}, host == last ? tempos(100, 250) : tempos(1, 30)).moment =
+        moment;
+}
+
+// Between a request and its reply, the caller cannot know what has happened.
+void Incidents::break_connection() {
+  if (scene_.hosts.size() < 2) return;
+  const auto [from, to] = link();
+  const std::uint64_t which = draws_.below(12);
+  if (which < 3) {
+    Fault& fault = add(FaultKind::hup, {to, from}, tempos(100, 400));
+    if (draws_.chance(1, 3)) std::swap(fault.subjects[0], fault.subjects[1]);
+    fault.form = draws_.chance(1, 2) ? HupForm::reset_inside : HupForm::end_inside;
+    fault.pick = draws_.below(1'000'000);
+    return;
+  }
+  if (which < 8) {
+    Fault& fault = add(FaultKind::hup, {from, to}, Duration(0));
+    fault.form = draws_.chance(2, 3) ? HupForm::reset_between : HupForm::end_between;
+    fault.pick = draws_.below(1'000'000);
+  } else if (which < 10) {
+    const bool hits_caller = from < scene_.node_hosts() && draws_.chance(2, 3);
+    add(FaultKind::crash, {process_on(hits_caller ? from : to)}, tempos(1, 50));
+  } else {  // the reply comes after the caller's timeout
+    add(draws_.chance(1, 2) ? FaultKind::hold : FaultKind::partition, {to, from}, tempos(100, 600));
+  }
+  Moment moment = at_step(draws_.chance(7, 8) ? steps::request : steps::reconnection, 12);
+  moment.of = scene_.hosts[moment.name == steps::request ? to : from];
+  faults_.back().moment = std::move(moment);
+}
+
+// These faults never heal. Only a client must notice them: a node without timeouts on its
+// connections would fail every campaign. And only a host that nobody calls can surely move.
+void Incidents::lose_connections() {
+  if (scene_.hosts.size() < 2) return;
+  const auto [from, to] = link();
+  const auto is_called = [from](const auto& used) { return used.second == from; };
+  if (from >= scene_.node_hosts()) {
+    add(FaultKind::dead_flow, {from, to}, Duration(0));
+  } else if (!scene_.used_links.empty() && std::ranges::none_of(scene_.used_links, is_called)) {
+    add(FaultKind::new_address, {from}, tempos(10, 200));
+  }
+}
+
+void Incidents::disk_trouble() {
+  constexpr std::array kinds{FaultKind::disk_error, FaultKind::disk_error, FaultKind::full_disk,
+                             FaultKind::slow_disk};
+  Fault& fault = add(kinds[draws_.below(kinds.size())], {leader()}, tempos(10, 200));
+  fault.form = draws_.chance(2, 3) ? 1 : 0;  // syncs fail, some pages are free, or the disk stalls
+  if (fault.kind == FaultKind::full_disk && fault.form == 1) fault.pick = draw_free_pages(draws_);
+  if (fault.kind == FaultKind::slow_disk) {
+    fault.form = 1;
+    fault.lasting = draw_magnitude(round_ / 32, round_ / 2, draws_);
+  } else if (!scene_.used_files.empty() && draws_.chance(2, 3)) {
+    const auto& [host, files] = scene_.used_files[draws_.below(scene_.used_files.size())];
+    fault.subjects = {draws_.chance(1, 4) ? all_nodes : host};
+    if (rules_of(fault.kind).takes_files && draws_.chance(1, 2)) fault.files = files;
+  }
+  const Fault trouble = fault;
+  if (draws_.chance(1, 4)) {  // so that it writes what it seldom writes
+    depose_leader(tempos(90, 220));
+  }
+  // Shows whether the program has relied on what its disk did not store.
+  now_ += trouble.lasting + (trouble.kind == FaultKind::slow_disk ? Duration(-1) : soon());
+  if (draws_.chance(1, 3)) return;
+  add_outage(draws_.chance(1, 2) ? all_nodes : trouble.subjects.front());
+}
+
+void Incidents::strike_at_rare_step() {
+  const std::uint64_t which = draws_.below(8);
+  if (which == 0) {
+    add(FaultKind::pause, {any_node}, tempos(50, 220));
+  } else if (which < 3) {
+    cut_off(any_node, tempos(50, 220));
+  } else {
+    add_outage(any_node);
+  }
+  Fault& fault = faults_.back();
+  fault.moment = Moment{.name = {}, .is_probe = draws_.chance(5, 6)};
+  fault.moment->after = draw_delay(scene_, draws_);
+  fault.moment->of = anyone_word;
+  if (which >= 3 && draws_.chance(1, 4)) strike_recovery(Fault(fault));
+}
+
+void Incidents::strike_recovery(const Fault& restart) {
+  Fault& fault = add_outage(any_node);
+  fault.at = restart.at + restart.lasting - Duration(1);
+  fault.moment = draws_.chance(1, 2) ? at_step(steps::recovery, 6)
+                                     : Moment{.name = std::string(start_step), .after = soon()};
+}
+
+// A pause is a step of all clocks, as the process sees it.
+void Incidents::step_clock() {
+  const bool is_client = scene_.runs_programs && scene_.clients > 0 && draws_.chance(1, 2);
+  const std::uint32_t subject = is_client ? any_client : leader();
+  const std::uint64_t which = draws_.below(is_client ? 4 : 5);
+  if (which < 2) {
+    Fault& fault = add(FaultKind::clock_step, {}, Duration(0));
+    rules_of(fault.kind).draw(fault, scene_, draws_);
+    fault.subjects = {subject};
+  } else if (which < 4) {
+    add(FaultKind::pause, {subject}, tempos(50, 400));
+  } else {
+    add_outage(subject);
+  }
+}
+
+// ---- their parts ----
+
+Fault& Incidents::add(FaultKind kind, std::vector<std::uint32_t> subjects, Duration lasting) {
+  Fault& fault = faults_.emplace_back();
+  fault.kind = kind;
+  fault.at = now_;
+  fault.subjects = std::move(subjects);
+  fault.lasting = lasting;
+  return fault;
+}
+
+// Many are over before anybody has noticed.
+Fault& Incidents::add_outage(std::uint32_t subject) {
+  // The id of a host is not that of a process.
+  const bool is_crash = !is_id(subject) && draws_.chance(1, 4);
+  return add(is_crash ? FaultKind::crash : FaultKind::power_loss, {subject},
+             draw_magnitude(tempo_ / 64, tempo_, draws_));
+}
+
+// A node that is cut off from its peers does most harm while clients still reach it.
+void Incidents::cut_off(std::uint32_t subject, Duration lasting) {
+  const std::uint64_t which = scene_.node_hosts() < 2 ? 0 : draws_.below(8);
+  Fault& fault = add(FaultKind::partition, {subject, all_nodes}, lasting);
+  fault.form = which < 5 ? PartitionForm::pair : PartitionForm::cut;
+  if (which == 0) {
+    fault.form = PartitionForm::isolate;
+    fault.subjects = {subject};
+  }
+  if (which == 7) fault.kind = FaultKind::hold;  // its messages arrive when they are out of date
+  if (which > 5 && draws_.chance(1, 2)) std::swap(fault.subjects[0], fault.subjects[1]);
+}
+
+std::uint32_t Incidents::leader() {
+  if (scene_.roles.empty()) return draws_.chance(7, 8) ? busiest_node : any_node;
+  return first_role + static_cast<std::uint32_t>(draws_.below(scene_.roles.size()));
+}
+
+// The caller, and the host of a node that it calls.
+std::pair<HostId, HostId> Incidents::link() {
+  auto [from, to] = draw_used_link(scene_, draws_);
+  if (to >= scene_.node_hosts()) std::swap(from, to);
+  return {from, to};
+}
+
+std::uint32_t Incidents::process_on(HostId host) {
+  std::vector<std::uint32_t> processes;
+  for (ProcessId process = 0; process < scene_.processes.size(); ++process) {
+    if (scene_.host_of[process] == host) processes.push_back(process);
+  }
+  return processes.empty() ? any_node : processes[draws_.below(processes.size())];
+}
+
+Moment Incidents::at_step(std::string_view name, std::uint64_t nth_max) {
+  return {.name = std::string(name),
+          .nth = draws_.between(1, nth_max),
+          .after = draws_.chance(2, 3) ? Duration(0) : draw_delay(scene_, draws_),
+          .of = std::string(anyone_word)};
+}
+
+// Of the fault's own target, unless that is all nodes.
+Moment Incidents::at_exposed_step() {
+  const std::uint64_t which = draws_.below(8);
+  Moment moment =
+      at_step(which < 4 && scene_.clients > 0 ? steps::acknowledgement : steps::unsynced_send, 8);
+  if (which >= 6) moment = {.name = {}, .is_probe = which == 6, .after = moment.after};
+  moment.of.clear();
+  return moment;
+}
+
+Duration Incidents::tempos(std::int64_t least_percent, std::int64_t most_percent) {
+  return in_microseconds(draws_.between(tempo_ * least_percent / 100, tempo_ * most_percent / 100) +
+                         Duration(1));
+}
+
+Duration Incidents::soon() {
+  return in_microseconds(draw_magnitude(std::chrono::microseconds(16), round_ / 16, draws_));
+}
+
+void Incidents::repeat(void (Incidents::*incident)(), std::int64_t least_percent,
+                       std::int64_t most_percent) {
+  for (now_ += tempos(0, 100); now_ < scene_.duration; now_ += tempos(least_percent, most_percent))
+    (this->*incident)();
 }
 
 }  // namespace piccolo

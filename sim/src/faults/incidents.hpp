@@ -1,8 +1,11 @@
 #pragma once
 
-// Aimed faults that every world gets without asking. An incident is a fault at a role, at the node
-// that has just made a rare step, or at all hosts, and often more faults during the recovery.
+// The aimed faults of each theme. They hit the leader or the busiest node, links and files that are
+// in use, and the steps at which a program is most exposed.
 
+#include <cstdint>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "piccolo/core/random.hpp"
@@ -10,9 +13,58 @@
 
 namespace piccolo {
 
-// Only adds faults of the enabled kinds that the user has not aimed or timed. The faults of one
-// kind do not depend on the other kinds. `random` is that of the plan.
-void add_incidents(const FaultScene& scene, const FaultSet& kinds, const FaultProfile& profile,
-                   const Random& random, std::vector<Fault>& faults);
+// The theme `failovers` begins with one long outage of the leader, which is over at this time.
+// Only its later faults depend on `FaultScene::failover`, so a run can measure that meanwhile.
+Duration end_of_first_outage(const FaultScene& scene) noexcept;
+
+// Knows nothing of the enabled kinds and the user's limits. Faults can also overlap, or come after
+// the fault phase.
+class Incidents {
+ public:
+  // `scene` must outlive this.
+  Incidents(const FaultScene& scene, Draws draws);
+
+  void failovers();
+  void blackouts();
+  void broken_connections();
+  void disk_errors();
+  void restarts();
+  void clocks();
+  void mixed();
+
+  std::vector<Fault> take() noexcept { return std::move(faults_); }
+
+ private:
+  // ---- incidents, which begin at `now_` ----
+  void depose_leader(Duration lasting);
+  void blackout();
+  void break_connection();
+  void lose_connections();
+  void disk_trouble();
+  void strike_at_rare_step();
+  void strike_recovery(const Fault& restart);
+  void step_clock();
+
+  // ---- their parts ----
+  Fault& add(FaultKind kind, std::vector<std::uint32_t> subjects, Duration lasting);
+  Fault& add_outage(std::uint32_t subject);
+  void cut_off(std::uint32_t subject, Duration lasting);
+  std::uint32_t leader();
+  std::pair<HostId, HostId> link();
+  std::uint32_t process_on(HostId host);
+  Moment at_step(std::string_view name, std::uint64_t nth_max);
+  Moment at_exposed_step();
+  Duration tempos(std::int64_t least_percent, std::int64_t most_percent);
+  Duration soon();
+  // Calls `incident` until the fault phase ends, with a pause in this range after each.
+  void repeat(void (Incidents::*incident)(), std::int64_t least_percent, std::int64_t most_percent);
+
+  const FaultScene& scene_;
+  Draws draws_;
+  const Duration round_;  // the fault phase, or a part of a long one
+  Duration tempo_;        // about the time of a failover: measured, or else guessed
+  Duration now_;
+  std::vector<Fault> faults_;
+};
 
 }  // namespace piccolo

@@ -5,13 +5,6 @@
 
 namespace piccolo::sim {
 
-FaultPlan begun_before(const FaultPlan& plan, Duration at) {
-  FaultPlan begun;
-  std::ranges::copy_if(plan, std::back_inserter(begun),
-                       [at](const Fault& fault) { return fault.at < at; });
-  return begun;
-}
-
 FaultPlan late_faults(const FaultPlan& plan, Duration at, const FaultPlan& begun,
                       const FaultScene& scene) {
   FaultPlan late;

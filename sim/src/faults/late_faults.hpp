@@ -1,13 +1,11 @@
 #pragma once
 
-// The faults of a reseeded run: up to some moment those of the first seed, then those of the other.
+// A run can change its plan: after it has measured a failover, or when it is reseeded.
 
 #include "piccolo/sim/fault_plan.hpp"
 
 namespace piccolo::sim {
 
-// The faults that begin before `at`.
-FaultPlan begun_before(const FaultPlan& plan, Duration at);
 // The faults that begin at `at` or later, without those that contradict a fault in `begun`.
 FaultPlan late_faults(const FaultPlan& plan, Duration at, const FaultPlan& begun,
                       const FaultScene& scene);

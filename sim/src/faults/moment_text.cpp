@@ -65,6 +65,7 @@ std::optional<std::string> read_step(std::string_view text, Moment& moment) {
   std::vector<std::string_view> known{any_step, start_step};
   for (int kind = 0; kind <= static_cast<int>(StorageRequest::Kind::sync); ++kind)
     known.push_back(storage_call_name(static_cast<StorageRequest::Kind>(kind)));
+  known.insert(known.end(), steps::automatic.begin(), steps::automatic.end());
   const auto found = find_name(text, known);
   if (!found) {
     return fmt::format("`{}` is not a file operation; {}; put the name of a probe in quotes", text,

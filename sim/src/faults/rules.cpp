@@ -30,6 +30,15 @@ void draw_one_host(Fault& fault, const FaultScene& scene, Draws& draws) {
   fault.subjects = {draw_host(scene, draws)};
 }
 
+void draw_one_disk(Fault& fault, const FaultScene& scene, Draws& draws) {
+  if (scene.used_files.empty() || draws.chance(1, 8)) return draw_one_host(fault, scene, draws);
+  fault.subjects = {scene.used_files[draws.below(scene.used_files.size())].first};
+}
+
+std::uint64_t draw_free_pages(Draws& draws) {
+  return draws.between(1, std::uint64_t{1} << draws.below(7));
+}
+
 void draw_one_process(Fault& fault, const FaultScene& scene, Draws& draws) {
   fault.subjects = {static_cast<std::uint32_t>(draws.below(scene.processes.size()))};
 }
@@ -50,13 +59,19 @@ void draw_two_hosts(Fault& fault, const FaultScene& scene, Draws& draws) {
   fault.subjects = {one, static_cast<std::uint32_t>((one + apart) % scene.node_hosts())};
 }
 
-void draw_ends(Fault& fault, const FaultScene& scene, Draws& draws) {
+std::pair<HostId, HostId> draw_used_link(const FaultScene& scene, Draws& draws) {
+  // Some links are only used after a failover.
+  if (!scene.used_links.empty() && draws.chance(7, 8))
+    return scene.used_links[draws.below(scene.used_links.size())];
   const std::uint32_t one = draw_host(scene, draws);
   const std::uint64_t apart = 1 + draws.below(scene.hosts.size() - 1);
-  fault.subjects = {one, static_cast<std::uint32_t>((one + apart) % scene.hosts.size())};
-  // So far, only the second host can belong to a client.
-  const bool to_client = fault.subjects[1] >= scene.node_hosts();
-  if (to_client && draws.chance(1, 2)) std::swap(fault.subjects[0], fault.subjects[1]);
+  return {static_cast<HostId>((one + apart) % scene.hosts.size()), one};
+}
+
+void draw_ends(Fault& fault, const FaultScene& scene, Draws& draws) {
+  const auto [from, to] = draw_used_link(scene, draws);
+  fault.subjects = {from, to};
+  if (draws.chance(1, 2)) std::swap(fault.subjects[0], fault.subjects[1]);
 }
 
 void draw_link(Fault& fault, const FaultScene& scene, Draws& draws) {

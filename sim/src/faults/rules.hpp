@@ -7,6 +7,7 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/world.hpp"
@@ -78,6 +79,7 @@ struct FaultRules {
   bool lasts_long = false;  // because a short random fault would rarely have an effect
   // Multiplies its default rate if the kinds are named: it stands for several different faults.
   std::uint32_t weight = 1;
+  bool is_usual_for_programs = false;  // see `FaultSet::implies_for_programs`
 };
 
 // Defined in kinds/KIND.cpp: `extern const FaultRules loss_rules`.
@@ -116,7 +118,7 @@ struct FilterForm {  // each one-way form is followed by that for both ways
   };
 };
 struct HupForm {
-  enum : std::uint8_t { reset_between, end_between, reset_any, end_any };
+  enum : std::uint8_t { reset_between, end_between, reset_any, end_any, reset_inside, end_inside };
 };
 struct LinkForm {  // of all kinds that affect one link
   enum : std::uint8_t { one_way, both_ways };
@@ -141,13 +143,20 @@ inline std::uint32_t draw_host(const FaultScene& scene, Draws& draws) {
 }
 // A host that runs nodes as the only subject.
 void draw_one_host(Fault& fault, const FaultScene& scene, Draws& draws);
+// The same, and mostly one whose files are in use.
+void draw_one_disk(Fault& fault, const FaultScene& scene, Draws& draws);
+// How many pages a nearly full disk has left.
+std::uint64_t draw_free_pages(Draws& draws);
 // A process as the only subject.
 void draw_one_process(Fault& fault, const FaultScene& scene, Draws& draws);
 // From 1 to `most` hosts, including those of clients, in the order of their ids.
 std::vector<std::uint32_t> draw_hosts(const FaultScene& scene, std::size_t most, Draws& draws);
 // Two different hosts that run nodes.
 void draw_two_hosts(Fault& fault, const FaultScene& scene, Draws& draws);
-// Two different hosts, at least one of which runs nodes: the ends of a link.
+// Two different hosts, at least one of which runs nodes. Mostly a link that is in use, and then
+// the caller is the first.
+std::pair<HostId, HostId> draw_used_link(const FaultScene& scene, Draws& draws);
+// The ends of such a link, in any order.
 void draw_ends(Fault& fault, const FaultScene& scene, Draws& draws);
 // A `LinkForm` and its ends.
 void draw_link(Fault& fault, const FaultScene& scene, Draws& draws);

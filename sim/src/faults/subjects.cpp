@@ -26,6 +26,8 @@ std::uint32_t subject_for(std::uint32_t process, const Fault& fault, const Fault
 std::string_view subject_name(std::uint32_t subject, const Fault& fault, const FaultScene& scene) {
   if (subject == all_nodes) return all_word;
   if (subject == any_node) return anyone_word;
+  if (subject == busiest_node) return busiest_word;
+  if (subject == any_client) return any_client_word;
   if (is_role(subject)) return scene.roles.at(subject - first_role);
   return names_processes(fault) ? scene.process_name(subject) : scene.hosts.at(subject);
 }
@@ -34,8 +36,12 @@ std::optional<std::uint32_t> find_aim(std::string_view name, const FaultScene& s
   if (name == all_word) return all_nodes;
   if (name == anyone_word) return any_node;
   const auto role = std::ranges::find(scene.roles, name);
-  if (role == scene.roles.end()) return std::nullopt;
-  return first_role + static_cast<std::uint32_t>(role - scene.roles.begin());
+  if (role != scene.roles.end())
+    return first_role + static_cast<std::uint32_t>(role - scene.roles.begin());
+  if (name != busiest_word && name != any_client_word) return std::nullopt;
+  if (std::ranges::count(scene.hosts, name) + std::ranges::count(scene.processes, name) > 0)
+    return std::nullopt;
+  return name == busiest_word ? busiest_node : any_client;
 }
 
 }  // namespace piccolo

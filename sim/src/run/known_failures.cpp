@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/fault_set.hpp"
 
 namespace piccolo::sim {
 
@@ -15,6 +16,23 @@ KnownFailures::KnownFailures(std::span<const std::string> patterns, std::uint64_
     const bool is_new = std::ranges::count(counts_, pattern, &KnownCount::pattern) == 0;
     if (is_new) counts_.push_back({pattern});
   }
+}
+
+// If a word after `needs` is not a kind of fault, the whole text is the regular expression.
+KnownFailures::Known KnownFailures::compile(std::string_view text) {
+  constexpr std::string_view keyword = "needs ";
+  std::vector<FaultKind> needs;
+  const std::size_t colon = text.find(": ");
+  if (text.starts_with(keyword) && colon != std::string_view::npos) {
+    const auto kinds = FaultSet::parse(text.substr(keyword.size(), colon - keyword.size()));
+    for (std::size_t index = 0; kinds && kinds->by_name() && index < fault_kinds; ++index) {
+      if (const auto kind = static_cast<FaultKind>(index); kinds->has(kind)) needs.push_back(kind);
+    }
+    if (!needs.empty()) text.remove_prefix(colon + 2);
+  }
+  auto pattern = Pattern::parse(std::string(text));
+  if (!pattern) throw std::invalid_argument("known: " + pattern.error());
+  return {std::move(*pattern), std::move(needs)};
 }
 
 // The failure is reported then, which is safe.
@@ -27,17 +45,18 @@ bool KnownFailures::matches(const Pattern& pattern, std::string_view text) {
   }
 }
 
-bool KnownFailures::recognise(std::string_view invariant, std::string_view text, Duration at) {
+bool KnownFailures::recognise(std::string_view invariant, std::string_view text, Duration at,
+                              const FaultCounts& faults) {
   constexpr std::size_t example_characters_max = 300;
-  while (compiled_.size() < counts_.size()) {
-    auto pattern = Pattern::parse(counts_[compiled_.size()].pattern);
-    if (!pattern) throw std::invalid_argument("known: " + pattern.error());
-    compiled_.push_back(std::move(*pattern));
-  }
+  while (compiled_.size() < counts_.size())
+    compiled_.push_back(compile(counts_[compiled_.size()].pattern));
+  const auto has_had = [&faults](FaultKind kind) { return faults[kind].injected > 0; };
   const std::string whole = fmt::format("{}: {}", invariant, text);
   bool is_known = false;
   for (std::size_t index = 0; index < counts_.size(); ++index) {
-    if (!matches(compiled_[index], whole) && !matches(compiled_[index], invariant)) continue;
+    const auto& [pattern, needs] = compiled_[index];
+    if (!std::ranges::all_of(needs, has_had)) continue;
+    if (!matches(pattern, whole) && !matches(pattern, invariant)) continue;
     is_known = true;
     KnownCount& count = counts_[index];
     if (count.runs > 0) continue;
@@ -64,8 +83,8 @@ void excuse_if_known(RunResult& run, std::span<const std::string> patterns) {
   const Violation& violation = *run.violation;
   const std::string_view detail = violation.detail;
   KnownFailures known(patterns, run.seed);
-  const bool is_known =
-      known.recognise(violation.invariant, detail.substr(0, detail.find('\n')), violation.at);
+  const bool is_known = known.recognise(violation.invariant, detail.substr(0, detail.find('\n')),
+                                        violation.at, run.totals.faults);
   known.add_to(run.totals, is_known);
   if (is_known) run.violation.reset();
 }

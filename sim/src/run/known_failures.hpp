@@ -17,15 +17,23 @@ class KnownFailures {
   KnownFailures(std::span<const std::string> patterns, std::uint64_t seed);
 
   // Whether a pattern matches `invariant: text`, or the invariant alone. The failure then counts
-  // for each such pattern. Throws `std::invalid_argument` for a pattern that is not valid.
-  bool recognise(std::string_view invariant, std::string_view text, Duration at);
+  // for each such pattern. One that begins with `needs KIND,…: ` only matches if the run has had
+  // faults of these kinds. Throws `std::invalid_argument` for a pattern that is not valid.
+  bool recognise(std::string_view invariant, std::string_view text, Duration at,
+                 const FaultCounts& faults);
   void add_to(RunTotals& of_run, bool has_ended_run) const;
 
  private:
+  struct Known {
+    Pattern pattern;
+    std::vector<FaultKind> needs;
+  };
+
+  static Known compile(std::string_view text);
   bool matches(const Pattern& pattern, std::string_view text);
 
   std::vector<KnownCount> counts_;
-  std::vector<Pattern> compiled_;  // at the first failure, because most runs have none
+  std::vector<Known> compiled_;  // at the first failure, because most runs have none
   std::uint64_t seed_;
   std::string warning_;  // about a pattern that takes too long
 };

@@ -41,6 +41,7 @@ class ProgramOutput {
   void hit_limit(ProcessId process, std::string_view what);
 
   bool is_existing_program(ProcessId process) const { return programs_.contains(process); }
+  bool is_client(ProcessId process) const { return clients_.contains(process); }
   bool has_programs() const noexcept { return !programs_.empty(); }
   // The program that a failure names, or else the one that was active last. Needs a program.
   ProcessId subject_of(const WorldFailure& failure, const World& world) const;

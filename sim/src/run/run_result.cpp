@@ -4,6 +4,8 @@
 #include <iterator>
 #include <tuple>
 
+#include "run/error_lines.hpp"
+
 namespace piccolo::sim {
 namespace {
 
@@ -172,6 +174,7 @@ void RunTotals::add(const RunTotals& other) {
     site.fired += other.sites[index].fired;
   }
   add_warnings(warnings, other.warnings);
+  add_error_lines(error_lines, other.error_lines);
   fingerprint += other.fingerprint;
   for (std::size_t index = 0; index < other.known.size(); ++index) {
     const KnownCount& from = other.known[index];

@@ -23,7 +23,7 @@ bool RunVerdict::recognise(const World& world, std::string_view invariant,
     if (invariant == "crash" && detail.starts_with(world.process_name(process) + ": "))
       text += output_.last_words(process);
   }
-  return known_.recognise(invariant, text, at.time_since_epoch());
+  return known_.recognise(invariant, text, at.time_since_epoch(), world.fault_counts());
 }
 
 bool RunVerdict::excuses(const World& world, std::string_view invariant, const std::string& detail,

@@ -3,15 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
 #include <stdexcept>
+#include <utility>
 
 #include "faults/fault_limits.hpp"
 #include "faults/late_faults.hpp"
+#include "faults/themes.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "run/core_liveness.hpp"
-#include "run/earliest_fault.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/planned_faults.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
 #include "run/skipped_faults.hpp"
@@ -27,26 +30,46 @@ class Run {
         world_(simulation.world()),
         core_(simulation),
         reseed_(reseed),
-        seed_(simulation.seed) {}
+        seed_(simulation.seed),
+        scene_(simulation.scene()) {}
 
   bool all_phases() {
-    return begin() && inject_faults() && recover() && stop() && check_end() && check_leaks();
+    return begin() && settle_plan() && inject_faults(*sim_.scenario.duration) &&
+           run_until(TimePoint(*sim_.scenario.duration)) && recover() && stop() && check_end() &&
+           check_leaks();
   }
 
-  // The phases before the faults.
+  // The phases before the faults. Afterwards, the run has the first draft of its plan.
   bool begin() {
     piccolo::detail::Preemptions::of(world_).explains =
         sim_.watcher == nullptr || sim_.watcher->wants_explanation();
-    plan_preemptions(world_, sim_.scenario, sim_.listed, sim_.scene(),
+    plan_preemptions(world_, sim_.scenario, sim_.listed, scene_,
                      sim_.is_logging() ? sim_.watcher : nullptr);
+    if (!enabled_faults(sim_.scenario).empty()) sim_.activity.watch(world_, scene_);
     if (sim_.set_up && !set_up()) return false;
     sim_.phase = RunPhase::faults;
     for (const ProcessId process : sim_.processes) world_.start(process);
     if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
-    sim_.schedules.emplace_back(world_, FaultPlan(), sim_.scene(), &sim_, &sim_.resolver);
-    return wait_for_work();
+    sim_.activity.report_to(
+        sim_.schedule.emplace(world_, FaultPlan(), scene_, &sim_, &sim_.resolver));
+    if (!wait_for_work()) return false;
+    plan_ = sim_.plan(seed_, scene_);
+    std::erase_if(plan_, [](const Fault& each) { return each.kind == FaultKind::preempt; });
+    return true;
   }
-  Duration earliest() const noexcept { return earliest_; }
+
+  bool settle_plan() {
+    const bool has_passed = !measures_failover() || measure_failover();
+    if (sim_.is_logging()) sim_.watcher->planned(plan_, sim_.scene());
+    return has_passed;
+  }
+
+  std::vector<std::string> plan_as_lines() const {
+    std::vector<std::string> lines;
+    lines.reserve(plan_.size());
+    for (const Fault& fault : plan_) lines.push_back(to_line(fault, scene_));
+    return lines;
+  }
 
  private:
   bool set_up() {
@@ -73,23 +96,58 @@ class Run {
       if (!run_until(latest)) return false;
     }
     sim_.phase = RunPhase::faults;
-    earliest_ = world_.now().time_since_epoch() + Duration(1);
+    scene_.earliest = world_.now().time_since_epoch() + Duration(1);
+    sim_.activity.describe(scene_);
     sim_.note(sim_.is_working() ? "the system is up; faults can begin"
                                 : "the system is not up yet, but faults can begin");
     return true;
   }
 
-  // The trace has the order in which actions were scheduled. So that a listed plan gives the same
-  // trace as a random one that had to wait, each is scheduled just before its first fault.
-  bool inject_faults() {
-    FaultPlan plan = sim_.plan(seed_, earliest_);
-    std::erase_if(plan, [](const Fault& each) { return each.kind == FaultKind::preempt; });
-    if (sim_.is_logging()) sim_.watcher->planned(plan, sim_.scene());
-    if (reseed_) plan_ = plan;
-    const TimePoint before((plan.empty() ? Duration(0) : plan.front().at) - Duration(1));
-    if (world_.now() <= before && !run_until(before)) return false;
-    sim_.schedules.front().arm(std::move(plan));
-    return run_until(TimePoint(*sim_.scenario.duration));
+  bool measures_failover() const {
+    const Scenario& scenario = sim_.scenario;
+    return scene_.earliest.count() > 0 && sim_.depth.progress() > 0 &&
+           end_of_first_outage(scene_) < scene_.duration &&
+           theme_of(seed_, enabled_faults(scenario), scenario.profile).incidents ==
+               &Incidents::failovers;
+  }
+
+  bool measure_failover() {
+    const Duration end = end_of_first_outage(scene_);
+    sim_.failover_meter.emplace(world_.now(), sim_.depth.progress());
+    if (!inject_faults(end) || !run_until_just_before(end)) return false;
+    scene_.failover = sim_.failover_meter->failover(world_.now());
+    sim_.failover_meter.reset();
+    if (scene_.failover.count() > 0) plan_again(end);
+    return true;
+  }
+
+  // Schedules the faults before `end`. The trace has the order in which actions were scheduled, so
+  // each is scheduled just before its time. Then a list of the faults gives the same trace.
+  bool inject_faults(Duration end) {
+    while (true) {
+      const Duration next = armed_ < plan_.size() ? std::min(plan_[armed_].at, end) : end;
+      if (reseed_ && reseed_->at <= next && reseed_->at < end) {
+        if (!run_until_just_before(reseed_->at)) return false;
+        change_seed();
+        continue;
+      }
+      if (next == end) return true;
+      if (!run_until_just_before(next)) return false;
+      sim_.schedule->add(plan_[armed_++]);
+    }
+  }
+
+  bool run_until_just_before(Duration time) {
+    const TimePoint before(time - Duration(1));
+    return world_.now() > before || world_.run_until(before);
+  }
+
+  // Replaces the faults from this time on.
+  void plan_again(Duration from) {
+    plan_.resize(armed_);
+    FaultPlan late = late_faults(sim_.plan(seed_, scene_), from, plan_, scene_);
+    limit_counts(late, sim_.scenario.profile, plan_);
+    std::ranges::move(late, std::back_inserter(plan_));
   }
 
   // Like `World::run_until`, but changes the seed at the requested time.
@@ -100,8 +158,7 @@ class Run {
       // `interrupt` can stop the world earlier.
       if (!world_.run_until(before) || world_.now() < before) return !world_.failure();
     }
-    change_seed(*reseed_);
-    reseed_.reset();
+    change_seed();
     return world_.run_until(until);
   }
 
@@ -110,17 +167,14 @@ class Run {
     return world_.run_until_idle();
   }
 
-  // The canceled faults stay scheduled, so that earlier events keep their order.
-  void change_seed(const Reseed& to) {
+  void change_seed() {
+    const Reseed to = *std::exchange(reseed_, std::nullopt);
     world_.reseed(to.seed);
     sim_.note(fmt::format("continuing with the random choices of seed {}", to.seed));
     seed_ = to.seed;
-    if (sim_.scenario.listed || sim_.phase == RunPhase::warm_up) return;
-    sim_.schedules.back().cancel();
-    const FaultPlan begun = begun_before(plan_, to.at);
-    FaultPlan late = late_faults(sim_.plan(to.seed, earliest_), to.at, begun, sim_.scene());
-    limit_counts(late, sim_.scenario.profile, begun);
-    sim_.schedules.emplace_back(world_, std::move(late), sim_.scene(), &sim_, &sim_.resolver);
+    if (sim_.scenario.listed || sim_.phase != RunPhase::faults) return;
+    sim_.schedule->cancel();
+    plan_again(to.at);
   }
 
   // Ends the fault phase and waits for the `eventually` conditions.
@@ -170,7 +224,7 @@ class Run {
     for (const ProcessId process : sim_.helpers) world_.terminate(process);
     sim_.awaited = sim_.processes;
     std::erase_if(sim_.awaited, [this](ProcessId process) {
-      return process < sim_.nodes || !sim_.output.is_existing_program(process);
+      return !sim_.output.is_client(process) || !sim_.output.is_existing_program(process);
     });
     if (!stop_awaited()) return false;
     sim_.awaited = sim_.processes;
@@ -259,9 +313,10 @@ class Run {
   World& world_;
   CoreLiveness core_;
   std::optional<Reseed> reseed_;  // empty after it was applied
-  FaultPlan plan_;                // of the first seed; only set if the run is reseeded
   std::uint64_t seed_;            // of the faults
-  Duration earliest_{0};          // as in `FaultScene`
+  FaultScene scene_;              // with what the run has shown
+  FaultPlan plan_;
+  std::size_t armed_ = 0;  // the first faults of the plan, which the schedule has
 };
 
 RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
@@ -284,17 +339,23 @@ RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
 
 }  // namespace
 
-Duration earliest_fault(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                        RunObserver* watcher) {
+std::vector<std::string> planned_faults(const WorldDescription& world, const Scenario& scenario,
+                                        std::uint64_t seed, Planning until, RunObserver* watcher) {
   Simulation::Impl simulation(world, scenario, seed, watcher);
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
   Run run(simulation, std::nullopt);
   try {
-    if (run.begin()) return run.earliest();
+    if (run.begin() && until == Planning::final_plan) run.settle_plan();
   } catch (...) {
     simulation.fail_or_rethrow("an invariant or a callback");
   }
-  return *simulation.scenario.duration;
+  return run.plan_as_lines();
+}
+
+std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
+  const FaultSet kinds = enabled_faults(scenario);
+  if (scenario.listed || kinds.empty()) return {};
+  return std::string(theme_of(seed, kinds, scenario.profile).name);
 }
 
 RunResult run_world(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,

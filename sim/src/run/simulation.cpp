@@ -70,6 +70,12 @@ ProcessId Simulation::add_client(std::string name, Program program) {
   return process;
 }
 
+ProcessId Simulation::add_client_on(HostId host, std::string name, Program program) {
+  const ProcessId process = add_node(host, std::move(name), std::move(program));
+  impl_.output.add_client(process);
+  return process;
+}
+
 ProcessId Simulation::add_helper(HostId host, std::string name, Program program) {
   const ProcessId process = world().add_process(host, std::move(name), std::move(program));
   world().disable_autostart(process);

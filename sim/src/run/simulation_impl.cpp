@@ -123,19 +123,17 @@ FaultScene Simulation::Impl::scene() const {
   return scene;
 }
 
-FaultPlan Simulation::Impl::plan(std::uint64_t by_seed, Duration earliest) const {
+FaultPlan Simulation::Impl::plan(std::uint64_t by_seed, FaultScene known) const {
   if (scenario.listed) return listed;
-  FaultScene now = scene();
-  now.earliest = earliest;
   const LatencyModel& latency = options.link.latency;
   const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
-  now.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
-  if (scenario.profile.steady) now.exchange = Duration(0);
+  known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
+  if (scenario.profile.steady) known.exchange = Duration(0);
   FaultSet kinds = enabled_faults(scenario);
   if (scenario.storage && kinds.tears() && !scenario.profile.steady && !scenario.profile.swarm)
     kinds.add(FaultKind::torn_write);
-  FaultPlan drawn = draw_fault_plan(now, kinds, by_seed, scenario.profile);
-  limit_damage(drawn, now, description, scenario, by_seed);
+  FaultPlan drawn = draw_fault_plan(known, kinds, by_seed, scenario.profile);
+  limit_damage(drawn, known, description, scenario, by_seed);
   return drawn;
 }
 
@@ -149,13 +147,16 @@ bool Simulation::Impl::faults_wait() const {
          !scenario.faults.empty() && !scenario.profile.steady &&
          std::ranges::none_of(scenario.profile.kinds, has_time) &&
          scenario.profile.aim.probe.empty() &&
-         !Random(seed).stream("faults from the start").chance(1, 6);
+         !Random(seed).stream("faults from the start").chance(1, 8);
 }
 
 // The clients of existing programs may never report an operation, so other signs count as well.
 bool Simulation::Impl::is_working() const {
   if (depth.progress() > 0) return true;
   if (depth.has_measure() && !policy.has_opaque_programs) return false;
+  constexpr std::uint64_t replies_min = 10;  // the first ones are often handshakes or errors
+  if (policy.has_opaque_programs && processes.size() > nodes)
+    return has_client_succeeded_ || activity.replies_to_clients() >= replies_min;
   return has_client_succeeded_ ||
          (cast.roles.empty() ? extension_of(description).waits_until_ready(scenario)
                              : has_holder());
@@ -301,7 +302,7 @@ void Simulation::Impl::scope_not_joined(ProcessId process, std::string_view what
 }
 
 void Simulation::Impl::process_started(ProcessId process) {
-  for (FaultSchedule& each : schedules) each.process_started(process);
+  if (schedule) schedule->process_started(process);
 }
 
 // A program that ends by itself must have closed all its sockets.
@@ -322,12 +323,12 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
 void Simulation::Impl::storage_begun(ProcessId process, const StorageRequest& request) {
   // Existing programs look for their files when they start.
   used_storage_ |= request.kind != StorageRequest::Kind::list;
-  for (FaultSchedule& each : schedules) each.storage_begun(process, request);
+  if (schedule) schedule->storage_begun(process, request);
 }
 
 void Simulation::Impl::reached(ProcessId process, std::string_view name) {
   see(name);
-  for (FaultSchedule& each : schedules) each.reached(process, name);
+  if (schedule) schedule->reached(process, name);
 }
 
 void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
@@ -358,6 +359,8 @@ void Simulation::Impl::fault_skipped(const SkippedFault& skipped) {
 
 void Simulation::Impl::program_printed(ProcessId process, std::string_view line) {
   output.printed(process, line, the_world->now());
+  if (process < nodes && !output.is_client(process) && phase < RunPhase::shutdown)
+    error_lines_.printed(the_world->process_name(process), line);
   if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
   if (&piccolo_check_executables != nullptr || policy.has_opaque_programs || process < nodes)
     return;
@@ -371,7 +374,7 @@ void Simulation::Impl::program_printed(ProcessId process, std::string_view line)
 
 // A program that was asked to stop may end in any way.
 void Simulation::Impl::program_exited(ProcessId process, int code) {
-  has_client_succeeded_ |= code == 0 && process >= nodes && process < processes.size();
+  has_client_succeeded_ |= code == 0 && output.is_client(process);
   if (phase != RunPhase::shutdown && !stopping.contains(process))
     output.exited(process, code, *the_world, seed);
 }
@@ -394,6 +397,7 @@ void Simulation::Impl::settled() {
     possibility.seen = true;
     depth.mark(possibility.phases);
   }
+  if (failover_meter) failover_meter->sample(the_world->now(), depth.progress());
   if (phase == RunPhase::warm_up && is_working()) the_world->interrupt();
   if (phase == RunPhase::recovery) check_eventuals();
 }

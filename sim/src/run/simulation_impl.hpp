@@ -3,7 +3,6 @@
 // The state of a simulation: the world that `build` describes, and the checks during the run.
 
 #include <deque>
-#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -18,6 +17,8 @@
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "run/address_hints.hpp"
+#include "run/error_lines.hpp"
+#include "run/failover_meter.hpp"
 #include "run/fault_history.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/program_output.hpp"
@@ -55,8 +56,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   // anything.
   std::optional<std::string> build();
   FaultScene scene() const;
-  // Listed faults, or random ones of this seed, which begin at `earliest` or later.
-  FaultPlan plan(std::uint64_t by_seed, Duration earliest) const;
+  // Listed faults, or random ones of this seed. `known` is `scene()`, with what the run has shown.
+  FaultPlan plan(std::uint64_t by_seed, FaultScene known) const;
   // Whether the faults of this run wait until the system works, and whether it does now.
   bool faults_wait() const;
   bool is_working() const;
@@ -172,8 +173,10 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   const std::int64_t frames_before;      // coroutine frames on this thread before the run
   std::vector<std::shared_ptr<void>> kept;
   Cast cast;
-  FaultResolver resolver{cast};
-  std::list<FaultSchedule> schedules;  // outlive the world
+  Activity activity;
+  FaultResolver resolver{cast, activity};
+  std::optional<FaultSchedule> schedule;  // outlives the world
+  std::optional<FailoverMeter> failover_meter;
   std::optional<World> the_world;
   std::vector<HostId> hosts;         // of nodes
   std::vector<ProcessId> processes;  // of nodes, then of clients
@@ -219,6 +222,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void explain(Violation& violation) const;
 
   AddressHints addresses_;
+  ErrorLines error_lines_;
   FaultHistory begun_faults_;
   std::uint64_t evaluations_ = 0;  // of all invariants together
   std::uint64_t evaluations_during_faults_ = 0;

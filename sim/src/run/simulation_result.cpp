@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "run/planned_faults.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
@@ -25,6 +26,7 @@ RunResult Simulation::Impl::result() const {
   evidence.add_to(totals, seed);
   count_invariants(totals);
   totals.depth = depth.totals();
+  totals.error_lines = error_lines_.totals(seed);
   for (const Sometimes& each : possibilities) {
     totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});
     if (each.seen) totals.depth.probes.push_back(RunDepth::count(each.name, each.phases));
@@ -54,6 +56,9 @@ RunResult Simulation::Impl::result() const {
   }
   if (!result.violation) return result;
   explain(*result.violation);
+  result.theme = theme_name(scenario, seed);
+  if (schedule)
+    result.fault_probes.assign(schedule->rare_probes().begin(), schedule->rare_probes().end());
   if (preemptions.explains && !preemptions.made.empty())
     result.preemptions = random_preemptions(*the_world, scene());
   return result;

@@ -56,14 +56,12 @@ void report_random(Simulation::Impl& simulation, FaultPlan missed) {
   if (!missed.empty()) counts["their probe did not come in time"] = missed.size();
   for (const auto& [why, count] : counts)
     add_count(simulation.face, "faults skipped, because " + why, count);
-  std::set<std::string> probes;
+  if (!simulation.schedule) return;
+  const std::set<std::string>& met = simulation.schedule->met_probes();
+  std::set<std::string> probes = met;
   for (const Fault& fault : missed) probes.insert(fault.moment->name);
-  for (const FaultSchedule& schedule : simulation.schedules)
-    probes.insert(schedule.met_probes().begin(), schedule.met_probes().end());
   for (const std::string& probe : probes) {
-    const bool is_met = std::ranges::any_of(simulation.schedules, [&](const FaultSchedule& each) {
-      return each.met_probes().contains(probe);
-    });
+    const bool is_met = met.contains(probe);
     simulation.face.require_in_some_run(
         fmt::format("no fault began at the probe \"{}\"; check that a program reaches it", probe),
         [is_met] { return is_met; });
@@ -85,9 +83,8 @@ void report_listed(Simulation::Impl& simulation, const FaultPlan& missed) {
 void report_skipped_faults(Simulation::Impl& simulation) {
   report_roles(simulation);
   FaultPlan missed;
-  // After a failure, their steps might still have come. Only the last schedule was not canceled.
-  if (!simulation.world().failure() && !simulation.schedules.empty())
-    missed = simulation.schedules.back().missed();
+  // After a failure, their steps might still have come.
+  if (!simulation.world().failure() && simulation.schedule) missed = simulation.schedule->missed();
   if (simulation.scenario.listed) {
     report_listed(simulation, missed);
   } else {

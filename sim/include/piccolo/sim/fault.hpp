@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "piccolo/core/time.hpp"
@@ -20,8 +21,8 @@ namespace piccolo {
 
 class World;
 
-// A step of a program at which a fault begins: an operation on files, its "start", or a
-// `Probes::reached`.
+// A step of a program at which a fault begins: an operation on files, its "start", a step on the
+// network such as "acknowledgement", or a probe. docs/reference/faults.md lists them.
 struct Moment {
   // Of the operation, such as "sync", or of the probe. Empty: the fault's time selects one of the
   // changes and syncs of files, and the probes, that there were so far, so rare ones are as likely
@@ -81,6 +82,10 @@ struct FaultScene {
   Duration earliest{0};        // no random fault begins before this time
   // About a sync of a disk and a round trip: the longest delay of a random fault after its step.
   Duration exchange = std::chrono::milliseconds(8);
+  // What the run has shown so far; random faults prefer these. Empty or 0 if nothing is known.
+  std::vector<std::pair<HostId, HostId>> used_links = {};       // the caller first
+  std::vector<std::pair<HostId, std::string>> used_files = {};  // patterns, as in `Fault::files`
+  Duration failover{0};  // how long the system made no progress after it had lost its leader
 
   std::size_t node_hosts() const noexcept { return hosts.size() - clients; }
   // These two also accept the process of a client.

@@ -59,8 +59,7 @@ struct KindProfile {
 struct FaultProfile {
   // True: each seed chooses some of the kinds, and a frequency and duration for each ("Swarm
   // testing", Groce and others, ISSTA 2012). Use it if faults hide each other's effects.
-  // False: all kinds have a medium frequency; see also `steady`. This finds planted bugs sooner
-  // (docs/guide/zoo.md).
+  // False: see `steady`. Themes find planted bugs sooner (docs/guide/zoo.md).
   bool swarm = false;
   // Half of the crashes, power losses and pauses begin at a step of the program (see `Moment`), or
   // up to 8 ms later. Bugs between two adjacent steps are rarely found at random times.
@@ -73,7 +72,7 @@ struct FaultProfile {
   std::optional<std::uint32_t> count_max = std::nullopt;  // of faults in one run, without upgrades
   FaultAim aim = {};
   // True: faults come at an even rate from time 0. False: most seeds wait until the system works,
-  // leave calm stretches, and add aimed incidents (docs/guide/faults.md); a swarm only waits.
+  // and have one theme (docs/guide/faults.md); a swarm only waits.
   bool steady = false;
 
   KindProfile& of(FaultKind kind) noexcept { return kinds[static_cast<std::size_t>(kind)]; }

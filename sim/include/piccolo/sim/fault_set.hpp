@@ -22,8 +22,11 @@ class FaultSet {
   static std::expected<FaultSet, std::string> parse(std::string_view text);
 
   bool has(FaultKind kind) const noexcept { return kinds_[static_cast<std::size_t>(kind)]; }
-  void add(FaultKind kind) noexcept { kinds_[static_cast<std::size_t>(kind)] = true; }
-  void remove(FaultKind kind) noexcept { kinds_[static_cast<std::size_t>(kind)] = false; }
+  // `all` also gives existing programs a few faults of the kinds `dead_flow` and `new_address`,
+  // unless these were removed. `has` is false for them.
+  bool implies_for_programs(FaultKind kind) const noexcept;
+  void add(FaultKind kind) noexcept;
+  void remove(FaultKind kind) noexcept;
   bool empty() const noexcept { return kinds_.none(); }
   // False for "all" and "all,-KIND". If the user names a kind, it must have an effect in the
   // campaign, otherwise the campaign fails.
@@ -39,6 +42,7 @@ class FaultSet {
 
  private:
   std::bitset<fault_kinds> kinds_;
+  std::bitset<fault_kinds> declined_;  // of those that `all` implies for programs
   bool from_all_ = false;
   bool keeps_pages_ = false;  // a list with "-torn-write"
 };

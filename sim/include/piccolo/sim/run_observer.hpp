@@ -39,7 +39,8 @@ class RunObserver : public Observer {
   virtual void follow(World& /*world*/) {}
   // Called before the first fault, after all processes were started.
   virtual void started(const FaultScene& /*scene*/) {}
-  // Called after `started`, with the faults of the run.
+  // Called once after `started`, with the faults of the run. In a run that first measures a
+  // failover, some have begun by then.
   virtual void planned(const FaultPlan& /*plan*/, const FaultScene& /*scene*/) {}
   // Called after the run, if its world has called `Simulation::export_operations`.
   virtual void performed(const std::vector<sim::ClientOperation>& /*operations*/) {}

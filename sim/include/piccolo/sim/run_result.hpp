@@ -123,6 +123,14 @@ struct RunTotals {
     bool detects_loss = false;        // it failed in a control run that destroyed the data
     bool operator==(const Check&) const = default;
   };
+  // The lines of existing nodes that mention an error, and only differ in numbers and punctuation.
+  struct ErrorLine {
+    std::string words;  // what they have in common
+    std::uint64_t runs = 0;
+    std::uint64_t seed = 0;  // the lowest of these
+    std::string example;     // from that seed, after the name of the node
+    bool operator==(const ErrorLine&) const = default;
+  };
 
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of the trace
@@ -140,6 +148,7 @@ struct RunTotals {
   std::vector<Requirement> requirements = {};
   Depth depth = {};
   std::vector<Check> checks = {};
+  std::vector<ErrorLine> error_lines = {};  // sorted by their words; at most the first 1000
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.
@@ -160,6 +169,8 @@ struct RunResult {
   // Its random preemptions, as lines of a fault list, if `RunObserver::wants_explanation` and there
   // were at most some thousands.
   std::vector<std::string> preemptions = {};
+  std::string theme = {};  // of its random faults, such as "failovers"; empty if it has none
+  std::vector<std::string> fault_probes = {};  // that began the faults at a `rare probe`
 };
 
 }  // namespace piccolo::sim

@@ -81,6 +81,9 @@ class Simulation {
   // Adds a client on a host of its own. Faults only affect its links to the nodes. Add clients
   // after all hosts and nodes.
   ProcessId add_client(std::string name, Program program);
+  // Adds a client on a host of nodes. It shares their disk, and gets the faults of a node. Add it
+  // after all nodes, and before the clients that have their own hosts.
+  ProcessId add_client_on(HostId host, std::string name, Program program);
   // Adds a program that prepares or checks the others. Only `World::start` starts it, and no fault
   // is aimed at it. Add helpers and their hosts after all clients.
   ProcessId add_helper(HostId host, std::string name, Program program);

@@ -7,7 +7,7 @@
 #include "campaign/worker_pool.hpp"
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
-#include "run/earliest_fault.hpp"
+#include "run/planned_faults.hpp"
 #include "run/simulation_impl.hpp"
 
 namespace piccolo::sim {
@@ -121,23 +121,38 @@ class Move {
   std::vector<Index> processes_;
 };
 
-bool waits(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed) {
-  Simulation::Impl simulation(world, scenario, seed, nullptr);
-  return !simulation.build() && simulation.faults_wait();
+// Runs the seed until its faults are known. If it crashes or hangs before them, it needs none.
+std::vector<ListedFault> run_for_plan(const WorldDescription& world, const Scenario& scenario,
+                                      std::uint64_t seed, bool fork) {
+  std::vector<ListedFault> listed;
+  for (const Planning until : {Planning::final_plan, Planning::first_draft}) {
+    const auto work = [&](const RunRequest& /*request*/, RunWatch& watch) {
+      watch.begin();
+      RunResult result;  // a worker can return nothing else
+      result.preemptions = planned_faults(world, scenario, seed, until, &watch);
+      return result;
+    };
+    RunResult result =
+        WorkerPool(work, {.fork = fork}).run_alone({.seed = seed, .explained = false});
+    if (result.violation) continue;
+    for (std::string& line : result.preemptions) listed.push_back({"random", std::move(line)});
+    break;
+  }
+  return listed;
 }
 
-// A run that crashes or hangs before its faults needs none.
-Duration find_earliest(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                       bool fork) {
-  const auto work = [&](const RunRequest& /*request*/, RunWatch& watch) {
-    watch.begin();
-    RunResult result;
-    result.totals.virtual_time = earliest_fault(world, scenario, seed, &watch);
-    return result;
-  };
-  const RunResult result =
-      WorkerPool(work, {.fork = fork}).run_alone({.seed = seed, .explained = false});
-  return result.violation ? Duration::max() : result.totals.virtual_time;
+FaultPlan plan_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                  bool fork) {
+  FaultScene scene;
+  {  // a thread can only have one world at a time
+    Simulation::Impl simulation(world, scenario, seed, nullptr);
+    if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
+    scene = simulation.scene();
+    if (!simulation.faults_wait()) return simulation.plan(seed, scene);
+  }
+  auto plan = parse_fault_plan(run_for_plan(world, scenario, seed, fork), scene);
+  if (!plan) throw std::invalid_argument(plan.error());
+  return std::move(*plan);
 }
 
 }  // namespace
@@ -159,11 +174,10 @@ ShrinkSize FailingCase::size() const {
 
 FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                     bool fork) {
-  const Duration earliest =
-      waits(world, scenario, seed) ? find_earliest(world, scenario, seed, fork) : Duration(0);
+  FaultPlan plan = plan_of(world, scenario, seed, fork);
   Simulation::Impl simulation(world, scenario, seed, nullptr);
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
-  FailingCase made{simulation.scenario, simulation.scene(), simulation.plan(seed, earliest),
+  FailingCase made{simulation.scenario, simulation.scene(), std::move(plan),
                    CoreLiveness(simulation).choose()};
   made.scenario.layout_drawn = !simulation.face.hosts_are_named();
   made.scenario.listed.emplace();

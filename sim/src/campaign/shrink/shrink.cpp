@@ -28,7 +28,7 @@ class Shrinker {
         now_(std::move(start)),
         violation_(*original.violation),
         program_files_(original.program_files),
-        probes_(original.totals.depth.probes),
+        probes_(original.fault_probes),
         was_preempted_(original.totals.faults[FaultKind::preempt].injected > 0),
         before_(now_.size()) {
     before_.events = original.totals.events;
@@ -99,6 +99,7 @@ class Shrinker {
     violation_ = hit->violation;
     events_ = hit->events;
     program_files_ = hit->program_files;
+    probes_ = hit->fault_probes;
     trials_.report();
     return hit->index;
   }
@@ -328,7 +329,7 @@ class Shrinker {
   FailingCase now_;
   Violation violation_;
   std::vector<std::string> program_files_;
-  const std::vector<ProbeDepth> probes_;  // of the original run
+  std::vector<std::string> probes_;  // see `RunResult::fault_probes`
   const bool was_preempted_;
   ShrinkSize before_;
   std::uint64_t events_ = 0;

@@ -78,12 +78,13 @@ void add_one_way(Faults& faults, const Fault& fault) {
   faults.push_back(one);
 }
 
-// One node or host instead of `all` or `anyone`. A role stays, because it says more than a name,
-// and it also fits other seeds.
+// One node or host instead of `all`, `anyone` or `busiest`. A role stays, because it says more than
+// a name, and it also fits other seeds.
 void add_single_subjects(Faults& faults, const Fault& fault, const FaultScene& scene) {
   const std::size_t nodes = names_processes(fault) ? scene.processes.size() : scene.node_hosts();
   for (std::size_t at = 0; at < fault.subjects.size(); ++at) {
-    if (fault.subjects[at] != all_nodes && fault.subjects[at] != any_node) continue;
+    const std::uint32_t subject = fault.subjects[at];
+    if (subject != all_nodes && subject != any_node && subject != busiest_node) continue;
     for (std::uint32_t role = 0; role < scene.roles.size(); ++role)
       faults.emplace_back(fault).subjects[at] = first_role + role;
     for (std::uint32_t node = 0; node < nodes; ++node)
@@ -171,6 +172,10 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
       faults.emplace_back(fault).kind = FaultKind::pause;
       faults.back().subjects = {process};
     }
+  }
+  if (fault.kind == FaultKind::full_disk && fault.form != 0) {
+    faults.emplace_back(fault).form = 0;
+    faults.back().pick = 0;
   }
   if (fault.kind == FaultKind::filter) add_simpler_filters(faults, fault);
   if (has_value(fault, "{selector}")) add_simpler_selectors(faults, fault);
@@ -309,14 +314,10 @@ std::vector<Fault> smaller_losses(const Fault& fault) {
   return faults;
 }
 
-std::vector<Fault> at_named_probes(const Fault& fault, const std::vector<ProbeDepth>& probes) {
-  constexpr std::size_t tried = 32;
+std::vector<Fault> at_named_probes(const Fault& fault, const std::vector<std::string>& probes) {
   Faults faults;
   if (!lies_in_wait(fault) || !fault.moment->is_probe) return faults;
-  for (const ProbeDepth& probe : probes) {
-    if (probe.during + probe.before == 0 || faults.size() == tried) continue;
-    faults.emplace_back(fault).moment->name = probe.name;
-  }
+  for (const std::string& probe : probes) faults.emplace_back(fault).moment->name = probe;
   return faults;
 }
 

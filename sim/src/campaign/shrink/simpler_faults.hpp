@@ -18,7 +18,7 @@ std::vector<Fault> single_refusals(const Fault& fault, const FaultScene& scene);
 // For a power loss: the same, undoing fewer changes of files. Empty for other faults.
 std::vector<Fault> smaller_losses(const Fault& fault);
 
-// A fault that waits for a rare probe, at each of these that came before the faults ended.
-std::vector<Fault> at_named_probes(const Fault& fault, const std::vector<ProbeDepth>& probes);
+// A fault that waits for a rare probe, at each of these probes.
+std::vector<Fault> at_named_probes(const Fault& fault, const std::vector<std::string>& probes);
 
 }  // namespace piccolo::sim

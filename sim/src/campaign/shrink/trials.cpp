@@ -121,6 +121,7 @@ void Trials::start_next(const std::string& key, Outcome& outcome) {
     outcome.violation = *run.result.violation;
     outcome.events = run.result.totals.events;
     outcome.program_files = run.result.program_files;
+    outcome.fault_probes = run.result.fault_probes;
   });
 }
 
@@ -191,7 +192,9 @@ std::optional<Trials::Hit> Trials::first(const std::vector<Scenario>& candidates
       return std::nullopt;
     }
     charge(keys[index], outcome, guards_min);
-    if (now.passed) return Hit{index, outcome.violation, outcome.events, outcome.program_files};
+    if (now.passed)
+      return Hit{index, outcome.violation, outcome.events, outcome.program_files,
+                 outcome.fault_probes};
   }
   if (size < candidates.size()) end_ = ShrinkEnd::runs_max;
   return std::nullopt;

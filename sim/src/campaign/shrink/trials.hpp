@@ -30,6 +30,7 @@ class Trials {
     Violation violation;
     std::uint64_t events = 0;
     std::vector<std::string> program_files;
+    std::vector<std::string> fault_probes;
   };
   // The first candidate that fails, also with at least `guards_min` of the guards.
   std::optional<Hit> first(const std::vector<Scenario>& candidates,
@@ -59,6 +60,7 @@ class Trials {
     Violation violation;
     std::uint64_t events = 0;
     std::vector<std::string> program_files;
+    std::vector<std::string> fault_probes;
     std::vector<bool> guards;  // whether the first guards fail; only as many as needed
   };
   struct Verdict {

@@ -1,7 +1,5 @@
 #include "command/out/other_causes.hpp"
 
-#include <fmt/format.h>
-
 #include <cstddef>
 #include <string_view>
 
@@ -40,18 +38,25 @@ std::vector<std::string> patterns_of_rivals(const FailureGroup& group,
   return patterns;
 }
 
-std::string tell_other_cause(const ChosenWorld& chosen, const FailureGroup& group,
-                             const Scenario& shrunk, const ShrinkOptions& options) {
+std::optional<Scenario> without_cause(const WorldDescription& world, Scenario scenario,
+                                      const Scenario& shrunk) {
+  const FaultSet before = scenario.faults;
   const FaultSet needed = enabled_faults(shrunk);
-  Scenario rest = chosen.scenario;
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
-    if (needed.has(kind)) rest.faults.remove(kind);
+    if (needed.has(kind)) scenario.faults.remove(kind);
   }
-  if (rest.listed || rest.faults == chosen.scenario.faults || rest.faults.empty() ||
-      complaint_about(*chosen.world, rest)) {
-    return {};
-  }
+  // A power loss is also a crash.
+  if (needed.has(FaultKind::crash)) scenario.faults.remove(FaultKind::power_loss);
+  if (scenario.listed || scenario.faults == before || scenario.faults.empty() ||
+      complaint_about(world, scenario))
+    return std::nullopt;
+  return scenario;
+}
+
+std::optional<std::uint64_t> seed_of_other_cause(const WorldDescription& world,
+                                                 const Scenario& rest, const FailureGroup& group,
+                                                 const ShrinkOptions& options) {
   CampaignOptions one;
   one.fork = options.fork;
   one.interrupted = options.interrupted;
@@ -59,13 +64,11 @@ std::string tell_other_cause(const ChosenWorld& chosen, const FailureGroup& grou
   for (const RunResult& example : group.examples) {
     if (example.seed == group.quickest.seed) continue;
     one.seeds = {example.seed, example.seed};
-    const CampaignResult result = run_seeds(*chosen.world, rest, one);
-    if (result.groups.empty() || result.groups.front().signature != group.signature) continue;
-    return fmt::format(
-        "  seed {} also fails without {}, so it may have another cause; use `--faults {}`\n",
-        example.seed, needed.to_string(), rest.faults.to_string());
+    const CampaignResult result = run_seeds(world, rest, one);
+    if (!result.groups.empty() && result.groups.front().signature == group.signature)
+      return example.seed;
   }
-  return {};
+  return std::nullopt;
 }
 
 }  // namespace piccolo::sim

@@ -1,13 +1,14 @@
 #pragma once
 
-// Groups of failures and causes do not match one to one. `--out` shrinks one seed of each group,
+// Groups of failures and causes do not match one to one. `--out` shrinks one seed of each cause,
 // and must not let one cause hide another.
 
+#include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "command/world_flags.hpp"
 #include "piccolo/sim/campaign.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 
@@ -18,9 +19,13 @@ namespace piccolo::sim {
 std::vector<std::string> patterns_of_rivals(const FailureGroup& group,
                                             std::span<const FailureGroup> groups);
 
-// A line about an example of the group that still fails without the kinds of faults that `shrunk`
-// needs. Empty if there is none.
-std::string tell_other_cause(const ChosenWorld& chosen, const FailureGroup& group,
-                             const Scenario& shrunk, const ShrinkOptions& options);
+// `scenario` without the kinds of faults that `shrunk` needs. Nothing if no campaign is left.
+std::optional<Scenario> without_cause(const WorldDescription& world, Scenario scenario,
+                                      const Scenario& shrunk);
+
+// An example of the group that also fails with `rest`, in the same way.
+std::optional<std::uint64_t> seed_of_other_cause(const WorldDescription& world,
+                                                 const Scenario& rest, const FailureGroup& group,
+                                                 const ShrinkOptions& options);
 
 }  // namespace piccolo::sim

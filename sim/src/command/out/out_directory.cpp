@@ -16,6 +16,7 @@
 #include "command/repro_run.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/single_run.hpp"
+#include "command/unusual_faults.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "run/world_extension.hpp"
@@ -76,8 +77,30 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
   shrunk->scenario.known = chosen_.scenario.known;
   std::string replay = save(*shrunk, options);
   if (separates_causes && shrunk->end == ShrinkEnd::smallest)
-    printer_(tell_other_cause(chosen_, group, shrunk->scenario, options));
+    save_other_causes(group, std::move(scenario), shrunk->scenario, options);
   return replay;
+}
+
+// Each round removes the kinds of faults that the previous cause needs.
+void OutDirectory::save_other_causes(const FailureGroup& group, Scenario scenario, Scenario found,
+                                     const ShrinkOptions& options) const {
+  constexpr int causes_max = 3;
+  const WorldDescription& world = *chosen_.world;
+  for (int causes = 1; causes < causes_max; ++causes) {
+    std::optional<Scenario> rest = without_cause(world, scenario, found);
+    const auto seed = rest ? seed_of_other_cause(world, *rest, group, options) : std::nullopt;
+    if (!seed) return;
+    scenario = std::move(*rest);
+    printer_(fmt::format(
+        "  seed {} also fails without {}, so it may have another cause; use `--faults {}`\n", *seed,
+        enabled_faults(found).to_string(), scenario.faults.to_string()));
+    auto shrunk = shrink_with_progress(world, scenario, *seed, options, false);
+    if (!shrunk) return;
+    shrunk->scenario.known = chosen_.scenario.known;
+    save(*shrunk, options);
+    if (shrunk->end != ShrinkEnd::smallest) return;
+    found = std::move(shrunk->scenario);
+  }
 }
 
 std::string OutDirectory::save_unshrunk(const RunResult& run, std::string_view why) const {
@@ -108,6 +131,8 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
   for (const std::string& each :
        save_evidence({*chosen_.world, scenario, violation, replay, directory}, options.fork))
     remarks += fmt::format("  warning: {}\n", one_line(each));
+  for (const std::string& each : unusual_faults(*chosen_.world, chosen_.scenario, scenario))
+    remarks += fmt::format("  note: {}\n", each);
   if (shrunk.end != ShrinkEnd::smallest) {
     remarks += fmt::format("  shrinking was cut short; to continue: {} shrink {} --out {}\n",
                            called_, file_word(repro), file_word(path_));

@@ -30,6 +30,8 @@ class OutDirectory {
   std::string save(ShrinkResult shrunk, const ShrinkOptions& options) const;
 
  private:
+  void save_other_causes(const FailureGroup& group, Scenario scenario, Scenario found,
+                         const ShrinkOptions& options) const;
   std::filesystem::path new_directory(std::uint64_t seed, std::string_view invariant) const;
   std::string save_unshrunk(const RunResult& run, std::string_view why) const;
 

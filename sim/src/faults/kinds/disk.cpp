@@ -8,7 +8,7 @@ namespace {
 // {host} is the only subject, and the form is drawn as well.
 template <std::uint8_t forms>
 void draw_form(Fault& fault, const FaultScene& scene, Draws& draws) {
-  draw_one_host(fault, scene, draws);
+  draw_one_disk(fault, scene, draws);
   fault.form = static_cast<std::uint8_t>(draws.below(forms));
 }
 
@@ -28,6 +28,15 @@ Injected inject_slow_disk(World& world, const Fault& fault) {
 Injected inject_disk_error(World& world, const Fault& fault) {
   const auto of = fault.form == 0 ? DiskError::Of::writes : DiskError::Of::syncs;
   return {world.inject(DiskError{fault.subjects[0], of, fault.files})};
+}
+
+void draw_full_disk(Fault& fault, const FaultScene& scene, Draws& draws) {
+  draw_form<2>(fault, scene, draws);
+  if (fault.form == 1) fault.pick = draw_free_pages(draws);
+}
+
+Injected inject_full_disk(World& world, const Fault& fault) {
+  return {world.inject(FullDisk{fault.subjects[0], fault.pick})};
 }
 
 void draw_damage(Fault& fault, const FaultScene& scene, Draws& draws) {
@@ -64,12 +73,14 @@ const FaultRules disk_error_rules{
     .usual = Usual::with_storage,
     .takes_files = true};
 
-const FaultRules full_disk_rules{.kind = FaultKind::full_disk,
-                                 .needs = "a node that creates or extends files",
-                                 .forms = {"fill the disk of {host} for {for}"},
-                                 .draw = draw_one_host,
-                                 .inject = inject_on_subject<FullDisk>,
-                                 .usual = Usual::with_storage};
+const FaultRules full_disk_rules{
+    .kind = FaultKind::full_disk,
+    .needs = "a node that creates or extends files",
+    .forms = {"fill the disk of {host} for {for}",
+              "leave {pick} free pages on the disk of {host} for {for}"},
+    .draw = draw_full_disk,
+    .inject = inject_full_disk,
+    .usual = Usual::with_storage};
 
 const FaultRules torn_write_rules{
     .kind = FaultKind::torn_write,

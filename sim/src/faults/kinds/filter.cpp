@@ -100,8 +100,8 @@ const FaultRules filter_rules{
     .lasts_long = true,
     .weight = 3};
 
-// By name, because the connection stays dead after the faults. A program with a timeout of a
-// minute, which many have, would not recover in time.
+// The connection stays dead after the faults. A node with a timeout of a minute, which many have,
+// would not recover in time, so `all` only hits the connections of clients.
 const FaultRules dead_flow_rules{
     .kind = FaultKind::dead_flow,
     .needs = "a connection between two hosts that it selects, and a packet on it afterwards",
@@ -120,6 +120,7 @@ const FaultRules dead_flow_rules{
     .complain = complaint_about_selector,
     .hosts_min = 2,
     .usual = Usual::by_name,
-    .settle = settle_port};
+    .settle = settle_port,
+    .is_usual_for_programs = true};
 
 }  // namespace piccolo

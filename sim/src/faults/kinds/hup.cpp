@@ -1,31 +1,50 @@
 // An established stream is closed by a RST or FIN that no program sent. `pick` chooses it among the
 // streams that exist at that moment: between two hosts (or within one), or in the whole world.
+// Inside a message, it is the stream of the next one, and `pick` chooses the byte.
 
 #include "faults/rules.hpp"
 
 namespace piccolo {
+namespace {
+
+void draw_hup(Fault& fault, const FaultScene& scene, Draws& draws) {
+  const bool resets = draws.chance(1, 2);
+  if (scene.hosts.size() < 2 || draws.chance(1, 2)) {
+    fault.form = resets ? HupForm::reset_any : HupForm::end_any;
+    fault.pick = draws.next();
+    return;
+  }
+  fault.form = resets ? HupForm::reset_inside : HupForm::end_inside;
+  fault.pick = draws.below(1'000'000);
+  draw_ends(fault, scene, draws);
+}
+
+Injected inject_hup(World& world, const Fault& fault) {
+  const HangUp how = has_value(fault, "(RST)") ? HangUp::reset : HangUp::end_of_stream;
+  const auto& ends = fault.subjects;
+  if (fault.form >= HupForm::reset_inside)
+    return {world.inject(Hup::InsideMessage{ends[0], ends[1], how, fault.pick})};
+  if (ends.empty()) {
+    world.inject(HupAny{how, fault.pick});
+  } else {
+    world.inject(Hup{ends[0], ends[1], how, fault.pick});
+  }
+  return {};
+}
+
+}  // namespace
 
 const FaultRules hup_rules{
     .kind = FaultKind::hup,
     .needs = "an open stream, and a program that uses it afterwards",
     .forms = {"hang up (RST) on a stream {end} <-> {end} #{pick}",
               "hang up (FIN) on a stream {end} <-> {end} #{pick}",
-              "hang up (RST) on any stream #{pick}", "hang up (FIN) on any stream #{pick}"},
-    .draw =
-        [](Fault& fault, const FaultScene&, Draws& draws) {
-          fault.form = draws.chance(1, 2) ? HupForm::reset_any : HupForm::end_any;
-          fault.pick = draws.next();
-        },
-    .inject = [](World& world, const Fault& fault) -> Injected {
-      const bool reset = fault.form == HupForm::reset_between || fault.form == HupForm::reset_any;
-      const HangUp how = reset ? HangUp::reset : HangUp::end_of_stream;
-      if (fault.subjects.empty()) {
-        world.inject(HupAny{how, fault.pick});
-      } else {
-        world.inject(Hup{fault.subjects[0], fault.subjects[1], how, fault.pick});
-      }
-      return {};
-    },
-    .traced = Traced::connection};
+              "hang up (RST) on any stream #{pick}", "hang up (FIN) on any stream #{pick}",
+              "hang up (RST) inside a message {end} -> {end} within {for} #{pick}",
+              "hang up (FIN) inside a message {end} -> {end} within {for} #{pick}"},
+    .draw = draw_hup,
+    .inject = inject_hup,
+    .traced = Traced::connection,
+    .lasts_long = true};
 
 }  // namespace piccolo

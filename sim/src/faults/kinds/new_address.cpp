@@ -1,5 +1,5 @@
-// A host stops, and returns with a new address. By name, because a program that is configured with
-// addresses cannot recover from it.
+// A host stops, and returns with a new address. A program that is configured with addresses
+// cannot recover from it, so `all` only moves hosts that nobody calls.
 
 #include "faults/rules.hpp"
 
@@ -11,6 +11,7 @@ const FaultRules new_address_rules{.kind = FaultKind::new_address,
                                    .draw = draw_one_host,
                                    .inject = inject_on_subject<NewAddress>,
                                    .claims = first_subject,
-                                   .usual = Usual::by_name};
+                                   .usual = Usual::by_name,
+                                   .is_usual_for_programs = true};
 
 }  // namespace piccolo

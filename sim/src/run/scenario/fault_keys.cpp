@@ -87,7 +87,7 @@ constexpr std::array of_faults{
                value.boolean(into.scenario.profile.steady);
              },
              "true or false", "false",
-             "true: faults come at an even rate from time 0, without quiet periods or incidents"},
+             "true: faults come at an even rate from time 0, without themes"},
     FaultKey{"faults", "hosts_max", "1",
              [](const ConfigValue& value, FaultTarget& into) {
                read_hosts_max(value, into.scenario.profile);

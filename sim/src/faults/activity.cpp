@@ -1,0 +1,218 @@
+#include "faults/activity.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "faults/patterns.hpp"
+#include "faults/steps.hpp"
+#include "piccolo/core/random.hpp"
+
+namespace piccolo {
+namespace {
+
+// Short, so that a new leader soon overtakes the old one.
+constexpr Duration load_half_life = std::chrono::milliseconds(125);
+// A program prints many lines only at its start. They would take all faults at rare probes.
+constexpr Duration startup_time = std::chrono::milliseconds(200);
+constexpr Duration recovery_time_max = std::chrono::seconds(2);
+// A program can invent names without end.
+constexpr std::size_t used_files_max = 256;
+constexpr std::size_t automatic_probes_max = 4096;
+
+std::uint64_t stream_key(const StreamEnd& end) noexcept {
+  return 2 * end.connection + static_cast<std::uint64_t>(end.role);
+}
+
+}  // namespace
+
+void Activity::watch(World& world, const FaultScene& scene) {
+  world_ = &world;
+  nodes_ = scene.processes.size();
+  node_hosts_ = scene.node_hosts();
+  hosts_ = scene.hosts.size();
+  programs_.resize(nodes_ + scene.clients);
+  for (ProcessId process = 0; process < programs_.size(); ++process)
+    programs_[process].host = scene.process_host(process);
+  is_link_used_.resize(hosts_ * hosts_);
+  world.add_observer(*this);
+}
+
+void Activity::describe(FaultScene& scene) const {
+  for (HostId from = 0; from < hosts_; ++from) {
+    for (HostId to = 0; to < hosts_; ++to) {
+      if (is_link_used_[from * hosts_ + to]) scene.used_links.emplace_back(from, to);
+    }
+  }
+  scene.used_files.assign(files_.begin(), files_.end());
+}
+
+std::vector<ProcessId> Activity::busiest() const {
+  std::vector<ProcessId> found;
+  std::uint64_t most = 0;
+  for (ProcessId node = 0; node < nodes_; ++node) {
+    const std::uint64_t load = load_of(programs_[node]);
+    if (load < most || !world_->running(node)) continue;
+    if (load > std::exchange(most, load)) found.clear();
+    found.push_back(node);
+  }
+  return found;
+}
+
+std::vector<ProcessId> Activity::pausable_clients() const {
+  std::vector<ProcessId> found;
+  for (auto client = static_cast<ProcessId>(nodes_); client < programs_.size(); ++client) {
+    if (!has_timed_checks_) found.push_back(client);
+  }
+  return found;
+}
+
+void Activity::process_started(ProcessId process) {
+  if (process >= programs_.size()) return;
+  Program& program = programs_[process];
+  program.started_at = world_->now();
+  program.is_recovering = ++program.starts > 1;
+  program.has_unsynced_data = false;
+  program.load = 0;
+}
+
+void Activity::connect_failed(ProcessId process, const Endpoint&, const std::error_code&) {
+  if (process < programs_.size()) programs_[process].has_lost_stream = true;
+}
+
+void Activity::connected(const StreamEnd& end) {
+  if (end.process >= programs_.size()) return;
+  if (std::exchange(programs_[end.process].has_lost_stream, false))
+    step(end.process, steps::reconnection);
+}
+
+void Activity::read(const StreamEnd& end, std::span<const std::byte> data) {
+  if (end.process >= programs_.size()) return;
+  if (data.empty()) return stream_failed(end, {});
+  if (!is_node(end.process)) return;
+  Stream& stream = stream_of(end);
+  count_message(end.process, stream.peer);
+  if (end.role == Role::server && !std::exchange(stream.is_unanswered, true))
+    step(end.process, steps::request);
+}
+
+void Activity::wrote(const StreamEnd& end, std::span<const std::byte> /*data*/) {
+  if (!is_node(end.process)) return;
+  Stream& stream = stream_of(end);
+  const Program& program = programs_[end.process];
+  if (program.has_unsynced_data && stream.peer != program.host)
+    step(end.process, steps::unsynced_send);
+  if (std::exchange(stream.is_unanswered, false)) reply(end.process, stream.peer);
+}
+
+void Activity::stream_failed(const StreamEnd& end, const std::error_code&) {
+  if (end.process < programs_.size() && end.role == Role::client)
+    programs_[end.process].has_lost_stream = true;
+}
+
+void Activity::closed(const StreamEnd& end) { streams_.erase(stream_key(end)); }
+
+void Activity::datagram_sent(ProcessId process, const Endpoint& /*from*/, const Endpoint& to,
+                             std::span<const std::byte>) {
+  if (!is_node(process)) return;
+  if (programs_[process].has_unsynced_data) step(process, steps::unsynced_send);
+  if (const HostId peer = host_of(to, process); is_client_host(peer)) reply(process, peer);
+}
+
+void Activity::datagram_received(ProcessId process, const Endpoint& from, const Endpoint& /*to*/,
+                                 std::span<const std::byte>) {
+  if (!is_node(process)) return;
+  const HostId peer = host_of(from, process);
+  use_link(peer, programs_[process].host);
+  count_message(process, peer);
+  if (is_client_host(peer)) step(process, steps::request);
+}
+
+void Activity::storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
+                            const std::error_code& error) {
+  using Kind = StorageRequest::Kind;
+  const bool changes_names = request.kind == Kind::rename || request.kind == Kind::remove;
+  if (!is_node(process) || error) return;
+  if (!changes_names && !request.changes_content() && !request.is_sync()) return;
+  Program& program = programs_[process];
+  if (request.changes_content()) program.has_unsynced_data = true;
+  if (request.kind == Kind::sync || request.and_sync) program.has_unsynced_data = false;
+  if (program.is_recovering && world_->now() - program.started_at < recovery_time_max)
+    step(process, steps::recovery);
+  std::string file = file_pattern(path);
+  if (!file.empty())
+    probe(process, std::string(storage_call_name(request.kind)).append(": ").append(file));
+  if (request.changes_content() && files_.size() < used_files_max)
+    files_.insert({program.host, std::move(file)});
+}
+
+void Activity::program_wrote(ProcessId process, const ProgramLine& line) {
+  if (process >= programs_.size() || line.is_assertion) return;
+  if (!is_node(process)) {
+    has_timed_checks_ |= line.text.contains("@enter") || line.text.contains("@rises");
+    return;
+  }
+  if (listener_ == nullptr || world_->now() - programs_[process].started_at < startup_time) return;
+  if (const std::string words = line_pattern(line.text); !words.empty())
+    probe(process, "log: " + words);
+}
+
+// Its own host for loopback, and for an address that no host has any more.
+HostId Activity::host_of(const Endpoint& remote, ProcessId process) const {
+  const Address address = remote.address.canonical();
+  for (HostId host = 0; host < world_->host_count(); ++host) {
+    if (world_->host_address(host, address.family()) == address) return host;
+  }
+  return programs_[process].host;
+}
+
+// Only the ends of nodes are recorded.
+Activity::Stream& Activity::stream_of(const StreamEnd& end) {
+  const auto [found, is_new] = streams_.try_emplace(stream_key(end));
+  Stream& stream = found->second;
+  if (!is_new) return stream;
+  stream.peer = host_of(end.remote, end.process);
+  const HostId own = programs_[end.process].host;
+  if (end.role == Role::client) use_link(own, stream.peer);
+  if (end.role == Role::server) use_link(stream.peer, own);
+  return stream;
+}
+
+void Activity::use_link(HostId from, HostId to) {
+  if (from != to && from < hosts_ && to < hosts_) is_link_used_[from * hosts_ + to] = true;
+}
+
+void Activity::count_message(ProcessId process, HostId from) {
+  constexpr std::uint64_t weight = 256;  // so that it counts for eight half-lives
+  Program& program = programs_[process];
+  if (from == program.host) return;
+  program.load = load_of(program) + weight;
+  program.load_period = world_->now().time_since_epoch() / load_half_life;
+}
+
+std::uint64_t Activity::load_of(const Program& program) const noexcept {
+  const std::int64_t age = world_->now().time_since_epoch() / load_half_life - program.load_period;
+  return program.load >> static_cast<unsigned>(std::clamp<std::int64_t>(age, 0, 63));
+}
+
+void Activity::reply(ProcessId process, HostId to) {
+  if (to == programs_[process].host) return;
+  step(process, steps::reply);
+  if (!is_client_host(to)) return;
+  programs_[process].is_recovering = false;
+  ++replies_to_clients_;
+  step(process, steps::acknowledgement);
+}
+
+void Activity::step(ProcessId process, std::string_view name) const {
+  if (listener_ != nullptr) listener_->made_step(process, name);
+}
+
+void Activity::probe(ProcessId process, const std::string& name) {
+  if (listener_ == nullptr) return;
+  const std::uint64_t key = mix(process, site_hash(name));
+  const bool is_counted =
+      probe_counts_.size() < automatic_probes_max || probe_counts_.contains(key);
+  listener_->passed(process, name, is_counted ? ++probe_counts_[key] : 0);
+}
+
+}  // namespace piccolo

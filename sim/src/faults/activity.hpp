@@ -1,0 +1,100 @@
+#pragma once
+
+// What the programs of a run do, as far as faults need it: the links and files that they use, the
+// busiest node, and the steps and probes that every program has without asking.
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "piccolo/net_sim/world.hpp"
+#include "piccolo/sim/fault.hpp"
+
+namespace piccolo {
+
+class Activity final : public Observer {
+ public:
+  class Listener {
+   public:
+    // One of steps.hpp.
+    virtual void made_step(ProcessId process, std::string_view name) = 0;
+    // An operation on a file or a log line, which the process has now had `count` times.
+    virtual void passed(ProcessId process, std::string_view probe, std::uint64_t count) = 0;
+
+   protected:
+    ~Listener() = default;
+  };
+
+  // Watches the nodes and clients of the scene. The world must not run after this is destroyed.
+  void watch(World& world, const FaultScene& scene);
+  void report_to(Listener& listener) noexcept { listener_ = &listener; }
+
+  // Sets `used_links` and `used_files`.
+  void describe(FaultScene& scene) const;
+  // The running nodes that have received the most messages lately: one, unless there is a tie.
+  std::vector<ProcessId> busiest() const;
+  // None if a client prints checks that depend on when it prints them, such as `@enter`.
+  std::vector<ProcessId> pausable_clients() const;
+  std::uint64_t replies_to_clients() const noexcept { return replies_to_clients_; }
+
+  void process_started(ProcessId process) override;
+  void connect_failed(ProcessId process, const Endpoint&, const std::error_code&) override;
+  void connected(const StreamEnd& end) override;
+  void read(const StreamEnd& end, std::span<const std::byte> data) override;
+  void wrote(const StreamEnd& end, std::span<const std::byte> data) override;
+  void stream_failed(const StreamEnd& end, const std::error_code&) override;
+  void closed(const StreamEnd& end) override;
+  void datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,
+                     std::span<const std::byte>) override;
+  void datagram_received(ProcessId process, const Endpoint& from, const Endpoint& to,
+                         std::span<const std::byte>) override;
+  void storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
+                    const std::error_code& error) override;
+  void program_wrote(ProcessId process, const ProgramLine& line) override;
+
+ private:
+  struct Program {
+    HostId host = 0;
+    std::uint32_t starts = 0;
+    TimePoint started_at;
+    bool is_recovering = false;  // it was restarted, and has not replied since
+    bool has_unsynced_data = false;
+    bool has_lost_stream = false;
+    std::uint64_t load = 0;  // received messages; halves in each period
+    std::int64_t load_period = 0;
+  };
+  struct Stream {
+    HostId peer = 0;
+    bool is_unanswered = false;
+  };
+
+  bool is_node(ProcessId process) const noexcept { return process < nodes_; }
+  bool is_client_host(HostId host) const noexcept { return host >= node_hosts_ && host < hosts_; }
+  HostId host_of(const Endpoint& remote, ProcessId process) const;
+  Stream& stream_of(const StreamEnd& end);
+  void use_link(HostId from, HostId to);
+  void count_message(ProcessId process, HostId from);
+  std::uint64_t load_of(const Program& program) const noexcept;
+  void reply(ProcessId process, HostId to);
+  void step(ProcessId process, std::string_view name) const;
+  void probe(ProcessId process, const std::string& name);
+
+  World* world_ = nullptr;
+  Listener* listener_ = nullptr;
+  std::size_t nodes_ = 0;
+  std::size_t node_hosts_ = 0;
+  std::size_t hosts_ = 0;                              // without those of helpers
+  std::vector<Program> programs_;                      // nodes, then clients
+  std::unordered_map<std::uint64_t, Stream> streams_;  // by connection and role
+  std::vector<bool> is_link_used_;                     // from * hosts_ + to
+  std::set<std::pair<HostId, std::string>> files_;
+  std::unordered_map<std::uint64_t, std::uint64_t> probe_counts_;  // by process and name
+  std::uint64_t replies_to_clients_ = 0;
+  bool has_timed_checks_ = false;
+};
+
+}  // namespace piccolo

@@ -1,0 +1,20 @@
+#pragma once
+
+// The steps that every program has without asking, as names in a `Moment`. `Activity` detects them.
+
+#include <array>
+#include <string_view>
+
+namespace piccolo::steps {
+
+inline constexpr std::string_view request = "request";  // a node has read one, and not answered
+inline constexpr std::string_view reply = "reply";      // a node answers a request
+inline constexpr std::string_view acknowledgement = "acknowledgement";  // a reply to a client
+inline constexpr std::string_view unsynced_send = "unsynced send";  // after a write, before a sync
+inline constexpr std::string_view reconnection = "reconnection";    // after a stream was lost
+inline constexpr std::string_view recovery = "recovery";  // a restarted node changes a file
+
+inline constexpr std::array automatic{request,       reply,        acknowledgement,
+                                      unsynced_send, reconnection, recovery};
+
+}  // namespace piccolo::steps

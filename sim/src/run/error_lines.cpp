@@ -1,0 +1,69 @@
+#include "run/error_lines.hpp"
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+#include <utility>
+
+#include "faults/patterns.hpp"
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+using ErrorLine = RunTotals::ErrorLine;
+
+bool mentions_error(std::string_view line) {
+  constexpr std::array<std::string_view, 7> signs{"error",   "fatal",  "panic",   "exception",
+                                                  "corrupt", "assert", "critical"};
+  std::string lower(line);
+  for (char& c : lower) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  }
+  return std::ranges::any_of(signs,
+                             [&lower](std::string_view sign) { return lower.contains(sign); });
+}
+
+}  // namespace
+
+void ErrorLines::printed(std::string_view node, std::string_view line) {
+  constexpr std::size_t per_run_max = 100;
+  constexpr std::size_t characters_max = 300;
+  if (examples_.size() == per_run_max || !mentions_error(line.substr(0, characters_max))) return;
+  const auto [found, is_new] = examples_.try_emplace(line_pattern(line));
+  if (is_new) found->second = std::string(node) + ": " + printable(line, characters_max);
+}
+
+std::vector<ErrorLine> ErrorLines::totals(std::uint64_t seed) const {
+  std::vector<ErrorLine> lines;
+  lines.reserve(examples_.size());
+  for (const auto& [words, example] : examples_) lines.push_back({words, 1, seed, example});
+  return lines;
+}
+
+void add_error_lines(std::vector<ErrorLine>& to, const std::vector<ErrorLine>& from) {
+  constexpr std::size_t lines_max = 1000;
+  for (const ErrorLine& line : from) {
+    const auto place = std::ranges::lower_bound(to, line.words, {}, &ErrorLine::words);
+    if (place == to.end() || place->words != line.words) {
+      to.insert(place, line);
+      continue;
+    }
+    const std::uint64_t runs = place->runs + line.runs;
+    if (line.seed < place->seed) *place = line;
+    place->runs = runs;
+  }
+  if (to.size() > lines_max) to.resize(lines_max);
+}
+
+std::vector<ErrorLine> rare_error_lines(const RunTotals& totals) {
+  constexpr std::size_t shown_max = 5;
+  std::vector<ErrorLine> rare = totals.error_lines;
+  std::erase_if(rare, [&totals](const ErrorLine& line) { return line.runs > totals.runs / 20; });
+  std::ranges::sort(
+      rare, {}, [](const ErrorLine& line) { return std::tie(line.runs, line.seed, line.words); });
+  if (rare.size() > shown_max) rare.resize(shown_max);
+  return rare;
+}
+
+}  // namespace piccolo::sim
