@@ -59,6 +59,26 @@ TEST_CASE("a false FIN can cut off a message, and both ends read the end of the 
   CHECK(lab.world.live_connections() == 0);
 }
 
+TEST_CASE("a hang-up inside a message delivers a part of the next segment, unless it was healed") {
+  const auto read_by_client = [](HangUp how, std::uint64_t pick, bool is_healed) {
+    Lab lab;
+    lab.run(lab.server, [&lab](Env& env) { return sends_and_reads(env, &lab); });
+    lab.run(lab.client, [&lab](Env& env) { return reads_to_the_end(env, &lab); });
+    InjectedFault fault = lab.world.inject(Hup::InsideMessage{lab.server, lab.client, how, pick});
+    if (is_healed) fault.heal();
+    lab.run_for(minutes(3));
+    CHECK(lab.world.fault_counts()[FaultKind::hup].injected == (is_healed ? 0 : 1));
+    for (const std::string& line : lab.diary.lines()) {
+      if (line.contains("client ")) return line.substr(line.find("client "));
+    }
+    return std::string("nothing ends");
+  };
+  CHECK(read_by_client(HangUp::end_of_stream, 0, false) == "client h|end");
+  CHECK(read_by_client(HangUp::end_of_stream, 2, false) == "client hal|end");
+  CHECK(read_by_client(HangUp::reset, 4, false) == "client ha|connection_reset");
+  CHECK(read_by_client(HangUp::reset, 4, true) == "nothing ends");
+}
+
 TEST_CASE("a hang-up without a stream is not counted") {
   Lab lab;
   lab.world.inject(Hup{lab.client, lab.server, HangUp::reset, 7});

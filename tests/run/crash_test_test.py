@@ -46,6 +46,19 @@ class CrashTest(RunTest):
                                  r"  Missing sync: fsync of `f.gz` after step 2 and before step \1\.")
         self.crash(0, [*LINES, "--", "gzip", "--synchronous", "f"], "passed: ", "exhaustive")
 
+    def test_errors_show_what_a_program_ignores(self):
+        lines = ["--errors", "--setup", "seq 3000 > f", "--check", 'test "$(wc -l < f)" = 3000']
+        self.crash(0, [*lines, *shell("sort f > new && sync new && mv new f")], "also passes after each of 9 injected errors")
+        self.crash(0, [*lines[1:], *shell("sort f > new; sync new; mv new f")])
+        self.crash(1, [*lines, *shell("sort f > new; sync new; mv new f")], "a write that failed with EIO after step 1")
+        self.crash(1, [*lines, *shell("sort f > new && { sync new; mv new f; }")], "a sync that failed", "then the power failed")
+        script = 'open F, ">new" or die; defined syswrite F, "1234567\\n" x 3000 or die; F->sync or die; rename "new", "f"'
+        failure = self.result_of(1, [*lines, "--", "perl", "-MIO::Handle", "-e", script])["failures"][0]
+        self.assertEqual(failure["error"], "a short write to a full disk in step 2")
+        self.crash(1, shlex.split(failure["repeat"])[2:], "12288 bytes")
+        for error in ("2", "2:write.1", "0:sync", "2:fill", "9:write"):
+            self.crash(2, [*lines, "--state", "1", "--error", error, *shell("sort f > new")], "report")
+
     def test_sed_renames_too_early(self):
         report = self.crash(1, [*LINES, "--", "sed", "-i", "s/[0-9]/x/", "f"], "exhaustive")
         self.assertRegex(report, r"(?s)\(rename `(sed\w+)` to `f`\) can be on disk.*Missing sync: fsync of `\1`")

@@ -35,18 +35,14 @@ std::vector<ErrorId> possible_errors(const Recording& clean) {
 // Nothing if the check passes.
 std::optional<StateId> failing_state(const Options& options) {
   Runner runner(options);
-  const Recording recording = runner.record();
+  Recording recording = runner.record();
   if (recording.error.empty() || recording.steps.empty()) return std::nullopt;
+  std::erase_if(recording.points,
+                [end = recording.steps.size()](const auto& point) { return point.first != end; });
   const States states(recording, options);
-  Search search(options, runner, recording, states);
-  StateId id{recording.steps.size()};
-  if (!search.examine(id).check.succeeded()) return id;
-  // Loses as much as possible. A loss can raise further questions.
-  while (id.choices.size() < states.make(id).options.size())
-    id.choices.assign(states.make(id).options.size(), UINT32_MAX);
-  id = states.make(id).id;
-  if (id.is_kill() || search.examine(id).check.succeeded()) return std::nullopt;
-  return id;
+  const Findings findings = Search(options, runner, recording, states).check_states();
+  if (findings.examples.empty()) return std::nullopt;
+  return findings.examples.front();
 }
 
 }  // namespace

@@ -143,8 +143,10 @@ std::string list_steps(const Recording& recording, const CheckedState& checked) 
       text += "        ...\n";
     }
     was_listed = is_listed;
-    if (step == crash)
-      text += checked.lost_steps.empty() ? "  --------- kill\n" : "  --------- power loss\n";
+    if (step != crash) continue;
+    const char* const without_loss = recording.error.empty() ? "kill" : "end";
+    text +=
+        fmt::format("  --------- {}\n", checked.lost_steps.empty() ? without_loss : "power loss");
   }
   return text;
 }
