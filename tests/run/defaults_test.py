@@ -82,7 +82,8 @@ class Service(RunTest):
     def test_faults_begin_at_the_steps_of_an_unchanged_program(self):
         request = self.time_of_pause("at its next request")
         self.assertIn(request, range(20, 24))
-        for step in ("reply", "acknowledgement", "unsynced send", '"log: stored request"'):
+        for step in ("reply", "acknowledgement", "unsynced send", "unsynced acknowledgement",
+                     '"log: stored request"'):
             with self.subTest(step):
                 self.assertIn(self.time_of_pause(f"at its next {step}") - request, (1, 2))
         self.assertIn(self.time_of_pause('at its next "sync: log-*.txt"') - request, (2, 3))

@@ -181,7 +181,7 @@ TEST_CASE("a failure names its theme, unless its faults are listed") {
       },
       FaultSet::all());
   CHECK(toy.run(1).theme == "failovers");
-  CHECK(toy.run(4).theme == "schedules");
+  CHECK(toy.run(2).theme == "connections");
   toy.scenario.listed.emplace();
   CHECK(toy.run(1).theme.empty());
 }

@@ -201,6 +201,8 @@ void Activity::reply(ProcessId process, HostId to) {
   programs_[process].is_recovering = false;
   ++replies_to_clients_;
   step(process, steps::acknowledgement);
+  if (std::ranges::any_of(programs_, &Program::has_unsynced_data))
+    step(process, steps::unsynced_acknowledgement);
 }
 
 void Activity::step(ProcessId process, std::string_view name) const {

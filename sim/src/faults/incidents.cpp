@@ -111,17 +111,21 @@ void Incidents::depose_leader(Duration lasting) {
 // Replicas hide and repair the loss of one node, so all must lose their data at once. They return
 // at different times, so that those with the least data can form a majority.
 void Incidents::blackout() {
-  if (draws_.chance(1, 2)) {  // widens the window between a write and its sync
-    const std::array subjects{all_nodes, leader(), draw_host(scene_, draws_)};
+  if (draws_.chance(3, 4)) {  // widens the window between a write and its sync
+    const std::array subjects{all_nodes, leader(), leader(), draw_host(scene_, draws_)};
     add(FaultKind::slow_disk, {subjects[draws_.below(subjects.size())]}, tempos(100, 200)).by =
-        in_microseconds(draw_magnitude(round_ / 1024, round_ / 32, draws_));
+        in_microseconds(draw_magnitude(round_ / 512, round_ / 32, draws_));
   }
-  if (scene_.node_hosts() > 2 && draws_.chance(1, 2))
-    cut_off(draw_host(scene_, draws_), tempos(100, 200));
-  now_ += tempos(10, 80);
+  const auto hosts = static_cast<HostId>(scene_.node_hosts());
+  const HostId last = draw_host(scene_, draws_);
+  if (hosts > 2 && draws_.chance(3, 4)) {  // it misses the last writes, and returns early
+    const auto laggard = static_cast<HostId>((last + draws_.between(1, hosts - 1)) % hosts);
+    add(FaultKind::hold, {all_nodes, laggard}, tempos(60, 120));
+  }
+  now_ += tempos(5, 40);
   std::optional<Moment> moment;
   if (draws_.chance(7, 8)) moment = at_exposed_step();
-  if (scene_.node_hosts() == 1 || draws_.chance(1, 3)) {
+  if (hosts == 1 || draws_.chance(1, 4)) {
     Fault& fault = add_outage(all_nodes);
     fault.moment = moment;
     if (draws_.chance(1, 4)) strike_recovery(Fault(fault));
@@ -129,10 +133,11 @@ void Incidents::blackout() {
   }
   if (moment) moment->of = anyone_word;
   if (moment && moment->name.empty()) moment = at_step(steps::unsynced_send, 8);
-  const HostId last = draw_host(scene_, draws_);
-  for (HostId host = 0; host < scene_.node_hosts(); ++host)
-    add(FaultKind::power_loss, {host}, host == last ? tempos(100, 250) : tempos(1, 30)).moment =
-        moment;
+  for (HostId host = 0; host < hosts; ++host) {
+    const Duration lasting = host == last ? tempos(120, 250) : tempos(1, 20);
+    add(FaultKind::power_loss, {host}, lasting).moment = moment;
+  }
+  now_ += tempos(50, 100);
 }
 
 // Between a request and its reply, the caller cannot know what has happened.
@@ -300,8 +305,9 @@ Moment Incidents::at_step(std::string_view name, std::uint64_t nth_max) {
 // Of the fault's own target, unless that is all nodes.
 Moment Incidents::at_exposed_step() {
   const std::uint64_t which = draws_.below(8);
-  Moment moment =
-      at_step(which < 4 && scene_.clients > 0 ? steps::acknowledgement : steps::unsynced_send, 8);
+  const std::string_view with_client =
+      which < 1 ? steps::acknowledgement : steps::unsynced_acknowledgement;
+  Moment moment = at_step(which < 5 && scene_.clients > 0 ? with_client : steps::unsynced_send, 8);
   if (which >= 6) moment = {.name = {}, .is_probe = which == 6, .after = moment.after};
   moment.of.clear();
   return moment;

@@ -11,10 +11,13 @@ inline constexpr std::string_view request = "request";  // a node has read one, 
 inline constexpr std::string_view reply = "reply";      // a node answers a request
 inline constexpr std::string_view acknowledgement = "acknowledgement";  // a reply to a client
 inline constexpr std::string_view unsynced_send = "unsynced send";  // after a write, before a sync
-inline constexpr std::string_view reconnection = "reconnection";    // after a stream was lost
-inline constexpr std::string_view recovery = "recovery";  // a restarted node changes a file
+// To a client, while any node has written and not synced.
+inline constexpr std::string_view unsynced_acknowledgement = "unsynced acknowledgement";
+inline constexpr std::string_view reconnection = "reconnection";  // after a stream was lost
+inline constexpr std::string_view recovery = "recovery";          // a restarted node changes a file
 
-inline constexpr std::array automatic{request,       reply,        acknowledgement,
-                                      unsynced_send, reconnection, recovery};
+inline constexpr std::array automatic{
+    request,      reply,   acknowledgement, unsynced_send, unsynced_acknowledgement,
+    reconnection, recovery};
 
 }  // namespace piccolo::steps

@@ -31,20 +31,21 @@ constexpr std::array streams{hup,       filter,         refuse,       short_io, 
                              duplicate, no_descriptors, port_taken};
 constexpr std::array clocks{clock_step, clock_drift};
 
-// docs/guide/faults.md has the same table.
+constexpr Theme some_kinds{"some kinds", 8, every_kind, &Incidents::mixed, every_kind, 4};
+constexpr Theme everything{"everything", 6, every_kind, &Incidents::mixed, every_kind};
+// docs/guide/faults.md has the same table. With this order, seeds 1 to 4 have the four most
+// frequent themes, because a slow system gets few seeds.
 constexpr std::array themes{
     Theme{"failovers", 26, deposing, &Incidents::failovers, lateness, 3},
     Theme{"blackouts", 16, outages, &Incidents::blackouts},
-    Theme{"connections", 16, streams, &Incidents::broken_connections, streams, 4},
-    Theme{"disk errors", 11, disks, &Incidents::disk_errors},
     Theme{"restarts", 8, outages, &Incidents::restarts, lateness, 4},
-    Theme{"clocks", 5, clocks, &Incidents::clocks, clocks},
+    some_kinds,
     Theme{"schedules", 4},
-    Theme{"some kinds", 8, every_kind, &Incidents::mixed, every_kind, 4},
-    Theme{"everything", 6, every_kind, &Incidents::mixed, every_kind},
+    Theme{"connections", 16, streams, &Incidents::broken_connections, streams, 4},
+    Theme{"clocks", 5, clocks, &Incidents::clocks, clocks},
+    everything,
+    Theme{"disk errors", 11, disks, &Incidents::disk_errors},
 };
-constexpr const Theme& some_kinds = themes[themes.size() - 2];
-constexpr const Theme& everything = themes.back();
 constexpr Theme steady{"steady", 0, every_kind, nullptr, every_kind};
 constexpr Theme swarm{"swarm", 0, every_kind, nullptr, every_kind};
 
@@ -52,7 +53,7 @@ constexpr Theme swarm{"swarm", 0, every_kind, nullptr, every_kind};
 
 // Multiples of the golden ratio spread evenly, also for every Nth seed, as in a shard.
 const Theme& theme_at(std::uint64_t seed) {
-  std::uint64_t percent = scale_to((seed - 1) * golden_gamma, 100);
+  std::uint64_t percent = (scale_to((seed - 1) * golden_gamma, 100) + 10) % 100;
   for (const Theme& theme : table::themes) {
     if (percent < theme.percent) return theme;
     percent -= theme.percent;
@@ -85,7 +86,7 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
     const bool uses_all = kinds.by_name() || !profile.aim.probe.empty() || seed % 3 == 0;
     return uses_all ? table::everything : table::some_kinds;
   }
-  if (kinds.by_name() && (theme.needs.empty() || &theme == &table::some_kinds))
+  if (kinds.by_name() && (theme.needs.empty() || theme.name == table::some_kinds.name))
     return table::everything;
   const auto is_enabled = [&kinds](FaultKind kind) { return kinds.has(kind); };
   return theme.needs.empty() || std::ranges::any_of(theme.needs, is_enabled) ? theme
