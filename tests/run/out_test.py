@@ -60,7 +60,7 @@ class Out(RunTest):
         self.assertCountEqual(causes, ["bad [index]", "bad [page]"])
         self.assertFalse(any("known" in path.read_text() for path in Path("out").glob("*/repro.toml")))
 
-    def test_it_names_a_seed_of_the_group_that_needs_other_faults(self):
+    def test_a_power_loss_is_the_same_cause_as_a_crash(self):
         text = """duration = "10s"
             [node.db]
             run = "test -e {0} && echo again; touch {0}; sync; exec sleep 1000"
@@ -71,8 +71,7 @@ class Out(RunTest):
             power-loss.rate = "30 per minute"
             """
         self.write("piccolo.toml", text.format("old", "crash,power-loss"))
-        self.assertRegex(self.expect(1, [*FEW, "--out", "out"]),
-                         r"seed \d also fails without (crash|power-loss), .*; use `--faults (?!\1)(crash|power-loss)`")
+        self.assertNotIn("also fails", self.expect(1, [*FEW, "--out", "out"], "kill db"))
         self.write("piccolo.toml", text.format("/dev/shm/old", "crash,power-loss"))
         self.assertNotIn("also fails", self.expect(1, [*FEW, "--out", "out"]))
 

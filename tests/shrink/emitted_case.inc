@@ -1,4 +1,4 @@
-// register.stale-read shrunk from seed 7, by `zoo shrink --emit-test`. It fails as long as the run does.
+// register.stale-read shrunk from seed 3, by `zoo shrink --emit-test`. It fails as long as the run does.
 
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
@@ -14,15 +14,15 @@
 std::vector<piccolo::sim::WorldDescription> worlds();
 #endif
 
-TEST_CASE("repro: register.stale-read shrunk from seed 7") {
+TEST_CASE("repro: register.stale-read shrunk from seed 3") {
   const auto all = worlds();
-  const auto loaded = piccolo::sim::parse_scenario(R"toml(# `linearizable` fails at 3.692357583s: not linearizable: key 0: no order explains the operation marked >
-# Shrunk from seed 7 of the world register.stale-read: 21 faults to 1, 3 hosts to 3, 7.5s to 3s.
-# Fails with 7 of 20 other seeds.
+  const auto loaded = piccolo::sim::parse_scenario(R"toml(# `linearizable` fails at 2.097782744s: not linearizable: key 2: no order explains the operation marked >
+# Shrunk from seed 3 of the world register.stale-read: 28 faults to 1, 5 hosts to 3, 7.5s to 2s.
+# Fails with 11 of 20 other seeds.
 # Run it: zoo replay repro.toml
 
 world = "register.stale-read"
-duration = "3s"
+duration = "2s"
 heal = "all"
 kernels = "usual"
 order = "fifo"
@@ -31,18 +31,18 @@ iterations_max = 20000000
 
 [parameters]
 replicas = 3
-clients = 2
+clients = 3
 
 [link]
-latency = "39ms"
+latency = "1ms"
 
 [faults]
 list = [
-  "0s refuse connect 4 from n1 to n2",
+  "500ms hold n2 -> n3 for 500ms",
 ]
 
 [repro]
-seed = 7
+seed = 3
 invariant = "linearizable"
 )toml",
                                                    "repro.toml", all);

@@ -34,10 +34,10 @@ TEST_CASE("emitted_case.inc is the current output for its seed") {
   ShrinkOptions options;
   options.jobs = 2;
   options.time_budget = piccolo::Duration(0);
-  const auto result = shrink(world, Scenario(world), 7, options);
+  const auto result = shrink(world, Scenario(world), 3, options);
   REQUIRE(result.has_value());
   std::ostringstream text;
   text << std::ifstream(PICCOLO_SOURCE_DIR "/tests/shrink/emitted_case.inc").rdbuf();
-  // To update it: zoo shrink 7 --world register.stale-read --emit-test
+  // To update it: zoo shrink 3 --world register.stale-read --emit-test
   CHECK(text.str() == repro_test_case(*result, world.name, "zoo"));
 }

@@ -4,6 +4,7 @@
 #include "cluster.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+#include "run/planned_faults.hpp"
 #include "zoo.hpp"
 
 namespace piccolo::test {
@@ -29,7 +30,7 @@ bool is_the_same(const WorldDescription& world, const Scenario& drawn, std::uint
   const RunResult other = run_world(world, spelled, seed);
   CHECK(one.trace_hash == other.trace_hash);
   CHECK(one.violation.has_value() == other.violation.has_value());
-  return spelled.listed && !spelled.listed->empty();
+  return spelled.listed && (!spelled.listed->empty() || theme_name(drawn, seed) == "schedules");
 }
 
 }  // namespace

@@ -86,7 +86,7 @@ Toy::Build witnessed(std::string* complaint) {
 
 TEST_CASE("no fault affects the host or the process of a client") {
   FaultCounts struck;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 120; ++seed) {
     std::string complaint;
     const Toy toy(witnessed(&complaint), FaultSet::all(), seconds(10));
     const sim::RunResult run = toy.run(seed);
@@ -165,7 +165,9 @@ TEST_CASE("link faults affect the links between clients and nodes") {
 }
 
 TEST_CASE("a hang-up fault finds a stream if there is one") {
-  const Toy toy(one_server, FaultSet::parse("hup").value(), seconds(10));
+  Toy toy(one_server, FaultSet::parse("hup").value(), seconds(10));
+  toy.scenario.profile.steady = true;
+  toy.scenario.profile.of(FaultKind::hup).form = "any stream";
   std::uint64_t struck = 0;
   for (const std::string& line : toy.story(3)) {
     struck += line.find("fault: hang up") != std::string::npos ? 1U : 0U;

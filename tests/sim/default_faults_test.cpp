@@ -1,5 +1,5 @@
-// What random faults do without any option: they wait until the system works, leave calm stretches,
-// and come as aimed incidents. And what a run reports about its depth.
+// What random faults do without any option: they wait until the system works, and have themes
+// with aimed incidents. And what a run reports about its depth.
 
 #include <fmt/format.h>
 
@@ -138,7 +138,7 @@ TEST_CASE("without options, faults hit a role, rare probes, all hosts and restar
       {" -> n3", "aimed at leader and all"},
       {"partition n3 <-> ", "aimed at leader and all"},
       {"power off", "aimed at all"},
-      {" n2", "its next \"rare\""},
+      {" n2", "next \"rare\""},
       {"after its next start", "aimed at anyone"},
   }};
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
@@ -168,7 +168,7 @@ TEST_CASE("incidents respect the limits and the aims of the user") {
   CHECK(seeds_of_60(toy, [](const FaultLog& log) { return log.lines.size() > 3; }) == 0);
 }
 
-TEST_CASE("calm stretches leave more progress than steady faults") {
+TEST_CASE("themes leave more progress than steady faults") {
   Toy toy = service_with("all", count_served);
   const auto progress = [&toy] {
     std::uint64_t sum = 0;

@@ -224,8 +224,9 @@ TEST_CASE("the intensity of a kind of fault varies between seeds by a factor of 
     CHECK(*std::min_element(counts.begin(), counts.end()) == 1);
     CHECK(*std::max_element(counts.begin(), counts.end()) >= 20);
     CHECK(std::count_if(counts.begin(), counts.end(), [](auto count) { return count <= 2; }) > 50);
-    if (*std::max_element(longest.begin(), longest.end()) == Duration(0))
-      continue;  // without a duration
+    // Without a duration. That of a hang-up only says how long it waits for a message.
+    if (*std::max_element(longest.begin(), longest.end()) == Duration(0) || kind == FaultKind::hup)
+      continue;
     // If each duration were drawn independently, all ten would hardly ever be short.
     CHECK(*std::min_element(longest.begin(), longest.end()) < milliseconds(400));
     CHECK(*std::max_element(longest.begin(), longest.end()) > seconds(5));

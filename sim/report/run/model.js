@@ -100,7 +100,8 @@ const packets = packetsOf(data);
 const lines = linesOf(data);
 const lives = livesOf(data, lines);
 const hosts = data.hosts;
-const runEnd = Math.max(data.end, 1);
+// A timeout can expire after the last event.
+const runEnd = Math.max(data.end, data.violation?.at ?? 0, 1);
 
 function flagsText(i) {
   const bits = packets.bits[i];

@@ -106,6 +106,16 @@ void pass_depth(auto& way, auto& depth) {
   }
 }
 
+void pass_error_lines(auto& way, auto& lines) {
+  size_of(way, lines);
+  for (auto& line : lines) {
+    way(line.words);
+    way(line.runs);
+    way(line.seed);
+    way(line.example);
+  }
+}
+
 // Used for writing and reading, so both have the same order.
 void pass_totals(auto& way, auto& totals) {
   way(totals.runs);
@@ -161,13 +171,7 @@ void pass_totals(auto& way, auto& totals) {
       way(line.text);
     }
   }
-  size_of(way, totals.error_lines);
-  for (auto& line : totals.error_lines) {
-    way(line.words);
-    way(line.runs);
-    way(line.seed);
-    way(line.example);
-  }
+  pass_error_lines(way, totals.error_lines);
   way(totals.fingerprint);
   size_of(way, totals.known);
   for (auto& count : totals.known) {

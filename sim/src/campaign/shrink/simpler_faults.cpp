@@ -182,7 +182,8 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
   add_one_way(faults, fault);
 }
 
-// At a fixed time, directly at the step, at its first occurrence, or at a named operation on files.
+// At a fixed time, directly at the step, at its first occurrence, at a step of its own target, or
+// at a named operation on files.
 void add_simpler_moments(Faults& faults, const Fault& fault) {
   if (!fault.moment) return;
   const auto add = [&](const std::optional<Moment>& moment) {
@@ -198,6 +199,11 @@ void add_simpler_moments(Faults& faults, const Fault& fault) {
   if (fault.moment->nth > 1) {
     simpler = *fault.moment;
     simpler.nth = 1;
+    add(simpler);
+  }
+  if (!fault.moment->of.empty()) {
+    simpler = *fault.moment;
+    simpler.of.clear();
     add(simpler);
   }
   if (!fault.moment->name.empty() || fault.moment->is_probe) return;
