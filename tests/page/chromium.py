@@ -67,10 +67,11 @@ def main():
     install(folder)
     with tempfile.TemporaryDirectory() as made:
         pages = Path(made)
-        write(pages / "passed.html", piccolo, "sim", "--seed", "7", "--nodes", "5", "--duration", "15s",
-              "--fault=2s lose 30% n1 <-> n2 for 5s", "--fault=4s kill n3, restart in 3s")  # fmt: skip
+        write(pages / "passed.html", piccolo, "sim", "--seed", "7", "--nodes", "5", "--faults", "loss,refuse,partition,crash")
         write(pages / "large.html", piccolo, "sim", "--seed", "3", "--nodes", "8", "--duration", "60s")
-        if not any(write(pages / "failed.html", zoo, "replay", str(seed), "--world", "locks.leaked-grant") for seed in range(50)):
+        # With few faults, the page would open on all of them.
+        many_faults = ("--world", "locks.leaked-grant", "--faults", "crash,partition,hup,delay")
+        if not any(write(pages / "failed.html", zoo, "replay", str(seed), *many_faults) for seed in range(50)):
             sys.exit("no seed of locks.leaked-grant fails")
         # Fails when a power loss undoes an addition.
         outages = [f"--fault={second}s power off counter, back in 1s" for second in (1, 3, 5, 7, 9, 11, 13)]
