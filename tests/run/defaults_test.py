@@ -121,6 +121,11 @@ class Defaults(RunTest):
             self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c]\nrun = "echo {check} n 1; sleep 99"\n')
             self.expect(0, ["replay", "1", "--duration", "3s", "--fault", "1s pause any-client for 1s"], text)
 
+    def test_faults_wait_for_the_clients_and_not_only_for_the_setup(self):
+        self.write("piccolo.toml", 'setup = "echo @once job 0"\n[node.a]\nrun = "sleep 99"\nready = "true"\n'
+                                   '[client.c]\nrun = "sleep 2; echo @once job $(date +%N)1; sleep 99"\n')
+        self.assertRegex(self.expect(0, ["replay", "1"]), r"2\.\d+ +\* +the system is up")
+
     def test_clients_on_one_host_share_its_files(self):
         file = '[node.a]\nrun = "sleep 99"\n[client.c]\non = "%s"\ncount = 2\nrun = "%s"\n'
         hold = "echo @enter lock; sleep 0.5; echo @leave lock"

@@ -111,6 +111,14 @@ TEST_CASE("a theme has its own faults, and leaves the others out") {
   CHECK(lines_with("busiest", faults_of_theme("failovers", scene)) > 100);
 }
 
+TEST_CASE("blackouts of a system without files do not wait for unsynced data") {
+  FaultScene scene = service_scene();
+  scene.used_files.clear();
+  const auto faults = faults_of_theme("blackouts", scene);
+  CHECK(lines_with("unsynced", faults) == 0);
+  CHECK(lines_with("reply", faults) > 20);
+}
+
 TEST_CASE("a seed whose theme has no enabled kind gets all that are enabled") {
   const FaultSet pauses = FaultSet::parse("pause").value();
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {

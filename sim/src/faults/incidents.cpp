@@ -296,6 +296,9 @@ std::uint32_t Incidents::process_on(HostId host) {
 }
 
 Moment Incidents::at_step(std::string_view name, std::uint64_t nth_max) {
+  // It would never come in a system that has worked without files.
+  const bool needs_files = name == steps::unsynced_send || name == steps::unsynced_acknowledgement;
+  if (needs_files && !scene_.used_links.empty() && scene_.used_files.empty()) name = steps::reply;
   return {.name = std::string(name),
           .nth = draws_.between(1, nth_max),
           .after = draws_.chance(2, 3) ? Duration(0) : draw_delay(scene_, draws_),

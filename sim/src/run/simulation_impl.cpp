@@ -152,7 +152,7 @@ bool Simulation::Impl::faults_wait() const {
 
 // The clients of existing programs may never report an operation, so other signs count as well.
 bool Simulation::Impl::is_working() const {
-  if (depth.progress() > 0) return true;
+  if (depth.progress() > progress_of_setup) return true;
   if (depth.has_measure() && !policy.has_opaque_programs) return false;
   constexpr std::uint64_t replies_min = 10;  // the first ones are often handshakes or errors
   if (policy.has_opaque_programs && processes.size() > nodes)

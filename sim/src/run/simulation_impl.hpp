@@ -185,6 +185,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<ProcessId> helpers;
   std::size_t helper_hosts = 0;
   std::optional<SetUp> set_up;
+  std::uint64_t progress_of_setup = 0;  // does not show that the clients work
   std::map<ProcessId, Duration> stop_timeouts;
   std::set<ProcessId> stopping;  // by `Simulation::stop`, and not ended yet
   std::vector<Invariant> invariants;
