@@ -153,7 +153,7 @@ const anArrow = page => page.evaluate(() => {
   return { index: arrow.index, x: box.left + arrow.x1 + share * (arrow.x2 - arrow.x1), y: box.top + arrow.y1 + share * (arrow.y2 - arrow.y1) };
 });
 
-test('a click selects an arrow, and the address restores the selection', () => visit('failed', '#t=30s,30.2s', async page => {
+test('a click selects an arrow, and the address restores the selection', () => visit('failed', '#t=30s,31s', async page => {
   const arrow = await anArrow(page);
   await page.mouse.move(arrow.x, arrow.y);
   assert.ok(await page.locator('#tip').isVisible());
@@ -183,7 +183,7 @@ test('an address can select an event', () => visit('failed', '#e=4000', async pa
   assert.ok(from <= at && at <= until);
 }));
 
-test('a message and a stream can be followed', () => visit('failed', '#t=30s,30.2s', async page => {
+test('a message and a stream can be followed', () => visit('failed', '#t=30s,31s', async page => {
   const arrow = await anArrow(page);
   await page.mouse.click(arrow.x, arrow.y);
   await page.locator('#details button', { hasText: 'Follow stream' }).click();

@@ -70,7 +70,7 @@ def main():
         write(pages / "passed.html", piccolo, "sim", "--seed", "7", "--nodes", "5", "--faults", "loss,refuse,partition,crash")
         write(pages / "large.html", piccolo, "sim", "--seed", "3", "--nodes", "8", "--duration", "60s")
         # With few faults, the page would open on all of them.
-        many_faults = ("--world", "locks.leaked-grant", "--faults", "crash,partition,hup,delay")
+        many_faults = ("--world", "locks.leaked-grant", "--swarm", "on")
         if not any(write(pages / "failed.html", zoo, "replay", str(seed), *many_faults) for seed in range(50)):
             sys.exit("no seed of locks.leaked-grant fails")
         # Fails when a power loss undoes an addition.
