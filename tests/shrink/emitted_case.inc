@@ -16,13 +16,13 @@ std::vector<piccolo::sim::WorldDescription> worlds();
 
 TEST_CASE("repro: register.stale-read shrunk from seed 3") {
   const auto all = worlds();
-  const auto loaded = piccolo::sim::parse_scenario(R"toml(# `linearizable` fails at 2.097782744s: not linearizable: key 2: no order explains the operation marked >
-# Shrunk from seed 3 of the world register.stale-read: 28 faults to 1, 5 hosts to 3, 7.5s to 2s.
-# Fails with 11 of 20 other seeds.
+  const auto loaded = piccolo::sim::parse_scenario(R"toml(# `linearizable` fails at 1.169756445s: not linearizable: key 2: no order explains the operation marked >
+# Shrunk from seed 3 of the world register.stale-read: 28 faults to 1, 5 hosts to 3, 7.5s to 1s.
+# Fails with 5 of 20 other seeds.
 # Run it: zoo replay repro.toml
 
 world = "register.stale-read"
-duration = "2s"
+duration = "1s"
 heal = "all"
 kernels = "usual"
 order = "fifo"
@@ -38,7 +38,7 @@ latency = "1ms"
 
 [faults]
 list = [
-  "500ms hold n2 -> n3 for 500ms",
+  "800ms hold n1 -> n3 for 100ms",
 ]
 
 [repro]
