@@ -395,7 +395,7 @@ struct DiskError {
 // Operations that need space fail with `no_space_on_device`.
 struct FullDisk {
   static constexpr FaultKind kind = FaultKind::full_disk;
-  HostId host;
+  HostId host = 0;
   // Existing programs can still use so many pages of 4 KiB. The write that needs more is short.
   std::uint64_t free_pages = 0;
   InjectedFault apply(WorldImpl& world) const;
