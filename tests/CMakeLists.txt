@@ -188,7 +188,7 @@ if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   sqlite_test(synchronous=OFF EXIT_CODE 1 OUTPUT "[|] the database is damaged")
 
   set(gallery ${PROJECT_SOURCE_DIR}/examples/gallery)
-  file(GLOB cases CONFIGURE_DEPENDS RELATIVE ${gallery} ${gallery}/*/piccolo.toml)
+  file(GLOB cases CONFIGURE_DEPENDS RELATIVE ${gallery} ${gallery}/*/repro.toml)
   foreach(case IN LISTS cases)
     get_filename_component(case ${case} DIRECTORY)
     piccolo_command_test("examples:gallery: ${case}"

@@ -3,11 +3,14 @@
 import json
 import re
 import shutil
-import subprocess
+import sys
 import tomllib
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
+
+sys.path.append(str(Path(__file__).resolve().parents[2]))
+from examples.gallery.packages import Missing, Packages  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -18,24 +21,12 @@ NODE_AIMING = ("leader",)
 PROGRAM_SECTIONS = ("node", "client")
 
 
-class Missing(Exception):
-    """A program of a case is not installed. The text says how to get it."""
-
-
-class CannotMeasure(Exception):
-    pass
-
-
-@dataclass(frozen=True)
-class Subject:
+@dataclass(frozen=True, kw_only=True)
+class Subject(Packages):
     """What a campaign tests: a case with its bug, or its twin. cases.toml explains the members."""
 
     source: Path
     file: str = "piccolo.toml"
-    debian: list[str] = field(default_factory=list)
-    conda: list[str] = field(default_factory=list)
-    npm: list[str] = field(default_factory=list)
-    compile: str = ""
     env: dict[str, str] = field(default_factory=dict)
 
 
@@ -69,9 +60,8 @@ def read_cases() -> list[Case]:
     for position, (name, keys) in enumerate(groups["public"].items()):
         defaults: dict[str, Any] = {"source": HERE / "cases" / name}
         if not defaults["source"].is_dir():
-            aimed = gallery[name]
-            defaults = {"source": GALLERY / name, "debian": [aimed["package"]], "invariant": aimed["invariant"],
-                        "evidence": aimed["evidence"]}
+            shared = ["invariant", "evidence", *(each.name for each in fields(Packages))]
+            defaults = {"source": GALLERY / name} | {key: value for key, value in gallery[name].items() if key in shared}
         cases.append(make_case(name, "public", position, defaults | keys))
     for position, name in enumerate(groups["planted"].pop("bugs")):
         keys = {"source": HERE / "cases/store", "env": {"PLANTED_BUG": name}, "twin": {"env": {"PLANTED_BUG": ""}}}
@@ -98,54 +88,17 @@ def blind_file(subject: Subject) -> str:
     return "\n".join(lines) + "\n"
 
 
-def run(words: list[str], directory: Path | None = None) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run(words, cwd=directory, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          text=True, errors="replace", check=False)
-
-
-def is_installed(package: str) -> bool:
-    return bool(shutil.which("dpkg-query")) and run(["dpkg-query", "-W", "-f=${db:Status-Status}", package]).stdout == "installed"
-
-
-def install(installer: list[str], packages: list[str], build: Path) -> Path:
-    """Returns the prefix that has the packages. The last word of `installer` is the option that takes a prefix."""
-    prefix = build / "packages" / "+".join(packages)
-    mark = prefix / "installed"
-    if not mark.exists():
-        if not shutil.which(installer[0]):
-            raise Missing(f"install {installer[0]}, which gets {' '.join(packages)}")
-        shutil.rmtree(prefix, ignore_errors=True)
-        words = [*installer, str(prefix), *packages]
-        if run(words).returncode != 0:
-            raise Missing(f"this command must succeed: {' '.join(words)}")
-        mark.touch()
-    return prefix
-
-
 def set_up(subject: Subject, name: str, build: Path, piccolo_planted: Path) -> Path:
     """Returns the directory with its piccolo.toml, which stays for replays."""
-    if missing := [package for package in subject.debian if not is_installed(package)]:
-        raise Missing(f"apt-get install {' '.join(missing)}")
-    links = {}
-    if subject.conda:
-        links["pkg"] = install(["micromamba", "create", "-y", "-c", "conda-forge", "-p"], subject.conda, build)
-    if subject.npm:
-        if not shutil.which("node"):
-            raise Missing("apt-get install nodejs npm")
-        npm = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--prefix"]
-        links["node_modules"] = install(npm, subject.npm, build) / "node_modules"
+    # With its neighbours, because cases of the gallery share clients.
+    copy = build / name
+    shutil.rmtree(copy, ignore_errors=True)
+    shutil.copytree(subject.source.parent, copy, ignore=shutil.ignore_patterns("pkg", "node_modules"))
+    directory = copy / subject.source.name
+    (directory / "piccolo.toml").write_text(blind_file(subject))
+    subject.provide(directory)
     if "PLANTED_BUG" in subject.env:
         if not piccolo_planted.is_file():
             raise Missing("cmake --build build/release --target piccolo_planted")
-        links["piccolo_planted"] = piccolo_planted
-    # With its neighbours, because cases of the gallery share clients.
-    copy = build / "cases" / name
-    shutil.rmtree(copy, ignore_errors=True)
-    shutil.copytree(subject.source.parent, copy)
-    directory = copy / subject.source.name
-    (directory / "piccolo.toml").write_text(blind_file(subject))
-    for link, target in links.items():
-        (directory / link).symlink_to(target)
-    if subject.compile and (done := run(["sh", "-c", subject.compile], directory)).returncode != 0:
-        raise CannotMeasure(f"`{subject.compile}` failed:\n{done.stdout}")
+        (directory / "piccolo_planted").symlink_to(piccolo_planted)
     return directory

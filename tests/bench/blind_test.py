@@ -14,6 +14,7 @@ from blind_cases import GALLERY, Missing, Subject, blind_file, read_cases, set_u
 from planting import read_bugs  # noqa: E402
 
 CASES = {case.name: case for case in read_cases()}
+AIMED = tomllib.loads((GALLERY / "cases.toml").read_text())
 
 # Takes the place of piccolo-run. A campaign without a failure runs until it is interrupted.
 PROGRAM = """#!{python} -S
@@ -38,9 +39,14 @@ CAUSE = ("never_prints", "power loss: the name `f.gz` was rolled back")
 
 
 class Cases(unittest.TestCase):
-    def test_every_directory_is_a_case(self):
+    def test_every_directory_is_a_case_unless_piccolo_found_its_bug(self):
         files = [*GALLERY.glob("*/piccolo.toml"), *ROOT.glob("bench/blind/cases/*/piccolo.toml")]
-        self.assertEqual({case.subject.source for case in CASES.values()}, {file.parent for file in files})
+        new = {GALLERY / name for name, keys in AIMED.items() if keys.get("is_new")}
+        self.assertEqual({case.subject.source for case in CASES.values()}, {file.parent for file in files} - new)
+
+    def test_every_gallery_case_from_debian_has_a_repro(self):
+        expected = {name for name, keys in AIMED.items() if not keys.keys() & {"conda", "npm", "compile"}}
+        self.assertEqual({file.parent.name for file in GALLERY.glob("*/repro.toml")}, expected)
 
     def test_the_planted_bugs_exist(self):
         planted = {name for name, case in CASES.items() if case.group == "planted"}
@@ -82,7 +88,7 @@ class Cases(unittest.TestCase):
 
     def test_a_missing_package_names_the_fix(self):
         with tempfile.TemporaryDirectory() as directory, self.assertRaisesRegex(Missing, "apt-get install no-such-package"):
-            set_up(Subject(GALLERY / "mosquitto", debian=["no-such-package"]), "x", Path(directory), Path())
+            set_up(Subject(source=GALLERY / "mosquitto", debian=["no-such-package"]), "x", Path(directory), Path())
 
 
 class Measurement(unittest.TestCase):

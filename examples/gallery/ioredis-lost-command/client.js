@@ -15,6 +15,11 @@ async function loop(name) {
     await sleep(Math.random() * 200);
   }
 }
+// The library has no timeout that notices a dead connection.
+setInterval(() => {
+  const timeout = setTimeout(() => redis.stream?.destroy(), 15000);
+  redis.ping().catch(() => {}).then(() => clearTimeout(timeout));
+}, 20000);
 process.on('SIGTERM', () => {
   stopping = true;
   setTimeout(() => console.log(`@fail settles: a request is open 50 s after the faults, status ${redis.status}`), 50000);
