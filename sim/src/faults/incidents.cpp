@@ -45,7 +45,8 @@ void Incidents::failovers() {
   if (draws_.chance(1, 2)) {
     add(FaultKind::partition, {leader()}, end - now_).form = PartitionForm::isolate;
   } else {
-    add(draws_.chance(1, 2) ? FaultKind::pause : FaultKind::crash, {leader()}, end - now_);
+    const std::uint32_t subject = leader();
+    add(draws_.chance(1, 2) ? FaultKind::pause : FaultKind::crash, {subject}, end - now_);
   }
   if (scene_.failover.count() > 0) tempo_ = std::max(scene_.failover, round_ / 48);
   // In a hasty seed, the next leader often falls before its predecessor has returned.
@@ -54,7 +55,8 @@ void Incidents::failovers() {
   for (now_ = end + tempos(0, 50); now_ < scene_.duration;) {
     const Duration lasting = draws_.chance(1, 8) ? tempos(20, 500) : tempos(90, 220);
     if (draws_.chance(1, 4)) {  // a follower lags, and may be elected all the same
-      cut_off(draw_host(scene_, draws_), tempos(20, 100));
+      const Duration lag = tempos(20, 100);
+      cut_off(draw_host(scene_, draws_), lag);
       now_ += tempos(10, 60);
     }
     depose_leader(lasting);
@@ -113,8 +115,9 @@ void Incidents::depose_leader(Duration lasting) {
 void Incidents::blackout() {
   if (draws_.chance(3, 4)) {  // widens the window between a write and its sync
     const std::array subjects{all_nodes, leader(), leader(), draw_host(scene_, draws_)};
-    add(FaultKind::slow_disk, {subjects[draws_.below(subjects.size())]}, tempos(100, 200)).by =
-        in_microseconds(draw_magnitude(round_ / 512, round_ / 32, draws_));
+    const Duration by = in_microseconds(draw_magnitude(round_ / 512, round_ / 32, draws_));
+    const Duration lasting = tempos(100, 200);
+    add(FaultKind::slow_disk, {subjects[draws_.below(subjects.size())]}, lasting).by = by;
   }
   const auto hosts = static_cast<HostId>(scene_.node_hosts());
   const HostId last = draw_host(scene_, draws_);
@@ -158,9 +161,11 @@ void Incidents::break_connection() {
     fault.pick = draws_.below(1'000'000);
   } else if (which < 10) {
     const bool hits_caller = from < scene_.node_hosts() && draws_.chance(2, 3);
-    add(FaultKind::crash, {process_on(hits_caller ? from : to)}, tempos(1, 50));
+    const Duration lasting = tempos(1, 50);
+    add(FaultKind::crash, {process_on(hits_caller ? from : to)}, lasting);
   } else {  // the reply comes after the caller's timeout
-    add(draws_.chance(1, 2) ? FaultKind::hold : FaultKind::partition, {to, from}, tempos(100, 600));
+    const Duration lasting = tempos(100, 600);
+    add(draws_.chance(1, 2) ? FaultKind::hold : FaultKind::partition, {to, from}, lasting);
   }
   Moment moment = at_step(draws_.chance(7, 8) ? steps::request : steps::reconnection, 12);
   moment.of = scene_.hosts[moment.name == steps::request ? to : from];
@@ -183,7 +188,9 @@ void Incidents::lose_connections() {
 void Incidents::disk_trouble() {
   constexpr std::array kinds{FaultKind::disk_error, FaultKind::disk_error, FaultKind::full_disk,
                              FaultKind::slow_disk};
-  Fault& fault = add(kinds[draws_.below(kinds.size())], {leader()}, tempos(10, 200));
+  const Duration lasting = tempos(10, 200);
+  const std::uint32_t subject = leader();
+  Fault& fault = add(kinds[draws_.below(kinds.size())], {subject}, lasting);
   fault.form = draws_.chance(2, 3) ? 1 : 0;  // syncs fail, some pages are free, or the disk stalls
   if (fault.kind == FaultKind::full_disk && fault.form == 1) fault.pick = draw_free_pages(draws_);
   if (fault.kind == FaultKind::slow_disk) {

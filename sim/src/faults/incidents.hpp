@@ -60,7 +60,7 @@ class Incidents {
   void repeat(void (Incidents::*incident)(), std::int64_t least_percent, std::int64_t most_percent);
 
   const FaultScene& scene_;
-  Draws draws_;
+  Draws draws_;  // at most one argument of a call may draw: compilers differ in their order
   const Duration round_;  // the fault phase, or a part of a long one
   Duration tempo_;        // about the time of a failover: measured, or else guessed
   Duration now_;
