@@ -94,6 +94,12 @@ class Requests(ServiceTest):
             self.expect(3, ONE, "failed `get` at 63.0", "`2`, which a began at 1.0", "is still open")
         self.run_world(3, "failed `get`")
 
+    def test_an_early_fault_that_never_heals_is_shown(self):
+        self.system("exec bash -c 'sleep 0.5; exec 3<>/dev/tcp/db/80; sleep 1; echo @begin get 1; echo >&3; read <&3'",
+                    node="exec perl -MIO::Socket -e '$s = IO::Socket::INET->new(LocalPort => 80, Listen => 1); sleep 1000'")
+        faults = ["1s forget all connections a <-> db", "2100ms kill db, restart in 1ms", "2200ms kill db, restart in 1ms"]
+        self.expect(3, ["sim", *ONE, *(f"--fault={fault}" for fault in faults)], "|     1.000000  fault: forget all")
+
     def test_clients_run_until_their_requests_have_ended(self):
         self.system(lines("@begin get 1", "sleep 20", "@acked s 1", "@end get 1", "@begin get 2"), lines("@acked s 2"),
                     final=lines("@has s 2"))

@@ -17,6 +17,10 @@ bool destroys_state(FaultKind kind) {
          kind == full_disk || kind == damage || kind == new_disk || kind == upgrade;
 }
 
+bool never_heals(FaultKind kind) {
+  return kind == FaultKind::dead_flow || kind == FaultKind::new_address;
+}
+
 }  // namespace
 
 void FaultHistory::lost(std::string_view what, TimePoint now) {
@@ -45,6 +49,7 @@ std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
   choose(before, 2, [cause](const Begun& each) { return each.until >= cause; });
   choose(suspects, 2, [](const Begun&) { return true; });
   choose(suspects, 1, [](const Begun& each) { return destroys_state(each.fault.kind); });
+  choose(before, 1, [](const Begun& each) { return never_heals(each.fault.kind); });
   choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
   std::vector<TimedLine> lines;
   for (const std::size_t index : chosen) {
