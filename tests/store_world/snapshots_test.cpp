@@ -10,6 +10,7 @@
 #include "piccolo/net_sim/disk_image.hpp"
 #include "piccolo/node/store/keyspace.hpp"
 #include "piccolo/node/store/links.hpp"
+#include "scripted_client.hpp"
 #include "scripted_store.hpp"
 
 namespace piccolo::test {
@@ -182,6 +183,25 @@ TEST_CASE("a member needs only one snapshot to catch up while clients write") {
   store.world.start(2);
   for (int time = 0; time < 4; ++time) write_all_keys();
   CHECK(store.probes["snapshot installed"] == 1);
+}
+
+// Otherwise forwarded writes could take all tasks of its links, which then refuse the snapshot.
+TEST_CASE("writes time out on a former leader that waits for a snapshot") {
+  StoreConfig config = short_log();
+  config.request_timeout = 10s;
+  ScriptedStore store(3, config);
+  ScriptedClient client(store, store.world.add_host("app"), 0);
+  const InjectedFault stalled = store.world.inject(StalledDisk{0, "snapshots/*"});
+  {
+    const InjectedFault from_second = store.world.inject(Partition{0, 1});
+    const InjectedFault from_third = store.world.inject(Partition{0, 2});
+    client.send("SET key old");
+    store.run_for(3s);
+    for (int write = 0; write < 20; ++write)
+      REQUIRE(store.ask(1, {"SET", "key", std::string(500, 'v')}) == "OK");
+  }
+  CHECK(client.next().starts_with("UNKNOWN"));
+  CHECK(store.probes["snapshot arriving"] > 0);
 }
 
 }  // namespace piccolo::test

@@ -155,7 +155,11 @@ void Replica::perform(const raft::Actions& actions) {
     }
   }
   if (actions.read) waiting_.confirmed(actions.read->index);
-  if (actions.restart_timers) timers_.restart();
+  if (actions.restart_timers) {
+    timers_.restart();
+    // While a follower hears its leader, it gets no `LeaderTimeout`.
+    waiting_.expire(env_.clock.now() - config_.store.request_timeout);
+  }
   check_role();
   membership_->stepped();
 }
