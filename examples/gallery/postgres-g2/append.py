@@ -1,8 +1,10 @@
-"""Five sessions run random serializable transactions that read and append to lists.
+"""Sessions run random serializable transactions that read and append to lists.
 
-The check looks for the shortest cycle: two commits that each missed the other's append.
+The check looks for the shortest cycle: two commits that each missed the other's append. With CONTENDED=1, three sessions
+instead of five use fewer keys, and sometimes rest inside a transaction.
 """
 import itertools
+import os
 import random
 import socket
 import struct
@@ -24,6 +26,7 @@ class Transaction(NamedTuple):
         return any(read == key and value not in seen for read, seen in self.reads for key, value in other.appends)
 
 
+IS_CONTENDED = os.environ.get("CONTENDED") == "1"
 numbers = itertools.count(1)
 committed: list[Transaction] = []
 lock = threading.Lock()
@@ -49,7 +52,7 @@ def transact(ask: Callable[[str], str]) -> Transaction:
     ask("BEGIN ISOLATION LEVEL SERIALIZABLE")
     for _ in range(random.randint(1, 4)):
         number = next(numbers)
-        key = number // 8 + random.randrange(4)
+        key = number // 8 * 2 + random.randrange(2) if IS_CONTENDED else number // 8 + random.randrange(4)
         if random.random() < 0.5:
             transaction.reads.append((key, ask(f"SELECT v FROM t WHERE k = {key}").split()))
         else:
@@ -71,6 +74,8 @@ def check(transaction: Transaction) -> None:
 def session() -> None:
     with socket.create_connection(("db", 5432), 3) as link, link.makefile("rb") as stream:
         def ask(sql: str) -> str:
+            if IS_CONTENDED and random.random() < 0.25:
+                time.sleep(random.random() * 0.2)
             link.sendall(b"Q" + struct.pack("!I", len(sql) + 5) + sql.encode() + b"\0")
             return answer(stream)
 
@@ -92,5 +97,5 @@ def work() -> None:
             time.sleep(0.5)
 
 
-for _ in range(5):
+for _ in range(3 if IS_CONTENDED else 5):
     threading.Thread(target=work).start()
