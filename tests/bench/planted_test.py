@@ -31,7 +31,7 @@ with open(sys.argv[sys.argv.index("--jsonl") + 1], "w") as log:
 class Places(unittest.TestCase):
     def test_all_bugs_of_the_store_apply(self):
         text = "".join(planted_sources(ROOT / f"store/{component}/src", BUGS) for component in ("raft", "server"))
-        self.assertEqual((len(BUGS), text.count("planted_bug == ")), (60, 60))
+        self.assertEqual((len(BUGS), text.count("planted_bug == ")), (80, 80))
 
     def test_all_bugs_of_the_consensus_core_apply(self):
         bugs = read_bugs(ROOT / "tests/raft/planted.toml")
@@ -73,7 +73,7 @@ class Measurement(unittest.TestCase):
     def test_a_false_alarm_of_the_control_fails(self):
         done = self.measure({"": [5]})
         self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertRegex(done.stdout, r"control, without a bug +FAILED +[0-9.]+ +5  lost write\n\nfound 60 of 60 ")
+        self.assertRegex(done.stdout, r"control, without a bug +FAILED +[0-9.]+ +5  lost write\n\nfound 80 of 80 ")
 
     def test_a_campaign_that_does_not_run_is_no_miss(self):
         done = self.measure({}, "vote-not-saved", program="#!/bin/sh\necho no such world >&2; exit 2")
