@@ -36,6 +36,20 @@ std::string read_to_end(int descriptor) {
   }
 }
 
+std::size_t read_at(int descriptor, std::uint64_t offset, std::span<char> into) {
+  std::size_t done = 0;
+  while (done < into.size()) {
+    const ssize_t got = again_if_interrupted([&] {
+      return ::pread(descriptor, &into[done], into.size() - done,
+                     static_cast<off_t>(offset + done));
+    });
+    if (got < 0) throw_errno("pread");
+    if (got == 0) break;
+    done += static_cast<std::size_t>(got);
+  }
+  return done;
+}
+
 void write_all(int descriptor, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t written =

@@ -3,6 +3,8 @@
 // Blocking reads and writes that a signal does not cut short. Failures throw std::system_error.
 
 #include <cerrno>
+#include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -31,6 +33,8 @@ Pipe make_pipe();
 // Closes the writer, and reads until all other processes have closed theirs.
 std::string drain(Pipe& pipe);
 std::string read_to_end(int descriptor);
+// Fills the buffer, unless the file ends before. Returns the number of bytes.
+std::size_t read_at(int descriptor, std::uint64_t offset, std::span<char> into);
 void write_all(int descriptor, std::string_view bytes);
 
 }  // namespace piccolo::os

@@ -1,0 +1,155 @@
+#include "piccolo/os/frozen_tree.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/machine_tree.hpp"
+
+namespace piccolo::os {
+namespace {
+
+// A record lock, because it belongs to a process and ends with it. Forks would share an `flock`.
+class JournalLock {
+ public:
+  explicit JournalLock(int journal) : journal_(journal) {
+    if (set(F_WRLCK) != 0) throw_errno("cannot lock the journal of input files");
+  }
+  ~JournalLock() { set(F_UNLCK); }
+  JournalLock(const JournalLock&) = delete;
+  JournalLock& operator=(const JournalLock&) = delete;
+
+ private:
+  int set(short type) const noexcept {
+    struct flock lock{};
+    lock.l_type = type;
+    return again_if_interrupted([&] { return ::fcntl(journal_, F_SETLKW, &lock); });
+  }
+
+  int journal_;
+};
+
+// A larger file would end this process with SIGXFSZ.
+bool allows_file_size(std::uint64_t bytes) noexcept {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_FSIZE, &limit) != 0 || bytes <= limit.rlim_cur;
+}
+
+}  // namespace
+
+FrozenTree::FrozenTree(BaseTreePtr source, Contents contents, const std::string& address)
+    : source_(std::move(source)),
+      copies_(contents == Contents::copied ? std::make_unique<ScratchDirectory>() : nullptr) {
+  if (!address.empty()) journal_ = FileDescriptor(::open(address.c_str(), O_RDWR | O_CLOEXEC));
+  if (!journal_.valid()) journal_ = FileDescriptor(::memfd_create("input files", MFD_CLOEXEC));
+  if (!journal_.valid()) throw_errno("cannot create the journal of input files");
+}
+
+template <class Answer, class Ask>
+Answer FrozenTree::answer(TreeIndex::Answers<Answer> TreeIndex::* answers, const std::string& path,
+                          const Ask& ask) const {
+  const std::scoped_lock of_threads(mutex_);
+  TreeIndex::Answers<Answer>& known = known_.*answers;
+  if (const auto found = known.find(path); found != known.end()) return found->second;
+  const JournalLock of_processes(journal_.get());
+  read_journal();
+  if (const auto found = known.find(path); found != known.end()) return found->second;
+  TreeIndex one;
+  (one.*answers).emplace(path, ask());
+  append(one.to_text());
+  return known.insert((one.*answers).extract(path)).position->second;
+}
+
+// A process that was killed can have left the start of a line, which the next one replaces.
+void FrozenTree::read_journal() const {
+  struct stat status{};
+  if (::fstat(journal_.get(), &status) != 0) throw_errno("the journal of input files");
+  const auto size = static_cast<std::uint64_t>(status.st_size);
+  if (size <= journal_read_) return;
+  std::string text(size - journal_read_, '\0');
+  text.resize(read_at(journal_.get(), journal_read_, text));
+  std::string_view rest = text;
+  for (std::size_t end = rest.find('\n'); end != std::string_view::npos; end = rest.find('\n')) {
+    known_.add_line(rest.substr(0, end));
+    rest.remove_prefix(end + 1);
+    journal_read_ += end + 1;
+  }
+}
+
+void FrozenTree::append(const std::string& line) const {
+  if (!allows_file_size(journal_read_ + line.size()))
+    throw std::system_error(EFBIG, std::generic_category(), "the journal of input files");
+  const auto at = static_cast<off_t>(journal_read_);
+  if (::pwrite(journal_.get(), line.data(), line.size(), at) != std::ssize(line))
+    throw std::system_error(ENOMEM, std::generic_category(), "the journal of input files");
+  journal_read_ += line.size();
+}
+
+std::optional<TreeEntry> FrozenTree::find(const std::string& path) const {
+  return answer(&TreeIndex::entries, path, [&] { return source_->find(path); });
+}
+
+std::vector<TreeName> FrozenTree::list(const std::string& directory) const {
+  return answer(&TreeIndex::listings, directory, [&] { return source_->list(directory); });
+}
+
+std::uint32_t FrozenTree::count_subdirectories(const std::string& directory) const {
+  return answer(&TreeIndex::subdirectories, directory,
+                [&] { return source_->count_subdirectories(directory); });
+}
+
+TreeContent FrozenTree::content(const std::string& path) const {
+  TreeContent found = answer(&TreeIndex::contents, path, [&] { return frozen_content(path); });
+  if (found.version != 0 && version_of_file(found.file) != found.version)
+    throw std::system_error(ESTALE, std::generic_category(), path + " has changed");
+  return found;
+}
+
+TreeContent FrozenTree::frozen_content(const std::string& path) const {
+  TreeContent original = source_->content(path);
+  if (copies_ == nullptr || original.version == 0 || original.size > copy_bytes_max ||
+      !allows_file_size(original.size))
+    return original;
+  std::uint64_t copied = original.size;
+  for (const auto& [name, each] : known_.contents) copied += each.version == 0 ? each.size : 0;
+  if (copied > all_copies_bytes_max) return original;
+  namespace fs = std::filesystem;
+  std::string copy;
+  try {
+    copy = path_in(copies_->path(), std::to_string(journal_read_));
+    fs::remove(copy);  // a killed process can have begun it
+    fs::copy_file(original.file, copy);
+    fs::permissions(copy, fs::perms::owner_read);
+    return {0, copy, fs::file_size(copy), 0};
+  } catch (const std::system_error&) {
+    std::error_code ignored;
+    if (!copy.empty()) fs::remove(copy, ignored);
+    return original;
+  }
+}
+
+TreeIndex FrozenTree::index() const {
+  const std::scoped_lock of_threads(mutex_);
+  const JournalLock of_processes(journal_.get());
+  read_journal();
+  return known_;
+}
+
+std::string FrozenTree::address() const {
+  return fmt::format("/proc/{}/fd/{}", ::getpid(), journal_.get());
+}
+
+const FrozenTree* current_frozen_tree() {
+  return dynamic_cast<const FrozenTree*>(current_tree().get());
+}
+
+}  // namespace piccolo::os

@@ -1,0 +1,94 @@
+#include "piccolo/os/machine_tree.hpp"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <climits>
+
+#include "piccolo/core/random.hpp"
+#include "piccolo/os/descriptor_io.hpp"
+
+namespace piccolo::os {
+namespace {
+
+struct CloseDirectory {
+  void operator()(DIR* directory) const noexcept { static_cast<void>(::closedir(directory)); }
+};
+
+// After a failed call. These errors say nothing about the file.
+void throw_if_out_of_resources(const std::string& path) {
+  if (errno == EMFILE || errno == ENFILE || errno == ENOMEM) throw_errno(path);
+}
+
+std::uint64_t version_in(const struct stat& status) noexcept {
+  std::uint64_t version = status.st_ino;
+  for (const auto each : {status.st_size, status.st_mtim.tv_sec, status.st_mtim.tv_nsec})
+    version = mix(version, static_cast<std::uint64_t>(each));
+  return version | 1U;
+}
+
+}  // namespace
+
+std::optional<TreeEntry> MachineTree::find(const std::string& path) const {
+  struct stat real{};
+  if (::lstat(path.c_str(), &real) != 0) return std::nullopt;
+  if (filter_ && filter_(path, real.st_mode & S_IFMT) == Visibility::hidden) return std::nullopt;
+  TreeEntry found{real.st_mode};
+  if (S_ISREG(real.st_mode)) {
+    found.size = static_cast<std::uint64_t>(real.st_size);
+    found.modified = real.st_mtim.tv_sec;
+  } else if (S_ISLNK(real.st_mode)) {
+    std::string target(PATH_MAX, '\0');
+    const ssize_t length = ::readlink(path.c_str(), target.data(), target.size());
+    if (length < 0) return std::nullopt;
+    found.link_target = target.substr(0, static_cast<std::size_t>(length));
+  }
+  return found;
+}
+
+std::vector<TreeName> MachineTree::list(const std::string& directory) const {
+  std::vector<TreeName> names;
+  const std::unique_ptr<DIR, CloseDirectory> real(::opendir(directory.c_str()));
+  if (real == nullptr) {
+    throw_if_out_of_resources(directory);
+    return names;
+  }
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread uses this stream
+  while (const dirent* const each = ::readdir(real.get())) {
+    const std::string_view name = each->d_name;
+    if (name == "." || name == "..") continue;
+    const std::string path = path_in(directory, name);
+    auto type = static_cast<std::uint32_t>(DTTOIF(each->d_type));
+    struct stat status{};
+    if (each->d_type == DT_UNKNOWN && ::lstat(path.c_str(), &status) == 0)
+      type = status.st_mode & S_IFMT;
+    if (!filter_ || filter_(path, type) == Visibility::visible)
+      names.push_back({std::string(name), type});
+  }
+  std::ranges::sort(names, {}, &TreeName::name);
+  return names;
+}
+
+TreeContent MachineTree::content(const std::string& path) const {
+  // It was a regular file when it was looked up. The flags are for one that was replaced since.
+  const FileDescriptor file(
+      ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
+  struct stat status{};
+  if (!file.valid() || ::fstat(file.get(), &status) != 0) {
+    throw_if_out_of_resources(path);
+    return {.error = errno};
+  }
+  if (!S_ISREG(status.st_mode)) return {.error = ENOENT};
+  return {0, path, static_cast<std::uint64_t>(status.st_size), version_in(status)};
+}
+
+std::uint64_t version_of_file(const std::string& file) noexcept {
+  struct stat status{};
+  return ::stat(file.c_str(), &status) == 0 ? version_in(status) : 0;
+}
+
+}  // namespace piccolo::os

@@ -1,0 +1,133 @@
+#include "piccolo/os/base_tree.hpp"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <ranges>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "piccolo/os/child_process.hpp"
+#include "piccolo/os/frozen_tree.hpp"
+#include "piccolo/os/machine_tree.hpp"
+#include "piccolo/os/tree_index.hpp"
+#include "property.hpp"
+#include "temporary_folder.hpp"
+
+namespace piccolo::os {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct RealTree {
+  std::string path(const std::string& name) const { return fs::canonical(root.path()) / name; }
+  void write(const std::string& name, const std::string& text) const {
+    std::ofstream(path(name)) << text;
+  }
+  static FrozenTree frozen(FrozenTree::Contents contents, const std::string& address = {}) {
+    return {std::make_shared<MachineTree>(), contents, address};
+  }
+
+  TemporaryFolder root;
+};
+
+TEST_CASE("base tree: paths resolve as on Linux") {
+  const RealTree real;
+  fs::create_directories(real.path("a/b"));
+  real.write("a/f", "");
+  fs::create_symlink("a/b", real.path("l"));
+  fs::create_symlink(real.path("a/f"), real.path("a/b/l"));
+  fs::create_symlink("../..", real.path("a/b/b"));
+  fs::create_symlink("f", real.path("f"));
+  const MachineTree tree;
+  rc::prop("any names", [&] {
+    const std::vector<std::string> names{"a", "a", "b", "f", "l", ".", "..", ""};
+    std::string path = real.path("");
+    for (const std::string& each : *rc::gen::resize(
+             5, rc::gen::container<std::vector<std::string>>(rc::gen::elementOf(names))))
+      path += "/" + each;
+    std::error_code error;
+    const std::string expected = fs::canonical(path, error);
+    RC_ASSERT(tree.resolve(path).value_or("") == expected);
+  });
+}
+
+TEST_CASE("frozen tree: what a fork has read stays, also after its end") {
+  const RealTree real;
+  real.write("file", "old");
+  std::string copy;
+  {
+    const FrozenTree tree = RealTree::frozen(FrozenTree::Contents::copied);
+    const std::string directory = fs::path(real.path("file")).parent_path();
+    REQUIRE(ChildProcess([&] {
+              tree.read(real.path("file"), 10);
+              tree.find(real.path("new"));
+              tree.list(directory);
+            }).wait() == 0);
+    real.write("file", "changed");
+    real.write("new", "");
+    CHECK(tree.read(real.path("file"), 10) == "old");
+    CHECK_FALSE(tree.find(real.path("new")));
+    CHECK(tree.list(directory) == std::vector<TreeName>{{"file", S_IFREG}});
+    CHECK(RealTree::frozen(FrozenTree::Contents::in_place, tree.address()).index() == tree.index());
+    copy = tree.content(real.path("file")).file;
+    CHECK(fs::exists(copy));
+  }
+  CHECK_FALSE(fs::exists(fs::path(copy).parent_path()));
+}
+
+TEST_CASE("frozen tree: a file without a copy is never read in two versions") {
+  const RealTree real;
+  real.write("file", "old");
+  const FrozenTree tree = RealTree::frozen(FrozenTree::Contents::in_place);
+  CHECK(tree.content(real.path("file")).file == real.path("file"));
+  real.write("file", "changed");
+  CHECK_THROWS_AS(tree.content(real.path("file")), std::system_error);
+}
+
+TEST_CASE("tree index: its text keeps any names") {
+  rc::prop("any names", [] {
+    const std::string name = *rc::gen::suchThat<std::string>([](const std::string& text) {
+      return !text.empty() && !text.contains('\0') && !text.contains('/') &&
+             is_tree_path("/" + text);
+    });
+    TreeIndex index;
+    index.entries["/" + name] = TreeEntry{S_IFLNK | 0777, 0, *rc::gen::arbitrary<int>(), name};
+    index.entries["/a/" + name];
+    index.listings["/"] = {{name, S_IFLNK}};
+    index.subdirectories["/" + name] = *rc::gen::arbitrary<std::uint32_t>();
+    index.contents["/" + name] = {0, name, *rc::gen::arbitrary<std::uint64_t>(), 7};
+    const std::string text = index.to_text();
+    TreeIndex read;
+    for (const auto line :
+         std::views::split(std::string_view(text).substr(0, text.size() - 1), '\n'))
+      RC_ASSERT(read.add_line(std::string_view(line)));
+    RC_ASSERT(read == index);
+  });
+}
+
+TEST_CASE("tree index: no line can name a path outside the tree") {
+  rc::prop("any fields", [] {
+    const std::vector<std::string> parts{"\t",  "/",   "/",   "..", ".", "a",
+                                         "%2F", "%2e", "%00", "%",  "1"};
+    std::string line = *rc::gen::element<std::string>("absent\t/", "listing\t/\t0\t");
+    for (const std::string& each : *rc::gen::resize(
+             4, rc::gen::container<std::vector<std::string>>(rc::gen::elementOf(parts))))
+      line += each;
+    TreeIndex index;
+    if (!index.add_line(line)) return;
+    for (const auto& [path, entry] : index.entries)
+      RC_ASSERT(fs::path(path).lexically_normal() == path);
+    for (const TreeName& each : index.listings["/"])
+      RC_ASSERT((fs::path("/") / each.name).lexically_normal().filename() == each.name);
+  });
+  for (const char* const line :
+       {"absent\t/a/../b", "absent\ta", "listing\t/\t0\t..", "absent\t/%00"})
+    CHECK_FALSE(TreeIndex().add_line(line));
+}
+
+}  // namespace
+}  // namespace piccolo::os
