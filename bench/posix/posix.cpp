@@ -3,11 +3,13 @@
 
 #include <fmt/format.h>
 
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
+#include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "support/child.hpp"
 
@@ -43,6 +45,25 @@ BENCHMARK(posix_threads)->Iterations(11)->UseManualTime();
 
 void posix_starts(benchmark::State& state) { compare_programs(state, "starts", 20); }
 BENCHMARK(posix_starts)->Iterations(11)->UseManualTime();
+
+// Seeds that only start programs, and so mostly look up files: frozen, relative to the machine.
+void posix_freezing(benchmark::State& state) {
+  const os::BaseTreePtr machine = os::current_tree();
+  const auto frozen = std::make_shared<os::FrozenTree>(machine, os::FrozenTree::Contents::copied);
+  const auto seeds_with = [](const os::BaseTreePtr& tree) {
+    return [tree] {
+      const os::TreeScope scope;
+      os::use_tree(tree);
+      return cpu_cost([] {
+        constexpr std::uint64_t seeds = 10;
+        for (std::uint64_t seed = 0; seed < seeds; ++seed) simulate({"starts", "20"});
+        return seeds;
+      });
+    };
+  };
+  compare(state, seeds_with(frozen), seeds_with(machine));
+}
+BENCHMARK(posix_freezing)->Iterations(11)->UseManualTime();
 
 }  // namespace
 }  // namespace piccolo::bench

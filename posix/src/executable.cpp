@@ -12,6 +12,7 @@
 #include "memory/machine_limits.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/program_events.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "proc/system_mounts.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
@@ -103,7 +104,12 @@ Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {
 Program executable(Executable what) {
   namespace fs = std::filesystem;
   if (what.called_as.empty()) what.called_as = what.path;
-  what.directory = what.directory.empty() ? fs::current_path() : fs::canonical(what.directory);
+  std::optional<std::string> directory = os::current_tree()->resolve(what.directory);
+  if (!directory) {
+    throw fs::filesystem_error("no working directory", what.directory,
+                               std::make_error_code(std::errc::no_such_file_or_directory));
+  }
+  what.directory = std::move(*directory);
   while (what.path.starts_with("./")) what.path.erase(0, what.path.find_first_not_of('/', 1));
   what.path = fs::path(what.directory) / what.path;
   auto shared = std::make_shared<const Executable>(std::move(what));

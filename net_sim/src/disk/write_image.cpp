@@ -44,7 +44,8 @@ std::error_code write_pages(const DiskFile& content, const RealPath& path) {
   return error;
 }
 
-std::error_code write_real_file(const ImageFile& from, const RealPath& path) {
+std::error_code write_real_file(const ImageFile& from, const RealPath& path,
+                                const DiskEmulation* emulation) {
   using std::filesystem::perms;
   const bool is_directory = from.file.type == ChangedFile::Type::directory;
   std::error_code error;
@@ -53,7 +54,7 @@ std::error_code write_real_file(const ImageFile& from, const RealPath& path) {
   if (from.content != nullptr) {
     error = write_pages(*from.content, path);
   } else {
-    std::filesystem::copy_file(from.file.real_path, path, error);
+    std::filesystem::copy_file(emulation->file_with_content(from.file.real_path), path, error);
   }
   const auto mode = static_cast<perms>((from.file.permissions & 0755U) | 0600U);
   if (!error) std::filesystem::permissions(path, mode, error);
@@ -102,7 +103,7 @@ std::expected<std::vector<std::string>, std::string> write_image(const DiskImage
     std::string reason = reason_to_leave_out(each, left);
     if (reason.empty()) {
       const RealPath path = RealPath(directory) / (name.starts_with('/') ? root + name : name);
-      error = write_real_file(each, path);
+      error = write_real_file(each, path, image.volume->emulation);
       if (error == std::errc::filename_too_long || error == std::errc::file_too_large) {
         reason = "cannot be written: " + error.message();
       } else if (error) {

@@ -14,7 +14,7 @@ struct ExecutableFile {
   DentryPtr dentry;  // for /proc/PID/exe
   // Its `host_path` and `host_descriptor` are for the loader, and to read a script's first line.
   std::shared_ptr<FilePages> content;
-  bool is_original = false;  // the file of the real machine at `host_path`, unchanged
+  bool is_original = false;  // a file of the base tree, unchanged
   // While this exists, the file cannot be opened for writing (ETXTBSY).
   std::shared_ptr<void> denies_writes;
 };

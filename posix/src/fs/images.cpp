@@ -45,8 +45,12 @@ std::shared_ptr<void> copy_metadata(const DiskNode& node, const DiskNode& copy) 
   return metadata;
 }
 
+std::string file_in_current_tree(const std::string& path) {
+  return os::current_tree()->content(path).file;
+}
+
 constexpr DiskEmulation emulation_of_metadata{&attributes_for_image, &has_status_changed,
-                                              &copy_metadata};
+                                              &copy_metadata, &file_in_current_tree};
 
 }  // namespace
 

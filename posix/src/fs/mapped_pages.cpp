@@ -20,7 +20,7 @@ class MappedPages final : public FilePages {
         known_(std::move(known)),
         may_store_(may_store) {
     host_descriptor = descriptor;
-    host_path = inode_.cache.is_original() ? inode_.metadata.origin.path
+    host_path = inode_.cache.is_original() ? inode_.cache.original_file()
                                            : "/proc/self/fd/" + std::to_string(descriptor);
     path = file_->link_text();
     device = inode_.store->device;

@@ -16,7 +16,7 @@
 
 namespace piccolo::posix {
 
-// A file of the real machine.
+// A file of the base tree.
 struct Origin {
   std::string path;  // empty if a program has created the file
   mode_t mode = 0;

@@ -51,9 +51,13 @@ PageCache::~PageCache() {
 
 std::int64_t PageCache::open_original() {
   if (!is_original() || original_.valid()) return 0;
-  // It was a regular file when it was looked up. The flags are for one that was replaced since.
-  original_ = os::FileDescriptor(::open(metadata_.origin.path.c_str(),
-                                        O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
+  if (!store_.real_files) return -EIO;
+  os::TreeContent content = store_.real_files->content(metadata_.origin.path);
+  if (content.error != 0) return -content.error;
+  metadata_.origin.size = content.size;
+  original_file_ = std::move(content.file);
+  original_ = os::FileDescriptor(
+      ::open(original_file_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
   if (!original_.valid()) note_if_out_of_descriptors();
   return original_.valid() ? 0 : -errno;
 }

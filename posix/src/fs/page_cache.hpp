@@ -2,7 +2,7 @@
 
 // The content of a regular file, which `read`, `write` and mappings share.
 //
-// It is in one of three states. An original is a file of the real machine, and is read from there.
+// It is in one of three states. An original is a file of the base tree, and is read from there.
 // Before it can change, it is copied to the simulated disk. Once it is mapped, it is also in a
 // memfd, which the mappings use.
 //
@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 
 #include "fs/metadata.hpp"
 #include "fs/store.hpp"
@@ -41,6 +42,8 @@ class PageCache {
   // One of these must succeed before an original is read or changed.
   std::int64_t open_original();
   std::int64_t copy_original();
+  // The real file that has the content of an open original.
+  const std::string& original_file() const noexcept { return original_file_; }
 
   std::uint64_t size() const noexcept;
   std::uint64_t used_pages() const noexcept;
@@ -71,6 +74,7 @@ class PageCache {
   DiskNode& node_;
   Metadata& metadata_;
   os::FileDescriptor original_;
+  std::string original_file_;
   os::FileDescriptor memfd_;
   int writable_mappings_ = 0;
   bool may_have_stores_ = false;

@@ -1,6 +1,6 @@
 #pragma once
 
-// How the files of the real machine appear on a simulated disk. They are only ever read, and only
+// How the files of a base tree appear on a simulated disk. They are only ever read, and only
 // regular files and directories are opened.
 //
 // Programs see their names, types, modes, sizes and content. The rest would differ between two
@@ -22,26 +22,29 @@
 #include <vector>
 
 #include "fs/metadata.hpp"
+#include "piccolo/os/base_tree.hpp"
 
 namespace piccolo::posix {
 
 class RealFiles {
  public:
   // The path is absolute, and has no links.
-  explicit RealFiles(std::string working_directory) noexcept
-      : working_directory_(std::move(working_directory)) {}
+  RealFiles(os::BaseTreePtr tree, std::string working_directory) noexcept
+      : tree_(std::move(tree)), working_directory_(std::move(working_directory)) {}
 
   // The names in a real directory. One that the user cannot read has none.
   std::vector<DirectoryEntry> list(const std::string& directory, ino_t its_number) const;
   // Empty if there is no such name.
   std::optional<Metadata> find(const std::string& directory, std::string_view name) const;
   ino_t number_of(const std::string& directory, ino_t its_number, std::string_view name) const;
+  os::TreeContent content(const std::string& path) const;
 
  private:
   bool has_cache_with_time(const std::string& path) const noexcept;
   bool is_installed(const std::string& path) const noexcept;
   bool is_in_working_directory(const std::string& path) const noexcept;
 
+  os::BaseTreePtr tree_;
   std::string working_directory_;
 };
 

@@ -16,9 +16,11 @@ class PageCache;
 
 class Store {
  public:
-  // The disk of the host, which has the files of the real machine.
+  // The disk of the host, which has the files of the current base tree.
   Store(Env& env, std::string working_directory)
-      : disk(env), device(disk_device), real_files(std::in_place, std::move(working_directory)) {}
+      : disk(env),
+        device(disk_device),
+        real_files(std::in_place, os::current_tree(), std::move(working_directory)) {}
   // An empty tmpfs.
   explicit Store(dev_t number) : device(number) {}
 

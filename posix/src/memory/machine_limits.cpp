@@ -113,6 +113,10 @@ void report_reached_limit() {
       fail_at_simulator_limit(
           "a program maps a file that is larger than `ulimit -f` allows the simulator; run it with "
           "`ulimit -f unlimited`");
+    case MachineLimit::changed_input:
+      fail_at_simulator_limit(
+          "a file that the programs read has changed during the run, and the simulator has no copy "
+          "of it; run the command again");
   }
 }
 
@@ -135,6 +139,13 @@ void note_lack_of_memory() noexcept {
   if (reached_limit == MachineLimit::none) reached_limit = why_no_memory();
   replace_emergency_mappings(nullptr);
   errno = error;
+}
+
+void note_unreadable_input(int error) noexcept {
+  reached_limit = MachineLimit::memory;
+  if (error == EMFILE || error == ENFILE) reached_limit = MachineLimit::descriptors;
+  if (error == EFBIG) reached_limit = MachineLimit::file_size;
+  if (error == ESTALE) reached_limit = MachineLimit::changed_input;
 }
 
 void note_if_out_of_descriptors() noexcept {

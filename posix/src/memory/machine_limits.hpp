@@ -19,7 +19,8 @@ enum class MachineLimit : std::uint8_t {
   mappings,
   memory,
   descriptors,
-  file_size
+  file_size,
+  changed_input
 };
 
 // The limit that this thread has reached.
@@ -40,7 +41,8 @@ class MachineUse {
 
 // These set `reached_limit`, and keep `errno`.
 void note_lack_of_memory() noexcept;
-void note_if_out_of_descriptors() noexcept;  // after a failed call, by `errno`
+void note_if_out_of_descriptors() noexcept;      // after a failed call, by `errno`
+void note_unreadable_input(int error) noexcept;  // that an `os::BaseTree` has thrown
 // False if `ulimit -d` or `ulimit -f` would be exceeded.
 bool may_map_data(std::uint64_t bytes) noexcept;
 bool may_have_file_size(std::uint64_t bytes) noexcept;

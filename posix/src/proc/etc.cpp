@@ -2,15 +2,17 @@
 
 #include <fmt/format.h>
 
-#include <fstream>
+#include <sstream>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "memory/machine_limits.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/host_info.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "proc/directories.hpp"
 
 namespace piccolo::posix {
@@ -34,8 +36,13 @@ Node etc_file(std::string name, std::string text, bool varies = false) {
 // Servers look up the accounts that their packages have added, so the real ones stay. Only that
 // with the id 1000 is the same everywhere.
 std::string with_own_account(const char* path, std::string_view own) {
-  std::ifstream real(path);
-  if (!real) note_if_out_of_descriptors();
+  constexpr std::size_t bytes_max = std::size_t{16} << 20U;
+  std::istringstream real;
+  try {
+    real.str(os::current_tree()->read(path, bytes_max).value_or(""));
+  } catch (const std::system_error& error) {
+    note_unreadable_input(error.code().value());
+  }
   std::string text;
   for (std::string line; std::getline(real, line);) {
     const std::size_t id_at = line.find(':', line.find(':') + 1);
@@ -59,9 +66,13 @@ std::string known_hosts(Env& env) {
 }  // namespace
 
 Nodes list_etc(Env& env) {
-  static const std::string users =
-      with_own_account("/etc/passwd", "piccolo:x:1000:1000::/:/bin/sh\n");
-  static const std::string groups = with_own_account("/etc/group", "piccolo:x:1000:\n");
+  thread_local std::uint64_t tree = 0;
+  thread_local std::string users;
+  thread_local std::string groups;
+  if (std::exchange(tree, os::current_tree()->id()) != os::current_tree()->id()) {
+    users = with_own_account("/etc/passwd", "piccolo:x:1000:1000::/:/bin/sh\n");
+    groups = with_own_account("/etc/group", "piccolo:x:1000:\n");
+  }
   const std::uint64_t machine = mix64(site_hash(host_name(env)));
   return {
       etc_file("gai.conf", order_of_addresses),

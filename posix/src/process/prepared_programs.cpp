@@ -9,6 +9,7 @@
 #include "fs/stored_inode.hpp"
 #include "image/late_strings.hpp"
 #include "memory/machine_limits.hpp"
+#include "piccolo/os/base_tree.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -47,6 +48,7 @@ LinkInputs::LinkInputs(const StartInfo& program, const ExecutableFile& file,
   struct stat real{};
   if (!file.is_original || ::fstat(file.content->host_descriptor, &real) != 0) return;
   resolved_path = file.content->path;
+  tree = os::current_tree()->id();
   version = version_of(real);
 }
 

@@ -56,6 +56,7 @@ struct LinkInputs {
 
   std::string path;
   std::string resolved_path;
+  std::uint64_t tree = 0;  // see `os::BaseTree::id`
   FileVersion version{};
   std::vector<std::string> arguments;
   std::vector<std::string> environment;

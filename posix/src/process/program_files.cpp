@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include "fs/resolve.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 #include "process/process.hpp"
 
@@ -44,17 +45,22 @@ std::int64_t check_loadable(const Caller& caller, const ExecutableFile& file) {
   return interpreter_of(interpreter->content->host_descriptor) ? 0 : -ELIBBAD;
 }
 
-// Only the first program of a node can be without a file, and that one is of the real machine.
+// Only the first program of a node can be without a file, and that one is of the base tree.
 int executable_descriptor(const Process& process) {
   if (process.executable.content != nullptr) return process.executable.content->host_descriptor;
   const std::string& path = process.started_with.path;
-  const os::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  if (!file.valid()) throw std::system_error(errno, std::generic_category(), path);
+  const os::BaseTree& tree = *os::current_tree();
+  const std::optional<std::string> resolved = tree.resolve(path);
+  const os::TreeEntry entry = tree.status(path).value_or(os::TreeEntry());
+  if (!resolved) throw std::system_error(ENOENT, std::generic_category(), path);
+  const os::TreeContent content = S_ISREG(entry.mode) ? tree.content(*resolved) : os::TreeContent();
+  if (content.error != 0) throw std::system_error(content.error, std::generic_category(), path);
+  const os::FileDescriptor file(::open(content.file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   const auto interpreter = interpreter_of(file.get());
   std::string why = "it is not executable";
   if (!interpreter) {
     why = interpreter.error();
-  } else if (::access(path.c_str(), X_OK) == 0) {
+  } else if ((entry.mode & S_IXUSR) != 0) {
     why = fmt::format("cannot execute its interpreter `{}`", *interpreter);
   }
   throw std::runtime_error(fmt::format("cannot run `{}` in a simulation: {}", path, why));

@@ -2,16 +2,16 @@
 
 #include <elf.h>
 #include <fmt/format.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <span>
 #include <sstream>
 #include <string_view>
 
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/programs.hpp"
 #include "simple_command.hpp"
 
@@ -22,20 +22,24 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view children_may_crash = "PICCOLO_CHILDREN_MAY_CRASH=1";
 
+// 0 if there is no such file.
+std::uint32_t mode_of(const fs::path& path) {
+  return os::current_tree()->status(path).value_or(os::TreeEntry()).mode;
+}
+
 bool can_execute(const fs::path& path) {
-  std::error_code ignored;
-  return fs::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+  const std::uint32_t mode = mode_of(path);
+  return S_ISREG(mode) && (mode & (S_IXUSR | S_IXGRP | S_IXOTH)) != 0;
 }
 
 // The result is relative to `directory`.
 std::expected<std::string, std::string> look_up(const std::string& name, const std::string& path,
                                                 const fs::path& directory) {
-  std::error_code ignored;
   if (name.contains('/')) {
     if (can_execute(directory / name)) return name;
-    if (!fs::exists(directory / name, ignored))
+    if (mode_of(directory / name) == 0)
       return std::unexpected(fmt::format("there is no program `{}`", (directory / name).native()));
-    if (fs::is_directory(directory / name, ignored))
+    if (S_ISDIR(mode_of(directory / name)))
       return std::unexpected(fmt::format("`{}` is a directory; name a program", name));
     return std::unexpected(fmt::format("`{0}` is not executable; run `chmod +x {0}`", name));
   }
@@ -43,7 +47,7 @@ std::expected<std::string, std::string> look_up(const std::string& name, const s
   for (std::string entry; std::getline(entries, entry, ':');) {
     if (can_execute(directory / entry / name)) return fs::path(entry) / name;
   }
-  const bool is_here = fs::is_regular_file(directory / name, ignored);
+  const bool is_here = S_ISREG(mode_of(directory / name));
   std::string fix = is_here ? fmt::format("write `./{}`", name) : "install it, or give its path";
   if (!is_here && path.contains("$PATH"))
     fix = "`$PATH` is not expanded there, so list all directories";
@@ -52,11 +56,7 @@ std::expected<std::string, std::string> look_up(const std::string& name, const s
 
 // As much as Linux looks at.
 std::string first_bytes(const fs::path& file) {
-  std::string bytes(256, '\0');
-  std::ifstream stream(file, std::ios::binary);
-  stream.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-  bytes.resize(static_cast<std::size_t>(stream.gcount()));
-  return bytes;
+  return os::current_tree()->read(file, 256).value_or("");
 }
 
 // Each returns what is wrong with the file, after its name; or nothing.
@@ -113,7 +113,7 @@ std::expected<posix::Executable, std::string> find_program_of(std::span<const st
 
 std::expected<posix::Executable, std::string> find_executable(const std::string& text,
                                                               const CommandContext& context) {
-  if (std::error_code ignored; !fs::is_directory(fs::path(context.directory) / ".", ignored)) {
+  if (!S_ISDIR(mode_of(context.directory))) {
     return std::unexpected(
         fmt::format("there is no directory `{}`; fix the key `directory`", context.directory));
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "piccolo/net_sim/program_events.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::programs {
@@ -122,7 +122,7 @@ std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCom
   hosts.reserve(world.host_count());
   for (HostId each = 0; each < world.host_count(); ++each) hosts.push_back(world.host_name(each));
   std::vector<std::string> key = hosts;
-  key.push_back(fmt::format("{} {} {}", host, timeout.count(),
+  key.push_back(fmt::format("{} {} {} {}", os::current_tree()->id(), host, timeout.count(),
                             world.wall_start().time_since_epoch().count()));
   for (InitCommand& each : commands) {
     std::vector<std::string>& variables = each.executable.environment;
@@ -142,7 +142,7 @@ std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCom
   std::vector<Program> programs;
   for (std::size_t at = 0; at < commands.size(); ++at) {
     const std::string directory =
-        std::filesystem::canonical(std::filesystem::path(commands[at].executable.directory) / ".");
+        os::current_tree()->resolve(commands[at].executable.directory).value_or("/");
     programs.emplace_back([program = &cached->programs[at], directory](Env& env) {
       return repeat_init(env, program, directory);
     });

@@ -1,7 +1,7 @@
 #pragma once
 
-// The `init` commands of a host run once in each process, in a world of their own. Its seed only
-// depends on the name of the host, so a replay finds the same files as the campaign.
+// The `init` commands of a host run once for each process and base tree, in a world of their own.
+// Its seed only depends on the name of the host, so a replay finds the same files as the campaign.
 
 #include <vector>
 

@@ -26,6 +26,8 @@ struct DiskEmulation {
   bool (*was_touched)(const DiskNode& node) = nullptr;
   // The state for a copy of the node. The copy has its entries, but may lack untouched old ones.
   std::shared_ptr<void> (*copy_state)(const DiskNode& node, const DiskNode& copy) = nullptr;
+  // Where the content of a `real_path` is stored on this machine; empty if it cannot be read.
+  std::string (*file_with_content)(const std::string& real_path) = nullptr;
 };
 
 }  // namespace piccolo
