@@ -65,6 +65,13 @@ class Undoing {
   }
 
   bool is_chosen() const noexcept { return choose_ != nullptr; }
+  void choose_all(bool only_pages) noexcept {
+    choice_ = Choice::all;
+    only_pages_ = only_pages;
+    loses_whole_growth_ = true;
+  }
+  // Whether the following cells only lose what the file system's order of changes requires.
+  void spare(bool is_spared) noexcept { is_spared_ = is_spared; }
   // The next cell, with the loss that POSIX allows.
   Cell next_cell(std::uint64_t changes) noexcept {
     const std::uint64_t number = cells_++ % 64;
@@ -72,6 +79,12 @@ class Undoing {
     const std::uint64_t drawn = cell.draws.below(changes + 1);
     if (choice_ != Choice::none && may_change(cell))
       cell.undone = choice_ == Choice::all ? changes : drawn;
+    return cell;
+  }
+  // The same for the names, or the size of a file.
+  Cell next_metadata_cell(std::uint64_t changes) noexcept {
+    Cell cell = next_cell(changes);
+    if (only_pages_) cell.undone = 0;
     return cell;
   }
   bool is_posix() const noexcept { return file_system_ == FileSystem::posix; }
@@ -91,6 +104,7 @@ class Undoing {
   }
   // How many pages a file has whose last growth was written in part; 0 if nothing of it was.
   std::uint64_t pages_written(Cell& cell, std::uint64_t first, std::uint64_t last) const {
+    if (loses_whole_growth_) return 0;
     if (!is_chosen()) return cell.draws.chance(1, 2) ? 0 : cell.draws.between(first, last);
     const std::uint64_t chosen = (*choose_)(last - first + 2);
     return chosen == 0 ? 0 : first + chosen - 1;
@@ -132,11 +146,16 @@ class Undoing {
   // Often all or nothing: a program that had just synced, or one that never does.
   enum class Choice : std::uint8_t { none, all, some, also_some };
 
-  bool may_change(const Cell& cell) const noexcept { return (may_undo_ >> cell.number & 1U) != 0; }
+  bool may_change(const Cell& cell) const noexcept {
+    return !is_spared_ && (may_undo_ >> cell.number & 1U) != 0;
+  }
 
   const Random random_;
   Choice choice_;
   bool tears_;
+  bool is_spared_ = false;
+  bool only_pages_ = false;
+  bool loses_whole_growth_ = false;
   std::uint64_t may_undo_;
   FileSystem file_system_;
   TimePoint worked_until_;

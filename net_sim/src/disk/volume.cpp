@@ -269,7 +269,7 @@ void Volume::undo_names(Undoing& undoing) {
     return change.stamp.order <= committed_ || undoing.is_written_back(change.stamp);
   };
   const auto recent = changes_.end() - std::ranges::partition_point(changes_, is_durable);
-  Undoing::Cell cell = undoing.next_cell(changes_.size());
+  Undoing::Cell cell = undoing.next_metadata_cell(changes_.size());
   undoing.limit(cell, {0, static_cast<std::uint64_t>(recent)});
   for (std::uint64_t left = cell.undone; left > 0; --left) {
     Change& last = changes_.back();
@@ -287,10 +287,17 @@ void Volume::undo_names(Undoing& undoing) {
   changes_.clear();
 }
 
-void Volume::lose_power(Undoing& undoing) {
+void Volume::lose_power(Undoing& undoing, std::string_view pattern) {
+  const auto is_of_pattern = [&](const Change& change) {
+    return matches(pattern, change.path) ||
+           std::ranges::any_of(change.edits,
+                               [&](const Edit& edit) { return matches(pattern, edit.place.name); });
+  };
+  undoing.spare(!pattern.empty() && std::ranges::none_of(changes_, is_of_pattern));
   undo_names(undoing);
   space.used = space.inodes = 0;
   for (const NamedFile& each : all_files()) {
+    undoing.spare(!matches(pattern, each.path));
     each.node->file->lose_power(shown(each.path), undoing);
     space.used += each.node->file->used_pages() / each.node->names;
     if (each.node->file->was_changed()) ++space.inodes;

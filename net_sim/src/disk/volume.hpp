@@ -102,8 +102,8 @@ class Volume {
   // The journal of ext4 and XFS: committing a change commits all earlier ones.
   void commit(std::uint64_t order) noexcept { committed_ = std::max(committed_, order); }
 
-  // No file is open.
-  void lose_power(Undoing& undoing);
+  // No file is open. Only those that match the pattern lose changes.
+  void lose_power(Undoing& undoing, std::string_view pattern = {});
   // In one of the files that match and are not empty. Says where; nothing if there is no such file.
   std::optional<std::string> flip_bit(std::uint64_t pick, std::string_view pattern);
   // See `files` in faults.hpp. An empty pattern matches all files.

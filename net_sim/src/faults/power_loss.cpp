@@ -9,14 +9,16 @@ namespace piccolo {
 namespace {
 
 // A power loss undoes changes of files that were not synced.
-void lose_changes(WorldImpl& world, Process& process, const Host& host, std::uint64_t may_undo) {
+void lose_changes(WorldImpl& world, Process& process, const Host& host, const PowerLoss& fault) {
   const Random random = world.random.child("power loss", process.id).child("boot", host.boots);
   const DiskFaults& faults = host.disk_faults;
   const FileSystem file_system = world.options.file_system.value_or(
       process.files->is_of_host() ? FileSystem::ext4_xfs : FileSystem::posix);
-  Undoing undoing(random, faults.tearing > 0, may_undo, file_system,
+  Undoing undoing(random, faults.tearing > 0, fault.may_undo, file_system,
                   faults.stalled > 0 ? faults.stalled_since : world.now);
-  process.files->lose_power(undoing);
+  if (fault.extent != PowerLoss::Extent::random)
+    undoing.choose_all(fault.extent == PowerLoss::Extent::pages);
+  process.files->lose_power(undoing, fault.files);
   constexpr std::size_t most_lines = 20;
   for (const std::string& loss : undoing.posix_only) {
     if (world.posix_only_losses.size() == most_lines) break;
@@ -40,7 +42,7 @@ InjectedFault PowerLoss::apply(WorldImpl& world) const {
   for (Process& process : world.processes) {
     if (process.host != host || process.files == nullptr) continue;
     if (process.files == target.files && std::exchange(lost_shared_files, true)) continue;
-    lose_changes(world, process, target, may_undo);
+    lose_changes(world, process, target, *this);
   }
   return world.handle([&world, &target, boots = target.boots] {
     if (target.boots == boots) world.boot(target);

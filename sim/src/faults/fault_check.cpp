@@ -135,7 +135,9 @@ std::string complaint_about(const Fault& fault, const FaultScene& scene) {
   if (complaint.empty()) complaint = complaint_about_subjects(fault, scene);
   const auto complain = rules_of(fault.kind).complain;
   if (complaint.empty() && complain != nullptr) complaint = complain(fault, scene);
-  if (complaint.empty() && !fault.files.empty()) complaint = complaint_about_files(fault.kind);
+  // Only a listed power loss takes a pattern: `files` of a profile does not apply to random ones.
+  if (complaint.empty() && !fault.files.empty() && fault.kind != FaultKind::power_loss)
+    complaint = complaint_about_files(fault.kind);
   if (complaint.empty()) complaint = complaint_about_hosts_max(fault, scene);
   if (complaint.empty()) complaint = complaint_about_amount(fault);
   if (complaint.empty()) complaint = complaint_about_time(fault, scene);

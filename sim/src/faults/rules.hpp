@@ -127,7 +127,18 @@ struct PartitionForm {
   enum : std::uint8_t { cut, pair, isolate, split, ring };
 };
 struct PowerLossForm {
-  enum : std::uint8_t { undoing_any, undoing_some, undoing_nothing, tearing_any, tearing_some };
+  enum : std::uint8_t {
+    undoing_any,
+    undoing_some,
+    undoing_nothing,
+    tearing_any,
+    tearing_some,
+    undoing_all,
+    undoing_pages
+  };
+  static bool tears(std::uint8_t form) noexcept {
+    return form == tearing_any || form == tearing_some;
+  }
 };
 struct PreemptForm {
   enum : std::uint8_t { before, after };

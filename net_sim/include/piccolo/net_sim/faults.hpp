@@ -133,9 +133,17 @@ struct Crash {
 // of each process change independently, and are numbered. `may_undo` has a bit for each number; the
 // numbers from 64 on begin again at 0.
 struct PowerLoss {
+  enum class Extent : std::uint8_t {
+    random,  // the seed chooses
+    all,     // every change that can be undone
+    pages,   // likewise, but names and sizes stay, so new parts of a file read as zeros
+  };
+
   static constexpr FaultKind kind = FaultKind::power_loss;
   HostId host = 0;
   std::uint64_t may_undo = UINT64_MAX;
+  std::string files = {};  // a pattern, as for other faults of disks: only these lose changes
+  Extent extent = Extent::random;
   InjectedFault apply(WorldImpl& world) const;
 };
 

@@ -9,10 +9,13 @@ namespace {
 Injected inject_power_loss(World& world, const Fault& fault) {
   const HostId host = fault.subjects[0];
   InjectedFault tearing;
-  if (fault.form >= PowerLossForm::tearing_any) tearing = world.inject(TornWrites{host});
-  if (fault.form == PowerLossForm::undoing_any || fault.form == PowerLossForm::tearing_any)
-    return {world.inject(PowerLoss{host})};
-  return {world.inject(PowerLoss{host, fault.pick})};
+  if (PowerLossForm::tears(fault.form)) tearing = world.inject(TornWrites{host});
+  PowerLoss loss{.host = host, .files = fault.files};
+  if (has_value(fault, "{undo}") || fault.form == PowerLossForm::undoing_nothing)
+    loss.may_undo = fault.pick;
+  if (fault.form == PowerLossForm::undoing_all) loss.extent = PowerLoss::Extent::all;
+  if (fault.form == PowerLossForm::undoing_pages) loss.extent = PowerLoss::Extent::pages;
+  return {world.inject(loss)};
 }
 
 }  // namespace
@@ -23,7 +26,9 @@ const FaultRules power_loss_rules{
     .forms = {"power off {host}, back in {for}", "power off {host}, back in {for}, losing #{undo}",
               "power off {host}, back in {for}, losing nothing",
               "power off {host}, back in {for}, tearing pages",
-              "power off {host}, back in {for}, tearing pages, losing #{undo}"},
+              "power off {host}, back in {for}, tearing pages, losing #{undo}",
+              "power off {host}, back in {for}, losing unsynced data",
+              "power off {host}, back in {for}, losing unsynced pages"},
     .draw = draw_one_host,
     .inject = inject_power_loss,
     .claims = first_subject};
