@@ -1,19 +1,27 @@
 # Shortens the build: one precompiled header for all components, and little optimisation for code whose speed does not matter.
 
-# piccolo_reuse_headers(target) gives the precompiled header to a target that links fmt. Without unity builds there is none, so that
-# a missing include is an error.
+# piccolo_reuse_headers(target) gives the precompiled header to a target that links fmt. Position-independent code needs its own.
+# Without unity builds there is none, so that a missing include is an error.
 function(piccolo_reuse_headers target)
   if(NOT PICCOLO_UNITY)
     return()
   endif()
-  if(NOT TARGET piccolo_headers)
+  get_target_property(is_pic ${target} POSITION_INDEPENDENT_CODE)
+  set(headers piccolo_headers)
+  if(is_pic)
+    set(headers piccolo_pic_headers)
+  endif()
+  if(NOT TARGET ${headers})
     file(CONFIGURE OUTPUT headers.cpp CONTENT "")
-    add_library(piccolo_headers OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
-    target_link_libraries(piccolo_headers PRIVATE piccolo_options fmt::fmt)
-    target_precompile_headers(piccolo_headers PRIVATE <algorithm> <charconv> <chrono> <coroutine> <deque> <expected> <filesystem>
+    add_library(${headers} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
+    if(is_pic)
+      piccolo_make_position_independent(${headers})
+    endif()
+    target_link_libraries(${headers} PRIVATE piccolo_options fmt::fmt)
+    target_precompile_headers(${headers} PRIVATE <algorithm> <charconv> <chrono> <coroutine> <deque> <expected> <filesystem>
       <functional> <list> <map> <memory> <optional> <ranges> <set> <span> <variant> <fmt/format.h>)
   endif()
-  target_precompile_headers(${target} REUSE_FROM piccolo_headers)
+  target_precompile_headers(${target} REUSE_FROM ${headers})
   # With a precompiled <string>, g++ warns of impossible sizes in its inlined copies (GCC PR 105329).
   target_compile_options(${target} PRIVATE
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-error=invalid-pch;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")

@@ -3,10 +3,10 @@ include(${CMAKE_CURRENT_LIST_DIR}/compile_time.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/dependencies.cmake)
 
 # In the order of their dependencies.
-set(piccolo_libraries core config os net_real net_sim sim posix program_file programs node echo_world raft store node_world compat compat_sim)
+set(piccolo_libraries core config os net_real net_sim sim posix program_file programs bundle node echo_world raft store node_world compat compat_sim)
 set(piccolo_programs piccolo-run piccolo)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  list(REMOVE_ITEM piccolo_libraries posix programs)
+  list(REMOVE_ITEM piccolo_libraries posix programs bundle)
   list(REMOVE_ITEM piccolo_programs piccolo-run)
 endif()
 
@@ -46,6 +46,12 @@ function(piccolo_add_directory directory component)
   endif()
 endfunction()
 
+# Lets a shared library link the target. Calls within it stay direct, so an executable is as fast as before.
+function(piccolo_make_position_independent target)
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  target_compile_options(${target} PRIVATE -fno-semantic-interposition)
+endfunction()
+
 # piccolo_component(name [SOURCES generated-file...] [DEPENDS public-target...] [PRIVATE_DEPENDS target...]
 #                        [BUILD_DEPENDS target...])
 # makes the static library piccolo::name of this directory: public headers in include/, all else in src/.
@@ -60,6 +66,10 @@ function(piccolo_component name)
   add_library(piccolo::${name} ALIAS piccolo_${name})
   if(NOT PROJECT_IS_TOP_LEVEL)  # built when something links it
     set_target_properties(piccolo_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
+  # The simulated kernel owns the signals and much of the address space of its process, so it is only for executables.
+  if(NOT name MATCHES "^(posix|programs|bundle)$" AND NOT PICCOLO_SANITIZE)
+    piccolo_make_position_independent(piccolo_${name})
   endif()
   target_compile_features(piccolo_${name} PUBLIC cxx_std_23)
   target_include_directories(piccolo_${name} PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> PRIVATE src)

@@ -23,4 +23,7 @@ if(PICCOLO_COMPAT)
   piccolo_attach(net_sim compat)
   piccolo_attach(sim compat_sim)
   piccolo_attach(posix programs)
+  if(NOT TARGET piccolo_sim)  # installed, so the store is built already
+    piccolo_attach(sim node_world)
+  endif()
 endif()

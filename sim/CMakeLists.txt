@@ -23,6 +23,7 @@ piccolo_component(sim
   DEPENDS piccolo::config piccolo::net_sim
   PRIVATE_DEPENDS piccolo::os Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
+target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
 # A piece for each folder, whose sources include much the same headers.
 set(pieces)

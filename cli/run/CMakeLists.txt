@@ -1,3 +1,13 @@
 add_executable(piccolo-run main.cpp)
 add_executable(piccolo::piccolo-run ALIAS piccolo-run)
-target_link_libraries(piccolo-run PRIVATE piccolo_options piccolo::programs)
+target_link_libraries(piccolo-run PRIVATE piccolo_options piccolo::bundle)
+
+# For the tarball. The shared libarchive needs libxml2 and ICU, which are three times as large as all the rest.
+find_library(PICCOLO_STATIC_LIBARCHIVE libarchive.a)
+mark_as_advanced(PICCOLO_STATIC_LIBARCHIVE)
+if(PROJECT_IS_TOP_LEVEL AND PICCOLO_STATIC_LIBARCHIVE)
+  add_executable(piccolo-run-portable EXCLUDE_FROM_ALL main.cpp static_libarchive.cpp)
+  target_link_options(piccolo-run-portable PRIVATE LINKER:--as-needed LINKER:--wrap=arc4random_buf
+    LINKER:--wrap=__archive_write_entry_filetype_unsupported)
+  target_link_libraries(piccolo-run-portable PRIVATE piccolo_options piccolo::bundle ${PICCOLO_STATIC_LIBARCHIVE} zstd)
+endif()

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "crash_test/command.hpp"
-#include "phases/programs_world.hpp"
 #include "piccolo/sim/detail/command_help.hpp"
 #include "piccolo/sim/run.hpp"
+#include "run_with.hpp"
 #include "stress_command.hpp"
 
 namespace piccolo::programs {
@@ -71,6 +71,10 @@ void restart_if_stress(std::span<char*> arguments) {
 }  // namespace piccolo::programs
 
 int piccolo::programs::run(int argc, char** argv) {
+  return run_with(ProgramsExtension(), argc, argv);
+}
+
+int piccolo::programs::run_with(const ProgramsExtension& extension, int argc, char** argv) {
   restart_if_stress({argv, argv + argc});
   piccolo::sim::Application program;
   // `piccolo run` passes all its words, so that reports print commands as the user types them.
@@ -82,7 +86,7 @@ int piccolo::programs::run(int argc, char** argv) {
   program.name = "piccolo-run";
   program.about = tool_description;
   program.version = PICCOLO_VERSION;
-  program.worlds = {piccolo::programs::programs_world()};
+  program.worlds = {piccolo::programs::programs_world(extension)};
   program.commands.emplace_back([&words](CLI::App& app, int& exit_code) {
     piccolo::programs::crash_test::add_command(app, exit_code, words);
     piccolo::programs::add_stress_command(app);

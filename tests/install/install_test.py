@@ -90,6 +90,15 @@ class Installed(UserProject):
             for text in ("piccolo-run 0.", "all 100 seeds passed", "all 10 seeds passed"):
                 self.assertIn(text, told)
 
+    def test_a_shared_library_links_the_simulator(self):
+        (self.root / "start.cpp").write_text("int start(int, char**);\nint main(int argc, char** argv) { return start(argc, argv); }\n")
+        self.configure(f"{HEAD}{FIND.replace(' piccolo-run', '')}add_library(world SHARED main.cpp)\nadd_executable(user start.cpp)\n"
+                       "target_compile_definitions(world PRIVATE main=start)\ntarget_link_options(world PRIVATE LINKER:-z,defs)\n"
+                       "target_link_libraries(world PRIVATE piccolo::sim piccolo::net_real)\ntarget_link_libraries(user PRIVATE world)\n",
+                       self.path)
+        self.run_all("cmake", "--build", self.root / "build")
+        self.assertIn("all 20 seeds passed", self.run_all(self.root / "build/user", "sim", "--seeds", "1..20", "--shard", "none"))
+
     def test_a_project_without_a_compiler_finds_the_programs(self):
         head = "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\nfind_package(piccolo REQUIRED COMPONENTS "
         self.configure(f"{head}piccolo)\nadd_test(NAME t COMMAND $<TARGET_FILE:piccolo::piccolo>)\n", self.path)
@@ -130,6 +139,12 @@ class Installed(UserProject):
 class Subproject(UserProject):
     def test_a_component_needs_only_its_packages(self):
         self.check_components(f'add_subdirectory("{PICCOLO}" piccolo EXCLUDE_FROM_ALL)\n', True)
+
+    def test_the_simulator_does_not_build_the_store(self):
+        self.configure(PROJECT.replace(FIND, f'add_subdirectory("{PICCOLO}" piccolo)\n'), f"--graphviz={self.root}/targets")
+        graphs = "".join(file.read_text() for name in ("hello", "piccolo-run") for file in self.root.glob(f"targets.{name}"))
+        self.assertIn("piccolo_compat_sim", graphs)
+        self.assertNotRegex(graphs, "piccolo_(store|raft|node_world)")
 
     def repository(self):
         """The address of a git repository with the files of this checkout, committed or not."""

@@ -19,7 +19,7 @@ if(NOT PICCOLO_SANITIZE)
   endforeach()
 
   foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
-      proof schedules processes service_checks defaults)
+      proof schedules processes service_checks defaults inputs bundle regression)
     add_test(NAME "run:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
@@ -31,9 +31,9 @@ if(NOT PICCOLO_SANITIZE)
 endif()
 
 piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp
-  LIBRARIES piccolo::programs)
+  bundle_index_test.cpp LIBRARIES piccolo::bundle)
 target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/programs/file/src
-  ${PROJECT_SOURCE_DIR}/posix/src)
+  ${PROJECT_SOURCE_DIR}/programs/bundle/src ${PROJECT_SOURCE_DIR}/posix/src ${PROJECT_SOURCE_DIR}/sim/src)
 
 # ./dev fuzz
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)

@@ -22,12 +22,13 @@ class FileExtension : public sim::WorldExtension {
   void add_flags(CLI::App& command, sim::ExtensionFlags& flags) const override;
   void apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& chosen) const override;
 
-  // In program_digests.cpp:
+  // In program_changes.cpp:
   std::vector<std::string> input_files(const sim::Scenario& scenario) const override;
-  bool record_inputs(sim::Scenario& scenario, std::span<const std::string> loaded,
-                     const std::optional<std::string>& file) const override;
-  std::string replaced_inputs(const sim::Scenario& scenario,
-                              std::span<const std::string> loaded) const override;
+
+  // In project_paths.cpp:
+  sim::Project project_of(const sim::Scenario& scenario) const override;
+  bool prepare_repro(sim::Scenario& scenario,
+                     const std::optional<std::string>& directory) const override;
 
   sim::RunPolicy policy() const override;
   bool waits_until_ready(const sim::Scenario& scenario) const override;

@@ -15,10 +15,12 @@
 #include "file_extension.hpp"
 #include "init_command.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "program_digests.hpp"
+#include "program_changes.hpp"
 #include "program_names.hpp"
+#include "project_paths.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -141,7 +143,13 @@ std::optional<std::string> program_file(const ProgramFlags& flags, const sim::Sc
 // Of a scenario that was chosen, too, the file only replaces what describes the programs.
 void load_program_file(const std::string& file, bool has_scenario, sim::ChosenWorld& chosen) {
   const bool is_path = file.contains('/') || file.ends_with(".toml");
-  auto loaded = sim::load_scenario(is_path ? file : "./" + file, std::span(chosen.world, 1));
+  const std::string path = is_path ? file : "./" + file;
+  // From the frozen tree, because a campaign starts replays, which must find the same text.
+  const std::optional<std::string> text =
+      chosen.is_bundle ? std::nullopt : os::current_tree()->read(path, sim::scenario_bytes_max + 1);
+  auto loaded = text && text->size() <= sim::scenario_bytes_max && !has_control_characters(path)
+                    ? sim::parse_scenario(*text, path, std::span(chosen.world, 1))
+                    : sim::load_scenario(path, std::span(chosen.world, 1));
   if (!loaded) throw sim::UsageError(one_line(loaded.error()));
   sim::Scenario& own = loaded->scenario;
   if (has_scenario) {
@@ -212,7 +220,11 @@ void FileExtension::add_flags(CLI::App& command, sim::ExtensionFlags& flags) con
 
 void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& chosen) const {
   const ProgramFlags own(flags.of_extensions);
-  find_moved_programs(chosen.scenario);
+  if (!chosen.is_bundle) {
+    find_moved_programs(chosen.scenario);
+    bypass_hidden_directories(chosen.scenario.programs);
+    extend_paths_of_repro(chosen.scenario, project_of(chosen.scenario));
+  }
   sim::Programs& programs = chosen.scenario.programs;
   const sim::Programs recorded = programs;
   if (own.stress && (own.file || !own.nodes.empty() || !own.clients.empty()))
@@ -221,6 +233,7 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
   chosen.file = program_file(own, chosen.scenario);
   if (chosen.file) load_program_file(*chosen.file, flags.scenario.has_value(), chosen);
   set_programs(own, programs);
+  if (!chosen.is_bundle) make_paths_relative(programs, project_of(chosen.scenario));
   if (flags.stop_timeout) {
     for (sim::ProgramSection* const each : programs.sections()) each->stop_timeout.reset();
   }

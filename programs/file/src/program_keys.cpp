@@ -43,8 +43,9 @@ constexpr std::array of_top_level{
         "env", R"({ PORT = "80" })", "", "environment variables of all commands"),
     key<DirectoryValue, &Top::setup, &Section::directory>(
         "directory", R"("..")", "the file's directory", "working directory of the commands"),
-    key<SearchPathValue, &Top::setup, &Section::path>("path", R"("/usr/bin:/bin")", "your `PATH`",
-                                                      "the `PATH` of commands"),
+    key<SearchPathValue, &Top::setup, &Section::path>(
+        "path", R"("/usr/bin:/bin")", "your `PATH`",
+        "the `PATH` of commands; `$PWD` is their directory"),
     key<SizeValue, &Top::setup, &Section::memory>("memory", R"("4GiB")", "2GiB",
                                                   "memory of each host"),
     key<SizeValue, &Top::setup, &Section::disk_size>(

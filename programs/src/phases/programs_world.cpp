@@ -12,13 +12,13 @@
 #include "checks/checks.hpp"
 #include "control_run.hpp"
 #include "data_loss.hpp"
-#include "file_extension.hpp"
 #include "init_cache.hpp"
 #include "launch/find_executable.hpp"
 #include "line_patterns.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "program_errors.hpp"
+#include "project_paths.hpp"
 #include "recovery.hpp"
 #include "restart_delays.hpp"
 #include "set_up.hpp"
@@ -267,7 +267,7 @@ class Builder {
   posix::Executable find(const Instance& instance, const ShellCommand& command) {
     const ProgramSection& section = *instance.section;
     CommandContext context{section.directory,
-                           {"PATH=" + section.path, "PICCOLO_HOST=" + instance.host,
+                           {"PATH=" + search_path_of(section), "PICCOLO_HOST=" + instance.host,
                             fmt::format("PICCOLO_INDEX={}", instance.index),
                             fmt::format("PICCOLO_SEED={}", sim_.world().seed())},
                            &command != &section.init && hosts_with_init_.contains(instance.host)};
@@ -346,26 +346,25 @@ void build(sim::Simulation& sim, bool is_control) {
   }
 }
 
-class ProgramsExtension final : public FileExtension {
- public:
-  void test_checks(const sim::WorldDescription& world, const sim::Scenario& scenario,
-                   const sim::CampaignOptions& options, sim::RunTotals& totals) const override {
-    run_tests_undisturbed(world, scenario, options, totals);
-    sim::WorldDescription control = world;
-    control.build = [](sim::Simulation& sim) { build(sim, true); };
-    run_control(control, scenario, options, totals);
-  }
-
-  std::string explain_failures(const sim::WorldDescription& world, const sim::Scenario& scenario,
-                               const sim::CampaignOptions& options) const override {
-    return is_stress_test(scenario) ? explain_broken_test(world, scenario, options) : "";
-  }
-};
-
 }  // namespace
 
-sim::WorldDescription programs_world() {
-  static const ProgramsExtension extension;
+void ProgramsExtension::test_checks(const sim::WorldDescription& world,
+                                    const sim::Scenario& scenario,
+                                    const sim::CampaignOptions& options,
+                                    sim::RunTotals& totals) const {
+  run_tests_undisturbed(world, scenario, options, totals);
+  sim::WorldDescription control = world;
+  control.build = [](sim::Simulation& sim) { build(sim, true); };
+  run_control(control, scenario, options, totals);
+}
+
+std::string ProgramsExtension::explain_failures(const sim::WorldDescription& world,
+                                                const sim::Scenario& scenario,
+                                                const sim::CampaignOptions& options) const {
+  return is_stress_test(scenario) ? explain_broken_test(world, scenario, options) : "";
+}
+
+sim::WorldDescription programs_world(const ProgramsExtension& extension) {
   sim::WorldDescription world;
   world.name = "programs";
   world.about = "the programs of piccolo.toml, or of --node and --client";

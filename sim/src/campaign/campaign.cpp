@@ -10,6 +10,7 @@
 #include "campaign/seed_ledger.hpp"
 #include "campaign/time_limit.hpp"
 #include "campaign/worker_pool.hpp"
+#include "piccolo/os/frozen_tree.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/planned_faults.hpp"
 
@@ -101,6 +102,10 @@ class Campaign {
 
 CampaignResult run_seeds(const WorldDescription& world, const Scenario& scenario,
                          const CampaignOptions& options) {
+  const os::TreeScope tree;
+  if (os::current_frozen_tree() == nullptr)
+    os::use_tree(
+        std::make_shared<os::FrozenTree>(os::current_tree(), os::FrozenTree::Contents::copied));
   CampaignResult result = Campaign(world, scenario, options).run();
   for (const FailureGroup& group : result.groups) fail_test_for(group.examples.front());
   return result;

@@ -111,8 +111,8 @@ constexpr std::string_view usual_causes =
     "variable; the order of pointers or of an unordered container";
 
 constexpr std::string_view usual_causes_of_programs =
-    "common causes: a real file that changes during the campaign; see \"The same run everywhere\" "
-    "in docs/guide/replay.md";
+    "a run of existing programs only depends on its seed and its frozen files, so please report "
+    "this; see \"The same run everywhere\" in docs/guide/replay.md";
 
 void add_violation(RunResult& run, std::string detail) {
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);
@@ -125,7 +125,7 @@ void add_violation(RunResult& run, std::string detail) {
 }
 
 // `line` is from the runs that differed. The recordings are from two further runs, which are equal
-// if the cause, such as the change of a real file, does not happen again.
+// if the cause does not happen again.
 std::string explain(const std::optional<std::string>& line, const Recording& one,
                     const Recording& other) {
   if (!line) return tell_difference(one, other);

@@ -189,8 +189,8 @@ void pass_run(auto& way, auto& run) {
   way(run.seed);
   way(run.trace_hash);
   pass_totals(way, run.totals);
-  for (auto* const texts :
-       {&run.posix_only_losses, &run.program_files, &run.preemptions, &run.fault_probes}) {
+  for (auto* const texts : {&run.posix_only_losses, &run.program_files, &run.preemptions,
+                            &run.fault_probes, &run.lost_files, &run.fault_moments}) {
     size_of(way, *texts);
     for (auto& text : *texts) way(text);
   }

@@ -10,6 +10,7 @@
 #include "campaign/run_seeds.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/core/checksum.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/file_digest.hpp"
 #include "run/world_extension.hpp"
@@ -34,7 +35,10 @@ void add_input_file(const std::filesystem::path& path, InputDigests& to) {
   const std::filesystem::path inside =
       normal.lexically_relative(std::filesystem::current_path(ignored));
   const std::string name = inside.empty() || *inside.begin() == ".." ? normal : inside;
-  if (auto digest = file_digest(path)) to["file " + name] = std::move(*digest);
+  const os::BaseTree& tree = *os::current_tree();
+  const std::optional<std::string> resolved = tree.resolve(path);
+  if (auto digest = resolved ? file_digest(tree.content(*resolved).file) : std::nullopt)
+    to["file " + name] = std::move(*digest);
 }
 
 }  // namespace

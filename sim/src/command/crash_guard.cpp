@@ -10,6 +10,7 @@
 
 #include "campaign/simulator_limits.hpp"
 #include "campaign/worker_process.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/child_process.hpp"
 
 namespace piccolo::sim {
@@ -22,6 +23,7 @@ bool is_crash(int signal) {
 }
 
 [[noreturn]] void end_likewise(int status) {
+  os::use_tree(nullptr);  // removes its temporary files
   if (!WIFSIGNALED(status)) std::_Exit(WEXITSTATUS(status));
   static_cast<void>(std::signal(WTERMSIG(status), SIG_DFL));
   static_cast<void>(std::raise(WTERMSIG(status)));

@@ -6,8 +6,10 @@
 #include <sstream>
 #include <system_error>
 
+#include "command/own_outputs.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/os/child_process.hpp"
+#include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/sim/detail/export.hpp"
 
 namespace piccolo::sim {
@@ -21,8 +23,10 @@ std::string replay_output(const CampaignHead& head, std::uint64_t seed, Duration
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(patience).count();
   const std::string limit =
       seconds == 0 ? "" : fmt::format("ulimit -t {}; timeout {} ", seconds, seconds * slowdown_max);
-  const std::string command =
-      fmt::format("{}{} --no-fork {}", limit, replay_command(head, seed), options);
+  const os::FrozenTree* const tree = os::current_frozen_tree();
+  const std::string command = fmt::format("export {}={}; {}{} --no-fork {}", frozen_tree_variable,
+                                          tree != nullptr ? tree->address() : "", limit,
+                                          replay_command(head, seed), options);
   // The exit code only says whether the run passed.
   try {
     return os::run({.arguments = {"/bin/sh", "-c", command}, .errors = os::Command::discard})

@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "command/own_outputs.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/world_extension.hpp"
@@ -81,7 +82,8 @@ std::vector<std::string> inputs_of(const CLI::App& command) {
   // `shrink FILE -o FILE` continues to shrink, and the result is a repro of the same failure.
   const bool updates_repro = command.get_name() == "shrink" && command.count("--emit-test") == 0;
   for (const std::string& seed : values_of(command, "SEED")) {
-    if (is_scenario_path(seed) && !updates_repro) inputs.push_back(seed);
+    const bool is_bundle = seed.ends_with(".zst") || seed.ends_with(".tar");
+    if (is_bundle || (is_scenario_path(seed) && !updates_repro)) inputs.push_back(seed);
   }
   if (command.get_name() != "crash-test") return inputs;
   for (const char* const option : shell_options) {
@@ -98,7 +100,7 @@ std::vector<std::string> inputs_of(const CLI::App& command) {
 void refuse_program(const OutputPath& output) {
   std::string start(64, '\0');
   std::ifstream(output.path, std::ios::binary).read(start.data(), std::ssize(start));
-  const bool is_script = start.starts_with("#!") && !start.contains("piccolo-run replay\n");
+  const bool is_script = start.starts_with("#!") && !start.contains("piccolo-run replay");
   if (!is_script && !start.starts_with("\177ELF")) return;
   throw UsageError(
       fmt::format("{}: `{}` is a program, which this command may run; write to another file",
@@ -139,9 +141,11 @@ void check_outputs(std::span<const OutputPath> outputs, std::span<const std::str
 OutputGuard::OutputGuard(CLI::App& app) : outer_(std::exchange(newest_guard, this)) {
   app.parse_complete_callback([this, &app] {
     for (const CLI::App* const command : app.get_subcommands()) {
-      if (std::ranges::count(writing_commands, command->get_name()) == 0) continue;
-      outputs_ = outputs_of(*command);
-      check_outputs(outputs_, inputs_of(*command));
+      if (std::ranges::count(writing_commands, command->get_name()) > 0) {
+        outputs_ = outputs_of(*command);
+        check_outputs(outputs_, inputs_of(*command));
+      }
+      freeze_inputs(command->get_name(), outputs_);
     }
   });
 }

@@ -6,13 +6,15 @@
 #include <CLI/CLI.hpp>
 #include <vector>
 
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/detail/output_path.hpp"
 
 namespace piccolo::sim {
 
 struct ChosenWorld;
 
-// While it exists, the parser checks the options of the simulator's commands before it runs one.
+// While it exists, the parser checks the options of the simulator's commands before it runs one,
+// and then freezes its inputs (own_outputs.hpp).
 class OutputGuard {
  public:
   explicit OutputGuard(CLI::App& app);
@@ -23,6 +25,7 @@ class OutputGuard {
  private:
   friend void protect_inputs(const ChosenWorld& chosen);
 
+  os::TreeScope tree_;
   OutputGuard* outer_;
   std::vector<piccolo::detail::OutputPath> outputs_;
 };

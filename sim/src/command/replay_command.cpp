@@ -18,17 +18,24 @@ void add_replay_command(CLI::App& app, int& exit_code, const Application& progra
     ExportFlags exports;
   };
   const auto flags = std::make_shared<Flags>();
-  command
-      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
-      ->type_name("")
-      ->required();
   add_world_flags(*command, *flags, program.worlds);
+  add_seed_or_repro(*command, flags->seed, *flags);
   add_log_flags(*command, flags->log);
   add_output_flags(*command, *flags);
   add_export_flags(*command, flags->exports);
   command->add_flag(
       "--as-test", flags->as_test,
-      "If the repro file has `expect = \"breaks\"`, exit with 0 only while it still fails");
+      "Use the repro file as a regression test: exit with 0 only if nearby runs pass too, the "
+      "faults "
+      "had an effect and the checks ran; with `expect = \"breaks\"`, only while it still fails");
+  if (command->get_option_no_throw("--nearby-runs") == nullptr) {  // a parameter of the world
+    command
+        ->add_option("--nearby-runs", flags->nearby_runs,
+                     "Runs with other moments, losses and schedules to try if the repro file's own "
+                     "run passes")
+        ->type_name("N")
+        ->default_str("40 to 400 with --as-test, else a quarter");
+  }
   command->callback([flags, &program, called, &exit_code] {
     const std::uint64_t seed = seed_or_repro(flags->seed, *flags, program.worlds);
     flags->quiet = writes_to_output(flags->exports);

@@ -10,6 +10,8 @@
 
 namespace piccolo::sim {
 
+struct ReproVerdict;
+
 // The settings of a campaign. All shards have equal settings, except `shard` and `program`.
 struct CampaignHead {
   std::string program;  // path with which it was started, for replay commands
@@ -52,7 +54,8 @@ void invalidate_junit(const std::string& path);
 
 // The result of a single run. The text is printed after the log, and ends with the trace hash.
 std::string text_of_run(const CampaignHead& head, const RunResult& run);
-std::string json_of_run(const CampaignHead& head, const RunResult& run);
+std::string json_of_run(const CampaignHead& head, const RunResult& run,
+                        const ReproVerdict* repro = nullptr);
 
 std::string replay_command(const CampaignHead& head, std::uint64_t seed);
 // Two lines about a pattern that has matched in some of the `runs`.

@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "command/heal_flag.hpp"
+#include "command/repro_verdict.hpp"
 #include "piccolo/config/printable.hpp"
 #include "trace/json_text.hpp"
 
@@ -399,7 +400,7 @@ std::string json_report(const Report& report) {
   return json_text(json, 2) + "\n";
 }
 
-std::string json_of_run(const CampaignHead& head, const RunResult& run) {
+std::string json_of_run(const CampaignHead& head, const RunResult& run, const ReproVerdict* repro) {
   Json json = json_of_head(head);
   json["seed"] = run.seed;
   const Report report = report_of(head, run);
@@ -411,6 +412,13 @@ std::string json_of_run(const CampaignHead& head, const RunResult& run) {
   json["not_tested"] = json_of_not_tested(report);
   json["violation"] = report.result.failed > 0 ? json_of_failure(head, run) : Json();
   json["trace_hash"] = hex(run.trace_hash);
+  if (repro != nullptr) {
+    json["repro"] = {
+        {"result", repro->result.empty() ? Json() : Json(repro->result)},
+        {"changes", repro->changes},
+        {"nearby_runs", repro->nearby_runs},
+        {"failing_nearby", repro->failing_nearby ? Json(*repro->failing_nearby) : Json()}};
+  }
   return json_text(json, 2) + "\n";
 }
 

@@ -2,18 +2,42 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "campaign/shell_word.hpp"
+#include "campaign/shrink/nearby.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/printable.hpp"
-#include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/input_digests.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-bool names_file(std::string_view word) { return word.ends_with(".toml") || word.contains('/'); }
+bool names_file(std::string_view word) {
+  return word.ends_with(".toml") || word.ends_with(".zst") || word.ends_with(".tar") ||
+         word.contains('/');
+}
+
+std::uint64_t nearby_number(const std::string& text) {
+  if (const auto number = number_in(text, 10); number && *number > 0) return *number;
+  throw UsageError(fmt::format("--nearby: `{}` is not valid; use a number from 1", one_line(text)));
+}
 
 }  // namespace
+
+void add_seed_or_repro(CLI::App& command, std::string& word, WorldFlags& flags) {
+  command
+      .add_option("SEED", word, "Seed, with the options of its campaign; or a repro file or bundle")
+      ->type_name("")
+      ->required();
+  if (command.get_option_no_throw("--nearby") != nullptr) return;  // a parameter of the world
+  command
+      .add_option("--nearby", flags.nearby,
+                  "Use the nearby run with this number instead of the repro file's own run")
+      ->type_name("N")
+      ->default_str("none");
+}
 
 std::string file_word(const std::string& file) {
   return shell_word(names_file(file) && !file.starts_with('-') ? file : "./" + file);
@@ -26,27 +50,34 @@ std::uint64_t seed_or_repro(const std::string& word, WorldFlags& flags,
     throw UsageError("--scenario: the repro file is a scenario itself; omit one of the two");
   }
   flags.scenario = word;
-  const auto loaded = load_scenario(word, worlds);
-  if (!loaded) throw UsageError(one_line(loaded.error()));
-  if (loaded->scenario.repro) return loaded->scenario.repro->seed;
+  if (const std::optional<Repro> repro = load_chosen(flags, worlds, "").scenario.repro)
+    return flags.nearby ? nearby_seed(repro->seed, nearby_number(*flags.nearby)) : repro->seed;
   throw UsageError(one_line(fmt::format(
       "{}: no section `[repro]`; use a seed, and pass this file with --scenario", word)));
 }
 
-std::string repro_verdict(const Repro& repro, const RunResult& run) {
-  if (!run.violation && run.totals.runs_with_known > 0)
-    return fmt::format("has only known failures; the file is for `{}`\n", repro.invariant);
-  if (!run.violation) return fmt::format("no longer fails `{}`\n", repro.invariant);
-  const std::string at = format_duration(run.violation->at);
-  if (run.violation->invariant == repro.invariant) {
-    if (!repro.cause.empty() && run.violation->cause != repro.cause) {
-      return fmt::format("still fails `{}` at {}, but differently; the file has: {}\n",
-                         repro.invariant, at, repro.cause);
-    }
-    return fmt::format("still fails `{}` at {}\n", repro.invariant, at);
-  }
-  return fmt::format("no longer fails `{}`, but fails `{}` at {}\n", repro.invariant,
-                     run.violation->invariant, at);
+void choose_nearby_run(const std::string& number, ChosenWorld& chosen) {
+  if (!chosen.scenario.repro)
+    throw UsageError("--nearby: it needs a repro file; omit it, or name one");
+  chosen.scenario = NearbyRuns(*chosen.world, chosen.scenario).run(nearby_number(number));
+  chosen.flags += " --nearby " + number;
+}
+
+std::string warnings_about_inputs(const ChosenWorld& chosen) {
+  constexpr std::size_t shown = 8;
+  const std::optional<Repro>& repro = chosen.scenario.repro;
+  if (!repro || repro->digests.empty()) return {};
+  // Without a trace hash, nothing else can tell whether a change matters.
+  const std::vector<InputChange> changes =
+      changed_inputs(*repro, extension_of(*chosen.world).project_of(chosen.scenario),
+                     repro->trace_hash ? Compared::project_files : Compared::everything);
+  std::string text;
+  for (std::size_t at = 0; at < std::min(changes.size(), shown); ++at)
+    text +=
+        fmt::format("warning: {} since the repro file was written\n", one_line(changes[at].text()));
+  if (changes.size() > shown)
+    text += fmt::format("warning: so have {} more files\n", changes.size() - shown);
+  return text;
 }
 
 }  // namespace piccolo::sim

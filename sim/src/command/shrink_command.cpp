@@ -12,6 +12,7 @@
 #include "command/in_test/request.hpp"
 #include "command/interruption.hpp"
 #include "command/out/out_directory.hpp"
+#include "command/repro_record.hpp"
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
@@ -69,17 +70,17 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
   // Nobody knows where a test case, or what goes to standard output, will be stored.
   const bool stays =
       !is_case && flags.output && *flags.output != "-" && !flags.output->starts_with("/dev/");
-  if (!extension_of(*chosen.world)
-           .record_inputs(result.scenario, result.program_files,
-                          stays ? flags.output : std::nullopt))
+  std::optional<std::string> directory;
+  if (stays) directory = weakly_canonical(std::filesystem::absolute(*flags.output).parent_path());
+  if (!extension_of(*chosen.world).prepare_repro(result.scenario, directory))
     print_aside("warning: a command is not UTF-8, so the file needs --node and --client\n");
   const std::string file = flags.output.value_or("repro.toml");
   std::string text = is_case ? regression_test(result, chosen.world->name, called, *form)
                              : repro_toml(result, chosen.world->name, called, file);
   if (is_script(flags, chosen)) {
     text.insert(0,
-                "#!/usr/bin/env -S piccolo-run replay\n"
-                "# A test: execute this file. It exits with 0 once the run no longer fails.\n");
+                "#!/usr/bin/env -S piccolo-run replay --as-test\n"
+                "# A test: execute this file. It exits with 0 once the bug is fixed.\n");
   }
   write_whole_file("-o", flags.output.value_or("-"), text);
   if (stays && is_script(flags, chosen)) make_executable(file);
@@ -102,9 +103,11 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   print_aside(chosen.warnings);
   const Interruption interruption;
   options.interrupted = &interruption.flag();
-  const auto result = shrink_with_progress(*chosen.world, chosen.scenario, seed, options);
+  auto result = shrink_with_progress(*chosen.world, chosen.scenario, seed, options);
   if (!result) throw UsageError(one_line(result.error()));
   print_aside(shrink_summary(*result));
+  record_own_run(*chosen.world, *result, options.fork);
+  print_aside(extension_of(*chosen.world).missing_inputs().warnings);
   if (flags.output || !out) write_repro(called, flags, chosen, *result);
   if (out) {
     out->save(*result, options);
@@ -122,10 +125,6 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
   CLI::App* const command = app.add_subcommand(
       "shrink", "Reduce a failing seed to the faults that matter, and write a repro file");
   const auto flags = std::make_shared<ShrinkFlags>();
-  command
-      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
-      ->type_name("")
-      ->required();
   command->add_option("-o,--output", flags->output, "File to write")
       ->type_name("FILE")
       ->default_str("standard output");
@@ -138,9 +137,10 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
       ->type_name("N")
       ->default_str(flags->jobs);
   command
-      ->add_option("--out", flags->out,
-                   "Write the repro file, report page, program output and host files to a new "
-                   "directory in DIR")
+      ->add_option(
+          "--out", flags->out,
+          "Write the repro file, bundle, report page, program output and host files to a new "
+          "directory in DIR")
       ->type_name("DIR")
       ->default_str("none");
   command->add_flag("--emit-test", flags->emit_test,
@@ -149,6 +149,7 @@ void add_shrink_command(CLI::App& app, int& exit_code, const Application& progra
                     "framework. For `piccolo-run`, write an executable repro file");
   add_no_fork_flag(*command, flags->no_fork);
   add_world_flags(*command, *flags, program.worlds);
+  add_seed_or_repro(*command, flags->seed, *flags);
   command->callback([flags, &program, called, &exit_code] {
     exit_code = shrink_seed(called, *flags, program.worlds);
   });

@@ -14,12 +14,13 @@
 #include "command/campaign_identity.hpp"
 #include "command/command_line.hpp"
 #include "command/crash_guard.hpp"
-#include "command/repro_run.hpp"
+#include "command/repro_verdict.hpp"
+#include "command/seed_flags.hpp"
 #include "command/stepper.hpp"
+#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 
@@ -62,14 +63,38 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
 
 namespace {
 
-int exit_code_with(const SingleRunFlags& flags, const ChosenWorld& chosen, const CampaignHead& head,
-                   const RunResult& run) {
+std::optional<NearbyOptions> search_of(const SingleRunFlags& flags) {
+  NearbyOptions options{
+      .is_brief = !flags.as_test, .jobs = parse_jobs("0"), .fork = !flags.no_fork};
+  if (flags.nearby_runs) {
+    options.runs = number_in(*flags.nearby_runs, 10);
+    if (!options.runs) {
+      throw UsageError(fmt::format("--nearby-runs: `{}` is not valid; use a number, or 0 for none",
+                                   one_line(*flags.nearby_runs)));
+    }
+  }
+  // Tools that read the output want this one run.
+  const bool is_for_tool = flags.json || flags.quiet || flags.log.break_at;
+  if (flags.nearby || (is_for_tool && !flags.as_test && !flags.nearby_runs)) return std::nullopt;
+  return options;
+}
+
+// Prints the result, and what it says about a repro file. Returns the exit code.
+int finish_run(const SingleRunFlags& flags, const ChosenWorld& chosen, const CampaignHead& head,
+               const RunResult& run) {
   const auto& repro = chosen.scenario.repro;
-  if (!flags.as_test || !repro || !repro->breaks || is_unfinished(run))
-    return exit_code_of_run(head, run);
-  if (run.violation && run.violation->invariant == repro->invariant) return exit_passed;
-  print_aside("the file has `expect = \"breaks\"`; if the bug is fixed, remove that line\n");
-  return exit_failed;
+  std::optional<ReproVerdict> verdict;
+  if (!flags.json && !flags.quiet) print_at_once(text_of_run(head, run));
+  if (repro && repro->seed == run.seed && !is_unfinished(run))
+    verdict = judge_repro(head, chosen, run, search_of(flags), flags.as_test);
+  if (flags.json && !flags.quiet) print(json_of_run(head, run, verdict ? &*verdict : nullptr));
+  if (!verdict) return exit_code_of_run(head, run);
+  if (!flags.json && !flags.quiet) {
+    print(verdict->text);
+  } else if (flags.as_test) {
+    print_aside(verdict->text);
+  }
+  return verdict->exit_code;
 }
 
 int step_through(const CampaignHead& head, const ChosenWorld& chosen, std::uint64_t seed,
@@ -116,6 +141,7 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
     throw UsageError("--step and --break print to standard output; omit --json and `-`");
   }
   check_report(flags);
+  static_cast<void>(search_of(flags));  // a wrong option is an error before the run
   // If the run crashes, its log must already be printed, even to a pipe.
   if (!silent) static_cast<void>(std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ));
   if (flags.log.step) return step_through(head, chosen, seed, options);
@@ -127,18 +153,15 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   const auto& repro = chosen.scenario.repro;
   // A repro file that was written for this rule keeps its meaning.
   if (!repro || repro->invariant != "endless") run = with_limits_recognised(std::move(run));
-  head.warnings = chosen.warnings +
-                  extension_of(*chosen.world).replaced_inputs(chosen.scenario, run.program_files);
+  head.warnings = chosen.warnings;
   if (silent) print_aside(head.warnings);
   fail_test_for(run);
   if (flags.quiet && is_unfinished(run)) print_aside(text_of_run(head, run));
-  if (flags.quiet) return exit_code_with(flags, chosen, head, run);
+  if (flags.quiet) return finish_run(flags, chosen, head, run);
   note_posix_only(run, chosen.scenario, without_log);
-  print(flags.json ? json_of_run(head, run) : text_of_run(head, run));
+  const int exit_code = finish_run(flags, chosen, head, run);
   write_run_page(flags, head, chosen, seed, options.level);
-  if (repro && repro->seed == seed && !flags.json && !is_unfinished(run))
-    print(repro_verdict(*repro, run));
-  return exit_code_with(flags, chosen, head, run);
+  return exit_code;
 }
 
 namespace {
@@ -165,9 +188,8 @@ int run_guarded(const std::string& called, const SingleRunFlags& flags,
   const ChosenWorld chosen = choose_world(flags, worlds);
   const CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, false);
   const RunResult crash = crash_of(chosen, seed, guard.status());
-  const std::string text = flags.json ? json_of_run(head, crash) : text_of_run(head, crash);
-  static_cast<void>(std::fputs(text.c_str(), flags.quiet ? stderr : stdout));
-  return exit_code_with(flags, chosen, head, crash);
+  if (flags.quiet) print_aside(flags.json ? json_of_run(head, crash) : text_of_run(head, crash));
+  return finish_run(flags, chosen, head, crash);
 }
 
 }  // namespace piccolo::sim

@@ -17,7 +17,8 @@ struct SingleRunFlags : WorldFlags, ReportFlags {
   bool verbose = false;
   bool quiet = false;  // standard output is used for an export
   bool no_fork = false;
-  bool as_test = false;  // the exit code follows `expect` of the repro file
+  bool as_test = false;  // see `judge_repro`
+  std::optional<std::string> nearby_runs;
 };
 
 void add_output_flags(CLI::App& command, SingleRunFlags& flags);

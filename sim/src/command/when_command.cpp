@@ -101,6 +101,7 @@ int run_when(const std::string& called, WhenFlags flags, const Application& prog
   WhenReport report;
   report.head = head_of(called, chosen, SeedRange{seed, seed}, false);
   report.decision = decide(chosen, seed, options);
+  print_aside(extension_of(*chosen.world).missing_inputs().warnings);
   const RunResult& run = report.decision.run;
   if (run.is_wrong_setup || is_unfinished(run)) {
     const std::string& detail = run.violation->detail;
@@ -144,12 +145,9 @@ void add_when_command(CLI::App& app, int& exit_code, const Application& program,
                       const std::string& called) {
   CLI::App* const command = app.add_subcommand("when", "Find the moment that decided a failure");
   const auto flags = std::make_shared<WhenFlags>();
-  command
-      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
-      ->type_name("")
-      ->required();
   add_flags(*command, *flags);
   add_world_flags(*command, *flags, program.worlds);
+  add_seed_or_repro(*command, flags->seed, *flags);
   command->callback(
       [flags, &program, called, &exit_code] { exit_code = run_when(called, *flags, program); });
 }

@@ -8,6 +8,7 @@
 #include "command/fault_flags.hpp"
 #include "command/heal_flag.hpp"
 #include "command/output_guard.hpp"
+#include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
@@ -239,11 +240,15 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
   command.set_help_flag("-h,--help", "Print this help");
 }
 
-namespace {
-
-// `named` is the world of --world, or the first. A scenario that names none is for this one.
-ChosenWorld from_scenario(const WorldFlags& flags, const WorldDescription& named,
-                          std::span<const WorldDescription> worlds, const std::string& prefix) {
+// A scenario that names no world is for that of --world, or the first.
+ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescription> worlds,
+                        const std::string& prefix) {
+  const WorldDescription& named = world_named(flags.world, worlds);
+  if (auto bundle = extension_of(named).open_bundle(flags, worlds))
+    return {.world = bundle->world,
+            .scenario = std::move(bundle->scenario),
+            .flags = {},
+            .is_bundle = true};
   auto loaded = load_scenario(*flags.scenario, flags.world ? std::span(&named, 1) : worlds);
   if (loaded) return ChosenWorld{loaded->world, std::move(loaded->scenario), {}};
   if (const auto other = load_scenario(*flags.scenario, worlds)) {
@@ -254,14 +259,14 @@ ChosenWorld from_scenario(const WorldFlags& flags, const WorldDescription& named
   throw UsageError(one_line(prefix + loaded.error()));
 }
 
-}  // namespace
-
 ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds,
                          const std::string& scenario_prefix) {
   const WorldDescription& named = world_named(flags.world, worlds);
-  ChosenWorld chosen = flags.scenario ? from_scenario(flags, named, worlds, scenario_prefix)
+  ChosenWorld chosen = flags.scenario ? load_chosen(flags, worlds, scenario_prefix)
                                       : ChosenWorld{&named, Scenario(named), {}};
+  chosen.of_extensions = flags.of_extensions;
   extension_of(*chosen.world).apply_flags(flags, chosen);
+  chosen.warnings += warnings_about_inputs(chosen);
   protect_inputs(chosen);
   set_parameters(flags, worlds, chosen);
   set_the_rest(flags, chosen.scenario);
@@ -269,6 +274,7 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
     throw UsageError(one_line(*complaint));  // otherwise, a NUL would end the message
   }
   chosen.flags = flags_again(flags, chosen, worlds.size() > 1);
+  if (flags.nearby) choose_nearby_run(*flags.nearby, chosen);
   return chosen;
 }
 

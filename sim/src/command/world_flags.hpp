@@ -35,6 +35,7 @@ struct WorldFlags {
   std::optional<std::string> recovery_timeout;
   std::optional<std::string> stop_timeout;
   std::optional<std::string> file_system;
+  std::optional<std::string> nearby;  // only for commands that take a repro file
   ExtensionFlags of_extensions;
 };
 
@@ -52,7 +53,13 @@ struct ChosenWorld {
   // For a repro file: a line that begins with "warning:" for each program that has changed.
   std::string warnings = {};
   std::optional<std::string> file = {};  // that the extension has read, such as piccolo.toml
+  bool is_bundle = false;
+  ExtensionFlags of_extensions = {};
 };
+
+// Only the file of `flags.scenario`, which can be a bundle. Throws UsageError.
+ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescription> worlds,
+                        const std::string& prefix);
 
 // Throws UsageError, which names the option and the fix. `worlds` must outlive the result.
 // Errors in the scenario file begin with `scenario_prefix`.

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <expected>
+#include <ranges>
 #include <utility>
 
+#include "faults/moment_text.hpp"
 #include "faults/subjects.hpp"
 #include "piccolo/core/random.hpp"
 
@@ -74,16 +76,21 @@ void FaultSchedule::storage_begun(ProcessId process, const StorageRequest& reque
                              (request.kind == Kind::open && request.mode >= OpenMode::create);
   const Step made{process, storage_call_name(request.kind), false};
   if (changes_names || request.changes_content() || request.is_sync()) learn(made);
+  if (request.kind == Kind::rename || request.changes_content() || request.is_sync())
+    remember(made);
   step(made);
 }
 
 void FaultSchedule::reached(ProcessId process, std::string_view name) {
   Step made{process, name, true};
   made.count = learn(made);
+  remember(made);
   step(made);
 }
 
 void FaultSchedule::made_step(ProcessId process, std::string_view name) {
+  // A fix often removes the steps that are named after a missing sync.
+  if (!name.starts_with("unsynced")) remember({process, name, false});
   step({process, name, false});
 }
 
@@ -134,6 +141,43 @@ void FaultSchedule::step(const Step& step) {
   std::erase_if(waiting_, [](const Entry* entry) { return entry->steps_left == 0; });
 }
 
+void FaultSchedule::remember(const Step& step) {
+  constexpr std::size_t past_max = 1000;
+  if (!notes_moments_ || step.name.contains('"')) return;
+  auto found = std::ranges::find_if(past_, [&step](const PastStep& each) {
+    return each.process == step.process && each.moment.is_probe == step.is_probe &&
+           each.moment.name == step.name;
+  });
+  if (found == past_.end()) {
+    if (past_.size() == past_max) return;
+    found = past_.insert(found, {step.process, {std::string(step.name), step.is_probe, 0}, {}});
+  }
+  ++found->moment.nth;
+  found->at = world_.now();
+  std::rotate(found, found + 1, past_.end());
+}
+
+// The latest acknowledgement, and the latest other steps.
+void FaultSchedule::note_moments_of(const Fault& fault) {
+  constexpr Duration related_within = std::chrono::milliseconds(50);
+  constexpr int others_max = 2;
+  std::vector<std::string> found;
+  int others = 0;
+  bool has_acknowledgement = false;
+  for (const PastStep& each : past_ | std::views::reverse) {
+    if (world_.now() - each.at > related_within) break;
+    const bool is_acknowledgement = each.moment.name == steps::acknowledgement;
+    if (is_acknowledgement ? std::exchange(has_acknowledgement, true) : ++others > others_max)
+      continue;
+    Moment moment = each.moment;
+    moment.after = world_.now() - each.at;
+    moment.of = world_.process_name(each.process);
+    found.insert(is_acknowledgement ? found.begin() : found.end(),
+                 format_duration(fault.at) + "=" + describe(moment));
+  }
+  moments_.insert(moments_.end(), found.begin(), found.end());
+}
+
 bool FaultSchedule::is_named(ProcessId process, const std::string& name) const {
   if (name == anyone_word || name == world_.process_name(process) ||
       name == world_.host_name(world_.process_host(process)))
@@ -175,6 +219,7 @@ void FaultSchedule::begin_now(Entry& entry) {
 void FaultSchedule::begin(Entry& entry, TimePoint until) {
   if (entry.is_canceled) return;
   entry.is_due = true;
+  if (notes_moments_) note_moments_of(entry.fault);
   std::expected<FaultPlan, const SkippedFault*> parts =
       resolver_ == nullptr
           ? FaultPlan{entry.fault}

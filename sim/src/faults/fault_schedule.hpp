@@ -47,6 +47,11 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   // Those at which a fault that waited for a `rare probe` has begun.
   const std::set<std::string>& rare_probes() const noexcept { return rare_; }
 
+  // From now on, it notes the steps that came just before each fault.
+  void note_moments() noexcept { notes_moments_ = true; }
+  // As in `RunResult::fault_moments`.
+  const std::vector<std::string>& moments() const noexcept { return moments_; }
+
   void process_started(ProcessId process) override;
   void storage_begun(ProcessId process, const StorageRequest& request) override;
   void reached(ProcessId process, std::string_view name) override;
@@ -76,12 +81,19 @@ class FaultSchedule final : public Observer, public Activity::Listener {
     bool is_probe;
     std::uint64_t count = 1;
   };
+  struct PastStep {
+    ProcessId process;
+    Moment moment;  // its `nth` counts from the start
+    TimePoint at;
+  };
 
   void wait_for_moment(Entry& entry);
   void choose_moment(Entry& entry);
   std::uint64_t learn(const Step& step);  // returns its count
   static bool fits(const Fault& fault, const Step& step);
   void step(const Step& step);
+  void remember(const Step& step);
+  void note_moments_of(const Fault& fault);
   bool concerns(const Entry& entry, ProcessId process, bool is_probe) const;
   bool is_named(ProcessId process, const std::string& name) const;
   void begin_without_moment(Entry& entry);
@@ -99,6 +111,9 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   std::vector<KnownStep> known_;  // that a `Moment` without a name can select
   std::set<std::string> met_;
   std::set<std::string> rare_;
+  bool notes_moments_ = false;
+  std::vector<PastStep> past_;  // the latest last
+  std::vector<std::string> moments_;
 };
 
 }  // namespace piccolo

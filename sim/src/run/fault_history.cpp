@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
+#include "faults/patterns.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::sim {
@@ -21,9 +23,25 @@ bool never_heals(FaultKind kind) {
   return kind == FaultKind::dead_flow || kind == FaultKind::new_address;
 }
 
+// Each loss names its file between backticks. A name that is only a number needs its directory.
+std::string pattern_of_loss(std::string_view what) {
+  what.remove_prefix(what.find('`') + 1);
+  const std::string_view path = what.substr(0, what.rfind('`'));
+  std::string name = file_pattern(path);
+  if (!name.empty() || !path.contains('/')) return name;
+  const std::string directory = file_pattern(path.substr(0, path.rfind('/')));
+  return directory.empty() ? directory : directory + "/*";
+}
+
 }  // namespace
 
 void FaultHistory::lost(std::string_view what, TimePoint now) {
+  constexpr std::size_t files_max = 8;
+  if (lost_files_.size() < files_max) {
+    std::string pattern = pattern_of_loss(what);
+    if (!pattern.empty() && std::ranges::count(lost_files_, pattern) == 0)
+      lost_files_.push_back(std::move(pattern));
+  }
   if (faults_.empty() || faults_.back().at != now) return;
   if (faults_.back().losses++ == 0) faults_.back().first_loss = printable(what, 300);
 }

@@ -19,6 +19,9 @@ class FaultHistory {
   // A power loss has undone a write; see `Observer::disk_lost`.
   void lost(std::string_view what, TimePoint now);
 
+  // As in `RunResult`.
+  const std::vector<std::string>& lost_files() const noexcept { return lost_files_; }
+
   // A few of the faults up to `cause`, and with `looks_ahead`, of those after it. A write is lost
   // by a later fault, but an error is caused by an earlier one.
   std::vector<TimedLine> around(TimePoint cause, bool looks_ahead, const FaultScene& scene,
@@ -34,6 +37,7 @@ class FaultHistory {
   };
 
   std::vector<Begun> faults_;
+  std::vector<std::string> lost_files_;
 };
 
 }  // namespace piccolo::sim

@@ -52,6 +52,8 @@ class Run {
     if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
     sim_.activity.report_to(
         sim_.schedule.emplace(world_, FaultPlan(), scene_, &sim_, &sim_.resolver));
+    if (sim_.scenario.listed && piccolo::detail::Preemptions::of(world_).explains)
+      sim_.schedule->note_moments();
     if (!wait_for_work()) return false;
     plan_ = sim_.plan(seed_, scene_);
     std::erase_if(plan_, [](const Fault& each) { return each.kind == FaultKind::preempt; });

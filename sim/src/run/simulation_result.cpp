@@ -57,8 +57,11 @@ RunResult Simulation::Impl::result() const {
   if (!result.violation) return result;
   explain(*result.violation);
   result.theme = theme_name(scenario, seed);
-  if (schedule)
+  if (schedule) {
     result.fault_probes.assign(schedule->rare_probes().begin(), schedule->rare_probes().end());
+    result.fault_moments = schedule->moments();
+  }
+  result.lost_files = begun_faults_.lost_files();
   if (preemptions.explains && !preemptions.made.empty())
     result.preemptions = random_preemptions(*the_world, scene());
   return result;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "piccolo/sim/scenario_file.hpp"
+#include "run/input_digests.hpp"
 
 namespace CLI {
 class App;
@@ -25,6 +26,7 @@ struct CampaignOptions;
 struct ChosenWorld;
 struct Reading;
 struct RunTotals;
+struct ShrinkResult;
 class TomlWriter;
 struct WorldFlags;
 
@@ -39,6 +41,12 @@ struct RunPolicy {
   // The programs do not know the simulator: only clients have probes, they need not report their
   // progress, and a debugger hides the simulator's frames.
   bool has_opaque_programs = false;
+};
+
+// What runs have looked for that their bundle does not have.
+struct MissingInputs {
+  std::string warnings;      // whole lines
+  bool lacks_files = false;  // that exist, so a pass means nothing
 };
 }  // namespace piccolo::sim
 
@@ -77,17 +85,28 @@ class WorldExtension {
 
   // Those that the scenario names, as absolute paths.
   virtual std::vector<std::string> input_files(const sim::Scenario&) const { return {}; }
-  // Prepares a scenario with a `repro` for being written to `file`, or to standard output. Returns
-  // false if the file cannot hold all of it. `loaded` is `RunResult::program_files`.
-  virtual bool record_inputs(sim::Scenario&, std::span<const std::string> /*loaded*/,
-                             const std::optional<std::string>& /*file*/) const {
+  virtual sim::Project project_of(const sim::Scenario&) const { return {}; }
+  // Prepares a scenario for a repro file in this absolute directory, or for one that can be stored
+  // anywhere. Returns false if the file cannot hold all of it.
+  virtual bool prepare_repro(sim::Scenario&,
+                             const std::optional<std::string>& /*directory*/) const {
     return true;
   }
-  // A line that begins with "warning:" for each file that a replay loaded in place of another one.
-  virtual std::string replaced_inputs(const sim::Scenario&,
-                                      std::span<const std::string> /*loaded*/) const {
+
+  // ---- bundles ----
+
+  // If `flags.scenario` is a bundle: its scenario. Its files are the current tree from then on.
+  virtual std::optional<sim::LoadedScenario> open_bundle(
+      const sim::WorldFlags& /*flags*/, std::span<const sim::WorldDescription>) const {
+    return std::nullopt;
+  }
+  // Writes one into the directory of a failure. Returns lines for the list of what is there.
+  virtual std::string save_bundle(const sim::ChosenWorld&, const sim::ShrinkResult&,
+                                  const std::string& /*directory*/,
+                                  const std::string& /*called*/) const {
     return {};
   }
+  virtual sim::MissingInputs missing_inputs() const { return {}; }
 
   // ---- runs ----
 

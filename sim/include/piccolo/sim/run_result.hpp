@@ -171,6 +171,10 @@ struct RunResult {
   std::vector<std::string> preemptions = {};
   std::string theme = {};  // of its random faults, such as "failovers"; empty if it has none
   std::vector<std::string> fault_probes = {};  // that began the faults at a `rare probe`
+  std::vector<std::string> lost_files = {};  // patterns of those that lost changes in a power loss
+  // If `RunObserver::wants_explanation`: for the listed faults that begin at a time, that time as
+  // a moment after each of the latest steps. "1.5s=20us after the 3rd acknowledgement of db".
+  std::vector<std::string> fault_moments = {};
 };
 
 }  // namespace piccolo::sim

@@ -46,9 +46,15 @@ struct Repro {
   std::string invariant;   // that failed
   bool breaks = false;     // expected in regression tests: true if it must still fail
   std::string cause = {};  // as in `Violation`
-  // Of the files that existing programs were loaded from, by their paths. Relative paths begin at
-  // the directory of the first node.
+  // Of everything that existing programs have read, by path. Relative paths begin at the directory
+  // of the first node.
   std::map<std::string, std::string> digests = {};
+  std::optional<std::uint64_t> trace_hash = {};
+  std::string version = {};  // of Piccolo
+  std::string check = {};    // the name of the failed check in `RunTotals::checks`, if it has one
+  // The limits that the campaign had set, for runs near this one; 0 if it had none.
+  std::uint32_t faults_max = 0;
+  Duration lasts_max{0};
 
   bool operator==(const Repro&) const = default;
 };

@@ -40,7 +40,7 @@ const TestSyntax& syntax_of(const TestForm& form) {
   return all.at(static_cast<std::size_t>(form.framework));
 }
 
-constexpr std::string_view worlds_includes = R"test(#include "piccolo/sim/run_world.hpp"
+constexpr std::string_view worlds_includes = R"test(#include "piccolo/sim/repro_test.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 )test";
 
@@ -54,9 +54,7 @@ constexpr std::string_view worlds_body = R"test(  const auto all = worlds();
                                                    "repro.toml", all);
   if (!loaded) {fail};
   const auto& [world, scenario] = *loaded;
-  const auto run = piccolo::sim::run_world(*world, scenario, scenario.repro->seed);
-  const std::string failure =
-      run.violation ? run.violation->invariant + ": " + run.violation->detail : "";
+  const std::string failure = piccolo::sim::test_repro(*world, scenario);
   {check};
 )test";
 
@@ -138,7 +136,7 @@ std::string regression_test(const ShrinkResult& result, std::string_view world,
                                        fmt::arg("literal", string_literal("repro: " + name)),
                                        fmt::arg("identifier", identifier_of(name)));
   return fmt::format(
-      "// {}, by `{} shrink --emit-test`. It fails as long as the run does.\n\n{}\n{} {{\n{}}}\n",
+      "// {}, by `{} shrink --emit-test`. It fails until the bug is fixed.\n\n{}\n{} {{\n{}}}\n",
       one_line(name), program, preamble_of(form), head,
       body_of(form, repro_toml(result, world, program, "repro.toml")));
 }

@@ -27,21 +27,21 @@ class Shrinker {
         trials_(trials),
         now_(std::move(start)),
         violation_(*original.violation),
-        program_files_(original.program_files),
-        probes_(original.fault_probes),
+        run_(original),
         was_preempted_(original.totals.faults[FaultKind::preempt].injected > 0),
+        has_costly_runs_(extension_of(world).policy().has_costly_runs),
         before_(now_.size()) {
     before_.events = original.totals.events;
-    events_ = before_.events;
     trials_.report_to([this] { report(); });
   }
 
   ShrinkResult shrink() {
-    if (extension_of(origin_.world).policy().has_costly_runs) {
+    if (has_costly_runs_) {
       shrink_with_few_runs();
     } else {
       shrink_thoroughly();
     }
+    name_events();
     return result();
   }
 
@@ -69,6 +69,7 @@ class Shrinker {
   // A run of a cluster takes seconds, so there is time for some dozens. The steps that make runs
   // cheaper and remove most come first, and only the later ones run with other seeds.
   void shrink_with_few_runs() {
+    try_lone_outages();
     halve_duration();
     drop_random_preemptions();
     keep_likely_kinds();
@@ -96,10 +97,8 @@ class Shrinker {
     const auto hit = trials_.first(scenarios, guards_min_);
     if (!hit) return std::nullopt;
     now_ = std::move(candidates[hit->index]);
-    violation_ = hit->violation;
-    events_ = hit->events;
-    program_files_ = hit->program_files;
-    probes_ = hit->fault_probes;
+    run_ = hit->run;
+    violation_ = run_.violation.value_or(violation_);
     trials_.report();
     return hit->index;
   }
@@ -151,6 +150,12 @@ class Shrinker {
       }
     }
     return now_.plan.size() < had;
+  }
+
+  // The most common failure of a server needs nothing else, and these runs are the shortest.
+  void try_lone_outages() {
+    step_ = "faults";
+    if (now_.plan.size() > 1) take(lone_outages(origin_, now_, !run_.lost_files.empty()));
   }
 
   // Most failures of servers need only these kinds. One run then saves the dozen that would drop
@@ -262,19 +267,61 @@ class Shrinker {
     step_ = "each fault";
     bool changed = false;
     for (std::size_t index = 0; index < now_.plan.size(); ++index) {
-      changed = take(instead_of(index, at_named_probes(now_.plan[index], probes_))) || changed;
+      changed =
+          take(instead_of(index, at_named_probes(now_.plan[index], run_.fault_probes))) || changed;
       while (take(instead_of(index, simpler_than(now_.plan[index], now_.scene)))) {
         changed = true;
       }
       if (take(instead_of(index, single_refusals(now_.plan[index], now_.scene)))) {
         changed = true;
       }
-      while (now_.scenario.storage && take(instead_of(index, smaller_losses(now_.plan[index])))) {
+      while (now_.scenario.storage &&
+             take(instead_of(index, smaller_losses(now_.plan[index], run_.lost_files)))) {
         changed = true;
       }
     }
     return changed;
   }
+
+  // A time only fits this version of the program. Of the cases that differ in how they name the
+  // moment of a fault, takes the one that fails with the most seeds; in a tie, an event.
+  void name_events() {
+    constexpr std::size_t faults_max = 4;
+    step_ = "events";
+    const auto is_timed = [](const Fault& each) {
+      return !each.moment || each.moment->name.empty();
+    };
+    const auto is_late = [&](const Fault& each) {
+      return each.at.count() > 0 && each.kind != FaultKind::preempt && is_timed(each);
+    };
+    if (trials_.over() || hangs() || now_.plan.size() > faults_max ||
+        std::ranges::none_of(now_.plan, is_late))
+      return;
+    const std::vector<std::string> moments = trials_.explain(now_.whole()).fault_moments;
+    for (std::size_t index = 0; index < now_.plan.size(); ++index) {
+      std::optional<FailingCase> best;
+      unsigned most = 0;
+      for (FailingCase& each :
+           instead_of(index, at_events(now_.plan[index], now_.scene, moments))) {
+        if (!trials_.first({each.whole()})) continue;
+        const unsigned failing = seeds_failing(each);
+        if (best && failing <= most) continue;
+        best = std::move(each);
+        most = failing;
+        if (most == others_tried()) break;
+      }
+      if (best && (most == others_tried() || most >= seeds_failing(now_))) {
+        guards_min_.reset();
+        take({*best});
+      }
+    }
+  }
+
+  unsigned others_tried() const { return has_costly_runs_ ? 4 : 20; }
+  unsigned seeds_failing(const FailingCase& candidate) {
+    return trials_.try_others(candidate.whole(), others_tried()).broken;
+  }
+  bool hangs() const { return violation_.invariant == "hang" && violation_.liveness; }
 
   FailingCases instead_of(std::size_t index, const std::vector<Fault>& others) const {
     FailingCases cases;
@@ -290,7 +337,7 @@ class Shrinker {
 
   ShrinkSize size_now() const {
     ShrinkSize size = now_.size();
-    size.events = events_;
+    size.events = run_.totals.events;
     return size;
   }
 
@@ -301,21 +348,19 @@ class Shrinker {
   }
 
   ShrinkResult result() {
-    constexpr unsigned others_tried = 20;
-    std::ranges::sort(now_.plan, {}, [](const Fault& fault) { return fault.at; });
+    std::ranges::stable_sort(now_.plan, {}, &Fault::at);
     limit_random_preemptions(now_.scenario, was_preempted_);
-    ShrinkResult result{now_.whole(), violation_, before_, size_now()};
-    result.program_files = program_files_;
     step_ = "done, trying other seeds";
-    const bool hangs = violation_.invariant == "hang" && violation_.liveness;
-    if (!hangs && trials_.end() != ShrinkEnd::interrupted) {  // neither can wait for another run
+    const Trials::Others others = trials_.try_others(now_.whole(), others_tried());
+    ShrinkResult result{now_.whole(), violation_, before_, size_now()};
+    result.program_files = run_.program_files;
+    if (!hangs() && trials_.end() != ShrinkEnd::interrupted) {  // neither can wait for another run
       RunResult last = trials_.explain(result.scenario);
       if (last.violation && !is_unfinished(last)) result.violation = std::move(*last.violation);
       result.program_files = std::move(last.program_files);
     }
     result.runs = trials_.runs();
     result.end = trials_.end();
-    const Trials::Others others = trials_.try_others(result.scenario, others_tried);
     result.others = others.tried;
     result.others_broken = others.broken;
     result.wall_time = trials_.elapsed();
@@ -328,14 +373,35 @@ class Shrinker {
   Trials& trials_;
   FailingCase now_;
   Violation violation_;
-  std::vector<std::string> program_files_;
-  std::vector<std::string> probes_;  // see `RunResult::fault_probes`
+  RunResult run_;  // of `now_`
   const bool was_preempted_;
+  const bool has_costly_runs_;
   ShrinkSize before_;
-  std::uint64_t events_ = 0;
   std::optional<unsigned> guards_min_;
   std::string_view step_;
 };
+
+// A system can be correct within the limits of its campaign, and fail beyond them.
+void keep_limits(const Scenario& campaign, Repro& repro) {
+  if (campaign.repro) {
+    repro.faults_max = campaign.repro->faults_max;
+    repro.lasts_max = campaign.repro->lasts_max;
+    return;
+  }
+  const FaultProfile& profile = campaign.profile;
+  repro.faults_max = profile.count_max.value_or(0);
+  for (const ListedFault& each : campaign.listed.value_or(std::vector<ListedFault>())) {
+    if (fault_kind_of(each.line) != FaultKind::preempt) ++repro.faults_max;
+  }
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const KindProfile& of_kind = profile.of(kind);
+    if (kind == FaultKind::preempt || !campaign.faults.has(kind)) continue;
+    if (const std::uint32_t most = of_kind.count_max.value_or(0); most > 0)
+      repro.faults_max = repro.faults_max == 0 ? most : std::min(repro.faults_max, most);
+    repro.lasts_max = std::max(repro.lasts_max, of_kind.longest);
+  }
+}
 
 }  // namespace
 
@@ -368,7 +434,9 @@ std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
         fmt::format("the run no longer fails `{}`, but `{}`; change the name in the file",
                     from->invariant, original.violation->invariant));
   }
-  return Shrinker(world, std::move(start), seed, original, options, trials).shrink();
+  ShrinkResult result = Shrinker(world, std::move(start), seed, original, options, trials).shrink();
+  if (result.scenario.repro) keep_limits(scenario, *result.scenario.repro);
+  return result;
 }
 
 }  // namespace piccolo::sim

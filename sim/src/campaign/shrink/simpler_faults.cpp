@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <utility>
 
 #include "campaign/shrink/rounding.hpp"
+#include "faults/moment_text.hpp"
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
 
@@ -157,7 +157,7 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
       faults.push_back(std::move(crash));
     }
   }
-  if (fault.kind == FaultKind::power_loss && fault.form >= PowerLossForm::tearing_any) {
+  if (fault.kind == FaultKind::power_loss && PowerLossForm::tears(fault.form)) {
     const bool undoes_any = fault.form == PowerLossForm::tearing_any;
     faults.emplace_back(fault).form =
         undoes_any ? PowerLossForm::undoing_any : PowerLossForm::undoing_some;
@@ -294,29 +294,57 @@ std::vector<Fault> single_refusals(const Fault& fault, const FaultScene& scene) 
   return faults;
 }
 
-std::vector<Fault> smaller_losses(const Fault& fault) {
+std::vector<Fault> smaller_losses(const Fault& fault, const std::vector<std::string>& files) {
   using Form = PowerLossForm;
   if (fault.kind != FaultKind::power_loss || fault.form == Form::undoing_nothing) return {};
-  const std::uint64_t undone = has_value(fault, "{undo}") ? fault.pick : UINT64_MAX;
-  const std::uint8_t some =
-      fault.form >= Form::tearing_any ? Form::tearing_some : Form::undoing_some;
   Faults faults;
-  const auto add = [&](std::uint64_t kept) {
-    if (kept == undone) return;
+  const auto add = [&](std::uint8_t form, const std::string& pattern) {
     Fault& smaller = faults.emplace_back(fault);
-    smaller.form = kept == 0 ? std::uint8_t{Form::undoing_nothing} : some;
-    smaller.pick = kept;
+    smaller.form = form;
+    smaller.pick = 0;
+    smaller.files = pattern;
   };
-  add(0);
-  const int count = std::popcount(undone);
-  std::uint64_t half = undone;
-  for (int bit = 0; bit < count / 2; ++bit) half &= half - 1;
-  add(half);
-  add(undone & ~half);
-  // Without one of them.
-  constexpr int few = 8;
-  if (count > few) return faults;
-  for (std::uint64_t left = undone; left != 0; left &= left - 1) add(undone & ~(left & -left));
+  add(Form::undoing_nothing, "");
+  if (fault.form != Form::undoing_all && fault.form != Form::undoing_pages) {
+    add(Form::undoing_all, fault.files);
+    add(Form::undoing_pages, fault.files);
+  }
+  if (has_value(fault, "{undo}")) {  // from an earlier release
+    add(Form::tears(fault.form) ? Form::tearing_any : Form::undoing_any, fault.files);
+  } else if (fault.files.empty()) {
+    for (const std::string& pattern : files) add(fault.form, pattern);
+  }
+  return faults;
+}
+
+std::vector<Fault> at_events(const Fault& fault, const FaultScene& scene,
+                             const std::vector<std::string>& moments) {
+  constexpr std::uint64_t nth_max = 5;  // a higher count changes too easily
+  Faults faults;
+  const bool is_named = fault.moment && (fault.moment->is_probe || !fault.moment->name.empty());
+  if (is_named || fault.kind == FaultKind::preempt) return faults;
+  const auto add = [&](const Moment& moment) {
+    Fault named = fault;
+    named.at = Duration(0);
+    named.moment = moment;
+    if (complaint_about(named, scene).empty() && std::ranges::count(faults, named) == 0)
+      faults.push_back(std::move(named));
+  };
+  const std::string prefix = format_duration(fault.at) + "=";
+  for (const std::string& each : moments) {
+    if (!each.starts_with(prefix)) continue;
+    const std::string line = "fault " + each.substr(prefix.size());
+    std::string_view rest = line;
+    std::optional<Moment> seen = take_moment(rest).value_or(std::nullopt);
+    if (!seen) continue;
+    if (!fault.subjects.empty() && subject_name(fault.subjects.front(), fault, scene) == seen->of)
+      seen->of.clear();
+    const std::vector<std::int64_t> delays = rounder_than(seen->after.count());
+    if (!delays.empty()) seen->after = Duration(delays.front());
+    add({seen->name, seen->is_probe, 1, Duration(0), seen->of});
+    add({seen->name, seen->is_probe, 1, seen->after, seen->of});
+    if (seen->nth <= nth_max) add(*seen);
+  }
   return faults;
 }
 

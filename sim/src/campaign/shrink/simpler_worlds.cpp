@@ -6,7 +6,10 @@
 #include <utility>
 
 #include "campaign/shrink/rounding.hpp"
+#include "faults/rules.hpp"
+#include "faults/steps.hpp"
 #include "piccolo/core/executor.hpp"
+#include "run/run_preemptions.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -169,6 +172,30 @@ FailingCases earlier(const FailingCase& from) {
     const Duration whole = shift - shift % seconds(1);
     moved.scene.duration = std::max<Duration>(moved.scene.duration - whole, seconds(1));
     moved.scenario.duration = moved.scene.duration;
+  }
+  return cases;
+}
+
+FailingCases lone_outages(const Origin& origin, const FailingCase& from, bool has_lost_data) {
+  Scenario scenario = from.scenario;
+  all_of_it(scenario);
+  scenario.duration = seconds(1);
+  turn_off_random_preemptions(scenario);
+  FailingCase without = from;
+  without.plan.clear();
+  const auto plain = moved_to(origin.world, std::move(scenario), origin.seed, without, false);
+  const auto first = std::ranges::find(from.plan, FaultKind::power_loss, &Fault::kind);
+  if (!plain || !has_lost_data || first == from.plan.end()) return {};
+  Fault outage{.kind = FaultKind::power_loss,
+               .moment = Moment{std::string(steps::acknowledgement)},
+               .lasting = milliseconds(1),
+               .subjects = first->subjects};
+  if (plain->scene.node_hosts() == 1) outage.subjects = {0};
+  FailingCases cases;
+  if (!complaint_about(outage, plain->scene).empty()) return cases;
+  for (const std::uint8_t form : {PowerLossForm::undoing_all, PowerLossForm::undoing_pages}) {
+    outage.form = form;
+    cases.emplace_back(*plain).plan = {outage};
   }
   return cases;
 }

@@ -20,6 +20,8 @@ FailingCases shorter(const FailingCase& from, Duration broke_at);
 FailingCases ending_after(const FailingCase& from, Duration time);
 // With all faults moved to earlier times, and the end as well.
 FailingCases earlier(const FailingCase& from);
+// If a power loss has lost data: a single one at the first acknowledgement, in the plainest world.
+FailingCases lone_outages(const Origin& origin, const FailingCase& from, bool has_lost_data);
 // With simple links, FIFO task order, Linux's default kernel settings, recovery of all hosts and no
 // `buggify` probes: first all of these together, then one at a time.
 FailingCases plainer(const Origin& origin, const FailingCase& from);

@@ -1,6 +1,7 @@
 #include "campaign/shrink/trials.hpp"
 
 #include <algorithm>
+#include <memory>
 
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/world_extension.hpp"
@@ -48,6 +49,8 @@ const RunResult& Trials::run_original(const Scenario& scenario) {
 
 RunResult Trials::explain(const Scenario& scenario) {
   pool_.stop();
+  running_.clear();
+  for (auto& [text, outcome] : known_) outcome.under_way = false;
   return run_alone({.seed = seed_, .scenario = text_of(scenario)});
 }
 
@@ -108,20 +111,17 @@ void Trials::handle_results() {
 void Trials::start_next(const std::string& key, Outcome& outcome) {
   outcome.under_way = true;
   if (outcome.known) {
-    return start(key, seed_ + outcome.guards.size() + 1, [this, &outcome](const FinishedRun& run) {
+    const std::size_t index = outcome.guards.size();
+    return start(key, seed_ + index + 1, [this, &outcome, index](const FinishedRun& run) {
       outcome.under_way = false;
-      outcome.guards.push_back(breaks(run));
+      if (outcome.guards.size() == index) outcome.guards.push_back(breaks(run));
     });
   }
   start(key, seed_, [this, &outcome](const FinishedRun& run) {
     outcome.under_way = false;
     outcome.known = true;
     outcome.breaks = breaks(run);
-    if (!outcome.breaks) return;
-    outcome.violation = *run.result.violation;
-    outcome.events = run.result.totals.events;
-    outcome.program_files = run.result.program_files;
-    outcome.fault_probes = run.result.fault_probes;
+    if (outcome.breaks) outcome.run = run.result;
   });
 }
 
@@ -192,9 +192,7 @@ std::optional<Trials::Hit> Trials::first(const std::vector<Scenario>& candidates
       return std::nullopt;
     }
     charge(keys[index], outcome, guards_min);
-    if (now.passed)
-      return Hit{index, outcome.violation, outcome.events, outcome.program_files,
-                 outcome.fault_probes};
+    if (now.passed) return Hit{index, outcome.run};
   }
   if (size < candidates.size()) end_ = ShrinkEnd::runs_max;
   return std::nullopt;
@@ -203,18 +201,20 @@ std::optional<Trials::Hit> Trials::first(const std::vector<Scenario>& candidates
 Trials::Others Trials::try_seeds(const Scenario& scenario, unsigned count,
                                  const std::function<bool()>& must_end) {
   const std::string text = text_of(scenario);
-  Others others;
-  for (unsigned started = 0; others.tried < count && !must_end();) {
-    for (std::size_t wanted = pool_.wanted(); wanted > 0 && started < count; --wanted) {
-      start(text, seed_ + ++started, [this, &others](const FinishedRun& run) {
-        ++others.tried;
-        if (breaks(run)) ++others.broken;
+  std::vector<bool>& known = known_[text].guards;
+  // By the position among the other seeds; results arrive in any order.
+  const auto results = std::make_shared<std::map<std::size_t, bool>>();
+  for (std::size_t started = known.size(); known.size() < count && !must_end();) {
+    for (std::size_t wanted = pool_.wanted(); wanted > 0 && started < count; --wanted, ++started) {
+      start(text, seed_ + started + 1, [this, results, started](const FinishedRun& run) {
+        (*results)[started] = breaks(run);
       });
     }
     handle_results();
+    while (results->contains(known.size())) known.push_back(results->at(known.size()));
   }
-  if (others.tried < count) running_.clear();  // their callbacks refer to `others`
-  return others;
+  const auto tried = static_cast<unsigned>(std::min<std::size_t>(known.size(), count));
+  return {tried, static_cast<unsigned>(std::count(known.begin(), known.begin() + tried, true))};
 }
 
 unsigned Trials::guards_broken(const Scenario& scenario) {

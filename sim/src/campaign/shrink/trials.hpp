@@ -27,10 +27,7 @@ class Trials {
 
   struct Hit {
     std::size_t index = 0;
-    Violation violation;
-    std::uint64_t events = 0;
-    std::vector<std::string> program_files;
-    std::vector<std::string> fault_probes;
+    RunResult run;
   };
   // The first candidate that fails, also with at least `guards_min` of the guards.
   std::optional<Hit> first(const std::vector<Scenario>& candidates,
@@ -54,14 +51,11 @@ class Trials {
 
  private:
   struct Outcome {
-    bool under_way = false;  // one of its runs is running
-    bool known = false;      // `breaks` is known
-    bool breaks = false;     // fails with the original seed
-    Violation violation;
-    std::uint64_t events = 0;
-    std::vector<std::string> program_files;
-    std::vector<std::string> fault_probes;
-    std::vector<bool> guards;  // whether the first guards fail; only as many as needed
+    bool under_way = false;    // one of its runs is running
+    bool known = false;        // `breaks` is known
+    bool breaks = false;       // fails with the original seed
+    RunResult run;             // only if it `breaks`
+    std::vector<bool> guards;  // whether the next seeds fail; only as many as were needed
   };
   struct Verdict {
     unsigned asked = 0;   // number of guards needed to decide

@@ -109,14 +109,6 @@ void add_debug_command(CLI::App& app, int& exit_code, const Application& program
   CLI::App* const command = app.add_subcommand(
       "debug", "Run one seed in gdb, stopping at a time, a breakpoint or the failure");
   const auto flags = std::make_shared<DebugFlags>();
-  command
-      ->add_option("SEED", flags->seed, "Seed, with the options of its campaign; or a repro file")
-      ->type_name("")
-      ->required();
-  command
-      ->add_option("GDB_OPTION", flags->gdb_options,
-                   "After `--`: gdb options, such as `-batch -ex backtrace`")
-      ->type_name("");
   command->add_option("--at", flags->at, "Stop at this virtual time")
       ->type_name("TIME")
       ->default_str("none");
@@ -127,6 +119,11 @@ void add_debug_command(CLI::App& app, int& exit_code, const Application& program
       ->default_str("none")
       ->allow_extra_args(false);
   add_world_flags(*command, *flags, program.worlds);
+  add_seed_or_repro(*command, flags->seed, *flags);
+  command
+      ->add_option("GDB_OPTION", flags->gdb_options,
+                   "After `--`: gdb options, such as `-batch -ex backtrace`")
+      ->type_name("");
   add_log_selection_flags(*command, flags->log);
   command->add_flag("--inside-gdb", flags->is_inside_gdb)->group("");
   command->callback(

@@ -15,6 +15,7 @@
 
 #include "command/debug/gdb_breakpoint.hpp"
 #include "command/debug/gdb_script.hpp"
+#include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -120,6 +121,7 @@ void start_gdb(const GdbStart& start) {
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
   static_cast<void>(std::fflush(nullptr));
+  os::use_tree(nullptr);  // removes its temporary files
   ::execvp(pointers.front(), pointers.data());
   throw UsageError("cannot start gdb: " + std::generic_category().message(errno));
 }

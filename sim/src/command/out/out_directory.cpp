@@ -13,6 +13,7 @@
 #include "command/out/evidence.hpp"
 #include "command/out/new_directory.hpp"
 #include "command/out/other_causes.hpp"
+#include "command/repro_record.hpp"
 #include "command/repro_run.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/single_run.hpp"
@@ -75,6 +76,7 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
   auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options, false);
   if (!shrunk) return save_unshrunk(run, "it does not fail again: " + one_line(shrunk.error()));
   shrunk->scenario.known = chosen_.scenario.known;
+  record_own_run(*chosen_.world, *shrunk, options.fork);
   std::string replay = save(*shrunk, options);
   if (separates_causes && shrunk->end == ShrinkEnd::smallest)
     save_other_causes(group, std::move(scenario), shrunk->scenario, options);
@@ -97,6 +99,7 @@ void OutDirectory::save_other_causes(const FailureGroup& group, Scenario scenari
     auto shrunk = shrink_with_progress(world, scenario, *seed, options, false);
     if (!shrunk) return;
     shrunk->scenario.known = chosen_.scenario.known;
+    record_own_run(world, *shrunk, options.fork);
     save(*shrunk, options);
     if (shrunk->end != ShrinkEnd::smallest) return;
     found = std::move(shrunk->scenario);
@@ -121,9 +124,11 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
   const std::filesystem::path directory = new_directory(seed, violation.invariant);
   const std::string repro = directory / "repro.toml";
   std::string replay = fmt::format("{} replay {}", called_, file_word(repro));
-  const Scenario scenario = shrunk.scenario;
   std::string remarks;
-  if (!extension_of(*chosen_.world).record_inputs(shrunk.scenario, shrunk.program_files, repro))
+  const WorldExtension& extension = extension_of(*chosen_.world);
+  const ShrinkResult as_run = shrunk;
+  const Scenario& scenario = as_run.scenario;
+  if (!extension.prepare_repro(shrunk.scenario, canonical(directory)))
     remarks = "  warning: a command is not UTF-8, so the repro needs --node and --client\n";
   write_whole_file("--out", repro, repro_toml(shrunk, chosen_.world->name, called_, repro));
   write_whole_file("--out", directory / "failure.txt",
@@ -131,6 +136,7 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
   for (const std::string& each :
        save_evidence({*chosen_.world, scenario, violation, replay, directory}, options.fork))
     remarks += fmt::format("  warning: {}\n", one_line(each));
+  const std::string bundle = extension.save_bundle(chosen_, as_run, directory, called_);
   for (const std::string& each : unusual_faults(*chosen_.world, chosen_.scenario, scenario))
     remarks += fmt::format("  note: {}\n", each);
   if (shrunk.end != ShrinkEnd::smallest) {
@@ -138,13 +144,14 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
                            called_, file_word(repro), file_word(path_));
   }
   constexpr std::size_t faults_shown = 10;
-  printer_(
-      fmt::format("\n`{}`, seed {}: shrunk to {} of {} faults\n", one_line(violation.invariant),
-                  seed, shrunk.after.faults, shrunk.before.faults) +
-      (shrunk.after.faults <= faults_shown ? fault_list(scenario) : "") +
-      place_line("failure", directory / "failure.txt") + place_line("repro", repro) +
-      place_line("report", directory / "report.html") + place_line("output", directory / "output") +
-      place_line("files", directory / "files") + fmt::format("  replay:   {}\n", replay) + remarks);
+  printer_(fmt::format("\n`{}`, seed {}: shrunk to {} of {} faults\n",
+                       one_line(violation.invariant), seed, shrunk.after.faults,
+                       shrunk.before.faults) +
+           (shrunk.after.faults <= faults_shown ? fault_list(scenario) : "") +
+           place_line("failure", directory / "failure.txt") + place_line("repro", repro) +
+           place_line("report", directory / "report.html") +
+           place_line("output", directory / "output") + place_line("files", directory / "files") +
+           bundle + fmt::format("  replay:   {}\n", replay) + remarks);
   static_cast<void>(std::fflush(stdout));
   return replay;
 }

@@ -40,6 +40,16 @@ void read_digests(const ConfigValue& value, Repro& repro) {
   }
 }
 
+void read_trace_hash(const ConfigValue& value, Repro& repro) {
+  const std::string* const text = value.string("16 hexadecimal digits");
+  if (text == nullptr) return;
+  const char* const end = text->data() + text->size();
+  const auto [stop, error] = std::from_chars(text->data(), end, repro.trace_hash.emplace(), 16);
+  if (error == std::errc() && stop == end) return;
+  value.report(fmt::format("`{}` is not a trace hash: `{}`; remove the key, or write one, {}",
+                           value.key(), printable(*text), value.for_example()));
+}
+
 using ReproKey = Key<Repro>;
 
 constexpr std::array of_repro{
@@ -57,7 +67,29 @@ constexpr std::array of_repro{
              "one line", "", "for the crash of an executable: program, signal and location"},
     ReproKey{"repro", "digests", R"({ server = "xxh3:0123456789abcdef" })", read_digests,
              "a section of paths and digests", "",
-             "digests of the programs when the file was written"},
+             "digests of everything that existing programs have read"},
+    ReproKey{"repro", "trace_hash", R"("0123456789abcdef")", read_trace_hash,
+             "16 hexadecimal digits", "", "trace hash of the run when the file was written"},
+    ReproKey{"repro", "version", R"("0.3.0")",
+             [](const ConfigValue& value, Repro& repro) {
+               if (const std::string* const text = plain_text(value)) repro.version = *text;
+             },
+             "one line", "", "version of Piccolo that wrote the file"},
+    ReproKey{"repro", "check", R"("@acked writes")",
+             [](const ConfigValue& value, Repro& repro) {
+               if (const std::string* const text = plain_text(value)) repro.check = *text;
+             },
+             "a name", "", "check that must be evaluated for `replay --as-test` to pass"},
+    ReproKey{"repro", "faults_max", "2",
+             [](const ConfigValue& value, Repro& repro) {
+               value.integer(repro.faults_max, 1, INT32_MAX);
+             },
+             "an integer", "no limit", "nearby runs do not repeat faults beyond this number"},
+    ReproKey{"repro", "lasts_max", R"("2s")",
+             [](const ConfigValue& value, Repro& repro) {
+               value.duration(repro.lasts_max, Duration(1), std::chrono::hours(24), "up to 24h");
+             },
+             "a time", "no limit", "nearby runs do not prolong a fault beyond this time"},
     ReproKey{"repro", "expect", R"("holds")",
              [](const ConfigValue& value, Repro& repro) {
                if (const auto choice = one_of(value, expectation_names))

@@ -147,6 +147,11 @@ void write_repro(TomlWriter& out, const Repro& repro) {
   out.line("seed", repro.seed > INT64_MAX ? toml_string(seed) : seed);
   out.line("invariant", toml_string(repro.invariant));
   if (!repro.cause.empty()) out.line("cause", toml_string(repro.cause));
+  if (!repro.check.empty()) out.line("check", toml_string(repro.check));
+  if (repro.faults_max > 0) out.line("faults_max", std::to_string(repro.faults_max));
+  if (repro.lasts_max.count() > 0) out.line("lasts_max", toml_string(repro.lasts_max));
+  if (repro.trace_hash) out.line("trace_hash", fmt::format("\"{:016x}\"", *repro.trace_hash));
+  if (!repro.version.empty()) out.line("version", toml_string(repro.version));
   if (repro.breaks) out.line("expect", toml_string(expectation_names[1]));
   if (!repro.digests.empty()) out.section("[repro.digests]");
   for (const auto& [path, digest] : repro.digests) out.line(toml_key(path), toml_string(digest));

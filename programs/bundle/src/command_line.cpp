@@ -1,0 +1,239 @@
+// Adds bundles to the commands of `piccolo-run`.
+
+#include "piccolo/bundle/command_line.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <memory>
+#include <ranges>
+#include <stdexcept>
+#include <utility>
+
+#include "archive_file.hpp"
+#include "bundle_tree.hpp"
+#include "command/whole_file.hpp"
+#include "command/world_flags.hpp"
+#include "overlay_flags.hpp"
+#include "piccolo/config/printable.hpp"
+#include "piccolo/os/frozen_tree.hpp"
+#include "piccolo/sim/detail/shrink.hpp"
+#include "piccolo/sim/shell.hpp"
+#include "piccolo/sim/usage.hpp"
+#include "project_paths.hpp"
+#include "run/file_digest.hpp"
+#include "run_with.hpp"
+#include "selection.hpp"
+
+namespace piccolo::bundle {
+namespace {
+
+const std::vector<std::string>& values_of(const sim::ExtensionFlags& flags, const char* name) {
+  static const std::vector<std::string> none;
+  const auto found = flags.find(name);
+  return found == flags.end() ? none : found->second;
+}
+
+// Null unless this command has opened one.
+const BundleTree* open_tree() {
+  const os::FrozenTree* const frozen = os::current_frozen_tree();
+  return frozen != nullptr ? dynamic_cast<const BundleTree*>(frozen->source().get()) : nullptr;
+}
+
+const BundleTree& open(const std::string& file, const sim::ExtensionFlags& flags) {
+  if (const BundleTree* const tree = open_tree(); tree != nullptr && tree->file() == file)
+    return *tree;
+  std::shared_ptr<BundleTree> tree;
+  try {
+    tree = std::make_shared<BundleTree>(file, os::current_tree());
+  } catch (const std::system_error& error) {
+    throw sim::UsageError(one_line(fmt::format("{}: {}", file, error.what())));
+  } catch (const std::runtime_error& error) {
+    const bool is_damaged = std::string_view(error.what()).starts_with("it is damaged");
+    throw sim::UsageError(one_line(
+        fmt::format("{}: {}{}", file, error.what(), is_damaged ? "; download it again" : "")));
+  }
+  for (const std::string& each : values_of(flags, "--with"))
+    tree->add(parse_overlay(each, tree->bundle()));
+  // Its journal tells this process what the workers have missed.
+  os::use_tree(std::make_shared<os::FrozenTree>(tree, os::FrozenTree::Contents::in_place));
+  return *tree;
+}
+
+// The piccolo.toml of an overlay, if it is not the one that the bundle was made with.
+std::optional<std::string> new_programs_file(const BundleTree& tree) {
+  const std::string& path = tree.bundle().programs_file;
+  const std::optional<std::string> real = path.empty() ? std::nullopt : tree.overlaid(path);
+  const auto old = tree.bundle().files.contents.find(path);
+  const bool is_same = real && old != tree.bundle().files.contents.end() &&
+                       sim::file_digest(*real) == sim::file_digest(old->second.file);
+  return is_same ? std::nullopt : real;
+}
+
+// Programs of -f, --node and --client have the directory and `PATH` of this machine.
+void move_into_bundle(sim::Programs& programs, sim::Programs recorded, const BundleTree& tree) {
+  if (recorded.nodes.empty())
+    recorded.nodes.push_back({"", {}, 0, tree.bundle().project.directory});
+  const std::vector<sim::ProgramSection*> old = recorded.sections();
+  for (sim::ProgramSection* const each : programs.sections()) {
+    if (each->path == sim::search_path() && !old.front()->path.empty())
+      each->path = old.front()->path;
+    if (std::ranges::count(old, each->directory, &sim::ProgramSection::directory) > 0 &&
+        !each->directory.empty())
+      continue;
+    std::error_code ignored;
+    const std::string real =
+        weakly_canonical(std::filesystem::current_path() / each->directory / ".", ignored);
+    each->directory = tree.bundle().project.directory;
+    for (const Overlay& overlay : tree.overlays() | std::views::reverse) {
+      if (os::is_within(real, overlay.source))
+        each->directory = overlay.target + real.substr(overlay.source.size());
+    }
+  }
+}
+
+Selection selection_of(const sim::ChosenWorld& chosen) {
+  Selection selection{values_of(chosen.of_extensions, "--bundle-exclude"),
+                      values_of(chosen.of_extensions, "--bundle-include"),
+                      {}};
+  sim::Programs programs = chosen.scenario.programs;
+  for (const sim::ProgramSection* const each : programs.sections()) {
+    const std::string path = programs::search_path_of(*each);
+    for (const auto entry : std::views::split(path, ':')) {
+      if (std::string_view(entry).starts_with('/'))
+        selection.search_path.emplace_back(std::string_view(entry));
+    }
+  }
+  return selection;
+}
+
+std::string warnings_of(const Selected& selected) {
+  std::string text;
+  if (const std::size_t count = selected.left_private.size(); count > 0) {
+    text += fmt::format(
+        "  warning: the bundle leaves out the private file `{}`{}; --bundle-include PATTERN adds "
+        "{}\n",
+        one_line(selected.left_private.front()),
+        count > 1 ? fmt::format(" and {} more", count - 1) : "", count > 1 ? "them" : "it");
+  }
+  for (const std::string& each : selected.unused_patterns)
+    text += fmt::format("  warning: --bundle-exclude `{}` matches no file that was read\n",
+                        one_line(each));
+  return text;
+}
+
+class BundleExtension final : public programs::ProgramsExtension {
+ public:
+  void add_flags(CLI::App& command, sim::ExtensionFlags& flags) const override {
+    ProgramsExtension::add_flags(command, flags);
+    const auto add = [&](const char* name, const char* type, const char* about) {
+      command.add_option(name, flags[name], about)
+          ->type_name(type)
+          ->default_str("none")
+          ->allow_extra_args(false)
+          ->group("Bundles");
+    };
+    if (command.get_option_no_throw("--scenario") == nullptr) return;
+    add("--with", "DIR",
+        "Lay this directory with new code over the project in the bundle; FILE:/PATH replaces any "
+        "path; repeatable");
+    if (command.get_option_no_throw("--out") == nullptr) return;
+    add("--bundle-exclude", "PATTERN",
+        "Leave matching files out of the bundles of --out; repeatable");
+    add("--bundle-include", "PATTERN",
+        "Put matching files into them, although they are private and outside the project; "
+        "repeatable");
+    command
+        .add_flag_callback(
+            "--no-bundle", [&flags] { flags["--no-bundle"] = {""}; }, "Write no bundles")
+        ->group("Bundles");
+  }
+
+  void apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& chosen) const override {
+    const std::vector<std::string>& overlays = values_of(flags.of_extensions, "--with");
+    if (!chosen.is_bundle && !overlays.empty())
+      throw sim::UsageError(
+          "--with: it needs a bundle; a seed or a repro file reads the files of this machine "
+          "anyway");
+    if (!chosen.is_bundle) return ProgramsExtension::apply_flags(flags, chosen);
+    const BundleTree& tree = *open_tree();
+    sim::WorldFlags with_file = flags;
+    const bool names_programs = std::ranges::any_of(
+        std::array{"--file", "--node", "--client", "--stress"},
+        [&flags](const char* name) { return !values_of(flags.of_extensions, name).empty(); });
+    if (const auto file = names_programs ? std::nullopt : new_programs_file(tree))
+      with_file.of_extensions["--file"] = {*file};
+    const sim::Programs recorded = chosen.scenario.programs;
+    ProgramsExtension::apply_flags(with_file, chosen);
+    if (chosen.scenario.programs != recorded)
+      move_into_bundle(chosen.scenario.programs, recorded, tree);
+    chosen.file.reset();  // it is no path of the bundle
+    for (const std::string& each : overlays)
+      chosen.flags +=
+          fmt::format("{}--with {}", chosen.flags.empty() ? "" : " ", sim::shell_word(each));
+  }
+
+  sim::Project project_of(const sim::Scenario& scenario) const override {
+    const BundleTree* const tree = open_tree();
+    return tree != nullptr ? tree->bundle().project : ProgramsExtension::project_of(scenario);
+  }
+
+  std::optional<sim::LoadedScenario> open_bundle(
+      const sim::WorldFlags& flags, std::span<const sim::WorldDescription> worlds) const override {
+    if (!flags.scenario || !is_bundle_file(*flags.scenario)) return std::nullopt;
+    const Bundle& bundle = open(*flags.scenario, flags.of_extensions).bundle();
+    auto loaded = sim::parse_scenario(bundle.repro,
+                                      os::path_in(bundle.project.directory, "repro.toml"), worlds);
+    if (!loaded)
+      throw sim::UsageError(one_line(fmt::format("{}: {}", *flags.scenario, loaded.error())));
+    return std::move(*loaded);
+  }
+
+  // It has what all runs of this command have read. The failing one ends early, and `shrink`,
+  // `when` and a fix get further.
+  std::string save_bundle(const sim::ChosenWorld& chosen, const sim::ShrinkResult& shrunk,
+                          const std::string& directory, const std::string& called) const override {
+    const os::FrozenTree* const tree = os::current_frozen_tree();
+    if (tree == nullptr || !values_of(chosen.of_extensions, "--no-bundle").empty()) return {};
+    const std::string file = os::path_in(directory, "bundle.tar.zst");
+    Bundle bundle;
+    bundle.project = project_of(shrunk.scenario);
+    if (chosen.file) bundle.programs_file = tree->resolve(*chosen.file).value_or("");
+    if (const BundleTree* const own = open_tree())
+      bundle.programs_file = own->bundle().programs_file;
+    sim::ShrinkResult moved = shrunk;
+    prepare_repro(moved.scenario, bundle.project.directory);
+    bundle.repro = sim::repro_toml(moved, chosen.world->name, called, "bundle.tar.zst");
+    bundle.files = tree->index();
+    const Selected selected = select_files(bundle, selection_of(chosen));
+    sim::write_whole_file("--out", os::path_in(directory, "bundle.txt"), selected.list);
+    if (const std::string limit = exceeded_limit(bundle.files); !limit.empty()) {
+      return fmt::format(
+          "  warning: no bundle, because it would have {}; see bundle.txt, and use "
+          "--bundle-exclude\n",
+          limit);
+    }
+    try {
+      write_bundle(file, bundle);
+    } catch (const std::runtime_error& error) {
+      return fmt::format("  warning: no bundle: {}\n", one_line(error.what()));
+    }
+    const std::uint64_t tenths = (std::filesystem::file_size(file) + 99'999) / 100'000;
+    return fmt::format(
+        "  bundle:   {} ({}.{} MB; bundle.txt lists its files, so check it for secrets)\n{}",
+        one_line(file), tenths / 10, tenths % 10, warnings_of(selected));
+  }
+
+  sim::MissingInputs missing_inputs() const override {
+    const BundleTree* const tree = open_tree();
+    return tree != nullptr ? tree->missing_inputs(os::current_frozen_tree()->index())
+                           : sim::MissingInputs();
+  }
+};
+
+}  // namespace
+
+int run(int argc, char** argv) { return programs::run_with(BundleExtension(), argc, argv); }
+
+}  // namespace piccolo::bundle

@@ -1,0 +1,30 @@
+#pragma once
+
+// Which of the files that programs have read go into a bundle, which other people may get.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "bundle.hpp"
+
+namespace piccolo::bundle {
+
+// A pattern is as for fnmatch(3). It matches a path, a name in the project, or a file's name, and
+// also all files below what it matches.
+struct Selection {
+  std::vector<std::string> excluded;
+  std::vector<std::string> included;     // although they are private
+  std::vector<std::string> search_path;  // the absolute directories of the programs' `PATH`
+};
+
+struct Selected {
+  std::vector<std::string> left_private;     // paths that were left out because they are private
+  std::vector<std::string> unused_patterns;  // of `excluded`
+  std::string list;                          // a line for each file, for people
+};
+
+// Moves the paths of what must stay here from the bundle's contents to its `left_out`.
+Selected select_files(Bundle& bundle, const Selection& selection);
+
+}  // namespace piccolo::bundle

@@ -1,0 +1,160 @@
+#include "project_paths.hpp"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <ranges>
+#include <string_view>
+#include <vector>
+
+#include "file_extension.hpp"
+#include "piccolo/config/toml.hpp"
+#include "piccolo/os/base_tree.hpp"
+#include "piccolo/sim/scenario_file.hpp"
+#include "piccolo/sim/shell.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+constexpr std::string_view own_directory = "$PWD";
+
+std::vector<std::string> entries_of(std::string_view path) {
+  std::vector<std::string> entries;
+  for (const auto each : std::views::split(path, ':')) entries.emplace_back(std::string_view(each));
+  return entries;
+}
+
+std::string normal_path(const std::filesystem::path& path) {
+  std::string normal = path.lexically_normal();
+  if (normal.size() > 1 && normal.ends_with('/')) normal.pop_back();
+  return normal;
+}
+
+// Such a directory also has what belongs to no project.
+bool is_home_or_above(const std::string& directory) {
+  const char* const home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets it
+  std::error_code ignored;
+  const std::string real = std::filesystem::weakly_canonical(home != nullptr ? home : "/", ignored);
+  return directory == "/" || directory == "/tmp" || os::is_within(real, directory);
+}
+
+std::optional<std::string> repository_of(std::filesystem::path directory) {
+  std::error_code ignored;
+  for (; !is_home_or_above(directory); directory = directory.parent_path()) {
+    if (exists(directory / ".git", ignored)) return directory;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string real_directory(const std::string& directory) {
+  if (std::optional<std::string> found = os::current_tree()->resolve(directory)) return *found;
+  return normal_path(std::filesystem::current_path() / directory);
+}
+
+// The repository, or else the directory that has those of all programs.
+sim::Project FileExtension::project_of(const sim::Scenario& scenario) const {
+  sim::Programs programs = scenario.programs;
+  if (programs.nodes.empty()) return {};
+  const std::string base = real_directory(programs.nodes.front().directory);
+  std::filesystem::path common = base;
+  for (const sim::ProgramSection* const each : programs.sections()) {
+    const std::string directory = real_directory(each->directory);
+    while (!os::is_within(directory, common.native())) common = common.parent_path();
+  }
+  const std::string root = is_home_or_above(common) ? base : common.native();
+  return {base, root == "/" ? "" : repository_of(root).value_or(root)};
+}
+
+bool FileExtension::prepare_repro(sim::Scenario& scenario,
+                                  const std::optional<std::string>& directory) const {
+  if (scenario.programs.nodes.empty()) return true;
+  for (sim::ProgramSection* const program : scenario.programs.sections()) {
+    std::filesystem::path own = real_directory(program->directory);
+    if (directory) own = own.lexically_relative(*directory);
+    program->directory = own == "." ? "" : own;
+  }
+  if (parse_toml(sim::to_toml(scenario, ""))) return true;
+  scenario.programs = {};
+  return false;
+}
+
+void make_paths_relative(sim::Programs& programs, const sim::Project& project) {
+  for (sim::ProgramSection* const program : programs.sections()) {
+    std::vector<std::string> entries = entries_of(program->path);
+    for (std::string& each : entries) {
+      if (!each.starts_with('/')) continue;
+      std::error_code ignored;
+      std::filesystem::path entry = normal_path(each);
+      if (!project.contains(entry.native())) entry = weakly_canonical(entry, ignored);
+      if (!project.contains(entry.native())) continue;
+      const std::string relative = entry.lexically_relative(real_directory(program->directory));
+      each = relative == "." ? std::string(own_directory) : os::path_in(own_directory, relative);
+    }
+    program->path = fmt::format("{}", fmt::join(entries, ":"));
+  }
+}
+
+std::string search_path_of(const sim::ProgramSection& section) {
+  if (!section.path.contains(own_directory)) return section.path;
+  std::vector<std::string> entries = entries_of(section.path);
+  for (std::string& each : entries) {
+    if (os::is_within(each, own_directory))
+      each = normal_path(real_directory(section.directory) + each.substr(own_directory.size()));
+  }
+  return fmt::format("{}", fmt::join(entries, ":"));
+}
+
+void find_moved_programs(sim::Scenario& scenario) {
+  if (!scenario.repro || scenario.programs.nodes.empty()) return;
+  const auto files_in = [&scenario](const std::filesystem::path& directory) {
+    std::error_code ignored;
+    if (!std::filesystem::is_directory(directory / ".", ignored)) return std::ptrdiff_t{-1};
+    return std::ranges::count_if(scenario.repro->digests, [&](const auto& each) {
+      const std::string name = os::unescape_field(each.first).value_or(each.first);
+      return std::filesystem::exists(directory / name, ignored);
+    });
+  };
+  const std::string recorded = scenario.programs.nodes.front().directory;
+  if (files_in(".") <= files_in(recorded)) return;
+  for (sim::ProgramSection* const program : scenario.programs.sections()) {
+    const std::string moved =
+        std::filesystem::absolute(std::filesystem::path(program->directory) / ".")
+            .lexically_normal()
+            .lexically_relative(std::filesystem::absolute(std::filesystem::path(recorded) / ".")
+                                    .lexically_normal());
+    program->directory = program->directory == recorded ? "" : normal_path(moved);
+  }
+}
+
+void bypass_hidden_directories(sim::Programs& programs) {
+  for (sim::ProgramSection* const each : programs.sections()) {
+    if (os::current_tree()->resolve(each->directory)) continue;
+    std::error_code error;
+    const std::filesystem::path real = std::filesystem::canonical(each->directory, error);
+    if (!error) each->directory = real;
+  }
+}
+
+void extend_paths_of_repro(sim::Scenario& scenario, const sim::Project& project) {
+  if (!scenario.repro) return;
+  const bool lacks_file = std::ranges::any_of(scenario.repro->digests, [&](const auto& each) {
+    const std::string name = os::unescape_field(each.first).value_or(each.first);
+    std::error_code ignored;
+    return !name.ends_with("**") &&
+           !exists(symlink_status(std::filesystem::path(project.directory) / name, ignored));
+  });
+  if (!lacks_file) return;
+  for (sim::ProgramSection* const program : scenario.programs.sections()) {
+    const std::vector<std::string> recorded = entries_of(search_path_of(*program));
+    for (const std::string& each : entries_of(sim::search_path())) {
+      if (std::ranges::count(recorded, each) == 0) program->path += ":" + each;
+    }
+  }
+}
+
+}  // namespace piccolo::programs

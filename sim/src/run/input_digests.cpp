@@ -1,0 +1,196 @@
+#include "run/input_digests.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "piccolo/core/checksum.hpp"
+#include "piccolo/os/frozen_tree.hpp"
+#include "run/file_digest.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+using Digests = std::map<std::string, std::string>;
+
+// What a run has learned of a path.
+enum class InputUse : std::uint8_t { content, listing, status };
+
+constexpr std::string_view status_prefix = "status:";
+constexpr std::string_view all_below = "**";
+
+std::string text_digest(std::string_view prefix, std::string_view text) {
+  return fmt::format("{}{:016x}", prefix, checksum(std::as_bytes(std::span(text)), 0));
+}
+
+// Nothing if it does not exist. Empty for a file that a bundle has left out.
+std::optional<std::string> digest_in(const os::BaseTree& tree, const std::string& path,
+                                     InputUse use) {
+  const std::filesystem::path place(path);
+  const std::optional<std::string> parent = tree.resolve(place.parent_path());
+  if (use == InputUse::status) {
+    const auto entry =
+        parent ? tree.find(os::path_in(*parent, place.filename().native())) : std::nullopt;
+    if (!entry) return std::nullopt;
+    return text_digest(status_prefix, fmt::format("{} {} {}", entry->mode & S_IFMT, entry->size,
+                                                  entry->link_target));
+  }
+  const std::optional<std::string> resolved = tree.resolve(path);
+  if (!resolved) return std::nullopt;
+  if (use == InputUse::content) {
+    const os::TreeContent content = tree.content(*resolved);
+    if (content.error == ENODATA) return "";
+    return content.error == 0 ? file_digest(content.file) : "unreadable";
+  }
+  std::string names;
+  for (const os::TreeName& each : tree.list(*resolved))
+    names += fmt::format("{} {}/", each.type, each.name);
+  return text_digest("xxh3:", names);
+}
+
+// Without the directories that only lead to others.
+std::set<std::pair<std::string, InputUse>> inputs_in(const os::TreeIndex& read,
+                                                     const Project& project) {
+  std::set<std::pair<std::string, InputUse>> inputs;
+  std::set<std::string> parents;
+  for (const auto& [path, content] : read.contents) inputs.emplace(path, InputUse::content);
+  for (const auto& [path, names] : read.listings) inputs.emplace(path, InputUse::listing);
+  for (const auto& [path, entry] : read.entries) {
+    if (entry) parents.insert(path.substr(0, path.rfind('/')));
+  }
+  for (const auto& [path, entry] : read.entries) {
+    if (entry && !read.contents.contains(path) && !read.listings.contains(path) &&
+        !parents.contains(path) && !os::is_within(project.directory, path))
+      inputs.emplace(path, InputUse::status);
+  }
+  return inputs;
+}
+
+std::string input_name(const std::string& path, InputUse use, const Project& project) {
+  const std::string name = os::escape_field(project.name_of(path));
+  return use == InputUse::listing ? os::path_in(name, "") : name;
+}
+
+std::string path_of_input(const std::string& name, const Project& project) {
+  const std::filesystem::path path(os::unescape_field(name).value_or(name));
+  return (project.directory / path).lexically_normal();
+}
+
+Digests all_digests(const os::TreeIndex& read, const Project& project) {
+  Digests digests;
+  for (const auto& [path, use] : inputs_in(read, project))
+    digests[input_name(path, use, project)] =
+        digest_in(*os::current_tree(), path, use).value_or("");
+  std::erase_if(digests, [](const auto& each) { return each.second.empty(); });
+  return digests;
+}
+
+// Replaces all that is more than `depth` directories deep by one digest for each such directory.
+Digests folded(const Digests& all, std::size_t depth) {
+  Digests digests;
+  for (const auto& [name, digest] : all) {
+    std::size_t end = 0;
+    for (std::size_t level = 0; level < depth && end != std::string::npos; ++level) {
+      end = name.find('/', end);
+      if (end != std::string::npos) ++end;
+    }
+    if (end == std::string::npos) {
+      digests[name] = digest;
+      continue;
+    }
+    std::string& sum = digests[name.substr(0, end).append(all_below)];
+    sum = text_digest("xxh3:", fmt::format("{}{}{}", sum, name, digest));
+  }
+  return digests;
+}
+
+bool fits_into_repro(const Digests& digests) {
+  constexpr std::size_t bytes_max = std::size_t{400} << 10U;
+  std::size_t bytes = 0;
+  for (const auto& [name, digest] : digests) bytes += name.size() + digest.size();
+  return bytes <= bytes_max;
+}
+
+void put_project_first(std::vector<InputChange>& changes) {
+  std::ranges::stable_sort(changes, {}, [](const InputChange& each) {
+    return std::pair(each.name.starts_with('/'), each.name.ends_with('/'));
+  });
+}
+
+}  // namespace
+
+std::string Project::name_of(const std::string& path) const {
+  return contains(path) ? std::filesystem::path(path).lexically_relative(directory).native() : path;
+}
+
+Digests digests_of(const os::TreeIndex& read, const Project& project) {
+  const Digests all = all_digests(read, project);
+  Digests digests = all;
+  for (std::size_t depth = 12; !fits_into_repro(digests); --depth) digests = folded(all, depth);
+  return digests;
+}
+
+std::string InputChange::text() const {
+  std::string_view what = name.ends_with('/') ? "lists other files" : "has changed";
+  if (kind == Kind::removed) what = "has been removed";
+  if (kind == Kind::added) what = "is new, or was not read before";
+  return fmt::format("`{}` {}", name, what);
+}
+
+std::vector<InputChange> changed_inputs(const Repro& repro, const Project& project, Compared what) {
+  // Comparing is not reading, so the frozen tree must not record it.
+  const os::FrozenTree* const frozen = os::current_frozen_tree();
+  const os::BaseTree& tree = frozen != nullptr ? *frozen->source() : *os::current_tree();
+  std::vector<InputChange> changes;
+  for (const auto& [name, digest] : repro.digests) {
+    const bool is_listing = name.ends_with('/');
+    if (name.ends_with(all_below)) continue;
+    if (what == Compared::project_files && (is_listing || name.starts_with('/'))) continue;
+    InputUse use = is_listing ? InputUse::listing : InputUse::content;
+    if (digest.starts_with(status_prefix)) use = InputUse::status;
+    const std::optional<std::string> now = digest_in(tree, path_of_input(name, project), use);
+    if (now != digest && now != "")
+      changes.push_back({name, now ? InputChange::Kind::changed : InputChange::Kind::removed});
+  }
+  put_project_first(changes);
+  return changes;
+}
+
+std::vector<InputChange> new_inputs(const Repro& repro, const Project& project,
+                                    const os::TreeIndex& read) {
+  std::vector<InputChange> changes;
+  const auto fold = std::ranges::find_if(
+      repro.digests, [](const auto& each) { return each.first.ends_with(all_below); });
+  if (fold != repro.digests.end()) {
+    const auto depth = static_cast<std::size_t>(std::ranges::count(fold->first, '/'));
+    for (const auto& [name, digest] : folded(all_digests(read, project), depth)) {
+      const auto then = repro.digests.find(name);
+      if (then == repro.digests.end()) changes.push_back({name, InputChange::Kind::added});
+      if (then != repro.digests.end() && name.ends_with(all_below) && then->second != digest)
+        changes.push_back({name, InputChange::Kind::changed});
+    }
+  } else {
+    std::set<std::string> recorded;
+    for (const auto& [name, digest] : repro.digests)
+      recorded.insert(os::path_in(path_of_input(name, project), ""));
+    for (const auto& [path, use] : inputs_in(read, project)) {
+      // A directory that led to recorded files is not new.
+      const std::string below = os::path_in(path, "");
+      const auto next = recorded.lower_bound(below);
+      if (next == recorded.end() || !next->starts_with(below))
+        changes.push_back({input_name(path, use, project), InputChange::Kind::added});
+    }
+  }
+  put_project_first(changes);
+  return changes;
+}
+
+}  // namespace piccolo::sim

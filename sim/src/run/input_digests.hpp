@@ -1,0 +1,48 @@
+#pragma once
+
+// The digests of what a run has read, for its repro file, and what has changed since.
+// docs/reference/repro-file.md describes their names and values.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "piccolo/os/tree_index.hpp"
+#include "piccolo/sim/scenario.hpp"
+
+namespace piccolo::sim {
+
+// Both paths are absolute, and have no links.
+struct Project {
+  std::string directory = "/";  // at which relative names begin
+  std::string root = {};        // names below it are relative; empty if there is no project
+
+  bool contains(std::string_view path) const noexcept {
+    return !root.empty() && os::is_within(path, root);
+  }
+  std::string name_of(const std::string& path) const;
+};
+
+// For `Repro::digests`. `read` has the answers of the current tree.
+std::map<std::string, std::string> digests_of(const os::TreeIndex& read, const Project& project);
+
+struct InputChange {
+  enum class Kind : std::uint8_t { changed, removed, added };
+
+  std::string name;
+  Kind kind = Kind::changed;
+
+  // "`client.sh` has changed"
+  std::string text() const;
+};
+
+enum class Compared : std::uint8_t { project_files, everything };
+
+// Compares the digests of the file with the current tree. Those of the project come first.
+std::vector<InputChange> changed_inputs(const Repro& repro, const Project& project, Compared what);
+// What a replay has read in addition to them. Also compares the digests of whole directories.
+std::vector<InputChange> new_inputs(const Repro& repro, const Project& project,
+                                    const os::TreeIndex& read);
+
+}  // namespace piccolo::sim

@@ -1,0 +1,177 @@
+"""bundle.tar.zst: one file that holds a failure."""
+
+import io
+import os
+import random
+import resource
+import shutil
+import subprocess
+import tarfile
+from pathlib import Path
+
+from inputs_test import Project
+from support import main, piccolo
+
+CLIENT = '. ./settings; cat "données"/* ../lib.sh >/dev/null; [ $limit = 2 ] || echo "@fail bug: limit $limit"\n'
+
+
+def members_of(bundle):
+    plain = subprocess.run(["zstd", "-dc", bundle], capture_output=True, check=True).stdout
+    with tarfile.open(fileobj=io.BytesIO(plain)) as archive:
+        return [(each, archive.extractfile(each).read()) for each in archive]
+
+
+def pack(members, file):
+    with tarfile.open(file, "w", format=tarfile.GNU_FORMAT) as archive:
+        for member, content in members:
+            member.size = len(content)
+            archive.addfile(member, io.BytesIO(content))
+    return file
+
+
+class BundleTest(Project):
+    def setUp(self):
+        super().setUp()
+        self.write("client.sh", CLIENT)
+        self.write("settings", "limit=1\n", 0o600)
+        self.write("données/a b", "")
+        Path(os.fsdecode(b"donn\xc3\xa9es/\xff\n%41")).touch()
+        self.write("unread.txt", "")
+        self.write("../lib.sh", "# public\n", 0o644)
+
+    def make(self, *words, texts=()):
+        """Moves the bundle out of the project, and returns its path."""
+        self.expect(1, ["--seeds", "1..1", "--shard", "none", "--out", "found", *words], *texts)
+        (directory,) = Path("found").iterdir()
+        self.listing = (directory / "bundle.txt").read_text()
+        bundle = shutil.move(directory / "bundle.tar.zst", self.top / "bundle.tar.zst")
+        shutil.rmtree("found")
+        return str(bundle)
+
+    def leave(self):
+        os.chdir(self.top)
+        os.rename("project", "checkout")
+
+
+class Using(BundleTest):
+    def test_it_replays_without_the_project(self):
+        bundle = self.make(texts=["  bundle:   found/seed-1-bug/bundle.tar.zst"])
+        self.assertIn("/project/settings\n", self.listing)
+        self.assertNotIn("unread.txt", self.listing)
+        self.assertEqual(len(self.listing.splitlines()), len(members_of(bundle)) - 2)
+        self.leave()
+        os.remove("lib.sh")
+        self.expect(1, ["replay", "bundle.tar.zst"], "\nsame run", "still fails `bug`", env={"PATH": "/nowhere"})
+        self.expect(0, ["when", bundle, "--points", "2", "--continuations", "2"], "failed `bug`")
+        self.expect(0, ["shrink", bundle, "--out", "again"], "no simpler run fails")
+        self.expect(1, ["replay", "again/seed-1-bug/bundle.tar.zst"], "\nsame run")
+        self.expect(0, ["debug", bundle, "--", "-batch"], "`bug`", env=os.environ | {"TMPDIR": str(self.top)})
+        self.refuse(["shrink", bundle, "-o", bundle], "is an input")
+
+    def test_it_ignores_the_files_of_this_machine(self):
+        bundle = self.make()
+        self.write("settings", "limit=2\n")
+        self.expect(1, ["replay", bundle], "\nsame run")
+
+    def test_new_code_is_laid_over_it(self):
+        bundle = self.make()
+        self.leave()
+        self.expect(1, ["replay", bundle, "--with", "checkout"], "\nsame run")
+        self.write("fix/settings", "limit=$(expr 1 + 1)\n")
+        self.expect(0, ["replay", bundle, "--with", "fix", "--as-test"], "`settings` has changed", "no longer fails `bug`",
+                    "lacks `/usr/bin/expr`")
+        self.write("checkout/piccolo.toml", Path("checkout/piccolo.toml").read_text().replace("sh client.sh", "true"))
+        self.expect(0, ["replay", bundle, "--with", "checkout"], "the clients have changed", "no longer fails `bug`")
+
+    def test_format_1_still_opens(self):
+        """The sample never changes. It has only the files of its project, so the rest comes from this machine."""
+        system = [word for path in ("/usr", "/etc") for word in ("--with", f"{path}:{path}")]
+        self.expect(1, ["replay", Path(__file__).with_name("format_1.tar.zst"), *system], "limit 1", "still fails `bug`")
+
+    def test_mistakes_with_new_code(self):
+        bundle = self.make()
+        os.mkdir("../empty")
+        self.refuse(["replay", bundle, "--with", "gone"], "--with: `gone`", "No such file")
+        self.refuse(["replay", bundle, "--with", "../empty"], "would change nothing")
+        self.refuse(["replay", bundle, "--with", "settings"], "not a directory", "settings:/")
+        self.refuse(["replay", "1", "--with", "."], "needs a bundle")
+
+
+class Secrets(BundleTest):
+    def has_secret(self, bundle):
+        return any(b"hunter2" in content for _, content in members_of(bundle))
+
+    def test_private_files_outside_the_project_stay_out(self):
+        self.write("../lib.sh", "hunter2", 0o600)
+        self.assertFalse(self.has_secret(self.make(texts=["leaves out the private file", "--bundle-include"])))
+        self.assertIn("lib.sh (private)", self.listing)
+        self.assertTrue(self.has_secret(self.make("--bundle-include", "lib.sh")))
+
+    def test_so_do_those_in_a_private_directory_or_the_settings_of_home(self):
+        for directory, mode in (("closed", 0o700), ("home/.config", 0o755)):
+            with self.subTest(directory):
+                self.write(f"../{directory}/token", "hunter2", 0o644)
+                os.chmod(f"../{directory}", mode)
+                self.write("client.sh", f"cat ../{directory}/token >/dev/null; {CLIENT}")
+                self.addCleanup(os.environ.__setitem__, "HOME", os.environ.get("HOME", "/"))
+                os.environ["HOME"] = str(self.top / "home")
+                self.assertFalse(self.has_secret(self.make()))
+
+    def test_an_excluded_file_gives_no_pass(self):
+        self.write("client.sh", "grep -q hunter settings && echo @fail bug: found\n")
+        self.write("settings", "hunter2")
+        bundle = self.make("--bundle-exclude", "sett*", "--bundle-exclude", "*.pem", texts=["`*.pem` matches no file"])
+        self.assertFalse(self.has_secret(bundle))
+        self.expect(6, ["replay", bundle], "the bundle lacks", "/project/settings", "NOT TESTED")
+        self.expect(1, ["replay", bundle, "--with", f"settings:{Path.cwd()}/settings"], "\nsame run")
+
+    def test_it_can_be_switched_off(self):
+        self.assertNotIn("bundle", self.expect(1, ["--seeds", "1..1", "--shard", "none", "--out", "found", "--no-bundle"]))
+        self.assertEqual(list(Path("found").rglob("bundle*")), [])
+
+
+class Damage(BundleTest):
+    def test_changed_bytes_are_refused_or_harmless(self):
+        whole = Path(self.make()).read_bytes()
+        draws = random.Random(1)
+        for size in (0, 3, 200, len(whole) // 2):
+            Path("cut.zst").write_bytes(whole[:size])
+            self.refuse(["replay", "cut.zst"], "cut.zst: it is ")
+        refused = 0
+        for _ in range(20):
+            changed = bytearray(whole)
+            changed[int(len(whole) ** draws.random())] ^= 1 << draws.randrange(8)
+            Path("changed.zst").write_bytes(changed)
+            done = piccolo("replay", "changed.zst")
+            refused += done.code == 2
+            self.assertTrue(done.code == 2 or "\nsame run" in done.out, done.out + done.err)
+        self.assertGreater(refused, 10)
+        self.refuse(["replay", "gone.tar.zst"], "No such file")
+
+    def test_members_must_be_those_of_the_index(self):
+        members = members_of(self.make())
+        self.expect(1, ["replay", pack(members, "plain.tar")], "\nsame run")
+        link = tarfile.TarInfo("files/link")
+        link.type, link.linkname = tarfile.SYMTYPE, str(self.top)
+        last, content = members[-1]
+        for changed, text in ((members[:-1], "it lacks"), (members[1:], "not a bundle"), ([*members, members[-1]], "not as its index"),
+                              ([*members[:-1], (last, content[::-1])], "wrong digest"), ([*members, (link, b"")], "not a regular file"),
+                              ([members[0], (members[1][0], members[1][1] + b"\n"), *members[2:]], "wrong checksum"),
+                              ([(members[0][0], b"piccolo bundle 2\n"), *members[1:]], "newer Piccolo"),
+                              *(([*members, (tarfile.TarInfo(name), b"x")], "not as its index")
+                                for name in ("../escaped", f"{self.top}/escaped", f"files/..{self.top}/escaped"))):
+            with self.subTest(text):
+                self.refuse(["replay", pack(changed, "changed.tar")], text)
+        self.assertEqual(list(self.top.rglob("escaped")), [])
+
+    def test_a_huge_member_is_refused_before_it_is_read(self):
+        header = tarfile.TarInfo("index")
+        header.size = 1 << 40
+        Path("huge.tar").write_bytes(header.tobuf(tarfile.GNU_FORMAT) + bytes(4096))
+        done = piccolo("replay", "huge.tar", preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_DATA, (1 << 28, 1 << 28)))
+        self.assertEqual(done.code, 2)
+        self.assertIn("too large", done.err)
+
+
+if __name__ == "__main__":
+    main()
