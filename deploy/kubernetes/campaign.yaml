@@ -30,20 +30,19 @@ spec:
       restartPolicy: Never
       containers:
         - name: shard
-          # Your image, with a tag that does not move: all shards must run the same program.
-          image: registry.example.org/piccolo:0.3.0
+          image: IMAGE # `run` fills it in
           command:
             - /bin/sh
             - -c
             - >-
-              exec piccolo sim --seeds 1..200000 --jobs 1
+              exec piccolo run --seeds 1..2000 --jobs 1
               --jsonl /out/shard-$JOB_COMPLETION_INDEX.jsonl --out /out/failures
           env:
             - name: PICCOLO_SHARDS # equal to `completions`, which a pod is not told
               value: "8"
           resources:
-            requests: { cpu: "1", memory: 256Mi }
-            limits: { memory: 1Gi }
+            requests: { cpu: "1", memory: 512Mi }
+            limits: { memory: 4Gi }
           volumeMounts:
             - { name: out, mountPath: /out }
       volumes:

@@ -10,11 +10,11 @@ spec:
       restartPolicy: Never
       containers:
         - name: merge
-          image: registry.example.org/piccolo:0.3.0
+          image: IMAGE # `run` fills it in
           command:
             - /bin/sh
             - -c
-            - exec piccolo merge /out/shard-*.jsonl --junit /out/junit.xml
+            - exec piccolo run merge /out/shard-*.jsonl --junit /out/junit.xml
           volumeMounts:
             - { name: out, mountPath: /out }
       volumes:

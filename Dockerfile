@@ -1,0 +1,11 @@
+# Debian with Piccolo in /usr/local: docker build -t piccolo .
+# Add your programs in an image that begins with `FROM piccolo`. docs/guide/ci.md has an example.
+FROM debian:12 AS build
+COPY . /piccolo
+RUN /piccolo/dev package tarball
+
+FROM debian:12-slim
+COPY --from=build /piccolo/build/packages/*.tar.gz /tmp/piccolo.tar.gz
+COPY deploy/install-tarball /tmp/
+RUN /tmp/install-tarball /tmp/piccolo.tar.gz /usr/local && rm /tmp/install-tarball /tmp/piccolo.tar.gz
+CMD ["piccolo", "run", "--help"]
