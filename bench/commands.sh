@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind crashes detection fidelity flame headers memory planted posix races servers shrink store zoo"
+bench_words="blind crashes detection edits fidelity flame headers memory planted posix races servers shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -113,14 +113,25 @@ bench_servers() {
 }
 
 # Compilers are looked for by program, because Go, Rust and Java often come from elsewhere.
-bench_races() {
+need_compilers() {
     local pair missing=()
     for pair in go:golang-go rustc:rustc javac:default-jdk-headless musl-gcc:musl-tools; do
         command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
     done
     need "${build_packages[@]}" "${missing[@]}"
+}
+
+bench_races() {
+    need_compilers
     build release --target piccolo-run
     python3 -B bench/races/measure build/release/bin/piccolo-run "$@"
+}
+
+bench_edits() {
+    need_compilers
+    need_gallery
+    build release --target piccolo-run edited_zoo
+    python3 -B bench/edits/measure build/release/bin/{piccolo-run,edited_zoo} "$@"
 }
 
 # Where the time goes, as pictures for docs/internals/performance.md.
