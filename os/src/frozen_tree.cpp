@@ -51,6 +51,9 @@ FrozenTree::FrozenTree(BaseTreePtr source, Contents contents, const std::string&
       copies_(contents == Contents::copied ? std::make_unique<ScratchDirectory>() : nullptr) {
   if (!address.empty()) journal_ = FileDescriptor(::open(address.c_str(), O_RDWR | O_CLOEXEC));
   if (!journal_.valid()) journal_ = FileDescriptor(::memfd_create("input files", MFD_CLOEXEC));
+  // If standard output is closed, it would have its number.
+  if (journal_.valid() && journal_.get() <= STDERR_FILENO)
+    journal_ = FileDescriptor(::fcntl(journal_.get(), F_DUPFD_CLOEXEC, STDERR_FILENO + 1));
   if (!journal_.valid()) throw_errno("cannot create the journal of input files");
 }
 

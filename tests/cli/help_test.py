@@ -18,14 +18,15 @@ EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--jsonl": "none", "--merma
 OPTIONS = {
     "sim": WORLD | LISTED | CAMPAIGN,
     "replay": WORLD | LISTED | EXPORTS | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none",
-                                "--break": "none"},
+                                "--break": "none", "--nearby": "none", "--nearby-runs": None},
     "debug": {option: value for option, value in WORLD.items() if option != "--report"} | LISTED
-    | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none", "--break": "none", "--at": "none"},
+    | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none", "--break": "none", "--at": "none",
+       "--nearby": "none"},
     "shrink": {option: value for option, value in WORLD.items() if option not in STORY} | LISTED
-    | {"--output": "standard output", "--out": "none", "--time-budget": "60s", "--jobs": "0"},
+    | {"--output": "standard output", "--out": "none", "--time-budget": "60s", "--jobs": "0", "--nearby": "none"},
     "diff": {option: value for option, value in (WORLD | LISTED).items() if option not in STORY},
     "when": {option: default for option, default in (WORLD | LISTED).items() if option not in STORY}
-    | {"--points": "12", "--continuations": "50", "--jobs": "0", "--time-budget": "60s"},
+    | {"--points": "12", "--continuations": "50", "--jobs": "0", "--time-budget": "60s", "--nearby": "none"},
     "node": {"--config": "config.toml", "--threads": "1", "--bind-host": "127.0.0.1", "--bind-port": "19919",
              "--peer": "none", "--directory": "none", "--client-port": "6379", "--log-level": None},
     "demo": {"--directory": None},

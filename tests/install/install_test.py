@@ -141,10 +141,10 @@ class Subproject(UserProject):
         self.check_components(f'add_subdirectory("{PICCOLO}" piccolo EXCLUDE_FROM_ALL)\n', True)
 
     def test_the_simulator_does_not_build_the_store(self):
-        self.configure(PROJECT.replace(FIND, f'add_subdirectory("{PICCOLO}" piccolo)\n'), f"--graphviz={self.root}/targets")
-        graphs = "".join(file.read_text() for name in ("hello", "piccolo-run") for file in self.root.glob(f"targets.{name}"))
-        self.assertIn("piccolo_compat_sim", graphs)
-        self.assertNotRegex(graphs, "piccolo_(store|raft|node_world)")
+        self.configure(PROJECT.replace(FIND, f'add_subdirectory("{PICCOLO}" piccolo)\n'))
+        commands = self.run_all("ninja", "-C", self.root / "build", "-t", "commands", "all")
+        self.assertIn("libpiccolo_compat_sim.a", commands)
+        self.assertNotRegex(commands, "libpiccolo_(store|raft|node_world)")
 
     def repository(self):
         """The address of a git repository with the files of this checkout, committed or not."""

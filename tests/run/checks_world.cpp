@@ -1,7 +1,8 @@
 // A world whose executables are the scripts `node`, `a` and `final` of the working directory.
-// Without `final`, it does not ask for checks.
+// Without `final`, it does not ask for checks. With a file `count`, it is not deterministic.
 
 #include <filesystem>
+#include <string>
 
 #include "piccolo/programs/checks.hpp"
 #include "piccolo/sim/run.hpp"
@@ -13,6 +14,9 @@ using namespace piccolo;
 posix::Executable script(const char* path) {
   posix::Executable program;
   program.path = path;
+  // No world may keep anything from one run to the next.
+  static int starts = 0;
+  if (std::filesystem::exists("count")) program.arguments = {std::to_string(++starts)};
   return program;
 }
 

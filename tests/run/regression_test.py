@@ -1,5 +1,6 @@
 """`replay --as-test`: a repro file fails until its bug is fixed."""
 
+import json
 import re
 import tomllib
 from pathlib import Path
@@ -73,7 +74,7 @@ class LostWrite(RunTest):
 
     def test_it_passes_with_the_fix(self):
         self.write("server.py", SERVER.replace("# written", "os.fsync(log)"))
-        self.expect(0, TEST, "no longer fails `values`, nor do 12 nearby runs")
+        self.expect(0, TEST, "tried 12 nearby runs\nno longer fails `values`")
 
     def test_a_pass_needs_the_check(self):
         self.write("client.py", CLIENT.replace('"values"', '"others"'))
@@ -95,6 +96,19 @@ class LostWrite(RunTest):
         self.refuse(["replay", "repro.toml", "--nearby-runs", "many"], "--nearby-runs", "`many`")
         self.refuse(["replay", "repro.toml", "--nearby", "0"], "--nearby", "from 1")
         self.refuse(["replay", "1", "--nearby", "1"], "needs a repro file")
+
+
+class Silence(RunTest):
+    def test_a_fix_may_remove_the_only_line_that_was_checked(self):
+        unreachable = {"antithesis_assert": {"assert_type": "reachability", "message": "lost", "hit": True, "must_hit": False, "condition": False}}
+        self.write("line.json", json.dumps(unreachable) + "\n")
+        self.write("piccolo.toml", 'duration = "1s"\n[node.db]\nrun = "sh db.sh"\nnever_prints = "lost"\n')
+        for bug in ("echo lost", 'cat line.json >>"$ANTITHESIS_SDK_LOCAL_OUTPUT"'):
+            self.write("db.sh", f"{bug}\nexec sleep 1000\n")
+            self.expect(0, ["shrink", "1", "-o", "repro.toml"])
+            self.expect(1, TEST, "still fails")
+            self.write("db.sh", "exec sleep 1000\n")
+            self.expect(0, TEST, "no longer fails")
 
 
 class Losses(RunTest):

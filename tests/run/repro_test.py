@@ -79,7 +79,7 @@ class Repro(RunTest):
 
     def test_and_which_program_takes_the_place_of_another(self):
         self.write("repros/server", "#!/bin/sh\nexec sleep 1000\n")
-        self.expect(0, ["replay", "repros/r.toml"], "no longer fails", "`repros/server`, not `bin/server`")
+        self.expect(0, ["replay", "repros/r.toml"], "no longer fails", "`repros/server` is new")
 
     def test_programs_of_the_file_keep_their_directory_and_path(self):
         os.chdir("..")

@@ -2,7 +2,6 @@
 
 import itertools
 import os
-import re
 import resource
 import shutil
 import subprocess
@@ -79,6 +78,14 @@ class Check(RunTest):
         self.assertEqual(len(hashes), 2)
 
     def test_the_report_has_the_first_line_that_differs(self):
+        for name, text in (("node", "echo begins; sleep 0.5; echo version $1; exec sleep 1000"), ("a", "true"), ("count", "")):
+            self.write(name, f"#!/bin/sh\n{text}\n")
+        done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "sim", *CALM, "--seeds", "1..1", "--shard", "none"],
+                              capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 4, done.stdout + done.stderr)
+        self.assertRegex(done.stdout, r"first differs at line \d:\n.* 0\.5\d+ +db +version (\d+)\n.* 0\.5\d+ +db +version (?!\1\n)")
+
+    def test_a_file_that_keeps_changing_does_not_matter(self):
         self.write("input", "version 00000000\n")
         self.expect(0, [*self.WORDS, "--seeds", "1..2"])
         has_ended = threading.Event()
@@ -92,10 +99,7 @@ class Check(RunTest):
         writer.start()
         self.addCleanup(writer.join)
         self.addCleanup(has_ended.set)
-        output = self.expect(4, [*self.WORDS, "--seeds", "1..50"], "failed `deterministic`", "a real file that changes")
-        found = re.search(r"first differs at line 2:\n.* 0\.5\d+ +a +version (\d+)\n.* 0\.5\d+ +a +version (\d+)\n", output)
-        self.assertTrue(found, output)
-        self.assertNotEqual(found[1], found[2])
+        self.expect(0, [*self.WORDS, "--seeds", "1..50"], "all 50 seeds passed")
 
 
 if __name__ == "__main__":

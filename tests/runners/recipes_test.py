@@ -111,7 +111,8 @@ class Recipes(Case):
         self.write("services/kubectl", f'#!/bin/sh\nexec /usr/bin/python3 -B "{SOURCES}/tests/runners/local_kubectl.py" "{self.root}" "$@"\n')
         run = SOURCES / "deploy/kubernetes/run"
         self.expect(2, [run], "name the image", PATH=self.path)
-        self.check_replay(self.line("replay", self.expect(1, [run, "project:1"], "8 of 16 seeds FAILED", PATH=self.path)))
+        output = self.expect(1, [run, "project:1"], "8 of 16 seeds FAILED", PATH=self.path)
+        self.check_replay(output.splitlines()[-1].removeprefix("replay: "))
         self.fix()
         self.expect(0, [run, "project:1"], "all 16 seeds passed", PATH=self.path)
 

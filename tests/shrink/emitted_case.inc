@@ -1,6 +1,6 @@
-// register.stale-read shrunk from seed 3, by `zoo shrink --emit-test`. It fails as long as the run does.
+// register.stale-read shrunk from seed 3, by `zoo shrink --emit-test`. It fails until the bug is fixed.
 
-#include "piccolo/sim/run_world.hpp"
+#include "piccolo/sim/repro_test.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 
 #ifndef TEST_CASE
@@ -48,8 +48,6 @@ invariant = "linearizable"
                                                    "repro.toml", all);
   if (!loaded) FAIL(loaded.error());
   const auto& [world, scenario] = *loaded;
-  const auto run = piccolo::sim::run_world(*world, scenario, scenario.repro->seed);
-  const std::string failure =
-      run.violation ? run.violation->invariant + ": " + run.violation->detail : "";
+  const std::string failure = piccolo::sim::test_repro(*world, scenario);
   CHECK(failure == "");
 }

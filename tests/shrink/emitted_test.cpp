@@ -38,6 +38,7 @@ TEST_CASE("emitted_case.inc is the current output for its seed") {
   REQUIRE(result.has_value());
   std::ostringstream text;
   text << std::ifstream(PICCOLO_SOURCE_DIR "/tests/shrink/emitted_case.inc").rdbuf();
-  // To update it: zoo shrink 3 --world register.stale-read --emit-test
+  // To update it: zoo shrink 3 --world register.stale-read --emit-test, without
+  // the keys that only the command adds: `check`, `trace_hash` and `version`.
   CHECK(text.str() == repro_test_case(*result, world.name, "zoo"));
 }

@@ -55,8 +55,11 @@ void ClusterTiming::check_not_early(ProcessId process, const Endpoint& remote,
                                     const Attempt& attempt) {
   if (attempt.state == Attempt::State::connected || !early_retry_.empty()) return;
   const Duration waited = world_.now() - attempt.since;
-  const Duration shortest =
-      until_over(attempt) + attempt.backoff - attempt.backoff / 100 * timing_.retry_jitter_percent;
+  // A thread can be paused after it has set the time-out, and before it connects.
+  const Duration head_start = sim_.paused(process, attempt.since - until_over(attempt)) -
+                              sim_.paused(process, attempt.since);
+  const Duration shortest = until_over(attempt) - head_start + attempt.backoff -
+                            attempt.backoff / 100 * timing_.retry_jitter_percent;
   if (!is_early(waited, shortest)) return;
   early_retry_ =
       fmt::format("{} retried [{}] after {}, but must wait {}", world_.process_name(process),

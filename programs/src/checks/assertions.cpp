@@ -18,8 +18,9 @@ void Assertions::take(const LineOrigin& origin, const AssertionLine& assertion) 
   // A message may contain values, so their number needs a bound.
   constexpr std::size_t listed_max = 200;
   if (listed_.size() < listed_max) listed_.insert(assertion.message);
+  // If it need not be reached, its failure does not count: a test must not expect it after a fix.
   judge_.evaluated(listed_.contains(assertion.message) ? assertion.message : "other assertions",
-                   origin, assertion.hit);
+                   origin, assertion.hit && (assertion.must_hit || !assertion.has_failed()));
   if (!is_met) return;
   if (assertion.type != Type::always && !is_unreachable)
     return judge_.simulation.world().reached(origin.process, assertion.message);

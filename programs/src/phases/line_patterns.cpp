@@ -32,14 +32,13 @@ void LinePatterns::program_printed(ProcessId process, std::string_view line) {
     return pattern && (pattern->is_in(line) ||
                        (line.contains('\x1b') && pattern->is_in(without_colours(line))));
   };
-  if (section.never_prints) {
-    const bool is_during_faults = !simulation_.is_setting_up() && !simulation_.healed();
-    simulation_.evaluated("never_prints", 1, is_during_faults ? 1 : 0);
-  }
   try {
     if (matches(section.never_prints)) {
       simulation_.violated("never_prints",
                            fmt::format("{} printed `{}`", name, printable(line, 1000)));
+    } else if (section.never_prints) {
+      const bool is_during_faults = !simulation_.is_setting_up() && !simulation_.healed();
+      simulation_.evaluated("never_prints", 1, is_during_faults ? 1 : 0);
     }
     if (leader_ != process && matches(section.leader)) {
       leader_ = process;

@@ -110,14 +110,9 @@ constexpr std::string_view usual_causes =
     "common causes: a real clock, random numbers or threads from outside the environment; a static "
     "variable; the order of pointers or of an unordered container";
 
-constexpr std::string_view usual_causes_of_programs =
-    "a run of existing programs only depends on its seed and its frozen files, so please report "
-    "this; see \"The same run everywhere\" in docs/guide/replay.md";
-
 void add_violation(RunResult& run, std::string detail) {
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);
-  detail +=
-      fmt::format("\n{}", run.program_files.empty() ? usual_causes : usual_causes_of_programs);
+  detail += fmt::format("\n{}", usual_causes);
   run.violation = Violation{"deterministic", std::move(detail), run.totals.virtual_time, false};
   run.is_precondition = false;
   run.is_wrong_setup = false;

@@ -19,11 +19,14 @@ namespace {
 
 using os::Visibility;
 
-bool is_written_by_piccolo(const std::string& file) {
-  if (file.ends_with("/bundle.tar.zst")) return true;
+Visibility visibility_by_content(const std::string& file) {
+  if (file.ends_with("/bundle.tar.zst")) return Visibility::hidden;
   std::string start(1024, '\0');
   std::ifstream stream(file, std::ios::binary);
   start.resize(static_cast<std::size_t>(stream.read(start.data(), std::ssize(start)).gcount()));
+  // People keep repro files, as a part of their project.
+  if (start.starts_with('#') && start.contains("\n# Shrunk from seed "))
+    return Visibility::unlisted;
   struct Signature {
     std::string_view begin;
     std::string_view later;
@@ -32,13 +35,13 @@ bool is_written_by_piccolo(const std::string& file) {
       {"<?xml", "\n<testsuite name=\"piccolo."},
       {R"({"record":"campaign","format":)", ""},
       {"<!doctype html>", "<title>Piccolo</title>"},
-      {"#", "\n# Shrunk from seed "},
       {"{", R"("program":"piccolo")"},  // recordings and Perfetto
       {"\n\r\r\n", "piccolo"},          // pcapng
   });
-  return std::ranges::any_of(signatures, [&start](const Signature& each) {
+  const bool is_output = std::ranges::any_of(signatures, [&start](const Signature& each) {
     return start.starts_with(each.begin) && start.contains(each.later);
   });
+  return is_output ? Visibility::hidden : Visibility::visible;
 }
 
 // Of `--out`. Another shard may just be filling it.
@@ -72,13 +75,17 @@ class OwnOutputs {
     if (os::is_within(working_directory_, path)) return Visibility::visible;
     if (path.starts_with("/usr/") && !os::is_within(path, working_directory_))
       return Visibility::visible;  // saves opening thousands of files
+    if (os::is_within(path, "/proc") || os::is_within(path, "/sys"))
+      return Visibility::visible;  // reading these can block
     if (type == S_IFDIR) return of_directory(path, depth);
     const auto is_written_now = [&path](const std::string& output) {
       return path == output || path.starts_with(output + ".part");
     };
-    const bool is_output = type == S_IFREG && (std::ranges::any_of(outputs_, is_written_now) ||
-                                               is_written_by_piccolo(path));
-    return is_output ? Visibility::hidden : Visibility::visible;
+    if (type != S_IFREG) return Visibility::visible;
+    const Visibility earlier = visibility_by_content(path);
+    return earlier == Visibility::visible && std::ranges::any_of(outputs_, is_written_now)
+               ? Visibility::hidden
+               : earlier;
   }
 
   // One that only has reports can also be where a program writes, so it keeps its name.

@@ -11,11 +11,12 @@
 namespace piccolo::sim {
 namespace {
 
-// "@acked writes" for `writes`.
+// "@acked writes" for `writes`. Nothing for a check that silence passes, such as `never_prints`, if
+// it had only the line that failed.
 std::string check_behind(const std::string& invariant, const RunTotals& totals) {
   for (const RunTotals::Check& each : totals.checks) {
     const bool is_of_line = each.name.starts_with('@') && each.name.ends_with(" " + invariant);
-    if (each.name == invariant || is_of_line) return each.name;
+    if ((each.name == invariant && each.evaluations > 0) || is_of_line) return each.name;
   }
   return {};
 }

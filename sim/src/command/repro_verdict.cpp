@@ -166,11 +166,14 @@ std::string tell_pass(const Repro& repro, const RunResult& run, const ReproVerdi
     return fmt::format("NOT TESTED: no run fails `{}`, but that proves too little; see above\n",
                        repro.invariant);
   }
+  std::string text;
+  if (verdict.nearby_runs > 0) {
+    text = fmt::format("tried {} nearby runs{}\n", verdict.nearby_runs,
+                       as_test ? "" : "; --as-test tries more");
+  }
   if (run.totals.runs_with_known > 0)
-    return fmt::format("has only known failures; the file is for `{}`\n", repro.invariant);
-  if (verdict.nearby_runs == 0) return fmt::format("no longer fails `{}`\n", repro.invariant);
-  return fmt::format("no longer fails `{}`, nor do {} nearby runs{}\n", repro.invariant,
-                     verdict.nearby_runs, as_test ? "" : "; --as-test tries more");
+    return text + fmt::format("has only known failures; the file is for `{}`\n", repro.invariant);
+  return text + fmt::format("no longer fails `{}`\n", repro.invariant);
 }
 
 }  // namespace

@@ -423,7 +423,9 @@ std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
         "seed {} has only known failures; to shrink one, remove its pattern from `known`", seed));
   }
   if (!original.violation) {
-    return std::unexpected(fmt::format("seed {} passes; use a seed that fails", seed));
+    return std::unexpected(
+        fmt::format("seed {} passes; use a seed that fails{}", seed,
+                    from ? ", or a nearby run, which `replay --as-test` finds" : ""));
   }
   if (original.is_wrong_setup || is_unfinished(original)) {
     const std::string& detail = original.violation->detail;
