@@ -6,6 +6,7 @@
 #include <fstream>
 #include <utility>
 
+#include "faults/stable_sort.hpp"
 #include "piccolo/config/text_input.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/scenario/aim_keys.hpp"
@@ -46,19 +47,6 @@ Duration time_of(const ListedFault& fault) {
   const std::size_t begin = std::min(line.find_first_not_of(" \t\r"), line.size());
   const auto at = parse_duration(line.substr(begin, line.find_first_of(" \t\r", begin) - begin));
   return at ? *at : Duration::max();
-}
-
-// Sorts the faults, so that the printed options do not depend on their original order. Lines
-// without a time are rejected later.
-std::vector<ListedFault> sorted_by_time(std::vector<ListedFault> faults) {
-  std::vector<std::pair<Duration, std::size_t>> order;  // no two are equal: a plain sort is stable
-  order.reserve(faults.size());
-  for (const ListedFault& fault : faults) order.emplace_back(time_of(fault), order.size());
-  std::ranges::sort(order);
-  std::vector<ListedFault> sorted;
-  sorted.reserve(faults.size());
-  for (const auto& [time, index] : order) sorted.push_back(std::move(faults[index]));
-  return sorted;
 }
 
 }  // namespace
@@ -142,7 +130,9 @@ std::vector<ListedFault> listed_faults(const std::vector<std::string>& lines,
     faults.push_back({fmt::format("--fault {}", index + 1), lines[index]});
   }
   if (list) read_fault_list(*list, faults);
-  return sorted_by_time(std::move(faults));
+  // The printed options must not depend on the original order. Lines without a time are rejected
+  // later.
+  return stably_sorted(std::move(faults), time_of);
 }
 
 }  // namespace piccolo::sim

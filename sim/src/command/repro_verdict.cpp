@@ -43,9 +43,8 @@ std::vector<std::string> changes_since(const Repro& repro, const ChosenWorld& ch
     }
     for (InputChange& each : new_inputs(repro, project, read)) inputs.push_back(std::move(each));
   }
-  std::ranges::stable_partition(
-      inputs, [](const InputChange& each) { return !each.name.starts_with('/'); });
-  for (const InputChange& each : inputs) lines.push_back(one_line(each.text()));
+  for (const InputChange& each : project_first(std::move(inputs)))
+    lines.push_back(one_line(each.text()));
   return lines;
 }
 

@@ -9,6 +9,7 @@
 #include "faults/fault_targets.hpp"
 #include "faults/incidents.hpp"
 #include "faults/rules.hpp"
+#include "faults/stable_sort.hpp"
 #include "faults/subjects.hpp"
 #include "faults/themes.hpp"
 #include "piccolo/core/assert.hpp"
@@ -16,18 +17,6 @@
 
 namespace piccolo {
 namespace {
-
-// A stable sort.
-FaultPlan sorted_by_time(std::vector<Fault> faults) {
-  std::vector<std::pair<Duration, std::size_t>> order;
-  order.reserve(faults.size());
-  for (const Fault& fault : faults) order.emplace_back(fault.at, order.size());
-  std::sort(order.begin(), order.end());
-  FaultPlan plan;
-  plan.reserve(faults.size());
-  for (const auto& [at, index] : order) plan.push_back(std::move(faults[index]));
-  return plan;
-}
 
 // The time span in which faults of a kind can begin; both ends are included.
 struct Window {
@@ -213,7 +202,7 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::u
          draw_upgrades(scene, profile.of(FaultKind::upgrade), random.stream("upgrades")))
       faults.push_back(std::move(fault));
   }
-  FaultPlan plan = sorted_by_time(std::move(faults));
+  FaultPlan plan = stably_sorted(std::move(faults), &Fault::at);
   limit_hosts(plan, scene);
   limit_counts(plan, profile, {});
   return plan;
@@ -233,7 +222,7 @@ std::expected<FaultPlan, std::string> parse_fault_plan(std::span<const ListedFau
     }
     plan.push_back(std::move(*fault));
   }
-  return sorted_by_time(std::move(plan));
+  return stably_sorted(std::move(plan), &Fault::at);
 }
 
 }  // namespace piccolo

@@ -82,7 +82,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
     std::uint64_t count = 1;
   };
   struct PastStep {
-    ProcessId process;
+    ProcessId process{};
     Moment moment;  // its `nth` counts from the start
     TimePoint at;
   };

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "faults/stable_sort.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/os/frozen_tree.hpp"
 #include "run/file_digest.hpp"
@@ -119,13 +120,13 @@ bool fits_into_repro(const Digests& digests) {
   return bytes <= bytes_max;
 }
 
-void put_project_first(std::vector<InputChange>& changes) {
-  std::ranges::stable_sort(changes, {}, [](const InputChange& each) {
+}  // namespace
+
+std::vector<InputChange> project_first(std::vector<InputChange> changes) {
+  return stably_sorted(std::move(changes), [](const InputChange& each) {
     return std::pair(each.name.starts_with('/'), each.name.ends_with('/'));
   });
 }
-
-}  // namespace
 
 std::string Project::name_of(const std::string& path) const {
   return contains(path) ? std::filesystem::path(path).lexically_relative(directory).native() : path;
@@ -160,8 +161,7 @@ std::vector<InputChange> changed_inputs(const Repro& repro, const Project& proje
     if (now != digest && now != "")
       changes.push_back({name, now ? InputChange::Kind::changed : InputChange::Kind::removed});
   }
-  put_project_first(changes);
-  return changes;
+  return project_first(std::move(changes));
 }
 
 std::vector<InputChange> new_inputs(const Repro& repro, const Project& project,
@@ -189,8 +189,7 @@ std::vector<InputChange> new_inputs(const Repro& repro, const Project& project,
         changes.push_back({input_name(path, use, project), InputChange::Kind::added});
     }
   }
-  put_project_first(changes);
-  return changes;
+  return project_first(std::move(changes));
 }
 
 }  // namespace piccolo::sim

@@ -37,6 +37,9 @@ struct InputChange {
   std::string text() const;
 };
 
+// Files come before directories, in the project and outside it.
+std::vector<InputChange> project_first(std::vector<InputChange> changes);
+
 enum class Compared : std::uint8_t { project_files, everything };
 
 // Compares the digests of the file with the current tree. Those of the project come first.

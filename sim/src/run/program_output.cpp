@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "faults/stable_sort.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::sim {
@@ -22,13 +23,6 @@ void add_bounded(std::set<std::string, std::less<>>& texts, std::string_view tex
   if (texts.size() < refusals_per_program) texts.insert(printable(text, line_characters_max));
 }
 
-// Stable. With libstdc++ 12, `stable_sort` gives a deprecation warning in clang++.
-void sort_by_time(std::vector<TimedLine>& lines) {
-  for (auto line = lines.begin(); line != lines.end(); ++line)
-    std::rotate(std::ranges::upper_bound(lines.begin(), line, line->at, {}, &TimedLine::at), line,
-                line + 1);
-}
-
 std::string shown_line(std::string text) {
   std::ranges::replace(text, '\t', ' ');
   return printable(text, line_characters_max);
@@ -38,7 +32,7 @@ std::string shown_line(std::string text) {
 
 std::string timeline(std::string_view heading, std::vector<TimedLine> lines) {
   if (lines.empty()) return {};
-  sort_by_time(lines);
+  lines = stably_sorted(std::move(lines), &TimedLine::at);
   std::string text = fmt::format("\n{}:", heading);
   for (const TimedLine& line : lines)
     text += fmt::format("\n{:>12}  {}", format_seconds(line.at.time_since_epoch()), line.text);
@@ -214,7 +208,7 @@ std::vector<TimedLine> ProgramOutput::lines_around(TimePoint cause, const World&
       near.push_back({at, world.process_name(process) + ": " + shown_line(line->text)});
     }
   }
-  sort_by_time(near);
+  near = stably_sorted(std::move(near), &TimedLine::at);
   const auto later = std::ranges::upper_bound(near, cause, {}, &TimedLine::at);
   return {later - std::min(each_side, later - near.begin()),
           later + std::min(each_side, near.end() - later)};

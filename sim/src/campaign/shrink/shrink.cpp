@@ -10,6 +10,7 @@
 #include "campaign/shrink/simpler_worlds.hpp"
 #include "campaign/shrink/trials.hpp"
 #include "campaign/simulator_limits.hpp"
+#include "faults/stable_sort.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
@@ -348,7 +349,7 @@ class Shrinker {
   }
 
   ShrinkResult result() {
-    std::ranges::stable_sort(now_.plan, {}, &Fault::at);
+    now_.plan = stably_sorted(std::move(now_.plan), &Fault::at);
     limit_random_preemptions(now_.scenario, was_preempted_);
     step_ = "done, trying other seeds";
     const Trials::Others others = trials_.try_others(now_.whole(), others_tried());
