@@ -9,11 +9,7 @@ tarball() {
     packaging/tarball build/release build/packages
 }
 
-# package [tarball]
-package() {
-    [[ ${1:-tarball} == tarball ]] || die "package takes 'tarball' or nothing: ./dev help"
-    tarball
-    (($# == 0)) || return 0
+debian_packages() {
     need "${package_packages[@]}"
     rm -f build/packages/*.deb
     (umask 022 && cpack --config build/release/CPackConfig.cmake -B build/packages)
@@ -24,12 +20,20 @@ package() {
     echo
 }
 
+# package [tarball]
+package() {
+    [[ ${1:-tarball} == tarball ]] || die "package takes 'tarball' or nothing: ./dev help"
+    tarball
+    (($# > 0)) || debian_packages
+}
+
 # test_install [packages | fetch]
 test_install() {
     [[ ${1:-packages} =~ ^(packages|fetch)$ ]] || die "test-install takes 'packages', 'fetch' or nothing: ./dev help"
     need debootstrap git
     if [[ ${1:-} != fetch ]]; then
-        package
+        tarball
+        debian_packages
         as_root tests/install/empty_debian packages build/packages/*.deb
         as_root tests/install/empty_debian tarball build/packages/*.tar.gz
     fi

@@ -39,8 +39,10 @@ class Row:
         self.fix_code = piccolo(program, repro.parent, "replay", str(repro), "--as-test", *words).returncode
 
 
-def piccolo(program: Path, directory: Path, *words: str, env: Mapping[str, str] = ENVIRONMENT) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run([str(program), *words], cwd=directory, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+def piccolo(program: Path, directory: Path, *words: str,
+            env: Mapping[str, str] = ENVIRONMENT) -> "subprocess.CompletedProcess[str]":
+    return subprocess.run([str(program), *words], cwd=directory, env=env, stdin=subprocess.DEVNULL, capture_output=True,
+                          text=True,
                           errors="replace", check=False)
 
 

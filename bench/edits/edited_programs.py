@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from bench.edits.edit_trials import Row, first_failures, piccolo, shrink
+from edit_trials import Row, first_failures, piccolo, shrink
 
 Table = dict[str, Any]
 KEYS_OF_PROGRAMS = ("setup", "final", "env", "isolation", "node", "client")

@@ -5,12 +5,13 @@ import shlex
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from bench.edits.edit_trials import Row, first_failures, piccolo, shrink
+from edit_trials import Row, first_failures, piccolo, shrink
 from bench.races.race_programs import BUGS, HERE, Bug, compile_program
 
 # By suffix: what goes before `main`, a statement that logs, and one that does some work.
 SNIPPETS = {
-    ".c": ("#include <stdio.h>\n#include <stdlib.h>\n", 'puts("starting");', 'FILE* pid = fopen("pid", "w"); if (pid) fclose(pid);'),
+    ".c": ("#include <stdio.h>\n#include <stdlib.h>\n", 'puts("starting");',
+           'FILE* pid = fopen("pid", "w"); if (pid) fclose(pid);'),
     ".cpp": ("#include <cstdio>\n", 'std::puts("starting");', 'if (auto* pid = std::fopen("pid", "w")) std::fclose(pid);'),
     ".go": ("", 'println("starting")', 'os.WriteFile("pid", []byte("1"), 0o644)'),
     ".rs": ("", 'println!("starting");', 'std::fs::write("pid", "1").unwrap();'),
@@ -41,8 +42,8 @@ def race_rows(program: Path, work: Path, is_wanted: Callable[[str], bool]) -> It
         source, repro = project / bug.source, project / "repro.toml"
         source.write_text((HERE / bug.source).read_text())
         command = shlex.join(compile_program(bug, project, project))
-        campaign = piccolo(program, project, "sim", "--stress", command, "--seeds", "1..300", "--max-failures", "1", "--check", "none",
-                           "--shard", "none", "--time-budget", "10s", "--json")
+        campaign = piccolo(program, project, "sim", "--stress", command, "--seeds", "1..300", "--max-failures", "1",
+                           "--check", "none", "--shard", "none", "--time-budget", "10s", "--json")
         row = Row(bug.name)
         for seed in list(first_failures(campaign).values())[:1]:
             shrink(program, repro, seed, "--stress", command, "--time-budget", "10s")

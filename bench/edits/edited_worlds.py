@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from bench.edits.edit_trials import Row, first_failures, piccolo, shrink
+from edit_trials import Row, first_failures, piccolo, shrink
 
 EDITS = ("late-nodes", "late-clients", "slow-start", "pid-file", "log-line")
 
@@ -14,7 +14,8 @@ def zoo_rows(zoo: Path, work: Path, is_wanted: Callable[[str], bool]) -> Iterato
     for world in re.findall(r"(?m)^(\S+)\.fixed$", piccolo(zoo, work, "list").stdout):
         if not is_wanted(world):
             continue
-        campaign = piccolo(zoo, work, "sim", "--world", world, "--seeds", "1..300", "--max-failures", "1", "--shard", "none", "--json")
+        campaign = piccolo(zoo, work, "sim", "--world", world, "--seeds", "1..300", "--max-failures", "1", "--shard", "none",
+                           "--json")
         row = Row(world)
         for seed in first_failures(campaign).values():
             shrink(zoo, repro, seed, "--world", world)

@@ -154,8 +154,10 @@ class Damage(BundleTest):
         link = tarfile.TarInfo("files/link")
         link.type, link.linkname = tarfile.SYMTYPE, str(self.top)
         last, content = members[-1]
-        for changed, text in ((members[:-1], "it lacks"), (members[1:], "not a bundle"), ([*members, members[-1]], "not as its index"),
-                              ([*members[:-1], (last, content[::-1])], "wrong digest"), ([*members, (link, b"")], "not a regular file"),
+        for changed, text in ((members[:-1], "it lacks"), (members[1:], "not a bundle"),
+                              ([*members, members[-1]], "not as its index"),
+                              ([*members[:-1], (last, content[::-1])], "wrong digest"),
+                              ([*members, (link, b"")], "not a regular file"),
                               ([members[0], (members[1][0], members[1][1] + b"\n"), *members[2:]], "wrong checksum"),
                               ([(members[0][0], b"piccolo bundle 2\n"), *members[1:]], "newer Piccolo"),
                               *(([*members, (tarfile.TarInfo(name), b"x")], "not as its index")

@@ -36,8 +36,10 @@ class Freezing(Project):
     def campaign_with(self, change, *words):
         """Changes files once seed 1 has failed. A full pipe stops the campaign before it can start the last seeds."""
         os.mkfifo("../log")
-        command = [support.PICCOLO, "--seeds", "1..400", "--keep-going", "--shard", "none", "--jobs", "2", "--json", "--jsonl", "../log"]
-        with subprocess.Popen([*command, *words], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as campaign, open("../log") as log:
+        command = [support.PICCOLO, "--seeds", "1..400", "--keep-going", "--shard", "none", "--jobs", "2", "--json", "--jsonl",
+                   "../log"]
+        with subprocess.Popen([*command, *words], stdout=subprocess.PIPE,
+                              stderr=subprocess.DEVNULL) as campaign, open("../log") as log:
             while '"failure"' not in log.readline():
                 pass
             change()
@@ -65,7 +67,8 @@ class Freezing(Project):
         self.assertTrue(all("first a x" in each["detail"] and "other" not in each["detail"] for each in group["examples"]))
 
     def test_runs_do_not_see_what_piccolo_writes(self):
-        self.write("client.sh", 'echo "@fail listing: $(find . | sort | xargs) $(stat -c %h . ; ls -d found junit.xml 2>/dev/null)"\n')
+        self.write("client.sh",
+                   'echo "@fail listing: $(find . | sort | xargs) $(stat -c %h . ; ls -d found junit.xml 2>/dev/null)"\n')
         os.mkdir("reports")
         outputs = ["--out", "found", "--junit", "junit.xml", "--jsonl", "reports/log", "--report", "page.html"]
         first = self.result(1, ["--seeds", "1..1", "--shard", "none", *outputs])["failures"][0]["examples"][0]
@@ -113,11 +116,13 @@ class Replaying(Project):
 
     def test_another_run_that_passes(self):
         self.write("module.sh", "limit=2\n")
-        self.expect(0, ["replay", "repro.toml"], "different run that passes;", "  `module.sh` has changed", "no longer fails `bug`")
+        self.expect(0, ["replay", "repro.toml"], "different run that passes;", "  `module.sh` has changed",
+                    "no longer fails `bug`")
         self.write("module.sh", "limit=1\n")
         self.write("flag", "")
         repro = self.result(0, ["replay", "repro.toml"])["repro"]
-        self.assertEqual((repro["result"], repro["changes"]), ("different run that passes", ["`flag` is new, or was not read before"]))
+        self.assertEqual((repro["result"], repro["changes"]),
+                         ("different run that passes", ["`flag` is new, or was not read before"]))
 
     def test_another_version(self):
         text = re.sub(r'version = ".*"', 'version = "0.0.1"', Path("repro.toml").read_text())
@@ -145,7 +150,8 @@ class Places(Project):
         self.expect(1, ["replay", "repro.toml"], "still fails `bug`", env={"PATH": f"{self.top}/laptop:/usr/bin"})
 
     def test_what_only_the_cached_init_reads_counts(self):
-        self.write("piccolo.toml", '[node.n]\ninit = "cp template data"\nrun = "sh data"\nchecks = true\n[faults]\nkinds = "none"\n')
+        self.write("piccolo.toml",
+                   '[node.n]\ninit = "cp template data"\nrun = "sh data"\nchecks = true\n[faults]\nkinds = "none"\n')
         self.write("template", FAILS + "sleep 1000\n")
         self.assertIn("template", self.shrink()["repro"]["digests"])
 
@@ -156,7 +162,8 @@ class Places(Project):
         digests = self.shrink()["repro"]["digests"]
         self.assertIn("data/0/**", digests)
         shutil.copy("client.sh", f"data/0/{'n' * 220}0")
-        self.assertNotIn("data/1/", self.expect(1, ["replay", "repro.toml"], "`data/0/**` has changed").rpartition("trace hash")[2])
+        self.assertNotIn("data/1/",
+                         self.expect(1, ["replay", "repro.toml"], "`data/0/**` has changed").rpartition("trace hash")[2])
 
 
 if __name__ == "__main__":

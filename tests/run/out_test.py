@@ -31,8 +31,9 @@ class Out(RunTest):
     def test_it_has_the_repro_the_page_the_output_and_the_files(self):
         self.expect(1, [*CRASH, *ONE, "--out", "out"], "shrunk to 1 of 3 faults", "out/seed-1-crash/report.html")
         files = files_in("out/seed-1-crash")
-        self.assertEqual(set(files), {"repro.toml", "failure.txt", "report.html", "output/db.log", "files/db/starts", "bundle.tar.zst",
-                                      "bundle.txt"})
+        self.assertEqual(set(files),
+                         {"repro.toml", "failure.txt", "report.html", "output/db.log", "files/db/starts", "bundle.tar.zst",
+                          "bundle.txt"})
         self.assertEqual(files["files/db/starts"], b"start\nstart\n")
         self.assertRegex(files["output/db.log"].decode(), r"(?s)  up\n.*process killed\n.*  up\n")
         page = json.loads(re.search(r'id="data">(.*?)</script>', files["report.html"].decode())[1])

@@ -43,7 +43,8 @@ class LostWrite(RunTest):
 
     def setUp(self):
         super().setUp()
-        for name, text in (("piccolo.toml", PROGRAMS), ("server.py", SERVER), ("client.py", CLIENT), ("repro.toml", LostWrite.shrunk)):
+        for name, text in (("piccolo.toml", PROGRAMS), ("server.py", SERVER), ("client.py", CLIENT),
+                           ("repro.toml", LostWrite.shrunk)):
             self.write(name, text)
         if not LostWrite.shrunk:
             self.expect(0, ["shrink", "1", "--fault", "1s power off db, back in 500ms, losing unsynced data", "-o", "repro.toml"])
@@ -54,7 +55,8 @@ class LostWrite(RunTest):
 
     def test_the_repro_names_an_event_and_a_file(self):
         (fault,) = tomllib.loads(LostWrite.shrunk)["faults"]["list"]
-        self.assertRegex(fault, r"^power off db, back in 1ms, losing unsynced data in files log-\*\.txt .*its next acknowledgement$")
+        self.assertRegex(fault,
+                         r"^power off db, back in 1ms, losing unsynced data in files log-\*\.txt .*its next acknowledgement$")
 
     def test_its_own_run_survives_harmless_edits(self):
         self.write("server.py", SERVER.replace("# start", 'open("pid", "w").write("1")'))
@@ -100,7 +102,8 @@ class LostWrite(RunTest):
 
 class Silence(RunTest):
     def test_a_fix_may_remove_the_only_line_that_was_checked(self):
-        unreachable = {"antithesis_assert": {"assert_type": "reachability", "message": "lost", "hit": True, "must_hit": False, "condition": False}}
+        unreachable = {"antithesis_assert": {"assert_type": "reachability", "message": "lost", "hit": True, "must_hit": False,
+                                             "condition": False}}
         self.write("line.json", json.dumps(unreachable) + "\n")
         self.write("piccolo.toml", 'duration = "1s"\n[node.db]\nrun = "sh db.sh"\nnever_prints = "lost"\n')
         for bug in ("echo lost", 'cat line.json >>"$ANTITHESIS_SDK_LOCAL_OUTPUT"'):
@@ -114,9 +117,11 @@ class Silence(RunTest):
 class Losses(RunTest):
     def after(self, loss):
         """What is left of two files that were not synced, with several seeds."""
-        node = 'db=if [ -e a.log ]; then echo "@fail left: $(od -An -c a.log | xargs), $(cat b.txt)."; else printf a >a.log; printf b >b.txt; ' \
+        node = 'db=if [ -e a.log ]; then echo "@fail left: $(od -An -c a.log | xargs), $(cat b.txt)."; ' \
+               'else printf a >a.log; printf b >b.txt; ' \
                'sync .; fi; sleep 1000'
-        outputs = {self.expect(0, ["--node", node, "replay", str(seed), "--fault", f"1s power off db, back in 1ms{loss}"]) for seed in range(12)}
+        outputs = {self.expect(0, ["--node", node, "replay", str(seed), "--fault",
+                                   f"1s power off db, back in 1ms{loss}"]) for seed in range(12)}
         return {re.search(r"@fail left: (.*)\.", output)[1] for output in outputs}
 
     def test_named_losses_do_not_depend_on_the_seed(self):

@@ -83,7 +83,8 @@ class Check(RunTest):
         done = subprocess.run([os.environ["PROGRAMS"] + "/checks_world", "sim", *CALM, "--seeds", "1..1", "--shard", "none"],
                               capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 4, done.stdout + done.stderr)
-        self.assertRegex(done.stdout, r"first differs at line \d:\n.* 0\.5\d+ +db +version (\d+)\n.* 0\.5\d+ +db +version (?!\1\n)")
+        self.assertRegex(done.stdout,
+                         r"first differs at line \d:\n.* 0\.5\d+ +db +version (\d+)\n.* 0\.5\d+ +db +version (?!\1\n)")
 
     def test_a_file_that_keeps_changing_does_not_matter(self):
         self.write("input", "version 00000000\n")

@@ -19,7 +19,8 @@ def run_job(job):
     variables = os.environ | {each["name"]: each["value"] for each in container.get("env", [])}
     indexes = [{"JOB_COMPLETION_INDEX": str(index)} for index in range(job["spec"].get("completions", 0))]
     with open(root / f"{job['metadata']['name']}.log", "w") as log:
-        codes = [subprocess.run(command, cwd=root / "project", env=variables | index, stdout=log, stderr=log, check=False).returncode
+        codes = [subprocess.run(command, cwd=root / "project", env=variables | index, stdout=log, stderr=log,
+                                check=False).returncode
                  for index in indexes or [{}]]
     (root / f"{job['metadata']['name']}.state").write_text("Failed" if any(codes) else "Complete")
 

@@ -1,4 +1,4 @@
-"""Runs the steps of the recipes in docs/guide/ci.md, of the action, and of the release workflow. Only the services are stand-ins."""
+"""Runs the steps of the recipes in docs/guide/ci.md, the action and the release workflow. Only the services are stand-ins."""
 
 import hashlib
 import os
@@ -26,7 +26,8 @@ class CTestRecipe(Case):
             self.expect(code, commands, **more)
             for name in ("repro.toml", "report.html"):
                 self.assertEqual(len(list(self.root.glob(f"piccolo-out/*/{name}"))), 2 if code else 0)
-            self.assertEqual([each.get("name") for each in ET.parse(self.root / "build/junit.xml").iter("testcase")].count("campaign"), 1)
+            names = [each.get("name") for each in ET.parse(self.root / "build/junit.xml").iter("testcase")]
+            self.assertEqual(names.count("campaign"), 1)
 
 
 class Recipes(Case):
@@ -76,7 +77,8 @@ class Recipes(Case):
         for step in steps:
             variables = " ".join(f"{name}=$'{expand(value)}'" for name, value in step["env"].items())
             script += f'{variables} {step["run"]}\nPATH=$(tail -n 1 "$GITHUB_PATH"):$PATH\n'
-        self.expect(code, f"cd project\n{script}", *texts, PATH="/usr/bin:/bin", GITHUB_ACTION_PATH=str(SOURCES), GITHUB_SHA="1a" * 20,
+        self.expect(code, f"cd project\n{script}", *texts, PATH="/usr/bin:/bin", GITHUB_ACTION_PATH=str(SOURCES),
+                    GITHUB_SHA="1a" * 20,
                     GITHUB_SERVER_URL=(self.root / "server").as_uri(), RUNNER_TEMP=context["runner.temp"], GITHUB_RUN_ID="7",
                     GITHUB_PATH=str(self.root / "path"), GITHUB_STEP_SUMMARY=str(self.root / "summary"))
         return expand(upload["with"]["path"])
@@ -87,11 +89,13 @@ class Recipes(Case):
         self.assertTrue(step["uses"].endswith(f"@v{VERSION}"))
         self.run_action(2, step["with"], "cannot download", "publish a release")
         tarball = self.tarball()
-        artifact = self.run_action(1, step["with"] | {"options": '--max-failures 2 --bundle-exclude "no such *"'}, "`no such *` matches no")
+        artifact = self.run_action(1, step["with"] | {"options": '--max-failures 2 --bundle-exclude "no such *"'},
+                                   "`no such *` matches no")
         self.write("services/gh", f'#!/bin/sh\n[ "$*" = "run download 7 --name piccolo" ] && cp -r "{artifact}"/* .\n')
         self.check_replay("\n".join(re.findall(r"(?m)^    ((?:gh|piccolo) .*)", (self.root / "summary").read_text())))
         self.fix()
-        self.run_action(0, {"tarball": tarball, "sha256": hashlib.sha256(tarball.read_bytes()).hexdigest(), "seeds": "1..2"}, "passed")
+        self.run_action(0, {"tarball": tarball, "sha256": hashlib.sha256(tarball.read_bytes()).hexdigest(), "seeds": "1..2"},
+                        "passed")
         self.run_action(2, {"tarball": tarball, "sha256": "00"}, "does not have the checksum")
 
     def test_gitlab(self):
@@ -108,7 +112,8 @@ class Recipes(Case):
         self.expect(0, script, "passed", PATH=self.path, CI_COMMIT_SHA="1a" * 20)
 
     def test_kubernetes(self):
-        self.write("services/kubectl", f'#!/bin/sh\nexec /usr/bin/python3 -B "{SOURCES}/tests/runners/local_kubectl.py" "{self.root}" "$@"\n')
+        self.write("services/kubectl",
+                   f'#!/bin/sh\nexec /usr/bin/python3 -B "{SOURCES}/tests/runners/local_kubectl.py" "{self.root}" "$@"\n')
         run = SOURCES / "deploy/kubernetes/run"
         self.expect(2, [run], "name the image", PATH=self.path)
         output = self.expect(1, [run, "project:1"], "8 of 16 seeds FAILED", PATH=self.path)
@@ -125,13 +130,17 @@ class Recipes(Case):
         for file in ("bin/piccolo", "lib/piccolo/libc.so"):  # a program that needs nothing
             subprocess.run(["cc", "-nostdlib", "-shared", "-x", "c", os.devnull, "-o", self.root / "piccolo" / file], check=True)
         for debian in workflow["jobs"]["build"]["strategy"]["matrix"]["debian"]:
-            self.write("dev", f"#!/bin/sh\nrm -rf build; mkdir -p build/packages; cd build/packages; : >piccolo_1+debian{debian}_amd64.deb\n"
-                              f"echo {debian} >../../piccolo/made_on; tar -C ../.. -czf piccolo-{VERSION}-linux-x86_64.tar.gz piccolo\n")
+            self.write("dev", f"#!/bin/sh\nrm -rf build; mkdir -p build/packages; cd build/packages\n"
+                              f": >piccolo_1+debian{debian}_amd64.deb\n"
+                              f"echo {debian} >../../piccolo/made_on\n"
+                              f"tar -C ../.. -czf piccolo-{VERSION}-linux-x86_64.tar.gz piccolo\n")
             script = "\n".join(step["run"] for step in build if "run" in step)
             self.expect(2, script, "the tag must be", GITHUB_REF_NAME="v99")
             self.expect(0, script, GITHUB_REF_NAME=f"v{VERSION}")
-        self.write("services/gh", '#!/bin/sh\necho "$@"; sha256sum --check SHA256SUMS; tar -xOf ./*.tar.gz piccolo/made_on | sed "s/^/made on /"\n')
-        self.expect(0, publish[-1]["run"], f"release create v{VERSION}", "debian12_amd64.deb: OK", "debian13_amd64.deb: OK", "made on 12",
+        self.write("services/gh", '#!/bin/sh\necho "$@"; sha256sum --check SHA256SUMS\n'
+                                  'tar -xOf ./*.tar.gz piccolo/made_on | sed "s/^/made on /"\n')
+        self.expect(0, publish[-1]["run"], f"release create v{VERSION}", "debian12_amd64.deb: OK", "debian13_amd64.deb: OK",
+                    "made on 12",
                     PATH=self.path, GITHUB_REF_NAME=f"v{VERSION}")
         shutil.copy(PROGRAMS / "piccolo-run", self.root / "piccolo/bin")
         self.expect(1, "./dev; packaging/check_symbols build/packages/*.tar.gz", "bin/piccolo-run needs libarchive.so")
