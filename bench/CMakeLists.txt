@@ -31,7 +31,7 @@ target_link_libraries(piccolo_bench PRIVATE
 # The same, but without a part of the trace in the simulated network, to measure the cost of that part.
 include(always_on/without.cmake)
 piccolo_without(hash "    fold\\([^\n]*\n" "")
-piccolo_without(hash "while \\(bytes.size\\(\\) >= [^\n]*" "while (false) {")
+piccolo_without(hash "std::uint64_t hash = bytes.size\\(\\)" "return bytes.size();\n  std::uint64_t hash = 0")
 piccolo_without(ring "    ring_\\[[^\n]*assign[^\n]*\n" "")
 foreach(part hash ring)
   piccolo_budget_work_without(${part})
