@@ -80,7 +80,7 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
   std::set<std::string> unused(selection.excluded.begin(), selection.excluded.end());
   Selected selected;
   for (const auto& [path, content] : bundle.files.contents) {
-    const auto is_match = [&, &path = path](const std::string& pattern) {
+    const auto is_match = [&](const std::string& pattern) {
       return matches(pattern, path, bundle.project);
     };
     std::string_view reason = content.error == ENODATA ? "as in its own bundle" : "";
