@@ -83,6 +83,14 @@ class Using(BundleTest):
         self.write("checkout/piccolo.toml", Path("checkout/piccolo.toml").read_text().replace("sh client.sh", "true"))
         self.expect(0, ["replay", bundle, "--with", "checkout"], "the clients have changed", "no longer fails `bug`")
 
+    def test_a_repro_file_of_it_tests_the_new_code(self):
+        bundle = self.make()
+        self.leave()
+        self.expect(0, ["shrink", bundle, "--with", "checkout", "-o", "new.toml"], "needs the project's files")
+        self.expect(1, ["replay", "new.toml"], "still fails `bug`")
+        self.write("checkout/settings", "limit=2\n")
+        self.expect(0, ["replay", "new.toml"], "no longer fails `bug`")
+
     def test_format_1_still_opens(self):
         """The sample never changes. It has only the files of its project, so the rest comes from this machine."""
         system = [word for path in ("/usr", "/etc") for word in ("--with", f"{path}:{path}")]
@@ -124,6 +132,14 @@ class Secrets(BundleTest):
         self.assertFalse(self.has_secret(bundle))
         self.expect(6, ["replay", bundle], "the bundle lacks", "/project/settings", "NOT TESTED")
         self.expect(1, ["replay", bundle, "--with", f"settings:{Path.cwd()}/settings"], "\nsame run")
+
+    def test_excluding_a_link_excludes_its_target(self):
+        self.write("real/token", "hunter2")
+        os.symlink("real/token", "link.env")
+        os.symlink("real", "keys")
+        for path, pattern in (("link.env", "*.env"), ("keys/token", "keys")):
+            self.write("client.sh", f"cat {path} >/dev/null; {CLIENT}")
+            self.assertFalse(self.has_secret(self.make("--bundle-exclude", pattern)))
 
     def test_it_can_be_switched_off(self):
         self.assertNotIn("bundle", self.expect(1, ["--seeds", "1..1", "--shard", "none", "--out", "found", "--no-bundle"]))

@@ -78,6 +78,16 @@ class LostWrite(RunTest):
         self.write("server.py", SERVER.replace("# written", "os.fsync(log)"))
         self.expect(0, TEST, "tried 12 nearby runs\nno longer fails `values`")
 
+    def test_it_follows_new_names_and_counts(self):
+        self.write("piccolo.toml", PROGRAMS.replace("[node.db]", "[node.a]\ncount = 1").replace("[client.c]", "[client.writer]"))
+        self.write("client.py", CLIENT.replace('"db"', '"a1"'))
+        self.expect(1, [*TEST, "-f", "piccolo.toml"], "`db` of the repro file is taken to be `a1`", "still fails `values`")
+
+    def test_it_tells_that_piccolo_toml_has_other_commands(self):
+        self.assertNotIn("its own commands", self.expect(1, TEST))
+        self.write("piccolo.toml", PROGRAMS.replace("server.py", "server.py --sync"))
+        self.expect(1, TEST, "piccolo.toml has others; to test those, add `-f piccolo.toml`")
+
     def test_a_pass_needs_the_check(self):
         self.write("client.py", CLIENT.replace('"values"', '"others"'))
         self.write("server.py", SERVER.replace("# written", "os.fsync(log)"))
@@ -98,6 +108,34 @@ class LostWrite(RunTest):
         self.refuse(["replay", "repro.toml", "--nearby-runs", "many"], "--nearby-runs", "`many`")
         self.refuse(["replay", "repro.toml", "--nearby", "0"], "--nearby", "from 1")
         self.refuse(["replay", "1", "--nearby", "1"], "needs a repro file")
+
+
+class Retry(RunTest):
+    """A client sends a payment again if the reply is cut off."""
+
+    def test_a_new_request_before_the_one_that_matters(self):
+        client = """import socket, time
+def call(text):
+    try:
+        with socket.create_connection(("db", 80)) as stream:
+            stream.sendall(text)
+            return stream.makefile("rb").read() == b"done"
+    except OSError:
+        return False
+for number in range(9):
+    time.sleep(0.5)
+    # before
+    while not call(b"%d" % number): pass
+"""
+        self.write("client.py", client)
+        self.write("server.py", 'import socket\nserver = socket.create_server(("", 80))\nwhile True:\n'
+                   '    with server.accept()[0] as stream:\n        text = stream.recv(9).decode()\n'
+                   '        if text.isdigit(): print("@once paid", text, flush=True)\n        stream.send(b"done")\n')
+        self.write("piccolo.toml", 'duration = "1s"\n[node.db]\nrun = "python3 -S server.py"\nchecks = true\n'
+                   '[client.c]\nrun = "python3 -S client.py"\n')
+        self.expect(0, ["shrink", "1", "--fault", "5ms hang up (RST) inside a message db -> c within 900ms #0", "-o", "repro.toml"])
+        self.write("client.py", client.replace("# before", 'call(b"ping")'))
+        self.expect(1, ["replay", "repro.toml", "--as-test"], "own run passes, but nearby run")
 
 
 class Silence(RunTest):

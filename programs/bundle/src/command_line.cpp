@@ -93,6 +93,16 @@ void move_into_bundle(sim::Programs& programs, sim::Programs recorded, const Bun
   }
 }
 
+void move_out_of_bundle(sim::Programs& programs, const BundleTree& tree) {
+  for (sim::ProgramSection* const each : programs.sections()) {
+    const std::string own = programs::real_directory(each->directory);
+    for (const Overlay& overlay : tree.overlays() | std::views::reverse) {
+      if (os::is_within(own, overlay.target))
+        each->directory = overlay.source + own.substr(overlay.target.size());
+    }
+  }
+}
+
 Selection selection_of(const sim::ChosenWorld& chosen) {
   Selection selection{values_of(chosen.of_extensions, "--bundle-exclude"),
                       values_of(chosen.of_extensions, "--bundle-include"),
@@ -179,6 +189,13 @@ class BundleExtension final : public programs::ProgramsExtension {
     return tree != nullptr ? tree->bundle().project : ProgramsExtension::project_of(scenario);
   }
 
+  // A repro file reads the files of this machine, where the project is the directory of --with.
+  bool prepare_repro(sim::Scenario& scenario,
+                     const std::optional<std::string>& directory) const override {
+    if (const BundleTree* const tree = open_tree()) move_out_of_bundle(scenario.programs, *tree);
+    return ProgramsExtension::prepare_repro(scenario, directory);
+  }
+
   std::optional<sim::LoadedScenario> open_bundle(
       const sim::WorldFlags& flags, std::span<const sim::WorldDescription> worlds) const override {
     if (!flags.scenario || !is_bundle_file(*flags.scenario)) return std::nullopt;
@@ -203,7 +220,7 @@ class BundleExtension final : public programs::ProgramsExtension {
     if (const BundleTree* const own = open_tree())
       bundle.programs_file = own->bundle().programs_file;
     sim::ShrinkResult moved = shrunk;
-    prepare_repro(moved.scenario, bundle.project.directory);
+    ProgramsExtension::prepare_repro(moved.scenario, bundle.project.directory);
     bundle.repro = sim::repro_toml(moved, chosen.world->name, called, "bundle.tar.zst");
     bundle.files = tree->index();
     const Selected selected = select_files(bundle, selection_of(chosen));

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <set>
 
@@ -31,6 +32,33 @@ bool matches(std::string pattern, const std::string& path, const sim::Project& p
   }
   return false;
 }
+
+// Also if a pattern names a link, and the file is its target or below that.
+class Exclusions {
+ public:
+  Exclusions(const Bundle& bundle, const std::vector<std::string>& patterns)
+      : project_(bundle.project) {
+    for (const auto& [path, entry] : bundle.files.entries) {
+      if (!entry || !S_ISLNK(entry->mode)) continue;
+      for (const std::string& pattern : patterns) {
+        if (!matches(pattern, path, project_)) continue;
+        if (const auto target = os::current_tree()->resolve(path))
+          targets_[pattern].insert(*target);
+      }
+    }
+  }
+
+  bool covers(const std::string& pattern, const std::string& path) const {
+    const auto found = targets_.find(pattern);
+    const auto has_path = [&path](const std::string& each) { return os::is_within(path, each); };
+    return matches(pattern, path, project_) ||
+           (found != targets_.end() && std::ranges::any_of(found->second, has_path));
+  }
+
+ private:
+  const sim::Project& project_;
+  std::map<std::string, std::set<std::string>> targets_;  // by pattern
+};
 
 class Privacy {
  public:
@@ -77,6 +105,7 @@ class Privacy {
 
 Selected select_files(Bundle& bundle, const Selection& selection) {
   const Privacy privacy(bundle, selection.search_path);
+  const Exclusions exclusions(bundle, selection.excluded);
   std::set<std::string> unused(selection.excluded.begin(), selection.excluded.end());
   Selected selected;
   for (const auto& [path, content] : bundle.files.contents) {
@@ -86,7 +115,7 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
     std::string_view reason = content.error == ENODATA ? "as in its own bundle" : "";
     if (content.error != 0 && reason.empty()) continue;
     for (const std::string& pattern : selection.excluded) {
-      if (!is_match(pattern)) continue;
+      if (!exclusions.covers(pattern, path)) continue;
       reason = "excluded";
       unused.erase(pattern);
     }

@@ -9,6 +9,8 @@
 
 #include "file_extension.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/shell.hpp"
+#include "program_flags.hpp"
 #include "project_paths.hpp"
 #include "simple_command.hpp"
 
@@ -21,6 +23,15 @@ std::string commands_of(const std::vector<sim::ProgramSection>& programs) {
   for (const sim::ProgramSection& each : programs)
     texts.push_back(fmt::format("`{}={}`", each.name, each.run.text));
   return texts.empty() ? "none" : fmt::format("{}", fmt::join(texts, ", "));
+}
+
+std::vector<std::string> texts_of(sim::Programs programs) {
+  std::vector<std::string> texts;
+  for (const sim::ProgramSection* const each : programs.sections()) {
+    texts.insert(texts.end(), {each->name, each->run.text, each->init.text, each->ready.text});
+    texts.insert(texts.end(), each->environment.begin(), each->environment.end());
+  }
+  return texts;
 }
 
 // Each of them may name a file.
@@ -67,6 +78,20 @@ std::string program_changes(const sim::Scenario& scenario, const sim::Programs& 
   compare("nodes", commands_of(recorded.nodes), commands_of(scenario.programs.nodes));
   compare("clients", commands_of(recorded.clients), commands_of(scenario.programs.clients));
   return text;
+}
+
+std::string unused_program_file(const sim::Scenario& scenario, const sim::WorldDescription& world) {
+  const sim::Programs& own = scenario.programs;
+  if (!scenario.repro || own.nodes.empty()) return {};
+  std::error_code error;
+  const std::string file = std::filesystem::proximate(
+      std::filesystem::path(own.nodes.front().directory) / default_program_file, ".", error);
+  if (error || !std::filesystem::is_regular_file(file, error)) return {};
+  const auto loaded = sim::load_scenario(file, std::span(&world, 1));
+  if (!loaded || texts_of(loaded->scenario.programs) == texts_of(own)) return {};
+  return warning(fmt::format(
+      "the repro file runs its own commands, and {} has others; to test those, add `-f {}`", file,
+      sim::shell_word(file)));
 }
 
 }  // namespace piccolo::programs

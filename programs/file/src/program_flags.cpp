@@ -21,6 +21,7 @@
 #include "program_changes.hpp"
 #include "program_names.hpp"
 #include "project_paths.hpp"
+#include "renamed_programs.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -238,6 +239,9 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
     for (sim::ProgramSection* const each : programs.sections()) each->stop_timeout.reset();
   }
   chosen.warnings = program_changes(chosen.scenario, recorded);
+  chosen.warnings += follow_renames(chosen.scenario, recorded);
+  if (!chosen.is_bundle && !chosen.file && programs == recorded)
+    chosen.warnings += unused_program_file(chosen.scenario, *chosen.world);
   std::vector<std::string> again;
   if (chosen.file) again.push_back("-f " + sim::shell_word(*chosen.file));
   if (own.stress) again.push_back("--stress " + sim::shell_word(*own.stress));

@@ -74,6 +74,8 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
   if (stays) directory = weakly_canonical(std::filesystem::absolute(*flags.output).parent_path());
   if (!extension_of(*chosen.world).prepare_repro(result.scenario, directory))
     print_aside("warning: a command is not UTF-8, so the file needs --node and --client\n");
+  if (chosen.is_bundle)
+    print_aside("note: a repro file needs the project's files; --out also writes a new bundle\n");
   const std::string file = flags.output.value_or("repro.toml");
   std::string text = is_case ? regression_test(result, chosen.world->name, called, *form)
                              : repro_toml(result, chosen.world->name, called, file);

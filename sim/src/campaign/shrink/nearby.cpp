@@ -173,7 +173,12 @@ class Variation {
   void vary_moment(Fault& fault) {
     using namespace std::chrono_literals;
     const bool ends_process = fault.kind == FaultKind::crash || fault.kind == FaultKind::power_loss;
-    if (!fault.moment) {
+    // Otherwise, a time only hits the first of several requests that follow each other closely.
+    const std::uint64_t more_steps = distance_ == Distance::near ? 2 : 6;
+    if (!fault.moment && fault.kind == FaultKind::hup && draws_.chance(1, 2)) {
+      fault.moment = {.name = std::string(steps::request), .of = "anyone"};
+      fault.moment->nth = draws_.between(1, 1 + more_steps);
+    } else if (!fault.moment) {
       if (!ends_process || draws_.chance(1, 2)) return;
       fault.moment.emplace();  // any step that the program has made
       if (draws_.chance(1, 2)) fault.moment->name = steps::acknowledgement;
@@ -182,7 +187,7 @@ class Variation {
       fault.moment.reset();
       return vary_moment(fault);
     } else if (draws_.chance(1, 2)) {
-      fault.moment->nth = draws_.between(1, fault.moment->nth + 2);
+      fault.moment->nth = draws_.between(1, fault.moment->nth + more_steps);
     }
     Duration& after = fault.moment->after;
     if (draws_.chance(1, 3))
