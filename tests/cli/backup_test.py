@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import unittest
 from unittest import mock
 
 from store_support import StoreTest, free_ports, redis
@@ -45,6 +46,31 @@ class Backup(StoreTest):
         for option in ("--config", "--password-file", "--cacert"):
             self.refuse(["backup", "-o", str(self.backup), option, str(self.backup), node], "is an input")
         self.assertEqual(self.backup.read_text(encoding="utf-8"), "# mine\n")
+
+    def test_a_backup_replaces_only_a_backup_unless_forced(self):
+        _, _, client_port = self.start_node()
+        words = ["backup", "-o", str(self.backup), f"127.0.0.1:{client_port}"]
+        for content in (b"-----BEGIN PRIVATE KEY-----\n", b"piccolo"):
+            self.backup.write_bytes(content)
+            self.refuse(words, "is not a backup", "--force")
+            self.assertEqual(self.backup.read_bytes(), content)
+        self.succeed(*words, "--force")
+        self.succeed(*words)
+        self.backup.write_bytes(b"")
+        self.succeed(*words)
+        self.assertTrue(self.backup.read_bytes().startswith(b"piccolo snap"))
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can restore for another user")
+    def test_restored_files_belong_to_the_owner_of_the_directory(self):
+        _, _, client_port = self.start_node()
+        self.succeed("backup", "-o", str(self.backup), f"127.0.0.1:{client_port}")
+        new = self.folder / "new"
+        (new / "lost+found").mkdir(parents=True)
+        os.chown(new, 65534, 65533)
+        self.succeed("restore", str(self.backup), "--directory", str(new))
+        owners = {str(path.relative_to(new)): (path.stat().st_uid, path.stat().st_gid) for path in new.rglob("*")}
+        self.assertEqual(owners.pop("lost+found")[0], 0)
+        self.assertEqual(set(owners.values()), {(65534, 65533)})
 
     def test_fencing_numbers_rise_with_each_restore(self):
         node, port, client_port = self.start_node()

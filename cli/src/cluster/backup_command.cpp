@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -41,6 +42,7 @@ struct BackupOptions {
   StoreOptions store;
   std::string file;
   std::optional<std::string> directory;
+  bool force = false;
 };
 
 [[noreturn]] void refuse_special_file(const std::string& path) {
@@ -154,11 +156,25 @@ void refuse_settings_file(const BackupOptions& options) {
   }
 }
 
+// An empty file, as from `mktemp`, has nothing to lose.
+void refuse_other_file(const std::string& path) {
+  constexpr std::string_view beginning = "piccolo snap ";
+  std::error_code ignored;
+  if (!fs::is_regular_file(path, ignored) || fs::is_empty(path, ignored)) return;
+  std::string text(beginning.size(), '\0');
+  std::ifstream(path, std::ios::binary).read(text.data(), std::ssize(text));
+  if (text == beginning) return;
+  throw sim::UsageError(fmt::format(
+      "--output: {} exists and is not a backup; use another name, or --force to replace it",
+      one_line(path)));
+}
+
 int run_backup_command(const BackupOptions& options) {
   if (options.file == "-") throw sim::UsageError("--output: `-` is not supported; use a file");
   if (options.directory) require_outside(options.file, *options.directory, "--output");
   refuse_store_directory(options.file);
   refuse_settings_file(options);
+  if (!options.force) refuse_other_file(options.file);
   NewFile file(options.file);
   std::string problem;
   if (options.directory) {
@@ -180,9 +196,10 @@ int run_backup_command(const BackupOptions& options) {
 void add_backup_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand("backup", "Back up a running store to a file");
   const auto options = std::make_shared<BackupOptions>();
-  command->add_option("-o,--output", options->file, "Backup file; replaced if it exists")
+  command->add_option("-o,--output", options->file, "Backup file; an earlier backup is replaced")
       ->type_name("FILE")
       ->required();
+  command->add_flag("--force", options->force, "Also replace a file that is not a backup");
   add_store_options(*command, options->store);
   command
       ->add_option("--directory", options->directory,

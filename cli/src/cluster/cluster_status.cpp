@@ -29,13 +29,28 @@ Task<void> ask(Env& env, Login login, StatusRow* row) {
   row->info = std::move(answer.info);
 }
 
-Task<void> try_write(Env& env, Login login, StatusRow* row) {
+// A member that keeps up learns of a commit with the next heartbeat.
+Task<void> await_applied(Env& env, Login login, std::uint64_t committed, StatusRow* row) {
+  constexpr Duration pause = std::chrono::milliseconds(50);
+  const HostPort at = *row->clients;
+  const TimePoint end = env.clock.now() + answer_patience;
+  std::uint64_t applied = row->info->applied_index;
+  while (applied < committed && env.clock.now() < end) {
+    const auto slept = co_await env.clock.sleep_for(pause);
+    if (!slept) break;
+    const NodeAnswer answer = co_await ask_node(env, at, login, answer_patience);
+    if (answer.info) applied = answer.info->applied_index;
+  }
+  row->unapplied = committed - std::min(committed, applied);
+}
+
+Task<void> try_write(Env& env, Login login, std::uint64_t committed, StatusRow* row) {
   const HostPort at = *row->clients;
   std::string request = store::write_probe(env.random.stream("probe").next());
-  const auto reply =
-      co_await call_node(env, at, std::move(login), std::move(request), write_timeout);
+  const auto reply = co_await call_node(env, at, login, std::move(request), write_timeout);
   const bool is_error = reply && reply->type == store::ReplyValue::Type::error;
   row->write_problem = !reply ? error_name(reply.error()) : is_error ? reply->text : "";
+  if (row->write_problem->empty()) co_await await_applied(env, std::move(login), committed, row);
 }
 
 // Where clients can reach the member. A node that serves them on all addresses of its machine says
@@ -116,10 +131,13 @@ Task<void> ask_cluster(Env& env, Login login, std::vector<StatusRow>* rows) {
 }
 
 Task<void> try_writes(Env& env, Login login, std::vector<StatusRow>* rows) {
-  if (leader_of(*rows) == nullptr) co_return;
+  const StatusRow* const leader = leader_of(*rows);
+  if (leader == nullptr) co_return;
+  const std::uint64_t committed = leader->info->commit_index;
   Scope scope(env.executor);
   for (StatusRow& row : *rows) {
-    if (row.info && warning_for(row, *rows).empty()) scope.spawn(try_write(env, login, &row));
+    if (row.info && warning_for(row, *rows).empty())
+      scope.spawn(try_write(env, login, committed, &row));
   }
   co_await scope.join();
 }
@@ -177,6 +195,7 @@ std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& r
   if (known->part == "learner" || member.info->last_index == 0)
     return "is catching up and does not vote; do not stop another member yet";
   if (!member.write_problem.value_or("").empty()) return "fails writes: " + *member.write_problem;
+  if (member.unapplied > 0) return "is still loading its data; do not stop another member yet";
   return {};
 }
 

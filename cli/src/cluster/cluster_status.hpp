@@ -20,6 +20,7 @@ struct StatusRow {
   std::string problem;  // without `info`
   // After `try_writes`: empty if a write through this member succeeded, and otherwise why not.
   std::optional<std::string> write_problem = std::nullopt;
+  std::uint64_t unapplied = 0;  // after `try_writes`: of the entries that were committed before
 };
 
 // To begin with.
@@ -30,6 +31,7 @@ std::vector<StatusRow> rows_of(const std::vector<HostPort>& clients);
 Task<void> ask_cluster(Env& env, Login login, std::vector<StatusRow>* rows);
 
 // Makes a write that changes nothing through each member that has answered, if one is the leader.
+// A member forwards that write even while it loads its data, so it also asks what it has applied.
 Task<void> try_writes(Env& env, Login login, std::vector<StatusRow>* rows);
 
 // The leader of the highest term, or null.

@@ -43,6 +43,13 @@ std::string explain_refusal(const MemberInfo* member) {
          "address (`bind_port`)";
 }
 
+// It has not applied the latest change of the members. False if it cannot be asked.
+bool is_loading(const std::vector<StatusRow>& rows, const std::string& member,
+                const NodeInfo& leader) {
+  const auto row = std::ranges::find(rows, member, &StatusRow::address);
+  return row != rows.end() && row->info && row->info->applied_index < leader.configuration_index;
+}
+
 // Another member that can lead.
 std::string successor(const NodeInfo& leader) {
   const MemberInfo* best = nullptr;
@@ -77,6 +84,8 @@ Task<void> MemberChange::run(Env& env) {
     if (leader != nullptr && !members_of(*leader->info).empty()) {
       is_complete_ = is_done(*leader->info);
       if (asked_.empty()) check(*leader->info);
+      if (action_ == MemberAction::add && is_loading(rows, member_, *leader->info))
+        is_complete_ = false;
       if (is_complete_) {
         result_ = progress(leader);
         co_return;
@@ -189,6 +198,9 @@ std::string MemberChange::progress(const StatusRow* leader) const {
   switch (action_) {
     case MemberAction::add:
       if (is_complete_) return fmt::format("{} is a member", member_);
+      if (known != nullptr && known->part == "voter")
+        return fmt::format("{} votes, but is still loading its data; see `piccolo status`",
+                           member_);
       if (known != nullptr && known->part == "learner") {
         return fmt::format(
             "{} is still catching up, and has {} of {} changes; it will become a voter "

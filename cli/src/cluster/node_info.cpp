@@ -90,6 +90,7 @@ std::optional<NodeInfo> parse_info(std::string_view text) {
     if (name == "repairing") info.is_repairing = value == "1";
     if (name == "term") read(value, info.term);
     if (name == "commit_index") read(value, info.commit_index);
+    if (name == "applied_index") read(value, info.applied_index);
     if (name == "configuration_index") read(value, info.configuration_index);
     if (name == "last_index") read(value, info.last_index);
     if (name == "keys") read(value, info.keys);

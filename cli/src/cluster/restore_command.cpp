@@ -1,9 +1,13 @@
 #include "cluster/restore_command.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -15,6 +19,7 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/server_files.hpp"
+#include "piccolo/os/file_descriptor.hpp"
 #include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
@@ -49,6 +54,24 @@ void remove_content(const fs::path& folder) {
   }
 }
 
+// The member runs as the owner of its directory, who could not open the files of root.
+Result<void> give_to_owner(const fs::path& folder) {
+  const auto last_error = [] { return failure(std::error_code(errno, std::system_category())); };
+  const os::FileDescriptor directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  struct stat owner{};
+  if (::fstat(directory.get(), &owner) != 0) return last_error();
+  if (owner.st_uid == ::geteuid() || ::geteuid() != 0) return {};
+  for (fs::recursive_directory_iterator entry(folder), end; entry != end; ++entry) {
+    if (entry.depth() == 0 && !is_content(*entry)) {
+      entry.disable_recursion_pending();
+    } else if (::lchown(entry->path().c_str(), owner.st_uid, owner.st_gid) != 0) {
+      return last_error();
+    }
+  }
+  if (::syncfs(directory.get()) != 0) return last_error();
+  return {};
+}
+
 Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
                           const std::string& address, std::string& report) {
   RealOptions real;
@@ -77,6 +100,7 @@ Result<void> restore_into(const fs::path& folder, const RestoreOptions& options,
     world.start(0, [&](Env& env) { return restore(env, address, &outcome); });
     world.run();
   }
+  if (outcome) outcome = give_to_owner(folder);
   if (!outcome) remove_content(folder);
   return outcome;
 }
