@@ -78,7 +78,10 @@ def readme_rows(program: Path, work: Path) -> Iterator[Row]:
     project.mkdir(parents=True)
     piccolo(program, project, "init")
     text = (project / "piccolo.toml").read_text()
-    (project / "fixed.toml").write_text(text.replace("--appendonly yes", "--appendonly yes --appendfsync always"))
+    # A sync for each write saves the data, but a torn append still keeps Redis from starting.
+    repair = "echo y | redis-check-aof --fix appendonlydir/*.manifest; exec "
+    fixed = text.replace('run = "redis-server', f'run = "{repair}redis-server')
+    (project / "fixed.toml").write_text(fixed.replace("--appendonly yes", "--appendonly yes --appendfsync always"))
     campaign = piccolo(program, project, "--seeds", "1..10", "--shard", "none", "--check", "none", "--json")
     for invariant, seed in sorted(first_failures(campaign).items()):
         row = Row(f"README: {invariant}")

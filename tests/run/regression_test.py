@@ -133,7 +133,8 @@ for number in range(9):
                    '        if text.isdigit(): print("@once paid", text, flush=True)\n        stream.send(b"done")\n')
         self.write("piccolo.toml", 'duration = "1s"\n[node.db]\nrun = "python3 -S server.py"\nchecks = true\n'
                    '[client.c]\nrun = "python3 -S client.py"\n')
-        self.expect(0, ["shrink", "1", "--fault", "5ms hang up (RST) inside a message db -> c within 900ms #0", "-o", "repro.toml"])
+        self.expect(0,
+                    ["shrink", "1", "--fault", "5ms hang up (RST) inside a message db -> c within 900ms #0", "-o", "repro.toml"])
         self.write("client.py", client.replace("# before", 'call(b"ping")'))
         self.expect(1, ["replay", "repro.toml", "--as-test"], "own run passes, but nearby run")
 
