@@ -35,7 +35,7 @@ struct NodeInfo {
   bool is_repairing = false;
   std::uint64_t term = 0;
   std::uint64_t commit_index = 0;
-  std::uint64_t applied_index = 0;
+  std::uint64_t applied_index = UINT64_MAX;  // if the node does not say
   std::uint64_t last_index = 0;
   std::uint64_t configuration_index = 0;  // of the latest change of the members
   std::uint64_t keys = 0;
