@@ -33,8 +33,8 @@ def large_headers(files: set[Path]) -> Headers:
 
 def compile_like(command: Command, *words: str) -> str:
     """Runs the compiler with the flags of a command, and returns its findings."""
-    # A precompiled header only fits sources of its own optimisation level.
-    arguments = [*command.arguments[:command.arguments.index("-o")], "-O0", *words]
+    # A precompiled header only fits sources of its own optimisation level and code model.
+    arguments = [*command.arguments[:command.arguments.index("-o")], "-O0", "-fPIC", *words]
     done = subprocess.run(arguments, cwd=command.directory, capture_output=True, text=True, errors="replace", check=False)
     return f"{done.stderr}{words[-1]}: exit code {done.returncode}\n" if done.returncode else ""
 
