@@ -14,6 +14,7 @@
 
 #include "disk/disk_file.hpp"
 #include "disk/image_files.hpp"
+#include "disk/volume.hpp"
 
 namespace piccolo {
 namespace {
