@@ -91,6 +91,15 @@ macro(piccolo_find_dependency name)
     piccolo_find_files(piccolo_libarchive libarchive-dev archive.h archive)
   elseif("${name}" STREQUAL "lua")  # built as C++: its errors are exceptions, which run destructors
     piccolo_find_files(piccolo_lua liblua5.1-0-dev lua5.1/lua.h lua5.1-c++)
+    # Static, so that no update of the system changes what stored scripts do. Debian's archive cannot be part of a shared library.
+    find_library(PICCOLO_LIBLUA_STATIC liblua5.1-c++.a)
+    mark_as_advanced(PICCOLO_LIBLUA_STATIC)
+    if(NOT PICCOLO_LIBLUA_STATIC)
+      list(APPEND missing liblua5.1-0-dev)
+    elseif(TARGET piccolo_lua)
+      set_target_properties(piccolo_lua PROPERTIES INTERFACE_LINK_LIBRARIES
+        "$<IF:$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>,${PICCOLO_LIBLUA_STATIC},${PICCOLO_LIBLUA5.1-C++}>")
+    endif()
   elseif("${name}" STREQUAL "xxhash")
     piccolo_find_files(piccolo_xxhash libxxhash-dev xxhash.h)
   else()

@@ -66,6 +66,19 @@ void read_text(const ConfigValue& value, std::string& into) {
   if (const std::string* const text = value.string()) into = *text;
 }
 
+// Sentinel's events separate their fields by spaces.
+void read_word(const ConfigValue& value, std::string& into) {
+  const std::string* const text = value.string();
+  if (text == nullptr) return;
+  const auto is_visible = [](char letter) { return letter > ' ' && letter <= '~'; };
+  if (!text->empty() && text->size() <= 256 && std::ranges::all_of(*text, is_visible)) {
+    into = *text;
+    return;
+  }
+  value.report(fmt::format("`{}` cannot be `{}`; use 1 to 256 ASCII characters without spaces, {}",
+                           value.key(), printable(*text), value.for_example()));
+}
+
 void read_tls_use(const ConfigValue& value, TlsUse& into) {
   const std::string* const text = value.string();
   if (text == nullptr) return;
@@ -162,6 +175,26 @@ constexpr std::array keys{
     Key{"store", "http_port", "9919",
         [](const ConfigValue& value, NodeConfig& config) {
           value.integer(config.store.http_port.emplace(), 0, 65535);
+        }},
+    Key{"store", "sentinel_name", R"("mymaster")",
+        [](const ConfigValue& value, NodeConfig& config) {
+          read_word(value, config.store.sentinel_name);
+        }},
+    Key{"store", "sentinel_port", "26379",
+        [](const ConfigValue& value, NodeConfig& config) {
+          value.integer(config.store.sentinel_port.emplace(), 0, 65535);
+        }},
+    Key{"store", "announce_host", R"("db1.example.com")",
+        [](const ConfigValue& value, NodeConfig& config) {
+          read_host(value, config.store.announce_host);
+        }},
+    Key{"store", "announce_client_port", "6379",
+        [](const ConfigValue& value, NodeConfig& config) {
+          value.integer(config.store.announce_client_port, 1, 65535);
+        }},
+    Key{"store", "announce_sentinel_port", "26379",
+        [](const ConfigValue& value, NodeConfig& config) {
+          value.integer(config.store.announce_sentinel_port, 1, 65535);
         }},
     Key{"store", "password", R"("correct horse")",
         [](const ConfigValue& value, NodeConfig& config) {
@@ -300,6 +333,20 @@ void check_password(const TomlValue& root, const NodeConfig& config, Problems& p
                                          store.client_host));
 }
 
+void check_announced(const TomlValue& root, const StoreConfig& store, Problems& problems) {
+  const Result<Address> address = Address::parse(store.announce_host);
+  if (address && address->is_unspecified()) {
+    problems.report(
+        root.find("store")->find("announce_host")->at,
+        "clients cannot connect to this `announce_host`; use an address or a name of this machine");
+  }
+  if (store.announce_sentinel_port != 0 && !store.sentinel_port) {
+    problems.report(
+        root.find("store")->find("announce_sentinel_port")->at,
+        "`announce_sentinel_port` needs a `sentinel_port`; add that, or remove this key");
+  }
+}
+
 void check_tls(const TomlValue& root, const TlsConfig& tls, Problems& problems) {
   const TomlValue* const section = root.find("tls");
   if (section == nullptr || !section->is_section()) return;
@@ -349,6 +396,7 @@ NodeConfig parse_config(std::string_view text, std::string_view source_name) {
   check_retry_max(*root, config, problems);
   check_heartbeat(*root, config, problems);
   check_password(*root, config, problems);
+  check_announced(*root, config.store, problems);
   check_tls(*root, tls, problems);
   raise(problems, source_name);
   return config;

@@ -65,7 +65,7 @@ _ALLOWED = [
     ("sim/src/run/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
-    ("store/server/src/scripts/interpreter.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
+    ("store/server/src/scripts/frozen/replay.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
     ("core/*/frame_pool*", {"det-thread-local"}, "counts the frames of a thread to find leaks"),
 ]
 # A log call with text that was formatted before the call.

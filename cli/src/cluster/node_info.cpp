@@ -83,7 +83,8 @@ std::optional<NodeInfo> parse_info(std::string_view text) {
   if (!text.starts_with("# Piccolo\r\n")) return std::nullopt;
   NodeInfo info;
   for_each_pair(text, "\r\n", ':', [&info](std::string_view name, std::string_view value) {
-    if (name == "role") info.role = value;
+    // With `sentinel_name`, `role` is always "master".
+    if (name == "raft_role" || (name == "role" && value != "master")) info.role = value;
     if (name == "leader") info.leader = value;
     if (name == "disk") info.disk = value;
     if (name == "data") info.data = value;

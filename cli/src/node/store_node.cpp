@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "node/node_failure.hpp"
+#include "node/service_manager.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/store.hpp"
@@ -43,7 +44,12 @@ class ChangeLog final : public store::StoreObserver {
 };
 
 Task<void> run_whole_store(Env& env, NodeConfig config, Outcome* outcome) {
-  const auto ready = [outcome](const Endpoint&) { outcome->has_started = true; };
+  const auto ready = [&env, outcome](const Endpoint&) {
+    outcome->has_started = true;
+    if (const std::error_code error = notify_service_manager()) {
+      env.log.warn("Cannot notify the service manager at `NOTIFY_SOCKET`: {}", error_name(error));
+    }
+  };
   ChangeLog changes(env.log);
   store::StoreObserver* const observer = env.log.enabled(LogLevel::trace) ? &changes : nullptr;
   const auto ended = co_await store::run_store(env, std::move(config), ready, observer);
@@ -53,19 +59,28 @@ Task<void> run_whole_store(Env& env, NodeConfig config, Outcome* outcome) {
 // What to do about a store that did not start.
 std::string explain(const std::error_code& why, const NodeConfig& config) {
   const StoreConfig& store = config.store;
-  const std::uint16_t lowest_port = std::min(
-      {config.discovery.bind_port, store.client_port, store.http_port.value_or(UINT16_MAX)});
+  const std::uint16_t lowest_port =
+      std::min({config.discovery.bind_port, store.client_port, store.http_port.value_or(UINT16_MAX),
+                store.sentinel_port.value_or(UINT16_MAX)});
   if (why == std::errc::address_in_use || why == std::errc::address_not_available ||
       why == Errc::host_not_found || why == Errc::resolve_again ||
       (why == std::errc::permission_denied && lowest_port < 1024)) {
     const HostPort members(config.discovery.bind_host, config.discovery.bind_port);
     const HostPort clients(store.client_host, store.client_port);
     const HostPort http(store.http_host, store.http_port.value_or(0));
-    return fmt::format(
-        "cannot listen on {} for members, or on {} for clients{}: {}; use free ports and addresses "
-        "of this machine (`bind_host` and `bind_port`, `client_host` and `client_port`{})",
-        members, clients, store.http_port ? fmt::format(", or on {} for HTTP", http) : "",
-        error_name(why), store.http_port ? ", `http_host` and `http_port`" : "");
+    std::string places = fmt::format("{} for members, or on {} for clients", members, clients);
+    std::string keys = "`bind_host` and `bind_port`, `client_host` and `client_port`";
+    if (store.http_port) {
+      places += fmt::format(", or on {} for HTTP", http);
+      keys += ", `http_host` and `http_port`";
+    }
+    if (store.sentinel_port) {
+      places += fmt::format(", or on {} for Sentinel clients",
+                            HostPort(store.client_host, *store.sentinel_port));
+      keys += ", `sentinel_port`";
+    }
+    return fmt::format("cannot listen on {}: {}; use free ports and addresses of this machine ({})",
+                       places, error_name(why), keys);
   }
   if (why == Errc::unknown_version) {
     return fmt::format(
@@ -97,12 +112,18 @@ void require_different_ports(const NodeConfig& config) {
   require(members, clients, "`bind_port` and `client_port`");
   require(members, http, "`bind_port` and `http_port`");
   require(clients, http, "`client_port` and `http_port`");
+  const HostPort sentinel(store.client_host, store.sentinel_port.value_or(0));
+  require(sentinel, members, "`sentinel_port` and `bind_port`");
+  require(sentinel, clients, "`sentinel_port` and `client_port`");
+  require(sentinel, http, "`sentinel_port` and `http_port`");
 }
 
 }  // namespace
 
 int run_store_node(const NodeSettings& settings, const std::string& first_warning) {
   require_different_ports(settings.config);
+  NodeConfig config = settings.config;
+  const std::string memory = fit_memory(config.store, memory_limit());
   save_address_space();
   Outcome outcome;
   {
@@ -118,11 +139,9 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
                                           "(`directory` in [store], or --directory)",
                                           error.what()));
     }
-    NodeConfig config = settings.config;
     TlsConfig& tls = config.store.tls;
     if (tls.is_used()) tls = with_checked_files(world->env(0), tls);
     world->env(0).log.info("{}", settings.origin);
-    const std::string memory = fit_memory(config.store, memory_limit());
     world->env(0).log.info("{}", memory);
     const std::string not_private = make_private(config.store.folder);
     if (!not_private.empty()) world->env(0).log.warn("{}", not_private);

@@ -18,8 +18,9 @@ void save_address_space();
 // The smallest limit of the machine, the cgroups and the resource limits of this process.
 MemoryLimit memory_limit();
 
-// Unless the configuration has a quota, derives one, and reduces the log and the buffers of clients
-// to their shares. Returns a line for the log.
+// Derives the size of requests. Unless the configuration has a quota, also derives one, and reduces
+// the log and the buffers of clients to their shares. Returns a line for the log. Throws
+// `sim::UsageError` if the memory is too small.
 std::string fit_memory(StoreConfig& store, const MemoryLimit& limit);
 
 }  // namespace piccolo::cli

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "monitoring/http_port.hpp"
@@ -32,6 +33,61 @@ Task<Result<Listener>> listen_at(Env& env, HostPort local, std::string_view who)
                   in_words(listener.error()));
   }
   co_return listener;
+}
+
+struct Listeners {
+  Listeners() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+
+  Listener members;
+  Listener clients;
+  std::optional<Listener> http;
+  std::optional<Listener> sentinel;
+};
+
+Task<Result<Listeners>> listen_at_all(Env& env, const NodeConfig& config) {
+  const StoreConfig& store = config.store;
+  Listeners all;
+  const HostPort for_members(config.discovery.bind_host, config.discovery.bind_port);
+  Result<Listener> next = co_await listen_at(env, for_members, "members");
+  if (!next) co_return failure(next.error());
+  all.members = std::move(*next);
+  const HostPort for_clients(store.client_host, store.client_port);
+  next = co_await listen_at(env, for_clients, "clients");
+  if (!next) co_return failure(next.error());
+  all.clients = std::move(*next);
+  if (store.http_port) {
+    const HostPort for_http(store.http_host, *store.http_port);
+    next = co_await listen_at(env, for_http, "HTTP");
+    if (!next) co_return failure(next.error());
+    all.http = std::move(*next);
+  }
+  if (store.sentinel_port) {
+    const HostPort for_discovery(store.client_host, *store.sentinel_port);
+    next = co_await listen_at(env, for_discovery, "Sentinel clients");
+    if (!next) co_return failure(next.error());
+    all.sentinel = std::move(*next);
+  }
+  co_return all;
+}
+
+// A name stays a name, because that is what the certificate is for.
+Hello::Announced announced_of(const StoreConfig& store, const Listeners& ports) {
+  Hello::Announced announced{store.announce_host.empty() ? store.client_host : store.announce_host,
+                             store.announce_client_port, store.announce_sentinel_port};
+  if (ports.sentinel && announced.sentinel_port == 0) {
+    announced.sentinel_port = ports.sentinel->local_endpoint().port;
+  }
+  return announced;
+}
+
+// Anybody can use it, so it gets little memory.
+ClientOptions for_sentinel_port(ClientOptions options) {
+  options.is_sentinel = true;
+  options.counters = nullptr;
+  options.limits = {16 << 10, 32};
+  options.backlog_bytes = 0;
+  options.buffer_bytes = std::size_t{1} << 20U;
+  return options;
 }
 
 Result<void> start_tls(Env& env, Tls& tls, const Endpoint& members) {
@@ -76,29 +132,20 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   DiscoveryConfig& discovery = config.discovery;
   const HostPort here(discovery.bind_host, discovery.bind_port);
   if (discovery.hosts.empty()) discovery.hosts.push_back(here);
-  Result<Listener> members = co_await listen_at(env, here, "members");
-  if (!members) co_return failure(members.error());
-  const HostPort for_clients(config.store.client_host, config.store.client_port);
-  Result<Listener> clients = co_await listen_at(env, for_clients, "clients");
-  if (!clients) co_return failure(clients.error());
-  const Endpoint client_endpoint = clients->local_endpoint();
-  Result<Listener> http;
-  if (config.store.http_port) {
-    const HostPort for_http(config.store.http_host, *config.store.http_port);
-    http = co_await listen_at(env, for_http, "HTTP");
-    if (!http) co_return failure(http.error());
-  }
+  Result<Listeners> ports = co_await listen_at_all(env, config);
+  if (!ports) co_return failure(ports.error());
+  const Endpoint client_endpoint = ports->clients.local_endpoint();
 
   Tls tls(env, config.store.tls);
-  const Result<void> secured = start_tls(env, tls, members->local_endpoint());
+  const Result<void> secured = start_tls(env, tls, ports->members.local_endpoint());
   if (!secured) co_return secured;
   const bool is_listed =
       discovery.hosts.size() > 1 && std::ranges::count(discovery.hosts, here) > 0;
   if (is_listed && config.store.tls.members != TlsUse::off) tls.expect_host(here.host);
 
   Replica replica(env, config, fmt::format("{}", client_endpoint), observer, versions);
-  Tls* const links_tls = config.store.tls.members != TlsUse::off ? &tls : nullptr;
-  const Result<void> opened = co_await replica.open(links_tls);
+  const Hello::Announced announced = announced_of(config.store, *ports);
+  const Result<void> opened = co_await replica.open(&tls, announced);
   if (!opened) co_return opened;
   if (ready) ready(client_endpoint);
 
@@ -106,17 +153,22 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   options.connections_max = config.limits.connections_max;
   options.password = config.store.password;
   options.login_timeout = config.store.login_timeout;
+  options.limits.bytes = config.store.request_bytes;
+  options.sentinel_name = config.store.sentinel_name;
   options.buffer_bytes = config.store.client_buffer_bytes;
   if (config.store.tls.clients != TlsUse::off) options.tls = &tls;
   options.counters = &replica.client_counters();
   Mailbox<Result<void>> ended(1);
   Scope tasks(env.executor);
-  tasks.spawn(serve_clients(env, std::move(*clients), replica, options));
-  if (config.store.http_port) {
+  tasks.spawn(serve_clients(env, std::move(ports->clients), replica, options));
+  if (ports->sentinel)
     tasks.spawn(
-        serve_http(env, std::move(*http), replica, [&replica] { return replica.status(); }));
+        serve_clients(env, std::move(*ports->sentinel), replica, for_sentinel_port(options)));
+  if (ports->http) {
+    tasks.spawn(
+        serve_http(env, std::move(*ports->http), replica, [&replica] { return replica.status(); }));
   }
-  tasks.spawn(run_replica(&replica, std::move(*members), &ended));
+  tasks.spawn(run_replica(&replica, std::move(ports->members), &ended));
   if (config.store.tls.is_used()) tasks.spawn(tls.watch_files());
   const Result<void> outcome = co_await wait_for_end(&replica, &tasks, &ended);
   tasks.cancel();

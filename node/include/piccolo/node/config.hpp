@@ -91,6 +91,23 @@ struct StoreConfig {
   // For readiness probes and metrics, which need no password. No port: the node serves no HTTP.
   std::string http_host = "127.0.0.1";
   std::optional<std::uint16_t> http_port;
+  // The name of the master for Sentinel clients. Empty: "mymaster", and INFO has the member's role
+  // in the consensus, as in release 0.2.0. Otherwise INFO has `role:master`.
+  std::string sentinel_name{};
+  // On `client_host`, for discovery without a password. The client port answers it after a login.
+  std::optional<std::uint16_t> sentinel_port{};
+  // Where discovery sends clients. Empty and 0: where the member listens.
+  std::string announce_host{};
+  std::uint16_t announce_client_port = 0;
+  std::uint16_t announce_sentinel_port = 0;
+  // The largest request, from 1 to 16 MiB. The memory of scripts and of other buffers is in
+  // proportion to it. The store uses the smallest of its members. `piccolo node` derives it from
+  // the memory.
+  std::size_t request_bytes = std::size_t{16} << 20U;
+  // For metrics: the resident memory of the process, in bytes, and how much it may use. Null and 0:
+  // unknown.
+  std::uint64_t (*resident_bytes)() = nullptr;
+  std::uint64_t memory_limit_bytes = 0;
 };
 
 struct NodeConfig {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "clients/discovery.hpp"
 #include "piccolo/node/store/tls.hpp"
 #include "protocol/glob.hpp"
 #include "protocol/parts.hpp"
@@ -118,6 +119,7 @@ Task<void> Client::execute(const Run& run) {
   std::string& bytes = connection_.replies();
   const std::size_t begin = bytes.size();
   Reply replies = connection_.reply();
+  owes_reply_ = true;
   if (run.access == Access::read) {
     replies.allow_parts();
     co_await port_.database.execute(run.access, run.requests, run.count, replies);
@@ -140,6 +142,18 @@ Task<void> Client::execute(const Run& run) {
   } else {
     co_await do_errand();
   }
+  owes_reply_ = !is_served() && bytes.size() == begin;
+  if (bytes.size() > begin && bytes[begin] == '-')
+    leave_if_cut_off(std::string_view(bytes).substr(begin));
+}
+
+// The others may have a leader. A library that uses discovery finds it when it has to connect
+// again.
+void Client::leave_if_cut_off(std::string_view error) {
+  const bool is_library = !session_.library.empty() || session_.has_asked_role;
+  if (port_.options.sentinel_name.empty() || !is_library) return;
+  if (!error.starts_with("-TRYAGAIN") && !error.starts_with("-UNKNOWN")) return;
+  if (leader_in(port_.database.topology()) == nullptr) session_.has_ended = true;
 }
 
 Task<void> Client::do_errand() {
@@ -234,10 +248,8 @@ Task<void> Client::deliver() {
       std::int64_t steps_left = Subscriber::match_steps_max;
       const std::optional<bool> matches = match_glob(pattern, message->channel, steps_left);
       if (!matches) {
-        co_return dismiss(fmt::format(
-            "ERR This subscriber is disconnected, because matching one of its patterns takes more "
-            "than {} steps.",
-            Subscriber::match_steps_max));
+        co_return subscriber.dismiss(fmt::format(
+            "matching one of its patterns takes more than {} steps", Subscriber::match_steps_max));
       }
       if (*matches) push_publication(connection_.reply(), &pattern, *message);
       pace_.add(work_per_pattern +

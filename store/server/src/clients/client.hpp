@@ -1,7 +1,7 @@
 #pragma once
 
 // The task that serves one connection. Others end it with `dismiss`, which cancels what it waits
-// for. It then tells its client why.
+// for. If its client waits for a reply, it then tells it why.
 
 #include <cstddef>
 #include <deque>
@@ -38,6 +38,7 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   void begin_read();
   void end_read(const Result<std::size_t>& got);
   Task<void> execute(const Run& run);
+  void leave_if_cut_off(std::string_view error);
   Task<void> do_errand();
   void count_reads(std::size_t count, const Reply& replies, std::size_t begin) noexcept;
   void count_failed_logins(std::size_t count);
@@ -87,6 +88,7 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   bool is_reading_ = false;
   bool is_interrupted_ = false;  // the read was canceled, because messages wait
   bool is_in_reply_ = false;     // the replies end with a part of one
+  bool owes_reply_ = false;      // to a request that is no longer in the input
   bool is_gone_ = false;         // the stream has ended or failed
   bool is_leaving_ = false;
 };

@@ -48,7 +48,7 @@ void Client::dismiss(std::string error) {
   farewell_ = std::move(error);
   fiber_.request_cancel();
   session_.subscriber.stop();
-  const bool is_subscriber = session_.subscriber.size() > 0;
+  const bool is_subscriber = session_.subscriber.size() > 0 || session_.subscriber.is_dismissed();
   ++(is_subscriber ? port_.counters.disconnected_subscribers : port_.counters.rejected);
   RareLine& others = is_logged_in_ ? port_.dismissed_client : port_.dismissed_stranger;
   RareLine& line = is_subscriber ? port_.dismissed_subscriber : others;
@@ -96,12 +96,15 @@ Task<void> Client::leave() {
   if (!is_served() || is_in_reply_) co_return;
 
   is_leaving_ = true;
+  // Libraries would take any other error for the reply to their next request.
+  const bool is_asked = (owes_reply_ || !connection_.is_drained() || client_.backlog() > 0) &&
+                        !session_.subscriber.is_dismissed();
   session_.reset();
   connection_.drop_input();
   client_.drop_backlog();
   std::string& last = connection_.replies();
   last.erase(0, sent_);
-  if (!farewell_.empty()) connection_.reply().error(farewell_);
+  if (!farewell_.empty() && is_asked) connection_.reply().error(farewell_);
   if (last.size() <= BufferTotal::small_share) last.shrink_to_fit();
   part_bytes_ = 0;
   account();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "clients/client.hpp"
+#include "clients/discovery.hpp"
 #include "clients/port.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/node/accept.hpp"
@@ -23,6 +24,7 @@ Task<void> serve_clients(Env& env, Listener listener, Database& database, Client
   Port port(env, database, std::move(options));
   Scope tasks(env.executor);
   tasks.spawn(port.sessions.subscriptions.watch(env.clock));
+  tasks.spawn(announce_leaders(port.sessions, env.clock));
   std::function<Task<void>(Stream)> serve = [&port](Stream stream) {
     return serve_client(port, std::move(stream));
   };

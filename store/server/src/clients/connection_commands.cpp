@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "clients/discovery.hpp"
 #include "clients/session.hpp"
 #include "clients/subcommands.hpp"
 #include "keyspace/call.hpp"
@@ -91,7 +92,7 @@ void serve_auth(SessionCall& call) {
   if (log_in(call, user, request[request.size() - 1])) call.reply().ok();
 }
 
-void reply_greeting(Reply reply, std::uint64_t id) {
+void reply_greeting(Reply reply, const Session& session) {
   reply.map(7);
   // Clients take from this how to speak, so it names what the store is compatible with.
   reply.bulk("server");
@@ -101,9 +102,9 @@ void reply_greeting(Reply reply, std::uint64_t id) {
   reply.bulk("proto");
   reply.integer(reply.protocol());
   reply.bulk("id");
-  reply.integer(static_cast<std::int64_t>(id));
+  reply.integer(static_cast<std::int64_t>(session.id));
   reply.bulk("mode");
-  reply.bulk("standalone");
+  reply.bulk(session.context.options.is_sentinel ? "sentinel" : "standalone");
   reply.bulk("role");
   reply.bulk("master");
   reply.bulk("modules");
@@ -143,13 +144,18 @@ void serve_hello(SessionCall& call) {
   }
   session.name = std::string(name);
   session.protocol = static_cast<int>(protocol);
-  reply_greeting(call.reply(), session.id);
+  reply_greeting(call.reply(), session);
 }
 
 // ---- the others ----
 
 void serve_info(SessionCall& call) {
-  call.reply().text(info_sections(call.session.context.database.info(), call.request));
+  const SessionContext& context = call.session.context;
+  if (context.options.is_sentinel)
+    return call.reply().text(info_sections(sentinel_info(context), call.request));
+  // Its `role` would hide that of the section Piccolo.
+  const std::string_view only_by_name = context.options.sentinel_name.empty() ? "Replication" : "";
+  call.reply().text(info_sections(context.database.info(), call.request, only_by_name));
 }
 
 void serve_member(SessionCall& call) {

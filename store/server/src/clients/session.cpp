@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+
 #include "clients/subcommands.hpp"
 
 namespace piccolo::store {
@@ -10,6 +13,13 @@ namespace {
 bool works_while_listening(const Command& command) noexcept {
   return command.name.ends_with("subscribe") || command.id == CommandId::ping ||
          command.id == CommandId::quit || command.id == CommandId::reset;
+}
+
+bool works_on_sentinel_port(std::string_view name) noexcept {
+  constexpr std::array names{"auth", "client",     "command",      "hello",      "info",
+                             "ping", "psubscribe", "punsubscribe", "quit",       "reset",
+                             "role", "sentinel",   "subscribe",    "unsubscribe"};
+  return std::ranges::any_of(names, [name](const char* each) { return is_word(name, each); });
 }
 
 // The checks of Redis before it queues a command: those of options come when it is executed.
@@ -41,7 +51,7 @@ Session::Session(SessionContext& shared, Subscriber::Owner& owner, std::uint64_t
     : context(shared),
       id(number),
       peer(from),
-      is_authenticated(shared.options.password.empty()),
+      is_authenticated(starts_authenticated()),
       subscriber(shared.subscriptions, owner, number) {
   context.sessions.emplace(id, this);
 }
@@ -53,6 +63,12 @@ const Command* Session::admit(const RequestParser& request, Reply& reply) {
       reply.error("NOAUTH Authentication required.");
       return nullptr;
     }
+  }
+  if (context.options.is_sentinel && !works_on_sentinel_port(request[0])) {
+    reply.error(fmt::format(
+        "ERR unknown command '{}': this is the `sentinel_port`, which only answers discovery",
+        request[0].substr(0, 128)));
+    return nullptr;
   }
   if (request[0].size() == 4 && request.size() > 1 && is_word(request[0], "exec")) {
     transaction.discard();
@@ -68,7 +84,7 @@ const Command* Session::admit(const RequestParser& request, Reply& reply) {
 void Session::reset() {
   name.clear();
   protocol = 2;
-  is_authenticated = context.options.password.empty();
+  is_authenticated = starts_authenticated();
   transaction.discard();
   subscriber.clear();
 }

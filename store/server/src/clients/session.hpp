@@ -24,7 +24,10 @@ struct Session;
 // What the sessions of a port share. The arguments must outlive it.
 struct SessionContext {
   SessionContext(const ClientOptions& how, Database& with, ClientCounters& counted)
-      : options(how), database(with), counters(counted), subscriptions(with, counted) {}
+      : options(how),
+        database(with),
+        counters(counted),
+        subscriptions(with, counted, !how.is_sentinel) {}
 
   const ClientOptions& options;
   Database& database;
@@ -44,6 +47,9 @@ struct Session {
   // twice.
   const Command* admit(const RequestParser& request, Reply& reply);
   void reset();
+  bool starts_authenticated() const noexcept {
+    return context.options.password.empty() || context.options.is_sentinel;
+  }
   // In RESP2, replies could not be told from messages, so only some commands work.
   bool only_listens() const noexcept { return subscriber.size() > 0 && protocol == 2; }
 
@@ -55,6 +61,7 @@ struct Session {
   std::string library_version;
   int protocol = 2;
   bool is_authenticated;
+  bool has_asked_role = false;
   bool has_ended = false;  // the connection must be closed, after the replies are sent
   Transaction transaction;
   Subscriber subscriber;

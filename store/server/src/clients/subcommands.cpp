@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "clients/discovery.hpp"
 #include "clients/session.hpp"
 #include "protocol/command_groups.hpp"
 #include "protocol/glob.hpp"
@@ -101,21 +102,22 @@ using Setting = std::pair<std::string_view, std::string>;
 constexpr std::string_view events_setting = "notify-keyspace-events";
 
 // Those of Redis that clients ask for, with the values that describe the store.
-std::vector<Setting> settings_of(const ClientOptions& options) {
+std::vector<Setting> settings_of(const SessionContext& context) {
+  const ClientOptions& options = context.options;
   return {{"appendfsync", "always"},
           {"appendonly", "yes"},
           {"databases", "1"},
           {"maxclients", std::to_string(options.connections_max)},
           {"maxmemory-clients", std::to_string(options.buffer_bytes)},
           {"maxmemory-policy", "noeviction"},
-          {events_setting, "AKE"},
+          {events_setting, context.subscriptions.event_filter.text()},
           {"proto-max-bulk-len", std::to_string(options.limits.bytes)},
           {"save", ""},
           {"timeout", "0"}};
 }
 
 void config_get(SessionCall& call) {
-  std::vector<Setting> settings = settings_of(call.session.context.options);
+  std::vector<Setting> settings = settings_of(call.session.context);
   std::int64_t steps_left = 100'000;
   std::erase_if(settings, [&](const Setting& setting) {
     for (std::size_t index = 2; index < call.request.size(); ++index) {
@@ -133,25 +135,19 @@ void config_get(SessionCall& call) {
   }
 }
 
-// Null if the store already does what the value asks for.
-const char* setting_error(const Setting& setting, std::string_view value) noexcept {
+// Of the other settings, only the present value is accepted. Returns the text of an error, or null.
+const char* take_setting(const Setting& setting, std::string_view value, EventFilter& filter) {
   if (setting.first != events_setting) {
     return is_word(value, setting.second) ? nullptr : "can't set immutable config";
   }
-  if (value.find_first_not_of("Ag$lshzxeKEtmdn") != std::string_view::npos) {
-    return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
-  }
-  if (value.find_first_of("mn") != std::string_view::npos) {
-    return "the store sends no events of the classes 'm' and 'n'";
-  }
-  const bool turns_off = value.find_first_of("KE") == std::string_view::npos;
-  return turns_off ? "keyspace notifications are always on" : nullptr;
+  return filter.parse(value);
 }
 
 void config_set(SessionCall& call) {
   const RequestParser& request = call.request;
   if (request.size() % 2 == 1) return call.reply().error(syntax_error);
-  const std::vector<Setting> settings = settings_of(call.session.context.options);
+  const std::vector<Setting> settings = settings_of(call.session.context);
+  EventFilter filter = call.session.context.subscriptions.event_filter;
   for (std::size_t index = 2; index < request.size(); index += 2) {
     const auto found = std::ranges::find_if(
         settings, [&](const Setting& setting) { return is_word(request[index], setting.first); });
@@ -160,11 +156,12 @@ void config_set(SessionCall& call) {
           fmt::format("ERR Unknown option or number of arguments for CONFIG SET - '{}'",
                       request[index].substr(0, 128)));
     }
-    if (const char* const error = setting_error(*found, request[index + 1])) {
+    if (const char* const error = take_setting(*found, request[index + 1], filter)) {
       return call.reply().error(fmt::format(
           "ERR CONFIG SET failed (possibly related to argument '{}') - {}", found->first, error));
     }
   }
+  call.session.context.subscriptions.event_filter = filter;
   call.reply().ok();
 }
 
@@ -208,15 +205,10 @@ void pubsub_numsub(SessionCall& call) {
   }
 }
 
-struct Subcommand {
-  std::string_view command;
-  std::string_view name;
-  int arity;
-  void (*serve)(SessionCall&);
-};
+void list_subcommands(SessionCall& call);
 
 // COMMAND DOCS is missing on purpose: redis-cli then uses its own texts.
-constexpr std::array all_subcommands{
+constexpr std::array server_subcommands{
     Subcommand{"client", "getname", 2, client_getname},
     Subcommand{"client", "id", 2, client_id},
     Subcommand{"client", "info", 2, client_info},
@@ -233,20 +225,50 @@ constexpr std::array all_subcommands{
     Subcommand{"pubsub", "numsub", -2, pubsub_numsub},
 };
 
+const std::vector<Subcommand>& all_subcommands() {
+  static const std::vector<Subcommand> all = [] {
+    std::vector<Subcommand> rows(server_subcommands.begin(), server_subcommands.end());
+    for (const auto group : {cluster_subcommands(), sentinel_subcommands()})
+      rows.insert(rows.end(), group.begin(), group.end());
+    for (const char* const command :
+         {"client", "cluster", "command", "config", "pubsub", "sentinel"}) {
+      rows.push_back({command, "help", 2, list_subcommands});
+    }
+    return rows;
+  }();
+  return all;
+}
+
+std::string in_capitals(std::string_view name) {
+  std::string text(name);
+  for (char& letter : text) {
+    if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
+  }
+  return text;
+}
+
+void list_subcommands(SessionCall& call) {
+  std::vector<std::string> lines{in_capitals(call.request[0]) +
+                                 " <subcommand> [<arg> ...]. Subcommands are:"};
+  for (const Subcommand& each : all_subcommands()) {
+    if (is_word(call.request[0], each.command)) lines.push_back(in_capitals(each.name));
+  }
+  call.reply().array(lines.size());
+  for (const std::string& line : lines) call.reply().simple(line);
+}
+
 // Null after it has appended the error.
 const Subcommand* find_subcommand(const RequestParser& request, Reply& reply) {
   const std::string_view name = request.size() > 1 ? request[1] : "info";  // COMMAND alone
-  const auto* const found = std::ranges::find_if(all_subcommands, [&](const Subcommand& each) {
+  const auto found = std::ranges::find_if(all_subcommands(), [&](const Subcommand& each) {
     return is_word(request[0], each.command) && is_word(name, each.name);
   });
-  if (found == all_subcommands.end()) {
-    std::string command(request[0]);
-    for (char& letter : command) letter = static_cast<char>(letter & ~0x20);
-    reply.error(unknown_subcommand(name, command));
+  if (found == all_subcommands().end()) {
+    reply.error(unknown_subcommand(name, in_capitals(request[0])));
     return nullptr;
   }
   const int arguments = std::max(2, static_cast<int>(request.size()));
-  if (found->arity < 0 ? arguments >= -found->arity : arguments == found->arity) return found;
+  if (found->arity < 0 ? arguments >= -found->arity : arguments == found->arity) return &*found;
   reply.error(wrong_arity(fmt::format("{}|{}", found->command, found->name)));
   return nullptr;
 }

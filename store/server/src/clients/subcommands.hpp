@@ -1,6 +1,7 @@
 #pragma once
 
-// CLIENT, COMMAND, CONFIG and PUBSUB: what libraries and tools ask about the server.
+// CLIENT, COMMAND, CONFIG and PUBSUB: what libraries and tools ask about the server. SENTINEL and
+// CLUSTER are in discovery.hpp.
 
 #include <string_view>
 
@@ -8,6 +9,13 @@
 #include "piccolo/node/store/resp.hpp"
 
 namespace piccolo::store {
+
+struct Subcommand {
+  std::string_view command;
+  std::string_view name;
+  int arity;
+  void (*serve)(SessionCall&);
+};
 
 // For these commands, checks the name of the subcommand and its number of arguments. Returns false
 // after it has appended the error.

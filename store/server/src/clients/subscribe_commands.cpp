@@ -30,15 +30,29 @@ void confirm_subscription(const SessionCall& call, std::string_view command,
 void subscribe_to(const SessionCall& call, Topic topic, std::string_view command) {
   Subscriber& subscriber = call.session.subscriber;
   std::size_t size = subscriber.size();
+  bool needs_leader = false;
   for (std::size_t index = 1; index < call.request.size(); ++index) {
     if (!subscriber.has(topic, call.request[index])) ++size;
+    needs_leader =
+        needs_leader || call.session.context.subscriptions.needs_leader(call.request[index]);
   }
   if (size > Subscriber::subscriptions_max) {
     return call.reply().error(fmt::format("ERR a connection has at most {} subscriptions",
                                           Subscriber::subscriptions_max));
   }
-  call.errand.catches_up = true;
-  if (!call.errand.is_done) return;
+  constexpr std::size_t sentinel_bytes_max = 16 << 10;
+  if (call.session.context.options.is_sentinel && subscriber.bytes() > sentinel_bytes_max) {
+    return call.reply().error("ERR too many subscriptions for the `sentinel_port`");
+  }
+  if (needs_leader && !call.errand.is_done) {
+    call.errand.catches_up = true;
+    return;
+  }
+  // Libraries subscribe again on a new connection, but not after an error.
+  if (call.errand.answer.starts_with("-TRYAGAIN")) {
+    return subscriber.dismiss(
+        "its member has not caught up with a leader within `request_timeout`");
+  }
   if (!call.errand.answer.empty()) return call.reply().encoded(call.errand.answer);
   for (std::size_t index = 1; index < call.request.size(); ++index) {
     const std::string_view name = call.request[index];
@@ -50,7 +64,7 @@ void subscribe_to(const SessionCall& call, Topic topic, std::string_view command
 // Also succeeds if the member cannot catch up.
 void unsubscribe_from(const SessionCall& call, Topic topic, std::string_view command) {
   Subscriber& subscriber = call.session.subscriber;
-  if (!call.errand.is_done && subscriber.size() > 0) {
+  if (!call.errand.is_done && subscriber.needs_leader()) {
     call.errand.catches_up = true;
     return;
   }

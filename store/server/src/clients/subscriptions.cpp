@@ -32,13 +32,6 @@ std::size_t publication_bytes(const Publication& message) noexcept {
   return message.channel.size() + message.text.size() + 64;
 }
 
-std::string missed_messages(std::string_view why) {
-  return fmt::format(
-      "ERR This subscriber is disconnected, because {}. Subscribe again, then read "
-      "the keys again.",
-      why);
-}
-
 void remove_from_index(Subscriptions::Index& index, std::string_view name, std::uint64_t id) {
   const auto found = index.find(name);
   found->second.erase(id);
@@ -129,6 +122,11 @@ std::shared_ptr<const Publication> Subscriber::take() {
   return message;
 }
 
+void Subscriber::dismiss(std::string_view why) {
+  is_dismissed_ = true;
+  owner_.dismiss(fmt::format("This subscriber could miss messages, because {}", why));
+}
+
 void Subscriber::stop() noexcept {
   is_stopped_ = true;
   queue_.clear();
@@ -138,12 +136,16 @@ void Subscriber::stop() noexcept {
 void Subscriber::queue(const std::shared_ptr<const Publication>& message, std::uint64_t number) {
   if (is_stopped_ || std::exchange(last_queued_, number) == number) return;
   if (queue_bytes_ >= queue_bytes_max) {
-    return owner_.dismiss(missed_messages(
-        fmt::format("more than {} MiB of messages wait for it", queue_bytes_max >> 20U)));
+    return dismiss(fmt::format("more than {} MiB of messages wait for it", queue_bytes_max >> 20U));
   }
   queue_.push_back(message);
   queue_bytes_ += publication_bytes(*message);
   owner_.message_queued();
+}
+
+bool Subscriber::needs_leader() const {
+  const auto needs = [this](const std::string& name) { return all_.needs_leader(name); };
+  return (!patterns_.empty() && all_.follows_data_) || std::ranges::any_of(channels_, needs);
 }
 
 bool Subscriber::may_get_key_events() const {
@@ -165,7 +167,7 @@ bool Subscriber::may_get_key_events() const {
 void Subscriptions::enter(Subscriber& subscriber) {
   subscribers_.emplace(subscriber.id_, &subscriber);
   counters_.subscribers = subscribers_.size();
-  if (subscribers_.size() > 1) return;
+  if (subscribers_.size() > 1 || !follows_data_) return;
   database_.listen(this);
   first_subscriber_.try_send(Wake());
 }
@@ -173,12 +175,15 @@ void Subscriptions::enter(Subscriber& subscriber) {
 void Subscriptions::leave(const Subscriber& subscriber) {
   subscribers_.erase(subscriber.id_);
   counters_.subscribers = subscribers_.size();
-  if (subscribers_.empty()) database_.listen(nullptr);
+  if (subscribers_.empty() && follows_data_) database_.listen(nullptr);
 }
 
 void Subscriptions::changed(std::string_view event, std::string_view key) {
-  published(event_channel_.assign(keyspace_channels).append(key), event);
-  published(event_channel_.assign(keyevent_channels).append(event), key);
+  if (!event_filter.passes(event)) return;
+  if (event_filter.has_keyspace)
+    published(event_channel_.assign(keyspace_channels).append(key), event);
+  if (event_filter.has_keyevent)
+    published(event_channel_.assign(keyevent_channels).append(event), key);
   if (key.size() > 4096) event_channel_.shrink_to_fit();
 }
 
@@ -186,13 +191,14 @@ void Subscriptions::changed(std::string_view event, std::string_view key) {
 void Subscriptions::flushed() {
   for (const auto& [id, subscriber] : subscribers_) {
     if (!subscriber->may_get_key_events()) continue;
-    subscriber->owner_.dismiss(missed_messages("FLUSHALL or FLUSHDB has removed all keys"));
+    subscriber->dismiss("FLUSHALL or FLUSHDB has removed all keys");
   }
 }
 
 void Subscriptions::replaced() { dismiss_all("its member skips changes by loading a snapshot"); }
 
-void Subscriptions::published(std::string_view channel, std::string_view text) {
+void Subscriptions::send(std::string_view channel, std::string_view text,
+                         std::size_t shortest_prefix) {
   std::shared_ptr<const Publication> message;
   ++messages_;
   const auto queue_for = [&](const Index& index, std::string_view name) {
@@ -205,13 +211,14 @@ void Subscriptions::published(std::string_view channel, std::string_view text) {
   };
   queue_for(channels_, channel);
   for (const auto& [size, count] : prefix_sizes_) {
-    if (size <= channel.size()) queue_for(prefixes_, channel.substr(0, size));
+    if (size >= shortest_prefix && size <= channel.size())
+      queue_for(prefixes_, channel.substr(0, size));
   }
 }
 
 void Subscriptions::dismiss_all(std::string_view why) {
   for (const auto& [id, subscriber] : subscribers_) {
-    subscriber->owner_.dismiss(missed_messages(why));
+    if (subscriber->needs_leader()) subscriber->dismiss(why);
   }
 }
 
@@ -223,7 +230,9 @@ Task<void> Subscriptions::watch(Clock& clock) {
     }
     const auto slept = co_await clock.sleep_for(catch_up_interval);
     if (!slept) co_return;
-    if (empty()) continue;
+    if (std::ranges::none_of(subscribers_,
+                             [](const auto& each) { return each.second->needs_leader(); }))
+      continue;
     const std::string error = co_await database_.catch_up();
     const Fiber* const fiber = co_await this_fiber();
     if (error.empty() || fiber->cancel_requested()) continue;

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "clients/event_filter.hpp"
 #include "piccolo/core/mailbox.hpp"
 #include "piccolo/node/store/client_port.hpp"
 #include "piccolo/node/store/database.hpp"
@@ -42,7 +43,7 @@ class Subscriber {
   class Owner {
    public:
     virtual void message_queued() = 0;
-    // The connection must send this error and end.
+    // The connection must end, because of this error.
     virtual void dismiss(std::string error) = 0;
 
    protected:
@@ -66,12 +67,17 @@ class Subscriber {
   void add(Topic topic, std::string_view name);
   void remove(Topic topic, std::string_view name);
   void clear();
+  // See `Subscriptions::needs_leader`.
+  bool needs_leader() const;
 
   // Its patterns whose literal beginning fits. Valid until its subscriptions change.
   std::vector<std::string_view> patterns_for(std::string_view channel) const;
 
   std::size_t waiting() const noexcept { return queue_.size(); }
   std::shared_ptr<const Publication> take();
+  // Closes the connection without any further reply. `why`: for the log.
+  void dismiss(std::string_view why);
+  bool is_dismissed() const noexcept { return is_dismissed_; }
   // Drops the waiting messages, and all later ones.
   void stop() noexcept;
 
@@ -93,6 +99,7 @@ class Subscriber {
   std::size_t queue_bytes_ = 0;
   std::uint64_t last_queued_ = 0;
   bool is_stopped_ = false;
+  bool is_dismissed_ = false;
 };
 
 // Listens to the database only while there are subscribers.
@@ -101,8 +108,18 @@ class Subscriptions final : private KeyspaceListener {
   using Subscribers = std::map<std::uint64_t, Subscriber*>;  // by id
   using Index = std::map<std::string, Subscribers, std::less<>>;
 
-  Subscriptions(Database& database, ClientCounters& counters) noexcept
-      : database_(database), counters_(counters) {}
+  // Without `follows_data`, subscribers get only what is announced.
+  Subscriptions(Database& database, ClientCounters& counters, bool follows_data)
+      : database_(database), counters_(counters), follows_data_(follows_data) {}
+
+  // An event of this member. On the client port, patterns that begin with a wildcard do not get it.
+  void announce(std::string_view channel, std::string_view text) {
+    send(channel, text, follows_data_ ? 1 : 0);
+  }
+  // Whether a subscription can get anything but those events, and so needs a leader.
+  bool needs_leader(std::string_view name) const noexcept {
+    return follows_data_ && name != "+switch-master";
+  }
 
   bool empty() const noexcept { return subscribers_.empty(); }
   const Index& channels() const noexcept { return channels_; }
@@ -111,8 +128,11 @@ class Subscriptions final : private KeyspaceListener {
   // For each request: the subscriptions that match if it is a PUBLISH, and otherwise 0.
   std::vector<std::size_t> receivers_of(std::string_view requests) const;
 
-  // Until canceled: disconnects all subscribers when the database cannot catch up.
+  // Until canceled: disconnects the subscribers that need a leader when the database cannot catch
+  // up.
   Task<void> watch(Clock& clock);
+
+  EventFilter event_filter;
 
  private:
   friend class Subscriber;
@@ -121,7 +141,10 @@ class Subscriptions final : private KeyspaceListener {
   void changed(std::string_view event, std::string_view key) override;
   void flushed() override;
   void replaced() override;
-  void published(std::string_view channel, std::string_view text) override;
+  void published(std::string_view channel, std::string_view text) override {
+    send(channel, text, 0);
+  }
+  void send(std::string_view channel, std::string_view text, std::size_t shortest_prefix);
 
   void enter(Subscriber& subscriber);
   void leave(const Subscriber& subscriber);
@@ -130,6 +153,7 @@ class Subscriptions final : private KeyspaceListener {
 
   Database& database_;
   ClientCounters& counters_;
+  const bool follows_data_;
   Subscribers subscribers_;
   Index channels_;
   Index prefixes_;

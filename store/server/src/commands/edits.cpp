@@ -10,14 +10,17 @@
 
 #include "commands/extended_float.hpp"
 #include "keyspace/call.hpp"
+#include "keyspace/executor.hpp"
 #include "protocol/command_groups.hpp"
 
 namespace piccolo::store {
 namespace {
 
-// The key of the request. If it is missing, it has the value `otherwise`.
-Item item_or(const Call& call, std::string_view otherwise) noexcept {
+// The key of the request. If it is missing, it has the value `otherwise`. Returns nothing after it
+// has replied with an error.
+std::optional<Item> item_or(const Call& call, std::string_view otherwise) {
   const Entry* const entry = call.content.find_entry(call.request[1]);
+  if (!call.check_type(entry)) return std::nullopt;
   return entry != nullptr ? entry->item() : Item{call.request[1], otherwise};
 }
 
@@ -28,13 +31,14 @@ void replace_value(const Call& call, const Item& old, std::string_view value,
 }
 
 void add_integer(const Call& call, std::int64_t difference) {
-  const Item old = item_or(call, "0");
+  const std::optional<Item> old = item_or(call, "0");
+  if (!old) return;
   std::int64_t number = 0;
-  if (!parse_integer(old.value, number)) return call.replies.error(not_an_integer);
+  if (!parse_integer(old->value, number)) return call.replies.error(not_an_integer);
   if (__builtin_add_overflow(number, difference, &number)) {
     return call.replies.error("ERR increment or decrement would overflow");
   }
-  replace_value(call, old, fmt::format_int(number).c_str(), "incrby");
+  replace_value(call, *old, fmt::format_int(number).c_str(), "incrby");
   call.replies.integer(number);
 }
 
@@ -53,26 +57,31 @@ const char* check_incrby(const RequestParser& request) {
 }
 
 void run_incrbyfloat(Call& call) {
-  const Item old = item_or(call, "0");
-  const std::optional<ExtendedFloat> number = parse_extended(old.value);
+  const std::optional<Item> old = item_or(call, "0");
+  if (!old) return;
+  const std::optional<ExtendedFloat> number = parse_extended(old->value);
   const std::optional<ExtendedFloat> difference = parse_extended(call.request[2]);
-  call.content.add_work(extended_work(old.value, number) +
+  call.content.add_work(extended_work(old->value, number) +
                         extended_work(call.request[2], difference));
   if (!number || !difference) return call.replies.error("ERR value is not a valid float");
   const ExtendedFloat sum = add_extended(*number, *difference);
   if (sum.is_infinite) return call.replies.error("ERR increment would produce NaN or Infinity");
   const std::string text = format_extended(sum);
-  replace_value(call, old, text, "incrbyfloat");
+  replace_value(call, *old, text, "incrbyfloat");
   call.replies.bulk(text);
 }
 
-void run_strlen(Call& call) { call.replies.integer(std::ssize(item_or(call, "").value)); }
+void run_strlen(Call& call) {
+  if (const auto item = item_or(call, "")) call.replies.integer(std::ssize(item->value));
+}
 
 void run_getrange(Call& call) {
   std::int64_t first = 0;
   std::int64_t last = 0;
   if (!call.integer_at(2, first) || !call.integer_at(3, last)) return;
-  const std::string_view value = item_or(call, "").value;
+  const std::optional<Item> item = item_or(call, "");
+  if (!item) return;
+  const std::string_view value = item->value;
   const std::int64_t size = std::ssize(value);
   if (first < 0 && last < 0 && first > last) return call.replies.bulk("");
   if (first < 0) first = std::max<std::int64_t>(first + size, 0);
@@ -86,9 +95,9 @@ void run_getrange(Call& call) {
 // Pads the value with zero bytes if needed. Returns its size, or nothing after it has replied.
 std::optional<std::int64_t> write_at(const Call& call, const Item& old, std::uint64_t offset,
                                      std::string_view part, std::string_view event) {
-  if (offset + part.size() > value_bytes_max) {
-    call.replies.error(
-        fmt::format("ERR string exceeds maximum allowed size ({} MiB)", value_bytes_max >> 20U));
+  const std::size_t most = call.executor.request_bytes();
+  if (offset + part.size() > most) {
+    call.refuse(fmt::format("ERR string exceeds maximum allowed size ({} MiB)", most >> 20U));
     return std::nullopt;
   }
   call.content.edit(call.request[1], offset, part, old.expiry);
@@ -97,8 +106,9 @@ std::optional<std::int64_t> write_at(const Call& call, const Item& old, std::uin
 }
 
 void run_append(Call& call) {
-  const Item old = item_or(call, "");
-  const auto size = write_at(call, old, old.value.size(), call.request[2], "append");
+  const std::optional<Item> old = item_or(call, "");
+  if (!old) return;
+  const auto size = write_at(call, *old, old->value.size(), call.request[2], "append");
   if (size) call.replies.integer(*size);
 }
 
@@ -106,10 +116,11 @@ void run_setrange(Call& call) {
   std::int64_t offset = 0;
   if (!call.integer_at(2, offset)) return;
   if (offset < 0) return call.replies.error("ERR offset is out of range");
-  const Item old = item_or(call, "");
-  if (call.request[3].empty()) return call.replies.integer(std::ssize(old.value));
+  const std::optional<Item> old = item_or(call, "");
+  if (!old) return;
+  if (call.request[3].empty()) return call.replies.integer(std::ssize(old->value));
   const auto size =
-      write_at(call, old, static_cast<std::uint64_t>(offset), call.request[3], "setrange");
+      write_at(call, *old, static_cast<std::uint64_t>(offset), call.request[3], "setrange");
   if (size) call.replies.integer(*size);
 }
 
@@ -136,7 +147,9 @@ unsigned byte_or_zero(std::string_view value, std::size_t index) noexcept {
 void run_getbit(Call& call) {
   const std::optional<BitPlace> place = bit_place(call);
   if (!place) return;
-  const unsigned byte = byte_or_zero(item_or(call, "").value, place->byte);
+  const std::optional<Item> item = item_or(call, "");
+  if (!item) return;
+  const unsigned byte = byte_or_zero(item->value, place->byte);
   call.replies.integer((byte & place->mask) != 0 ? 1 : 0);
 }
 
@@ -147,12 +160,13 @@ void run_setbit(Call& call) {
   if (bit != "0" && bit != "1") {
     return call.replies.error("ERR bit is not an integer or out of range");
   }
-  const Item old = item_or(call, "");
-  const unsigned before = byte_or_zero(old.value, place->byte);
+  const std::optional<Item> old = item_or(call, "");
+  if (!old) return;
+  const unsigned before = byte_or_zero(old->value, place->byte);
   const unsigned after = bit == "1" ? before | place->mask : before & ~place->mask;
   const auto byte = static_cast<char>(after);
-  const bool changes = after != before || place->byte >= old.value.size();
-  if (changes && !write_at(call, old, place->byte, {&byte, 1}, "setbit")) return;
+  const bool changes = after != before || place->byte >= old->value.size();
+  if (changes && !write_at(call, *old, place->byte, {&byte, 1}, "setbit")) return;
   call.replies.integer((before & place->mask) != 0 ? 1 : 0);
 }
 

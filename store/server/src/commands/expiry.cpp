@@ -120,6 +120,7 @@ void run_getex(Call& call) {
   }
   const Entry* const entry = call.content.find_entry(request[1]);
   if (entry == nullptr) return call.replies.null();
+  if (!call.check_type(entry)) return;
   if (form == TimeForm::none) {
     call.reply_changed(entry->value());
     if (persists) remove_deadline(call, *entry);

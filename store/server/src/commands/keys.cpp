@@ -35,6 +35,7 @@ const char* check_delex(const RequestParser& request) {
 
 void run_delex(Call& call) {
   const RequestParser& request = call.request;
+  if (request.size() > 2 && !call.check_type(call.content.find_entry(request[1]))) return;
   const bool holds = request.size() == 2 ||
                      (call.content.find(request[1]) == request[3]) == is_word(request[2], "ifeq");
   call.replies.integer(holds && delete_key(call, request[1]) ? 1 : 0);
@@ -43,13 +44,14 @@ void run_delex(Call& call) {
 void run_exists(Call& call) {
   std::int64_t count = 0;
   for (std::size_t index = 1; index < call.request.size(); ++index) {
-    if (call.content.find(call.request[index])) ++count;
+    if (call.content.find_entry(call.request[index]) != nullptr) ++count;
   }
   call.replies.integer(count);
 }
 
 void run_type(Call& call) {
-  call.replies.simple(call.content.find(call.request[1]) ? "string" : "none");
+  const Entry* const entry = call.content.find_entry(call.request[1]);
+  call.replies.simple(entry != nullptr ? name_of(entry->type()) : "none");
 }
 
 void run_fence(Call& call) {
@@ -102,7 +104,7 @@ void run_rename(Call& call) {
   const std::string_view to = call.request[2];
   const Entry* const entry = call.content.find_entry(from);
   if (entry == nullptr) return call.replies.error("ERR no such key");
-  const bool moves = from != to && (Replaces || !call.content.find(to));
+  const bool moves = from != to && (Replaces || call.content.find_entry(to) == nullptr);
   // It is allowed above the quota, as in Redis, but must not become a way to store data in names.
   constexpr std::size_t usual_name = 256;
   if (moves && to.size() > std::max(from.size(), usual_name) && call.is_full()) {
@@ -110,7 +112,7 @@ void run_rename(Call& call) {
   }
   if (moves) {
     const Item item = entry->item();
-    call.content.set(to, item.value, item.expiry);
+    call.content.set(to, item.value, item.expiry, item.type);
     call.content.erase(from);
     call.content.notify("rename_from", from);
     call.content.notify("rename_to", to);
@@ -138,11 +140,11 @@ void run_copy(Call& call) {
     return call.replies.error("ERR source and destination objects are the same");
   }
   const Entry* const entry = call.content.find_entry(request[1]);
-  if (entry == nullptr || (!replaces && call.content.find(request[2]))) {
+  if (entry == nullptr || (!replaces && call.content.find_entry(request[2]) != nullptr)) {
     return call.replies.integer(0);
   }
   const Item item = entry->item();
-  call.content.set(request[2], item.value, item.expiry);
+  call.content.set(request[2], item.value, item.expiry, item.type);
   call.content.notify("copy_to", request[2]);
   call.replies.integer(1);
 }

@@ -4,13 +4,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <vector>
 
+#include "commands/scan_options.hpp"
 #include "keyspace/call.hpp"
 #include "protocol/command_groups.hpp"
-#include "protocol/glob.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -18,25 +17,12 @@ namespace {
 // These bound the time for which one command stops the node.
 constexpr std::int64_t scan_count_max = 10'000;
 constexpr std::uint64_t keys_command_max = 250'000;
-constexpr std::int64_t glob_steps_max = 20'000'000;
 
 // Returns false after it has replied with an error.
 bool keep_matching(const Call& call, std::string_view pattern, std::vector<Entry>& entries) {
-  std::int64_t steps_left = glob_steps_max;
-  bool is_too_slow = false;
-  std::erase_if(entries, [&](const Entry& entry) {
-    const std::optional<bool> matches = match_glob(pattern, entry.key(), steps_left);
-    is_too_slow = is_too_slow || !matches;
-    return !matches.value_or(false);
-  });
-  call.content.add_work(4 * static_cast<std::uint64_t>(glob_steps_max - steps_left));
-  if (is_too_slow) {
-    call.replies.error(
-        fmt::format("ERR matching the pattern takes more than {} steps: use fewer wildcards, or "
-                    "SCAN with a lower COUNT",
-                    glob_steps_max));
-  }
-  return !is_too_slow;
+  NameFilter filter(pattern);
+  std::erase_if(entries, [&filter](const Entry& entry) { return !filter.matches(entry.key()); });
+  return filter.finish(call);
 }
 
 // `begin`: the size of the replies before this command.
@@ -48,40 +34,22 @@ void reply_keys(const Call& call, const std::vector<Entry>& entries, std::size_t
   }
 }
 
-std::optional<std::uint64_t> parse_cursor(std::string_view text) noexcept {
-  std::uint64_t cursor = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, cursor);
-  const bool is_valid =
-      parsed.ec == std::errc() && parsed.ptr == end && cursor >> Content::position_bits == 0;
-  return is_valid ? std::optional(cursor) : std::nullopt;
-}
-
 // SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]
 void run_scan(Call& call) {
-  const RequestParser& request = call.request;
-  const std::optional<std::uint64_t> cursor = parse_cursor(request[1]);
-  if (!cursor) return call.replies.error("ERR invalid cursor");
-  std::string_view pattern = "*";
-  std::int64_t count = 10;
-  bool wants_strings = true;
-  for (std::size_t index = 2; index < request.size(); index += 2) {
-    if (index + 1 == request.size()) return call.replies.error(syntax_error);
-    if (is_word(request[index], "count")) {
-      if (!call.integer_at(index + 1, count)) return;
-      if (count < 1) return call.replies.error(syntax_error);
-    } else if (is_word(request[index], "match")) {
-      pattern = request[index + 1];
-    } else if (is_word(request[index], "type")) {
-      wants_strings = is_word(request[index + 1], "string");
-    } else {
-      return call.replies.error(syntax_error);
-    }
-  }
+  const std::optional<ScanOptions> options = parse_scan_options(call, 1);
+  if (!options) return;
+  const auto is_wanted = [&options](ValueType type) {
+    return !options->type || is_word(*options->type, name_of(type));
+  };
+  const bool has_collections = call.content.counters().version >= 3;
+  const bool can_find =
+      is_wanted(ValueType::string) ||
+      (has_collections && (is_wanted(ValueType::hash) || is_wanted(ValueType::sorted_set)));
   std::vector<Entry> entries;
-  const auto visits = static_cast<std::size_t>(std::min(count, scan_count_max));
-  const std::uint64_t next = wants_strings ? call.content.scan(*cursor, visits, entries) : 0;
-  if (!keep_matching(call, pattern, entries)) return;
+  const auto visits = static_cast<std::size_t>(std::min(options->count, scan_count_max));
+  const std::uint64_t next = can_find ? call.content.scan(options->cursor, visits, entries) : 0;
+  std::erase_if(entries, [&is_wanted](const Entry& entry) { return !is_wanted(entry.type()); });
+  if (!keep_matching(call, options->pattern, entries)) return;
   const std::size_t begin = call.replies.bytes().size();
   call.replies.array(2);
   call.replies.bulk(fmt::format_int(next).c_str());
@@ -94,7 +62,7 @@ void run_keys(Call& call) {
     return;
   std::vector<Entry> entries;
   if (call.content.size() + call.content.deadlines().passed() > keys_command_max) {
-    return call.replies.error(
+    return call.refuse(
         fmt::format("ERR KEYS would stop a store with more than {} keys for too long: use SCAN",
                     keys_command_max));
   }

@@ -10,7 +10,14 @@
 namespace piccolo::store {
 namespace {
 
-void run_get(Call& call) { call.reply_read(call.content.find(call.request[1])); }
+std::optional<std::string_view> value_in(const Entry* entry) noexcept {
+  return entry != nullptr ? std::optional(entry->value()) : std::nullopt;
+}
+
+void run_get(Call& call) {
+  const Entry* const entry = call.content.find_entry(call.request[1]);
+  if (call.check_type(entry)) call.reply_read(value_in(entry));
+}
 
 void run_mget(Call& call) {
   if (call.origin == Origin::transaction) {
@@ -59,8 +66,11 @@ void set_with(const Call& call, std::string_view value, const SetOptions& option
     if (!expiry) return;
   }
   const Entry* const entry = call.content.find_entry(key);
-  const auto old = entry != nullptr ? std::optional(entry->value()) : std::nullopt;
+  const bool reads = options.get || options.if_equal || options.if_not_equal;
+  if (reads && !call.check_type(entry)) return;
+  const std::optional<std::string_view> old = value_in(entry);
   if (!allows_set(options, old)) return options.get ? call.reply_read(old) : call.replies.null();
+  if (old && value.size() > old->size() && call.is_full()) return call.replies.error(out_of_quota);
   if (options.get) call.reply_changed(old);
   if (options.keep_ttl && entry != nullptr) expiry = entry->item().expiry;
   call.content.set(key, value, expiry);
@@ -70,7 +80,7 @@ void set_with(const Call& call, std::string_view value, const SetOptions& option
 }
 
 void run_set(Call& call) {
-  if (call.request.size() == 3) {
+  if (call.request.size() == 3 && !call.is_full()) {
     set_value(call, call.request[1], call.request[2]);
     return call.replies.ok();
   }
@@ -88,7 +98,9 @@ void run_getset(Call& call) { set_with(call, call.request[2], {.get = true}); }
 
 void run_getdel(Call& call) {
   const std::string_view key = call.request[1];
-  call.reply_changed(call.content.find(key));
+  const Entry* const entry = call.content.find_entry(key);
+  if (!call.check_type(entry)) return;
+  call.reply_changed(value_in(entry));
   if (call.content.erase(key)) call.content.notify("del", key);
 }
 
@@ -113,7 +125,7 @@ void run_mset(Call& call) {
 
 void run_msetnx(Call& call) {
   for (std::size_t index = 1; index < call.request.size(); index += 2) {
-    if (call.content.find(call.request[index])) return call.replies.integer(0);
+    if (call.content.find_entry(call.request[index]) != nullptr) return call.replies.integer(0);
   }
   set_pairs(call);
   call.replies.integer(1);
@@ -165,10 +177,10 @@ std::span<const Command> string_commands() noexcept {
       Command{CommandId::mset, "mset", -3, Access::write, 1, -1, 2, 1, can_grow, run_mset,
               check_mset},
       Command{other, "msetnx", -3, Access::write, 1, -1, 2, 2, can_grow, run_msetnx, check_msetnx},
-      Command{other, "psetex", 4, Access::write, 1, 1, 1, 2, can_grow, run_setex<TimeForm::px>},
-      Command{CommandId::set, "set", -3, Access::write, 1, 1, 1, 1, can_grow, run_set, check_set,
-              version_of_set},
-      Command{other, "setex", 4, Access::write, 1, 1, 1, 2, can_grow, run_setex<TimeForm::ex>},
+      renewing({other, "psetex", 4, Access::write, 1, 1, 1, 2, can_grow, run_setex<TimeForm::px>}),
+      renewing({CommandId::set, "set", -3, Access::write, 1, 1, 1, 1, can_grow, run_set, check_set,
+                version_of_set}),
+      renewing({other, "setex", 4, Access::write, 1, 1, 1, 2, can_grow, run_setex<TimeForm::ex>}),
       Command{other, "setnx", 3, Access::write, 1, 1, 1, 2, can_grow, run_msetnx},
   };
   return rows;

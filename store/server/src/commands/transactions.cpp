@@ -11,7 +11,6 @@
 #include "keyspace/call.hpp"
 #include "keyspace/executor.hpp"
 #include "protocol/command_groups.hpp"
-#include "protocol/parts.hpp"
 #include "protocol/sequences.hpp"
 
 namespace piccolo::store {
@@ -49,6 +48,33 @@ const char* check_transaction(const RequestParser& request) {
   return rest.empty() ? nullptr : syntax_error;
 }
 
+std::uint32_t version_of_transaction(const RequestParser& request) {
+  std::uint32_t version = 2;
+  RequestParser queued;
+  for (std::string_view rest = request[request.size() - 1]; take_request(rest, queued);) {
+    version = std::max(version, find_command(queued[0])->version);
+  }
+  return version;
+}
+
+constexpr Command transaction_row(std::string_view name, Access access, unsigned flags,
+                                  void (*run)(Call&)) noexcept {
+  Command row{CommandId::other,
+              name,
+              -3,
+              access,
+              0,
+              0,
+              0,
+              2,
+              command_flag::internal | flags,
+              run,
+              check_transaction,
+              version_of_transaction};
+  row.kind = Command::Kind::transaction;
+  return row;
+}
+
 // _EXEC and _EXECRO: count, so many pairs of a key and its token, all queued requests.
 void run_transaction(Call& call) {
   const RequestParser& request = call.request;
@@ -68,7 +94,7 @@ void run_transaction(Call& call) {
     }
   }
   call.replies_end =
-      std::min(call.replies_end, call.replies.bytes().size() + whole_reply_bytes_max);
+      std::min(call.replies_end, call.replies.bytes().size() + 2 * call.executor.request_bytes());
   call.replies.array(count);
   const std::uint64_t work_end = call.content.work() + transaction_work_max;
   for (std::string_view rest = requests; take_request(rest, queued);) {
@@ -96,7 +122,7 @@ void run_part(Call& call) {
   const RequestParser& request = call.request;
   std::int64_t bytes_left = 0;
   if (!call.integer_at(1, bytes_left)) return;
-  bytes_left = std::min(bytes_left, static_cast<std::int64_t>(whole_reply_bytes_max));
+  bytes_left = std::min(bytes_left, static_cast<std::int64_t>(2 * call.executor.request_bytes()));
   const auto key_at = [&request](std::size_t position) { return request[2 + 2 * position]; };
   std::vector<std::size_t> changed;
   std::size_t checked = 0;
@@ -121,10 +147,8 @@ std::span<const Command> transaction_commands() noexcept {
   using command_flag::internal;
   constexpr CommandId other = CommandId::other;
   static constexpr std::array rows{
-      Command{other, "_exec", -3, Access::write, 0, 0, 0, 2, internal | command_flag::costly,
-              run_transaction, check_transaction},
-      Command{other, "_execro", -3, Access::read, 0, 0, 0, 2, internal, run_transaction,
-              check_transaction},
+      transaction_row("_exec", Access::write, command_flag::costly, run_transaction),
+      transaction_row("_execro", Access::read, 0, run_transaction),
       Command{other, "_part", -4, Access::read, 0, 0, 0, 2, internal, run_part},
       Command{other, "_position", 1, Access::read, 0, 0, 0, 2, internal, run_position},
       Command{other, "_watch", -2, Access::read, 0, 0, 0, 2, internal, run_watch},

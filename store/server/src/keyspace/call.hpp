@@ -15,7 +15,7 @@ namespace piccolo::store {
 
 class Executor;
 
-enum class Origin : std::uint8_t { client, transaction, script, read_only_script };
+enum class Origin : std::uint8_t { client, transaction, script, read_only_script, effects };
 
 inline constexpr const char* out_of_quota =
     "OOM command not allowed when used memory > 'maxmemory'. The data has reached the store's "
@@ -36,9 +36,9 @@ class Call {
   void execute(std::string_view nested, Reply& to, Origin from) const;
 
   // Whether commands that can grow are refused. A transaction or script that began below the quota
-  // may exceed it by `quota_slack`, so that it is not cut in half.
+  // may exceed it by four times the largest request, so that it is not cut in half. Logged effects
+  // are never refused.
   bool is_full() const noexcept;
-  static constexpr std::uint64_t quota_slack = std::uint64_t{64} << 20U;
 
   // In a write, the times of the last header. In a read, the leader's present times.
   std::int64_t present_ms() const noexcept;
@@ -58,6 +58,13 @@ class Call {
   bool refuse_long_reply(std::size_t begin) const;
   // Leaves the request to its connection, if that can execute it in parts. Then do not reply.
   bool put_off() const noexcept;
+  // Replies with an error for a limit that Redis does not have. No script expects it, so from data
+  // version 3 on it undoes the script.
+  void refuse(std::string_view error) const;
+
+  // Whether the key is missing (null) or has this type. Returns false after it has replied.
+  bool check_type(const Entry* entry, ValueType type = ValueType::string) const;
+
   // Parses an argument. Returns false after it has replied with an error.
   bool integer_at(std::size_t index, std::int64_t& number) const;
 };

@@ -9,6 +9,7 @@
 namespace piccolo::store {
 
 Content::~Content() {
+  while (!savepoints_.empty()) roll_back();
   drop_snapshot();
   trash_.add(std::move(tables_));
 }
@@ -66,7 +67,7 @@ const Entry* Content::find_entry(std::string_view key) const noexcept {
 
 std::optional<std::string_view> Content::find(std::string_view key) const noexcept {
   const Entry* const entry = find_entry(key);
-  if (entry == nullptr) return std::nullopt;
+  if (entry == nullptr || entry->type() != ValueType::string) return std::nullopt;
   return entry->value();
 }
 
@@ -102,6 +103,7 @@ std::uint64_t Content::digest_of(const Item& item, std::uint64_t key_hash,
   work_ += work_per_key + item.key.size() + unpaged.size();
   std::uint64_t digest = hash_of(unpaged, key_hash);
   if (item.revision != 0) digest = mixed(digest, item.revision);
+  if (item.type != ValueType::string) digest = mixed(digest, std::to_underlying(item.type));
   if (item.expiry) {
     digest = mixed(digest, static_cast<std::uint64_t>(item.expiry->deadline_ms));
     digest = mixed(digest, static_cast<std::uint64_t>(item.expiry->wall_ms));
@@ -130,15 +132,18 @@ void Content::count_out(Entry entry, std::uint64_t hash, const ByteRange& change
   if (item.expiry) deadlines_.erase({item.expiry->deadline_ms, item.revision, entry});
 }
 
-void Content::set(std::string_view key, std::string_view value,
-                  const std::optional<Expiry>& expiry) {
-  put({key, value, counters_.version == first_data_version ? 0 : ++counters_.revision, expiry});
+void Content::set(std::string_view key, std::string_view value, const std::optional<Expiry>& expiry,
+                  ValueType type) {
+  const std::uint64_t revision = counters_.version == first_data_version ? 0 : ++counters_.revision;
+  put({key, value, revision, expiry, type});
 }
 
 void Content::put(const Item& item) {
   const Hashes hashes = hashes_of(item.key);
   Table& table = table_to_change(hashes);
   Entry* const entry = table.find(hashes.seeded, item.key);
+  const bool is_saved = save_key(item.key, entry);
+  ++changes_;
   if (entry == nullptr) {
     const Entry added(item);
     table.insert(hashes.seeded, added, seed_);
@@ -146,9 +151,9 @@ void Content::put(const Item& item) {
   }
   if (is_expired(*entry)) report_expired(item.key);
   count_out(*entry, hashes.common);
-  if (!entry->overwrite(item)) {
+  if (is_saved || !entry->overwrite(item)) {
     Entry old = std::exchange(*entry, Entry(item));
-    old.release();
+    if (!is_saved) old.release();
   }
   count_in(*entry, hashes.common);
 }
@@ -160,7 +165,7 @@ void Content::edit(std::string_view key, std::size_t offset, std::string_view pa
   const Item old = entry != nullptr && !is_expired(*entry) ? entry->item() : Item{key, ""};
   const std::size_t size = std::max(old.value.size(), offset + part.size());
   if (entry == nullptr || old.revision == 0 || !entry->has_room_for(size)) {
-    if (part.empty() && size == old.value.size()) return set(key, old.value, expiry);
+    if (part.empty() && size == old.value.size()) return set(key, old.value, expiry, old.type);
     std::string value(size, '\0');
     old.value.copy(value.data(), old.value.size());
     part.copy(value.data() + offset, part.size());
@@ -168,6 +173,8 @@ void Content::edit(std::string_view key, std::size_t offset, std::string_view pa
   }
   const ByteRange changed{std::min(offset, old.value.size()), offset + part.size()};
   count_out(*entry, hashes.common, changed);
+  ++changes_;
+  if (save_key(key, entry)) *entry = Entry(old);
   if (entry->is_shared()) std::exchange(*entry, Entry(old)).release();
   entry->edit(offset, part, ++counters_.revision, expiry);
   count_in(*entry, hashes.common, changed);
@@ -181,18 +188,23 @@ bool Content::erase(std::string_view key) {
   const bool had_expired = is_expired(*entry);
   if (had_expired) report_expired(key);
   const std::uint64_t revision = entry->item().revision;
+  if (!savepoints_.empty()) {
+    savepoints_.back().tombstones.emplace_back(hashes.common, tombstones_.slot_of(hashes.common));
+  }
   if (revision != 0) tombstones_.add(hashes.common, revision);
   count_out(*entry, hashes.common);
-  entry->release();
+  if (!save_key(key, entry)) entry->release();
   table.erase(entry);
+  ++changes_;
   return !had_expired;
 }
 
 void Content::erase_all() {
-  drop_keys();
+  if (!save_all_keys()) drop_keys();
+  ++changes_;
   work_ += work_per_key * Keyspace::tables_max / 16;
   if (counters_.version != first_data_version) counters_.flushed_revision = counters_.revision;
-  if (listener_ != nullptr) listener_->flushed();
+  if (has_audience()) listener_->flushed();
 }
 
 void Content::drop_keys() {
@@ -282,6 +294,7 @@ bool Content::has_changed(std::string_view key, std::uint64_t token) const noexc
 void Content::set_script(std::string_view name, std::string_view text) {
   std::pair<std::string, std::string> script(name, text);  // they may point into the old one
   erase_script(name);
+  save_scripts();
   script_bytes_ += bytes_of({script.first, script.second});
   script_digest_ += hash_of(script.second, hash_of(script.first, 0));
   work_ += work_per_key + script.second.size();
@@ -291,12 +304,14 @@ void Content::set_script(std::string_view name, std::string_view text) {
 void Content::erase_script(std::string_view name) {
   const auto found = scripts_.find(name);
   if (found == scripts_.end()) return;
+  save_scripts();
   script_bytes_ -= bytes_of({found->first, found->second});
   script_digest_ -= hash_of(found->second, hash_of(found->first, 0));
   scripts_.erase(found);
 }
 
-void Content::erase_scripts() noexcept {
+void Content::erase_scripts() {
+  if (!scripts_.empty()) save_scripts();
   scripts_.clear();
   script_bytes_ = 0;
   script_digest_ = 0;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -55,6 +56,9 @@ class Content {
   void add_work(std::uint64_t bytes) noexcept { work_ += bytes; }
 
   std::uint64_t expired_keys() const noexcept { return expired_keys_; }
+  // Rises with each change of a key or of the script cache, and with each published message.
+  std::uint64_t changes() const noexcept { return changes_; }
+  std::uint64_t seed() const noexcept { return seed_; }
 
   void raise_version(std::uint32_t version) noexcept;
   void apply(const EntryHeader& header);
@@ -63,9 +67,11 @@ class Content {
   // Keys. Expired ones are missing. Entries and values are valid until the next change.
 
   const Entry* find_entry(std::string_view key) const noexcept;
+  // The value of a string. Other types count as missing.
   std::optional<std::string_view> find(std::string_view key) const noexcept;
   // Gives the key the next revision. `value` may be one that `find` gave.
-  void set(std::string_view key, std::string_view value, const std::optional<Expiry>& expiry = {});
+  void set(std::string_view key, std::string_view value, const std::optional<Expiry>& expiry = {},
+           ValueType type = ValueType::string);
   // The same, but writes `part` into the value, after padding it with zero bytes. A missing key
   // counts as empty. On average, the time does not depend on the size of the value.
   void edit(std::string_view key, std::size_t offset, std::string_view part,
@@ -95,17 +101,23 @@ class Content {
   std::uint64_t script_bytes() const noexcept { return script_bytes_; }
   void set_script(std::string_view name, std::string_view text);
   void erase_script(std::string_view name);
-  void erase_scripts() noexcept;
+  void erase_scripts();
 
   // Handlers report their changes. Only "expired" and the flush are reported from here.
 
   void set_listener(KeyspaceListener* listener) noexcept { listener_ = listener; }
   void notify(std::string_view event, std::string_view key) const {
-    if (listener_ != nullptr) listener_->changed(event, key);
+    if (has_audience()) listener_->changed(event, key);
   }
-  void publish(std::string_view channel, std::string_view message) const {
-    if (listener_ != nullptr) listener_->published(channel, message);
+  void publish(std::string_view channel, std::string_view message) {
+    ++changes_;
+    if (has_audience()) listener_->published(channel, message);
   }
+
+  // All changes after a savepoint are tentative: the listener is not told, and `roll_back` must
+  // undo them. Savepoints nest. A snapshot that began earlier can go on, but none can begin.
+  void set_savepoint();
+  void roll_back();
 
   void begin_snapshot();
   bool next_slice(std::string& to, std::size_t bytes);
@@ -124,6 +136,37 @@ class Content {
     std::size_t end;
   };
   static constexpr ByteRange whole_value{0, SIZE_MAX};
+
+  struct FlushedKeys {
+    Tables tables;
+    Deadlines deadlines;
+    std::uint64_t size = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t digest = 0;
+  };
+  struct Savepoint {
+    Counters counters;
+    std::uint64_t work = 0;
+    std::uint64_t changes = 0;
+    std::uint64_t expired_keys = 0;
+    // Each changed key as it was before, if it existed. Owns the entries.
+    std::map<std::string, std::optional<Entry>, std::less<>> keys = {};
+    // After a flush, `keys` belong to these tables, and does not grow any more.
+    std::optional<FlushedKeys> flushed = {};
+    std::vector<std::pair<std::uint64_t, Tombstones::Slot>> tombstones = {};  // by key hash
+    std::optional<Scripts> scripts = {};
+  };
+
+  // content_savepoints.cpp
+  bool has_audience() const noexcept { return listener_ != nullptr && savepoints_.empty(); }
+  // Before the key changes. If it returns true, the savepoint has taken the entry from its table.
+  bool save_key(std::string_view key, const Entry* entry) {
+    return !savepoints_.empty() && save_key_once(key, entry);
+  }
+  bool save_key_once(std::string_view key, const Entry* entry);
+  bool save_all_keys();
+  void save_scripts();
+  void put_back(std::string_view key, std::optional<Entry> old);
 
   std::uint64_t digest_of(const Item& item, std::uint64_t key_hash,
                           const ByteRange& range) noexcept;
@@ -154,6 +197,8 @@ class Content {
 
   std::uint64_t work_ = 0;
   std::uint64_t expired_keys_ = 0;
+  std::uint64_t changes_ = 0;
+  std::list<Savepoint> savepoints_;
   KeyspaceListener* listener_ = nullptr;
   std::optional<Snapshot> snapshot_;
   std::uint32_t snapshots_ = 0;

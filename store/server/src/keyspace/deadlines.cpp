@@ -75,12 +75,23 @@ void Deadlines::erase(const Due& due) {
   if (due.deadline_ms < now_ms_) --passed_;
 }
 
+std::uint64_t Deadlines::count_between(std::int64_t from_ms, std::int64_t to_ms) const noexcept {
+  const Place from = first_from(from_ms);
+  const Place to = first_from(to_ms);
+  std::uint64_t count = 0;
+  for (std::size_t chunk = from.chunk; chunk < to.chunk; ++chunk) count += chunks_[chunk].size();
+  return count + to.offset - from.offset;
+}
+
 void Deadlines::advance(std::int64_t now_ms) noexcept {
   if (now_ms <= now_ms_) return;
-  const Place from = first_from(now_ms_);
-  const Place to = first_from(now_ms);
-  for (std::size_t chunk = from.chunk; chunk < to.chunk; ++chunk) passed_ += chunks_[chunk].size();
-  passed_ = passed_ + to.offset - from.offset;
+  passed_ += count_between(now_ms_, now_ms);
+  now_ms_ = now_ms;
+}
+
+void Deadlines::rewind(std::int64_t now_ms) noexcept {
+  if (now_ms >= now_ms_) return;
+  passed_ -= count_between(now_ms, now_ms_);
   now_ms_ = now_ms;
 }
 

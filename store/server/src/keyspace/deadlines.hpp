@@ -32,8 +32,10 @@ class Deadlines {
   void insert(const Due& due);
   // It must have been inserted.
   void erase(const Due& due);
-  // Time does not go back.
+  // Ignores an earlier time.
   void advance(std::int64_t now_ms) noexcept;
+  // Undoes `advance`.
+  void rewind(std::int64_t now_ms) noexcept;
   // Removes all deadlines, and leaves it to the caller when to free their memory.
   Chunks take_all();
 
@@ -47,6 +49,7 @@ class Deadlines {
   Place partition(IsBefore is_before) const noexcept;
   Place place_of(const Due& due) const noexcept;
   Place first_from(std::int64_t deadline_ms) const noexcept;
+  std::uint64_t count_between(std::int64_t from_ms, std::int64_t to_ms) const noexcept;
 
   Chunks chunks_;
   std::uint64_t size_ = 0;

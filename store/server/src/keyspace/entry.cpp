@@ -45,7 +45,7 @@ Entry::Entry(const Item& item) {
   const bool may_expire = item.expiry || item.value.size() > longest_short_value;
   const std::size_t trailer = sizeof item.revision + (may_expire ? sizeof(Expiry) : 0);
   block_ = new char[header + item.key.size() + room_for_value(item.value.size()) + trailer];
-  *block_ = item.expiry ? expiring : char{0};
+  set_flags(item.expiry.has_value(), item.type);
   char* const at = varint::write(varint::write(block_ + 1, item.key.size()), item.value.size());
   write_after_key(at + item.key.copy(at, item.key.size()), item);
 }
@@ -64,6 +64,7 @@ Item Entry::item() const noexcept {
   const BlockLayout layout = layout_of(block_);
   Item item{{block_ + layout.key_at, layout.key_size},
             {block_ + layout.value_at(), layout.value_size}};
+  item.type = type();
   const char* const trailer = block_ + layout.value_at() + layout.value_size;
   std::memcpy(&item.revision, trailer, sizeof item.revision);
   if (has_expiry()) {
@@ -76,7 +77,7 @@ Item Entry::item() const noexcept {
 bool Entry::overwrite(const Item& item) noexcept {
   const BlockLayout layout = layout_of(block_);
   if (is_shared() || layout.value_size != item.value.size()) return false;
-  if (has_expiry() != item.expiry.has_value()) return false;
+  if (has_expiry() != item.expiry.has_value() || type() != item.type) return false;
   write_after_key(block_ + layout.value_at(), item);
   return true;
 }
@@ -94,7 +95,7 @@ void Entry::edit(std::size_t offset, std::string_view part, std::uint64_t revisi
   char* const value = block_ + layout.value_at();
   std::fill(value + layout.value_size, value + size, '\0');
   part.copy(value + offset, part.size());
-  *block_ = expiry ? expiring : char{0};
+  set_flags(expiry.has_value(), type());
   varint::write(block_ + 1 + varint::length_of(layout.key_size), size);
   write_after_key(value, {{}, {value, size}, revision, expiry});
 }

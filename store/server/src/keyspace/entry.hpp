@@ -18,11 +18,21 @@ struct Expiry {
   std::int64_t wall_ms = 0;      // the same moment since 1970, for EXPIRETIME
 };
 
+// The value of a hash or a sorted set is an encoded `Collection`. Snapshots have these numbers.
+enum class ValueType : std::uint8_t { string = 0, hash = 1, sorted_set = 2 };
+
+// As TYPE reports it.
+constexpr std::string_view name_of(ValueType type) noexcept {
+  if (type == ValueType::string) return "string";
+  return type == ValueType::hash ? "hash" : "zset";
+}
+
 struct Item {
   std::string_view key;
   std::string_view value;
   std::uint64_t revision = 0;  // 0: set under data version 1
   std::optional<Expiry> expiry = {};
+  ValueType type = ValueType::string;
 };
 
 // A pointer to a block, or to none. Whoever has one must `release` it.
@@ -37,6 +47,7 @@ class Entry {
   std::string_view value() const noexcept;
   Item item() const noexcept;
   bool has_expiry() const noexcept { return (*block_ & expiring) != 0; }
+  ValueType type() const noexcept { return static_cast<ValueType>(*block_ >> type_shift); }
 
   // Overwrites all but the key if the item has the same size, and nobody else has the entry.
   // Otherwise returns false.
@@ -57,6 +68,11 @@ class Entry {
  private:
   static constexpr char shared = 1;
   static constexpr char expiring = 2;
+  static constexpr int type_shift = 2;
+
+  void set_flags(bool expires, ValueType type) noexcept {
+    *block_ = static_cast<char>((expires ? expiring : 0) | static_cast<int>(type) << type_shift);
+  }
 
   char* block_ = nullptr;
 };

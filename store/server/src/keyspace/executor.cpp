@@ -6,6 +6,7 @@
 
 #include "keyspace/hash.hpp"
 #include "protocol/forward_mark.hpp"
+#include "protocol/sequences.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -13,9 +14,18 @@ namespace {
 // Whoever passes requests to a keyspace has checked their sizes.
 const RequestLimits no_limits{UINT32_MAX, UINT32_MAX};
 
-const char* const too_long =
-    "ERR too many long values: a reply that is built in one step has at most 32 MiB. Ask for "
-    "fewer.";
+std::string too_long(std::size_t request_bytes) {
+  return fmt::format(
+      "ERR too many long values: a reply that is built in one step has at most {} MiB. Ask for "
+      "fewer.",
+      2 * request_bytes >> 20U);
+}
+
+// For the replies of writes, beyond the limit for reads.
+std::size_t changed_replies_max(std::size_t request_bytes) noexcept {
+  return request_bytes < value_bytes_max ? 2 * request_bytes : replies_bytes_max;
+}
+
 const char* const not_for_keyspace = "ERR not a command that reads or writes keys";
 
 // Every member applies an entry in one step, also when it reads its log after a restart.
@@ -44,6 +54,13 @@ const char* nesting_error(const Command& command, Origin origin, bool is_in_writ
   return nullptr;
 }
 
+// The handler then refuses only what enlarges the key.
+bool may_renew(const Command& command, const Call& call) noexcept {
+  if (!command.renews || call.content.counters().version < 3) return false;
+  const Entry* const entry = call.content.find_entry(call.request[1]);
+  return entry != nullptr && entry->has_expiry();
+}
+
 }  // namespace
 
 void Executor::execute_first(std::string_view& requests, Reply& replies, std::size_t replies_end) {
@@ -61,7 +78,15 @@ void Executor::execute_first(std::string_view& requests, Reply& replies, std::si
   began_full_ = content_.exceeds_quota();
   draws_in_write_ = 0;
   Call call{*this, content_, request_, replies, Origin::client, replies_end};
+  const std::uint64_t work_before = content_.work();
+  const std::uint64_t reply_bytes_before = entry_reply_bytes_;
   run(*command, call);
+  // A request and its effects differ in work, but must leave the others the same share of the
+  // entry.
+  if (effects_ != nullptr || command->kind == Command::Kind::effects) {
+    work_before_entry_ += content_.work() - work_before;
+    entry_reply_bytes_ = reply_bytes_before;
+  }
   // More than a request usually adds, so that large entries cannot outrun their headers.
   if (is_write_ && content_.deadlines().passed() > 0) content_.free_expired(2);
 }
@@ -92,13 +117,31 @@ void Executor::run(const Command& command, Call& call) {
     }
     content_.raise_version(needed);
   }
-  if (command.has(command_flag::can_grow) && call.is_full()) {
+  if (command.has(command_flag::can_grow) && call.is_full() && !may_renew(command, call)) {
     return call.replies.error(out_of_quota);
   }
   if (command.has(command_flag::costly) && is_entry_spent(call.origin)) {
     return call.replies.error(entry_is_spent);
   }
+  if (effects_ == nullptr || command.kind != Command::Kind::simple) return command.run(call);
+  const std::uint64_t changes_before = content_.changes();
+  const std::uint64_t work_before = content_.work();
   command.run(call);
+  if (content_.changes() == changes_before) return;
+  effects_->writes += call.request.encoded();
+  effects_->work += content_.work() - work_before + 2 * Content::work_per_key;
+}
+
+void Executor::apply_effects(std::string_view writes) {
+  std::string text;
+  Reply unread(text);
+  for (RequestParser request; take_request(writes, request); text.clear()) {
+    const std::uint64_t work_before = content_.work();
+    content_.add_work(Content::work_per_key + request.length());
+    Call call{*this, content_, request, unread, Origin::effects, 0};
+    run(*find_logged_command(request[0]), call);
+    host_->keep_running((content_.work() - work_before) / 16);
+  }
 }
 
 bool Executor::is_entry_spent(Origin origin) const noexcept {
@@ -110,12 +153,16 @@ bool Executor::is_entry_spent(Origin origin) const noexcept {
 
 void Call::execute(std::string_view nested, Reply& to, Origin from) const {
   const std::size_t end =
-      from == Origin::transaction ? replies_end : to.bytes().size() + 2 * value_bytes_max;
+      from == Origin::transaction ? replies_end : to.bytes().size() + 2 * executor.request_bytes_;
   executor.execute_nested(nested, to, from, end);
 }
 
 bool Call::is_full() const noexcept {
-  return content.exceeds_quota(executor.began_full_ ? 0 : quota_slack);
+  if (origin == Origin::effects) return false;
+  // Such a script has its own limit, at which it is undone.
+  const bool is_undoable = origin == Origin::script && content.counters().version >= 3;
+  if (is_undoable && !executor.began_full_) return false;
+  return content.exceeds_quota(executor.began_full_ ? 0 : 4 * executor.request_bytes_);
 }
 
 std::int64_t Call::present_ms() const noexcept {
@@ -139,7 +186,7 @@ void Call::reply_read(std::optional<std::string_view> value) const {
     return replies.error(entry_is_spent);
   }
   count_reply(value);
-  if (replies.bytes().size() >= replies_end) return replies.error(too_long);
+  if (replies.bytes().size() >= replies_end) return refuse(too_long(executor.request_bytes_));
   reply_uncounted(value);
 }
 
@@ -154,7 +201,7 @@ void Call::count_reply(std::optional<std::string_view> value) const noexcept {
 
 void Call::reply_uncounted(std::optional<std::string_view> value) const {
   if (!value) return replies.null();
-  if (replies.bytes().size() >= replies_end + replies_bytes_max) {
+  if (replies.bytes().size() >= replies_end + changed_replies_max(executor.request_bytes_)) {
     return replies.error("ERR too many long values: the command was executed without its reply");
   }
   if (origin == Origin::client || origin == Origin::transaction) {
@@ -174,8 +221,19 @@ bool Call::refuse_long_reply(std::size_t begin) const {
   if (replies.bytes().size() > executor.part_end_ && put_off()) return true;
   if (replies.bytes().size() <= replies_end) return false;
   replies.truncate(begin);
-  replies.error(too_long);
+  refuse(too_long(executor.request_bytes_));
   return true;
+}
+
+void Call::refuse(std::string_view error) const {
+  executor.has_refused_ = true;
+  replies.error(error);
+}
+
+bool Call::check_type(const Entry* entry, ValueType type) const {
+  if (entry == nullptr || entry->type() == type) return true;
+  replies.error("WRONGTYPE Operation against a key holding the wrong kind of value");
+  return false;
 }
 
 bool Call::integer_at(std::size_t index, std::int64_t& number) const {

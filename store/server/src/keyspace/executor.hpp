@@ -4,14 +4,23 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <utility>
 
 #include "keyspace/call.hpp"
 #include "keyspace/content.hpp"
+#include "keyspace/script_host.hpp"
 #include "piccolo/node/store/commands.hpp"
 #include "piccolo/node/store/keyspace.hpp"
 
 namespace piccolo::store {
+
+// The writes of a script or a transaction that have changed something.
+struct Effects {
+  std::string writes;  // requests
+  std::uint64_t work = 0;
+};
 
 class Executor {
  public:
@@ -34,10 +43,31 @@ class Executor {
   void set_present(Present present) noexcept { present_ = present; }
 
   // What the scripts of the present entry have taken of their common limit.
-  std::uint64_t script_steps() const noexcept { return script_steps_; }
-  void add_script_steps(std::uint64_t steps) noexcept { script_steps_ += steps; }
+  struct ScriptTotals {
+    std::uint64_t steps = 0;
+    std::uint64_t write_work = 0;
+    std::size_t write_bytes = 0;
+    std::size_t reply_bytes = 0;
+  };
+  ScriptTotals& script_totals() noexcept { return script_totals_; }
+  ScriptHost& script_host() noexcept { return *host_; }
+  // Null: one with the default limits.
+  void set_script_host(ScriptHost* host) noexcept { host_ = host != nullptr ? host : &own_host_; }
+
+  // From now on, writes are also added to `effects`, unless it is null. Returns the previous ones.
+  Effects* record_into(Effects* effects) noexcept { return std::exchange(effects_, effects); }
+  // Executes recorded writes, as a part of the present request.
+  void apply_effects(std::string_view writes);
+  // Whether the present request counts as begun above the quota. Returns the previous value.
+  bool set_began_full(bool began_full) noexcept { return std::exchange(began_full_, began_full); }
+  // Whether `Call::refuse` was used since the last call.
+  bool take_refusal() noexcept { return std::exchange(has_refused_, false); }
+
+  // Of the present entry: see `EntryHeader`.
+  std::size_t request_bytes() const noexcept { return request_bytes_; }
+  void set_request_bytes(std::size_t bytes) noexcept { request_bytes_ = bytes; }
   void begin_entry() noexcept {
-    script_steps_ = 0;
+    script_totals_ = {};
     work_before_entry_ = content_.work();
     entry_reply_bytes_ = 0;
   }
@@ -59,7 +89,12 @@ class Executor {
   Keyspace::Upgrade upgrade_;
   Present present_;
   std::uint64_t draws_in_reads_ = 0;
-  std::uint64_t script_steps_ = 0;
+  ScriptHost own_host_;
+  ScriptHost* host_ = &own_host_;
+  ScriptTotals script_totals_;
+  Effects* effects_ = nullptr;
+  bool has_refused_ = false;
+  std::size_t request_bytes_ = value_bytes_max;
   std::uint64_t work_before_entry_ = 0;
   std::uint64_t entry_reply_bytes_ = 0;  // see `Call::count_reply`
   std::uint64_t position_ = 0;

@@ -25,7 +25,7 @@ void Executor::execute_part(std::string_view requests, Reply& replies,
   // Simulations have a small `longest_replies`, and so get small parts.
   const std::size_t part_end =
       begin + std::min(is_long ? long_part_bytes : short_part_bytes, longest_replies / 8);
-  const std::size_t replies_end = begin + std::min(longest_replies, whole_reply_bytes_max);
+  const std::size_t replies_end = begin + std::min(longest_replies, 2 * request_bytes_);
   const std::uint64_t work_end = content_.work() + work_in_part;
   is_in_part_ = true;
   part_end_ = is_long ? SIZE_MAX : part_end;

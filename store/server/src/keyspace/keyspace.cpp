@@ -53,6 +53,9 @@ void Keyspace::execute(std::string_view requests) {
 void Keyspace::apply(const EntryHeader& header) {
   executor_->set_present({});
   content_->apply(header);
+  executor_->set_request_bytes(header.version >= 3
+                                   ? std::min<std::uint64_t>(header.request_bytes, value_bytes_max)
+                                   : value_bytes_max);
   executor_->begin_entry();
 }
 

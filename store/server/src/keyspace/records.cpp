@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
 #include "keyspace/varint.hpp"
 
@@ -9,23 +10,7 @@ namespace piccolo::store {
 namespace {
 
 constexpr char later_record = 1;
-constexpr std::array<std::size_t, 7> numbers_of_kind{0, 1, 3, 7, 0, 3, 1};
-
-void append_varint(std::string& to, std::uint64_t number) {
-  std::array<char, varint::longest> digits{};
-  to.append(digits.data(), varint::write(digits.data(), number));
-}
-
-bool take_varint(std::string_view& bytes, std::uint64_t& number) noexcept {
-  const auto is_last = [](char digit) {
-    return static_cast<unsigned char>(digit) < varint::more_digits;
-  };
-  if (std::ranges::none_of(bytes.substr(0, varint::longest), is_last)) return false;
-  const char* at = bytes.data();
-  number = varint::read(at);
-  bytes.remove_prefix(static_cast<std::size_t>(at - bytes.data()));
-  return true;
-}
+constexpr std::array<std::size_t, 8> numbers_of_kind{0, 1, 3, 7, 0, 3, 1, 5};
 
 bool take_kind_and_numbers(std::string_view& bytes, Record& record) noexcept {
   if (bytes.size() < 2 || bytes[0] != later_record) return false;
@@ -34,7 +19,11 @@ bool take_kind_and_numbers(std::string_view& bytes, Record& record) noexcept {
   record.kind = static_cast<Record::Kind>(kind);
   bytes.remove_prefix(2);
   for (std::size_t index = 0; index < numbers_of_kind[kind]; ++index) {
-    if (!take_varint(bytes, record.numbers[index])) return false;
+    if (!varint::take(bytes, record.numbers[index])) return false;
+  }
+  if (record.kind == Record::Kind::collection) {
+    return record.numbers[4] == std::to_underlying(ValueType::hash) ||
+           record.numbers[4] == std::to_underlying(ValueType::sorted_set);
   }
   if (record.kind != Record::Kind::counters) return true;
   const Counters counters = counters_in(record);
@@ -52,12 +41,19 @@ Record record_of(const Item& item) noexcept {
     record.numbers[1] = static_cast<std::uint64_t>(item.expiry->deadline_ms);
     record.numbers[2] = static_cast<std::uint64_t>(item.expiry->wall_ms);
   }
+  if (item.type != ValueType::string) {
+    record.kind = Record::Kind::collection;
+    record.numbers[3] = item.expiry ? 1 : 0;
+    record.numbers[4] = std::to_underlying(item.type);
+  }
   return record;
 }
 
 Item item_in(const Record& record) noexcept {
   Item item{record.key, record.value, record.numbers[0]};
-  if (record.kind == Record::Kind::expiring_key) {
+  const bool is_collection = record.kind == Record::Kind::collection;
+  if (is_collection) item.type = static_cast<ValueType>(record.numbers[4]);
+  if (record.kind == Record::Kind::expiring_key || (is_collection && record.numbers[3] != 0)) {
     item.expiry = Expiry{static_cast<std::int64_t>(record.numbers[1]),
                          static_cast<std::int64_t>(record.numbers[2])};
   }
@@ -89,9 +85,9 @@ void append_record(std::string& to, const Record& record) {
     to += static_cast<char>(record.kind);
   }
   const std::size_t numbers = numbers_of_kind[static_cast<std::size_t>(record.kind)];
-  for (std::size_t index = 0; index < numbers; ++index) append_varint(to, record.numbers[index]);
-  append_varint(to, record.key.size() * (is_plain ? 2 : 1));
-  append_varint(to, record.value.size());
+  for (std::size_t index = 0; index < numbers; ++index) varint::append(to, record.numbers[index]);
+  varint::append(to, record.key.size() * (is_plain ? 2 : 1));
+  varint::append(to, record.value.size());
   to += record.key;
   to += record.value;
 }
@@ -102,7 +98,7 @@ std::optional<Record> take_record(std::string_view& bytes) noexcept {
   if (!is_plain && !take_kind_and_numbers(bytes, record)) return std::nullopt;
   std::uint64_t key = 0;
   std::uint64_t value = 0;
-  if (!take_varint(bytes, key) || !take_varint(bytes, value)) return std::nullopt;
+  if (!varint::take(bytes, key) || !varint::take(bytes, value)) return std::nullopt;
   if (is_plain) key /= 2;
   if (key > bytes.size() || value > bytes.size() - key) return std::nullopt;
   record.key = bytes.substr(0, key);

@@ -39,6 +39,7 @@ struct Record {
     script,         // the key is its name
     tombstone,      // the members of `Tombstones::Slot`
     revision_jump,  // the lowest revision after it
+    collection,     // of data version 3: revision, deadline, wall time, whether it expires, type
   };
 
   Kind kind = Kind::plain_key;

@@ -30,9 +30,9 @@ std::uint64_t Tombstones::revision_of(std::uint64_t hash) const noexcept {
   return slot.hash == hash ? slot.revision : slot.revision_of_others;
 }
 
-void Tombstones::put(const Slot& slot) {
+void Tombstones::put_for(std::uint64_t hash, const Slot& slot) {
   slots_.resize(slot_count);
-  Slot& old = slots_[slot.hash % slot_count];
+  Slot& old = slots_[hash % slot_count];
   digest_ += digest_of_slot(slot) - digest_of_slot(old);
   old = slot;
 }

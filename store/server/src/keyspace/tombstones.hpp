@@ -25,14 +25,16 @@ class Tombstones {
 
   std::uint64_t digest() const noexcept { return digest_; }
   std::span<const Slot> slots() const noexcept { return slots_; }
-  void put(const Slot& slot);
+  void put(const Slot& slot) { put_for(slot.hash, slot); }
 
- private:
-  static constexpr std::size_t slot_count = 4096;
-
+  // The slot that `add` changes for this key, and how to put it back.
   Slot slot_of(std::uint64_t hash) const noexcept {
     return slots_.empty() ? Slot{} : slots_[hash % slot_count];
   }
+  void put_for(std::uint64_t hash, const Slot& slot);
+
+ private:
+  static constexpr std::size_t slot_count = 4096;
 
   std::vector<Slot> slots_;  // empty until the first one is needed
   std::uint64_t digest_ = 0;

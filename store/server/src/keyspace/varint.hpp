@@ -2,8 +2,11 @@
 
 // Numbers with 7 bits in each byte, lowest first. All bytes but the last have the highest bit set.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string>
+#include <string_view>
 
 namespace piccolo::store::varint {
 
@@ -38,6 +41,22 @@ inline std::uint64_t read(const char*& at) noexcept {
     number |= std::uint64_t{digit & (more_digits - 1U)} << shift;
     if (digit < more_digits) return number;
   }
+}
+
+inline void append(std::string& to, std::uint64_t number) {
+  for (; number >= more_digits; number >>= digit_bits)
+    to += static_cast<char>(number | more_digits);
+  to += static_cast<char>(number);
+}
+
+// Removes a number from bytes that may end too early.
+inline bool take(std::string_view& bytes, std::uint64_t& number) noexcept {
+  const auto is_last = [](char digit) { return static_cast<unsigned char>(digit) < more_digits; };
+  if (std::ranges::none_of(bytes.substr(0, longest), is_last)) return false;
+  const char* at = bytes.data();
+  number = read(at);
+  bytes.remove_prefix(static_cast<std::size_t>(at - bytes.data()));
+  return true;
 }
 
 }  // namespace piccolo::store::varint

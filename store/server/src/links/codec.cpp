@@ -9,7 +9,7 @@
 #include <utility>
 #include <variant>
 
-#include "links/little_endian.hpp"
+#include "protocol/little_endian.hpp"
 
 namespace piccolo::store::link {
 namespace {
@@ -210,7 +210,7 @@ void fields(auto& codec, Is<raft::Message> auto& message) {
 
 void fields(auto& codec, Is<Hello> auto& hello) {
   auto& [cluster, server, fresh, client_address, instance, configured_at, members, data_version,
-         health, address] = hello;
+         health, address, announced, request_bytes] = hello;
   codec.number(cluster);
   codec.number(server);
   codec.flag(fresh);
@@ -219,7 +219,7 @@ void fields(auto& codec, Is<Hello> auto& hello) {
 
 void fields(auto& codec, Is<MemberHealth> auto& health) {
   auto& [used_version, quota_bytes, can_write, leads, applied, digest, same_data, is_outvoted,
-         contention] = health;
+         contention, is_behind] = health;
   codec.number(used_version);
   codec.number(quota_bytes);
   codec.flag(can_write);
@@ -244,6 +244,14 @@ void fields_of_version_3(auto& codec, Is<Hello> auto& hello) {
 
 void fields_of_version_4(auto& codec, Is<Hello> auto& hello) {
   codec.choice(hello.health.contention, Contention::high);
+}
+
+void fields_of_version_5(auto& codec, Is<Hello> auto& hello) {
+  codec.flag(hello.health.is_behind);
+  codec.text(hello.announced.host);
+  codec.number(hello.announced.client_port);
+  codec.number(hello.announced.sentinel_port);
+  codec.number(hello.request_bytes);
 }
 
 // The text of these two comes last, and from elsewhere.
@@ -298,6 +306,7 @@ void encode(std::string& to, const Introduction& introduction) {
   if (introduction.versions.newest >= 2) fields_of_version_2(encoder, introduction.hello);
   if (introduction.versions.newest >= 3) fields_of_version_3(encoder, introduction.hello);
   if (introduction.versions.newest >= 4) fields_of_version_4(encoder, introduction.hello);
+  if (introduction.versions.newest >= 5) fields_of_version_5(encoder, introduction.hello);
 }
 
 void encode(std::string& to, const raft::Message& message) {
@@ -336,6 +345,8 @@ std::optional<Introduction> decode(std::string_view bytes) {
   if (read.versions.newest >= 2) fields_of_version_2(decoder, read.hello);
   if (read.versions.newest >= 3) fields_of_version_3(decoder, read.hello);
   if (read.versions.newest >= 4) fields_of_version_4(decoder, read.hello);
+  if (read.versions.newest >= 5) fields_of_version_5(decoder, read.hello);
+  decoder.require(read.hello.announced.host.size() <= client_address_max);
   decoder.require(read.hello.server != 0 && read.hello.client_address.size() <= client_address_max);
   // A later version may add something at the end.
   if (decoder.failed()) return std::nullopt;

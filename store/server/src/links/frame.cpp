@@ -4,9 +4,9 @@
 #include <cstring>
 #include <utility>
 
-#include "links/little_endian.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/core/error.hpp"
+#include "protocol/little_endian.hpp"
 
 namespace piccolo::store::link {
 namespace {

@@ -26,7 +26,7 @@ constexpr Duration http_timeout =
 
 struct HttpPort {
   HttpPort(Env& env, Database& database, std::function<NodeStatus()> source)
-      : readiness(env, database), status(std::move(source)) {}
+      : readiness(env, database, source), status(std::move(source)) {}
 
   Readiness readiness;
   std::function<NodeStatus()> status;

@@ -3,7 +3,8 @@
 // HTTP for load balancers and monitoring, one request for each connection:
 //
 //   GET /livez    200 while the node runs
-//   GET /readyz   200 if a write through this node has just succeeded, and otherwise 503 and why
+//   GET /readyz   200 if a write through this node has just succeeded and the node has applied it,
+//                 and otherwise 503 and why
 //   GET /metrics  for Prometheus
 
 #include <functional>

@@ -46,7 +46,7 @@ std::string in_redis_units(std::uint64_t bytes) {
 // a member.
 void write_consensus(const NodeStatus& status, InfoWriter& info) {
   info.section("Piccolo");
-  info.field("role", status.role);
+  info.field(status.is_master_in_info ? "raft_role" : "role", status.role);
   info.field("term", status.term);
   info.field("leader", status.leader);
   info.field("commit_index", status.commit_index);
@@ -86,17 +86,19 @@ void write_server(const NodeStatus& status, InfoWriter& info) {
 
 void write_resources(const NodeStatus& status, InfoWriter& info) {
   info.section("Clients");
-  info.field("connected_clients", status.clients.connected);
+  info.field("connected_clients", status.statistics.clients.connected);
   info.field("maxclients", status.clients_max);
   info.field("blocked_clients", 0);
-  info.field("pubsub_clients", status.clients.subscribers);
+  info.field("pubsub_clients", status.statistics.clients.subscribers);
   info.section("Memory");
   info.field("used_memory", status.data_bytes);
   info.field("used_memory_human", in_redis_units(status.data_bytes));
+  if (status.resident_bytes != 0) info.field("used_memory_rss", status.resident_bytes);
+  info.field("max_request_bytes", status.request_bytes);
   info.field("maxmemory", status.quota_bytes);
   info.field("maxmemory_human", in_redis_units(status.quota_bytes));
   info.field("maxmemory_policy", "noeviction");
-  info.field("mem_clients_normal", status.clients.buffer_bytes);
+  info.field("mem_clients_normal", status.statistics.clients.buffer_bytes);
   info.section("Persistence");
   // Clients wait while this is 1. A node that loads its data forwards their commands.
   info.field("loading", 0);
@@ -107,13 +109,19 @@ void write_resources(const NodeStatus& status, InfoWriter& info) {
 
 void write_activity(const NodeStatus& status, InfoWriter& info) {
   info.section("Stats");
-  info.field("total_connections_received", status.clients.accepted);
-  info.field("total_commands_processed", status.clients.commands);
-  info.field("rejected_connections", status.clients.rejected);
+  info.field("total_connections_received", status.statistics.clients.accepted);
+  info.field("total_commands_processed", status.statistics.clients.commands);
+  info.field("rejected_connections", status.statistics.clients.rejected);
   info.field("evicted_keys", 0);
-  info.field("acl_access_denied_auth", status.clients.failed_logins);
-  info.field("failed_commands", status.failed_commands);
-  info.field("disconnected_subscribers", status.clients.disconnected_subscribers);
+  info.field("acl_access_denied_auth", status.statistics.clients.failed_logins);
+  info.field("failed_commands", status.statistics.failed_commands);
+  info.field("disconnected_subscribers", status.statistics.clients.disconnected_subscribers);
+  // Every member takes writes.
+  info.section("Replication");
+  info.field("role", "master");
+  info.field("connected_slaves", 0);
+  info.field("master_repl_offset", status.applied_index);
+
   info.section("Cluster");
   info.field("cluster_enabled", 0);
   info.section("Keyspace");

@@ -40,6 +40,21 @@ class MetricsWriter {
     number(name, help, is_set ? 1 : 0);
   }
 
+  void histogram(std::string_view name, std::string_view help, const Histogram& durations) {
+    const auto to = std::back_inserter(text_);
+    fmt::format_to(to, "# HELP piccolo_{0} {1}\n# TYPE piccolo_{0} histogram\n", name, help);
+    const auto seconds = [](auto us) { return fmt::to_string(static_cast<double>(us) / 1e6); };
+    std::uint64_t count = 0;
+    for (std::size_t bucket = 0; bucket < durations.counts.size(); ++bucket) {
+      count += durations.counts[bucket];
+      const bool is_last = bucket == Histogram::bounds.size();
+      fmt::format_to(to, "piccolo_{}_bucket{{le=\"{}\"}} {}\n", name,
+                     is_last ? "+Inf" : seconds(Histogram::bounds[bucket]), count);
+    }
+    fmt::format_to(to, "piccolo_{0}_sum {1}\npiccolo_{0}_count {2}\n", name,
+                   seconds(durations.sum_us), count);
+  }
+
  private:
   std::string& text_;
   std::string_view name_;
@@ -84,7 +99,7 @@ void write_data(const NodeStatus& status, MetricsWriter& metrics) {
 }
 
 void write_clients(const NodeStatus& status, MetricsWriter& metrics) {
-  const ClientCounters& clients = status.clients;
+  const ClientCounters& clients = status.statistics.clients;
   metrics.number("clients", "Open client connections.", clients.connected);
   metrics.number("client_buffer_bytes", "Memory used by all client buffers.", clients.buffer_bytes);
   metrics.number("connections_total", "Accepted client connections.", clients.accepted);
@@ -93,12 +108,35 @@ void write_clients(const NodeStatus& status, MetricsWriter& metrics) {
   metrics.number("commands_total", "Commands that clients have sent to this node.",
                  clients.commands);
   metrics.number("failed_commands_total", "Commands that got TRYAGAIN, UNKNOWN or DISKFULL.",
-                 status.failed_commands);
+                 status.statistics.failed_commands);
   metrics.number("failed_logins_total", "Failed logins.", clients.failed_logins);
   metrics.number("subscribers", "Connections with a subscription.", clients.subscribers);
   metrics.number("disconnected_subscribers_total",
                  "Subscribers that were disconnected, because they could have missed a change.",
                  clients.disconnected_subscribers);
+}
+
+void write_process(const NodeStatus& status, MetricsWriter& metrics) {
+  const Statistics& statistics = status.statistics;
+  metrics.histogram("read_seconds", "The time until a read of a client is answered.",
+                    statistics.reads);
+  metrics.histogram("write_seconds", "The time until a write of a client is answered.",
+                    statistics.writes);
+  metrics.histogram("sync_seconds", "The time to write and sync the log.", statistics.syncs);
+  if (status.resident_bytes != 0) {
+    metrics.number("resident_memory_bytes", "The resident memory of the process.",
+                   status.resident_bytes);
+  }
+  if (status.memory_limit_bytes != 0) {
+    metrics.number("memory_limit_bytes", "The memory that the process may use.",
+                   status.memory_limit_bytes);
+  }
+  if (status.certificate_expiry) {
+    metrics.number("certificate_expiry_timestamp_seconds",
+                   "When the certificate of this member expires.",
+                   static_cast<std::uint64_t>(status.certificate_expiry->time_since_epoch() /
+                                              std::chrono::seconds(1)));
+  }
 }
 
 }  // namespace
@@ -113,6 +151,7 @@ std::string metrics_text(const NodeStatus& status) {
   write_members(status, metrics);
   write_data(status, metrics);
   write_clients(status, metrics);
+  write_process(status, metrics);
   return text;
 }
 

@@ -3,9 +3,11 @@
 // What a node tells an operator, as the reply to INFO and as metrics.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "monitoring/histogram.hpp"
 #include "piccolo/core/time.hpp"
 #include "piccolo/node/store/client_port.hpp"
 
@@ -19,6 +21,16 @@ struct MemberView {
   std::string state;                      // "self", "connected", or why it is not
   std::uint64_t match_index = 0;          // only known to the leader: it has the log up to here
   std::uint32_t newest_data_version = 0;  // that it knows; 0: never heard of it
+};
+
+// Since the start of the process.
+struct Statistics {
+  ClientCounters clients;
+  std::uint64_t failed_commands = 0;  // with TRYAGAIN, UNKNOWN or DISKFULL
+  Histogram reads;                    // answered commands of this member's clients
+  Histogram writes;
+  Histogram syncs;                          // of the log
+  std::optional<TimePoint> unsynced_since;  // the beginning of the next one
 };
 
 struct NodeStatus {
@@ -35,6 +47,7 @@ struct NodeStatus {
 
   std::uint32_t data_version = 0;
   std::uint32_t newest_data_version = 0;  // that this node knows
+  bool is_behind = false;                 // see `Health::is_behind`
   bool is_repairing = false;
   bool data_differs = false;  // from that of another member
   bool is_outvoted = false;   // a majority agrees on other data
@@ -50,8 +63,12 @@ struct NodeStatus {
   Duration uptime{};
   std::uint16_t client_port = 0;
   std::uint64_t clients_max = 0;
-  std::uint64_t failed_commands = 0;  // with TRYAGAIN, UNKNOWN or DISKFULL
-  ClientCounters clients;
+  std::uint64_t request_bytes = 0;
+  bool is_master_in_info = false;    // see `StoreConfig::sentinel_name`
+  std::uint64_t resident_bytes = 0;  // 0: unknown
+  std::uint64_t memory_limit_bytes = 0;
+  std::optional<WallTime> certificate_expiry;
+  Statistics statistics;
 };
 
 // Lines "name:value\r\n" under headings "# Name\r\n".

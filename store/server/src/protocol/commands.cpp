@@ -25,12 +25,17 @@ class CommandTable {
   CommandTable() {
     for (const std::span<const Command> group : {
              connection_commands(),
+             discovery_commands(),
              edit_commands(),
+             effects_commands(),
              expiry_commands(),
+             hash_commands(),
              key_commands(),
              multi_commands(),
              scan_commands(),
              script_commands(),
+             sorted_set_commands(),
+             sorted_set_range_commands(),
              string_commands(),
              subscribe_commands(),
              transaction_commands(),

@@ -13,7 +13,7 @@
 namespace piccolo::store {
 namespace {
 
-constexpr std::string_view header_name = "\r\n$6\r\n_ENTRY\r\n";  // after "*5"
+constexpr std::string_view header_name = "\r\n$6\r\n_ENTRY\r\n";  // after "*6"
 
 // Removes "$3\r\n125\r\n". Every entry has a header, so this allocates no `RequestParser`.
 std::optional<std::int64_t> take_header_number(std::string_view& bytes) noexcept {
@@ -41,7 +41,10 @@ void append_entry_header(std::string& to, const EntryHeader& header) {
   const fmt::format_int elapsed(std::max<std::int64_t>(header.elapsed_ms, 0));
   const fmt::format_int wall(std::max<std::int64_t>(header.wall_ms, 0));
   const fmt::format_int quota(std::min<std::uint64_t>(header.quota_bytes, INT64_MAX));
-  append_request(to, {"_ENTRY", version.c_str(), elapsed.c_str(), wall.c_str(), quota.c_str()});
+  const fmt::format_int request(std::min<std::uint64_t>(header.request_bytes, INT64_MAX));
+  const std::array<std::string_view, 6> words{"_ENTRY",     version.c_str(), elapsed.c_str(),
+                                              wall.c_str(), quota.c_str(),   request.c_str()};
+  append_request(to, std::span(words).first(header.version < 3 ? 5 : 6));
 }
 
 // A later version may have up to 9 arguments, and is still recognised.
@@ -52,14 +55,16 @@ Result<std::size_t> parse_entry_header(std::string_view entry, EntryHeader& into
   std::string_view rest = entry.substr(2 + header_name.size());
   const std::int64_t version = take_header_number(rest).value_or(0);
   if (version > newest_data_version) return failure(Errc::unknown_version);
-  if (version <= first_data_version || entry[1] != '5') return failure(Errc::damaged_data);
-  std::array<std::int64_t, 3> numbers{};
-  for (std::int64_t& number : numbers) {
+  if (version <= first_data_version || entry[1] != (version < 3 ? '5' : '6'))
+    return failure(Errc::damaged_data);
+  std::array<std::int64_t, 4> numbers{0, 0, 0,
+                                      static_cast<std::int64_t>(EntryHeader().request_bytes)};
+  for (std::int64_t& number : std::span(numbers).first(version < 3 ? 3 : 4)) {
     number = take_header_number(rest).value_or(-1);
     if (number < 0) return failure(Errc::damaged_data);
   }
   into = {static_cast<std::uint32_t>(version), numbers[0], numbers[1],
-          static_cast<std::uint64_t>(numbers[2])};
+          static_cast<std::uint64_t>(numbers[2]), static_cast<std::uint64_t>(numbers[3])};
   return entry.size() - rest.size();
 }
 

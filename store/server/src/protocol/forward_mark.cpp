@@ -4,7 +4,7 @@
 #include <bit>
 #include <cstring>
 
-#include "links/little_endian.hpp"
+#include "protocol/little_endian.hpp"
 
 namespace piccolo::store {
 

@@ -19,7 +19,7 @@ inline constexpr std::size_t short_part_bytes = 64 << 10;
 inline constexpr std::string_view long_part_request = "*1\r\n$5\r\n_LONG\r\n";
 inline constexpr std::size_t long_part_bytes = std::size_t{1} << 20U;
 
-// A reply that is built in one step exceeds this by one value at most.
+// A reply that is built in one step exceeds this by one value at most. Less with little memory.
 inline constexpr std::size_t whole_reply_bytes_max = std::size_t{32} << 20U;
 
 }  // namespace piccolo::store

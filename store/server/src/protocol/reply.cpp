@@ -50,6 +50,15 @@ void Reply::integer(std::int64_t value) { append_header(to_, ':', value); }
 
 void Reply::bulk(std::string_view value) { append_bulk(to_, value); }
 
+void Reply::real(double value) {
+  std::array<char, 32> digits{};
+  const auto written = std::to_chars(digits.data(), digits.data() + digits.size(), value,
+                                     std::chars_format::general, 17);
+  const std::string_view text(digits.data(), written.ptr);
+  if (protocol_ == 2) return bulk(text);
+  to_.append(",").append(text).append("\r\n");
+}
+
 void Reply::text(std::string_view value) {
   if (protocol_ == 2) return bulk(value);
   constexpr std::string_view format = "txt:";

@@ -28,6 +28,8 @@ class ReplyParser {
         return set_text(into, Type::simple, line);
       case '-':
         return set_text(into, Type::error, line);
+      case ',':
+        return set_text(into, Type::bulk, line);
       case ':':
         into.type = Type::integer;
         return parse_integer(line, into.integer) || damage();

@@ -7,7 +7,7 @@ namespace piccolo::store {
 Abilities::Abilities(const ReplicaParts& parts, std::uint32_t own)
     : raft_(parts.raft),
       links_(parts.links),
-      own_{own, parts.config.store.quota_bytes},
+      own_{own, parts.config.store.quota_bytes, parts.config.store.request_bytes},
       common_version_(first_data_version) {}
 
 void Abilities::review() {
@@ -16,10 +16,12 @@ void Abilities::review() {
   common_version_ = own_.version;
   oldest_member_ = 0;
   quota_bytes_ = own_.quota_bytes;
+  request_bytes_ = own_.request_bytes;
   for (const raft::Server& server : members.servers) {
     if (server.id == raft_.self()) continue;
     if (const Hello* const hello = links_.hello_of(server.id)) {
-      announced_[server.id] = {hello->data_version, hello->health.quota_bytes};
+      announced_[server.id] = {hello->data_version, hello->health.quota_bytes,
+                               hello->request_bytes};
     }
     const auto found = announced_.find(server.id);
     const Announced other =
@@ -31,6 +33,7 @@ void Abilities::review() {
       common_version_ = other.version;
       oldest_member_ = server.id;
     }
+    if (other.request_bytes != 0) request_bytes_ = std::min(request_bytes_, other.request_bytes);
     if (other.quota_bytes != 0 && (quota_bytes_ == 0 || other.quota_bytes < quota_bytes_)) {
       quota_bytes_ = other.quota_bytes;
     }

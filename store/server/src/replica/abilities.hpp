@@ -1,6 +1,7 @@
 #pragma once
 
-// What all members can do, from what each has announced: the data version and the quota.
+// What all members can do, from what each has announced: the data version, the quota and the
+// size of requests.
 
 #include <cstdint>
 #include <map>
@@ -26,11 +27,13 @@ class Abilities {
   bool has_announced(raft::ServerId server) const { return announced_.contains(server); }
   // The smallest one. 0: none.
   std::uint64_t quota_bytes() const noexcept { return quota_bytes_; }
+  std::size_t request_bytes() const noexcept { return request_bytes_; }  // the smallest
 
  private:
   struct Announced {
     std::uint32_t version = 0;
     std::uint64_t quota_bytes = 0;
+    std::size_t request_bytes = 0;
   };
 
   const raft::Raft& raft_;
@@ -40,6 +43,7 @@ class Abilities {
   std::uint32_t common_version_;
   raft::ServerId oldest_member_ = 0;
   std::uint64_t quota_bytes_ = 0;
+  std::size_t request_bytes_ = own_.request_bytes;
 };
 
 }  // namespace piccolo::store

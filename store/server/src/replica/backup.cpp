@@ -21,7 +21,7 @@ Task<void> Replica::backup(Stream& client, Reply& replies) {
     co_return replies.error(
         fmt::format("NOTLEADER ask the leader, {}", membership_->address_of(raft_->leader())));
   }
-  const bool has_snapshot = co_await snapshot_through(applied_);
+  const bool has_snapshot = co_await snapshots_->take_through(data_.index);
   if (!has_snapshot) {
     env_.log.warn("No backup: the disk has no space for a snapshot");
     co_return replies.error("DISKFULL The disk has no space for a snapshot.");
@@ -47,20 +47,6 @@ Task<void> Replica::backup(Stream& client, Reply& replies) {
       env_.log.warn("The backup for [{}] is incomplete: {}", peer, in_words(sent.error()));
       co_return;
     }
-  }
-}
-
-// Completes when the snapshot on disk has this entry. False if there is no space for one.
-Task<bool> Replica::snapshot_through(raft::Index index) {
-  for (bool is_first = true;; is_first = false) {
-    while (is_taking_snapshot_) {
-      const auto slept = co_await env_.clock.sleep_for(config_.store.heartbeat);
-      if (!slept) co_return false;
-    }
-    if (files_.snapshot().last_included.index >= index) co_return true;
-    if (!is_first || tasks_ == nullptr) co_return false;
-    is_taking_snapshot_ = true;
-    tasks_->spawn(take_snapshot());
   }
 }
 

@@ -23,7 +23,7 @@ Task<std::string> Replica::catch_up() {
   const auto length = parse_reply(text, position);
   if (!length || *length == 0) co_return behind;
   if (position.type != ReplyValue::Type::integer) co_return position.text;
-  while (is_loading_ || applied_ < static_cast<raft::Index>(position.integer)) {
+  while (data_.is_loading || data_.index < static_cast<raft::Index>(position.integer)) {
     const auto slept = co_await env_.clock.sleep_for(config_.store.heartbeat / 10 + Duration(1));
     if (!slept) co_return behind;
   }

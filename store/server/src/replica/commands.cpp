@@ -38,15 +38,38 @@ bool refuse_unknown_writes(const ForwardedRequest& request, std::uint32_t known_
   return true;
 }
 
+// Marked writes must reach the log all together or not at all, so none may need a newer version.
+bool can_mark(std::string_view requests, std::uint32_t version) {
+  if (version == newest_data_version) return true;
+  return version > first_data_version && RefusedRequests(requests, version, "", false).empty();
+}
+
+// The port of a member with more memory lets them pass.
+bool refuse_large_writes(std::string_view requests, std::size_t most, std::size_t count,
+                         Reply& replies) {
+  // A read of the port has some requests besides a large one, and a transaction has a frame.
+  constexpr std::size_t margin = std::size_t{256} << 10U;
+  if (most >= RequestLimits().bytes || requests.size() <= most + margin) return false;
+  add_errors(
+      fmt::format("OOM A member has only the memory for requests of {} bytes. Nothing was changed.",
+                  most),
+      count, replies);
+  return true;
+}
+
 }  // namespace
 
 Task<void> Replica::execute(Access access, std::string_view requests, std::size_t count,
                             Reply& replies) {
   const bool writes = access == Access::write;
-  const TimePoint end = saturating_add(env_.clock.now(), config_.store.request_timeout);
+  const TimePoint begin = env_.clock.now();
+  const TimePoint end = saturating_add(begin, config_.store.request_timeout);
   for (;;) {
     const Outcome outcome = co_await execute_once(writes, requests, count, replies);
-    if (outcome == Outcome::answered) co_return;
+    if (outcome == Outcome::answered) {
+      co_return (writes ? statistics_.writes : statistics_.reads)
+          .add(env_.clock.now() - begin, count);
+    }
     if (writes && outcome == Outcome::unknown) co_return fail(unknown, count, replies);
     // What was certainly not executed can be tried again, and reads always can.
     const auto slept = co_await env_.clock.sleep_for(config_.store.heartbeat);
@@ -58,7 +81,7 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
 }
 
 void Replica::fail(std::string_view error, std::size_t count, Reply& replies) {
-  failed_commands_ += count;
+  statistics_.failed_commands += count;
   add_errors(error, count, replies);
 }
 
@@ -66,13 +89,13 @@ void Replica::fail(std::string_view error, std::size_t count, Reply& replies) {
 Task<Outcome> Replica::execute_once(bool writes, std::string_view requests, std::size_t count,
                                     Reply& replies) {
   const raft::ServerId leader = leader_for_commands();
-  if (keyspace_.data_version() < newest_data_version)
+  if (data_.keyspace.data_version() < known_version_ || known_version_ < newest_data_version)
     return execute_if_known(leader, writes, requests, count, replies);
   return execute_at(leader, writes, requests, count, replies);
 }
 
-// While the store may still have data version 1. A leader of that version would write anything to
-// the log, so a member that forwards to one must check, too.
+// While the store may still have an older data version. A leader of version 1 would write anything
+// to the log, so a member that forwards to an older leader checks, too.
 Task<Outcome> Replica::execute_if_known(raft::ServerId leader, bool writes,
                                         std::string_view requests, std::size_t count,
                                         Reply& replies) {
@@ -85,10 +108,13 @@ Task<Outcome> Replica::execute_if_known(raft::ServerId leader, bool writes,
   const bool is_other_old = is_leader && abilities_->oldest_member() != 0;
   const raft::ServerId old = is_other_old ? abilities_->oldest_member() : leader;
   const std::uint64_t quota = abilities_->quota_bytes();
-  const RefusedRequests refused(requests, membership_->address_of(old),
-                                quota != 0 && keyspace_.used_bytes() > quota);
+  const std::uint32_t version = is_leader ? data_.keyspace.data_version() : other->data_version;
+  const bool is_full =
+      version == first_data_version && quota != 0 && data_.keyspace.used_bytes() > quota;
+  const RefusedRequests refused(requests, version, membership_->address_of(old), is_full);
   if (refused.empty()) co_return co_await execute_at(leader, writes, requests, count, replies);
-  if (is_leader && refused.needs_newer_version() && may_raise_version())
+  if (has_forward_mark(requests) ||
+      (is_leader && refused.needs_newer_version() && may_raise_version()))
     co_return Outcome::not_executed;
   std::string text;
   Reply accepted(text, replies.protocol());
@@ -103,27 +129,45 @@ Task<Outcome> Replica::execute_if_known(raft::ServerId leader, bool writes,
 
 // Whether a command of a newer version should wait rather than fail.
 bool Replica::may_raise_version() const {
-  if (is_loading_ || version_to_write() > first_data_version) return true;
-  const bool is_new_leader = env_.clock.now() - elected_at_ < 2 * config_.store.leader_timeout;
+  if (data_.is_loading || proposals_->version_to_write() > data_.keyspace.data_version())
+    return true;
+  const bool is_new_leader =
+      env_.clock.now() - proposals_->elected_at() < 2 * config_.store.leader_timeout;
   const raft::ServerId old = abilities_->oldest_member();
   return is_new_leader && old != 0 && !abilities_->has_announced(old);
+}
+
+// While a vote waits for the disk, the core takes no step and learns of no leader. But commands can
+// go to a member that says it leads.
+raft::ServerId Replica::leader_for_commands() const {
+  if (!is_writing_vote_ || raft_->leader() != 0) return raft_->leader();
+  for (const raft::Server& server : raft_->configuration().servers) {
+    const Hello* const hello = links_->hello_of(server.id);
+    if (server.id != raft_->self() && hello != nullptr && hello->health.leads >= raft_->term())
+      return server.id;
+  }
+  return 0;
 }
 
 Task<Outcome> Replica::execute_at(raft::ServerId leader, bool writes, std::string_view requests,
                                   std::size_t count, Reply& replies) {
   if (leader == 0) co_return Outcome::not_executed;
   if (leader == raft_->self()) {
-    if (writes && is_majority_full_) {
+    if (writes && health_->is_majority_full()) {
       fail(disk_full, count, replies);
       co_return Outcome::answered;
     }
+    if (writes && refuse_large_writes(requests, abilities_->request_bytes(), count, replies)) {
+      co_return Outcome::answered;
+    }
     // Another member is about to lead.
-    if (digests_->is_outvoted() || (writes && !can_write())) co_return Outcome::not_executed;
+    if (digests_->is_outvoted() || (writes && !health_->can_write()))
+      co_return Outcome::not_executed;
     const Result<Outcome> outcome = co_await Commands(waiting_, writes, requests, replies);
     co_return outcome.value_or(Outcome::unknown);
   }
   ForwardResult result;
-  if (writes && leader == raft_->leader() && keyspace_.data_version() > first_data_version) {
+  if (writes && leader == raft_->leader() && can_mark(requests, data_.keyspace.data_version())) {
     result = co_await forwarded_->forward(requests, count, replies.protocol());
   } else {
     result = co_await links_->forward(leader, writes, requests, static_cast<std::uint32_t>(count),
@@ -139,10 +183,12 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   std::string text;
   Reply replies(text, request.resp_version);
   if (!request.writes) replies.allow_parts();
-  if (tell_clock(request, replies)) co_return ForwardResult(Outcome::answered, std::move(text));
+  if (proposals_->tell_clock(request, replies))
+    co_return ForwardResult(Outcome::answered, std::move(text));
   if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
   const std::optional<ForwardMark> mark = forward_mark_of(request.requests);
-  if (mark && (mark->term != raft_->term() || keyspace_.data_version() == first_data_version)) {
+  if (mark &&
+      (mark->term != raft_->term() || data_.keyspace.data_version() == first_data_version)) {
     co_return ForwardResult(Outcome::not_executed);
   }
   if (refuse_unknown_writes(request, known_version_, replies)) {

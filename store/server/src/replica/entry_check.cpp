@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "keyspace/draft.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/node/store/commands.hpp"
@@ -35,11 +36,11 @@ std::string unknown_in_command_entry(std::string_view entry, std::uint32_t known
   if (!length || header.version > known_version) {
     return fmt::format("a data version above {}", known_version);
   }
-  return unknown_in_writes(entry.substr(*length), header.version);
+  return unknown_in_writes(entry.substr(*length), header.version, true);
 }
 
 // Names only the command: its arguments are data of the users.
-std::string unknown_in_writes(std::string_view requests, std::uint32_t version) {
+std::string unknown_in_writes(std::string_view requests, std::uint32_t version, bool is_logged) {
   const RequestLimits any_size{UINT32_MAX, UINT32_MAX};
   std::string text;
   Reply unread(text);
@@ -51,6 +52,8 @@ std::string unknown_in_writes(std::string_view requests, std::uint32_t version) 
     if (version > first_data_version && has_forward_mark(requests)) continue;
     const Command* const command = check_logged_request(request, unread);
     const bool is_write = command != nullptr && command->access == Access::write;
+    if (is_write && is_logged && version >= 3 && is_script(*command, request))
+      return "a script instead of its effects";
     if (is_write && required_version(*command, request) <= version) continue;
     const std::string name = printable(request[0]);
     if (is_write) {

@@ -19,7 +19,8 @@ std::string unknown_in_entry(const raft::Entry& entry);
 // The content of an entry with commands, for a member that knows data versions up to this one.
 std::string unknown_in_command_entry(std::string_view entry, std::uint32_t known_version);
 
-// Requests without a header.
-std::string unknown_in_writes(std::string_view requests, std::uint32_t version);
+// Requests without a header. `is_logged`: they are in an entry, not on their way to one.
+std::string unknown_in_writes(std::string_view requests, std::uint32_t version,
+                              bool is_logged = false);
 
 }  // namespace piccolo::store

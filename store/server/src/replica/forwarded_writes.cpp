@@ -19,6 +19,12 @@ bool begins_request(std::string_view requests, std::size_t offset) {
   return true;
 }
 
+std::string_view first_requests(std::string_view requests, std::size_t count) {
+  std::string_view rest = requests;
+  for (RequestParser request; count > 0 && take_request(rest, request);) --count;
+  return requests.substr(0, requests.size() - rest.size());
+}
+
 }  // namespace
 
 // The numbers begin with the time, so they also differ from those of an earlier `run_store` in the
@@ -45,7 +51,7 @@ Task<ForwardResult> ForwardedWrites::forward(std::string_view requests, std::siz
   const TimePoint end = saturating_add(env_.clock.now(), config_.request_timeout);
   Write write(writes_, next_number_++);
   write.term = raft_.term();
-  write.bytes = requests.size();
+  write.count = count;
   write.protocol = protocol;
   std::string marked;
   marked.reserve(forward_mark_bytes + requests.size());
@@ -90,7 +96,7 @@ bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace) {
     at += forward_mark_bytes;
     Write& write = *found->second;
     keyspace.execute(entry.substr(executed, at - executed));
-    const std::string_view requests = entry.substr(at, write.bytes);
+    const std::string_view requests = first_requests(entry.substr(at), write.count);
     std::string text;
     Reply replies(text, write.protocol);
     keyspace.execute(requests, replies);

@@ -50,7 +50,7 @@ class ForwardedWrites {
     Writes& in;
     const std::uint64_t number;
     raft::Term term = 0;
-    std::size_t bytes = 0;  // of the requests
+    std::size_t count = 0;  // of the requests, which are other ones in the log if they are scripts
     int protocol = 2;
     std::optional<ForwardResult> result;
     Mailbox<Wake>* waiting = nullptr;

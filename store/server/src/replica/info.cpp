@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "piccolo/node/store/tls.hpp"
 #include "replica/replica.hpp"
 
 namespace piccolo::store {
@@ -37,6 +38,20 @@ std::string_view state_of(const MemberStatus& member, const raft::Raft& raft) {
   return member.problem.empty() ? std::string_view("connecting") : member.problem;
 }
 
+// Members before protocol version 5 announce nothing.
+Database::Topology::Member announced_member(const raft::Server& server,
+                                            const Hello::Announced& announced,
+                                            const std::string& client_address) {
+  const HostPort listening = HostPort::parse(client_address).value_or(HostPort());
+  std::string host = announced.host.empty() ? listening.host : announced.host;
+  if (const Result<Address> address = Address::parse(host); address && address->is_unspecified()) {
+    host = HostPort::parse(server.address).value_or(HostPort()).host;
+  }
+  return {server.id, std::move(host),
+          announced.client_port != 0 ? announced.client_port : listening.port,
+          announced.sentinel_port};
+}
+
 }  // namespace
 
 NodeStatus Replica::status() const {
@@ -48,7 +63,7 @@ NodeStatus Replica::status() const {
   status.term = raft.term();
   status.leader_changes = event_log_->leader_changes();
   status.commit_index = raft.commit_index();
-  status.applied_index = applied_;
+  status.applied_index = data_.index;
   status.last_index = raft.log().last_index();
   status.configuration_index = raft.configured_at(raft.log().last_index());
   for (const MemberStatus& member : links_->members()) {
@@ -58,25 +73,58 @@ NodeStatus Replica::status() const {
                               std::string(state_of(member, raft)), raft.match_of(hello.server),
                               member.hello ? hello.data_version : 0});
   }
-  status.data_version = keyspace_.data_version();
+  status.data_version = data_.keyspace.data_version();
   status.newest_data_version = known_version_;
   status.is_repairing = files_.is_repairing();
   status.data_differs = digests_->differs();
   status.is_outvoted = digests_->is_outvoted();
-  status.keys = keyspace_.size();
-  status.keys_with_deadline = keyspace_.keys_with_deadline();
-  status.revision = keyspace_.revision();
-  status.data_bytes = keyspace_.used_bytes();
+  status.keys = data_.keyspace.size();
+  status.keys_with_deadline = data_.keyspace.keys_with_deadline();
+  status.revision = data_.keyspace.revision();
+  status.data_bytes = data_.keyspace.used_bytes();
   status.quota_bytes = abilities_->quota_bytes();
-  status.snapshot_bytes = snapshot_bytes_;
-  status.is_taking_snapshot = is_taking_snapshot_;
-  status.is_disk_full = !can_write();
+  status.snapshot_bytes = snapshots_->bytes();
+  status.is_taking_snapshot = snapshots_->is_taking();
+  status.is_disk_full = !health_->can_write();
+  status.is_behind = health_->is_behind();
   status.uptime = env_.clock.now() - started_;
   status.client_port = HostPort::parse(client_address_).value_or(HostPort()).port;
   status.clients_max = config_.limits.connections_max;
-  status.failed_commands = failed_commands_;
-  status.clients = client_counters_;
+  status.request_bytes = abilities_->request_bytes();
+  status.is_master_in_info = !config_.store.sentinel_name.empty();
+  if (config_.store.resident_bytes != nullptr)
+    status.resident_bytes = config_.store.resident_bytes();
+  status.memory_limit_bytes = config_.store.memory_limit_bytes;
+  status.certificate_expiry = tls_->certificate_expiry();
+  status.statistics = statistics_;
   return status;
+}
+
+Database::Topology Replica::topology() const {
+  Topology topology{
+      {}, raft_->leader(), raft_->term(), raft_->configuration().majority(), data_.index};
+  const std::vector<MemberStatus> known = links_->members();
+  for (const raft::Server& server : raft_->configuration().servers) {
+    const bool is_self = server.id == raft_->self();
+    const Hello* const present = links_->hello_of(server.id);
+    const Hello* hello = present;
+    for (const MemberStatus& member : known) {
+      if (hello == nullptr && member.hello && member.hello->server == server.id)
+        hello = &*member.hello;
+    }
+    if (hello == nullptr && !is_self) continue;
+    Topology::Member member =
+        is_self ? announced_member(server, announced_, client_address_)
+                : announced_member(server, hello->announced, hello->client_address);
+    member.is_self = is_self;
+    member.is_connected = is_self || present != nullptr;
+    topology.members.push_back(std::move(member));
+  }
+  return topology;
+}
+
+Task<Result<void>> Replica::next_leader(std::uint64_t term) {
+  co_return co_await leader_known_.wait_after(term);
 }
 
 }  // namespace piccolo::store

@@ -9,6 +9,7 @@
 #include "piccolo/node/store/links.hpp"
 #include "piccolo/node/store/server_files.hpp"
 #include "piccolo/node/store/store.hpp"
+#include "replica/sizes.hpp"
 
 namespace piccolo::store {
 
@@ -19,11 +20,20 @@ class Steps {
   virtual bool post(raft::Event event) = 0;
   // After the events that wait, and without waiting for the election timeout.
   virtual void begin_election() = 0;
+  // The task runs until it ends, or the node does.
+  virtual void spawn(Task<void> task) = 0;
   // An error ends the node.
   virtual void check(const Result<void>& done) = 0;
 
  protected:
   ~Steps() = default;
+};
+
+// The state machine.
+struct AppliedData {
+  Keyspace keyspace;
+  raft::Index index = 0;    // it is the result of the entries up to here
+  bool is_loading = false;  // it comes from the snapshot on disk, and is not complete yet
 };
 
 struct ReplicaParts {
@@ -34,6 +44,8 @@ struct ReplicaParts {
   const raft::Raft& raft;
   Links& links;
   Steps& steps;
+  const Sizes& sizes;
+  AppliedData& data;
 };
 
 }  // namespace piccolo::store

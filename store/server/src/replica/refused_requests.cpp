@@ -7,13 +7,12 @@
 
 #include "keyspace/call.hpp"
 #include "piccolo/node/store/commands.hpp"
-#include "piccolo/node/store/entry_header.hpp"
 #include "protocol/sequences.hpp"
 
 namespace piccolo::store {
 
-RefusedRequests::RefusedRequests(std::string_view requests, std::string_view old_member,
-                                 bool is_full) {
+RefusedRequests::RefusedRequests(std::string_view requests, std::uint32_t version,
+                                 std::string_view old_member, bool is_full) {
   const RequestLimits any_size{UINT32_MAX, UINT32_MAX};
   std::string text;
   Reply unread(text);
@@ -24,7 +23,7 @@ RefusedRequests::RefusedRequests(std::string_view requests, std::string_view old
     const Command* const command =
         request.size() == 0 ? nullptr : check_logged_request(request, unread);
     std::string error;
-    if (command != nullptr && required_version(*command, request) > first_data_version) {
+    if (command != nullptr && required_version(*command, request) > version) {
       needs_newer_version_ = true;
       error = fmt::format(
           "ERR this command needs data version {}, which the member {} has not announced. Upgrade "

@@ -1,10 +1,11 @@
 #pragma once
 
-// At data version 1, the log must have only what every member executes alike. So requests that
-// need a newer version, or that exceed the quota, are refused before they get there. The other
-// requests of the same pipeline are executed.
+// During an upgrade, the log must have only what every member executes alike. So requests that need
+// a newer version, or that exceed the quota at version 1, are refused before they get there. The
+// other requests of the same pipeline are executed.
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +17,8 @@ namespace piccolo::store {
 class RefusedRequests {
  public:
   // `old_member`: an address, for the errors. `is_full`: the data exceeds the quota.
-  RefusedRequests(std::string_view requests, std::string_view old_member, bool is_full);
+  RefusedRequests(std::string_view requests, std::uint32_t version, std::string_view old_member,
+                  bool is_full);
 
   bool empty() const noexcept { return errors_.empty(); }
   bool needs_newer_version() const noexcept { return needs_newer_version_; }

@@ -11,6 +11,12 @@ namespace {
 // Limited by what the other members may send without an answer (`raft::Limits`).
 constexpr std::size_t events_max = std::size_t{1} << 20U;
 
+// Tests run this code as an earlier release.
+std::uint32_t data_version_of(ProtocolVersions versions) noexcept {
+  if (versions.newest >= 5) return newest_data_version;
+  return versions.newest >= 3 ? 2 : first_data_version;
+}
+
 }  // namespace
 
 Replica::Replica(Env& env, const NodeConfig& config, std::string client_address,
@@ -20,16 +26,18 @@ Replica::Replica(Env& env, const NodeConfig& config, std::string client_address,
       client_address_(std::move(client_address)),
       observer_(observer),
       versions_(versions),
-      known_version_(versions.newest >= 3 ? newest_data_version : first_data_version),
-      sizes_(env.probes),
+      known_version_(data_version_of(versions)),
+      sizes_(env.probes, config.store),
       files_(env, config.store.log_bytes),
-      keyspace_(env.random.stream("store.keys").next(), sizes_.replies_bytes, sizes_.tables,
-                Keyspace::Upgrade::by_header),
+      data_{Keyspace(env.random.stream("store.keys").next(), sizes_.replies_bytes, sizes_.tables,
+                     Keyspace::Upgrade::by_header)},
       timers_(env.clock, config.store, env.random.stream("store.election"),
               [this](raft::Event event) { timer_expired(std::move(event)); }),
       events_(events_max) {}
 
-Task<Result<void>> Replica::open(Tls* tls) {
+Task<Result<void>> Replica::open(Tls* tls, const Hello::Announced& announced) {
+  tls_ = tls;
+  announced_ = announced;
   Result<raft::Stored> stored = co_await files_.open();
   if (!stored) {
     env_.log.error("{}", files_.problem());
@@ -49,22 +57,31 @@ Task<Result<void>> Replica::open(Tls* tls) {
   hello.client_address = client_address_;
   hello.instance = env_.random.stream("store.instance").next() | 1U;
   hello.data_version = known_version_;
-  health_.used_version = files_.data_version();
-  health_.quota_bytes = config_.store.quota_bytes;
-  hello.health = health_;
+  hello.health.used_version = files_.data_version();
+  hello.health.quota_bytes = config_.store.quota_bytes;
+  hello.health.is_behind = true;
+  hello.announced = announced_;
+  hello.request_bytes = config_.store.request_bytes;
   LinkOptions options = sizes_.links;
   options.versions = versions_;
-  options.tls = tls;
+  options.tls = config_.store.tls.members != TlsUse::off ? tls : nullptr;
   options.progress_interval = config_.store.heartbeat;
   options.timing.reply_timeout = config_.store.request_timeout;
   links_ = std::make_unique<Links>(env_, static_cast<LinkHandler&>(*this), hello, options);
-  const ReplicaParts parts{env_, config_, observer_, files_, *raft_, *links_, *this};
-  membership_.emplace(parts, std::move(hello));
+  const ReplicaParts parts{env_, config_, observer_, files_, *raft_, *links_, *this, sizes_, data_};
+  membership_.emplace(parts, hello);
   transfer_.emplace(parts, *membership_);
   forwarded_.emplace(parts, env_.random.stream("store.origin", raft_->self()).next());
   abilities_.emplace(parts, known_version_);
   digests_.emplace(parts, *membership_);
   event_log_.emplace(env_, *raft_, *membership_);
+  scripts_.emplace(parts);
+  snapshots_.emplace(parts, *transfer_, *scripts_);
+  health_.emplace(parts, hello.health, *membership_, *abilities_, *digests_, *snapshots_);
+  proposals_.emplace(
+      parts,
+      Proposals::Neighbours{waiting_, timers_, *scripts_, *abilities_, *snapshots_, *health_},
+      known_version_);
   membership_->use_configuration();
   abilities_->review();
   co_return Result<void>();
@@ -73,7 +90,7 @@ Task<Result<void>> Replica::open(Tls* tls) {
 Task<Result<void>> Replica::run(Listener members) {
   Scope tasks(env_.executor);
   tasks_ = &tasks;
-  is_loading_ = true;
+  data_.is_loading = true;
   tasks.spawn(load_data());
   tasks.spawn(watch_log());
   tasks.spawn(files_.mark_log_end());
@@ -85,6 +102,7 @@ Task<Result<void>> Replica::run(Listener members) {
   membership_->explain_start();
   co_await tasks.join();
   tasks_ = nullptr;
+  scripts_->cancel();
   co_return outcome_;
 }
 

@@ -1,10 +1,22 @@
 #include "replica/sizes.hpp"
 
+#include <algorithm>
 #include <cstdint>
 
 namespace piccolo::store {
 
-Sizes::Sizes(const Probes& probes) {
+Sizes::Sizes(const Probes& probes, const StoreConfig& config)
+    : waiting_bytes(config.request_bytes) {
+  if (config.request_bytes < RequestLimits().bytes) {
+    consensus.uncommitted_bytes = config.request_bytes;
+    consensus.in_flight_bytes = std::min(consensus.in_flight_bytes, config.request_bytes);
+    links.queue_bytes = config.request_bytes / 2;
+    links.forward_bytes = 2 * config.request_bytes;
+    batch_bytes = std::min(batch_bytes, config.request_bytes / 4);
+  } else {
+    waiting_bytes = consensus.uncommitted_bytes;
+  }
+
   constexpr std::uint32_t often = 750'000;
   if (probes.buggify("one entry in a message", often)) consensus.message_bytes = 1;
   if (probes.buggify("few entries in flight", often)) consensus.in_flight_bytes = 500;
@@ -18,6 +30,8 @@ Sizes::Sizes(const Probes& probes) {
   if (probes.buggify("small slices", often)) slice_bytes = 100;
   if (probes.buggify("short replies", often)) replies_bytes = replies_bytes_min;
   if (probes.buggify("few tables", often)) tables = 2;
+  if (probes.buggify("scripts pause often", often)) first_script_slice_steps = 1;
+  if (probes.buggify("scripts pause for long")) script_pause = config.heartbeat / 4;
 }
 
 }  // namespace piccolo::store

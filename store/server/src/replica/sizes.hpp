@@ -5,6 +5,7 @@
 #include <cstddef>
 
 #include "piccolo/core/probes.hpp"
+#include "piccolo/node/config.hpp"
 #include "piccolo/node/raft/raft.hpp"
 #include "piccolo/node/store/keyspace.hpp"
 #include "piccolo/node/store/links.hpp"
@@ -14,7 +15,7 @@ namespace piccolo::store {
 
 struct Sizes {
   // Simulations also choose small ones, so that little data reaches each of them.
-  explicit Sizes(const Probes& probes);
+  Sizes(const Probes& probes, const StoreConfig& config);
 
   raft::Limits consensus;
   LinkOptions links;
@@ -27,6 +28,12 @@ struct Sizes {
   std::size_t slice_bytes = Keyspace::default_slice_bytes;
   std::size_t replies_bytes = replies_bytes_max;
   std::size_t tables = Keyspace::tables_max;
+  // Of writes that wait for their entry. Further ones must try again.
+  std::size_t waiting_bytes;
+  // Scripts pause by the clock, which stands still in a simulation. So they also pause after so
+  // many steps, and then after ever more.
+  std::uint64_t first_script_slice_steps = 1'000'000;
+  Duration script_pause{0};
 };
 
 }  // namespace piccolo::store

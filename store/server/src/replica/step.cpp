@@ -55,7 +55,7 @@ bool Replica::complete(raft::Event& event) {
   if (auto* const durable = std::get_if<raft::Durable>(&event)) {
     durable->last = files_.durable();
   } else if (auto* const propose = std::get_if<raft::Propose>(&event)) {
-    propose->command = next_entry();
+    propose->command = proposals_->next_entry();
     return propose->command != nullptr;
   } else if (std::holds_alternative<raft::Read>(event)) {
     return waiting_.take_reads();
@@ -67,7 +67,8 @@ bool Replica::complete(raft::Event& event) {
   } else if (body_of<raft::TimeoutNow>(event) != nullptr) {
     return !digests_->is_outvoted();
   } else if (const auto* const entries = body_of<raft::AppendEntries>(event)) {
-    if (entries->entries.empty() || (!files_.is_full() && !is_log_too_long())) return true;
+    if (entries->entries.empty() || (!files_.is_full() && !snapshots_->is_log_too_long()))
+      return true;
     // A new leader can only answer reads when its first entry is committed. The log has a reserve.
     return std::ranges::count(entries->entries, raft::Entry::Kind::no_op, &raft::Entry::kind) > 0;
   }
@@ -89,7 +90,7 @@ Task<Result<void>> Replica::step(raft::Event event) {
   const raft::Actions actions = raft_->step(event);
   if (observer_ != nullptr) observer_->stepped(event, actions);
   mark_probes(event, actions);
-  if (is_proposal) proposed(actions.proposed);
+  if (is_proposal) proposals_->proposed(actions.proposed);
   const raft::Index unchanged = raft_->log().last_index() - actions.appended;
   done = check_entries_after(unchanged);
   is_writing_vote_ = true;
@@ -101,16 +102,17 @@ Task<Result<void>> Replica::step(raft::Event event) {
     PICCOLO_ASSERT(content && content->snapshot() == *actions.restore,
                    "the received content belongs to another snapshot");
     done = co_await content->finish();
-    if (done && !std::exchange(is_loading_, true)) tasks_->spawn(load_data());
+    if (done && !std::exchange(data_.is_loading, true)) tasks_->spawn(load_data());
   }
   if (!done) co_return done;
   event_log_->stepped(is_leader_timeout);
   transfer_->drop_stale();
   perform(actions);
   done = apply_committed();
-  event_log_->review_quota(keyspace_.used_bytes(), abilities_->quota_bytes());
-  review_if_due();
-  plan_tick();
+  if (!scripts_->is_paused())
+    event_log_->review_quota(data_.keyspace.used_bytes(), abilities_->quota_bytes());
+  if (health_->review_if_due()) proposals_->check_clocks();
+  proposals_->plan_tick();
   if (done && is_leader_timeout) {
     membership_->review();
   }
@@ -139,6 +141,7 @@ void Replica::perform(const raft::Actions& actions) {
   for (raft::Index index = log.last_index() - actions.appended; index < log.last_index();) {
     const raft::Entry& entry = log[++index];
     files_.append(entry);
+    if (!statistics_.unsynced_since) statistics_.unsynced_since = env_.clock.now();
     has_configuration = has_configuration || entry.kind == raft::Entry::Kind::configuration;
   }
   if (has_configuration) {
@@ -166,18 +169,16 @@ void Replica::perform(const raft::Actions& actions) {
 
 void Replica::check_role() {
   const bool is_leader = raft_->role() == raft::Role::leader;
-  if (is_leader && last_led_ != raft_->term()) {
-    last_led_ = raft_->term();
-    elected_at_ = env_.clock.now();
-    own_first_ = raft_->log().last_index();
-    last_header_ = {0, elected_at_};
-    clock_.elected(elected_at_);
+  if (proposals_->check_election()) {
     env_.probes.reached("leader elected");
-    if (observer_ != nullptr) observer_->became_leader(last_led_);
+    if (observer_ != nullptr) observer_->became_leader(raft_->term());
   }
-  if (!is_leader) waiting_.refuse_writes();
+  if (!is_leader) {
+    scripts_->cancel();
+    waiting_.refuse_writes();
+  }
   timers_.set_leader(is_leader);
-  leader_known_.set(raft_->leader() != 0);
+  leader_known_.set(raft_->leader() != 0 ? raft_->term() : 0);
 }
 
 Result<void> Replica::check_entries_after(raft::Index index) {
@@ -197,41 +198,85 @@ Result<void> Replica::refuse_entry(raft::Index index, std::string_view what) {
 }
 
 Result<void> Replica::apply_committed() {
-  if (is_loading_) return {};
+  if (data_.is_loading) return {};
   const raft::Log& log = raft_->log();
-  PICCOLO_ASSERT(applied_ >= log.base().index, "entries were dropped before they were applied");
-  PICCOLO_ASSERT(applied_ <= raft_->commit_index(), "an entry was applied that is not committed");
+  PICCOLO_ASSERT(data_.index >= log.base().index, "entries were dropped before they were applied");
+  PICCOLO_ASSERT(data_.index <= raft_->commit_index(),
+                 "an entry was applied that is not committed");
   // A short entry can be much work: a tick, or a script.
-  const std::uint64_t work_before = keyspace_.work();
-  for (std::size_t bytes = 0; applied_ < raft_->commit_index() &&
-                              bytes + (keyspace_.work() - work_before) < sizes_.apply_bytes;) {
-    const raft::Entry& entry = log[applied_ + 1];
+  const std::uint64_t work_before = data_.keyspace.work();
+  for (std::size_t bytes = 0; data_.index < raft_->commit_index() &&
+                              bytes + (data_.keyspace.work() - work_before) < sizes_.apply_bytes;) {
+    const raft::Entry& entry = log[data_.index + 1];
     if (entry.kind == raft::Entry::Kind::command) {
       const std::string what = unknown_in_command_entry(*entry.data, known_version_);
-      if (!what.empty()) return refuse_entry(applied_ + 1, what);
+      if (!what.empty()) return refuse_entry(data_.index + 1, what);
     }
     bytes += entry.bytes();
-    apply(++applied_);
+    apply(++data_.index);
   }
-  execute_reads();
+  proposals_->execute_reads();
   waiting_.continue_writes();
-  if (applied_ < raft_->commit_index()) wake();
-  snapshot_if_due();
+  if (data_.index < raft_->commit_index()) wake();
+  snapshots_->take_if_due();
   return {};
 }
 
 void Replica::apply(raft::Index index) {
   const raft::Entry& entry = raft_->log()[index];
   const raft::Position at{index, entry.term};
+  scripts_->cancel();
   waiting_.reached(at);
   forwarded_->reached(at.term);
-  if (entry.kind == raft::Entry::Kind::command && !forwarded_->execute(*entry.data, keyspace_)) {
-    waiting_.execute(at, *entry.data, keyspace_);
+  if (entry.kind == raft::Entry::Kind::command &&
+      !forwarded_->execute(*entry.data, data_.keyspace)) {
+    waiting_.execute(at, *entry.data, data_.keyspace);
   }
   if (entry.kind == raft::Entry::Kind::configuration) membership_->introduce();
-  if (index == own_first_) clock_.inherited(keyspace_.time_ms());
-  digests_->applied(at, keyspace_.digest());
-  if (observer_ != nullptr) observer_->applied({at, site_hash(*entry.data), keyspace_.digest()});
+  proposals_->applied(index);
+  digests_->applied(at, data_.keyspace.digest());
+  if (observer_ != nullptr)
+    observer_->applied({at, site_hash(*entry.data), data_.keyspace.digest()});
+}
+
+// Of the data, and of the entries after this one.
+std::uint32_t Replica::version_after(raft::Index index) const {
+  if (files_.data_version() == known_version_) return known_version_;
+  std::uint32_t version = data_.keyspace.data_version();
+  while (index < raft_->log().last_index()) {
+    const raft::Entry& entry = raft_->log()[++index];
+    EntryHeader header;
+    if (entry.kind == raft::Entry::Kind::command &&
+        parse_entry_header(*entry.data, header).value_or(0) > 0) {
+      version = std::max(version, header.version);
+    }
+  }
+  return std::min(version, known_version_);
+}
+
+// Before an entry of this version is stored or sent.
+Task<Result<void>> Replica::use_data_version(std::uint32_t version) {
+  const Result<void> done = co_await files_.raise_data_version(version, raft_->vote());
+  if (!done) co_return done;
+  env_.probes.reached("data version raised");
+  env_.log.info("This member uses data version {} from now on, and refuses older members", version);
+  health_->review();
+  co_return done;
+}
+
+Task<void> Replica::load_data() {
+  const Result<void> loaded = co_await snapshots_->load();
+  check(loaded);
+  if (!loaded) co_return;
+  data_.is_loading = false;
+  waiting_.skip(data_.index);
+  forwarded_->skip();
+  digests_->applied(files_.snapshot().last_included, data_.keyspace.digest());
+  membership_->use_configuration();
+  if (observer_ != nullptr) {
+    observer_->restored(files_.snapshot().last_included, data_.keyspace.digest());
+  }
+  wake();
 }
 
 Task<void> Replica::watch_log() {
@@ -239,6 +284,12 @@ Task<void> Replica::watch_log() {
     const Result<void> done = co_await files_.log_progress();
     check(done);
     if (!done) co_return;
+    if (const std::optional<TimePoint> since =
+            std::exchange(statistics_.unsynced_since, std::nullopt)) {
+      const TimePoint now = env_.clock.now();
+      statistics_.syncs.add(now - *since);
+      if (files_.durable().index < raft_->log().last_index()) statistics_.unsynced_since = now;
+    }
     wake();
   }
 }

@@ -1,8 +1,10 @@
 #include "replica/waiting_commands.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
+#include "keyspace/draft.hpp"
 #include "piccolo/core/assert.hpp"
 
 namespace piccolo::store {
@@ -25,11 +27,15 @@ void CommandsOperation::forget() noexcept {
 
 void WaitingCommands::add_write(CommandsOperation& operation) {
   const std::string_view requests = operation.commands_.requests;
-  if (collected_.empty() || collected_.back()->requests->size() >= batch_bytes_) {
+  if (collected_.empty() || collected_.back()->requests->size() >= batch_bytes_ ||
+      collected_.back()->is_closed) {
+    std::size_t waiting = 0;
+    for (const auto& batch : collected_) waiting += batch->requests->size();
+    if (waiting >= waiting_bytes_) return operation.finish(Outcome::not_executed);
     collected_.push_back(std::make_unique<WriteBatch>());
   }
   WriteBatch& batch = *collected_.back();
-  batch.parts.push_back({requests.size(), &operation});
+  batch.parts.push_back({requests.size(), &operation, operation.commands_.replies->protocol()});
   *batch.requests += requests;
   operation.batch_ = &batch;
   operation.part_ = batch.parts.size() - 1;
@@ -48,6 +54,10 @@ void WaitingCommands::refuse_writes() {
   for (; !collected_.empty(); collected_.pop_front()) {
     finish(*collected_.front(), Outcome::not_executed);
   }
+  // A later term cannot confirm what scripts have read in this one.
+  if (!std::exchange(has_drafted_reads_, false)) return;
+  finish(arrived_, Outcome::not_executed);
+  finish(confirming_, Outcome::not_executed);
 }
 
 std::shared_ptr<const std::string> WaitingCommands::take_writes(std::string_view header) {
@@ -56,10 +66,75 @@ std::shared_ptr<const std::string> WaitingCommands::take_writes(std::string_view
   proposed_.push_back(std::move(collected_.front()));
   collected_.pop_front();
   WriteBatch& batch = *proposed_.back();
-  batch.requests->insert(0, header);
-  batch.requests->shrink_to_fit();  // it stays in memory until the next snapshot
+  // Without spare capacity: it stays in memory until the next snapshot.
+  std::string entry;
+  entry.reserve(header.size() + batch.requests->size());
+  *batch.requests = std::move(entry.append(header).append(*batch.requests));
   batch.header_bytes = header.size();
   return batch.requests;
+}
+
+const WriteBatch* WaitingCommands::next_with_scripts() {
+  if (collected_.empty()) return nullptr;
+  WriteBatch& batch = *collected_.front();
+  if (!std::exchange(batch.is_closed, true)) {
+    std::string_view rest = *batch.requests;
+    for (WriteBatch::Part& part : batch.parts) {
+      part.has_script = has_script(rest.substr(0, part.bytes));
+      if (part.has_script) ++batch.parts_with_scripts;
+      rest.remove_prefix(part.bytes);
+    }
+  }
+  return batch.parts_with_scripts > 0 ? &batch : nullptr;
+}
+
+// Moves the parts after these into a batch of their own.
+void WaitingCommands::split_first_batch(std::size_t parts) {
+  WriteBatch& batch = *collected_.front();
+  if (parts == batch.parts.size()) return;
+  WriteBatch& rest = **collected_.insert(collected_.begin() + 1, std::make_unique<WriteBatch>());
+  std::size_t bytes = 0;
+  for (const WriteBatch::Part& part : std::span(batch.parts).subspan(parts)) {
+    if (part.operation != nullptr) {
+      part.operation->batch_ = &rest;
+      part.operation->part_ = rest.parts.size();
+    }
+    rest.parts.push_back(part);
+    bytes += part.bytes;
+  }
+  *rest.requests = batch.requests->substr(batch.requests->size() - bytes);
+  batch.parts.resize(parts);
+}
+
+std::shared_ptr<const std::string> WaitingCommands::take_drafted(DraftedBatch drafted) {
+  is_entry_wanted_ = false;
+  split_first_batch(drafted.parts.size());
+  std::unique_ptr<WriteBatch> batch = std::move(collected_.front());
+  collected_.pop_front();
+  for (std::size_t index = 0; index < drafted.parts.size(); ++index) {
+    WriteBatch::Part& part = batch->parts[index];
+    part.bytes = drafted.parts[index].bytes;
+    if (part.operation == nullptr || !part.has_script) continue;
+    part.operation->drafted_ = std::move(drafted.parts[index].replies);
+    part.operation->commands_.replies->add_work(drafted.parts[index].work);
+    if (!drafted.entry.empty()) continue;
+    part.operation->batch_ = nullptr;
+    has_drafted_reads_ = true;
+    add_read(*part.operation);
+  }
+  if (drafted.entry.empty()) {
+    continue_writes();
+    return nullptr;
+  }
+  batch->header_bytes = drafted.header_bytes;
+  drafted.entry.shrink_to_fit();
+  batch->requests = std::make_shared<std::string>(std::move(drafted.entry));
+  return proposed_.emplace_back(std::move(batch))->requests;
+}
+
+void WaitingCommands::answer_drafted(CommandsOperation& operation) {
+  operation.commands_.replies->encoded(*std::exchange(operation.drafted_, std::nullopt));
+  operation.finish(Outcome::answered);
 }
 
 void WaitingCommands::proposed(raft::Position at) {
@@ -91,8 +166,9 @@ void WaitingCommands::execute(raft::Position at, const std::string& requests, Ke
   rest.remove_prefix(batch->header_bytes);
   for (WriteBatch::Part& part : batch->parts) {
     CommandsOperation* const operation = std::exchange(part.operation, nullptr);
-    if (operation == nullptr) {
+    if (operation == nullptr || operation->drafted_) {
       keyspace.execute(rest.substr(0, part.bytes));
+      if (operation != nullptr) answer_drafted(*operation);
     } else {
       keyspace.execute(rest.substr(0, part.bytes), *operation->commands_.replies);
       operation->finish(Outcome::answered);
@@ -135,6 +211,10 @@ bool WaitingCommands::take_reads() {
 void WaitingCommands::confirmed(raft::Index index) {
   if (index == 0) finish(confirming_, Outcome::not_executed);
   while (CommandsOperation* const read = confirming_.pop()) {
+    if (read->drafted_) {
+      answer_drafted(*read);
+      continue;
+    }
     read->list_ = &confirmed_;
     read->index_ = index;
     confirmed_.push(*read);
@@ -170,9 +250,9 @@ void WaitingCommands::expire(TimePoint before) {
   }
   // Otherwise they would pile up while writes are postponed.
   const auto is_awaited = [](const WriteBatch::Part& part) { return part.operation != nullptr; };
-  while (!collected_.empty() && std::ranges::none_of(collected_.front()->parts, is_awaited)) {
-    collected_.pop_front();
-  }
+  std::erase_if(collected_, [&is_awaited](const std::unique_ptr<WriteBatch>& batch) {
+    return batch->parts_with_scripts == 0 && std::ranges::none_of(batch->parts, is_awaited);
+  });
   for (List* const list : {&arrived_, &confirming_, &confirmed_}) {
     while (list->front() != nullptr && list->front()->since_ < before) {
       list->pop()->finish(Outcome::not_executed);

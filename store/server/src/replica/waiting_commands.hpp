@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,11 +31,29 @@ struct WriteBatch {
   struct Part {
     std::size_t bytes;             // of the requests
     CommandsOperation* operation;  // null if nobody waits any more
+    int protocol = 2;
+    bool has_script = false;  // known after `WaitingCommands::next_with_scripts`
   };
   std::shared_ptr<std::string> requests = std::make_shared<std::string>();
   std::size_t header_bytes = 0;  // before the first part
   std::vector<Part> parts;
   raft::Position at;
+  std::size_t parts_with_scripts = 0;
+  bool is_closed = false;  // to further parts
+};
+
+// What has become of the first parts of a batch with scripts.
+struct DraftedBatch {
+  struct Part {
+    std::size_t bytes = 0;  // in the entry
+    // If it has a script:
+    std::string replies;
+    std::uint64_t work = 0;
+  };
+
+  std::string entry;  // empty if nothing has changed
+  std::size_t header_bytes = 0;
+  std::vector<Part> parts;
 };
 
 // Commands of one client. All are reads, or all are writes.
@@ -65,6 +84,7 @@ class CommandsOperation final : public BasicOperation<CommandsOperation, Outcome
 
   Commands commands_;
   TimePoint since_;
+  std::optional<std::string> drafted_;  // the replies of scripts, until they are certain
   // Of a write:
   WriteBatch* batch_ = nullptr;
   std::size_t part_ = 0;
@@ -89,13 +109,18 @@ class WaitingCommands {
   static constexpr std::size_t default_batch_bytes = std::size_t{1} << 20U;
 
   // After `batch_bytes`, a new entry begins. So an entry is not much longer than the requests of
-  // one client.
-  explicit WaitingCommands(Owner& owner, std::size_t batch_bytes = default_batch_bytes) noexcept
-      : owner_(owner), batch_bytes_(batch_bytes) {}
+  // one client. While `waiting_bytes` wait for their entries, further writes are not executed.
+  explicit WaitingCommands(Owner& owner, std::size_t batch_bytes = default_batch_bytes,
+                           std::size_t waiting_bytes = SIZE_MAX) noexcept
+      : owner_(owner), batch_bytes_(batch_bytes), waiting_bytes_(waiting_bytes) {}
 
   // Writes that have arrived since, as one command for the log that begins with the header; null
   // if there are none.
   std::shared_ptr<const std::string> take_writes(std::string_view header = {});
+  // The next batch, if it has scripts. It is valid until `take_drafted` or `refuse_writes`.
+  const WriteBatch* next_with_scripts();
+  // Like `take_writes`, for that batch. Without an entry, the replies wait like reads.
+  std::shared_ptr<const std::string> take_drafted(DraftedBatch drafted);
   // Instead of `take_writes`: they wait until `continue_writes`.
   void postpone_writes() noexcept { is_entry_wanted_ = false; }
   // What has become of it: the position of the entry; 0: it was refused.
@@ -132,12 +157,16 @@ class WaitingCommands {
 
   void add_write(CommandsOperation& operation);
   void add_read(CommandsOperation& operation);
+  void split_first_batch(std::size_t parts);
+  static void answer_drafted(CommandsOperation& operation);
   static void finish(WriteBatch& batch, Outcome outcome);
   static void finish(List& list, Outcome outcome);
 
   Owner& owner_;
   const std::size_t batch_bytes_;
-  bool is_entry_wanted_ = false;  // the owner was called, and has not taken the writes yet
+  const std::size_t waiting_bytes_;
+  bool has_drafted_reads_ = false;  // perhaps
+  bool is_entry_wanted_ = false;    // the owner was called, and has not taken the writes yet
   std::deque<std::unique_ptr<WriteBatch>> collected_;
   std::deque<std::unique_ptr<WriteBatch>> proposed_;  // in the order of their positions
   List arrived_;                                      // reads

@@ -4,221 +4,189 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <exception>
-#include <memory>
 #include <new>
-#include <optional>
 #include <utility>
 
-#include "scripts/conversions.hpp"
+#include "scripts/frozen/libraries.hpp"
 #include "scripts/libraries.hpp"
-#include "scripts/sandbox.hpp"
 
 namespace piccolo::store::lua {
 namespace {
 
-// In the registry.
-constexpr int globals_slot = 1;  // the table that `_G` is a view of
-constexpr int describe_error_slot = 2;
+constexpr int compiled_slot = 3;  // in the registry: the compiled scripts, by their SHA-1
+constexpr int longest_hook_period = 200;
+constexpr std::uint64_t steps_between_checks = 400;
+constexpr std::size_t malloc_overhead = 16;
+// After a script, a larger state is closed. That frees its garbage and the compiled scripts.
+constexpr std::size_t kept_state_bytes_max = std::size_t{2} << 20U;
 
-constexpr std::size_t error_bytes_max = 4096;
-
-constexpr std::array<std::pair<const char*, void (*)(lua_State*)>, 6> libraries{{
+constexpr std::array<Library, 7> current_libraries{{
     {"bit", push_bit_library},
     {"cjson", push_json_library},
-    {"math", push_math_library},
-    {"redis", push_redis_library},
+    {"math", push_current_math_library},
+    {"redis", push_current_redis_library},
     {"string", push_string_library},
-    {"table", push_table_library},
+    {"struct", push_struct_library},
+    {"table", push_current_table_library},
 }};
 
-int refuse_global(lua_State* state) {
-  return luaL_error(state, "Script attempted to access nonexistent global variable '%s'",
-                    luaL_checkstring(state, 2));
+std::string in_mebibytes(std::size_t bytes) {
+  return fmt::format("{:.3g} MiB", static_cast<double>(bytes) / (1U << 20U));
 }
 
-// Its argument is the error of a script.
-int describe_error(lua_State* state) {
-  const bool is_reply = lua_istable(state, 1);
-  if (is_reply) {
-    lua_pushliteral(state, "err");
-    lua_rawget(state, 1);
-    if (lua_isstring(state, -1) == 0) lua_pushliteral(state, "ERR unknown error");
-  }
-  const std::string_view text =
-      push_description(state, lua_gettop(state)).substr(0, error_bytes_max);
-  lua_pushstring(state, is_reply ? "" : "ERR ");
-  lua_pushlstring(state, text.data(), std::min(text.find('\0'), text.size()));
-  lua_concat(state, 2);
-  return 1;
-}
-
-// Replaces the metatable of strings, which leads to Lua's own library.
-void set_string_methods(lua_State* state) {
-  lua_pushliteral(state, "");
-  lua_createtable(state, 0, 2);
-  for (const char* const field : {"__index", "__metatable"}) {
-    lua_getfield(state, -3, "string");
-    lua_setfield(state, -2, field);
-  }
-  lua_setmetatable(state, -2);
-  lua_pop(state, 1);
-}
-
-// Lua's own libraries go into the original globals, which scripts cannot reach.
-int install_globals(lua_State* state) {
-  for (const lua_CFunction open : {luaopen_base, luaopen_math, luaopen_string, luaopen_table}) {
-    lua_pushcfunction(state, open);
-    lua_call(state, 0, 0);
-  }
-  push_base_library(state);
-  for (const auto& [name, push] : libraries) {
-    push(state);
-    seal(state);
-    lua_setfield(state, -2, name);
-  }
-  set_string_methods(state);
-  for (const char* const name : {"KEYS", "ARGV"}) {
-    lua_pushboolean(state, 0);
-    lua_setfield(state, -2, name);
-  }
-  lua_createtable(state, 0, 1);
-  lua_pushcfunction(state, refuse_global);
-  lua_setfield(state, -2, "__index");
-  lua_setmetatable(state, -2);
-  lua_pushvalue(state, -1);
-  lua_rawseti(state, LUA_REGISTRYINDEX, globals_slot);
-  lua_pushvalue(state, -1);
-  seal(state);
-  lua_pushvalue(state, -1);
-  lua_setfield(state, -3, "_G");
-  lua_replace(state, LUA_GLOBALSINDEX);
-  lua_pushcfunction(state, describe_error);
-  lua_rawseti(state, LUA_REGISTRYINDEX, describe_error_slot);
-  return 0;
-}
-
-struct PreparedSandbox : Sandbox {
-  PreparedSandbox() {
-    if (lua_cpcall(state, install_globals, nullptr) != 0) throw std::bad_alloc();
-    arena.save();
-    reset();
-  }
-};
-
-struct Job {
-  const Script& script;
-  const Call& call;
-  std::optional<std::size_t> keys;  // empty: only compile
-  bool has_compiled = false;
-};
-
-void set_arguments(lua_State* state, const char* name, const RequestParser& request,
-                   std::size_t begin, std::size_t end) {
-  lua_rawgeti(state, LUA_REGISTRYINDEX, globals_slot);
-  lua_createtable(state, static_cast<int>(end - begin), 0);
-  for (std::size_t index = begin; index < end; ++index) {
-    push_text(state, request[index]);
-    lua_rawseti(state, -2, static_cast<int>(index - begin + 1));
-  }
-  lua_setfield(state, -2, name);
-  lua_pop(state, 1);
-}
-
-int note_error_line(lua_State* state) {
-  lua_Debug frame{};
-  for (int level = 1; level < 10 && lua_getstack(state, level, &frame) != 0; ++level) {
-    lua_getinfo(state, "l", &frame);
-    if (frame.currentline <= 0) continue;
-    run_of(state).error_line = frame.currentline;
-    break;
-  }
-  return 1;
-}
-
-// For each `and` and `or` of an expression, the compiler walks the list of the earlier ones.
-std::uint64_t compiling_steps(std::string_view code) noexcept {
-  const auto is_letter = [](char letter) { return letter >= 'a' && letter <= 'z'; };
-  std::uint64_t operators = 0;
-  for (const std::string_view word : {"and", "or"}) {
-    for (std::size_t at = code.find(word, 1); at != std::string_view::npos;
-         at = code.find(word, at + 1)) {
-      if (!is_letter(code[at - 1])) ++operators;
-    }
-  }
-  return 4 * code.size() + operators * operators / 16;
-}
-
-// Leaves the result or the error on the stack.
-int compile_and_run(lua_State* state) {
-  Job& job = *static_cast<Job*>(lua_touserdata(state, 1));
-  const std::string_view code = job.script.code;
-  spend(state, compiling_steps(code));
-  if (code.starts_with(LUA_SIGNATURE[0])) raise(state, "user_script:1: bytecode is not accepted");
-  lua_pushcfunction(state, note_error_line);
-  if (luaL_loadbuffer(state, code.data(), code.size(), "@user_script") != 0) raise_top(state);
-  job.has_compiled = true;
-  if (!job.keys) return 0;
-
-  const RequestParser& request = job.call.request;
-  set_arguments(state, "KEYS", request, 3, 3 + *job.keys);
-  set_arguments(state, "ARGV", request, 3 + *job.keys, request.size());
-  if (lua_pcall(state, 0, 1, -2) != 0) raise_top(state);
-  try {
-    encode_result(state, job.call.replies);
-  } catch (const std::exception&) {
-    run_of(state).exception = std::current_exception();
-  }
-  return 0;
-}
-
-// For the error on top of the stack.
-std::string error_text(Sandbox& sandbox, const Job& job) {
-  const Run& run = sandbox.run;
-  std::string text;
-  if (run.stop == Stop::none) {
-    lua_rawgeti(sandbox.state, LUA_REGISTRYINDEX, describe_error_slot);
-    lua_insert(sandbox.state, -2);
-    lua_pcall(sandbox.state, 1, 1, 0);
-    text = text_at(sandbox.state, -1);
-  }
-  if (run.stop == Stop::steps) {
-    text = fmt::format("ERR the script exceeded the limit of {} steps", script_steps_max);
-  } else if (run.stop == Stop::memory) {
-    text = fmt::format("ERR the script exceeded the limit of {} MiB of memory",
-                       memory_bytes_max >> 20U);
-  }
-  if (!job.has_compiled) return "ERR Error compiling script (new function): " + text.substr(4);
-  if (run.error_line == 0) return text;
-  return fmt::format("{} script: {}, on @user_script:{}.", text, job.script.sha, run.error_line);
-}
-
-Outcome perform(Job job) {
-  thread_local PreparedSandbox sandbox;
-  // Afterwards rather than before, so that the memory of a large script is returned at once.
-  const std::unique_ptr<Sandbox, void (*)(Sandbox*)> resets(&sandbox,
-                                                            [](Sandbox* used) { used->reset(); });
-  sandbox.run.call = &job.call;
-  sandbox.run.origin = job.script.origin;
-  Reply& replies = job.call.replies;
-  const std::size_t begin = replies.bytes().size();
-  const bool has_failed = lua_cpcall(sandbox.state, compile_and_run, &job) != 0;
-  if (sandbox.run.exception) std::rethrow_exception(sandbox.run.exception);
-  if (has_failed) {
-    replies.truncate(begin);
-    replies.error(error_text(sandbox, job));
-  }
-  return {job.has_compiled, sandbox.run.steps};
+std::string limit_error(std::string_view limit) {
+  return fmt::format("ERR the script exceeded the limit of {}. It has had no effect.", limit);
 }
 
 }  // namespace
 
-Outcome compile_script(const Script& script, const Call& call) {
-  return perform({script, call, std::nullopt});
+void* Interpreter::allocate(void* owner, void* block, std::size_t old_bytes,
+                            std::size_t bytes) noexcept {
+  auto& self = static_cast<Interpreter&>(*static_cast<Sandbox*>(owner));
+  const auto counted = [](std::size_t size) { return size == 0 ? 0 : size + malloc_overhead; };
+  const std::size_t others = self.bytes_ - counted(old_bytes);
+  if (bytes == 0) {
+    std::free(block);  // NOLINT(*-no-malloc): Lua's interface is that of realloc
+    self.bytes_ = others;
+    return nullptr;
+  }
+  const std::size_t limit = self.host_.limits.memory_bytes;
+  const bool fits = bytes <= old_bytes || (bytes <= limit && others <= limit - bytes);
+  void* const moved = fits ? std::realloc(block, bytes) : nullptr;  // NOLINT(*-no-malloc)
+  if (moved == nullptr) {
+    if (self.run.stop == Stop::none) self.run.stop = Stop::memory;
+    return nullptr;
+  }
+  self.bytes_ = others + counted(bytes);
+  self.run.steps += 8 + bytes / 32;
+  // One instruction can compare or search all of it.
+  if (bytes > self.run.largest_block) {
+    self.run.largest_block = bytes;
+    const auto period = static_cast<int>(longest_hook_period / instruction_steps(self.run));
+    if (period < self.run.hook_period) self.count_every(std::max(period, 1));
+  }
+  return moved;
 }
 
-Outcome run_script(const Script& script, const Call& call, std::size_t keys) {
-  return perform({script, call, keys});
+void Interpreter::count_every(int instructions) noexcept {
+  run.hook_period = instructions;
+  lua_sethook(state, count, LUA_MASKCOUNT, instructions);
+}
+
+void Interpreter::count(lua_State* state, lua_Debug* /*frame*/) {
+  const Run& run = run_of(state);
+  spend(state, static_cast<std::uint64_t>(run.hook_period) * instruction_steps(run));
+}
+
+void Interpreter::exceed(std::string_view limit) {
+  limit_ = limit_error(limit);
+  stop(state, Stop::host);
+}
+
+void Interpreter::check() {
+  if (run.steps > run.steps_max) stop(state, Stop::steps);
+  if (!host_.keep_running(run.steps - std::exchange(reported_steps_, run.steps)))
+    exceed("its term");
+  if (host_.running_time() - began_ > host_.limits.time) exceed(format_duration(host_.limits.time));
+  run.unchecked_steps = std::min(run.steps + steps_between_checks, run.steps_max);
+}
+
+void Interpreter::check_command(std::string_view reply) {
+  const ScriptLimits& limits = host_.limits;
+  if (run.call->executor.take_refusal()) {
+    const std::string_view error = reply.substr(1, reply.find('\r') - 1);
+    limit_ =
+        fmt::format("{}{} The script has had no effect.", error, error.ends_with('.') ? "" : ".");
+    stop(state, Stop::host);
+  }
+  const std::uint64_t used = run.call->content.used_bytes();
+  const std::uint64_t growth = used - std::min(used, used_bytes_before_);
+  if (std::max<std::uint64_t>(effects_->writes.size(), growth) > limits.write_bytes) {
+    exceed(in_mebibytes(limits.write_bytes) + " of writes");
+  }
+  if (effects_->work > limits.write_work)
+    exceed(in_mebibytes(limits.write_work) + " of work for its writes");
+}
+
+void Interpreter::open() {
+  run = {};
+  state = lua_newstate(allocate, static_cast<Sandbox*>(this));
+  const lua_CFunction install = [](lua_State* fresh) {
+    install_globals(fresh, current_libraries);
+    lua_newtable(fresh);
+    lua_rawseti(fresh, LUA_REGISTRYINDEX, compiled_slot);
+    return 0;
+  };
+  if (state != nullptr && lua_cpcall(state, install, nullptr) == 0) return;
+  close();
+  throw std::bad_alloc();
+}
+
+void Interpreter::close() noexcept {
+  if (state != nullptr) lua_close(std::exchange(state, nullptr));
+}
+
+int Interpreter::load_and_call(lua_State* state) {
+  Job& job = *static_cast<Job*>(lua_touserdata(state, 1));
+  lua_rawgeti(state, LUA_REGISTRYINDEX, compiled_slot);  // 2
+  push_text(state, job.script.sha);                      // 3
+  lua_pushcfunction(state, note_error_line);
+  lua_pushvalue(state, 3);
+  lua_rawget(state, 2);
+  if (lua_isnil(state, -1)) {
+    compile(state, job.script.code);
+    lua_pushvalue(state, 3);
+    lua_pushvalue(state, -2);
+    lua_rawset(state, 2);
+  }
+  job.has_compiled = true;
+  if (job.keys) call_script(state, job.call, *job.keys);
+  return 0;
+}
+
+std::string Interpreter::error_of(const Job& job) {
+  std::string text = error_on_stack(state);
+  if (run.stop == Stop::steps) {
+    text = limit_error(fmt::format("{} steps", run.steps_max));
+  } else if (run.stop == Stop::memory) {
+    text = limit_error(in_mebibytes(host_.limits.memory_bytes) + " of memory");
+  } else if (run.stop == Stop::host) {
+    text = limit_;
+  } else if (run.has_returned) {
+    text += ". It has had no effect.";
+  }
+  return error_reply(run, job, std::move(text));
+}
+
+bool Interpreter::perform(Job& job, const Effects& effects) {
+  if (state == nullptr) open();
+  run = {.call = &job.call,
+         .origin = job.script.origin,
+         .steps_max = host_.limits.steps,
+         .unchecked_steps = steps_between_checks,
+         .buffer_bytes_max = host_.limits.memory_bytes / 2};
+  job.call.executor.take_refusal();
+  effects_ = &effects;
+  used_bytes_before_ = job.call.content.used_bytes();
+  began_ = host_.running_time();
+  reported_steps_ = 0;
+  count_every(longest_hook_period);
+
+  Reply& replies = job.call.replies;
+  const std::size_t begin = replies.bytes().size();
+  const bool has_failed = lua_cpcall(state, load_and_call, &job) != 0;
+  // A reply that is too large is a limit of the store, too.
+  const bool is_unanswerable = has_failed && run.has_returned;
+  if (has_failed && !run.exception) {
+    replies.truncate(begin);
+    replies.error(error_of(job));
+  }
+  lua_settop(state, 0);
+  if (bytes_ > kept_state_bytes_max) close();
+  if (run.exception) std::rethrow_exception(run.exception);
+  return run.stop == Stop::none && !is_unanswerable;
 }
 
 }  // namespace piccolo::store::lua

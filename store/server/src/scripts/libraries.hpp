@@ -1,22 +1,16 @@
 #pragma once
 
-// What a script can call. Each function pushes one table.
+// The libraries that differ from those of data version 2. Each function pushes one table.
 
-#include <string_view>
+#include <span>
 
-#include "scripts/sandbox.hpp"
+#include "scripts/frozen/sandbox.hpp"
 
 namespace piccolo::store::lua {
 
-void push_base_library(lua_State* state);
-void push_bit_library(lua_State* state);
-void push_json_library(lua_State* state);
-void push_math_library(lua_State* state);
-void push_redis_library(lua_State* state);
-void push_string_library(lua_State* state);
-void push_table_library(lua_State* state);
-
-// As `tostring` without metamethods.
-std::string_view push_description(lua_State* state, int index);
+void push_current_math_library(lua_State* state);
+void push_current_redis_library(lua_State* state);
+void push_current_table_library(lua_State* state);
+void push_struct_library(lua_State* state);
 
 }  // namespace piccolo::store::lua

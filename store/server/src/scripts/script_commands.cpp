@@ -1,5 +1,6 @@
-// EVAL, its relatives, and the script cache. All of them go through the log, also the read-only
-// ones: they add to the cache, and count towards the steps of their entry.
+// EVAL, its relatives, and the script cache. All of them are writes, also the read-only ones,
+// because they can add to the cache. In data version 2, they are in the log. Later versions log
+// their effects, and changes of the cache as `_SCRIPT`.
 
 #include <fmt/format.h>
 
@@ -13,8 +14,9 @@
 #include "piccolo/node/store/commands.hpp"
 #include "protocol/command_groups.hpp"
 #include "protocol/introspection.hpp"
-#include "scripts/interpreter.hpp"
-#include "scripts/limits.hpp"
+#include "scripts/frozen/limits.hpp"
+#include "scripts/frozen/replay.hpp"
+#include "scripts/run_once.hpp"
 #include "scripts/sha1.hpp"
 
 namespace piccolo::store {
@@ -55,6 +57,36 @@ void add_to_cache(Content& content, char kind, const std::string& sha, std::stri
     content.erase_script(std::string(victim->first));
   }
   content.set_script(kind + sha, text);
+}
+
+// _SCRIPT kind sha text adds a script, and _SCRIPT alone removes all.
+const char* check_cache_change(const RequestParser& request) {
+  const bool adds =
+      request.size() == 4 && request[1].size() == 1 && request[2].size() == sha_digits;
+  return adds || request.size() == 1 ? nullptr : syntax_error;
+}
+
+void change_cache(Call& call) {
+  call.replies.ok();
+  if (call.request.size() == 1) return call.content.erase_scripts();
+  const std::string sha(call.request[2]);
+  call.content.erase_script(from_eval + sha);
+  add_to_cache(call.content, call.request[1].front(), sha, call.request[3]);
+}
+
+// As an effect of the present request.
+void apply_to_cache(const Call& call, std::initializer_list<std::string_view> change) {
+  std::string request;
+  append_request(request, change);
+  call.executor.apply_effects(request);
+}
+
+bool logs_effects(const Call& call) noexcept { return call.content.counters().version >= 3; }
+
+void cache(const Call& call, char kind, const std::string& sha, std::string_view text) {
+  if (logs_effects(call)) return apply_to_cache(call, {"_SCRIPT", {&kind, 1}, sha, text});
+  call.content.erase_script(from_eval + sha);
+  add_to_cache(call.content, kind, sha, text);
 }
 
 // A first line such as `#!lua flags=no-writes`.
@@ -106,7 +138,12 @@ std::optional<Shebang> admit_script(Call& call, std::string_view text) {
   std::string error;
   if (text.size() > source_bytes_max) {
     error = fmt::format("ERR the script exceeds the limit of {} KiB", source_bytes_max >> 10U);
-  } else if (call.executor.script_steps() >= entry_steps_max) {
+  } else if (logs_effects(call) && has_spent_entry(call.executor)) {
+    error =
+        "BUSY the scripts that arrived together have reached the limits of one script. This one "
+        "was "
+        "not started: send it again.";
+  } else if (!logs_effects(call) && call.executor.script_totals().steps >= entry_steps_max) {
     error = fmt::format(
         "BUSY the scripts that arrived together have reached the limit of {} steps. This one was "
         "not started: send it again.",
@@ -120,10 +157,12 @@ std::optional<Shebang> admit_script(Call& call, std::string_view text) {
 }
 
 // Returns whether the script has compiled.
-bool account_for(Call& call, const Outcome& outcome) {
-  call.executor.add_script_steps(outcome.steps - std::min(outcome.steps, uncounted_steps));
-  call.content.add_work(8 * outcome.steps);
-  return outcome.has_compiled;
+bool perform(Job job, bool ignores_quota) {
+  const Call& call = job.call;
+  const std::uint64_t steps = logs_effects(call) ? run_once(job, ignores_quota) : replay(job);
+  call.executor.script_totals().steps += steps - std::min(steps, uncounted_steps);
+  call.content.add_work(8 * steps);
+  return job.has_compiled;
 }
 
 // Appends one reply. Returns whether the script has compiled.
@@ -144,7 +183,7 @@ bool evaluate(Call& call, std::string_view sha, std::string_view text, bool is_r
   std::int64_t keys = 0;
   parse_integer(call.request[2], keys);
   const Script script{sha, text.substr(shebang->length), origin};
-  return account_for(call, run_script(script, call, static_cast<std::size_t>(keys)));
+  return perform({script, call, static_cast<std::size_t>(keys)}, shebang->allow_oom);
 }
 
 const char* check_eval(const RequestParser& request) {
@@ -164,7 +203,7 @@ void eval(Call& call) {
   const std::string_view text = call.request[1];
   const std::string sha = sha1_hex(text.substr(0, source_bytes_max));
   if (evaluate(call, sha, text, is_read_only) && find_cached(call.content, sha) == nullptr) {
-    add_to_cache(call.content, from_eval, sha, text);
+    cache(call, from_eval, sha, text);
   }
 }
 
@@ -183,9 +222,9 @@ void script_load(Call& call) {
   if (!shebang) return;
   const std::string sha = sha1_hex(text);
   if (!call.content.scripts().contains(from_load + sha)) {
-    if (!account_for(call, compile_script({sha, text.substr(shebang->length)}, call))) return;
-    if (find_cached(call.content, sha) != nullptr) call.content.erase_script(from_eval + sha);
-    add_to_cache(call.content, from_load, sha, text);
+    const Script script{sha, text.substr(shebang->length)};
+    if (!perform({script, call, std::nullopt}, false)) return;
+    cache(call, from_load, sha, text);
   }
   call.replies.bulk(sha);
 }
@@ -206,7 +245,11 @@ void script_flush(Call& call) {
   if (request.size() != 2 && !has_mode) {
     return call.replies.error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
   }
-  call.content.erase_scripts();
+  if (logs_effects(call)) {
+    apply_to_cache(call, {"_SCRIPT"});
+  } else {
+    call.content.erase_scripts();
+  }
   call.replies.ok();
 }
 
@@ -240,10 +283,16 @@ constexpr Command script_row(std::string_view name, int arity, void (*run)(Call&
           2,
           command_flag::not_in_script | command_flag::costly,
           run,
-          check};
+          check,
+          nullptr,
+          nullptr,
+          false,
+          Command::Kind::script};
 }
 
 constexpr std::array script_rows{
+    Command{CommandId::other, "_script", -1, Access::write, 0, 0, 0, 3, command_flag::internal,
+            change_cache, check_cache_change},
     script_row("eval", -3, eval<false>, check_eval),
     script_row("eval_ro", -3, eval<true>, check_eval),
     script_row("evalsha", -3, evalsha<false>, check_evalsha),

@@ -47,6 +47,10 @@ class Tls::Impl {
   }
 
   std::expected<void, std::string> use(const std::expected<ssl::Files, std::string>& files);
+  std::optional<WallTime> certificate_expiry() const {
+    return context_.handle && !config.certificate.empty() ? std::optional(context_.valid_until)
+                                                          : std::nullopt;
+  }
   Task<void> watch_files();
   void warn_of_other_host() const;
   Task<Result<Stream>> connect(Stream stream, ssl::Demand demand);
@@ -182,6 +186,8 @@ void Tls::expect_host(std::string host) {
   impl_->own_host = std::move(host);
   impl_->warn_of_other_host();
 }
+
+std::optional<WallTime> Tls::certificate_expiry() const { return impl_->certificate_expiry(); }
 
 Task<void> Tls::watch_files() { return impl_->watch_files(); }
 

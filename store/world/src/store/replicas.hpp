@@ -70,6 +70,9 @@ class StoreReplicas final : public Observer {
     void applied(const store::Applied& entry) override;
     void restored(raft::Position last_included, std::uint64_t data) override;
     void data_differs(raft::ServerId member, raft::Position at) override;
+    void ran_scripts(std::string_view requests, raft::Position at, bool has_entry) override {
+      if (all_.ledger_.on_scripts) all_.ledger_.on_scripts(requests, at, has_entry);
+    }
     void opened(const raft::Raft& raft, const store::ServerFiles& files) override {
       checks.opened(raft, files);
     }

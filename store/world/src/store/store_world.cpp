@@ -54,7 +54,8 @@ StoreFeatures draw_features(const StorePlan& plan, Draws draws) {
   features.edits = draws.chance(1, 2);
   features.expiry = draws.chance(1, 2);
   features.transactions = draws.chance(1, 2);
-  features.scripts = draws.chance(1, 3);
+  features.scripts = draws.chance(1, 2);
+  features.collections = draws.chance(1, 3);
   features.scans = draws.chance(1, 3);
   features.subscribers = draws.chance(1, 3);
   features.locks = !features.flushes && draws.chance(1, 2);
@@ -116,6 +117,8 @@ StoreService add_nodes(Simulation& sim, const StorePlan& plan, StoreMachines& ma
   config.store.quota_bytes = plan.features.quota_bytes;
   if (!plan.compares_with_log || sim.random().stream("password").chance(7, 8))
     config.store.password = "secret";
+  if (!plan.is_inspected && sim.random().stream("sentinel").chance(1, 2))
+    config.store.sentinel_name = "mymaster";
   if (sim.is_logging()) sim.note(describe(config.store));
   StoreService service;
   for (std::size_t node = 0; node < count; ++node) {
@@ -280,7 +283,7 @@ WorldDescription store_world() {
     for (const char* const name :
          {"leader elected", "voted", "log entries overwritten", "snapshot taken",
           "snapshot arriving", "snapshot installed", "snapshot not delivered",
-          "data version raised", "tick at a deadline", "read waits for a tick"}) {
+          "data version raised", "tick at a deadline", "read waits for a tick", "script paused"}) {
       sim.sometimes(name);
     }
     if (sim.parameters().count("administrators") == 0) return;

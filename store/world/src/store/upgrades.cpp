@@ -11,7 +11,7 @@ void StoreUpgrades::plan(StoreMachines& machines, const StoreWorkload& workload)
   for (std::size_t node = 0; node < machines.count(); ++node) {
     const Duration after =
         draws.chance(1, 4) ? Duration(0) : draws.between(Duration(0), sim_.duration() / 4 * 3);
-    nodes_.push_back({TimePoint(after)});
+    nodes_.push_back({TimePoint(after), draws.chance(1, 3) ? 1U : 2U});
     sim_.world().at(TimePoint(after), [this, &machines, node] {
       if (!nodes_[node].is_old || sim_.world().now() == TimePoint()) return;
       machines.restart(node, std::chrono::milliseconds(10));
@@ -26,15 +26,18 @@ store::ProtocolVersions StoreUpgrades::versions_at_start() {
   if (nodes_.empty()) return {};
   Node& node = nodes_.at(sim_.world().current_process().value_or(0));
   node.is_old = sim_.world().now() < node.upgraded_at;
-  return node.is_old ? store::ProtocolVersions{1, 2} : store::ProtocolVersions();
+  if (!node.is_old) return {};
+  return node.old_version == 1 ? store::ProtocolVersions{1, 2} : store::ProtocolVersions{1, 4};
 }
 
 std::string StoreUpgrades::old_member(const StoreWorkload& workload) const {
-  const raft::Index first = workload.data.first_header();
-  for (std::size_t node = 0; first != 0 && node < nodes_.size(); ++node) {
+  for (std::size_t node = 0; node < nodes_.size(); ++node) {
+    const std::size_t unknown = nodes_[node].old_version + 1;
+    const raft::Index first = workload.data.first_header(unknown);
+    if (first == 0) continue;
     const raft::ServerId id = workload.replicas.member(node).id();
     if (nodes_[node].is_old && workload.ledger.committed(first).members().find(id) != nullptr)
-      return fmt::format("entry {} has data version 2, which the member n{} lacks", first,
+      return fmt::format("entry {} has data version {}, which the member n{} lacks", first, unknown,
                          node + 1);
   }
   return {};

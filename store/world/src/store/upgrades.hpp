@@ -1,7 +1,7 @@
 #pragma once
 
-// Some nodes begin with data version 1, and are restarted with the newest during the faults:
-//   versions   no entry of version 2 is committed while a member has not been upgraded
+// Some nodes begin with data version 1 or 2, and are restarted with the newest during the faults:
+//   versions   no entry is committed whose version a member does not know
 
 #include <cstddef>
 #include <string>
@@ -26,6 +26,7 @@ class StoreUpgrades {
  private:
   struct Node {
     TimePoint upgraded_at;
+    std::size_t old_version = 1;
     bool is_old = true;
   };
 

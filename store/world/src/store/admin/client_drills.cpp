@@ -104,6 +104,7 @@ Task<void> StoreInspection::strand_subscriber() {
   }
   const auto heard = co_await subscriber.listen(2 * (request_timeout + leader_timeout));
   require(heard == StoreSubscriber::Heard::end, "without a majority, a subscriber stays connected");
+  co_await expect_master(last, false);
 }
 
 Task<void> StoreInspection::guess_password() {

@@ -112,7 +112,8 @@ Task<bool> AdminConsole::back_up(std::size_t node) {
 Task<bool> AdminConsole::restore_members(bool removes_faulty) {
   const std::size_t leader = store_.replicas.latest_leader();
   const std::string state = co_await info(leader);
-  if (info_value(state, "role") != "leader") co_return false;
+  if (info_value(state, "role") != "leader" && info_value(state, "raft_role") != "leader")
+    co_return false;
   bool is_complete =
       info_number(state, "configuration_index") <= info_number(state, "commit_index");
   for (std::size_t node = 0; node < store_.machines.count(); ++node) {

@@ -40,11 +40,12 @@ Task<void> run_stranger(Env& env, NodeConfig config, Duration time, std::error_c
 Task<void> StoreInspection::run_drills() {
   using Drill = Task<void> (StoreInspection::*)();
   using Self = StoreInspection;
-  constexpr std::array<Drill, 12> of_members{
-      &Self::choose_leader,       &Self::stop_leader,       &Self::kill_leader,
-      &Self::silence_member,      &Self::lose_majority,     &Self::remove_dead_member,
-      &Self::remove_too_late,     &Self::remove_leader,     &Self::lose_files,
-      &Self::lease_over_failover, &Self::strand_subscriber, &Self::lease_with_fast_leader};
+  constexpr std::array<Drill, 13> of_members{
+      &Self::choose_leader,         &Self::stop_leader,       &Self::kill_leader,
+      &Self::silence_member,        &Self::lose_majority,     &Self::remove_dead_member,
+      &Self::remove_too_late,       &Self::remove_leader,     &Self::lose_files,
+      &Self::lease_over_failover,   &Self::strand_subscriber, &Self::lease_with_fast_leader,
+      &Self::discover_over_failover};
   constexpr std::array<Drill, 5> of_data{&Self::compact_log, &Self::fill_disk, &Self::meet_stranger,
                                          &Self::meet_newer_member, &Self::send_large_data};
   constexpr std::array<Drill, 5> of_clients{&Self::await_expiry, &Self::await_expiry,

@@ -94,6 +94,12 @@ class StoreInspection {
   Task<void> lease_with_fast_leader();
   Task<void> strand_subscriber();
 
+  // discovery_drills.cpp
+  Task<std::vector<store::ReplyValue>> ask(StoreConnection* connection, std::size_t node,
+                                           std::string requests, std::size_t count);
+  Task<void> expect_master(std::size_t node, bool has_one);
+  Task<void> discover_over_failover();
+
   Env& env_;
   AdministeredStore& store_;
   StoreWorkload& workload_;

@@ -81,6 +81,8 @@ class StoreLedger {
   std::uint64_t moment() noexcept { return ++moments_; }
 
   std::function<void(const LoggedEntry&)> on_commit;  // for each entry, in their order
+  // See `StoreObserver::ran_scripts`.
+  std::function<void(std::string_view, raft::Position, bool)> on_scripts;
   std::map<raft::Term, Term> terms;
   std::vector<std::uint64_t> data{0};  // the digest of all data after each applied entry
   std::uint64_t cluster = 0;

@@ -30,8 +30,8 @@ RespItem first_item(std::string_view bytes) {
   item.line = bytes.substr(1, end - 3);
   const std::int64_t count = leading_number(item.line);
   if (bytes.front() == '$' && count >= 0) end += static_cast<std::size_t>(count) + 2;
-  const bool has_items = std::string_view("*&|").contains(bytes.front());
-  while (has_items && std::ssize(item.items) < count) {
+  const bool has_items = std::string_view("*&|%").contains(bytes.front());
+  while (has_items && std::ssize(item.items) < count * (bytes.front() == '%' ? 2 : 1)) {
     item.items.push_back(first_item(bytes.substr(end)));
     end += item.items.back().bytes.size();
   }

@@ -10,6 +10,8 @@
 namespace piccolo::sim {
 
 inline constexpr const char* resp_okay = "+OK\r\n";
+inline constexpr const char* resp_wrong_type =
+    "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n";
 std::string resp_integer(std::int64_t number);
 std::string resp_bulk(std::string_view value);
 // A bulk string, or what this version of RESP has for no value.

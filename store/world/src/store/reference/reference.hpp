@@ -31,7 +31,11 @@ struct ReferenceWrite {
   bool began_full = false;  // otherwise, the quota does not interrupt it
   // The store's own reply to the whole request, for where it has a choice. Call it at most once.
   std::function<std::string()> reply_of_referee = {};
+
+  bool is_full() const noexcept { return began_full && data.is_full(); }
 };
+
+inline constexpr std::string_view out_of_memory = "OOM command not allowed";
 
 bool is_reference_read(const CommandWords& words);
 bool can_grow(const CommandWords& words);  // the quota can refuse it

@@ -66,7 +66,8 @@ std::int64_t ReferenceData::bytes_of(const std::string& key, const Item& item) n
 }
 
 std::vector<std::pair<std::string, ReferenceData::Deadline>> ReferenceData::apply_header(
-    std::int64_t elapsed_ms, std::int64_t wall_ms, std::int64_t quota_bytes) {
+    std::int64_t version, std::int64_t elapsed_ms, std::int64_t wall_ms, std::int64_t quota_bytes) {
+  while (this->version() < version) first_headers_.push_back(entry_);
   const std::int64_t now = time_ms(entry_) + elapsed_ms;
   times_[entry_] = now;
   wall_ms_ = wall_ms;
@@ -89,13 +90,14 @@ void ReferenceData::replace(const std::string& key, std::optional<Item> item) {
     used_bytes_ += bytes_of(key, *item);
     if (item->deadline) deadlines_[{item->deadline->store_ms, item->fence}] = key;
   }
+  ++changes_;
   keys_[key].push_back({entry_, std::move(item)});
 }
 
 void ReferenceData::put(const std::string& key, std::string value, std::optional<Deadline> deadline,
-                        std::string_view event) {
+                        std::string_view event, std::string_view type) {
   if (!times_.empty()) ++revision_;
-  replace(key, Item{std::move(value), deadline, revision_});
+  replace(key, Item{std::move(value), deadline, revision_, type});
   notify(event, key);
 }
 
@@ -107,6 +109,7 @@ bool ReferenceData::erase(const std::string& key, std::string_view event) {
 }
 
 void ReferenceData::erase_all() {
+  ++changes_;
   for (const std::string& key : keys("*", entry_)) {
     replace(key, std::nullopt);
     publish(keyspace_channel + key, std::nullopt);
@@ -120,15 +123,19 @@ void ReferenceData::notify(std::string_view event, const std::string& key) {
 }
 
 void ReferenceData::publish(std::string channel, std::optional<std::string> text) {
+  ++changes_;
   if (keeps_messages) messages.push_back({entry_, std::move(channel), std::move(text)});
 }
 
 void ReferenceData::add_script(const std::string& sha, std::string_view text) {
   const auto [script, is_new] = scripts_.try_emplace(sha, std::ssize(text) + quota_per_script);
-  if (is_new) used_bytes_ += script->second;
+  if (!is_new) return;
+  used_bytes_ += script->second;
+  ++changes_;
 }
 
 void ReferenceData::erase_scripts() {
+  changes_ += scripts_.size();
   for (const auto& [sha, bytes] : std::exchange(scripts_, {})) used_bytes_ -= bytes;
 }
 

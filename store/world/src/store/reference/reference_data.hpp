@@ -33,6 +33,7 @@ class ReferenceData {
     std::string value;
     std::optional<Deadline> deadline;
     std::int64_t fence = 0;
+    std::string_view type = "string";  // or "hash" or "zset": see reference_collections.cpp
   };
   // For the subscribers of a channel.
   struct Message {
@@ -55,18 +56,25 @@ class ReferenceData {
   // ---- in the latest entry ----
 
   raft::Index entry() const noexcept { return entry_; }
-  raft::Index first_header() const noexcept { return times_.empty() ? 0 : times_.begin()->first; }
+  std::int64_t version() const noexcept { return std::ssize(first_headers_) + 1; }
+  // The first entry of at least this data version, which is above 1; 0 if there is none.
+  raft::Index first_header(std::size_t version) const noexcept {
+    return version - 2 < first_headers_.size() ? first_headers_[version - 2] : 0;
+  }
+  // Rises with each change of a key or of the scripts, and with each message.
+  std::uint64_t changes() const noexcept { return changes_; }
   std::int64_t wall_ms() const noexcept { return wall_ms_; }
   bool is_full() const noexcept { return quota_bytes_ != 0 && used_bytes_ > quota_bytes_; }
   static std::int64_t bytes_of(const std::string& key, const Item& item) noexcept;
 
   void begin_entry(raft::Index entry) noexcept { entry_ = entry; }
   // Returns the keys that expire.
-  std::vector<std::pair<std::string, Deadline>> apply_header(std::int64_t elapsed_ms,
+  std::vector<std::pair<std::string, Deadline>> apply_header(std::int64_t version,
+                                                             std::int64_t elapsed_ms,
                                                              std::int64_t wall_ms,
                                                              std::int64_t quota_bytes);
   void put(const std::string& key, std::string value, std::optional<Deadline> deadline,
-           std::string_view event);
+           std::string_view event, std::string_view type = "string");
   bool erase(const std::string& key, std::string_view event);
   void erase_all();
   void notify(std::string_view event, const std::string& key);
@@ -91,6 +99,8 @@ class ReferenceData {
   std::map<std::pair<std::int64_t, std::int64_t>, std::string> deadlines_;  // by time and fence
   std::map<std::string, std::int64_t> scripts_;                             // their bytes
   std::map<raft::Index, std::int64_t> times_;                               // of the headers
+  std::vector<raft::Index> first_headers_;
+  std::uint64_t changes_ = 0;
   raft::Index entry_ = 0;
   std::int64_t wall_ms_ = 0;
   std::int64_t revision_ = 1;  // the fence of the keys from before the first header

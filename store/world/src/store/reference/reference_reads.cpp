@@ -5,6 +5,7 @@
 
 #include "store/reference/expected_reply.hpp"
 #include "store/reference/reference.hpp"
+#include "store/reference/reference_collections.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -21,7 +22,9 @@ std::string expect_values(const ReferenceRead& read, const CommandWords& words) 
   std::vector<std::string> values;
   for (std::size_t key = 1; key < words.size(); ++key) {
     const ReferenceData::Item* const item = read.data.find(words[key], read.after);
-    values.push_back(resp_value(item == nullptr ? nullptr : &item->value, read.protocol));
+    const bool is_string = item != nullptr && item->type == "string";
+    if (item != nullptr && !is_string && words[0] == "GET") return resp_wrong_type;
+    values.push_back(resp_value(is_string ? &item->value : nullptr, read.protocol));
   }
   return words[0] == "GET" ? values[0] : resp_array(values);
 }
@@ -46,6 +49,7 @@ std::string expect_time(const ReferenceRead& read, const CommandWords& words) {
 
 std::string expect_part(const ReferenceRead& read, const CommandWords& words) {
   const ReferenceData::Item* const item = read.data.find(words[1], read.after);
+  if (item != nullptr && item->type != "string") return resp_wrong_type;
   const std::string_view value = item == nullptr ? std::string_view() : item->value;
   if (words[0] == "STRLEN") return resp_integer(std::ssize(value));
   const auto first = static_cast<std::size_t>(strict_integer(words[2]).value_or(0));
@@ -62,7 +66,7 @@ std::string expect_part(const ReferenceRead& read, const CommandWords& words) {
 
 std::string expect_property(const ReferenceRead& read, const CommandWords& words) {
   const ReferenceData::Item* const item = read.data.find(words.back(), read.after);
-  if (words[0] == "TYPE") return item == nullptr ? "+none\r\n" : "+string\r\n";
+  if (words[0] == "TYPE") return "+" + std::string(item == nullptr ? "none" : item->type) + "\r\n";
   if (item == nullptr) return resp_value(nullptr, read.protocol);
   return resp_integer(words[0] == "FENCE" ? item->fence
                                           : ReferenceData::bytes_of(words.back(), *item));
@@ -112,10 +116,12 @@ std::optional<std::int64_t> strict_integer(std::string_view text) {
 }
 
 bool is_reference_read(const CommandWords& words) {
-  return std::ranges::find(read_rows, words[0], &ReadRow::name) != read_rows.end();
+  return is_collection_read(words) ||
+         std::ranges::find(read_rows, words[0], &ReadRow::name) != read_rows.end();
 }
 
 std::string expect_read(const ReferenceRead& read, const CommandWords& words) {
+  if (is_collection_read(words)) return expect_collection_read(read, words);
   return std::ranges::find(read_rows, words[0], &ReadRow::name)->expect(read, words);
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "store/reference/expected_reply.hpp"
+#include "store/reference/reference_collections.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -25,6 +26,7 @@ class ScriptRun {
 
   // Does nothing after an error.
   std::string call(const CommandWords& words) {
+    if (is_collection_command(words) && !logs_effects()) fail("Unknown Redis command");
     if (is_read_only_ && !is_reference_read(words)) fail("Write commands are not allowed");
     if (!error_.empty()) return error_;
     std::string reply = expect_write(write_, words);
@@ -36,6 +38,8 @@ class ScriptRun {
     words.insert(words.begin(), name);
     return call(words);
   }
+  bool logs_effects() const noexcept { return write_.data.version() >= 3; }
+  bool is_read_only() const noexcept { return is_read_only_; }
   bool has_value() { return call({"GET", key}) == resp_bulk(value); }
   std::string reply_of_referee() const { return write_.reply_of_referee(); }
   void fail(std::string_view text) {
@@ -92,8 +96,9 @@ std::string run_fail_halfway(ScriptRun& run) {
   return {};
 }
 
+// From data version 3 on, it then has no effect.
 std::string run_into_limit(ScriptRun& run) {
-  run.call({"DEL", run.key});
+  if (!run.logs_effects() || run.is_read_only()) run.call({"DEL", run.key});
   run.fail("the script exceeded the limit");
   return {};
 }
@@ -104,6 +109,21 @@ std::string run_set_random(ScriptRun& run) {
   const std::string number = chosen.substr(1, chosen.size() - 3);
   run.call({"SET", run.key, number});
   return resp_integer(strict_integer(number).value_or(0));
+}
+
+std::string run_reenter(ScriptRun& run) {
+  if (run.call({"EXISTS", run.key}) > run.call({"HEXISTS", run.key, "m1"})) return resp_integer(0);
+  std::string depth = run.call({"HINCRBY", run.key, "m1", "1"});
+  run.call({"PEXPIRE", run.key, run.life});
+  return depth;
+}
+
+std::string run_admit(ScriptRun& run) {
+  run.call({"ZREMRANGEBYSCORE", run.key, "-inf", "0"});
+  const std::string size = run.call({"ZCARD", run.key});
+  if (size != resp_integer(0) && size != resp_integer(1)) return resp_integer(0);
+  run.call({"ZADD", run.key, "3", run.life});
+  return run.call({"PEXPIRE", run.key, run.life});
 }
 
 struct ScriptRow {
@@ -146,6 +166,16 @@ constexpr auto script_rows = std::to_array<ScriptRow>({
      run_into_limit},
     {"6152e0711de62a971435ad2ccd3060628f009d55",
      "local n = math.random(999999) redis.call('set', KEYS[1], n) return n", run_set_random},
+    {"30c2fa831909d41b21c51cb2dbbfeb21b5b1c288",
+     "if redis.call('exists', KEYS[1]) > redis.call('hexists', KEYS[1], 'm1') then return 0 end "
+     "local depth = redis.call('hincrby', KEYS[1], 'm1', 1) redis.call('pexpire', KEYS[1], "
+     "ARGV[2]) return depth",
+     run_reenter},
+    {"ddf479ac46e97c50546cbc7cc742b98d15c9bbac",
+     "redis.call('zremrangebyscore', KEYS[1], '-inf', 0) if redis.call('zcard', KEYS[1]) >= 2 then "
+     "return 0 end redis.call('zadd', KEYS[1], 3, ARGV[2]) return redis.call('pexpire', KEYS[1], "
+     "ARGV[2])",
+     run_admit},
 });
 
 }  // namespace

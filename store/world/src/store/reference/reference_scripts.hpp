@@ -22,6 +22,8 @@ enum class KnownScript : std::uint8_t {
   exceed_memory,
   exceed_steps,
   set_random,  // not in a transaction
+  reenter,     // a lock in a hash, as Redisson's
+  admit,       // a semaphore in a sorted set
 };
 
 std::string_view script_text(KnownScript script);

@@ -5,6 +5,7 @@
 
 #include "store/reference/expected_reply.hpp"
 #include "store/reference/reference.hpp"
+#include "store/reference/reference_collections.hpp"
 #include "store/reference/reference_scripts.hpp"
 
 namespace piccolo::sim {
@@ -20,6 +21,7 @@ class WriteCall {
     if (const auto* const item = words.size() > 1 ? find(words[1]) : nullptr) {
       value = item->value;
       deadline = item->deadline;
+      type = item->type;
       exists = true;
     }
   }
@@ -48,6 +50,17 @@ class WriteCall {
     }
     return std::nullopt;
   }
+  bool grows_at_quota(const std::string& to) const {
+    return write.is_full() && to.size() > value.size();
+  }
+
+  bool needs_string() const {
+    constexpr std::array others{"MSET",   "MSETNX",   "SETNX", "SETEX",  "PSETEX",  "COPY",
+                                "RENAME", "RENAMENX", "DEL",   "UNLINK", "PERSIST", "PUBLISH"};
+    if (name == "SET" || name == "DELEX") return has("GET") || has("IFEQ") || has("IFNE");
+    return std::ranges::count(others, name) == 0 && !name.contains("EXPIRE");
+  }
+
   bool compares_as_asked() const {
     if (has("IFEQ")) return exists && value == words[option("IFEQ") + 1];
     return !has("IFNE") || !exists || value != words[option("IFNE") + 1];
@@ -59,7 +72,7 @@ class WriteCall {
     if (end && end->life_ms < 0) data.erase(words[1], "expired");
   }
   void expire(const ReferenceData::Deadline& end) const {
-    if (end.life_ms > 0) return data.put(words[1], value, end, "expire");
+    if (end.life_ms > 0) return data.put(words[1], value, end, "expire", type);
     data.erase(words[1], "del");
   }
   void edit(std::string to, std::string_view event) const {
@@ -71,12 +84,14 @@ class WriteCall {
   const CommandWords& words;
   const std::string& name;
   bool exists = false;
+  std::string_view type = "string";
   std::string value;
   KeyDeadline deadline;
 };
 
 std::string expect_set(const WriteCall& call) {
   const bool sets = !call.has(call.exists ? "NX" : "XX") && call.compares_as_asked();
+  if (sets && call.grows_at_quota(call.words[2])) return any_error_with(out_of_memory);
   if (sets && call.has("KEEPTTL")) {
     call.edit(call.words[2], "set");
   } else if (sets) {
@@ -87,6 +102,7 @@ std::string expect_set(const WriteCall& call) {
 }
 
 std::string expect_setex(const WriteCall& call) {
+  if (call.grows_at_quota(call.words[3])) return any_error_with(out_of_memory);
   call.set(call.words[3], call.deadline_at(call.name == "SETEX" ? "EX" : "PX", 2));
   return resp_okay;
 }
@@ -162,7 +178,8 @@ std::string expect_move(const WriteCall& call) {
   const bool replaces = call.name == "RENAME" || call.has("REPLACE");
   if (!replaces && call.find(call.words[2]) != nullptr) return resp_integer(0);
   if (!copies) call.data.erase(call.words[1], "rename_from");
-  call.data.put(call.words[2], call.value, call.deadline, copies ? "copy_to" : "rename_to");
+  call.data.put(call.words[2], call.value, call.deadline, copies ? "copy_to" : "rename_to",
+                call.type);
   return call.name == "RENAME" ? resp_okay : resp_integer(1);
 }
 
@@ -189,7 +206,7 @@ std::string expect_expire(const WriteCall& call) {
 
 std::string expect_getex(const WriteCall& call) {
   const bool persists = call.deadline && (call.name == "PERSIST" || call.has("PERSIST"));
-  if (persists) call.data.put(call.words[1], call.value, std::nullopt, "persist");
+  if (persists) call.data.put(call.words[1], call.value, std::nullopt, "persist", call.type);
   if (const KeyDeadline end = call.deadline_of_options(); end && call.exists) call.expire(*end);
   return call.name == "GETEX" ? call.old_value() : resp_integer(persists ? 1 : 0);
 }
@@ -253,16 +270,20 @@ constexpr auto write_rows = std::to_array<WriteRow>({
 
 bool can_grow(const CommandWords& words) {
   const auto* const row = std::ranges::find(write_rows, words[0], &WriteRow::name);
-  return row != write_rows.end() && row->can_grow;
+  return row != write_rows.end() ? row->can_grow : can_grow_collection(words);
 }
 
 std::string expect_write(const ReferenceWrite& write, const CommandWords& words) {
   const auto* const row = std::ranges::find(write_rows, words[0], &WriteRow::name);
-  if (row == write_rows.end())
+  if (is_reference_read(words))
     return expect_read({write.data, write.protocol, write.data.entry(), true}, words);
-  if (row->can_grow && write.began_full && write.data.is_full())
-    return any_error_with("OOM command not allowed");
-  return row->expect(WriteCall(write, words));
+  const WriteCall call(write, words);
+  const bool may_renew =
+      write.data.version() >= 3 && call.deadline &&
+      (row == write_rows.end() || words[0] == "SET" || words[0].ends_with("SETEX"));
+  if (can_grow(words) && write.is_full() && !may_renew) return any_error_with(out_of_memory);
+  if (row == write_rows.end()) return expect_collection_write(write, words);
+  return call.type != "string" && call.needs_string() ? resp_wrong_type : row->expect(call);
 }
 
 }  // namespace piccolo::sim

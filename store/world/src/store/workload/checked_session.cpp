@@ -70,7 +70,6 @@ Task<Result<void>> CheckedSession::converse(const Pipeline* pipeline) {
   }
   if (!model_.has_ended() && !connection_.has_unread()) co_return Result<void>();
   const Result<std::string> more = co_await connection_.next_reply();
-  if (more && is_login_overdue(*more)) co_return failure(Errc::end_of_stream);
   if (more) violated("replies", pipeline->requests().back(), *more, "this reply is one too many");
   if (!more && is_canceled(more.error())) co_return failure(more.error());
   co_return Result<void>();
@@ -138,7 +137,7 @@ bool CheckedSession::take_failure(const Pipeline::Request& request, const std::s
   }
   if (write == nullptr) return true;
   write->is_refused = true;
-  if (write->entry != 0)
+  if (write->entry != 0 && !write->is_repeatable)
     violated("exactly_once", request, reply,
              fmt::format("but it is committed, in entry {}", write->entry));
   return true;
@@ -177,7 +176,13 @@ void CheckedSession::check_write(const Pipeline::Request& request, const std::st
     return violated("replies", request, reply,
                     fmt::format("in entry {}, its reply is {}", write.entry, excerpt(write.reply)));
   }
-  if (write.order < progress_.last_write || write.entry <= progress_.read) {
+  const bool is_early =
+      write.is_unlogged ? write.entry < progress_.seen : write.entry <= progress_.read;
+  if (write.is_unlogged && workload_.ledger.confirmed_read < progress_.sent_moment) {
+    return violated("linearizable", request, reply,
+                    "no majority has confirmed the leader since it was sent");
+  }
+  if (write.order < progress_.last_write || is_early) {
     return violated("linearizable", request, reply,
                     "it has overtaken an earlier request of the pipeline");
   }

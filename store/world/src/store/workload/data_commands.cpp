@@ -106,7 +106,8 @@ CommandWords draw_flush(Draws& draws) {
 // Often the one that the key has.
 std::string draw_compared(StoreWorkload& workload, Draws& draws, const std::string& key) {
   const ReferenceData::Item* const item = workload.data.find(key, workload.data.entry());
-  const bool fits = item != nullptr && item->value.size() > 3 && item->value.size() < 200;
+  const bool fits = item != nullptr && item->type == "string" && item->value.size() > 3 &&
+                    item->value.size() < 200;
   return fits && draws.chance(2, 3) ? item->value : draw_value(workload, draws);
 }
 
@@ -194,6 +195,8 @@ KnownScript draw_known_script(StoreWorkload& workload, Draws& draws, WritePlace 
     return workload.has_endless_scripts ? exceed_steps : exceed_memory;
   }
   if (place == WritePlace::alone && draws.chance(1, 8)) return set_random;
+  if (workload.features.collections && workload.features.expiry && draws.chance(1, 3))
+    return draws.chance(1, 2) ? reenter : admit;
   constexpr std::array scripts{release,     read_all, fail_halfway, acquire,
                                acquire_all, extend,   count};
   return scripts[draws.below(workload.features.expiry ? scripts.size() : 3)];
@@ -244,6 +247,8 @@ std::string draw_pattern(Draws& draws) {
 }
 
 CommandWords draw_read(const StoreWorkload& workload, Draws& draws) {
+  if (workload.features.collections && draws.chance(1, 2))
+    return draw_collection_read(workload, draws);
   if (workload.features.edits && draws.chance(1, 3)) return draw_other_read(workload, draws);
   if (workload.features.expiry && draws.chance(1, 5)) {
     return {draw_word(std::array{"TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME"}, draws),
@@ -265,6 +270,7 @@ CommandWords draw_write(StoreWorkload& workload, Draws& draws, WritePlace place)
     if (features.subscribers && draws.chance(1, 12))
       return {"PUBLISH", "news", draw_value(workload, draws)};
     if (features.scripts && draws.chance(1, 5)) return draw_script(workload, draws, place);
+    if (features.collections && draws.chance(1, 2)) return draw_collection_write(workload, draws);
     if (features.expiry && draws.chance(1, 3)) return draw_expiry(workload, draws, place);
     if (features.edits && draws.chance(1, 3)) return draw_edit(workload, draws);
   }

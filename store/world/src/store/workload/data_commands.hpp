@@ -20,6 +20,10 @@ enum class WritePlace : std::uint8_t {
 const std::string& draw_key(const StoreWorkload& workload, Draws& draws);
 std::string draw_pattern(Draws& draws);  // of keys
 CommandWords draw_read(const StoreWorkload& workload, Draws& draws);
+// collection_commands.cpp
+CommandWords draw_collection_read(const StoreWorkload& workload, Draws& draws);
+CommandWords draw_collection_write(const StoreWorkload& workload, Draws& draws);
+
 CommandWords draw_write(StoreWorkload& workload, Draws& draws, WritePlace place);
 
 }  // namespace piccolo::sim

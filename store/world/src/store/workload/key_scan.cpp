@@ -20,7 +20,8 @@ CommandWords KeyScan::next_request(Draws& draws) {
     const std::uint64_t count = draws.chance(1, 8) ? 1000 : draws.between(1, 8);
     words.insert(words.end(), {"COUNT", std::to_string(count)});
   }
-  if (draws.chance(1, 4)) words.insert(words.end(), {"TYPE", "string"});
+  if (!workload_.features.collections && draws.chance(1, 4))
+    words.insert(words.end(), {"TYPE", "string"});
   return words;
 }
 

@@ -67,6 +67,8 @@ Task<bool> StoreSubscriber::subscribe(std::size_t node, std::string name) {
   std::vector<store::ReplyValue> replies;
   done =
       co_await connection_.exchange(std::move(requests), 2, 2 * service.request_timeout, &replies);
+  if (done && replies[1].text.starts_with("TRYAGAIN"))
+    violated("is refused, and would not subscribe again");
   if (!done || replies[1].type == store::ReplyValue::Type::error) co_return false;
   const std::vector<store::ReplyValue>& items = replies[1].items;
   if (items.size() != 3 || !items[0].text.ends_with("subscribe") || items[1].text != name_)
@@ -85,8 +87,10 @@ Task<StoreSubscriber::Heard> StoreSubscriber::listen(Duration timeout) {
   if (!bytes && bytes.error() == Errc::damaged_data) violated("gets bytes that are not RESP");
   if (!bytes) co_return bytes.error() == std::errc::timed_out ? Heard::nothing : Heard::end;
   store::ReplyValue reply;
-  if (!store::parse_reply(*bytes, reply) || reply.type == store::ReplyValue::Type::error)
+  if (!store::parse_reply(*bytes, reply) || reply.type == store::ReplyValue::Type::error) {
+    violated("gets an error that it has not asked for: " + excerpt(*bytes));
     co_return Heard::end;
+  }
   const std::vector<store::ReplyValue>& items = reply.items;
   if (items.size() < 3 || !items[0].text.ends_with("message")) co_return Heard::confirmation;
   check_message(items[items.size() - 2].text, items.back().text);

@@ -57,6 +57,9 @@ StoreWorkload::StoreWorkload(Simulation& simulation, StoreReplicas& of, const St
   runaway_scripts = has_endless_scripts ? 1 : 3;
   data.keeps_messages = features.subscribers;
   ledger.on_commit = [this](const LoggedEntry& entry) { execute(entry); };
+  ledger.on_scripts = [this](std::string_view requests, raft::Position at, bool has_entry) {
+    ran_scripts(requests, at, has_entry);
+  };
 }
 
 SentWrite* StoreWorkload::announce(std::string bytes, SentWrite write) {
@@ -66,53 +69,87 @@ SentWrite* StoreWorkload::announce(std::string bytes, SentWrite write) {
 }
 
 bool StoreWorkload::may_use_old_version() const {
-  return data.first_header() == 0 || replicas.applied_by_all() < data.first_header();
+  const raft::Index first = data.first_header(store::newest_data_version);
+  return first == 0 || replicas.applied_by_all() < first;
+}
+
+void StoreWorkload::ran_scripts(std::string_view requests, raft::Position at, bool has_entry) {
+  if (has_entry) {
+    scripts_[{at.index, at.term}] = requests;
+    return;
+  }
+  // Otherwise there is a newer leader, and the client must not get these replies.
+  if (at.index != ledger.commit_index()) return;
+  ReferenceData copy = data;
+  Referee referee(&referee_);
+  copy.begin_entry(at.index + 1);
+  execute(requests, {copy, referee, at.index, true, true});
+  if (copy.changes() == data.changes()) return;
+  sim.violated("exactly_once", fmt::format("after entry {}, the leader logs nothing for {}",
+                                           at.index, excerpt(requests)));
 }
 
 void StoreWorkload::execute(const LoggedEntry& entry) {
   if (entry.entry.kind != raft::Entry::Kind::command) return;
-  const auto complain = [&](std::string_view what, const std::string& command) {
-    sim.violated("exactly_once", fmt::format("entry {} has {}: {}", entry.at.index, what, command));
-  };
   data.begin_entry(entry.at.index);
+  const auto scripts = scripts_.find({entry.at.index, entry.at.term});
+  const bool has_scripts = scripts != scripts_.end();
+  execute(has_scripts ? scripts->second : *entry.entry.data,
+          {data, referee_, entry.at.index, has_scripts});
+}
+
+void StoreWorkload::execute(std::string_view requests, const Execution& on) {
+  const auto complain = [&](std::string_view what, const std::string& command) {
+    sim.violated("exactly_once", fmt::format("entry {} has {}: {}", on.entry, what, command));
+  };
   store::RequestParser request;
-  for (std::string_view rest = *entry.entry.data; !rest.empty();
-       rest.remove_prefix(request.length())) {
+  for (std::string_view rest = requests; !rest.empty(); rest.remove_prefix(request.length())) {
     if (request.parse(rest, {}) != store::RequestParser::Status::complete || request.size() == 0)
       return complain("bytes that are not a request", excerpt(rest));
     if (request[0] == "_FROM") continue;  // marks forwarded writes
     const std::string_view bytes = rest.substr(0, request.length());
-    unknown_to_referee_.push_back(bytes);
-    if (request[0] == "_ENTRY" && request.size() == 5 && rest.size() == entry.entry.data->size()) {
-      apply_header(request);
+    on.referee.add(bytes);
+    if (request[0] == "_ENTRY" && request.size() >= 5 && rest.size() == requests.size()) {
+      apply_header(request, on.data);
       continue;
     }
-    const bool is_transaction = request[0] == "_EXEC";
-    const auto found = writes_.find(
-        is_transaction ? "MULTI" + std::string(request[request.size() - 1]) : std::string(bytes));
+    const auto found =
+        writes_.find(request[0] == "_EXEC" ? "MULTI" + std::string(request[request.size() - 1])
+                                           : std::string(bytes));
     if (found == writes_.end()) return complain("a write that no client has sent", excerpt(rest));
     SentWrite& write = found->second;
-    if (write.entry != 0) return complain("a write for the second time", excerpt(write.words));
-    if (write.is_refused) return complain("a write that was refused", excerpt(write.words));
-    write.entry = entry.at.index;
-    write.order = ++executed_;
-    if (data.is_full()) ++at_quota;
-    const ReferenceWrite context{data, write.protocol, write.sent_at, data.is_full(),
-                                 [this] { return reply_of_referee(); }};
-    write.reply =
-        is_transaction ? execute_transaction(write, context) : expect_write(context, write.words);
+    if (write.entry != 0 && !write.is_repeatable)
+      return complain("a write for the second time", excerpt(write.words));
+    if (request[0].starts_with("EVAL") && on.data.version() >= 3 && !on.has_scripts)
+      return complain("a script instead of its effects", excerpt(write.words));
+    execute(write, on);
+    if (write.is_refused && !write.is_repeatable)
+      return complain("a write that was refused", excerpt(write.words));
   }
 }
 
-void StoreWorkload::apply_header(const store::RequestParser& header) {
+void StoreWorkload::execute(SentWrite& write, const Execution& on) {
+  write.entry = on.entry;
+  write.order = ++executed_;
+  if (on.data.is_full()) ++at_quota;
+  const std::uint64_t changes = on.data.changes();
+  const ReferenceWrite context{on.data, write.protocol, write.sent_at, on.data.is_full(),
+                               [&on] { return on.referee.reply(); }};
+  write.reply = write.words[0] == "EXEC" ? execute_transaction(write, context)
+                                         : expect_write(context, write.words);
+  write.is_repeatable = on.has_scripts && on.data.changes() == changes;
+  write.is_unlogged = on.is_unlogged;
+}
+
+void StoreWorkload::apply_header(const store::RequestParser& header, ReferenceData& to) {
   const auto number = [&header](std::size_t word) {
     return strict_integer(header[word]).value_or(0);
   };
   if (std::cmp_not_equal(number(4), features.quota_bytes)) {
-    sim.violated("quota", fmt::format("entry {} has a quota of {} bytes instead of {}",
-                                      data.entry(), number(4), features.quota_bytes));
+    sim.violated("quota", fmt::format("entry {} has a quota of {} bytes instead of {}", to.entry(),
+                                      number(4), features.quota_bytes));
   }
-  for (const auto& [key, deadline] : data.apply_header(number(2), number(3), number(4))) {
+  for (const auto& [key, deadline] : to.apply_header(number(1), number(2), number(3), number(4))) {
     ++expired;
     const Duration lived = sim.world().now() - deadline.sent_at;
     const Duration life = std::chrono::milliseconds(deadline.life_ms);
@@ -120,7 +157,7 @@ void StoreWorkload::apply_header(const store::RequestParser& header) {
     sim.violated(
         "expiry",
         fmt::format("the key {} expires in entry {}, {} after a client has asked for {}",
-                    excerpt(key), data.entry(), format_duration(lived), format_duration(life)));
+                    excerpt(key), to.entry(), format_duration(lived), format_duration(life)));
   }
 }
 
@@ -129,24 +166,12 @@ std::string StoreWorkload::execute_transaction(const SentWrite& write,
   const Transaction& transaction = write.transaction;
   if (context.began_full && std::ranges::any_of(transaction.commands, can_grow))
     return any_error_with("EXECABORT Transaction discarded because of: OOM");
-  const bool aborts =
-      transaction.must_abort(data, data.entry(), true) ||
-      (transaction.may_abort(data, data.entry()) && reply_of_referee() == resp_null_array(2));
+  const bool aborts = transaction.must_abort(context.data, context.data.entry(), true) ||
+                      (transaction.may_abort(context.data, context.data.entry()) &&
+                       context.reply_of_referee() == resp_null_array(2));
   if (!aborts) return transaction.expect(context);
   ++aborted;
   return resp_null_array(write.protocol);
-}
-
-// To the latest request.
-std::string StoreWorkload::reply_of_referee() {
-  if (!referee_) referee_ = std::make_unique<store::Keyspace>(0, store::replies_bytes_max, 1);
-  std::string text;
-  for (const std::string_view request : std::exchange(unknown_to_referee_, {})) {
-    text.clear();
-    store::Reply reply(text);
-    referee_->execute(request, reply);
-  }
-  return text;
 }
 
 }  // namespace piccolo::sim

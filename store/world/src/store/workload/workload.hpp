@@ -3,7 +3,7 @@
 // What the clients of a run send, and what has become of their writes. No two writes have the same
 // bytes, so each command in the log is known to come from one request:
 //   exactly_once   the log has only writes that a client has sent, none twice, and none that was
-//                  refused
+//                  refused. Scripts that change nothing can run again, and without an entry
 //   expiry         no key expires before its TTL has passed in true time
 //   quota          the log has the quota that the members were given
 
@@ -11,18 +11,17 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "piccolo/node/store/keyspace.hpp"
 #include "piccolo/node/store/resp.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "store/checks/ledger.hpp"
 #include "store/reference/reference.hpp"
 #include "store/reference/transaction.hpp"
 #include "store/replicas.hpp"
+#include "store/workload/referee.hpp"
 
 namespace piccolo::sim {
 
@@ -33,6 +32,7 @@ struct StoreFeatures {
   bool expiry = false;
   bool transactions = false;
   bool scripts = false;
+  bool collections = false;
   bool scans = false;
   bool subscribers = false;
   bool locks = false;
@@ -51,6 +51,8 @@ struct SentWrite {
   raft::Index entry = 0;
   std::uint64_t order = 0;  // among all writes, from 1
   std::string reply = {};
+  bool is_repeatable = false;  // it came with scripts, and has changed nothing
+  bool is_unlogged = false;  // then it may also have no entry, and has seen the data after `entry`
 };
 
 class StoreWorkload {
@@ -59,7 +61,7 @@ class StoreWorkload {
 
   // `bytes`: the request, or "MULTI" and those that it has queued. Null if another write had them.
   SentWrite* announce(std::string bytes, SentWrite write);
-  // Whether some node may not know yet that the store uses data version 2.
+  // Whether some node may not know yet that the store uses the newest data version.
   bool may_use_old_version() const;
 
   Simulation& sim;
@@ -82,17 +84,27 @@ class StoreWorkload {
   std::uint64_t messages = 0;
 
  private:
+  // The data that requests are executed on, as a part of `entry`.
+  struct Execution {
+    ReferenceData& data;
+    Referee& referee;
+    raft::Index entry;
+    bool has_scripts = false;
+    bool is_unlogged = false;
+  };
+
+  void ran_scripts(std::string_view requests, raft::Position at, bool has_entry);
   void execute(const LoggedEntry& entry);
-  void apply_header(const store::RequestParser& header);
+  void execute(std::string_view requests, const Execution& on);
+  void execute(SentWrite& write, const Execution& on);
+  void apply_header(const store::RequestParser& header, ReferenceData& to);
   std::string execute_transaction(const SentWrite& write, const ReferenceWrite& context);
-  std::string reply_of_referee();
 
   std::map<std::string, SentWrite, std::less<>> writes_;
+  // The requests of which entries have the effects, by index and term.
+  std::map<std::pair<raft::Index, raft::Term>, std::string> scripts_;
   std::uint64_t executed_ = 0;
-  // The store's own code decides where WATCH or `math.random` leaves a choice. Only then does it
-  // execute the log.
-  std::unique_ptr<store::Keyspace> referee_;
-  std::vector<std::string_view> unknown_to_referee_;
+  Referee referee_;
 };
 
 // How long a key with this TTL certainly lives, from when its request was sent.

@@ -5,7 +5,8 @@
 //
 // A connection executes the commands that have arrived, and sends their replies before it executes
 // more. So a client that does not read its replies stops only itself. Bytes that are not RESP end
-// only their own connection. A connection that exceeds a limit gets an error that names it.
+// only their own connection. A connection that exceeds a limit is closed. If it waits for a
+// reply, it gets an error that names the limit.
 
 #include <cstddef>
 #include <cstdint>
@@ -46,6 +47,9 @@ struct ClientOptions {
   std::size_t buffer_bytes = std::size_t{512} << 20U;
   ClientCounters* counters = nullptr;  // may be null; must outlive the port
   Tls* tls = nullptr;                  // null: without TLS; must outlive the port
+  std::string sentinel_name;           // see `StoreConfig`
+  // The port answers only discovery, as a Sentinel does, and needs no login for that.
+  bool is_sentinel = false;
 };
 
 // Ends when canceled. The database must outlive the task.

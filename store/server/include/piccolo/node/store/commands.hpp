@@ -85,6 +85,16 @@ struct Command {
   std::uint32_t (*version_of_options)(const RequestParser&) = nullptr;
   // Executes a request with `Access::connection`.
   void (*serve)(SessionCall&) = nullptr;
+  // From data version 3 on, a key with a deadline is exempt from `can_grow`, so that locks can be
+  // renewed at the quota. `run` must then refuse to enlarge it.
+  bool renews = false;
+  enum class Kind : std::uint8_t {
+    simple,
+    script,       // from data version 3 on, the log has its effects instead
+    transaction,  // likewise, if it contains a script
+    effects,
+  };
+  Kind kind = Kind::simple;
 
   bool has(unsigned flag) const noexcept { return (flags & flag) != 0; }
 };

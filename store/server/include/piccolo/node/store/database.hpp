@@ -3,8 +3,10 @@
 // What serves the commands of clients: the replicated store, or in tests a single keyspace.
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
@@ -42,6 +44,29 @@ class Database {
   // Waits until everything that was committed before the call has been applied here. Returns the
   // text for `Reply::error` if that fails, and otherwise nothing.
   virtual Task<std::string> catch_up() { co_return "ERR This database has no subscriptions."; }
+
+  // For the discovery commands of Sentinel and Cluster.
+  struct Topology {
+    struct Member {
+      std::uint64_t id = 0;
+      std::string host;  // as announced to clients
+      std::uint16_t client_port = 0;
+      std::uint16_t sentinel_port = 0;  // 0: none
+      bool is_self = false;
+      bool is_connected = false;
+    };
+    std::vector<Member> members;  // those whose addresses are known
+    std::uint64_t leader = 0;     // 0: none
+    std::uint64_t term = 0;
+    std::size_t majority = 1;
+    std::uint64_t applied_index = 0;
+  };
+  virtual Topology topology() const { return {}; }
+  // Waits until it knows a leader of a later term than this. Fails if it is canceled, or has no
+  // leaders.
+  virtual Task<Result<void>> next_leader(std::uint64_t /*term*/) {
+    co_return failure(std::errc::operation_not_supported);
+  }
 
   // All members execute a write, and the leader every read. So a client of one member can delay
   // those of the others. A report is valid for half a second.

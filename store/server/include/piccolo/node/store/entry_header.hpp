@@ -2,7 +2,9 @@
 
 // From data version 2 on, an entry of the log begins with one request that the leader has added:
 //
-//   _ENTRY VERSION ELAPSED_MS WALL_MS QUOTA_BYTES
+//   _ENTRY VERSION ELAPSED_MS WALL_MS QUOTA_BYTES REQUEST_BYTES
+//
+// Version 2 lacks the last number.
 //
 // The requests of clients follow. A header without them is a tick: it only moves the time.
 
@@ -17,7 +19,7 @@ namespace piccolo::store {
 
 // The data version says which commands the log and which records a snapshot may contain.
 inline constexpr std::uint32_t first_data_version = 1;
-inline constexpr std::uint32_t newest_data_version = 2;
+inline constexpr std::uint32_t newest_data_version = 3;
 
 // No number is negative.
 struct EntryHeader {
@@ -27,6 +29,9 @@ struct EntryHeader {
   std::int64_t elapsed_ms = 0;
   std::int64_t wall_ms = 0;       // the leader's wall clock, since 1970
   std::uint64_t quota_bytes = 0;  // 0: no quota
+  // The largest request that all members have the memory for. It limits what the requests of the
+  // entry can make of a value, and how far a transaction can exceed the quota.
+  std::uint64_t request_bytes = std::uint64_t{16} << 20U;
 
   bool operator==(const EntryHeader&) const = default;
 };

@@ -1,8 +1,8 @@
 #pragma once
 
-// The state of the store: keys and their values, which are strings. It is a deterministic state
-// machine: after the same requests in the same order, it has the same content and has given the
-// same replies on every machine.
+// The state of the store: keys and their strings, hashes and sorted sets. It is a deterministic
+// state machine: after the same requests in the same order, it has the same content and has given
+// the same replies on every machine.
 //
 //   Keyspace keyspace;
 //   std::string text;
@@ -144,6 +144,8 @@ class Keyspace {
   // clock in microseconds. That can overtake the clock, which `ServerFiles::restore` avoids.
   // `wall_ms`: the present time since 1970.
   static std::string revision_jump_slice(std::int64_t wall_ms);
+
+  class Draft;  // for the leader of a store
 
  private:
   std::unique_ptr<Content> content_;

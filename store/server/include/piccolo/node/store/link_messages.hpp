@@ -18,9 +18,10 @@ namespace piccolo::store {
 //   2: `Hello` has `instance`, `configured_at` and `members`.
 //   3: `Hello` has `data_version`, `health` and `address`. Older members know data version 1.
 //   4: `MemberHealth` has `contention`, and `ForwardResult` has `work`.
+//   5: `Hello` has `announced` and `request_bytes`, and `MemberHealth` has `is_behind`.
 struct ProtocolVersions {
   std::uint16_t oldest = 1;
-  std::uint16_t newest = 4;
+  std::uint16_t newest = 5;
 
   bool overlap(const ProtocolVersions& other) const noexcept {
     return oldest <= other.newest && other.oldest <= newest;
@@ -43,6 +44,8 @@ struct MemberHealth {
   std::vector<raft::ServerId> same_data;
   bool is_outvoted = false;                  // a majority has other data, so it must not lead
   Contention contention = Contention::none;  // among its own clients
+  bool is_behind =
+      false;  // it is loading its data, or applying entries that were committed long ago
   bool operator==(const MemberHealth&) const = default;
 };
 
@@ -66,6 +69,16 @@ struct Hello {
   // Where the other members can reach it. So they follow it when it moves, and notice a name that
   // leads to the wrong machine. Empty: unknown.
   std::string address;
+  // Where discovery sends clients.
+  struct Announced {
+    std::string host;                 // empty: that of `client_address`
+    std::uint16_t client_port = 0;    // 0: likewise
+    std::uint16_t sentinel_port = 0;  // 0: none
+
+    bool operator==(const Announced&) const = default;
+  };
+  Announced announced;
+  std::uint64_t request_bytes = 0;  // the largest request that it has the memory for; 0: unknown
   bool operator==(const Hello&) const = default;
 };
 

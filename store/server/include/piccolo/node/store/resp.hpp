@@ -122,6 +122,7 @@ class Reply {
   void error(std::string_view text);
   void integer(std::int64_t value);
   void bulk(std::string_view value);
+  void real(double value);            // with 17 digits; a bulk string in RESP2
   void text(std::string_view value);  // a bulk string for people
   void null();
   void null_array();

@@ -41,6 +41,11 @@ class StoreObserver {
   virtual void received(const raft::Message& /*message*/) {}
   // From now on, it keeps connections to these addresses. It may try others for members that moved.
   virtual void connects_to(std::span<const HostPort> /*members*/) {}
+  // As the leader, it has run the scripts in `requests`, which begin with a header, and has put
+  // their effects into the entry `at`. If nothing has changed, there is no entry, and they have
+  // seen the data after `at`.
+  virtual void ran_scripts(std::string_view /*requests*/, raft::Position /*at*/,
+                           bool /*has_entry*/) {}
   // This member has other data than the node after this entry.
   virtual void data_differs(raft::ServerId /*member*/, raft::Position /*at*/) {}
 

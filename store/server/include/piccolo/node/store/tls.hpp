@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <expected>
 #include <memory>
+#include <optional>
 #include <string>
 #include <system_error>
 
@@ -83,6 +84,8 @@ class Tls {
   // Until canceled: loads files that have changed, within 2 seconds, for new connections. Bad files
   // are logged and change nothing. Warns before the certificate expires.
   Task<void> watch_files();
+  // Of the certificate in use, if there is one.
+  std::optional<WallTime> certificate_expiry() const;
 
   Task<Result<Stream>> connect(Stream stream, std::string host, TlsPeer peer);
   // These follow `members` and `clients` of the configuration, and log whom they refuse.

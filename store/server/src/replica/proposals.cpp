@@ -1,0 +1,226 @@
+#include "replica/proposals.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace piccolo::store {
+namespace {
+
+// Asks a member for its monotonic clock, in nanoseconds.
+constexpr std::string_view clock_request = "*1\r\n$6\r\n_CLOCK\r\n";
+
+std::int64_t wall_ms_of(const Clock& clock) {
+  return clock.wall_now().time_since_epoch() / std::chrono::milliseconds(1);
+}
+
+}  // namespace
+
+Proposals::Proposals(const ReplicaParts& parts, const Neighbours& neighbours,
+                     std::uint32_t known_version)
+    : env_(parts.env),
+      config_(parts.config.store),
+      sizes_(parts.sizes),
+      observer_(parts.observer),
+      files_(parts.files),
+      raft_(parts.raft),
+      links_(parts.links),
+      steps_(parts.steps),
+      data_(parts.data),
+      waiting_(neighbours.waiting),
+      timers_(neighbours.timers),
+      scripts_(neighbours.scripts),
+      abilities_(neighbours.abilities),
+      snapshots_(neighbours.snapshots),
+      health_(neighbours.health),
+      known_version_(known_version) {}
+
+bool Proposals::check_election() {
+  if (raft_.role() != raft::Role::leader || last_led_ == raft_.term()) return false;
+  last_led_ = raft_.term();
+  elected_at_ = env_.clock.now();
+  own_first_ = raft_.log().last_index();
+  last_header_ = {0, elected_at_};
+  clock_.elected(elected_at_);
+  return true;
+}
+
+void Proposals::applied(raft::Index index) noexcept {
+  if (index == own_first_) clock_.inherited(data_.keyspace.time_ms());
+}
+
+std::uint32_t Proposals::version_to_write() const {
+  return std::max(
+      {files_.data_version(), data_.keyspace.data_version(), abilities_.common_version()});
+}
+
+// ---- entries ----
+
+std::shared_ptr<const std::string> Proposals::next_entry() {
+  if (scripts_.is_paused()) return entry_of_scripts(scripts_.resume());
+  const bool is_leader = raft_.role() == raft::Role::leader;
+  const std::uint32_t version = version_to_write();
+  // Until its snapshot is loaded, a restored store does not know its version.
+  const bool is_unsure = data_.is_loading && version < known_version_;
+  if (is_leader && (is_unsure || snapshots_.is_log_too_long())) {
+    waiting_.postpone_writes();
+    return nullptr;
+  }
+  const TimePoint now = env_.clock.now();
+  std::string header;
+  proposing_ = {};
+  if (version > first_data_version) {
+    proposing_.header = {version, clock_.elapsed_ms(now), wall_ms_of(env_.clock),
+                         abilities_.quota_bytes(), abilities_.request_bytes()};
+    append_entry_header(header, *proposing_.header);
+  }
+  if (const WriteBatch* const batch = version >= 3 ? waiting_.next_with_scripts() : nullptr) {
+    // Scripts must see all earlier entries. If the version has just risen, a tick goes first.
+    const bool has_applied_all = !data_.is_loading && data_.index == raft_.log().last_index();
+    if (has_applied_all && data_.keyspace.data_version() >= 3) {
+      return entry_of_scripts(scripts_.start(*batch, *proposing_.header, next_tick() <= now));
+    }
+    waiting_.postpone_writes();
+    if (!has_applied_all) return nullptr;
+  } else if (auto writes = waiting_.take_writes(header)) {
+    return writes;
+  }
+  if (!is_leader || header.empty() || next_tick() > now) return nullptr;
+  proposing_.is_tick = true;
+  if (next_expiry() <= now) env_.probes.reached("tick at a deadline");
+  return std::make_shared<const std::string>(std::move(header));
+}
+
+// `drafted`: empty if the scripts have paused.
+std::shared_ptr<const std::string> Proposals::entry_of_scripts(
+    std::optional<DraftedBatch> drafted) {
+  if (!drafted) {
+    env_.probes.reached("script paused");
+    timers_.propose_at(saturating_add(env_.clock.now(), sizes_.script_pause));
+    return nullptr;
+  }
+  if (observer_ != nullptr) {
+    const WriteBatch& batch = *waiting_.next_with_scripts();
+    std::size_t bytes = 0;
+    for (std::size_t part = 0; part < drafted->parts.size(); ++part)
+      bytes += batch.parts[part].bytes;
+    append_entry_header(proposing_.scripts, proposing_.header.value());
+    proposing_.scripts.append(*batch.requests, 0, bytes);
+    if (drafted->entry.empty())
+      observer_->ran_scripts(proposing_.scripts, raft_.log().at(data_.index), false);
+  }
+  std::shared_ptr<const std::string> entry = waiting_.take_drafted(*std::move(drafted));
+  if (entry == nullptr) {  // no step follows
+    execute_reads();
+    plan_tick();
+  }
+  return entry;
+}
+
+void Proposals::proposed(raft::Index index) {
+  if (!proposing_.is_tick) waiting_.proposed({index, raft_.term()});
+  if (index == 0) {
+    no_tick_before_ = saturating_add(env_.clock.now(), config_.heartbeat);
+  } else if (proposing_.header) {
+    clock_.count(proposing_.header->elapsed_ms);
+    last_header_ = {index, env_.clock.now()};
+    if (!proposing_.scripts.empty())
+      observer_->ran_scripts(proposing_.scripts, {index, raft_.term()}, true);
+  }
+}
+
+// ---- ticks ----
+
+// When the next key is due; never, unless this member is the leader and knows the store time.
+TimePoint Proposals::next_expiry() const {
+  if (raft_.role() != raft::Role::leader || data_.index < own_first_) return TimePoint::max();
+  const std::optional<std::int64_t> expiry = data_.keyspace.next_expiry_ms();
+  return expiry ? clock_.moment_of(*expiry) : TimePoint::max();
+}
+
+// Only one header is on its way, so ticks cannot pile up while nothing is committed.
+TimePoint Proposals::next_tick() const {
+  if (data_.is_loading || last_header_.index > data_.index || !health_.store_can_write())
+    return TimePoint::max();
+  if (data_.keyspace.data_version() < version_to_write()) return no_tick_before_;
+  if (data_.index < own_first_) return TimePoint::max();
+  if (data_.keyspace.has_expired_keys()) return no_tick_before_;
+  if (!data_.keyspace.next_expiry_ms()) return TimePoint::max();
+  // Unless somebody waits, keys that are due within a short time share a tick.
+  const Duration gap = waiting_.has_reads_up_to(data_.index) ? Duration(0) : config_.heartbeat / 5;
+  const TimePoint due = std::max(next_expiry(), saturating_add(last_header_.at, gap));
+  // A failover loses the time since the last header.
+  const TimePoint periodic = saturating_add(last_header_.at, config_.leader_timeout);
+  return std::max(std::min(due, periodic), no_tick_before_);
+}
+
+void Proposals::plan_tick() {
+  if (raft_.role() != raft::Role::leader || scripts_.is_paused()) return;
+  const TimePoint at = next_tick();
+  if (at == TimePoint::max()) return;
+  if (at <= env_.clock.now()) {
+    steps_.post(raft::Propose());
+  } else {
+    timers_.propose_at(at);
+  }
+}
+
+// A read that has arrived after a deadline waits for the tick. But late is not wrong, and reads
+// must work when nothing can be written. So it does not wait for long.
+void Proposals::execute_reads() {
+  if (!waiting_.has_reads_up_to(data_.index) || scripts_.is_paused()) return;
+  TimePoint arrived_before = TimePoint::max();
+  if (raft_.role() == raft::Role::leader && data_.index >= own_first_) {
+    const TimePoint now = env_.clock.now();
+    data_.keyspace.set_present(clock_.time_at(now) - data_.keyspace.time_ms(),
+                               wall_ms_of(env_.clock));
+    if (health_.store_can_write())
+      arrived_before = std::max(next_expiry(), now - config_.leader_timeout);
+  }
+  data_.keyspace.set_position(data_.index);
+  waiting_.execute_reads(data_.index, data_.keyspace, arrived_before);
+  if (waiting_.has_reads_up_to(data_.index)) env_.probes.reached("read waits for a tick");
+}
+
+// ---- the clocks of the other members ----
+
+void Proposals::check_clocks() {
+  if (raft_.role() != raft::Role::leader || !data_.keyspace.next_expiry_ms())
+    return clock_check_.clear();
+  const Duration gain = clock_check_.take_gain(raft_.configuration().majority(), env_.clock.now());
+  if (gain > Duration(0)) env_.probes.reached("store time held back");
+  clock_.hold_back(gain);
+  for (const raft::Server& server : raft_.configuration().servers) {
+    if (!server.votes || server.id == raft_.self() || links_.hello_of(server.id) == nullptr)
+      continue;
+    if (asked_for_clock_.insert(server.id).second) steps_.spawn(ask_for_clock(server.id));
+  }
+}
+
+Task<void> Proposals::ask_for_clock(raft::ServerId server) {
+  ClockReading reading;
+  reading.asked = env_.clock.now();
+  const ForwardResult result = co_await links_.forward(server, false, clock_request, 1, 2);
+  reading.answered = env_.clock.now();
+  asked_for_clock_.erase(server);
+  ReplyValue value;
+  const Hello* const hello = links_.hello_of(server);
+  if (hello == nullptr || !parse_reply(result.replies, value) ||
+      value.type != ReplyValue::Type::integer)
+    co_return;
+  reading.instance = hello->instance;
+  // Limited, so that no difference can overflow.
+  constexpr std::int64_t limit = std::int64_t{1} << 61U;
+  reading.clock = Duration(std::clamp(value.integer, -limit, limit));
+  clock_check_.add(server, reading);
+}
+
+bool Proposals::tell_clock(const ForwardedRequest& request, Reply& replies) const {
+  if (request.requests != clock_request) return false;
+  replies.integer(env_.clock.now().time_since_epoch().count());
+  return true;
+}
+
+}  // namespace piccolo::store

@@ -1,0 +1,104 @@
+#pragma once
+
+// The entries that a leader makes of the waiting writes. Their headers raise the data version and
+// move the store time.
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "piccolo/node/store/entry_header.hpp"
+#include "replica/abilities.hpp"
+#include "replica/clock_check.hpp"
+#include "replica/health.hpp"
+#include "replica/parts.hpp"
+#include "replica/script_runner.hpp"
+#include "replica/snapshots.hpp"
+#include "replica/store_clock.hpp"
+#include "replica/timers.hpp"
+#include "replica/waiting_commands.hpp"
+
+namespace piccolo::store {
+
+class Proposals {
+ public:
+  struct Neighbours {
+    WaitingCommands& waiting;
+    Timers& timers;
+    ScriptRunner& scripts;
+    const Abilities& abilities;
+    const Snapshots& snapshots;
+    const Health& health;
+  };
+
+  // `known_version`: the newest data version that this member knows.
+  Proposals(const ReplicaParts& parts, const Neighbours& neighbours, std::uint32_t known_version);
+
+  // After each step. Returns whether this member has just been elected.
+  bool check_election();
+  TimePoint elected_at() const noexcept { return elected_at_; }
+  void applied(raft::Index index) noexcept;
+
+  // As soon as an entry of a version is in the log, it may get committed.
+  std::uint32_t version_to_write() const;
+
+  // The waiting writes, or a tick; null if there is nothing to propose, or not yet.
+  std::shared_ptr<const std::string> next_entry();
+  // `index`: of the entry from `next_entry`. 0: it was refused.
+  void proposed(raft::Index index);
+  // Asks for a `Propose` when the next tick is due.
+  void plan_tick();
+  // Those that are confirmed, with the present time.
+  void execute_reads();
+
+  // Periodically: holds the store time back if this clock is faster than those of the majority.
+  void check_clocks();
+  // The other side of that. False if the request is something else.
+  bool tell_clock(const ForwardedRequest& request, Reply& replies) const;
+
+ private:
+  std::shared_ptr<const std::string> entry_of_scripts(std::optional<DraftedBatch> drafted);
+  TimePoint next_expiry() const;
+  TimePoint next_tick() const;
+  Task<void> ask_for_clock(raft::ServerId server);
+
+  Env& env_;
+  const StoreConfig& config_;
+  const Sizes& sizes_;
+  StoreObserver* const observer_;
+  const ServerFiles& files_;
+  const raft::Raft& raft_;
+  Links& links_;
+  Steps& steps_;
+  AppliedData& data_;
+  WaitingCommands& waiting_;
+  Timers& timers_;
+  ScriptRunner& scripts_;
+  const Abilities& abilities_;
+  const Snapshots& snapshots_;
+  const Health& health_;
+  const std::uint32_t known_version_;
+
+  // Since it was last elected:
+  raft::Term last_led_ = 0;
+  TimePoint elected_at_;
+  raft::Index own_first_ = 0;  // entry
+  struct {
+    raft::Index index = 0;
+    TimePoint at;
+  } last_header_;
+  StoreClock clock_;
+  ClockCheck clock_check_{config_.leader_timeout};
+  std::set<raft::ServerId> asked_for_clock_;
+  struct Proposal {
+    std::optional<EntryHeader> header;
+    bool is_tick = false;
+    std::string scripts;  // for the observer: the requests of which the entry has the effects
+  };
+  Proposal proposing_;
+  TimePoint no_tick_before_;
+};
+
+}  // namespace piccolo::store
