@@ -29,6 +29,9 @@ FLOATS += ["1e5000", "1e-5000"]
 IS_X86 = platform.machine() == "x86_64"
 if IS_X86:
     FLOATS += ["0.1", "1000.1", "-1e-17", "5e-18", "123456789.123456789e7", "1e30", "1.1e4932", "1e-4940"]
+NAMES = ["", "a", "b", "ab", "k", "7", "\0\r\n"]
+# Exact in binary, because the digits of other scores depend on the version of Redis.
+SCORES = ["0", "1", "2", "-3", "2.5", "+1e2", "-.25", "inf", "-inf"]
 PATTERN_PARTS = ["a", "b", "k", "*", "*", "?", "[ab]", "[^a]", "[c-a]", "[a-]", "[\\]]", "[", "]", "\\", "\\*", "[]", "[^"]
 WEEK = 7 * 24 * 3600
 
@@ -54,6 +57,21 @@ FORMS = {
     "getex": "<key> <getex_options>",
     "getrange": "<key> <offset> <offset>",
     "getset": "<key> <value>",
+    "hdel": "<hash> <names>",
+    "hexists": "<hash> <name>",
+    "hget": "<hash> <name>",
+    "hgetall": "<hash>",
+    "hincrby": "<hash> <name> <number>",
+    "hincrbyfloat": "<hash> <name> <score>",
+    "hkeys": "<hash>",
+    "hlen": "<hash>",
+    "hmget": "<hash> <names>",
+    "hmset": "<hash> <fields>",
+    "hscan": "<hash> 0",
+    "hset": "<hash> <fields>",
+    "hsetnx": "<hash> <name> <number>",
+    "hstrlen": "<hash> <name>",
+    "hvals": "<hash>",
     "incr": "<key>",
     "incrby": "<key> <number>",
     "incrbyfloat": "<key> <fraction>",
@@ -84,14 +102,39 @@ FORMS = {
     "ttl": "<key>",
     "type": "<key>",
     "unlink": "<keys>",
+    "zadd": "<zset> <add_options> <members>",
+    "zcard": "<zset>",
+    "zcount": "<zset> <bound> <bound>",
+    "zincrby": "<zset> <score> <name>",
+    "zinterstore": "<zset> <inputs>",
+    "zlexcount": "equal <name_bound> <name_bound>",
+    "zmscore": "<zset> <names>",
+    "zpopmax": "<zset> <maybe_offset>",
+    "zpopmin": "<zset> <maybe_offset>",
+    "zrange": "<zset> <range>",
+    "zrangebylex": "equal <name_bound> <name_bound> <range_options>",
+    "zrangebyscore": "<zset> <bound> <bound> <range_options>",
+    "zrank": "<zset> <name>",
+    "zrem": "<zset> <names>",
+    "zremrangebylex": "equal <name_bound> <name_bound>",
+    "zremrangebyrank": "<zset> <offset> <offset>",
+    "zremrangebyscore": "<zset> <bound> <bound>",
+    "zrevrange": "<zset> <offset> <offset> <range_options>",
+    "zrevrangebylex": "equal <name_bound> <name_bound> <range_options>",
+    "zrevrangebyscore": "<zset> <bound> <bound> <range_options>",
+    "zrevrank": "<zset> <name>",
+    "zscan": "<zset> 0 MATCH <pattern>",
+    "zscore": "<zset> <name>",
+    "zunionstore": "<zset> <inputs>",
 }
-WEIGHTS = {"set": 12, "flushall": 0.2, "flushdb": 0.2}
+WEIGHTS = {"set": 12, "zadd": 8, "hset": 3, "flushall": 0.2, "flushdb": 0.2}
 
 IN_SESSIONS_TEST = "discard exec multi psubscribe publish pubsub punsubscribe subscribe unsubscribe unwatch watch".split()
 
 # Commands that cannot be compared with Redis 7.0, and the tests that they have instead.
 NOT_COMPARED = {
     "backup": "tests/store_world",
+    "cluster": "tests/store_clients",
     "eval": "scripts_test.py",
     "eval_ro": "scripts_test.py",
     "evalsha": "scripts_test.py",
@@ -100,7 +143,13 @@ NOT_COMPARED = {
     "info": "redis_test.py",
     "member": "tests/store_world",
     "quit": "redis_test.py",
+    "readonly": "tests/store_clients",
+    "readwrite": "tests/store_clients",
+    "role": "tests/store_clients",
     "script": "scripts_test.py",
+    "sentinel": "tests/store_clients",
+    "wait": "tests/store_clients",
+    "waitaof": "tests/store_clients",
 }
 
 
@@ -183,7 +232,54 @@ class Arguments:
         return ["".join(self.draw.choices(PATTERN_PARTS, k=self.draw.randint(1, 4)))]
 
     def scan_options(self):
-        return self.some("MATCH <pattern>", "COUNT <offset>", "TYPE string", "TYPE list")
+        return self.some("MATCH <pattern>", "COUNT <offset>", "TYPE string", "TYPE hash", "TYPE zset", "TYPE list")
+
+    def hash(self):
+        return self.one(["hash"], KEYS)
+
+    def zset(self):
+        return self.one(["zset", "zset2"], KEYS)
+
+    def name(self):
+        return self.one(NAMES)
+
+    def names(self):
+        return self.name() + self.some("<name>")
+
+    def fields(self):
+        return self.expand("<name> <number>") + self.some("<name> <score>")
+
+    def score(self):
+        return self.one(SCORES, ["x", "nan", "1e999", " 1", "1 ", "0x10"])
+
+    def members(self):
+        return self.expand("<score> <name>") + self.some("<score> <name>")
+
+    def add_options(self):
+        return self.some("NX", "XX", "GT", "lt", "CH", "INCR")
+
+    def maybe_offset(self):
+        return self.one(INTEGERS) if self.draw.random() < 0.5 else []
+
+    def bound(self):
+        return self.one([*SCORES, *("(" + score for score in SCORES)], ["x", "nan", "[1"])
+
+    def name_bound(self):
+        return self.one(["-", "+", *(kind + name for kind in "[(" for name in NAMES)], ["a", "-a"])
+
+    def range_options(self):
+        return self.some("WITHSCORES", "WITHSCORES", "LIMIT <offset> <offset>")
+
+    def range(self):
+        form = self.draw.choice(["<offset> <offset>", "<bound> <bound> BYSCORE"])
+        return self.expand(form) + self.some("REV", "<range_options>")
+
+    def inputs(self):
+        options = self.some("WEIGHTS <weight> <weight>", "AGGREGATE MIN", "AGGREGATE max", "AGGREGATE SUM", "AGGREGATE x")
+        return self.expand("2 <zset> <zset>") + options
+
+    def weight(self):
+        return self.one(["1", "2"], ["x"])
 
 
 class Connection(Client):
@@ -249,8 +345,11 @@ class DifferentialTest(TwoServers):
         name = words[0].lower()
         if name == "scan":
             return self.assertEqual(store.scan(*words), redis.scan(*words), words)
-        if name == "incrbyfloat" and not IS_X86 and len(words) > 1 and len(redis.call("GET", words[1])[1] or b"") > 15:
+        if name == "incrbyfloat" and not IS_X86 and len(words) > 1 and len(redis.call("MGET", words[1])[1][0][1] or b"") > 15:
             words = ["strlen", words[1]]
+        if name.endswith(("lex", "lexcount")):  # these need equal scores
+            for server in (store, redis):
+                server.call("ZADD", "equal", *(word for each in NAMES for word in ("0", each)))
         got = store.call(*words)
         expected = delete_if(redis, *words[1:]) if name == "delex" else redis.call(*words)
         if got[0] == expected[0] != "-":
@@ -258,14 +357,17 @@ class DifferentialTest(TwoServers):
                 unit = 1000 if name[0] == "p" else 1
                 is_exact = "time" in name and expected[1] >= 10**11 * unit
                 return self.assertAlmostEqual(got[1], expected[1], delta=0 if is_exact else WEEK * unit // 2, msg=words)
-            if name == "keys":
+            if name in ("keys", "hkeys", "hvals"):
                 return self.assertCountEqual(got[1], expected[1], words)
+            if name in ("hgetall", "hscan"):
+                fields = [reply[1] if name == "hgetall" else reply[1][1][1] for reply in (got, expected)]
+                return self.assertCountEqual(*(zip(each[::2], each[1::2]) for each in fields), words)
             if name == "randomkey" and expected[1] not in (None, b""):
                 return self.assertIn(got, redis.call("KEYS", "*")[1])
             if name == "time":
                 return self.assertAlmostEqual(int(got[1][0][1]), int(expected[1][0][1]), delta=WEEK)
             if name == "memory" and got[0] == ":":
-                return self.assertGreater(got[1], redis.call("STRLEN", words[2])[1])
+                return self.assertGreater(got[1], length[1] if (length := redis.call("STRLEN", words[2]))[0] == ":" else 0)
         self.assertEqual(got, expected, words)
         # Redis counts a key that was set with a past deadline until something touches it.
         return redis.call("EXISTS", *KEYS, "x") if name == "set" else None
@@ -276,7 +378,7 @@ class DifferentialTest(TwoServers):
                 store, redis = self.connect(2 + seed % 2)
                 arguments = Arguments(seed)
                 sent = set()
-                for _ in range(4000):
+                for _ in range(7000):
                     words = arguments.request()
                     self.compare(store, redis, words)
                     sent.add(words[0].lower())
@@ -309,7 +411,10 @@ class DifferentialTest(TwoServers):
 
 def delete_if(redis, key, condition=None, compared=""):
     """DELEX for Redis 7.0, which does not have it."""
-    is_equal = redis.call("MGET", key)[1][0] == ("$", compared.encode())
+    value = redis.call("GET", key)
+    if condition is not None and value[0] == "-":
+        return value
+    is_equal = value == ("$", compared.encode())
     return redis.call("DEL", key) if condition is None or is_equal == (condition == "IFEQ") else (":", 0)
 
 

@@ -97,7 +97,7 @@ TEST_CASE("versions: a member refuses new requests until a header raises the ver
   append_entry_header(entry, {});
   append_request(entry, {"SETNX", "b", "1"});
   member.keyspace.execute(entry);
-  CHECK(member.keyspace.data_version() == 2);
+  CHECK(member.keyspace.data_version() == newest_data_version);
   CHECK(member.ask("FENCE a") == ":1");
   CHECK(member.ask("FENCE b") == ":2");
   CHECK(member.ask("_ENTRY 2 1000 0 0").starts_with("-ERR unknown command"));

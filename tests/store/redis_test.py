@@ -320,7 +320,7 @@ class ConnectionTest(unittest.TestCase):
             first.ask(b"")
             with Client(address) as third:
                 third.ask(b"PING\r\n")
-                self.assertRegex(second.rest(b""), b"^-ERR max number of clients reached: `connections_max` is 2,")
+                self.assertEqual(second.rest(b""), b"")
                 self.assertEqual(first.ask(b"PING\r\n"), b"+PONG\r\n")
 
     def test_client_that_does_not_read(self):

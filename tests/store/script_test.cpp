@@ -1,5 +1,5 @@
-// What scripts cannot do, and that all members agree on what they do. scripts_test.py compares them
-// with Redis.
+// Scripts of data version 2: what they cannot do, and that all members agree on what they do.
+// script_effects_test.cpp has later ones.
 
 #include <fmt/format.h>
 
@@ -9,9 +9,10 @@
 #include <vector>
 
 #include "catch.hpp"
+#include "piccolo/node/store/commands.hpp"
 #include "piccolo/node/store/entry_header.hpp"
 #include "piccolo/node/store/keyspace.hpp"
-#include "scripts/limits.hpp"
+#include "scripts/frozen/limits.hpp"
 #include "scripts/sha1.hpp"
 
 namespace script_test {
@@ -42,7 +43,7 @@ std::string eval(std::string_view script) {
 
 std::string entry_of(const std::string& requests) {
   std::string entry;
-  append_entry_header(entry, {newest_data_version, 7, 1'700'000'000'000, 0});
+  append_entry_header(entry, {2, 7, 1'700'000'000'000, 0});
   return entry + requests;
 }
 
@@ -244,6 +245,15 @@ TEST_CASE("the addresses and the steps of scripts are those of data version 2") 
   REQUIRE(ask(keyspace, {"GET", "n"}) == "$5\r\n22939\r\n");
 }
 
+TEST_CASE("later commands are unknown to scripts of data version 2") {
+  for (const Command& command : all_commands()) {
+    if (command.version <= 2) continue;
+    require_error(fmt::format("redis.call('{}')", command.name),
+                  "ERR Unknown Redis command called from script script");
+  }
+  require_error("return struct", "nonexistent global variable");
+}
+
 TEST_CASE("math.random differs between scripts that follow a change") {
   Keyspace keyspace;
   const char* const draw = "redis.call('incr', 'n') return math.random(1e9)";
@@ -285,7 +295,7 @@ TEST_CASE("at the quota, a script can release a lock but not take one") {
   Keyspace keyspace;
   ask(keyspace, {"SET", "lock", "mine"});
   ask(keyspace, {"SET", "other", "data"});
-  keyspace.apply({newest_data_version, 0, 0, 1});
+  keyspace.apply({2, 0, 0, 1});
   REQUIRE(ask(keyspace, {"EVAL", "return redis.call('set', 'a', 1)", "0"}).starts_with("-OOM"));
   REQUIRE(ask(keyspace, {"EVAL", "#!lua\nreturn 1", "0"}).starts_with("-OOM"));
   const char* const release = "return redis.call('get', 'lock') and redis.call('del', 'lock')";

@@ -106,9 +106,16 @@ class SessionsTest(differential_test.TwoServers):
         for line in ["MULTI", "SET a 1", "SUBSCRIBE news", "GET a", "EXEC", "UNSUBSCRIBE", "MULTI", "RESET", "EXEC"]:
             self.assertEqual(*(each.call(*line.split()) for each in pair), line)
 
-    def test_notifications_cannot_be_turned_off(self):
-        store, _ = self.connect(2)
-        self.assertIn(b"always on", store.call("CONFIG", "SET", "notify-keyspace-events", "")[1])
+    def test_notifications_follow_their_filter(self):
+        clients, subscribers = self.connect(2), self.connect(2)
+        for each in subscribers:
+            each.call("PSUBSCRIBE", "__key*")
+        for flags in ["", "KA", "E$", "Kg", "KEh", "Ez", "Ex", "AKE"]:
+            for line in [f"CONFIG,SET,notify-keyspace-events,{flags}", "CONFIG,GET,notify-keyspace-events", "SET,a,1,EX,9999",
+                         "INCR,a", "HSET,h,f,1", "HDEL,h,f", "ZADD,z,1,m", "ZPOPMIN,z", "DEL,a"]:
+                self.assertEqual(*(each.call(*line.split(",")) for each in clients), line)
+                self.assertEqual(*(replies_to(each, "PING") for each in subscribers), (flags, line))
+        store = clients[0]
         self.assertIn(b"no events of the classes", store.call("CONFIG", "SET", "notify-keyspace-events", "Em")[1])
 
 

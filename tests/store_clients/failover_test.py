@@ -11,12 +11,12 @@ import sys
 import threading
 from pathlib import Path
 
+from manual import install_npm
 from store_support import StoreTest
 from support import main
 from three_members import ThreeMembers
 
 HERE = Path(__file__).resolve().parent
-PACKAGES = HERE.parents[1] / "build/store_clients"
 FAILOVERS = 3
 ROUNDS = 10  # of each workload on each member, between two failovers
 # What a client may see when a member dies.
@@ -64,11 +64,8 @@ class Failover(StoreTest):
         self.check([sys.executable, "-B", HERE / "workloads.py"], ["lock", "pipeline"])
 
     def test_npm(self):
-        PACKAGES.mkdir(parents=True, exist_ok=True)
-        for name in ("package.json", "package-lock.json", "workloads.mjs"):
-            shutil.copy(HERE / name, PACKAGES)
-        subprocess.run(["npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"], cwd=PACKAGES, check=True)
-        self.check(["node", PACKAGES / "workloads.mjs"], ["redlock", "limiter-ioredis", "limiter-node-redis", "sessions"])
+        workloads = shutil.copy(HERE / "workloads.mjs", install_npm())
+        self.check(["node", workloads], ["redlock", "limiter-ioredis", "limiter-node-redis", "sessions"])
 
 
 if __name__ == "__main__":

@@ -226,7 +226,9 @@ void expect_restorable(Keyspace& keyspace) {
 
 Samples command_entries() {
   std::string header;
-  append_entry_header(header, {newest_data_version, 100, 1'767'225'600'000, 1 << 20});
+  append_entry_header(header, {2, 100, 1'767'225'600'000, 1 << 20});
+  std::string newest;
+  append_entry_header(newest, {newest_data_version, 100, 1'767'225'600'000, 1 << 20});
   return {
       header + requests_of({{"SET", "a", "1", "PX", "150"},
                             {"SET", "b", "two"},
@@ -239,7 +241,16 @@ Samples command_entries() {
                             {"RENAME", "a", "e"}}),
       header + requests_of({{"_EXEC", "1", "a", "1", requests_of({{"INCR", "c"}, {"GET", "b"}})},
                             {"_EXEC", "0", requests_of({{"APPEND", "b", "x"}, {"TTL", "a"}})}}),
-      header, requests_of({{"SET", "a", "1", "NX"}, {"INCRBY", "a", "7"}})};
+      newest + requests_of({{"HSET", "h", "f", "1", "g", "2"},
+                            {"ZADD", "z", "GT", "1.5", "m", "-inf", "n"},
+                            {"ZUNIONSTORE", "y", "2", "z", "z", "WEIGHTS", "1", "2"},
+                            {"ZREMRANGEBYSCORE", "z", "(1", "2"}}),
+      newest +
+          requests_of(
+              {{"_EFFECTS", ":1\r\n",
+                requests_of({{"HINCRBY", "h", "f", "1"}, {"PEXPIRE", "h", "9"}, {"_SCRIPT"}})}}),
+      header,
+      requests_of({{"SET", "a", "1", "NX"}, {"INCRBY", "a", "7"}})};
 }
 
 bool apply_entry(std::string_view bytes) {

@@ -188,15 +188,20 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   const std::string third = encoded(Introduction(hello, {1, 3}));
   CHECK(decode<Introduction>(third)->hello == hello);
   hello.health.contention = store::Contention::high;
+  const std::string fourth = encoded(Introduction(hello, {1, 4}));
+  CHECK(fourth.substr(old.size()) == third.substr(old.size()) + "\x02");
+  hello.health.is_behind = true;
+  hello.announced = {"h", 1, 2};
+  hello.request_bytes = 3;
   const std::string bytes = encoded(Introduction(hello));
-  CHECK(bytes.substr(old.size()) == third.substr(old.size()) + "\x02");
+  CHECK(bytes.substr(fourth.size()) == "\x01\x01\0\0\0h\x01\0\x02\0\x03\0\0\0\0\0\0\0"s);
   CHECK(decode<Introduction>(bytes)->hello == hello);
   // A later version adds something.
   CHECK(decode<Introduction>(bytes + "more")->hello == hello);
   // One that is too new has another content.
-  const auto later = decode<Introduction>("piccolo\0\x05\0\x09\0???"s);
+  const auto later = decode<Introduction>("piccolo\0\x06\0\x09\0???"s);
   REQUIRE(later);
-  CHECK(later->versions == ProtocolVersions{5, 9});
+  CHECK(later->versions == ProtocolVersions{6, 9});
   CHECK_FALSE(later->versions.overlap(ProtocolVersions()));
 
   CHECK_FALSE(decode<Introduction>("*1\r\n$4\r\nPING\r\n"));

@@ -8,6 +8,7 @@ piccolo_test(store_world_tests
     damage_test.cpp
     data_versions_test.cpp
     digests_test.cpp
+    discovery_test.cpp
     full_disks_test.cpp
     large_data_test.cpp
     lost_replies_test.cpp
@@ -17,6 +18,7 @@ piccolo_test(store_world_tests
     scripted_client.cpp
     scripted_store.cpp
     survivor_test.cpp
+    scripts_test.cpp
     snapshots_test.cpp
     stalls_test.cpp
     store_model_test.cpp

@@ -82,10 +82,11 @@ TEST_CASE("logins: a connection that does not log in has a deadline") {
   store.run_for(9s);
   CHECK(stranger.ask("RESET") == "RESET");
   const TimePoint begin = store.world.now();
-  CHECK(stranger.next(2) == "NOAUTH No login within `login_timeout`, which is 10s.; closed");
+  CHECK(stranger.next() == "closed");
   CHECK(store.world.now() - begin < 2s);
   CHECK(known.ask("PING; RESET") == "PONG; RESET");
-  CHECK(known.next().starts_with("NOAUTH No login"));
+  known.send_bytes("PI");
+  CHECK(known.next(2) == "NOAUTH No login within `login_timeout`, which is 10s.; closed");
 }
 
 TEST_CASE("logins: only a connection that has logged in pushes out another one that has") {
@@ -98,7 +99,8 @@ TEST_CASE("logins: only a connection that has logged in pushes out another one t
   store.run_for(10ms);
   start_crowd(store, host, 1100, logs_in ? "AUTH secret\r\n" : "PING\r\n");
   const std::string no_room = "ERR max number of clients reached: `connections_max` is 1024";
-  CHECK((logs_in ? idle : stranger).next().starts_with(no_room));
+  CHECK((logs_in ? idle : stranger).next() == "closed");
+  CHECK(store.logs[0].contains(no_room));
   store.run_for(1s);
   CHECK(ScriptedClient(store, host, 0).ask("AUTH secret; PING") == "OK; PONG");
   if (!logs_in) CHECK(idle.ask("PING") == "PONG");
@@ -113,6 +115,7 @@ TEST_CASE("buffers: the client with the largest is disconnected, and small reque
   ScriptedClient greedy(store, host, 0);
   const std::string value(500'000, 'v');
   REQUIRE(store.ask(0, {"SET", "a", value}) == "OK");
+  bool is_asked = true;
   SECTION("a request") { greedy.send_words({"SET", "b", std::string(5 << 20, 'v')}); }
   SECTION("a transaction") {
     greedy.send("MULTI");
@@ -126,10 +129,13 @@ TEST_CASE("buffers: the client with the largest is disconnected, and small reque
     greedy.reads = false;
     REQUIRE(store.pipeline(0, 30, {"PUBLISH", "news", value}));
     greedy.reads = true;
+    is_asked = false;
   }
   const std::deque<std::string> replies = greedy.rest();
   REQUIRE_FALSE(replies.empty());
-  CHECK(replies.back().starts_with("OOM The buffers of all clients exceed `client_buffer_bytes`"));
+  const std::string error = "OOM The buffers of all clients exceed `client_buffer_bytes`";
+  CHECK(replies.back().starts_with(error) == is_asked);
+  CHECK(store.logs[0].contains(error));
   CHECK(small.ask("EXISTS b; GET a; DEL a") == "0; v*500000; 1");
 }
 

@@ -9,6 +9,7 @@
 #include "catch.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_sim/faults.hpp"
+#include "scripted_client.hpp"
 #include "scripted_store.hpp"
 #include "store/connection.hpp"
 
@@ -74,14 +75,40 @@ TEST_CASE("versions: new commands are refused until the last member is upgraded"
   store.run_for(3s);
   check_refuses_new_commands(store, 1, 0);
   CHECK(store.info_number(1, "data_version") == 1);
-  CHECK(store.info_number(1, "newest_data_version") == 2);
+  CHECK(store.info_number(1, "newest_data_version") == 3);
 
   restart_as(store, 0, store::ProtocolVersions());
-  for (HostId node = 0; node < 3; ++node) CHECK(store.info_number(node, "data_version") == 2);
+  for (HostId node = 0; node < 3; ++node) CHECK(store.info_number(node, "data_version") == 3);
   CHECK(store.integer(0, {"EXPIRE", "old", "5"}) == 1);
   restart_as(store, 0, first_release);
   CHECK(std::exchange(store.error, {}) == Errc::unknown_version);
   CHECK(store.ask(2, {"SET", "new", "1", "EX", "5"}) == "OK");
+}
+
+TEST_CASE(
+    "versions: scripts stay in the log, without hashes, until the last member knows version 3") {
+  constexpr store::ProtocolVersions second_release{1, 4};
+  ScriptedStore store(3, StoreConfig(), second_release);
+  restart_as(store, 1, store::ProtocolVersions());
+  restart_as(store, 2, store::ProtocolVersions());
+  const char* const halfway = "redis.call('incr', 'n') return redis.call('hincrby', 'h', 'f', 1)";
+  for (const HostId leader : {0U, 1U}) {
+    make_leader(store, leader);
+    CHECK(store.ask(2, {"HSET", "h", "f", "1"})
+              .contains("needs data version 3, which the member " + store.member(0)));
+    CHECK(ScriptedClient(store, store.world.add_host(fmt::format("app{}", leader)), 2)
+              .ask("MULTI; INCR n; HDEL h f; EXEC")
+              .contains("needs data version 3"));
+    CHECK(store.ask(2, {"EVAL", halfway, "0"}).contains("Unknown Redis command"));
+  }
+  restart_as(store, 0, store::ProtocolVersions());
+  CHECK(store.integer(2, {"EVAL", halfway, "0"}) == 1);
+  for (HostId node = 0; node < 3; ++node) restart_as(store, node, store::ProtocolVersions());
+  make_leader(store, 2);
+  CHECK(store.ask(0, {"GET", "n"}) == "3");
+  CHECK(store.ask(0, {"HGET", "h", "f"}) == "1");
+  restart_as(store, 0, second_release);
+  CHECK(std::exchange(store.error, {}) == Errc::unknown_version);
 }
 
 TEST_CASE("versions: the first client of a new store can use all commands") {
@@ -111,11 +138,11 @@ TEST_CASE("versions: a node that is too old cannot join") {
   restart_as(store, 2, first_release);
   store.run_for(3s);
   CHECK(store.info_number(2, "last_index") == 0);
-  CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 2;"));
+  CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 3;"));
   CHECK(store.logs[2].contains("upgrade this member"));
   restart_as(store, 2, store::ProtocolVersions());
   store.run_for(2s);
-  CHECK(store.info_number(2, "data_version") == 2);
+  CHECK(store.info_number(2, "data_version") == 3);
 }
 
 TEST_CASE("quota: writes that can grow are refused, in both data versions") {

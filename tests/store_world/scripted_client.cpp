@@ -43,8 +43,9 @@ std::string in_short(const store::ReplyValue& reply) {
 
 }  // namespace
 
-ScriptedClient::ScriptedClient(ScriptedStore& store, HostId from, HostId node) : store_(store) {
-  const Endpoint at(store.world.host_address(node), StoreConfig().client_port);
+ScriptedClient::ScriptedClient(ScriptedStore& store, HostId from, HostId node, std::uint16_t port)
+    : store_(store) {
+  const Endpoint at(store.world.host_address(node), port);
   process_ = store.world.add_process(from, fmt::format("c{}", store.world.process_count()),
                                      [this, at](Env& env) { return run(env, at); });
   store.world.start(process_);

@@ -15,7 +15,8 @@ namespace piccolo::test {
 class ScriptedClient {
  public:
   // `from`: a host that the test has added to the world.
-  ScriptedClient(ScriptedStore& store, HostId from, HostId node);
+  ScriptedClient(ScriptedStore& store, HostId from, HostId node,
+                 std::uint16_t port = StoreConfig().client_port);
   ~ScriptedClient();
   ScriptedClient(const ScriptedClient&) = delete;
   ScriptedClient& operator=(const ScriptedClient&) = delete;

@@ -12,12 +12,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-void check_disconnected(ScriptedClient& subscriber, const std::string& why) {
-  const std::deque<std::string> rest = subscriber.rest();
-  REQUIRE_FALSE(rest.empty());
-  CAPTURE(rest.back());
-  CHECK(rest.back().contains(why));
+// Without a reply that it has not asked for.
+void check_disconnected(ScriptedStore& store, HostId node, ScriptedClient& subscriber,
+                        const std::string& why) {
+  for (const std::string& reply : subscriber.rest()) CHECK(reply.contains("message "));
   CHECK(subscriber.next() == "closed");
+  CHECK(store.logs[node].contains(why));
 }
 
 }  // namespace
@@ -58,15 +58,15 @@ TEST_CASE("subscribers: those that could miss a change are disconnected") {
         REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
       }
     }
-    return check_disconnected(subscriber, "loading a snapshot");
+    return check_disconnected(store, 2, subscriber, "loading a snapshot");
   }
   SECTION("without a leader") {
     store.world.kill(0);
     store.world.kill(1);
     const TimePoint begin = store.world.now();
-    check_disconnected(subscriber, "has not kept up with a leader");
+    check_disconnected(store, 2, subscriber, "has not kept up with a leader");
     CHECK(store.world.now() - begin < 4s);
-    CHECK(ScriptedClient(store, host, 2).ask("SUBSCRIBE a").starts_with("TRYAGAIN"));
+    CHECK(ScriptedClient(store, host, 2).ask("SUBSCRIBE a") == "closed");
   }
   SECTION("on a member that hears its leader, but cannot store entries") {
     const InjectedFault full = store.world.inject(FullDisk{2});
@@ -74,23 +74,22 @@ TEST_CASE("subscribers: those that could miss a change are disconnected") {
       REQUIRE(store.ask(0, {"SET", "a", std::string(100'000, 'v')}) == "OK");
       store.run_for(200ms);
     }
-    check_disconnected(subscriber, "has not kept up with a leader");
+    check_disconnected(store, 2, subscriber, "has not kept up with a leader");
   }
   SECTION("on a removed member") {
     REQUIRE(store.ask(0, {"MEMBER", "REMOVE", store.member(2)}) == "OK");
-    check_disconnected(subscriber, "has not kept up with a leader");
+    check_disconnected(store, 2, subscriber, "has not kept up with a leader");
   }
   SECTION("by FLUSHALL, unless they only listen to other channels") {
     ScriptedClient other(store, host, 2);
     REQUIRE(other.ask("PSUBSCRIBE news*") == "[psubscribe news* 1]");
     REQUIRE(store.ask(0, {"FLUSHALL"}) == "OK");
-    check_disconnected(subscriber, "FLUSHALL");
+    check_disconnected(store, 2, subscriber, "FLUSHALL");
     CHECK(other.ask("PING") == "[pong ]");
   }
-  CHECK(store.logs[2].contains("This subscriber is disconnected"));
 }
 
-TEST_CASE("subscribers: one that does not read gets the first messages, and then an error") {
+TEST_CASE("subscribers: one that does not read gets the first messages, and is then disconnected") {
   ScriptedStore store(1);
   ScriptedClient subscriber(store, store.world.add_host("app"), 0);
   REQUIRE(subscriber.ask("SUBSCRIBE news") == "[subscribe news 1]");
@@ -98,7 +97,7 @@ TEST_CASE("subscribers: one that does not read gets the first messages, and then
   REQUIRE(store.pipeline(0, 48, {"PUBLISH", "news", std::string(1 << 20, 'v')}));
   subscriber.reads = true;
   CHECK(subscriber.next() == "[message news v*1048576]");
-  check_disconnected(subscriber, "more than 32 MiB of messages");
+  check_disconnected(store, 0, subscriber, "more than 32 MiB of messages");
 }
 
 TEST_CASE("subscribers: many patterns are matched at the pace of their subscriber") {

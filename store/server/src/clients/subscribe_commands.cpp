@@ -49,7 +49,7 @@ void subscribe_to(const SessionCall& call, Topic topic, std::string_view command
     return;
   }
   // Libraries subscribe again on a new connection, but not after an error.
-  if (call.errand.answer.starts_with("-TRYAGAIN")) {
+  if (!call.errand.answer.empty() && !call.errand.answer.contains("needs data version")) {
     return subscriber.dismiss(
         "its member has not caught up with a leader within `request_timeout`");
   }

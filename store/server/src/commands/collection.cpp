@@ -164,11 +164,11 @@ void erase_named(const Call& call, Collection& collection, std::string_view even
 }
 
 void scan_collection(Call& call, ValueType type) {
-  const std::optional<ScanOptions> options = parse_scan_options(call, 2);
-  if (!options) return;
   std::optional<Collection> collection = Collection::open(call, call.request[1], type);
   if (!collection) return;
   std::vector<Element>& found = collection->elements();
+  const auto options = found.empty() ? ScanOptions() : parse_scan_options(call, 2);
+  if (!options) return;
   NameFilter filter(options->pattern);
   std::erase_if(found, [&filter](const Element& each) { return !filter.matches(each.name); });
   if (!filter.finish(call)) return;

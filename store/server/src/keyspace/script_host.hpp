@@ -19,7 +19,7 @@ class Interpreter;
 // Of one script. Once the scripts of an entry have together reached one of them, no other starts.
 struct ScriptLimits {
   // A step is one instruction of Lua, or other work that takes about as long.
-  std::uint64_t steps = 50'000'000;
+  std::uint64_t steps = 20'000'000;
   Duration time = Duration::max();
   std::size_t memory_bytes = std::size_t{64} << 20U;
   // Every member applies the writes of a script in one step.

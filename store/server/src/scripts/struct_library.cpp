@@ -115,7 +115,7 @@ int struct_pack(lua_State* state) {
     packed.append(field->padding + (field->kind == 'x' ? 1 : 0), '\0');
     if (field->is_text()) {
       const std::string_view text = check_text(state, argument++);
-      if (text.size() < field->size) luaL_argerror(state, argument - 1, "string too short");
+      if (text.size() < field->size) luaL_argerror(state, argument, "string too short");
       use_buffer(state, text.size());
       packed += field->size == 0 ? text : text.substr(0, field->size);
       if (field->kind == 's') packed += '\0';
