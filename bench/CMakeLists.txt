@@ -12,6 +12,10 @@ target_link_libraries(bench_work PUBLIC piccolo::node_world PRIVATE piccolo_opti
 add_executable(budget_work EXCLUDE_FROM_ALL budget/main.cpp)
 target_link_libraries(budget_work PRIVATE piccolo_options bench_work)
 add_subdirectory(planted)
+# The clients of store/measure.
+add_executable(store_load store/load.cpp store/protocols.cpp)
+target_include_directories(store_load PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+target_link_libraries(store_load PRIVATE piccolo_options fmt::fmt OpenSSL::SSL)
 if(TARGET piccolo_zoo)
   add_subdirectory(edits)
 endif()

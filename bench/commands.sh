@@ -79,8 +79,13 @@ bench_headers() {
 # Debian's packages of the two servers also start them as services.
 bench_store() {
     need "${build_packages[@]}" python3 redis-server redis-tools etcd-server
-    build release --target piccolo
-    bench/store/measure build/release/bin/piccolo "$@"
+    build release --target piccolo store_load
+    local etcds=(--etcd /usr/bin/etcd) conda=$PWD/build/packages/etcd
+    if command -v micromamba >/dev/null; then
+        [[ -x $conda/bin/etcd ]] || micromamba create -y -q -c conda-forge -p "$conda" etcd
+        etcds+=(--etcd "$conda/bin/etcd")
+    fi
+    bench/store/measure build/release/bin/piccolo "${etcds[@]}" "$@"
 }
 
 bench_planted() {

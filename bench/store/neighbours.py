@@ -8,9 +8,11 @@ import statistics
 import time
 from collections.abc import Callable
 
-from closed_loop import command
-
 LARGE = b"x" * (1 << 20)
+
+
+def command(*words: bytes) -> bytes:
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
 
 
 def exchange(client: socket.socket, requests: bytes) -> None:

@@ -46,12 +46,11 @@ class Servers:
     """One or several processes, of which the clients use one: the leader."""
 
     name = ""
-    load = staticmethod(load.redis)
+    protocol = "resp"
 
     def __init__(self):
         self.processes = []
         self.port = 0
-        self.options = []  # of the clients
 
     def __enter__(self):
         return self
@@ -81,8 +80,8 @@ class Servers:
         text = Path(f"/proc/{self.processes[0].pid}/smaps_rollup").read_text(encoding="utf-8")
         return 1024 * int(text.partition("Rss:")[2].split()[0])
 
-    def run(self, kind, count):
-        return self.load(self.port, kind, count, *self.options)
+    def run(self, generator, kind, count):
+        return load.run(generator, self.protocol, self.port, kind, count)
 
 
 class Piccolo(Servers):
@@ -97,7 +96,7 @@ class Piccolo(Servers):
         if tls:
             lines = load.output_of(program, "certs", "-o", Path(folder, "certs"), "127.0.0.1").splitlines()
             secure = "\n".join(line for line in lines if not line.startswith("#"))
-            self.options = ["--tls", "--cacert", Path(folder, "certs/ca.crt")]
+            self.protocol = "tls"
         for member, client in zip(members, clients):
             config = Path(folder, f"piccolo-{member}.toml")
             data = Path(folder, f"piccolo-{member}")
@@ -136,16 +135,17 @@ class Redis(Servers):
 
 class Etcd(Servers):
     name = "etcd"
-    load = staticmethod(load.grpc)
+    protocol = "grpc"
 
-    def __init__(self, folder, count):
+    def __init__(self, program, folder, count):
         super().__init__()
+        self.name = "etcd " + load.output_of(program, "--version").split()[2]
         members, clients = free_ports(count), free_ports(count)
         urls = [f"http://127.0.0.1:{port}" for port in members]
         cluster = ",".join(f"n{number}={url}" for number, url in enumerate(urls))
         for number, (url, client) in enumerate(zip(urls, clients)):
             at = f"http://127.0.0.1:{client}"
-            words = ["etcd", "--name", f"n{number}", "--data-dir", "data", "--initial-cluster", cluster]
+            words = [program, "--name", f"n{number}", "--data-dir", "data", "--initial-cluster", cluster]
             words += ["--listen-peer-urls", url, "--initial-advertise-peer-urls", url]
             words += ["--listen-client-urls", at, "--advertise-client-urls", at, "--logger", "zap"]
             self.start(*words, folder=Path(folder, f"etcd-{number}"))

@@ -1,6 +1,7 @@
 #include "keyspace/content.hpp"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <utility>
 
@@ -69,6 +70,25 @@ std::optional<std::string_view> Content::find(std::string_view key) const noexce
   const Entry* const entry = find_entry(key);
   if (entry == nullptr || entry->type() != ValueType::string) return std::nullopt;
   return entry->value();
+}
+
+// A lookup has three cache misses, each of which waits for the previous one. Those of different
+// keys can overlap.
+void Content::prefetch(std::span<const std::string_view> keys) const noexcept {
+  struct Lookup {
+    const Table* table;
+    std::uint64_t hash;
+  };
+  std::array<Lookup, Keyspace::prefetched_max>
+      memory;  // NOLINT(*-member-init): written before it is read
+  const std::span lookups(memory.data(), std::min(keys.size(), memory.size()));
+  for (std::size_t index = 0; index < lookups.size(); ++index) {
+    const Hashes hashes = hashes_of(keys[index]);
+    lookups[index] = {&tables_[table_of(hashes.common, tables_)], hashes.seeded};
+    __builtin_prefetch(lookups[index].table);
+  }
+  for (const Lookup& lookup : lookups) lookup.table->prefetch_slot(lookup.hash);
+  for (const Lookup& lookup : lookups) lookup.table->prefetch_entry(lookup.hash);
 }
 
 std::uint64_t Content::fence_of(const Entry& entry) const noexcept {

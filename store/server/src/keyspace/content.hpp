@@ -8,6 +8,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -69,6 +70,7 @@ class Content {
   const Entry* find_entry(std::string_view key) const noexcept;
   // The value of a string. Other types count as missing.
   std::optional<std::string_view> find(std::string_view key) const noexcept;
+  void prefetch(std::span<const std::string_view> keys) const noexcept;
   // Gives the key the next revision. `value` may be one that `find` gave.
   void set(std::string_view key, std::string_view value, const std::optional<Expiry>& expiry = {},
            ValueType type = ValueType::string);

@@ -6,6 +6,7 @@
 //
 // The block of a long value has spare room, so that most edits need not copy it.
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -48,6 +49,13 @@ class Entry {
   Item item() const noexcept;
   bool has_expiry() const noexcept { return (*block_ & expiring) != 0; }
   ValueType type() const noexcept { return static_cast<ValueType>(*block_ >> type_shift); }
+
+  // Asks the processor for the beginning of the block, which is all of a usual one.
+  void prefetch() const noexcept {
+    const auto address = std::bit_cast<std::uintptr_t>(block_);
+    for (const unsigned offset : {0U, 64U, 128U})
+      __builtin_prefetch(std::bit_cast<const void*>(address + offset));
+  }
 
   // Overwrites all but the key if the item has the same size, and nobody else has the entry.
   // Otherwise returns false.

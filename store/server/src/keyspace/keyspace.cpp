@@ -50,6 +50,10 @@ void Keyspace::execute(std::string_view requests) {
   }
 }
 
+void Keyspace::prefetch(std::span<const std::string_view> keys) const noexcept {
+  content_->prefetch(keys);
+}
+
 void Keyspace::apply(const EntryHeader& header) {
   executor_->set_present({});
   content_->apply(header);

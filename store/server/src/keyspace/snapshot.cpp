@@ -19,6 +19,7 @@ std::vector<Entry> Snapshot::take(Table& table) {
   table.snapshot = number_;
   if (table.size() == 0) return {};
   std::vector<Entry> entries = table.entries();
+  for (const Entry entry : entries) entry.prefetch();
   for (Entry& entry : entries) {
     if (entry.is_shared()) {  // with a dropped snapshot whose entries are not released yet
       entry = Entry(entry.item());
@@ -35,6 +36,7 @@ bool Snapshot::open_table() {
     before_change(next_);
     const auto kept = kept_.extract(next_);
     if (kept.empty()) continue;
+    for (const Entry entry : kept.mapped()) entry.prefetch();
     for (const Entry entry : kept.mapped()) {
       writing_.push_back({hash_of(entry.key(), seed_), entry});
     }

@@ -31,6 +31,19 @@ Entry* Table::find(std::uint64_t hash, std::string_view key) const noexcept {
   return nullptr;
 }
 
+void Table::prefetch_slot(std::uint64_t hash) const noexcept {
+  __builtin_prefetch(tags() + home_of(hash));
+  __builtin_prefetch(slots_ + home_of(hash));
+}
+
+void Table::prefetch_entry(std::uint64_t hash) const noexcept {
+  if (size_ == 0) return;
+  const std::uint8_t* const all = tags();
+  for (std::uint32_t slot = home_of(hash); all[slot] != free_slot; slot = after(slot)) {
+    if (all[slot] == tag_of(hash)) return slots_[slot].prefetch();
+  }
+}
+
 void Table::insert(std::uint64_t hash, Entry entry, std::uint64_t seed) {
   // At most 7 of 8 slots are used, so a search ends soon.
   if ((std::uint64_t{used_} + 1) * 8 > std::uint64_t{capacity_} * 7) rebuild(seed);

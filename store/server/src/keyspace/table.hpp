@@ -30,6 +30,10 @@ class Table {
   // `entry` comes from `find`.
   void erase(const Entry* entry) noexcept;
 
+  // Ask the processor for what `find` will read. The second needs what the first has loaded.
+  void prefetch_slot(std::uint64_t hash) const noexcept;
+  void prefetch_entry(std::uint64_t hash) const noexcept;
+
   std::vector<Entry> entries() const;
   // Empties the table. The caller then owns the entries.
   std::vector<Entry> take_entries();

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "piccolo/node/raft/entry.hpp"
 
@@ -17,10 +18,11 @@ namespace piccolo::store {
 std::string unknown_in_entry(const raft::Entry& entry);
 
 // The content of an entry with commands, for a member that knows data versions up to this one.
-std::string unknown_in_command_entry(std::string_view entry, std::uint32_t known_version);
+// `keys`, unless null, gets the first key of each request, for `Keyspace::prefetch`.
+std::string unknown_in_command_entry(std::string_view entry, std::uint32_t known_version,
+                                     std::vector<std::string_view>* keys = nullptr);
 
-// Requests without a header. `is_logged`: they are in an entry, not on their way to one.
-std::string unknown_in_writes(std::string_view requests, std::uint32_t version,
-                              bool is_logged = false);
+// Requests on their way to an entry.
+std::string unknown_in_writes(std::string_view requests, std::uint32_t version);
 
 }  // namespace piccolo::store

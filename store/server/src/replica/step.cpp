@@ -203,14 +203,17 @@ Result<void> Replica::apply_committed() {
   PICCOLO_ASSERT(data_.index >= log.base().index, "entries were dropped before they were applied");
   PICCOLO_ASSERT(data_.index <= raft_->commit_index(),
                  "an entry was applied that is not committed");
+  std::vector<std::string_view> keys;
   // A short entry can be much work: a tick, or a script.
   const std::uint64_t work_before = data_.keyspace.work();
   for (std::size_t bytes = 0; data_.index < raft_->commit_index() &&
                               bytes + (data_.keyspace.work() - work_before) < sizes_.apply_bytes;) {
     const raft::Entry& entry = log[data_.index + 1];
     if (entry.kind == raft::Entry::Kind::command) {
-      const std::string what = unknown_in_command_entry(*entry.data, known_version_);
+      keys.clear();
+      const std::string what = unknown_in_command_entry(*entry.data, known_version_, &keys);
       if (!what.empty()) return refuse_entry(data_.index + 1, what);
+      if (keys.size() > 1) data_.keyspace.prefetch(keys);
     }
     bytes += entry.bytes();
     apply(++data_.index);

@@ -124,6 +124,7 @@ void Session::begin(SSL_CTX* context, Demand demand, WallTime now) {
   BIO_set_data(bio, this);
   BIO_set_init(bio, 1);
   SSL_set_bio(ssl_.get(), bio, bio);
+  SSL_set_read_ahead(ssl_.get(), 1);  // one copy for a record, not one for its header too
   X509_VERIFY_PARAM_set_time(SSL_get0_param(ssl_.get()), seconds_of(now));
   if (demand_.certificate) {
     SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verify);
@@ -181,21 +182,22 @@ Result<bool> Session::handshake() noexcept {
 std::optional<Result<std::size_t>> Session::read(std::span<std::byte> into) noexcept {
   if (error_) return std::unexpected(error_);
   std::size_t filled = ssl_ ? 0 : take_input(into.data(), into.size());
-  while (ssl_ && filled < into.size() && (begin_ < end_ || SSL_pending(ssl_.get()) > 0)) {
+  while (ssl_ && filled < into.size() && (begin_ < end_ || has_pending_)) {
     std::size_t got = 0;
     if (SSL_read_ex(ssl_.get(), into.data() + filled, into.size() - filled, &got) == 1) {
       filled += got;
+      has_pending_ = SSL_has_pending(ssl_.get()) == 1;
       continue;
     }
+    has_pending_ = false;
+    has_ended_ = (SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;
     const int why = SSL_get_error(ssl_.get(), 0);
     if (why == SSL_ERROR_WANT_READ || why == SSL_ERROR_ZERO_RETURN) break;
     const auto failed = fail();
     if (filled == 0) return failed;
     break;
   }
-  if (filled > 0 || (ssl_ && (SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0)) {
-    return filled;
-  }
+  if (filled > 0 || has_ended_) return filled;
   return std::nullopt;
 }
 

@@ -65,6 +65,9 @@ class Session {
   ByteBuffer input_{std::size_t{32} << 10U};
   std::size_t begin_ = 0;  // of what OpenSSL has not taken yet
   std::size_t end_ = 0;
+  // What OpenSSL said last. Its own state is rarely in the cache.
+  bool has_pending_ = true;
+  bool has_ended_ = false;
   std::optional<std::byte> first_byte_;
   std::string output_;
   Demand demand_;

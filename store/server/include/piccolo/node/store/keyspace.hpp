@@ -25,6 +25,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -91,6 +92,10 @@ class Keyspace {
   void execute(std::string_view requests, Reply& replies);
   // The same changes, when nobody waits for the replies.
   void execute(std::string_view requests);
+
+  // Speeds up requests for these keys that follow at once. Further keys are ignored.
+  static constexpr std::size_t prefetched_max = 256;
+  void prefetch(std::span<const std::string_view> keys) const noexcept;
 
   // Raises the data version, moves the time, sets the quota, and frees some expired keys.
   void apply(const EntryHeader& header);
