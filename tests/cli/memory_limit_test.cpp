@@ -50,21 +50,31 @@ TEST_CASE("the CPU limit is the smallest quota of a cgroup and its parents, roun
   CHECK(os::cgroup_cpu_limit(root) == 2U);
 }
 
-TEST_CASE("memory: the derived sizes fit, and a configured quota changes nothing") {
-  for (const std::uint64_t mebibytes : {64U, 200U, 1024U, 65536U}) {
+TEST_CASE("memory: the derived sizes fit") {
+  for (const std::uint64_t mebibytes : {96U, 200U, 1024U, 65536U}) {
     StoreConfig store;
     const cli::MemoryLimit limit{mebibytes << 20U, "the machine"};
     cli::fit_memory(store, limit);
     CHECK(store.quota_bytes >= limit.bytes / 11);
-    CHECK(store.quota_bytes * 7 / 2 + 3 * store.log_bytes + store.client_buffer_bytes <
+    CHECK(store.quota_bytes * 7 / 2 + 3 * store.log_bytes + store.client_buffer_bytes +
+              20 * store.request_bytes <
           limit.bytes);
     CHECK(store.log_bytes <= StoreConfig().log_bytes);
+    CHECK(store.request_bytes >= 1U << 20U);
   }
+}
+
+TEST_CASE("memory: a configured quota is kept if it can fit") {
   StoreConfig store;
   store.quota_bytes = 7;
-  CHECK(cli::fit_memory(store, {1U << 20U, "the cgroup"}) ==
-        "quota_bytes is 7, with 1 MiB of memory, limited by the cgroup");
+  CHECK(cli::fit_memory(store, {96U << 20U, "the cgroup"}) ==
+        "quota_bytes is 7, with 96 MiB of memory, limited by the cgroup; a request has at most 1 "
+        "MiB");
   CHECK(store.log_bytes == StoreConfig().log_bytes);
+  store.quota_bytes = 96U << 20U;
+  CHECK_THROWS_WITH(cli::fit_memory(store, {96U << 20U, "the cgroup"}),
+                    contains_text("raise the limit, or remove the key"));
+  CHECK_NOTHROW(cli::fit_memory(store, {96U << 20U, "the machine"}));
 }
 
 }  // namespace piccolo::test

@@ -103,6 +103,33 @@ TEST_CASE("a node is not ready above its quota") {
   CHECK(count_lines(store.logs[0], "below 90 % of the quota") == 1);
 }
 
+TEST_CASE("a node that loads its data is not ready, and does not become the leader") {
+  using namespace std::chrono_literals;
+  StoreConfig config = with_http();
+  config.log_bytes = 1 << 20;
+  ScriptedStore store(3, config);
+  constexpr std::uint64_t keys = 32;
+  for (std::uint64_t key = 0; key < keys; ++key)
+    REQUIRE(store.ask(0, {"SET", std::to_string(key), std::string(1 << 20, 'x')}) == "OK");
+  store.run_for(3s);
+  store.world.kill(1);
+  InjectedFault slow = store.world.inject(SlowDisk{1, 100ms, "snap*"});
+  store.world.start(1);
+  while (!http_get(store, 1, "/readyz").contains("still loading")) {
+    REQUIRE(store.world.now() < TimePoint(30s));
+    store.run_for(50ms);
+  }
+  store.run_for(300ms);
+  REQUIRE_FALSE(is_ready(store, 1));
+  store.world.stop(0);
+  store.run_for(300ms);
+  CHECK(store.ask(2, {"INFO"}).contains("role:leader"));
+  slow.heal();
+  store.run_for(3s);
+  CHECK(is_ready(store, 1));
+  CHECK(store.info_number(1, "keys") == keys);
+}
+
 TEST_CASE("the HTTP port answers other requests with an error") {
   ScriptedStore store(1, with_http());
   CHECK(http_get(store, 0, "/").starts_with("HTTP/1.1 404 "));
@@ -123,7 +150,8 @@ TEST_CASE("metrics and INFO follow the store") {
   const std::string metrics = http_get(store, 0, "/metrics");
   for (const char* const line :
        {"is_leader 1", "keys 2", "expiring_keys 1", "leader_changes_total 1", "commands_total 3",
-        "connections_total 3", "failed_commands_total 0"}) {
+        "connections_total 3", "failed_commands_total 0", "write_seconds_count 2",
+        "read_seconds_count 0", "write_seconds_bucket{le=\"+Inf\"} 2"}) {
     CHECK_THAT(metrics, contains_text(fmt::format("\npiccolo_{}\n", line)));
   }
   CHECK(metrics.contains(fmt::format("_connected{{member=\"{}\"}} 0\n", store.member(2))));

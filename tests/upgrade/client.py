@@ -8,6 +8,10 @@ import time
 
 MEMBERS = ["n1", "n2", "n3"]
 CLIENTS, STEPS = 2, 300
+with open("release", encoding="utf-8") as file:
+    HAS_SCRIPTS = file.read().strip() != "b283275"
+NEW_COMMAND = "HSET {0} field value" if HAS_SCRIPTS else "SET {0} {0} EX 100000"
+NEW_IN_INFO = "\nmax_request_bytes:"
 
 
 class ErrorReply(OSError):
@@ -24,6 +28,15 @@ class Member:
         words = command.split()
         self.socket.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
         return self.reply()
+
+    def set(self, key, value):
+        """If there are scripts, one in three writes is a script, and one is a script that fails after its write."""
+        end = random.choice([None, "", ";error('halfway')"]) if HAS_SCRIPTS else None
+        try:
+            self.ask(f"SET {key} {value}" if end is None else f"EVAL redis.call('SET',KEYS[1],ARGV[1]){end} 1 {key} {value}")
+        except ErrorReply as error:
+            if "halfway" not in str(error):
+                raise
 
     def reply(self):
         line = self.replies.readline().decode()
@@ -42,7 +55,7 @@ class Member:
         return value[:-2].decode()
 
     def is_new(self):
-        return "\ndata_version:" in self.ask("INFO")
+        return NEW_IN_INFO in self.ask("INFO")
 
 
 def ask_all(command):
@@ -63,7 +76,7 @@ def use_register(member, name):
             print("@return", name, member.ask(f"GET {key}"))
         else:
             print("@call", name, "write", key, name)
-            member.ask(f"SET {key} {name}")
+            member.set(key, name)
             print("@return", name)
     except ErrorReply as error:
         if str(error).startswith(("TRYAGAIN", "DISKFULL")):
@@ -74,13 +87,13 @@ def use_register(member, name):
 def try_new_command(member, key):
     """Returns whether it worked. If it is refused, it has no effect."""
     try:
-        member.ask(f"SET {key} {key} EX 100000")
+        member.ask(NEW_COMMAND.format(key))
     except ErrorReply as error:
         if not str(error).startswith("ERR"):
             raise
-        if "needs data version 2" in str(error):
+        if "needs data version" in str(error):
             print("@reached a new member refused a new command")
-        if member.ask(f"GET {key}") != "nil":
+        if member.ask(f"EXISTS {key}") != "0":
             print("@fail versions: a refused command was executed:", key)
         return False
     print("@reached a new command worked")
@@ -102,10 +115,10 @@ def work():
                 if not try_new_command(member, name):
                     if has_worked:
                         print("@fail versions: a new command was refused after one had worked")
-                    member.ask(f"SET {name} {name}")
+                    member.set(name, name)
                 elif not has_worked:
                     has_worked = True
-                    if any("\ndata_version:" not in info for info in ask_all("INFO")):
+                    if any(NEW_IN_INFO not in info for info in ask_all("INFO")):
                         print("@fail versions: a new command worked while an old member runs")
                 print("@acked keys", name)
                 use_register(member, name)
@@ -124,7 +137,7 @@ def read():
         while "role:leader" not in member.ask("INFO"):
             ask_all(f"MEMBER LEAD {host}:19919")
             time.sleep(0.5)
-        everywhere &= set(member.ask("MGET " + " ".join(keys)))
+        everywhere &= set(member.ask("KEYS *" if HAS_SCRIPTS else "MGET " + " ".join(keys)))
     if try_new_command(member, "last") != all(Member(host).is_new() for host in MEMBERS):
         print("@fail versions: new commands must work if, and only if, all members are new")
     print("@has keys", *sorted(everywhere))

@@ -106,7 +106,7 @@ std::string DemoPorts::configuration(std::size_t node) const {
   return fmt::format(
       "# A node of `piccolo demo`. To run it alone: piccolo node -c {0}.toml\n[discovery]\nhosts = "
       "[\"127.0.0.1:{1}\", \"127.0.0.1:{2}\", \"127.0.0.1:{3}\"]\nbind_port = "
-      "{4}\n\n[store]\ndirectory = \"{0}\"\nclient_port = {5}\n",
+      "{4}\n\n[store]\ndirectory = \"{0}\"\nclient_port = {5}\nsentinel_name = \"mymaster\"\n",
       demo_nodes[node], port(members_offset), port(members_offset + 1), port(members_offset + 2),
       port(members_offset + node), for_clients(node));
 }
