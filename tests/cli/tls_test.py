@@ -116,6 +116,16 @@ class Nodes(TlsTest):
 
         self.wait_until(is_refused_as_member, "a client is refused as a member")
 
+    def test_the_sentinel_port_needs_tls_but_no_password(self):
+        sentinel = free_ports(1)
+        (port,) = self.start_store(1, f'password = "secret"\nsentinel_port = {sentinel}\n' + self.certs("127.0.0.1"))
+        trusting = self.client()[:3]
+        question = ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"]
+        self.wait_until(lambda: redis(sentinel, *trusting, *question) == f"127.0.0.1\n{port}", "the sentinel names the master")
+        self.assertIn("requires TLS", redis(sentinel, *question))
+        self.assertIn("NOAUTH", redis(port, *trusting, *question))
+        self.assertRegex(redis(sentinel, *trusting, "GET", "a"), "^ERR")
+
     def test_the_certificate_of_another_host(self):
         self.start_store(3, self.certs("127.0.0.1"))
         self.assertNotIn("is not for", (self.folder / "n0.log").read_text(encoding="utf-8"))

@@ -20,11 +20,11 @@ class StoreTest(unittest.TestCase):
                 subprocess.run(["tar", "xf", archive, "--no-same-owner"], cwd=store.root, check=True)
                 check(store, json.loads((store.root / "expected.json").read_text()))
 
-    def assert_content(self, member, expected, replies):
-        for request, reply in replies:
-            self.assertEqual(ask(member, *request), reply, request)
-        self.assertEqual(ask(member, "DBSIZE"), len(expected))
-        for key, described in expected.items():
+    def assert_content(self, member, expected, part):
+        for request, reply in expected.get(f"{part} replies", []):
+            self.assertEqual(ask(member, *request), reply.encode() if isinstance(reply, str) else reply, request)
+        self.assertEqual(ask(member, "DBSIZE"), len(expected[part]) + expected.get(f"{part} collections", 0))
+        for key, described in expected[part].items():
             value = ask(member, "GET", bytes.fromhex(key))
             self.assertIsInstance(value, bytes, (bytes.fromhex(key), value))
             self.assertEqual(digest(value), described, bytes.fromhex(key))
@@ -37,7 +37,7 @@ class StoreTest(unittest.TestCase):
             store.wait_until_settled()
             for member in members:  # only the leader answers from its own data
                 store.administer(member, "member", "lead", address(member))
-                self.assert_content(member, expected["store"], expected.get("store replies", []))
+                self.assert_content(member, expected, "store")
             status = json.loads(store.administer(members[0], "status", "--json"))
             self.assertEqual(sorted(row["address"] for row in status["members"]), [address(member) for member in members])
             self.assertEqual(ask(members[0], "INCR", "new"), opening)
@@ -49,7 +49,7 @@ class StoreTest(unittest.TestCase):
         store.run("restore", "backup", "-c", store.configure(5, [5]))
         store.start(5, [5])
         store.wait_until_settled()
-        self.assert_content(5, expected["backup"], expected.get("backup replies", []))
+        self.assert_content(5, expected, "backup")
 
     def test_data_directories(self):
         self.for_each_archive(self.check_directories)

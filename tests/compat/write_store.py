@@ -2,7 +2,8 @@
 
 The archive has the data directories n1, n2 and n3, `backup`, and their content in expected.json. Each directory has a snapshot
 and later entries: of several terms, with all kinds of writes and with changes of the members. n3 got its snapshot from a
-leader. n2 ends with SIGKILL. Both the snapshots and the entries have deadlines, fencing numbers and scripts."""
+leader. n2 ends with SIGKILL. Both the snapshots and the entries have deadlines, fencing numbers, scripts that meet a limit, and,
+from data version 3 on, hashes and sorted sets."""
 
 import hashlib
 import json
@@ -11,7 +12,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from store import ErrorReply, Store, Word, address, ask, ask_in_turn, digest, encode, temporary_store
+from store import ErrorReply, Store, Word, address, ask, ask_in_turn, digest, encode, info, temporary_store
 
 
 def pattern(size: int, text: bytes) -> bytes:
@@ -23,6 +24,7 @@ class Data:
 
     def __init__(self) -> None:
         self.values: dict[bytes, bytes] = {}
+        self.collections = 0
 
     def do(self, *words: Word, **changes: bytes) -> None:
         reply = ask(1, *words)
@@ -95,6 +97,36 @@ def write_version_2(data: Data, prefix: str) -> list[tuple[list[str], Any]]:
     return list(zip(requests, replies))
 
 
+def write_scripts_that_meet_a_limit(data: Data, prefix: str) -> None:
+    """In data version 2, what they leave depends on the cost of each step, and on Lua's addresses. Later, they leave nothing."""
+    loop = "local t = {{}} for i = 1, 1e9 do {} redis.call('SET', KEYS[1], i) end"
+    for number, script in enumerate([
+        loop.format(""),
+        loop.format("t[i] = string.rep('x', 1e5) .. i"),
+        loop.format("string.gsub(string.rep('ab', 99), '(a)(b)', '%2%1') cjson.decode(cjson.encode({i, 'x'}))"),
+        loop.format("t[i] = -i table.sort(t) table.concat(t, ',')"),
+        "local t = {} for i = 1, 50 do t[{}] = i end for _, i in pairs(t) do redis.call('APPEND', KEYS[1], i) end while true do end",
+    ]):
+        key = f"{prefix}halfway{number}"
+        assert "limit" in ask(1, "EVAL", script, 1, key)
+        if (left := ask(1, "GET", key)) is not None:
+            data.values[key.encode()] = left
+        assert (left is not None) == (info(1)["data_version"] == "2")
+
+
+def write_version_3(data: Data, prefix: str) -> list[tuple[list[str], Any]]:
+    """Like `write_version_2`."""
+    if info(1)["data_version"] == "2":
+        return []
+    fields, scores = prefix + "hash", prefix + "sorted"
+    data.do("HSET", fields, "b", "1", "a", "x" * 200)
+    data.do("EVAL", "redis.call('HINCRBY', KEYS[1], 'b', 2) redis.call('PEXPIREAT', KEYS[1], 4e12)", 1, fields)
+    data.do("ZADD", scores, "2.5", "b", "-inf", "c", "2.5", "a")
+    data.collections += 2
+    requests = [["HGET", fields, "a"], ["HGET", fields, "b"], ["PEXPIRETIME", fields], ["ZRANK", scores, "b"], ["ZSCORE", scores, "c"]]
+    return list(zip(requests, ["x" * 200, "3", 4 * 10**12, 2, "-inf"]))
+
+
 def main(commit: str, piccolo: str) -> None:
     data = Data()
     with temporary_store(piccolo) as store:
@@ -103,16 +135,17 @@ def main(commit: str, piccolo: str) -> None:
         store.wait_until_settled()
         data.do("SET", "flushed", 1)
         data.do("FLUSHALL")
-        early = write_version_2(data, "early:")
+        early = write_version_2(data, "early:") + write_version_3(data, "early:")
         write_until_compacted(store, data)
         store.administer(1, "backup", "-o", "backup")
-        in_backup = data.described()
+        in_backup, collections_in_backup = data.described(), data.collections
         store.start(3, [0, 1, 2, 3])
         store.administer(1, "member", "add", address(3))
         store.administer(1, "member", "lead", address(2))
         store.administer(1, "member", "remove", address(0))
         store.stop(0, kill=False)
-        late = write_version_2(data, "late:")
+        late = write_version_2(data, "late:") + write_version_3(data, "late:")
+        write_scripts_that_meet_a_limit(data, "late:")
         write_all_commands(store, data)
         store.wait_until_settled()
         for member in (2, 3, 1):
@@ -120,6 +153,7 @@ def main(commit: str, piccolo: str) -> None:
         assert "Sending a snapshot" in store.logs()
         assert all(any((store.root / f"n{member}/snapshots").iterdir()) for member in (1, 2, 3))
         expected = {"members": [1, 2, 3], "store": data.described(), "backup": in_backup,
+                    "store collections": data.collections, "backup collections": collections_in_backup,
                     "store replies": early + late, "backup replies": [each for each in early if each[0][0] != "FENCE"]}
         (store.root / "expected.json").write_text(json.dumps(expected))
         archive = Path(__file__).resolve().parent / commit / "samples/store.tar.gz"
