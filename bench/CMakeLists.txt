@@ -15,7 +15,7 @@ add_subdirectory(planted)
 # The clients of store/measure.
 add_executable(store_load store/load.cpp store/protocols.cpp)
 target_include_directories(store_load PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(store_load PRIVATE piccolo_options fmt::fmt OpenSSL::SSL)
+target_link_libraries(store_load PRIVATE piccolo_options piccolo_os fmt::fmt OpenSSL::SSL)
 if(TARGET piccolo_zoo)
   add_subdirectory(edits)
 endif()

@@ -12,7 +12,6 @@
 #include <openssl/ssl.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -27,6 +26,7 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/os/file_descriptor.hpp"
 #include "store/protocols.hpp"
 
 namespace piccolo::bench {
@@ -43,35 +43,33 @@ class Connection {
       : socket(::socket(AF_INET, SOCK_STREAM, 0)), conversation(std::move(talk)) {
     const sockaddr_in address{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
     const int on = 1;
-    require(::connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
-                ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0,
-            "cannot connect");
+    require(
+        ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
+            ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0,
+        "cannot connect");
     if (tls == nullptr) return;
     ssl_.reset(SSL_new(tls));
-    require(SSL_set_fd(ssl_.get(), socket) == 1 && SSL_connect(ssl_.get()) == 1,
+    require(SSL_set_fd(ssl_.get(), socket.get()) == 1 && SSL_connect(ssl_.get()) == 1,
             "no TLS handshake");
   }
-  ~Connection() { ::close(socket); }
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
 
   void flush() {
     std::string& bytes = conversation->output;
     if (bytes.empty()) return;
     const ssize_t sent = ssl_ ? SSL_write(ssl_.get(), bytes.data(), static_cast<int>(bytes.size()))
-                              : ::send(socket, bytes.data(), bytes.size(), 0);
+                              : ::send(socket.get(), bytes.data(), bytes.size(), 0);
     require(sent == std::ssize(bytes), "cannot send");
     bytes.clear();
   }
 
   std::string_view receive(std::span<char> buffer) {
     const ssize_t got = ssl_ ? SSL_read(ssl_.get(), buffer.data(), static_cast<int>(buffer.size()))
-                             : ::recv(socket, buffer.data(), buffer.size(), 0);
+                             : ::recv(socket.get(), buffer.data(), buffer.size(), 0);
     require(got > 0, "the server has closed a connection");
     return {buffer.data(), static_cast<std::size_t>(got)};
   }
 
-  const int socket;
+  const os::FileDescriptor socket;
   const std::unique_ptr<Conversation> conversation;
   Steady::time_point began;
 
@@ -81,7 +79,7 @@ class Connection {
 
 // Returns the milliseconds of each operation.
 std::vector<double> run(std::deque<Connection>& all, std::size_t operations) {
-  const int poller = ::epoll_create1(0);
+  const os::FileDescriptor poller(::epoll_create1(0));
   std::size_t begun = 0;
   const auto begin = [&begun, operations](Connection& connection) {
     if (begun == operations) return;
@@ -90,7 +88,8 @@ std::vector<double> run(std::deque<Connection>& all, std::size_t operations) {
   };
   for (Connection& connection : all) {
     epoll_event wanted{EPOLLIN, {&connection}};
-    require(::epoll_ctl(poller, EPOLL_CTL_ADD, connection.socket, &wanted) == 0, "cannot poll");
+    require(::epoll_ctl(poller.get(), EPOLL_CTL_ADD, connection.socket.get(), &wanted) == 0,
+            "cannot poll");
     begin(connection);
     connection.flush();
   }
@@ -98,7 +97,7 @@ std::vector<double> run(std::deque<Connection>& all, std::size_t operations) {
   std::array<epoll_event, connections> events{};
   std::vector<char> buffer(64 << 10);
   while (times.size() < operations) {
-    const int ready = ::epoll_wait(poller, events.data(), events.size(), 30'000);
+    const int ready = ::epoll_wait(poller.get(), events.data(), events.size(), 30'000);
     require(ready > 0, "no reply within 30 s");
     for (const epoll_event& event : std::span(events).first(static_cast<std::size_t>(ready))) {
       Connection& connection = *static_cast<Connection*>(event.data.ptr);
@@ -110,7 +109,6 @@ std::vector<double> run(std::deque<Connection>& all, std::size_t operations) {
       connection.flush();
     }
   }
-  ::close(poller);
   return times;
 }
 

@@ -76,6 +76,12 @@ class Memory(StoreTest):
                 requests += [[("SET", f"key{number}", large)] for number in range(30)]
                 requests += [[("MGET", *["key0"] * 1000)], [("MULTI",), *[("GET", "key0")] * 1000, ("EXEC",)],
                              [("MULTI",), *[("SET", "key1", large)] * 5, ("EXEC",)], [("SET", "key2", 3 * large)]]  # fmt: skip
+                sets = [f"set{number}" for number in range(3)]
+                for key in sets:
+                    members = [word for number in range(32_000) for word in ("1", f"{key}{number}")]
+                    self.wait_until(lambda: send(ports[0], ("ZADD", key, *members)).startswith(":"), "a set is full")
+                requests.insert(len(requests) // 2, [("ZUNIONSTORE", "union", "3", *sets)])
+                requests.insert(len(requests) // 2, [("ZINTERSTORE", "common", "2", "set0", "set0")])
                 with concurrent.futures.ThreadPoolExecutor(12) as pool:
                     sent = [pool.submit(send, port, *commands) for port in ports for commands in requests]
                 self.assertIn("+OK\r\n", [each.result() for each in sent])

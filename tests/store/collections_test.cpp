@@ -23,6 +23,21 @@ TEST_CASE("a hash or sorted set beyond its limit is refused, and stays as it was
   CHECK(store.data.digest() == digest);
 }
 
+TEST_CASE("the number of elements is limited, also in a union") {
+  CurrentKeyspace store;
+  for (int first = 0; first < 32'768; first += 2048) {
+    REQUIRE(store.ask({"EVAL",
+                       "local t = {} for i = 1, 4096 do t[i] = ARGV[1] + math.ceil(i / 2) end "
+                       "return redis.call('zadd', 'z', unpack(t))",
+                       "0", std::to_string(first)}) == ":2048\r\n");
+  }
+  const std::string refusal = "-ERR a sorted set has at most 32768 elements\r\n";
+  CHECK(store.ask({"ZADD", "z", "0", "more"}) == refusal);
+  store.ask({"ZADD", "other", "0", "more"});
+  CHECK(store.ask({"ZUNIONSTORE", "union", "3", "z", "other", "z"}) == refusal);
+  CHECK(store.ask({"ZUNIONSTORE", "union", "2", "z", "z"}) == ":32768\r\n");
+}
+
 TEST_CASE("hashes and sorted sets keep their type, deadline and fencing number in a snapshot") {
   CurrentKeyspace store(1);
   store.ask({"HSET", "h", "b", "1", "a", "2"});

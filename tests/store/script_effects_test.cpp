@@ -80,6 +80,8 @@ TEST_CASE("a script that meets a limit has no effect, and tells no subscriber") 
       {"for i = 1, 1000 do redis.pcall('incr', 'n') end", "work for its writes"},
       {"redis.pcall('setrange', 'long', 2^25, 'x')", "maximum allowed size"},
       {"local t = {} t[1] = t return t", "100 levels"},
+      {"pcall(string.match, ('a'):rep(300), ('a?'):rep(300))", "-ERR pattern too complex"},
+      {"redis.pcall('zunionstore', 'd', 17, ('x'):rep(17):byte(1, 17))", "at most 16 input keys"},
   };
   for (const auto& [ending, limit] : cases) {
     CurrentKeyspace store;
@@ -98,6 +100,13 @@ TEST_CASE("a script that meets a limit has no effect, and tells no subscriber") 
     CHECK(drafted.entry.empty());
     CHECK(events.text.empty());
   }
+}
+
+TEST_CASE("a command that is too long undoes its script") {
+  CurrentKeyspace store;
+  CHECK(store.eval("redis.call('set', 'a', 1) local s = ('x'):rep(9e6) redis.pcall('del', s, s)")
+            .starts_with("-ERR the command exceeds the limit of 16 MiB. The script has had no"));
+  CHECK(store.data.size() == 0);
 }
 
 TEST_CASE("a script's time is limited, and its host can end it") {

@@ -2,12 +2,13 @@
 
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstddef>
 #include <cstdlib>
 #include <string_view>
+
+#include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::cli {
 
@@ -22,15 +23,13 @@ std::error_code notify_service_manager() {
   path.copy(static_cast<char*>(address.sun_path), path.size());
   if (path.starts_with('@')) address.sun_path[0] = '\0';  // abstract
 
-  const int socket = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  if (socket < 0) return {errno, std::system_category()};
+  const os::FileDescriptor socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  if (!socket.valid()) return {errno, std::system_category()};
   constexpr std::string_view message = "READY=1";
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size());
-  const bool is_sent = ::sendto(socket, message.data(), message.size(), MSG_NOSIGNAL,
+  const bool is_sent = ::sendto(socket.get(), message.data(), message.size(), MSG_NOSIGNAL,
                                 reinterpret_cast<const sockaddr*>(&address), size) >= 0;
-  const std::error_code error(is_sent ? 0 : errno, std::system_category());
-  ::close(socket);
-  return error;
+  return {is_sent ? 0 : errno, std::system_category()};
 }
 
 }  // namespace piccolo::cli

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <new>
 #include <optional>
 #include <string_view>
 #include <system_error>
@@ -10,6 +11,7 @@
 #include "node/node_failure.hpp"
 #include "node/service_manager.hpp"
 #include "piccolo/core/error.hpp"
+#include "piccolo/core/in_words.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/store.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -47,7 +49,7 @@ Task<void> run_whole_store(Env& env, NodeConfig config, Outcome* outcome) {
   const auto ready = [&env, outcome](const Endpoint&) {
     outcome->has_started = true;
     if (const std::error_code error = notify_service_manager()) {
-      env.log.warn("Cannot notify the service manager at `NOTIFY_SOCKET`: {}", error_name(error));
+      env.log.warn("Cannot notify the service manager at `NOTIFY_SOCKET`: {}", in_words(error));
     }
   };
   ChangeLog changes(env.log);
@@ -147,7 +149,11 @@ int run_store_node(const NodeSettings& settings, const std::string& first_warnin
     if (!not_private.empty()) world->env(0).log.warn("{}", not_private);
     if (!first_warning.empty()) world->env(0).log.warn("{}", first_warning);
     world->start(0, [&](Env& env) { return run_whole_store(env, config, &outcome); });
-    world->run();
+    try {
+      world->run();
+    } catch (const std::bad_alloc&) {
+      outcome.result = std::unexpected(std::make_error_code(std::errc::not_enough_memory));
+    }
   }
   if (outcome.result || is_canceled(outcome.result.error())) return sim::exit_passed;
   const std::error_code why = outcome.result.error();

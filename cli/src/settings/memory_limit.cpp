@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <malloc.h>
+#include <pthread.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -22,12 +23,21 @@ std::uint64_t resident_bytes() {
   return resident_pages * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
 }
 
+bool is_limited(decltype(RLIMIT_AS) resource) {
+  rlimit limit{};
+  return ::getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+}
+
 }  // namespace
 
 void save_address_space() {
-  rlimit addresses{};
-  if (::getrlimit(RLIMIT_AS, &addresses) == 0 && addresses.rlim_cur != RLIM_INFINITY) {
-    ::mallopt(M_ARENA_MAX, 1);  // NOLINT(concurrency-mt-unsafe): no other thread runs yet
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread runs yet
+  if (is_limited(RLIMIT_AS)) ::mallopt(M_ARENA_MAX, 1);
+  pthread_attr_t threads{};
+  if ((is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA)) && ::pthread_attr_init(&threads) == 0) {
+    ::pthread_attr_setstacksize(&threads, mebibyte);
+    ::pthread_setattr_default_np(&threads);
+    ::pthread_attr_destroy(&threads);
   }
 }
 

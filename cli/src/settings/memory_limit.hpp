@@ -11,8 +11,9 @@ namespace piccolo::cli {
 
 using os::MemoryLimit;
 
-// The allocator reserves 64 MiB of addresses for each thread. If `ulimit -v` limits them, this
-// makes all threads share one heap. Call it before they start.
+// Each thread reserves 8 MiB of addresses for its stack, and 64 MiB for its heap. If a ulimit
+// counts them, this makes the stacks small, and all threads share one heap. Call it before they
+// start.
 void save_address_space();
 
 // The smallest limit of the machine, the cgroups and the resource limits of this process.

@@ -4,38 +4,44 @@
 
 #include <algorithm>
 #include <bit>
-#include <cmath>
 #include <cstring>
 #include <string>
 
 #include "commands/scan_options.hpp"
+#include "keyspace/hash.hpp"
 #include "keyspace/varint.hpp"
 #include "protocol/little_endian.hpp"
 
 namespace piccolo::store {
 namespace {
 
-constexpr std::uint64_t work_per_element = 16;
-constexpr std::size_t lookups_without_index = 16;
+constexpr std::uint64_t work_per_element = 48;
+constexpr std::size_t lookups_without_index = 8;
 
 bool take_sized(std::string_view& bytes, std::string_view& text) noexcept {
   std::uint64_t size = 0;
-  if (!varint::take(bytes, size) || size > bytes.size()) return false;
+  if (!bytes.empty() && static_cast<unsigned char>(bytes.front()) < varint::more_digits) {
+    size = static_cast<unsigned char>(bytes.front());  // the common case, for speed
+    bytes.remove_prefix(1);
+  } else if (!varint::take(bytes, size)) {
+    return false;
+  }
+  if (size > bytes.size()) return false;
   text = bytes.substr(0, size);
   bytes.remove_prefix(size);
   return true;
 }
 
-void append_sized(std::string& to, std::string_view text) {
-  varint::append(to, text.size());
-  to += text;
+// `to` must have room for the text, and for the longest size.
+char* write_sized(char* to, std::string_view text) noexcept {
+  return std::ranges::copy(text, varint::write(to, text.size())).out;
 }
 
 double score_in(std::string_view value) noexcept {
   std::uint64_t bits = 0;
   std::memcpy(&bits, value.data(), std::min(value.size(), sizeof bits));
   const auto score = std::bit_cast<double>(link::little_endian(bits));
-  return std::isnan(score) ? 0 : score;  // only in a forged snapshot
+  return is_nan(score) ? 0 : score;  // only in a forged snapshot
 }
 
 bool is_ranked_before(const Element& one, const Element& other) noexcept {
@@ -45,7 +51,7 @@ bool is_ranked_before(const Element& one, const Element& other) noexcept {
 }  // namespace
 
 Collection::Collection(const Call& call, std::string_view key, ValueType type)
-    : call_(&call), key_(key), type_(type), positions_(0, SeededHash{call.content.seed()}) {}
+    : call_(&call), key_(key), type_(type) {}
 
 std::optional<Collection> Collection::open(const Call& call, std::string_view key, ValueType type) {
   const Entry* const entry = call.content.find_entry(key);
@@ -60,39 +66,58 @@ std::optional<Collection> Collection::open(const Call& call, std::string_view ke
 
 void Collection::decode(std::string_view value) {
   old_bytes_ = value.size();
-  for (Element next; take_sized(value, next.name) && take_sized(value, next.value);) {
+  while (!value.empty()) {
+    Element& next = elements_.emplace_back();
+    if (!take_sized(value, next.name) || !take_sized(value, next.value)) {
+      elements_.pop_back();  // only in a forged snapshot
+      break;
+    }
     if (type_ == ValueType::sorted_set) next.score = score_in(next.value);
-    elements_.push_back(next);
   }
   call_->content.add_work(work_per_element * elements_.size());
 }
 
+void Collection::build_index() {
+  index_.assign(std::bit_ceil(3 * elements_.size() + 1), 0);
+  std::uint32_t position = 0;
+  for (const Element& element : elements_) slot_of(element.name) = ++position;
+}
+
+std::uint32_t& Collection::slot_of(std::string_view name) noexcept {
+  for (std::size_t at = hash_of(name, call_->content.seed());; ++at) {
+    std::uint32_t& slot = index_[at & (index_.size() - 1)];
+    if (slot == 0 || elements_[slot - 1].name == name) return slot;
+  }
+}
+
 Element* Collection::find(std::string_view name) {
   if (++lookups_ == lookups_without_index) {
-    call_->content.add_work(old_bytes_ + 8 * work_per_element * elements_.size());
-    positions_.reserve(elements_.size());
-    for (std::size_t at = 0; at < elements_.size(); ++at)
-      positions_.emplace(elements_[at].name, at);
+    call_->content.add_work(old_bytes_ + 4 * work_per_element * elements_.size());
+    build_index();
   }
-  std::size_t at = elements_.size();
-  if (lookups_ < lookups_without_index) {
-    call_->content.add_work(2 * elements_.size());
-    at = static_cast<std::size_t>(std::ranges::find(elements_, name, &Element::name) -
-                                  elements_.begin());
-  } else if (const auto found = positions_.find(name); found != positions_.end()) {
-    at = found->second;
+  Element* found = nullptr;
+  if (index_.empty()) {
+    call_->content.add_work(work_per_element / 4 * elements_.size());
+    const auto at = std::ranges::find(elements_, name, &Element::name);
+    if (at != elements_.end()) found = &*at;
+  } else if (const std::uint32_t slot = slot_of(name); slot != 0) {
+    found = &elements_[slot - 1];
   }
-  return at == elements_.size() || elements_[at].is_erased ? nullptr : &elements_[at];
+  return found == nullptr || found->is_erased ? nullptr : found;
 }
 
 void Collection::add(const Element& element) {
-  if (lookups_ >= lookups_without_index) positions_.emplace(element.name, elements_.size());
   elements_.push_back(element);
   call_->content.add_work(Content::work_per_key);
+  if (index_.empty()) return;
+  if (2 * elements_.size() > index_.size()) return build_index();
+  slot_of(element.name) = static_cast<std::uint32_t>(elements_.size());
 }
 
 // Most commands move one element at most, so only those that are out of order are sorted.
 void Collection::sort() {
+  if (std::ranges::is_sorted(elements_, is_ranked_before)) return;
+  call_->content.add_work(work_per_element * elements_.size());
   std::vector<Element> ordered;
   std::vector<Element> displaced;
   ordered.reserve(elements_.size());
@@ -109,19 +134,23 @@ void Collection::sort() {
   std::ranges::merge(ordered, displaced, elements_.begin(), is_ranked_before);
 }
 
-// Stops beyond the limit.
+// Empty if it is certainly beyond the limit.
 std::string Collection::encode() const {
-  std::string value;
-  value.reserve(old_bytes_ + 128);
+  constexpr std::size_t longest_sizes = 6;  // of a name and a value within the limit
+  const bool is_hash = type_ == ValueType::hash;
+  std::size_t bytes = 0;
+  for (const Element& element : elements_)
+    bytes += element.name.size() + (is_hash ? element.value.size() : sizeof(double));
+  if (bytes > collection_bytes_max) return {};
+  std::string value(bytes + longest_sizes * elements_.size(), '\0');
+  char* end = value.data();
   for (const Element& element : elements_) {
-    if (value.size() > collection_bytes_max) break;
     const auto score = std::bit_cast<std::array<char, sizeof(double)>>(
         link::little_endian(std::bit_cast<std::uint64_t>(element.score)));
-    const std::string_view text =
-        type_ == ValueType::hash ? element.value : std::string_view(score.data(), score.size());
-    append_sized(value, element.name.substr(0, collection_bytes_max));
-    append_sized(value, text.substr(0, collection_bytes_max));
+    end = write_sized(end, element.name);
+    end = write_sized(end, is_hash ? element.value : std::string_view(score.data(), score.size()));
   }
+  value.resize(static_cast<std::size_t>(end - value.data()));
   return value;
 }
 
@@ -134,13 +163,16 @@ bool Collection::save(std::string_view event) {
     content.notify("del", key_);
     return true;
   }
+  const char* const kind = type_ == ValueType::hash ? "hash" : "sorted set";
+  if (elements_.size() > collection_elements_max) {
+    call_->refuse(fmt::format("ERR a {} has at most {} elements", kind, collection_elements_max));
+    return false;
+  }
   if (type_ == ValueType::sorted_set) sort();
   const std::string value = encode();
   content.add_work(work_per_element * elements_.size());
-  if (value.size() > collection_bytes_max) {
-    call_->refuse(fmt::format("ERR a {} has at most {} MiB",
-                              type_ == ValueType::hash ? "hash" : "sorted set",
-                              collection_bytes_max >> 20U));
+  if (value.empty() || value.size() > collection_bytes_max) {
+    call_->refuse(fmt::format("ERR a {} has at most {} MiB", kind, collection_bytes_max >> 20U));
     return false;
   }
   if (value.size() > old_bytes_ && call_->is_full()) {

@@ -8,20 +8,26 @@
 // and the value is the score, as a little-endian double. Each command decodes the whole list, so
 // its time grows with the size, which is why that is limited.
 
+#include <bit>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "keyspace/call.hpp"
-#include "keyspace/hash.hpp"
 #include "piccolo/node/store/commands.hpp"
 
 namespace piccolo::store {
 
-// Of the stored value. It decides the effect of logged writes, so it belongs to data version 3.
-inline constexpr std::size_t collection_bytes_max = std::size_t{1} << 20U;
+// These decide the effect of logged writes, so they belong to data version 3.
+inline constexpr std::size_t collection_bytes_max = std::size_t{1} << 20U;  // of the stored value
+inline constexpr std::size_t collection_elements_max = 32'768;
+
+constexpr bool is_nan(double number) noexcept {
+  constexpr std::uint64_t infinity = 0x7ffULL << 52U;
+  return std::bit_cast<std::uint64_t>(number) << 1U > infinity << 1U;  // without the sign
+}
 
 // The texts point into the keyspace, the request, or something else that outlives the collection.
 struct Element {
@@ -51,12 +57,10 @@ class Collection {
   bool save(std::string_view event);
 
  private:
-  struct SeededHash {
-    std::uint64_t seed;
-    std::size_t operator()(std::string_view name) const noexcept { return hash_of(name, seed); }
-  };
-
   void decode(std::string_view value);
+  void build_index();
+  // The slot with this name, or the empty one for it.
+  std::uint32_t& slot_of(std::string_view name) noexcept;
   void sort();
   std::string encode() const;
 
@@ -67,7 +71,8 @@ class Collection {
   std::size_t old_bytes_ = 0;
   std::vector<Element> elements_;
   std::size_t lookups_ = 0;
-  std::unordered_map<std::string_view, std::size_t, SeededHash> positions_;  // after many lookups
+  // After many lookups: a hash table with linear probing. A slot has a position plus one, or 0.
+  std::vector<std::uint32_t> index_;
 };
 
 // HDEL and ZREM: key name...

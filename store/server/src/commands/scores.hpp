@@ -3,7 +3,6 @@
 // What the commands on sorted sets have in common.
 
 #include <charconv>
-#include <cmath>
 #include <optional>
 #include <string_view>
 
@@ -25,7 +24,7 @@ inline std::optional<double> parse_score(std::string_view text) noexcept {
   const auto parsed = std::from_chars(text.begin(), text.end(), score,
                                       is_hex ? std::chars_format::hex : std::chars_format::general);
   if (text.starts_with('-') || parsed.ec != std::errc() || parsed.ptr != text.end() ||
-      std::isnan(score)) {
+      is_nan(score)) {
     return std::nullopt;
   }
   return is_negative ? -score : score;

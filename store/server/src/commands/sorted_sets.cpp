@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <optional>
 #include <vector>
 
@@ -73,7 +72,7 @@ void run_zadd(Call& call) {
       ++added;
     } else {
       if (options.incr) score += member->score;
-      if (std::isnan(score)) return call.replies.error("ERR resulting score is not a number (NaN)");
+      if (is_nan(score)) return call.replies.error("ERR resulting score is not a number (NaN)");
       if ((options.gt && score <= member->score) || (options.lt && score >= member->score))
         continue;
       if (score != member->score) {
@@ -171,7 +170,8 @@ std::optional<Combination> parse_combination(const Call& call, std::string_view 
   const std::size_t end = 3 + static_cast<std::size_t>(count);
   if (end > call.request.size()) return refuse(syntax_error);
   if (count > combined_sets_max) {
-    return refuse(fmt::format("ERR '{}' takes at most {} input keys", command, combined_sets_max));
+    call.refuse(fmt::format("ERR '{}' takes at most {} input keys", command, combined_sets_max));
+    return std::nullopt;
   }
   Combination combination;
   for (std::size_t index = 3; index < end; ++index) {
@@ -184,7 +184,7 @@ std::optional<Combination> parse_combination(const Call& call, std::string_view 
   return combination;
 }
 
-double zero_if_nan(double number) noexcept { return std::isnan(number) ? 0 : number; }
+double zero_if_nan(double number) noexcept { return is_nan(number) ? 0 : number; }
 
 double aggregated(Aggregate how, double one, double other) noexcept {
   if (how == Aggregate::sum) return zero_if_nan(one + other);
@@ -207,12 +207,11 @@ void run_zstore(Call& call) {
       } else if (!Intersects || index == 0) {
         result.add({.name = member.name, .score = score});
       }
+      if (result.elements().size() > collection_elements_max) break;  // `save` refuses it
     }
     if (Intersects && index > 0) {
       for (Element& known : result.elements()) known.is_erased |= set.find(known.name) == nullptr;
     }
-    // No member is shorter, so `save` will refuse it.
-    if (result.elements().size() > collection_bytes_max / sizeof(double)) break;
   }
   const auto size = std::ranges::count(result.elements(), false, &Element::is_erased);
   if (result.save(size == 0 ? "" : command)) call.replies.integer(size);

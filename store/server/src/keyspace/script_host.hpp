@@ -24,7 +24,7 @@ struct ScriptLimits {
   std::size_t memory_bytes = std::size_t{64} << 20U;
   // Every member applies the writes of a script in one step.
   std::size_t write_bytes = std::size_t{16} << 20U;
-  std::uint64_t write_work = std::uint64_t{128} << 20U;  // see `Keyspace::work`
+  std::uint64_t write_work = std::uint64_t{192} << 20U;  // see `Keyspace::work`
 };
 
 class ScriptHost {

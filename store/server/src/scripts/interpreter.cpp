@@ -17,7 +17,8 @@ namespace {
 
 constexpr int compiled_slot = 3;  // in the registry: the compiled scripts, by their SHA-1
 constexpr int longest_hook_period = 200;
-constexpr std::uint64_t steps_between_checks = 400;
+// Lua compares strings of zeros byte by byte, which takes 10 ms for this many.
+constexpr std::size_t bytes_between_checks = std::size_t{1} << 20U;
 constexpr std::size_t malloc_overhead = 16;
 // After a script, a larger state is closed. That frees its garbage and the compiled scripts.
 constexpr std::size_t kept_state_bytes_max = std::size_t{2} << 20U;
@@ -64,14 +65,15 @@ void* Interpreter::allocate(void* owner, void* block, std::size_t old_bytes,
   // One instruction can compare or search all of it.
   if (bytes > self.run.largest_block) {
     self.run.largest_block = bytes;
-    const auto period = static_cast<int>(longest_hook_period / instruction_steps(self.run));
-    if (period < self.run.hook_period) self.count_every(std::max(period, 1));
+    const auto period = static_cast<int>(std::max<std::size_t>(bytes_between_checks / bytes, 1));
+    if (period < self.run.hook_period) self.count_every(period);
   }
   return moved;
 }
 
 void Interpreter::count_every(int instructions) noexcept {
   run.hook_period = instructions;
+  plan_check();
   lua_sethook(state, count, LUA_MASKCOUNT, instructions);
 }
 
@@ -85,22 +87,29 @@ void Interpreter::exceed(std::string_view limit) {
   stop(state, Stop::host);
 }
 
+void Interpreter::refuse(std::string_view error) {
+  const bool has_code = error.front() >= 'A' && error.front() <= 'Z';
+  limit_ = fmt::format("{}{}{} The script has had no effect.", has_code ? "" : "ERR ", error,
+                       error.ends_with('.') ? "" : ".");
+  stop(state, Stop::host);
+}
+
 void Interpreter::check() {
   if (run.steps > run.steps_max) stop(state, Stop::steps);
   if (!host_.keep_running(run.steps - std::exchange(reported_steps_, run.steps)))
     exceed("its term");
   if (host_.running_time() - began_ > host_.limits.time) exceed(format_duration(host_.limits.time));
-  run.unchecked_steps = std::min(run.steps + steps_between_checks, run.steps_max);
+  plan_check();
+}
+
+void Interpreter::plan_check() noexcept {
+  const std::uint64_t steps = static_cast<std::uint64_t>(run.hook_period) * instruction_steps(run);
+  run.unchecked_steps = std::min(run.steps + 2 * steps, run.steps_max);
 }
 
 void Interpreter::check_command(std::string_view reply) {
   const ScriptLimits& limits = host_.limits;
-  if (run.call->executor.take_refusal()) {
-    const std::string_view error = reply.substr(1, reply.find('\r') - 1);
-    limit_ =
-        fmt::format("{}{} The script has had no effect.", error, error.ends_with('.') ? "" : ".");
-    stop(state, Stop::host);
-  }
+  if (run.call->executor.take_refusal()) refuse(reply.substr(1, reply.find('\r') - 1));
   const std::uint64_t used = run.call->content.used_bytes();
   const std::uint64_t growth = used - std::min(used, used_bytes_before_);
   if (std::max<std::uint64_t>(effects_->writes.size(), growth) > limits.write_bytes) {
@@ -165,7 +174,6 @@ bool Interpreter::perform(Job& job, const Effects& effects) {
   run = {.call = &job.call,
          .origin = job.script.origin,
          .steps_max = host_.limits.steps,
-         .unchecked_steps = steps_between_checks,
          .buffer_bytes_max = host_.limits.memory_bytes / 2};
   job.call.executor.take_refusal();
   effects_ = &effects;

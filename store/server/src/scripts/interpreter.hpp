@@ -33,6 +33,7 @@ class Interpreter final : public Sandbox {
   void check_command(std::string_view reply);
 
   void check() override;
+  void refuse(std::string_view error) override;
   std::size_t used_bytes() const noexcept override { return bytes_; }
 
  private:
@@ -44,6 +45,7 @@ class Interpreter final : public Sandbox {
   void open();
   void close() noexcept;
   void count_every(int instructions) noexcept;
+  void plan_check() noexcept;
   [[noreturn]] void exceed(std::string_view limit);
   std::string error_of(const Job& job);
 

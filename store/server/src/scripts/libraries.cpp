@@ -84,6 +84,7 @@ int call_command(lua_State* state) {
   std::string bytes;
   Reply encoder(bytes, run.protocol);
   if (const std::string error = error_in_call(state); !error.empty()) {
+    if (error == command_too_long) Interpreter::of(state).refuse(error);
     encoder.error(error);
   } else {
     for (int index = 1; index <= lua_gettop(state); ++index) {

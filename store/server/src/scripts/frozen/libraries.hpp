@@ -20,6 +20,7 @@ void push_table_library(lua_State* state);
 
 // The parts of `redis.call`. The errors are null if there is none.
 [[noreturn]] void raise_reply(lua_State* state, std::string_view error);
+inline constexpr const char* command_too_long = "ERR the command exceeds the limit of 16 MiB";
 const char* arguments_error(lua_State* state);
 const char* arity_error(const Command& command, int count) noexcept;
 std::string request_of_arguments(lua_State* state);

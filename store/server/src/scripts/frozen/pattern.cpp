@@ -91,7 +91,7 @@ int Matcher::push_captures() const {
 
 Matcher::End Matcher::match(std::size_t at, std::size_t item, int depth) {
   if (depth > pattern_depth_max) {
-    raise(state_, "pattern too complex: the limit is 200 repetitions and parentheses");
+    sandbox_of(state_).refuse("pattern too complex: the limit is 200 repetitions and parentheses");
   }
   while (item < pattern_.size()) {
     spend(state_, 1);

@@ -37,7 +37,7 @@ const char* arguments_error(lua_State* state) {
     }
     if (lua_type(state, index) == LUA_TSTRING) bytes += lua_objlen(state, index);
   }
-  return bytes > RequestLimits().bytes ? "ERR the command exceeds the limit of 16 MiB" : nullptr;
+  return bytes > RequestLimits().bytes ? command_too_long : nullptr;
 }
 
 const char* arity_error(const Command& command, int count) noexcept {

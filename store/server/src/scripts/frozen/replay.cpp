@@ -36,6 +36,7 @@ class ArenaSandbox final : public Sandbox {
   ArenaSandbox();
 
   void check() override { stop(state, Stop::steps); }
+  void refuse(std::string_view error) override { raise(state, error); }
   std::size_t used_bytes() const noexcept override { return arena.used(); }
   // Forgets the last script, and begins to count the steps of the next.
   void reset() noexcept;

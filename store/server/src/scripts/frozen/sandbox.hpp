@@ -49,6 +49,8 @@ class Sandbox {
  public:
   // Stops the script, or raises `run.unchecked_steps`.
   virtual void check() = 0;
+  // For a limit of a library that Redis does not have. It does not return.
+  virtual void refuse(std::string_view error) = 0;
   // That the script has allocated.
   virtual std::size_t used_bytes() const noexcept = 0;
 
