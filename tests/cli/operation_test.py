@@ -87,7 +87,7 @@ class Memory(StoreTest):
                 self.assertIn("+OK\r\n", [each.result() for each in sent])
                 self.assertEqual([node.poll() for node in nodes], [None] * 3)
 
-                self.wait_until(lambda: send(ports[0], ("SET", os.urandom(8).hex(), large)).startswith("-OOM"), "the store is full")
+                self.wait_until(lambda: "-OOM" in send(ports[0], ("SET", os.urandom(8).hex(), large)), "the store is full")
                 self.write(ports[1], "SET", "lock", "holder", "XX", "EX", "7200")
                 self.write(ports[2], "EVAL", "redis.call('EXPIRE', 'lock', 9000) return {ok = 'OK'}", "0")
                 self.assertEqual(redis(ports[0], "EXISTS", "script1"), "0")
@@ -128,7 +128,8 @@ class Service(StoreTest):
             'key = "member-127.0.0.1.key"\nclients = "off"\n', encoding="utf-8")  # fmt: skip
         self.start_node()
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{http}/metrics") as page:
-            metrics = {name: float(value) for name, value in re.findall(r"^piccolo_(\w+) (\S+)$", page.read().decode(), re.MULTILINE)}
+            lines = re.findall(r"^piccolo_(\w+) (\S+)$", page.read().decode(), re.MULTILINE)
+        metrics = {name: float(value) for name, value in lines}
         self.assertLess(MEBIBYTE, metrics["resident_memory_bytes"])
         self.assertLess(metrics["resident_memory_bytes"], metrics["memory_limit_bytes"])
         self.assertGreater(metrics["sync_seconds_sum"], 0)

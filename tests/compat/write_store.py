@@ -105,7 +105,8 @@ def write_scripts_that_meet_a_limit(data: Data, prefix: str) -> None:
         loop.format("t[i] = string.rep('x', 1e5) .. i"),
         loop.format("string.gsub(string.rep('ab', 99), '(a)(b)', '%2%1') cjson.decode(cjson.encode({i, 'x'}))"),
         loop.format("t[i] = -i table.sort(t) table.concat(t, ',')"),
-        "local t = {} for i = 1, 50 do t[{}] = i end for _, i in pairs(t) do redis.call('APPEND', KEYS[1], i) end while true do end",
+        "local t = {} for i = 1, 50 do t[{}] = i end for _, i in pairs(t) do redis.call('APPEND', KEYS[1], i) end "
+        "while true do end",
     ]):
         key = f"{prefix}halfway{number}"
         assert "limit" in ask(1, "EVAL", script, 1, key)
@@ -123,7 +124,8 @@ def write_version_3(data: Data, prefix: str) -> list[tuple[list[str], Any]]:
     data.do("EVAL", "redis.call('HINCRBY', KEYS[1], 'b', 2) redis.call('PEXPIREAT', KEYS[1], 4e12)", 1, fields)
     data.do("ZADD", scores, "2.5", "b", "-inf", "c", "2.5", "a")
     data.collections += 2
-    requests = [["HGET", fields, "a"], ["HGET", fields, "b"], ["PEXPIRETIME", fields], ["ZRANK", scores, "b"], ["ZSCORE", scores, "c"]]
+    requests = [["HGET", fields, "a"], ["HGET", fields, "b"], ["PEXPIRETIME", fields],
+                ["ZRANK", scores, "b"], ["ZSCORE", scores, "c"]]
     return list(zip(requests, ["x" * 200, "3", 4 * 10**12, 2, "-inf"]))
 
 

@@ -186,7 +186,7 @@ std::string random_call(std::mt19937& random) {
 
 TEST_CASE(
     "the effects of random scripts give the data, replies and events of the scripts themselves") {
-  std::mt19937 random(1);
+  std::mt19937 random(1);  // NOLINT(*-random-generator-seed): the test must be repeatable
   CurrentKeyspace leader(1);
   CurrentKeyspace direct(2);
   Events logged_events;

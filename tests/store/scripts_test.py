@@ -87,13 +87,16 @@ return cjson.encode(type)
 local t = {} t[1] = t return cjson.encode(t)
 return cjson.decode('{')
 return {tostring(math.log(10)), tostring(math.exp(1)), tostring(math.sin(1)), math.deg(math.pi)}
-return {struct.pack('Bc0I', 2, 'ab', 7), struct.pack('>i2hs!4d', -2, 300, 'x', 0.5), struct.pack('Lfx', 2^40, 1.5), struct.size('!bl')}
+return {struct.pack('Bc0I', 2, 'ab', 7), struct.pack('>i2hs!4d', -2, 300, 'x', 0.5)}
+return {struct.pack('Lfx', 2^40, 1.5), struct.size('!bl')}
 return {struct.unpack('Bc0I', struct.pack('Bc0I', 2, 'ab', 7))}
 return {struct.unpack('>i2hs<dL', 'x' .. struct.pack('>i2hs<dL', -2, 300, 'x', 4, 2^40), 2)}
 return struct.unpack('I', 'ab')
 return struct.pack('c3', 'ab')
-redis.call('hset', 'h', 'a', 1) redis.call('zadd', 'z', 1.5, 'a') return {redis.call('hgetall', 'h'), redis.call('zscore', 'z', 'a')}
-redis.setresp(3) return {redis.call('hgetall', 'h'), redis.call('zscore', 'z', 'a'), redis.call('zrange', 'z', 0, -1, 'withscores')}
+redis.call('hset', 'h', 'a', 1) redis.call('zadd', 'z', 1.5, 'a')
+return {redis.call('hgetall', 'h'), redis.call('zscore', 'z', 'a')}
+redis.setresp(3) return {redis.call('hgetall', 'h'), redis.call('zscore', 'z', 'a')}
+redis.setresp(3) return redis.call('zrange', 'z', 0, -1, 'withscores')
 return redis.pcall('get', 'h')
 return cjson.decode(' [1, "\\u00e9\\u20ac\\ud83d\\ude00\\n", null, true] ')
 """.strip().split("\n")

@@ -1,7 +1,7 @@
 """Client libraries that know all members lock again after their member is killed or frozen, and after the majority was lost.
 
-The programs in discovering/ take a new lock in each round, and print `NAME: ok`, `NAME: failed ERROR` or `NAME: wrong`. The test prints
-how long each library took, for the table in docs/store/clients.md, but does not depend on it.
+The programs in discovering/ take a new lock in each round, and print `NAME: ok`, `NAME: failed ERROR` or `NAME: wrong`.
+The test prints how long each library took, for the table in docs/store/clients.md, but does not depend on it.
 """
 
 import collections
@@ -47,7 +47,7 @@ class Discovery(StoreTest):
 
     def leader(self):
         """Waits until all members work."""
-        self.wait_until(lambda: all(self.ask(host, "SET", "ready", "yes", "EX", "9") == "OK" for host in HOSTS), "all members work")
+        self.wait_until(lambda: all(self.ask(host, "SET", "ready", "yes", "EX", "9") == "OK" for host in HOSTS), "all work")
         return self.wait_until(lambda: [host for host in HOSTS if "raft_role:leader" in self.ask(host, "INFO")], "one leads")[0]
 
     def kill(self, host):

@@ -1,4 +1,7 @@
-"""Locks in hashes, with the commands and the layout of keys that Redisson uses. That library is not in Debian; these scripts are not its own."""
+"""Locks in hashes, with the commands and the layout of keys that Redisson uses.
+
+That library is not in Debian, and these scripts are not its own.
+"""
 
 import redis
 from store_support import StoreTest

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <optional>
 #include <span>
 #include <string>
@@ -27,7 +28,8 @@ std::optional<Bound> parse_bound(By by, std::string_view text) {
   Bound bound;
   if (by == By::rank) return parse_integer(text, bound.rank) ? std::optional(bound) : std::nullopt;
   if (by == By::name && (text == "-" || text == "+")) {
-    return Bound{.score = text == "-" ? -HUGE_VAL : HUGE_VAL};
+    constexpr double infinity = std::numeric_limits<double>::infinity();
+    return Bound{.score = text == "-" ? -infinity : infinity};
   }
   bound.is_excluded = text.starts_with('(');
   if (by == By::name) {

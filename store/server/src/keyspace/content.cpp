@@ -79,8 +79,8 @@ void Content::prefetch(std::span<const std::string_view> keys) const noexcept {
     const Table* table;
     std::uint64_t hash;
   };
-  std::array<Lookup, Keyspace::prefetched_max>
-      memory;  // NOLINT(*-member-init): written before it is read
+  // NOLINTNEXTLINE(*-member-init): written before it is read
+  std::array<Lookup, Keyspace::prefetched_max> memory;
   const std::span lookups(memory.data(), std::min(keys.size(), memory.size()));
   for (std::size_t index = 0; index < lookups.size(); ++index) {
     const Hashes hashes = hashes_of(keys[index]);

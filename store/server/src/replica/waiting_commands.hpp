@@ -29,8 +29,8 @@ class WaitingCommands;
 // Writes that share an entry of the log.
 struct WriteBatch {
   struct Part {
-    std::size_t bytes;             // of the requests
-    CommandsOperation* operation;  // null if nobody waits any more
+    std::size_t bytes = 0;                   // of the requests
+    CommandsOperation* operation = nullptr;  // null if nobody waits any more
     int protocol = 2;
     bool has_script = false;  // known after `WaitingCommands::next_with_scripts`
   };

@@ -88,7 +88,7 @@ class StoreWorkload {
   struct Execution {
     ReferenceData& data;
     Referee& referee;
-    raft::Index entry;
+    raft::Index entry = 0;
     bool has_scripts = false;
     bool is_unlogged = false;
   };
