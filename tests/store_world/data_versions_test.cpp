@@ -61,6 +61,22 @@ void check_refuses_new_commands(ScriptedStore& store, HostId node, HostId old) {
 
 }  // namespace
 
+TEST_CASE("versions: an old member counts until its removal is committed") {
+  ScriptedStore store(3, StoreConfig(), first_release);
+  restart_as(store, 0, store::ProtocolVersions());
+  restart_as(store, 2, store::ProtocolVersions());
+  make_leader(store, 0);
+  InjectedFault stalled = store.world.inject(StalledDisk{2});
+  ScriptedClient administrator(store, store.world.add_host("administrator"), 0);
+  administrator.send_words({"MEMBER", "REMOVE", store.member(1)});
+  store.run_for(400ms);
+  REQUIRE(store.info_number(0, "configuration_index") > store.info_number(0, "commit_index"));
+  CHECK_FALSE(store.logs[0].contains("uses data version 3"));
+  stalled.heal();
+  CHECK(administrator.next() == "OK");
+  CHECK(administrator.ask("HSET hash field value") == "1");
+}
+
 TEST_CASE("versions: new commands are refused until the last member is upgraded") {
   ScriptedStore store(3, StoreConfig(), first_release);
   REQUIRE(store.ask(0, {"SET", "old", "1"}) == "OK");

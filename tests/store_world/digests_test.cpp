@@ -65,7 +65,9 @@ TEST_CASE("digests: a member with other data is reported, and does not lead") {
   CHECK(is_outvoted(store, 2));
   CHECK(store.ask(2, {"INFO"}).contains("\r\ndata:outvoted\r\n"));
   CHECK(store.ask(2, {"GET", "color"}) == "green");
-  CHECK(store.ask(2, {"SUBSCRIBE", "news"}).contains("has other data"));
+  CHECK_FALSE(store.pipeline(2, 1, {"SUBSCRIBE", "news"}));
+  CHECK(
+      store.logs[2].contains("miss messages, because of ERR A majority of the members has other"));
 
   // It still votes and stores entries.
   const HostId leader = store.ask(0, {"INFO"}).contains("role:leader") ? 0 : 1;

@@ -50,8 +50,8 @@ void subscribe_to(const SessionCall& call, Topic topic, std::string_view command
   }
   // Libraries subscribe again on a new connection, but not after an error.
   if (!call.errand.answer.empty() && !call.errand.answer.contains("needs data version")) {
-    return subscriber.dismiss(
-        "its member has not caught up with a leader within `request_timeout`");
+    const std::string_view error = call.errand.answer;
+    return subscriber.dismiss(fmt::format("of {}", error.substr(1, error.find('\r') - 1)));
   }
   if (!call.errand.answer.empty()) return call.reply().encoded(call.errand.answer);
   for (std::size_t index = 1; index < call.request.size(); ++index) {

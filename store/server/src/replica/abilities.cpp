@@ -1,5 +1,8 @@
 #include "replica/abilities.hpp"
 
+#include <algorithm>
+#include <vector>
+
 #include "piccolo/node/store/entry_header.hpp"
 
 namespace piccolo::store {
@@ -11,19 +14,25 @@ Abilities::Abilities(const ReplicaParts& parts, std::uint32_t own)
       common_version_(first_data_version) {}
 
 void Abilities::review() {
-  const raft::Configuration& members = raft_.configuration();
-  std::erase_if(announced_, [&members](const auto& known) { return !members.find(known.first); });
+  // A member counts until its removal is committed, because another leader could undo that.
+  std::vector<raft::ServerId> members;
+  for (const raft::Index at : {raft_.log().last_index(), raft_.commit_index()}) {
+    for (const raft::Server& server : raft_.configuration_at(at).servers)
+      members.push_back(server.id);
+  }
+  std::erase_if(announced_, [&members](const auto& known) {
+    return std::ranges::find(members, known.first) == members.end();
+  });
   common_version_ = own_.version;
   oldest_member_ = 0;
   quota_bytes_ = own_.quota_bytes;
   request_bytes_ = own_.request_bytes;
-  for (const raft::Server& server : members.servers) {
-    if (server.id == raft_.self()) continue;
-    if (const Hello* const hello = links_.hello_of(server.id)) {
-      announced_[server.id] = {hello->data_version, hello->health.quota_bytes,
-                               hello->request_bytes};
+  for (const raft::ServerId id : members) {
+    if (id == raft_.self()) continue;
+    if (const Hello* const hello = links_.hello_of(id)) {
+      announced_[id] = {hello->data_version, hello->health.quota_bytes, hello->request_bytes};
     }
-    const auto found = announced_.find(server.id);
+    const auto found = announced_.find(id);
     const Announced other =
         found == announced_.end() ? Announced{first_data_version, 0} : found->second;
     // An error should name a member that is known to be old.
@@ -31,7 +40,7 @@ void Abilities::review() {
         other.version == common_version_ && oldest_member_ != 0 && !has_announced(oldest_member_);
     if (other.version < common_version_ || is_better_example) {
       common_version_ = other.version;
-      oldest_member_ = server.id;
+      oldest_member_ = id;
     }
     if (other.request_bytes != 0) request_bytes_ = std::min(request_bytes_, other.request_bytes);
     if (other.quota_bytes != 0 && (quota_bytes_ == 0 || other.quota_bytes < quota_bytes_)) {

@@ -134,7 +134,9 @@ bool Replica::may_raise_version() const {
   const bool is_new_leader =
       env_.clock.now() - proposals_->elected_at() < 2 * config_.store.leader_timeout;
   const raft::ServerId old = abilities_->oldest_member();
-  return is_new_leader && old != 0 && !abilities_->has_announced(old);
+  if (old == 0) return false;
+  const bool is_leaving = raft_->configuration().find(old) == nullptr;
+  return is_leaving || (is_new_leader && !abilities_->has_announced(old));
 }
 
 // While a vote waits for the disk, the core takes no step and learns of no leader. But commands can
