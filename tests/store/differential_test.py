@@ -4,9 +4,9 @@ No reply depends on real time: a deadline has long passed, or is weeks away from
 More seeds: SEEDS=100 SERVER=build/release/bin/store_bare_server python3 tests/store/differential_test.py
 
 Redis' own tests are not part of this. The count in docs/internals/store-tests.md is for the files type/string, type/incr,
-keyspace, expire, multi, scan and protocol of Redis 7.0.15, against one member, with --singledb --ignore-encoding
---ignore-digest --durable, and a harness that reconnects after a failed test. It skips another 22, which need several
-databases or start their own server.
+type/hash, type/zset, keyspace, expire, multi, scan, scripting, pubsub and protocol of Redis 7.0.15, against one member, with
+--singledb --ignore-encoding --ignore-digest --durable. The harness reconnects after a failed test, and sends no DEBUG and no
+settings of encodings. It skips functions, slow tests, and those that need replicas, several databases or their own server.
 """
 
 import os

@@ -17,7 +17,7 @@ from store_support import StoreTest, free_ports, redis
 from support import main
 
 HOSTS = ["127.0.0.2", "127.0.0.3", "127.0.0.4"]
-REPEATS = 3
+REPEATS = 5
 PROGRAMS = [["pkg/bin/python3", "-B", "locks.py"], ["node", "locks.mjs"], ["php", "locks.php"]]
 LIBRARIES = ["redis-py, Sentinel", "redis-py, Cluster", "ioredis, Sentinel", "ioredis, Cluster", "node-redis, Sentinel",
              "Valkey GLIDE, Cluster", "redis-semaphore's Mutex", "redis-semaphore's Semaphore", "Symfony Lock"]  # fmt: skip
@@ -31,7 +31,6 @@ class Discovery(StoreTest):
         self.port = free_ports(3) + 1
         self.members = {}
         self.locked_at = collections.defaultdict(list)
-        self.last_line = {}
         self.wrong = []
 
     def start_member(self, host):
@@ -63,7 +62,6 @@ class Discovery(StoreTest):
             with program.stdout:
                 for line in program.stdout:
                     name, _, outcome = line.strip().partition(": ")
-                    self.last_line[name] = outcome
                     if outcome == "ok":
                         self.locked_at[name].append(time.monotonic())
                     elif outcome == "wrong":
@@ -76,8 +74,7 @@ class Discovery(StoreTest):
         start = time.monotonic()
         before = {name: len(self.locked_at[name]) for name in LIBRARIES}
         for name in LIBRARIES:
-            with self.subTest(name, last_line=self.last_line):
-                self.wait_until(lambda: len(self.locked_at[name]) >= before[name] + 2, f"{name} locks")
+            self.wait_until(lambda: len(self.locked_at[name]) >= before[name] + 2, f"{name} locks")
         return {name: self.locked_at[name][before[name] + 1] - start for name in LIBRARIES}
 
     def after_kill(self):

@@ -1,6 +1,6 @@
 // locks.mjs PORT HOST...: takes locks with npm's libraries. discovery_test.py describes the output.
 import { setTimeout as sleep } from "node:timers/promises";
-import { GlideClusterClient } from "@valkey/valkey-glide";
+import { GlideClusterClient, TimeoutError } from "@valkey/valkey-glide";
 import IoRedis from "ioredis";
 import { Mutex, Semaphore } from "redis-semaphore";
 import * as ioredis from "./ioredis.mjs";
@@ -20,6 +20,26 @@ const byLibrary = (create) => async (key) => {
   await lock.release();
 };
 
+// GLIDE asks a random member for the topology, and waits forever if that one is frozen. So a timeout replaces the client.
+function overGlide() {
+  let client;
+  return async (words) => {
+    if (!client) client = await GlideClusterClient.createClient({
+      addresses,
+      credentials: { password },
+      requestTimeout: 2000,
+      advancedConfiguration: { connectionTimeout: 1000 },
+    });
+    return client.customCommand(words).catch((error) => {
+      if (error instanceof TimeoutError) {
+        client.close();
+        client = undefined;
+      }
+      throw error;
+    });
+  };
+}
+
 async function repeat(name, lock) {
   for (let number = 0; ; ++number) {
     console.log(`${name}:`, await lock(`${name}${number}`).then(() => "ok", (error) => `failed ${error}`));
@@ -31,18 +51,11 @@ const io = ioredis.connect(hosts, password, port + 1);
 const node = await nodeRedis.connect(hosts, password, port + 1);
 const ioCluster = new IoRedis.Cluster(addresses, { redisOptions: { password, connectTimeout: 1000, socketTimeout: 2000 } });
 ioCluster.on("error", () => {});
-const glide = await GlideClusterClient.createClient({
-  addresses,
-  credentials: { password },
-  requestTimeout: 2000,
-  periodicChecks: { duration_in_sec: 1 },
-  advancedConfiguration: { refreshTopologyFromInitialNodes: true },
-});
 const once = { acquireAttemptsLimit: 1 };
 
 repeat("ioredis, Sentinel", byRecipe((words) => io.call(...words)));
 repeat("ioredis, Cluster", byRecipe((words) => ioCluster.call(...words)));
 repeat("node-redis, Sentinel", byRecipe((words) => node.sendCommand(false, words)));
-repeat("Valkey GLIDE, Cluster", byRecipe((words) => glide.customCommand(words)));
+repeat("Valkey GLIDE, Cluster", byRecipe(overGlide()));
 repeat("redis-semaphore's Mutex", byLibrary((key) => new Mutex(io, key, once)));
 repeat("redis-semaphore's Semaphore", byLibrary((key) => new Semaphore(io, key, 2, once)));
