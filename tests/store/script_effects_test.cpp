@@ -265,6 +265,15 @@ TEST_CASE("an unknown command in a script is named") {
             .starts_with("-ERR Unknown Redis command called from script: 'LPUSH' "));
 }
 
+TEST_CASE("the quota does not cut a script in two") {
+  CurrentKeyspace store;
+  store.ask({"MSET", "a", "1", "b", "1"});
+  store.data.apply({.quota_bytes = 1});
+  CHECK(store.eval("redis.call('del', 'a') redis.pcall('set', 'c', 1)").starts_with("-OOM"));
+  CHECK(store.ask({"EXISTS", "a"}) == ":1\r\n");
+  CHECK(store.eval("redis.pcall('set', 'c', 1) return redis.call('del', 'a')") == ":1\r\n");
+}
+
 TEST_CASE("only a script with `allow-oom` adds data above the quota") {
   CurrentKeyspace store;
   store.ask({"SET", "a", "1"});

@@ -109,7 +109,10 @@ void Interpreter::plan_check() noexcept {
 
 void Interpreter::check_command(std::string_view reply) {
   const ScriptLimits& limits = host_.limits;
-  if (run.call->executor.take_refusal()) refuse(reply.substr(1, reply.find('\r') - 1));
+  // Before the first write, a script can catch OOM, as in Redis.
+  const bool is_cut_by_quota = reply.starts_with("-OOM") && !effects_->writes.empty();
+  if (run.call->executor.take_refusal() || is_cut_by_quota)
+    refuse(reply.substr(1, reply.find('\r') - 1));
   const std::uint64_t used = run.call->content.used_bytes();
   const std::uint64_t growth = used - std::min(used, used_bytes_before_);
   if (std::max<std::uint64_t>(effects_->writes.size(), growth) > limits.write_bytes) {

@@ -119,9 +119,11 @@ std::string run_reenter(ScriptRun& run) {
 }
 
 std::string run_admit(ScriptRun& run) {
-  run.call({"ZREMRANGEBYSCORE", run.key, "-inf", "0"});
   const std::string size = run.call({"ZCARD", run.key});
-  if (size != resp_integer(0) && size != resp_integer(1)) return resp_integer(0);
+  if (size != resp_integer(0) && size != resp_integer(1)) {
+    run.call({"ZREMRANGEBYSCORE", run.key, "-inf", "0"});
+    return resp_integer(0);
+  }
   run.call({"ZADD", run.key, "3", run.life});
   return run.call({"PEXPIRE", run.key, run.life});
 }
@@ -171,8 +173,8 @@ constexpr auto script_rows = std::to_array<ScriptRow>({
      "local depth = redis.call('hincrby', KEYS[1], 'm1', 1) redis.call('pexpire', KEYS[1], "
      "ARGV[2]) return depth",
      run_reenter},
-    {"ddf479ac46e97c50546cbc7cc742b98d15c9bbac",
-     "redis.call('zremrangebyscore', KEYS[1], '-inf', 0) if redis.call('zcard', KEYS[1]) >= 2 then "
+    {"c28fd373972b35e78f15248f243f6719f7265686",
+     "if redis.call('zcard', KEYS[1]) >= 2 then redis.call('zremrangebyscore', KEYS[1], '-inf', 0) "
      "return 0 end redis.call('zadd', KEYS[1], 3, ARGV[2]) return redis.call('pexpire', KEYS[1], "
      "ARGV[2])",
      run_admit},
