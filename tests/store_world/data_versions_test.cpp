@@ -61,6 +61,25 @@ void check_refuses_new_commands(ScriptedStore& store, HostId node, HostId old) {
 
 }  // namespace
 
+TEST_CASE("versions: a refused read can follow a long one") {
+  ScriptedStore store(3, StoreConfig(), store::ProtocolVersions{1, 4});
+  restart_as(store, 0, store::ProtocolVersions());
+  restart_as(store, 1, store::ProtocolVersions());
+  make_leader(store, 0);
+  REQUIRE(store.ask(0, {"SET", "long", std::string(100'000, 'v')}) == "OK");
+  const HostId from = store.world.add_host("client");
+  for (const HostId leader : {0U, 2U}) {
+    make_leader(store, leader);
+    ScriptedClient client(store, from, 1);
+    client.send("GET long; HLEN hash; MGET long long; HLEN hash; STRLEN long");
+    for (const char* const values : {"v*100000", "[v*100000 v*100000]"}) {
+      CHECK(client.next() == values);
+      CHECK(client.next().contains("needs data version 3"));
+    }
+    CHECK(client.next() == "100000");
+  }
+}
+
 TEST_CASE("versions: an old member counts until its removal is committed") {
   ScriptedStore store(3, StoreConfig(), first_release);
   restart_as(store, 0, store::ProtocolVersions());

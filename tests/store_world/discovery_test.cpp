@@ -62,8 +62,7 @@ TEST_CASE("discovery: clients are sent to the announced addresses") {
             "SENTINEL GET-MASTER-ADDR-BY-NAME locks; SENTINEL GET-MASTER-ADDR-BY-NAME other") ==
         "[db.example 7000]; nil");
   CHECK(client.ask("CLUSTER SLOTS").starts_with("[[0 16383 [db.example 7000 "));
-  CHECK(store.ask(0, {"CLUSTER", "NODES"})
-            .contains(" db.example:7000@0 master - "));
+  CHECK(store.ask(0, {"CLUSTER", "NODES"}).contains(" db.example:7000@0 master - "));
   CHECK(client.ask("WAIT 1 0; WAIT 2 10; WAITAOF 1 1 0") == "1; 1; [1 1]");
 }
 

@@ -22,19 +22,13 @@ const byLibrary = (create) => async (key) => {
 
 // GLIDE asks a random member for the topology, and waits forever if that one is frozen. So a timeout replaces the client.
 function overGlide() {
-  let client;
+  const settings = { addresses, credentials: { password }, requestTimeout: 2000, advancedConfiguration: { connectionTimeout: 1000 } };
+  const current = [];
   return async (words) => {
-    if (!client) client = await GlideClusterClient.createClient({
-      addresses,
-      credentials: { password },
-      requestTimeout: 2000,
-      advancedConfiguration: { connectionTimeout: 1000 },
-    });
+    const client = current.pop() ?? (await GlideClusterClient.createClient(settings));
+    current.push(client);
     return client.customCommand(words).catch((error) => {
-      if (error instanceof TimeoutError) {
-        client.close();
-        client = undefined;
-      }
+      if (error instanceof TimeoutError) current.pop().close();
       throw error;
     });
   };

@@ -7,6 +7,7 @@
 
 #include "keyspace/call.hpp"
 #include "piccolo/node/store/commands.hpp"
+#include "protocol/parts.hpp"
 #include "protocol/sequences.hpp"
 
 namespace piccolo::store {
@@ -17,7 +18,7 @@ RefusedRequests::RefusedRequests(std::string_view requests, std::uint32_t versio
   std::string text;
   Reply unread(text);
   std::size_t copied = 0;
-  std::size_t at = 0;
+  std::size_t at = requests.starts_with(long_part_request) ? long_part_request.size() : 0;
   for (RequestParser request; at < requests.size(); at += request.length()) {
     if (request.parse(requests.substr(at), any_size) != RequestParser::Status::complete) break;
     const Command* const command =
@@ -44,9 +45,16 @@ RefusedRequests::RefusedRequests(std::string_view requests, std::uint32_t versio
 
 void RefusedRequests::merge(std::string_view accepted_replies, Reply& replies) const {
   std::size_t passed = 0;
+  std::size_t errors_left = errors_.size();
   for (const Error& error : errors_) {
-    for (; passed < error.after; ++passed) replies.encoded(take_reply(accepted_replies));
+    for (; passed < error.after; ++passed) {
+      // Only the last requests can be put off, so the refused ones behind it must be, too.
+      if (accepted_replies.starts_with(put_off_mark))
+        return replies.encoded(std::string(accepted_replies.size() + errors_left, put_off_mark));
+      replies.encoded(take_reply(accepted_replies));
+    }
     replies.error(error.text);
+    --errors_left;
   }
   replies.encoded(accepted_replies);
 }
