@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <iterator>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -206,8 +207,11 @@ std::string expect_script_command(const ReferenceWrite& write, const CommandWord
   std::string reply = resp_bulk(sha);
   if (words[1] != "LOAD") {
     ScriptRun run(write, words);
+    std::optional<ReferenceData> before;
+    if (write.began_full && run.logs_effects()) before = write.data;
     reply = script.run(run);
     if (!run.error().empty()) reply = run.error();
+    if (before && reply.contains(out_of_memory)) write.data = *std::move(before);
   }
   write.data.add_script(sha, script.text);
   return reply;
