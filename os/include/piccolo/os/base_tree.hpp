@@ -20,6 +20,9 @@ struct TreeEntry {
   std::uint64_t size = 0;     // of a regular file
   std::int64_t modified = 0;  // of a regular file, in seconds since 1970
   std::string link_target = {};
+  // Only the files of images have other owners than 0.
+  std::uint32_t user = 0;
+  std::uint32_t group = 0;
 
   bool operator==(const TreeEntry&) const = default;
 };

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -75,6 +76,41 @@ struct Executable {
     std::optional<std::uint64_t> processes = {};
   };
   Limits limits = {};
+
+  // Gives a host its own root directory, users and owners, as a container has. It is no isolation.
+  struct Container {
+    struct Mount {
+      enum class Kind : std::uint8_t {
+        volume,  // a directory of the host's disk, which begins with the files that `root` has
+                 // there
+        shared,  // likewise, but common to the hosts that give the same `source`, and without
+                 // faults
+        bind,    // shows `source`, a path of the machine; changes go to the host's disk
+        tmpfs,   // empty at each start of the main program
+        file,    // has the content `source`
+      };
+      Kind kind = Kind::volume;
+      std::string source = {};
+      std::string target = {};  // absolute; it and its parents need not exist
+      bool read_only = false;
+    };
+    std::string root;  // the absolute path of the directory that becomes `/`
+    std::vector<Mount> mounts = {};
+    std::string hostname = {};  // empty: the name of the host
+  };
+  // The same for all programs of a host. `path` and `directory` are then within it; a missing
+  // `directory` is created, and an empty one is `/`.
+  std::shared_ptr<const Container> container = {};
+  // In a container: USER[:GROUP], as names from its /etc/passwd and /etc/group, or as numbers.
+  // Empty: root, with Docker's default capabilities. HOME is that user's, unless it is given.
+  std::string user = {};
+  enum class Role : std::uint8_t {
+    guest,      // as with `docker exec`
+    main,       // its first process is PID 1, and when that ends, so do its other processes
+    main_init,  // likewise, but behaves as under `docker run --init`
+  };
+  Role role = Role::guest;  // in a container
+  int stop_signal = 15;     // asks it to end; SIGTERM by default
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

@@ -28,6 +28,47 @@ bool is_assignment(std::string_view word) noexcept;
 
 // A `[node.NAME]`, a `[client.NAME]`, `setup` or `final`.
 struct ProgramSection {
+  struct Dependency {
+    std::string node;
+    bool waits_for_ready =
+        true;  // false: only for its start. A job is ready once it has succeeded.
+
+    bool operator==(const Dependency&) const = default;
+  };
+  // What happens when a node exits by itself. After a fault, it always starts again.
+  enum class Restart : std::uint8_t {
+    always,
+    on_failure,  // after an exit with 0, it has ended for good
+    no,          // likewise; after an error, it stays down until the recovery
+  };
+  struct Mount {
+    enum class Kind : std::uint8_t {
+      volume,  // `source` is its name, or empty; a named one is the same on all hosts that have it
+      bind,    // `source` is the absolute path of a file or directory of the machine
+      tmpfs,
+      file,  // `source` is its content
+    };
+    Kind kind = Kind::volume;
+    std::string source = {};
+    std::string target = {};  // absolute
+    bool read_only = false;
+
+    bool operator==(const Mount&) const = default;
+  };
+  // Of a section with an `image`, whose `directory` and `path` are within the image.
+  struct Container {
+    // A reference, or the absolute path of an archive, an OCI layout or a root directory.
+    ShellCommand image = {};
+    // These replace those of the image, and `run` replaces both.
+    std::optional<std::vector<std::string>> entrypoint = {};
+    std::optional<std::vector<std::string>> command = {};
+    std::string user = {};      // USER[:GROUP], as names or numbers; empty: that of the image
+    std::string hostname = {};  // empty: the name of the host
+    bool init_process = false;  // PID 1 forwards signals and reaps orphans, and runs the command
+
+    bool operator==(const Container&) const = default;
+  };
+
   std::string name;
   ShellCommand run = {};
   std::uint32_t count = 0;                    // hosts NAME1 to NAMEn; 0: one host called NAME
@@ -56,8 +97,19 @@ struct ProgramSection {
   // For a node that is the only program: it is a test, which runs once and must exit with 0.
   bool stress = false;
   // Only for nodes:
-  bool checks = false;   // its `@` lines count
-  bool trusted = false;  // a dependency: no fault may lose its data or step its clock
+  bool checks = false;     // its `@` lines count
+  bool trusted = false;    // a dependency: no fault may lose its data or step its clock
+  bool job = false;        // it runs once, during the setup, and must exit with 0
+  bool stateless = false;  // each start finds the files that `init` has left, and its volumes
+  Restart restart = Restart::always;
+  std::optional<Duration> ready_interval = {};  // before each try of `ready`
+  std::vector<std::string> aliases = {};        // more names of its hosts
+  std::string address = {};                     // a fixed IP address of its only host
+  // For all sections:
+  std::vector<Dependency> depends_on = {};
+  Container container = {};
+  std::vector<Mount> mounts = {};  // without an image, only volumes that have no name
+  std::string stop_signal = {};    // "SIGINT"; empty: that of the image, or SIGTERM
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;
