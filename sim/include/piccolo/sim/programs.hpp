@@ -65,6 +65,8 @@ struct ProgramSection {
     std::string user = {};      // USER[:GROUP], as names or numbers; empty: that of the image
     std::string hostname = {};  // empty: the name of the host
     bool init_process = false;  // PID 1 forwards signals and reaps orphans, and runs the command
+    // For an image that the project builds: the command that does so, for `pull` to print.
+    std::string build_command = {};
 
     bool operator==(const Container&) const = default;
   };
