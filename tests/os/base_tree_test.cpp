@@ -13,6 +13,7 @@
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/os/machine_tree.hpp"
+#include "piccolo/os/rooted_tree.hpp"
 #include "piccolo/os/tree_index.hpp"
 #include "property.hpp"
 #include "temporary_folder.hpp"
@@ -53,6 +54,39 @@ TEST_CASE("base tree: paths resolve as on Linux") {
     const std::string expected = fs::canonical(path, error);
     RC_ASSERT(tree.resolve(path).value_or("") == expected);
   });
+}
+
+TEST_CASE("rooted tree: no path leads out of the root, and mounts follow its links") {
+  using Kind = RootedTree::Mount::Kind;
+  const RealTree real;
+  for (const char* const each : {"root/run", "root/var", "root/app/modules", "project/modules"})
+    fs::create_directories(real.path(each));
+  real.write("outside", "outside");
+  real.write("root/app/modules/a", "of the image");
+  real.write("root/app/hidden", "");
+  real.write("project/modules/b", "");
+  real.write("project/main", "bound");
+  fs::create_symlink("/run", real.path("root/var/run"));
+  fs::create_symlink(real.path("outside"), real.path("root/absolute"));
+  fs::create_symlink("../outside", real.path("root/relative"));
+  fs::create_symlink("../outside", real.path("project/up"));
+  const BaseTreePtr machine = std::make_shared<MachineTree>();
+  const RootedTree tree(machine, real.path("root"),
+                        {{Kind::of_root, "", "/app/modules/"},
+                         {Kind::bind, real.path("project"), "/app"},
+                         {Kind::file, "secret", "/var/run/secrets/key", 0400},
+                         {Kind::empty, "", "/../new/tmp"}});
+  for (const char* const each : {"/absolute", "/relative", "/../outside", "/app/up", "/app/hidden"})
+    CHECK_FALSE(tree.status(each));
+  CHECK(tree.read("/app/main", 99) == "bound");
+  CHECK(tree.find("/app/main").value().user == RootedTree::any_owner);
+  CHECK(tree.read("/app/modules/a", 99) == "of the image");
+  CHECK(tree.list("/app/modules") == std::vector<TreeName>{{"a", S_IFREG}});
+  CHECK(tree.read("/run/secrets/key", 99) == "secret");
+  CHECK(tree.list("/run") == std::vector<TreeName>{{"secrets", S_IFDIR}});
+  CHECK(tree.list("/new") == std::vector<TreeName>{{"tmp", S_IFDIR}});
+  for (const char* const each : {"/", "relative", "/app", "/app/hidden/below"})
+    CHECK_THROWS(RootedTree(machine, real.path("root"), {{Kind::file, "", each}}));
 }
 
 TEST_CASE("frozen tree: what a fork has read stays, also after its end") {

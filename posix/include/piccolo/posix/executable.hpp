@@ -81,22 +81,27 @@ struct Executable {
   struct Container {
     struct Mount {
       enum class Kind : std::uint8_t {
-        volume,  // a directory of the host's disk, which begins with the files that `root` has
-                 // there
-        shared,  // likewise, but common to the hosts that give the same `source`, and without
-                 // faults
-        bind,    // shows `source`, a path of the machine; changes go to the host's disk
-        tmpfs,   // empty at each start of the main program
-        file,    // has the content `source`
+        // A directory of the host's disk, which begins with the files that `root` has there.
+        volume,
+        // Like `volume`, but common to the hosts that give the same `source`, and without faults.
+        // If `source` is an absolute path, it begins with the files of the machine, like `bind`.
+        shared,
+        bind,   // shows `source`, a path of the machine; changes go to the host's disk
+        tmpfs,  // empty at each start of the main program
+        file,   // has the content `source`
       };
       Kind kind = Kind::volume;
       std::string source = {};
       std::string target = {};  // absolute; it and its parents need not exist
       bool read_only = false;
+      std::uint32_t permissions = 0444;  // of a `file`, which belongs to root
+
+      bool operator==(const Mount&) const = default;
     };
     std::string root;  // the absolute path of the directory that becomes `/`
     std::vector<Mount> mounts = {};
     std::string hostname = {};  // empty: the name of the host
+    bool read_only = false;     // outside of its mounts
   };
   // The same for all programs of a host. `path` and `directory` are then within it; a missing
   // `directory` is created, and an empty one is `/`.

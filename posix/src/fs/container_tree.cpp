@@ -1,0 +1,47 @@
+#include <algorithm>
+
+#include "piccolo/os/rooted_tree.hpp"
+#include "piccolo/posix/container.hpp"
+
+namespace piccolo::posix {
+namespace {
+
+os::RootedTree::Mount in_tree(const Executable::Container::Mount& mount) {
+  using Given = Executable::Container::Mount::Kind;
+  using Shown = os::RootedTree::Mount::Kind;
+  Shown kind = Shown::of_root;
+  if (mount.kind == Given::tmpfs) kind = Shown::empty;
+  if (mount.kind == Given::file) kind = Shown::file;
+  if (mount.kind == Given::bind || (mount.kind == Given::shared && mount.source.starts_with('/')))
+    kind = Shown::bind;
+  return {kind, mount.source, mount.target, mount.permissions};
+}
+
+}  // namespace
+
+os::BaseTreePtr tree_of(const Executable::Container& container) {
+  struct Known {
+    std::weak_ptr<const os::BaseTree> source;
+    Executable::Container container;
+    os::BaseTreePtr tree;
+  };
+  thread_local std::vector<Known> known;
+  std::erase_if(known, [](const Known& each) { return each.source.expired(); });
+  const os::BaseTreePtr& source = os::current_tree();
+  const auto found = std::ranges::find_if(known, [&](const Known& each) {
+    return each.source.lock() == source && each.container.root == container.root &&
+           each.container.mounts == container.mounts;
+  });
+  if (found != known.end()) return found->tree;
+
+  using Shown = os::RootedTree::Mount::Kind;
+  // Docker adds these to each image.
+  std::vector<os::RootedTree::Mount> mounts{{Shown::of_root, "", "/etc"},
+                                            {Shown::file, "", "/.dockerenv", 0755}};
+  for (const Executable::Container::Mount& each : container.mounts) mounts.push_back(in_tree(each));
+  auto tree = std::make_shared<os::RootedTree>(source, container.root, std::move(mounts));
+  known.push_back({source, container, tree});
+  return tree;
+}
+
+}  // namespace piccolo::posix
