@@ -194,12 +194,14 @@ void pass_run(auto& way, auto& run) {
     size_of(way, *texts);
     for (auto& text : *texts) way(text);
   }
+  way(run.value_path);
   if (!has_value(way, run.violation)) return;
   way(run.violation->invariant);
   way(run.violation->detail);
   way(run.violation->at);
   way(run.violation->liveness);
   way(run.violation->cause);
+  way(run.violation->value);
   if (has_value(way, run.violation->event)) way(*run.violation->event);
   way(run.theme);
   way(run.is_precondition);

@@ -15,6 +15,12 @@ void RunVerdict::fail(World& world, Kind kind, std::string_view invariant, std::
   world.report_failure(invariant, std::move(detail));
 }
 
+// A known failure has not ended the run, and another one may have ended it before.
+void RunVerdict::name_value(const World& world, std::string_view invariant, std::string value) {
+  if (world.failure() && world.failure()->rule == invariant && value_.empty())
+    value_ = std::move(value);
+}
+
 // The message of a failed assertion is in the output of the program that crashes.
 bool RunVerdict::recognise(const World& world, std::string_view invariant,
                            const std::string& detail, TimePoint at) {
@@ -58,6 +64,7 @@ void RunVerdict::add_to(RunResult& result, const World& world) const {
   if (failure->cause.empty() && grouped_by_name_.contains(failure->rule))
     violation.cause = failure->rule;
   if (events_before_failure_ > 0) violation.event = events_before_failure_ - 1;
+  violation.value = value_;
   result.violation = std::move(violation);
   result.is_precondition = kind_ == Kind::liveness && is_precondition(failure->rule);
   result.is_wrong_setup =

@@ -34,6 +34,7 @@ class RunVerdict {
   // See the functions of `Simulation` with these names.
   void precondition(std::string invariant) { preconditions_.insert(std::move(invariant)); }
   void group_by_name(std::string invariant) { grouped_by_name_.insert(std::move(invariant)); }
+  void name_value(const World& world, std::string_view invariant, std::string value);
   bool is_precondition(std::string_view invariant) const {
     return preconditions_.contains(invariant);
   }
@@ -65,6 +66,7 @@ class RunVerdict {
   std::set<std::string, std::less<>> grouped_by_name_;
   Kind kind_ = Kind::of_world;
   std::optional<TimePoint> cause_at_;
+  std::string value_;
   std::uint64_t events_before_failure_ = 0;
   bool has_known_in_recovery_ = false;
   bool has_known_of_node_ = false;  // in the recovery

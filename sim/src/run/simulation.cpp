@@ -174,6 +174,10 @@ void Simulation::violated_since(TimePoint cause_at, std::string_view invariant,
   impl_.fail_check(invariant, std::move(detail), cause_at);
 }
 
+void Simulation::name_value(std::string_view invariant, std::string value) {
+  impl_.verdict.name_value(world(), invariant, std::move(value));
+}
+
 void Simulation::timed_out(std::string_view invariant, std::string detail) {
   impl_.fail(invariant, std::move(detail), true);
 }

@@ -24,6 +24,7 @@ struct Violation {
   // place. Mostly empty. Equal to `invariant` after `Simulation::group_by_name`.
   std::string cause = {};
   std::optional<std::uint64_t> event = {};  // number of the last event before the failure
+  std::string value = {};                   // see `Simulation::name_value`; mostly empty
 };
 
 // The text by which failures are grouped: the invariant and the cause. Without a cause, it has the
@@ -175,6 +176,8 @@ struct RunResult {
   // If `RunObserver::wants_explanation`: for the listed faults that begin at a time, that time as
   // a moment after each of the latest steps. "1.5s=20us after the 3rd acknowledgement of db".
   std::vector<std::string> fault_moments = {};
+  // The lines that tell the path of `Violation::value`. Only commands set it, by another run.
+  std::string value_path = {};
 };
 
 }  // namespace piccolo::sim

@@ -152,6 +152,9 @@ class Simulation {
   // The same for a failure whose cause lies earlier, such as a write that was acknowledged at
   // `cause_at` and is missing now. The report shows the faults and the output around that time.
   void violated_since(TimePoint cause_at, std::string_view invariant, std::string detail);
+  // Call it after reporting a failure of `invariant` that is about one value, such as a lost write.
+  // Commands then repeat the run, and show the messages and files that contained this text.
+  void name_value(std::string_view invariant, std::string value);
   // For observers: reports that something did not happen in time, as `eventually` does. The run
   // ends.
   void timed_out(std::string_view invariant, std::string detail);
