@@ -9,8 +9,9 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
 }
 
 bool piccolo::programs::FileExtension::waits_until_ready(const sim::Scenario& scenario) const {
-  return std::ranges::any_of(scenario.programs.nodes,
-                             [](const auto& node) { return !node.ready.text.empty(); });
+  return std::ranges::any_of(scenario.programs.nodes, [](const auto& node) {
+    return node.ready && node.ready.text != "none";
+  });
 }
 
 bool piccolo::programs::FileExtension::is_trusted(const sim::Scenario& scenario,

@@ -1,5 +1,6 @@
 #include "key_values.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "piccolo/config/find_name.hpp"
@@ -21,6 +22,14 @@ std::optional<std::string> assignment_of(const TomlValue& entry, bool has_key) {
   if (entry.type == Type::integer) return prefix + std::to_string(entry.integer);
   if (entry.type == Type::boolean) return prefix + (entry.boolean ? "true" : "false");
   return std::nullopt;
+}
+
+// Services also have names such as `discovery.type`, which a shell cannot assign.
+bool is_variable(std::string text) {
+  std::replace_if(
+      text.begin() + (text.empty() ? 0 : 1), text.end(),
+      [](char each) { return std::string_view(".-:/[]").contains(each); }, '_');
+  return sim::is_assignment(text);
 }
 
 }  // namespace
@@ -125,7 +134,7 @@ void EnvironmentValue::read(const KeyInput& input, std::vector<std::string>& var
   if (!all.is_section() && all.type != TomlValue::Type::list) return value.wrong_type("a table");
   for (const TomlValue& entry : all.items) {
     const auto text = assignment_of(entry, all.is_section());
-    if (text && sim::is_assignment(*text) && !entry.key.contains('=') && !text->contains('\0')) {
+    if (text && is_variable(*text) && !entry.key.contains('=') && !text->contains('\0')) {
       variables.push_back(*text);
       continue;
     }

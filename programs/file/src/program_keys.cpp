@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <array>
 
+#include "container_values.hpp"
+
 namespace piccolo::programs {
 namespace {
 
 using Top = sim::Programs;
 using Section = sim::ProgramSection;
+using Container = Section::Container;
 
 template <class Owner, class Member>
 Owner owner_of(Member Owner::*);
@@ -32,6 +35,10 @@ constexpr std::array of_top_level{
     key<CommandValue, &Top::final, &Section::run>(
         "final", R"("./read_all.sh")", "",
         "for `piccolo run`: runs after the recovery, until it exits with 0"),
+    key<HostValue, &Top::setup, &Section::on>("setup_on", R"("db")", "the host `control`",
+                                              "`setup` runs on this node's host, in its image"),
+    key<HostValue, &Top::final, &Section::on>("final_on", R"("db")", "the host `control`",
+                                              "`final` runs on this node's host, in its image"),
     key<TimeoutValue, &Top::setup_timeout>("setup_timeout", R"("5m")", "2m",
                                            "virtual time for `init`, `ready` and `setup`"),
     key<IsolationValue, &Top::isolation>("isolation", R"("snapshot")", "serializable",
@@ -78,6 +85,41 @@ constexpr std::array of_nodes_and_clients{
                                         "what programs can write to the disk of its hosts"),
     key<ProcessCountValue, &Section::processes>("processes", "100", "the top-level value",
                                                 "processes and threads of its hosts"),
+    key<DependenciesValue, &Section::depends_on>(
+        "depends_on", R"(["db"])", "",
+        "its `init` and first start wait until these nodes are ready"),
+    key<SignalValue, &Section::stop_signal>("stop_signal", R"("SIGINT")", "the image's, or SIGTERM",
+                                            "the signal that asks it to stop"),
+    key<NamesValue, &Section::aliases>("aliases", R"(["database"])", "", "more names of its hosts"),
+    key<AddressValue, &Section::address>("address", R"("172.20.0.5")", "",
+                                         "a fixed IP address of its host"),
+    key<ImageValue, &Section::container, &Container::image>(
+        "image", R"("postgres:17")", "",
+        "its hosts have the files of this image, not the machine's"),
+    key<TextValue, &Section::container, &Container::build_command>(
+        "build_command", R"("docker build -t shop .")", "",
+        "what `pull` suggests if the image is missing; Piccolo never runs it"),
+    key<WordsValue, &Section::container, &Container::entrypoint>(
+        "entrypoint", R"(["/bin/sh", "-c"])", "the image's",
+        "replaces the entrypoint of the image, and discards its command"),
+    key<WordsValue, &Section::container, &Container::command>(
+        "command", R"(["postgres", "-N", "20"])", "the image's",
+        "replaces the command of the image"),
+    key<TextValue, &Section::container, &Container::working_dir>(
+        "working_dir", R"("/app")", "the image's", "working directory within the image"),
+    key<TextValue, &Section::container, &Container::user>("user", R"("1000:1000")", "the image's",
+                                                          "USER[:GROUP] within the image"),
+    key<TextValue, &Section::container, &Container::hostname>(
+        "hostname", R"("db-primary")", "the host's name", "what `hostname` prints in the image"),
+    key<FlagValue, &Section::container, &Container::init_process>(
+        "init_process", "true", "false", "as `docker run --init`: PID 1 forwards signals"),
+    key<VolumesValue, &Section::mounts>(
+        "volumes", R"(["data:/var/lib/data", "./src:/app:ro"])", "the image's",
+        "directories that survive `recreate`, and files of the machine within the image"),
+    key<TmpfsValue, &Section::mounts>("tmpfs", R"(["/run"])", "",
+                                      "directories of the image that are empty at each start"),
+    key<FilesValue, &Section::mounts>("files", R"({ "/run/secrets/key" = "text" })", "",
+                                      "read-only files to add to the image"),
 };
 
 template <std::size_t size>
@@ -114,6 +156,15 @@ constexpr auto of_nodes = with_shared_keys(std::array{
     key<FlagValue, &Section::trusted>(
         "trusted", "true", "false",
         "a dependency: it gets outages, but no fault that loses its data or steps its clock"),
+    key<FlagValue, &Section::job>("job", "true", "false",
+                                  "it runs once, during the setup, and must exit with 0"),
+    key<RestartValue, &Section::restart>("restart", R"("on-failure")", "always",
+                                         "whether it starts again after it has exited by itself"),
+    key<TimeoutValue, &Section::ready_interval>("ready_interval", R"("5s")", "100ms, rising to 2s",
+                                                "virtual time before each try of `ready`"),
+    key<FlagValue, &Section::stateless>(
+        "stateless", "true", "false",
+        "each start finds only the files of `init`, and its `volumes`"),
     key<HostValue, &Section::on>("on", R"("db")", "",
                                  "it runs on each host of that node, or on that host"),
 });

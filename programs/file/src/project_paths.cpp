@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "container_values.hpp"
 #include "file_extension.hpp"
 #include "piccolo/config/toml.hpp"
 #include "piccolo/os/base_tree.hpp"
@@ -49,7 +50,33 @@ std::optional<std::string> repository_of(std::filesystem::path directory) {
   return std::nullopt;
 }
 
+// The paths of the machine from which its hosts get files.
+std::vector<std::string*> sources_of(sim::ProgramSection& section) {
+  std::vector<std::string*> paths;
+  if (is_written_as_path(section.container.image.text))
+    paths.push_back(&section.container.image.text);
+  for (sim::ProgramSection::Mount& each : section.mounts) {
+    if (each.kind == sim::ProgramSection::Mount::Kind::bind) paths.push_back(&each.source);
+  }
+  return paths;
+}
+
+// If `is_chosen` says so.
+template <class Chooser>
+void make_sources_relative(sim::ProgramSection& section, const Chooser& is_chosen) {
+  for (std::string* const each : sources_of(section)) {
+    if (!is_chosen(*each)) continue;
+    *each = std::filesystem::path(*each).lexically_relative(real_directory(section.directory));
+    if (!is_written_as_path(*each)) each->insert(0, "./");
+  }
+}
+
 }  // namespace
+
+void make_sources_absolute(sim::ProgramSection& section) {
+  for (std::string* const each : sources_of(section))
+    *each = normal_path(std::filesystem::path(real_directory(section.directory)) / *each);
+}
 
 std::string real_directory(const std::string& directory) {
   if (std::optional<std::string> found = os::current_tree()->resolve(directory)) return *found;
@@ -73,7 +100,10 @@ sim::Project FileExtension::project_of(const sim::Scenario& scenario) const {
 bool FileExtension::prepare_repro(sim::Scenario& scenario,
                                   const std::optional<std::string>& directory) const {
   if (scenario.programs.nodes.empty()) return true;
+  const sim::Project project = project_of(scenario);
   for (sim::ProgramSection* const program : scenario.programs.sections()) {
+    make_sources_relative(*program,
+                          [&](const std::string& path) { return project.contains(path); });
     std::filesystem::path own = real_directory(program->directory);
     if (directory) own = own.lexically_relative(*directory);
     program->directory = own == "." ? "" : own;
@@ -127,7 +157,13 @@ void find_moved_programs(sim::Scenario& scenario) {
             .lexically_normal()
             .lexically_relative(std::filesystem::absolute(std::filesystem::path(recorded) / ".")
                                     .lexically_normal());
+    make_sources_relative(*program, [&recorded](const std::string& path) {
+      std::error_code ignored;
+      return !std::filesystem::exists(path, ignored) ||
+             os::is_within(path, real_directory(recorded));
+    });
     program->directory = program->directory == recorded ? "" : normal_path(moved);
+    make_sources_absolute(*program);
   }
 }
 

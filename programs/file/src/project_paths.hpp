@@ -12,6 +12,9 @@ namespace piccolo::programs {
 // Absolute and without links, as far as the current tree has it. Empty is the working directory.
 std::string real_directory(const std::string& directory);
 
+// The paths of its image and its bind mounts are written relative to its `directory`.
+void make_sources_absolute(sim::ProgramSection& section);
+
 // Writes the entries of each `path` that are inside the project as `$PWD/venv/bin`.
 void make_paths_relative(sim::Programs& programs, const sim::Project& project);
 // The value of `PATH` for a section: `$PWD` is its directory.

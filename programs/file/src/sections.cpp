@@ -8,8 +8,10 @@
 #include "piccolo/config/printable.hpp"
 #include "program_keys.hpp"
 #include "program_names.hpp"
+#include "project_paths.hpp"
 #include "run/scenario/keys.hpp"
 #include "run/scenario/toml_writer.hpp"
+#include "section_rules.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -52,7 +54,7 @@ sim::ProgramSection read_program(const TomlValue& section, bool is_node, sim::Re
     sim::report_stray(entry, is_node ? "node.NAME" : "client.NAME", names, reading);
     has_stray = true;
   }
-  if (section.find("run") == nullptr && !has_stray) {
+  if (section.find("run") == nullptr && !program.container.image && !has_stray) {
     reading.problems.report(section.key_at,
                             fmt::format("`{}` has no `run`; add it, for example `run = {}`",
                                         printable(section.key), keys.front().example));
@@ -71,6 +73,17 @@ void read_programs(const TomlValue& section, sim::Programs& programs, sim::Readi
     }
     (is_node ? programs.nodes : programs.clients).push_back(read_program(entry, is_node, reading));
   }
+}
+
+// At its key, or as near to it as the file has anything.
+void report_in_file(const SectionProblem& problem, const TomlValue& root, Problems& problems) {
+  const TomlValue* near = &root;
+  for (const char* const group : {"node", "client"}) {
+    const TomlValue* const all = root.find(group);
+    if (all != nullptr && all->find(problem.section) != nullptr) near = all->find(problem.section);
+  }
+  const TomlValue* const entry = near->find(problem.key);
+  problems.report(entry != nullptr ? entry->at : near->key_at, problem.what);
 }
 
 std::vector<sim::ScenarioKey> describe_keys() {
@@ -109,12 +122,17 @@ void FileExtension::finish_reading(const TomlValue& root, std::string_view file,
   sim::Programs& programs = scenario.programs;
   check_program_names(root, programs, reading.problems);
   if (programs == sim::Programs()) return;
+  if (!reading.problems.first(reading.source_name)) {
+    if (const auto problem = find_section_problem(programs))
+      report_in_file(*problem, root, reading.problems);
+  }
   const std::filesystem::path of_file = std::filesystem::path(file).parent_path();
   const sim::ProgramSection shared = programs.setup;
   for (sim::ProgramSection* const each : programs.sections()) {
     if (each->path.empty()) each->path = shared.path;
     if (each->directory.empty()) each->directory = shared.directory;
     each->directory = each->directory.empty() ? of_file : of_file / each->directory;
+    make_sources_absolute(*each);
   }
   programs.final.environment = shared.environment;
 }

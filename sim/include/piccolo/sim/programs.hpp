@@ -55,16 +55,18 @@ struct ProgramSection {
 
     bool operator==(const Mount&) const = default;
   };
-  // Of a section with an `image`, whose `directory` and `path` are within the image.
+  // Of a section with an `image`. Its `directory` stays one of the machine, and its `path` is
+  // unused.
   struct Container {
     // A reference, or the absolute path of an archive, an OCI layout or a root directory.
     ShellCommand image = {};
     // These replace those of the image, and `run` replaces both.
     std::optional<std::vector<std::string>> entrypoint = {};
     std::optional<std::vector<std::string>> command = {};
-    std::string user = {};      // USER[:GROUP], as names or numbers; empty: that of the image
-    std::string hostname = {};  // empty: the name of the host
-    bool init_process = false;  // PID 1 forwards signals and reaps orphans, and runs the command
+    std::string working_dir = {};  // within the image; empty: that of the image
+    std::string user = {};         // USER[:GROUP], as names or numbers; empty: that of the image
+    std::string hostname = {};     // empty: the name of the host
+    bool init_process = false;     // PID 1 forwards signals and reaps orphans, and runs the command
     // For an image that the project builds: the command that does so, for `pull` to print.
     std::string build_command = {};
 

@@ -1,0 +1,178 @@
+#include "section_rules.hpp"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "piccolo/config/find_name.hpp"
+#include "piccolo/config/printable.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+using sim::ProgramSection;
+using FoundProblem = std::optional<SectionProblem>;
+using UsedKey = std::pair<std::string_view, bool>;
+
+// `why` follows the name of the first key that is used.
+FoundProblem forbid(const ProgramSection& section, std::initializer_list<UsedKey> keys,
+                    std::string_view why) {
+  for (const auto& [key, is_used] : keys) {
+    if (is_used)
+      return SectionProblem{section.name, std::string(key), fmt::format("`{}` {}", key, why)};
+  }
+  return std::nullopt;
+}
+
+FoundProblem check_keys_without_image(const ProgramSection& section) {
+  using Kind = ProgramSection::Mount::Kind;
+  const auto has = [&section](Kind kind) {
+    return std::ranges::any_of(section.mounts, [kind](const auto& each) {
+      return each.kind == kind && (kind != Kind::volume || !each.source.empty() || each.read_only);
+    });
+  };
+  const ProgramSection::Container& container = section.container;
+  if (has(Kind::volume) || has(Kind::bind)) {
+    return SectionProblem{section.name, "volumes",
+                          "without an `image`, `volumes` only lists directories, such as `/data`"};
+  }
+  return forbid(section,
+                {{"entrypoint", container.entrypoint.has_value()},
+                 {"command", container.command.has_value()},
+                 {"working_dir", section.on.empty() && !container.working_dir.empty()},
+                 {"user", section.on.empty() && !container.user.empty()},
+                 {"hostname", !container.hostname.empty()},
+                 {"init_process", container.init_process},
+                 {"tmpfs", has(Kind::tmpfs)},
+                 {"files", has(Kind::file)}},
+                "needs an image; add `image`, or remove this key");
+}
+
+FoundProblem check_keys(const ProgramSection& section) {
+  FoundProblem found = section.container.image ? std::nullopt : check_keys_without_image(section);
+  if (!found && !section.on.empty()) {
+    found = forbid(section,
+                   {{"image", static_cast<bool>(section.container.image)},
+                    {"volumes", !section.mounts.empty()},
+                    {"address", !section.address.empty()},
+                    {"stateless", section.stateless}},
+                   "belongs to a host; move it to the node that `on` names");
+  }
+  if (!found && section.job) {
+    found = forbid(section,
+                   {{"init", static_cast<bool>(section.init)},
+                    {"ready", section.ready && section.ready.text != "none"},
+                    {"upgrade", static_cast<bool>(section.upgrade)},
+                    {"leader", section.leader.has_value()},
+                    {"stress", section.stress}},
+                   "does not apply to a job, which runs once; remove this key or `job`");
+  }
+  if (!found && section.count > 1)
+    found = forbid(section, {{"address", !section.address.empty()}}, "is for one host; remove it");
+  return found;
+}
+
+const ProgramSection* node_called(const sim::Programs& programs, const std::string& name) {
+  const auto found = std::ranges::find(programs.nodes, name, &ProgramSection::name);
+  return found == programs.nodes.end() ? nullptr : &*found;
+}
+
+FoundProblem check_dependencies(const sim::Programs& programs, const ProgramSection& section) {
+  std::vector<std::string_view> names;
+  names.reserve(programs.nodes.size());
+  for (const ProgramSection& node : programs.nodes) names.push_back(node.name);
+  for (const ProgramSection::Dependency& each : section.depends_on) {
+    if (node_called(programs, each.node) != nullptr) continue;
+    const auto found = find_name(each.node, names);
+    return SectionProblem{
+        section.name, "depends_on",
+        fmt::format("`{}` is not a node; {}", printable(each.node),
+                    found || names.empty() ? "remove it from `depends_on`" : found.error())};
+  }
+  return std::nullopt;
+}
+
+// `path` ends with the node, and is the cycle if there is one.
+bool find_cycle(const sim::Programs& programs, std::vector<std::string>& path,
+                std::set<std::string>& acyclic) {
+  const std::string name = path.back();
+  if (acyclic.contains(name)) return false;
+  if (const auto first = std::ranges::find(path, name); first != path.end() - 1) {
+    path.erase(path.begin(), first);
+    return true;
+  }
+  for (const ProgramSection::Dependency& each : node_called(programs, name)->depends_on) {
+    path.push_back(each.node);
+    if (find_cycle(programs, path, acyclic)) return true;
+    path.pop_back();
+  }
+  acyclic.insert(name);
+  return false;
+}
+
+FoundProblem check_start_order(const sim::Programs& programs) {
+  std::set<std::string> acyclic;
+  for (const ProgramSection& node : programs.nodes) {
+    std::vector<std::string> path{node.name};
+    if (!find_cycle(programs, path, acyclic)) continue;
+    return SectionProblem{path.front(), "depends_on",
+                          fmt::format("`depends_on` has a cycle: {}; remove one of its steps",
+                                      fmt::join(path, " -> "))};
+  }
+  if (programs.nodes.empty() || !std::ranges::all_of(programs.nodes, &ProgramSection::job))
+    return std::nullopt;
+  return SectionProblem{programs.nodes.front().name, "job",
+                        "all nodes are jobs, so there is nothing to test; add the server"};
+}
+
+FoundProblem check_placement_on_node(const sim::Programs& programs, const ProgramSection& section,
+                                     const std::string& key) {
+  if (section.on.empty()) return std::nullopt;
+  const ProgramSection& owner = owner_of_hosts(programs, section);
+  std::string what;
+  if (&owner == &section) {
+    what = "is neither a node without `on` nor one of its hosts; name one";
+  } else if (owner.job) {
+    what = "is a job, which has ended by then; name another node";
+  } else if (!owner.container.image &&
+             !(section.container.user.empty() && section.container.working_dir.empty())) {
+    what = "has no image; remove `user` and `working_dir`";
+  } else {
+    return std::nullopt;
+  }
+  return SectionProblem{section.name, key, fmt::format("`{}` {}", printable(section.on), what)};
+}
+
+}  // namespace
+
+const ProgramSection& owner_of_hosts(const sim::Programs& programs, const ProgramSection& section) {
+  const std::vector<std::string> hosts = programs.hosts_of(section);
+  if (section.on.empty() || hosts.empty()) return section;
+  for (const ProgramSection& node : programs.nodes) {
+    if (node.on.empty() && std::ranges::count(node.numbered_names(), hosts.front()) > 0)
+      return node;
+  }
+  return section;
+}
+
+std::optional<SectionProblem> find_section_problem(const sim::Programs& programs) {
+  for (const auto* const group : {&programs.nodes, &programs.clients}) {
+    for (const ProgramSection& section : *group) {
+      if (FoundProblem found = check_keys(section)) return found;
+      if (FoundProblem found = check_placement_on_node(programs, section, "on")) return found;
+      if (FoundProblem found = check_dependencies(programs, section)) return found;
+    }
+  }
+  for (const ProgramSection* const each : {&programs.setup, &programs.final}) {
+    if (FoundProblem found = check_placement_on_node(programs, *each, each->name + "_on"))
+      return found;
+  }
+  return check_start_order(programs);
+}
+
+}  // namespace piccolo::programs
