@@ -35,10 +35,15 @@ std::string_view node_name(Env& env) noexcept {
 
 void started(Env& env) { notify(env, &Observer::program_started); }
 void loaded(Env& env, std::string_view path) { notify(env, &Observer::program_loaded, path); }
-void exited(Env& env, int code) { notify(env, &Observer::program_exited, code); }
 void refused(Env& env, std::string_view call) { notify(env, &Observer::program_refused, call); }
 void called(Env& env, std::string_view line) { notify(env, &Observer::program_called, line); }
 void probed(Env& env, std::string_view call) { notify(env, &Observer::program_probed, call); }
+
+void exited(Env& env, int code) {
+  notify(env, &Observer::program_exited, code);
+  ProcessInstance& instance = static_cast<SimNetwork&>(env.network).holder();
+  if (instance.process.is_stateless) instance.world.reset_stateless_after_exit(instance.process);
+}
 
 void hit_limit(Env& env, std::string_view what) {
   if (static_cast<SimNetwork&>(env.network).holder().world.programs_ended) return;

@@ -67,6 +67,7 @@ HostId World::add_host(std::string name) {
   host.flows = impl_->random.stream("flows", id).next();
   host.v4 = Host::v4_of(id);
   host.v6 = Host::v6_of(id);
+  if (impl_->fixed_addresses.contains(host.v4)) impl_->move_to_next_network(host);
   impl_->host_by_name[host.name] = id;
   return id;
 }
@@ -84,6 +85,35 @@ const std::string& World::host_name(HostId host) const { return impl_->host(host
 Address World::host_address(HostId host, Address::Family family) const {
   const Host& of = impl_->host(host);
   return family == Address::Family::v4 ? of.v4 : of.v6;
+}
+
+void World::fix_address(HostId host, Address address) {
+  PICCOLO_ASSERT(address.is_v4() && !address.is_loopback(), "not an IPv4 address of a network");
+  PICCOLO_ASSERT(!has_fixed_address(host), "the host already has a fixed address");
+  const bool is_new = impl_->fixed_addresses.emplace(address, host).second;
+  PICCOLO_ASSERT(is_new, "two hosts have the same fixed address");
+  for (Host& other : impl_->hosts) {
+    if (other.id != host && other.v4 == address) impl_->move_to_next_network(other);
+  }
+  impl_->host(host).v4 = address;
+}
+
+bool World::has_fixed_address(HostId host) const {
+  return impl_->fixed_addresses.contains(impl_->host(host).v4);
+}
+
+void World::allow_recreation(HostId host, const std::vector<std::string>& volumes) {
+  std::unique_ptr<Recreation>& recreation = impl_->host(host).recreation;
+  if (recreation == nullptr) recreation = std::make_unique<Recreation>();
+  recreation->volumes.insert(recreation->volumes.end(), volumes.begin(), volumes.end());
+}
+
+bool World::allows_recreation(HostId host) const { return impl_->host(host).recreation != nullptr; }
+
+void World::make_stateless(ProcessId process) {
+  Process& target = impl_->process(process);
+  PICCOLO_ASSERT(allows_recreation(target.host), "call `allow_recreation` for its host first");
+  target.is_stateless = true;
 }
 
 std::size_t World::host_count() const noexcept { return impl_->hosts.size(); }

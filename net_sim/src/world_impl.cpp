@@ -224,6 +224,7 @@ void WorldImpl::boot(Host& host) {
 void WorldImpl::start(Process& process) {
   Host& host = hosts[process.host];
   if (process.alive || !host.up) return;
+  if (host.recreation != nullptr) prepare_files_for_start(process);
   ++process.starts;
   if (std::exchange(process.awaits_upgrade, false)) ++faults[FaultKind::upgrade].observed;
   record(EventKind::process_started, process.id, process.starts);
@@ -317,6 +318,10 @@ Link& WorldImpl::link(HostId from, HostId to) {
 
 HostId WorldImpl::host_of(const Address& address, HostId seen_from) const {
   if (address.is_loopback()) return seen_from;
+  if (!fixed_addresses.empty()) {
+    const auto fixed = fixed_addresses.find(address);
+    if (fixed != fixed_addresses.end()) return fixed->second;
+  }
   const std::size_t number = Host::number_in(address);
   if (number == 0 || number > hosts.size()) return nowhere;
   const Host& host = hosts[number - 1];

@@ -46,6 +46,13 @@ struct DeadNetwork {
   bool refuses = false;
 };
 
+// See `World::allow_recreation`.
+struct Recreation {
+  std::vector<std::string> volumes;
+  bool has_started = false;
+  std::shared_ptr<const Volume> first_files;  // null: the disk was not used before the first start
+};
+
 // A simulated machine, with the tables of its kernel.
 struct Host {
   HostId id = 0;
@@ -81,6 +88,7 @@ struct Host {
   std::shared_ptr<Volume> files;  // see piccolo/net_sim/host_state.hpp; null: not used
   HostStates states;
   detail::HostLimits limits;
+  std::unique_ptr<Recreation> recreation;  // null: it cannot be recreated
 
   // ---- faults ----
   std::uint32_t refusing = 0;  // number of faults in place
@@ -142,6 +150,8 @@ struct Process {
   bool autostarts = true;       // when its host boots
   std::uint16_t last_port = 0;  // the last port that it listened on; 0: none yet
   bool awaits_upgrade = false;  // its next start is the first of a new version
+  bool is_stateless = false;
+  bool needs_reset = false;  // it is stateless, and has run with the present files
   std::unique_ptr<ProcessInstance> alive;
   std::shared_ptr<Volume> files;  // null until the program uses its folder
 
@@ -258,6 +268,11 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   void start(Process& process);
   void end(Process& process, bool killed);
   void close_sockets(Process& process);
+  // faults/addresses.cpp: the next addresses that are not fixed ones of other hosts.
+  void move_to_next_network(Host& host);
+  // faults/recreate.cpp, for hosts that can be recreated.
+  void prepare_files_for_start(Process& process);
+  void reset_stateless_after_exit(Process& process);  // of an existing program that will restart
   void end_programs() noexcept;
   // Random numbers are functions of keys that links, kernels, clocks and executors hold. Only these
   // keys change, so a draw costs the same in a world that was reseeded.
@@ -301,6 +316,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   std::deque<Host> hosts;
   std::map<std::string, HostId, std::less<>> host_by_name;
   std::map<std::string, std::vector<HostId>, std::less<>> shared_names;
+  std::map<Address, HostId> fixed_addresses;
   std::uint64_t shared_lookups = 0;
   std::unordered_map<std::uint64_t, std::unique_ptr<Link>> links;
   std::map<std::uint64_t, Connects> connects;  // by link

@@ -6,7 +6,7 @@ from support import CliTest, main, piccolo
 KINDS = ["refuse", "delay", "hup", "partition", "crash", "power-loss", "loss", "duplicate", "reorder", "hold",
          "throttle", "swizzle", "pause", "clock-step", "clock-drift", "port-taken", "no-descriptors", "short-io",
          "names", "filter", "dead-address"]  # fmt: skip
-BY_NAME = ["dead-flow", "new-address", "suspend"]
+BY_NAME = ["dead-flow", "new-address", "suspend", "recreate"]
 DISK_KINDS = ["slow-disk", "disk-error", "full-disk", "torn-write", "damage", "new-disk", "ignored-sync",
               "read-error"]
 SMALL = ["--nodes", "3", "--duration", "5s"]

@@ -133,6 +133,7 @@ class Adversary {
                               TornWrites{a_},
                               MisdirectedWrites{a_},
                               NewDisk{a_},
+                              NewDisk::Recreate{a_},
                               IgnoredSyncs{a_},
                               ReadError{a_},
                               Upgrade{process_, [] {}},
@@ -192,6 +193,7 @@ std::uint64_t run_random_operations(std::uint64_t seed, Coverage& coverage) {
   World world(seed, random_options(random));
   world.add_observer(integrity);
   for (HostId host = 0; host < hosts; ++host) world.add_host("h" + std::to_string(host));
+  world.allow_recreation(0, {"a"});
   for (ProcessId process = 0; process < processes; ++process) {
     world.start(world.add_process(process % hosts, "p" + std::to_string(process), random_program));
   }

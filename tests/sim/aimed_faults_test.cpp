@@ -205,10 +205,10 @@ TEST_CASE("a fault begins at the probe of its client, of a named process, or of 
 
 TEST_CASE("random faults of every kind can begin just after a probe") {
   const Toy toy = rotating(
-      "kinds = 'all,damage,new-disk,ignored-sync,read-error,dead-flow,new-address,suspend'\nwhen = "
-      "'locked'\nupgrade.when = "
-      "'locked'",
-      {.is_upgradable = true});
+      "kinds = 'all,damage,new-disk,ignored-sync,read-error,dead-flow,new-address,suspend,"
+      "recreate'\nwhen = 'locked'\nupgrade.when = 'locked'",
+      {.is_upgradable = true,
+       .more = [](Simulation& sim) { sim.world().allow_recreation(0, {}); }});
   std::set<FaultKind> kinds;
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     Diary diary;

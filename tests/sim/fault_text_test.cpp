@@ -97,6 +97,7 @@ constexpr std::array examples{
     "8s name n1 has a refusing address for 1s",
     "8s move n1 to a new address, back in 1s",
     "8s suspend n1 for 1s",
+    "8s recreate n1, back in 1s",
     "9s upgrade n1, restart in 1s",
     "9s preempt n1 thread 1001 before counter+0x1160 #1 for 1ms",
     "9s preempt n1 thread 1000 after munmap #2 for 8ms",
@@ -114,6 +115,7 @@ TEST_CASE("the examples in the documentation are parsed and printed unchanged") 
   FaultScene scene = listed_scene(5);
   scene.roles = {"leader"};
   scene.upgradable = {0};
+  scene.recreatable = {0};
   std::array<bool, fault_kinds> seen{};
   for (const char* const line : examples) {
     INFO(line);

@@ -155,6 +155,35 @@ TEST_CASE("only existing programs get dead connections and new addresses without
   CHECK(lines_with("forget", rest) + lines_with("move", rest) == 0);
 }
 
+TEST_CASE("only hosts that allow it are recreated, and the other faults stay the same") {
+  const FaultScene plain = service_scene();
+  FaultScene scene = plain;
+  scene.recreatable = {1};
+  const FaultSet declined = FaultSet::parse("all,-recreate").value();
+  int seeds_with_it = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const FaultPlan others = draw_fault_plan(plain, FaultSet::all(), seed);
+    CHECK(draw_fault_plan(scene, declined, seed) == others);
+    FaultPlan plan = draw_fault_plan(scene, FaultSet::all(), seed);
+    const auto count = std::erase_if(plan, [](const Fault& fault) {
+      return fault.kind == FaultKind::recreate && fault.subjects[0] == 1 &&
+             fault.lasting >= seconds(1);
+    });
+    CHECK(plan == others);
+    if (count > 0) ++seeds_with_it;
+  }
+  CHECK(seeds_with_it > 20);
+  CHECK(seeds_with_it < 45);
+}
+
+TEST_CASE("random faults do not move a host that has a fixed address") {
+  FaultScene scene = service_scene();
+  scene.fixed_addresses = {0, 2};
+  const FaultPlan plan = draw_fault_plan(scene, FaultSet::parse("new-address").value(), 1);
+  CHECK_FALSE(plan.empty());
+  for (const Fault& fault : plan) CHECK(fault.subjects[0] == 1);
+}
+
 TEST_CASE("a failover is the longest gap in progress, once that is over") {
   sim::FailoverMeter meter(TimePoint(seconds(1)), 5);
   meter.sample(TimePoint(seconds(2)), 6);

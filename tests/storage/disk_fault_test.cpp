@@ -301,6 +301,36 @@ TEST_CASE("a flipped bit changes the content") {
   CHECK(lab.count(FaultKind::damage).observed == 1);
 }
 
+TEST_CASE("a recreated host keeps only its volumes") {
+  for (const bool has_volume : {false, true}) {
+    Lab lab;
+    lab.world.inject(NewDisk::Recreate{lab.host}).heal();
+    CHECK(lab.count(FaultKind::recreate).injected == 0);
+    lab.world.allow_recreation(lab.host, {has_volume ? "file" : "other"});
+    lab.lose_power();
+    InjectedFault fault = lab.world.inject(NewDisk::Recreate{lab.host});
+    lab.run_for(milliseconds(50));
+    CHECK_FALSE(lab.world.running(lab.process));
+    fault.heal();
+    lab.run_for(milliseconds(50));
+    CHECK(lab.diary.found == (has_volume ? "b" : ""));
+    CHECK(lab.count(FaultKind::recreate).injected == 1);
+    CHECK(lab.count(FaultKind::recreate).observed == (has_volume ? 0 : 1));
+  }
+}
+
+TEST_CASE("a stateless program loses its files at each start, which is no fault") {
+  Lab lab;
+  lab.world.allow_recreation(lab.host, {});
+  lab.world.make_stateless(lab.process);
+  lab.lose_power();
+  lab.run_for(milliseconds(250));
+  lab.world.restart(lab.process);
+  lab.run_for(milliseconds(50));
+  CHECK(lab.diary.found.empty());
+  CHECK(lab.count(FaultKind::recreate).observed == 0);
+}
+
 TEST_CASE("a replaced disk is empty") {
   Lab lab;
   lab.lose_power();

@@ -77,11 +77,15 @@ class ImageWalk {
 
 }  // namespace
 
+std::vector<ImageFile> files_of_volume(const Volume& volume) {
+  ImageWalk walk(volume);
+  walk.add_entries(*volume.root(), "");
+  return std::move(walk.files);
+}
+
 std::vector<ImageFile> files_of_image(const DiskImage& image) {
   if (image.volume == nullptr) return {};
-  ImageWalk walk(*image.volume);
-  walk.add_entries(*image.volume->root(), "");
-  return std::move(walk.files);
+  return files_of_volume(*image.volume);
 }
 
 std::vector<ChangedFile> changed_files(const DiskImage& image) {

@@ -15,6 +15,7 @@ struct ImageFile {
   const DiskFile* content = nullptr;  // of a regular file without `real_path`; in the image
 };
 
+std::vector<ImageFile> files_of_volume(const Volume& volume);
 std::vector<ImageFile> files_of_image(const DiskImage& image);
 
 }  // namespace piccolo

@@ -295,10 +295,18 @@ void Volume::lose_power(Undoing& undoing, std::string_view pattern) {
   };
   undoing.spare(!pattern.empty() && std::ranges::none_of(changes_, is_of_pattern));
   undo_names(undoing);
-  space.used = space.inodes = 0;
   for (const NamedFile& each : all_files()) {
     undoing.spare(!matches(pattern, each.path));
     each.node->file->lose_power(shown(each.path), undoing);
+  }
+  count_space();
+}
+
+void Volume::count_space() {
+  space.used = space.inodes = 0;
+  std::vector<NamedFile> files;
+  add_files(*root_, "", files);
+  for (const NamedFile& each : files) {
     space.used += each.node->file->used_pages() / each.node->names;
     if (each.node->file->was_changed()) ++space.inodes;
   }

@@ -115,6 +115,9 @@ class Volume {
   enum class SyncedFiles : std::uint8_t { copied, shared };
   // With the changes that are not synced, and without old files that were only looked up.
   std::shared_ptr<Volume> copy(SyncedFiles synced_files) const;
+  // Everything outside the `volumes` becomes as in `first`, an earlier copy; null: as on an unused
+  // disk. No file is open. Returns the files that had changed, as messages show them.
+  std::vector<std::string> revert(const Volume* first, const std::vector<std::string>& volumes);
   std::uint64_t memory() const;
   // Tells the watcher, if there is one, of an operation on the node.
   void report(FileOperation::Kind kind, const Node& node, std::uint64_t offset = 0,
@@ -140,6 +143,7 @@ class Volume {
   static void add_files(const Node& folder, const std::string& path, std::vector<NamedFile>& to);
   std::vector<NamedFile> all_files() const;
   std::string shown(const Node& node, std::string_view name) const;
+  void count_space();
   void undo_names(Undoing& undoing);
   void undo(Change& change, const Undoing::Cell& cell, Undoing& undoing) const;
   std::string tell_posix_only(const Change& change) const;

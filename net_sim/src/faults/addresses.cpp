@@ -18,17 +18,23 @@ InjectedFault DeadAddress::apply(WorldImpl& world) const {
   });
 }
 
+void WorldImpl::move_to_next_network(Host& host) {
+  do {
+    const auto network = static_cast<std::uint8_t>(++host.moves % Host::first_dead_network);
+    host.v4 = Host::v4_of(host.id, network);
+    host.v6 = Host::v6_of(host.id, network);
+  } while (fixed_addresses.contains(host.v4));
+}
+
 InjectedFault NewAddress::apply(WorldImpl& world) const {
   Host& target = world.host(host);
-  if (!target.up) return {};
+  if (!target.up || world.fixed_addresses.contains(target.v4)) return {};
   world.fault_begins(kind, host);
   world.switch_off(target, kind);
   return world.handle([&world, &target, boots = target.boots] {
     if (target.boots != boots) return;
-    const auto network = static_cast<std::uint8_t>(++target.moves % Host::first_dead_network);
-    world.fault_ends(kind, target.id, network);
-    target.v4 = Host::v4_of(target.id, network);
-    target.v6 = Host::v6_of(target.id, network);
+    world.move_to_next_network(target);
+    world.fault_ends(kind, target.id, Host::network_in(target.v4));
     target.has_dead_ends = true;
     world.boot(target);
   });

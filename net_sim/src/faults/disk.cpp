@@ -105,6 +105,7 @@ InjectedFault NewDisk::apply(WorldImpl& world) const {
   }
   target.files = nullptr;
   target.states.clear();
+  if (target.recreation != nullptr) target.recreation->first_files = nullptr;
   return world.lasting_fault(kind, host, 0, [&world, host = host] {
     for (Process& process : world.processes) {
       if (process.host == host && process.autostarts) world.start(process);

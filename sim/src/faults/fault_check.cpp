@@ -121,6 +121,8 @@ FaultScene FaultScene::of(const World& world, Duration duration) {
   FaultScene scene;
   for (HostId host = 0; host < world.host_count(); ++host) {
     scene.hosts.push_back(world.host_name(host));
+    if (world.allows_recreation(host)) scene.recreatable.push_back(host);
+    if (world.has_fixed_address(host)) scene.fixed_addresses.push_back(host);
   }
   for (ProcessId process = 0; process < world.process_count(); ++process) {
     scene.processes.push_back(world.process_name(process));

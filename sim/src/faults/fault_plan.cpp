@@ -66,12 +66,18 @@ std::optional<Fault> draw_fault(const FaultScene& scene, const KindChoice& choic
       const Duration most = std::min((scene.duration - fault.at) / 2, longest_usual_fault);
       fault.lasting = std::max(fault.lasting, draws.between(most / 2, most));
     }
+    if (choice.kind == FaultKind::recreate) {  // as in an upgrade, the node has time to stop
+      fault.lasting = draws.between(std::chrono::seconds(1), std::chrono::seconds(3));
+      if (fault.lasting > scene.duration - fault.at) continue;
+    }
     if (const KindProfile& profile = *choice.profile; profile.longest.count() > 0)
       fault.lasting =
           std::min(draws.between(profile.shortest, profile.longest), scene.duration - fault.at);
     rules_of(choice.kind).draw(fault, scene, draws);
     if (!has_value(fault, "{for}")) fault.lasting = Duration(0);
     if (!choice.targets.aim(fault, draws)) continue;
+    const FaultRules& rules = rules_of(choice.kind);
+    if (rules.spares_some_hosts && !rules.complain(fault, scene).empty()) continue;
     if (choice.is_wanted.empty() || choice.is_wanted[fault.form]) return drawn;
   }
   drawn.reset();
@@ -195,6 +201,8 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::u
     if (comes_at_random_times(kind, theme, kinds, profile, random))
       draw_kind(scene, kind, kinds.by_name(), profile, random, faults);
   }
+  if (adds_recreations(theme, scene, kinds, random))
+    draw_kind(scene, FaultKind::recreate, false, profile, random, faults);
   add_incidents(theme, scene, kinds, profile, random, faults);
   if (tears) tear_in_half(faults);
   if (!kinds.empty()) {

@@ -80,6 +80,7 @@ struct FaultRules {
   // Multiplies its default rate if the kinds are named: it stands for several different faults.
   std::uint32_t weight = 1;
   bool is_usual_for_programs = false;  // see `FaultSet::implies_for_programs`
+  bool spares_some_hosts = false;      // `complain` rejects them, also for random faults
 };
 
 // Defined in kinds/KIND.cpp: `extern const FaultRules loss_rules`.

@@ -102,6 +102,14 @@ bool comes_at_random_times(FaultKind kind, const Theme& theme, const FaultSet& k
          random.stream("kind", static_cast<std::uint64_t>(kind)).chance(1, theme.background_one_in);
 }
 
+bool adds_recreations(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
+                      const Random& random) {
+  constexpr FaultKind kind = FaultKind::recreate;
+  return !scene.recreatable.empty() && !kinds.has(kind) && kinds.implies_for_programs(kind) &&
+         std::ranges::count(theme.needs, FaultKind::crash) > 0 &&
+         random.stream("kind", static_cast<std::uint64_t>(kind)).chance(1, 2);
+}
+
 void add_incidents(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
                    const FaultProfile& profile, const Random& random, std::vector<Fault>& faults) {
   if (theme.incidents == nullptr || scene.duration - 2 * shortest_fault < scene.earliest) return;

@@ -34,6 +34,11 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
 bool comes_at_random_times(FaultKind kind, const Theme& theme, const FaultSet& kinds,
                            const FaultProfile& profile, const Random& random);
 
+// Whether this seed recreates hosts although the user has not named that kind: half of the seeds
+// whose theme has crashes do.
+bool adds_recreations(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
+                      const Random& random);
+
 // Adds those of the theme's aimed faults that are enabled, and whose kind the user has not aimed or
 // timed.
 void add_incidents(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,

@@ -12,9 +12,9 @@ bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted,
   using enum FaultKind;
   // Servers often exit after an error of their files or a lack of descriptors.
   constexpr std::array of_process{crash, no_descriptors};
-  constexpr std::array of_host{power_loss, new_address, port_taken,  clock_step,
-                               disk_error, full_disk,   torn_write,  damage,
-                               new_disk,   read_error,  ignored_sync};
+  constexpr std::array of_host{power_loss, new_address, port_taken,   clock_step,
+                               disk_error, full_disk,   torn_write,   damage,
+                               new_disk,   read_error,  ignored_sync, recreate};
   if (trusted.empty()) return false;
   if (std::ranges::count(of_process, fault.kind) > 0)
     return std::ranges::count(trusted, fault.subjects.front()) > 0;

@@ -1,13 +1,16 @@
 #include "run/fault_history.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
 #include "faults/patterns.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/net_sim/detail/outside_volumes.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -16,7 +19,8 @@ namespace {
 bool destroys_state(FaultKind kind) {
   using enum FaultKind;
   return kind == crash || kind == power_loss || kind == torn_write || kind == disk_error ||
-         kind == full_disk || kind == damage || kind == new_disk || kind == upgrade;
+         kind == full_disk || kind == damage || kind == new_disk || kind == upgrade ||
+         kind == recreate;
 }
 
 bool never_heals(FaultKind kind) {
@@ -36,6 +40,15 @@ std::string pattern_of_loss(std::string_view what) {
 }  // namespace
 
 void FaultHistory::lost(std::string_view what, TimePoint now) {
+  if (what.ends_with(piccolo::detail::lost_outside_volumes)) {
+    what.remove_suffix(piccolo::detail::lost_outside_volumes.size());
+    const auto latest_first = faults_ | std::views::reverse;
+    const auto cause = std::ranges::find_if(latest_first, [now](const Begun& each) {
+      return each.until == now && destroys_state(each.fault.kind);
+    });
+    if (cause != latest_first.end()) cause->outside_volumes.push_back(printable(what, 100));
+    return;
+  }
   constexpr std::size_t files_max = 8;
   if (lost_files_.size() < files_max) {
     std::string pattern = pattern_of_loss(what);
@@ -44,6 +57,21 @@ void FaultHistory::lost(std::string_view what, TimePoint now) {
   }
   if (faults_.empty() || faults_.back().at != now) return;
   if (faults_.back().losses++ == 0) faults_.back().first_loss = printable(what, 300);
+}
+
+// Caches and the files of a running server come last, because they rarely matter.
+std::string FaultHistory::describe_outside_volumes(std::vector<std::string> files) {
+  constexpr std::size_t named_max = 3;
+  const auto rank = [](std::string_view file) {
+    const bool is_transient = file.contains("cache") || file.contains("run/") ||
+                              file.ends_with(".pid`") || file.ends_with(".lock`");
+    return std::pair(is_transient, file);
+  };
+  std::ranges::sort(files, {}, rank);
+  const std::size_t more = files.size() - std::min(files.size(), named_max);
+  files.resize(files.size() - more);
+  return fmt::format("  files outside the volumes were lost: {}{}", fmt::join(files, ", "),
+                     more == 0 ? "" : fmt::format(", and {} more", more));
 }
 
 std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
@@ -69,10 +97,15 @@ std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
   choose(suspects, 1, [](const Begun& each) { return destroys_state(each.fault.kind); });
   choose(before, 1, [](const Begun& each) { return never_heals(each.fault.kind); });
   choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
+  choose(suspects, 1, [](const Begun& each) {
+    return each.fault.kind == FaultKind::recreate && !each.outside_volumes.empty();
+  });
   std::vector<TimedLine> lines;
   for (const std::size_t index : chosen) {
     const Begun& each = faults_[index];
     lines.push_back({each.at, "fault: " + describe(each.fault, scene)});
+    if (!each.outside_volumes.empty())
+      lines.push_back({each.at, describe_outside_volumes(each.outside_volumes)});
     if (each.losses == 0) continue;
     lines.push_back({each.at, "  " + each.first_loss});
     if (each.losses > 1) lines.back().text += fmt::format(", and {} more", each.losses - 1);

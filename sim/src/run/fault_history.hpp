@@ -16,7 +16,8 @@ class FaultHistory {
   void began(const Fault& fault, TimePoint now, TimePoint until) {
     faults_.push_back({fault, now, until});
   }
-  // A power loss has undone a write; see `Observer::disk_lost`.
+  // A power loss has undone a write, or a file outside the volumes is gone; see
+  // `Observer::disk_lost`.
   void lost(std::string_view what, TimePoint now);
 
   // As in `RunResult`.
@@ -34,7 +35,10 @@ class FaultHistory {
     TimePoint until;
     std::string first_loss = {};
     std::size_t losses = 0;
+    std::vector<std::string> outside_volumes = {};  // the files that were lost at its end
   };
+
+  static std::string describe_outside_volumes(std::vector<std::string> files);
 
   std::vector<Begun> faults_;
   std::vector<std::string> lost_files_;

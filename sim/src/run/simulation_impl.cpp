@@ -108,6 +108,10 @@ FaultScene Simulation::Impl::scene() const {
   for (HostId host = 0; host < the_world->host_count() - helper_hosts; ++host) {
     scene.hosts.push_back(the_world->host_name(host));
   }
+  for (const HostId host : hosts) {
+    if (the_world->allows_recreation(host)) scene.recreatable.push_back(host);
+    if (the_world->has_fixed_address(host)) scene.fixed_addresses.push_back(host);
+  }
   scene.clients = scene.hosts.size() - hosts.size();
   for (std::size_t node = 0; node < nodes; ++node) {
     scene.processes.push_back(the_world->process_name(processes[node]));

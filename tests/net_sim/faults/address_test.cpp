@@ -59,6 +59,19 @@ TEST_CASE("a name for several hosts has all their addresses, in changing order")
                                        "10.0.0.3 timed_out, 10.0.0.2 ok, fd00::3, fd00::2"});
 }
 
+TEST_CASE("a fixed address is reachable, stays, and displaces a host that has it by chance") {
+  Lab lab;
+  const HostId other = lab.world.add_host("other");
+  lab.world.fix_address(other, Address::v4(10, 1, 0, 1));
+  lab.world.fix_address(lab.server, Address::v4(10, 0, 0, 1));
+  CHECK(lab.world.host_address(lab.client).to_string() == "10.2.0.1");
+  lab.run(lab.server, [&](Env& env) { return keeps(env, &lab); });
+  lab.world.inject(NewAddress{lab.server}).heal();
+  CHECK(tour_of(lab, "server") == "10.0.0.1 ok, fd00::2");
+  CHECK(tour_of(lab, "10.0.0.2") == "10.0.0.2 timed_out");
+  CHECK(lab.world.fault_counts()[FaultKind::new_address].injected == 0);
+}
+
 TEST_CASE("a host returns with a new address, its name follows, and the old address is silent") {
   Lab lab;
   lab.run(lab.server, [&](Env& env) { return keeps(env, &lab); });

@@ -46,7 +46,8 @@ namespace piccolo {
   KIND(dead_address, "dead-address")     \
   KIND(new_address, "new-address")       \
   KIND(suspend, "suspend")               \
-  KIND(preempt, "preempt")
+  KIND(preempt, "preempt")               \
+  KIND(recreate, "recreate")
 
 #define PICCOLO_ENUMERATOR(kind, name) kind,
 enum class FaultKind : std::uint8_t { PICCOLO_FAULT_KINDS(PICCOLO_ENUMERATOR) };

@@ -297,7 +297,7 @@ struct DeadAddress {
 
 // The host stops without sending anything, and keeps all its files. When the fault heals, it boots
 // with new addresses, and its name follows. Packets to the old addresses are lost for good. No
-// effect if the host has no power.
+// effect if the host has no power, or a fixed address.
 struct NewAddress {
   static constexpr FaultKind kind = FaultKind::new_address;
   HostId host = 0;
@@ -436,6 +436,16 @@ struct MisdirectedWrites {
 // The host gets a new, empty disk. Its processes are killed, and start again when the fault is
 // healed.
 struct NewDisk {
+  // As when a container is replaced: the processes of the host are asked to stop. When the fault
+  // heals, those that still run are killed, the files outside the volumes return to what they were
+  // before the first start, and the processes start again. No effect if the host has no power, or
+  // without `World::allow_recreation`.
+  struct Recreate {
+    static constexpr FaultKind kind = FaultKind::recreate;
+    HostId host;
+    InjectedFault apply(WorldImpl& world) const;
+  };
+
   static constexpr FaultKind kind = FaultKind::new_disk;
   HostId host;
   InjectedFault apply(WorldImpl& world) const;
@@ -463,7 +473,7 @@ using LastingFault =
                  Reorder, Hold, Throttle, Clog, Pause, ClockDrift, PortTaken, NoDescriptors,
                  ShortIo, NameTrouble, SlowDisk, StalledDisk, DiskError, FullDisk, TornWrites,
                  MisdirectedWrites, NewDisk, IgnoredSyncs, ReadError, Upgrade, Filter, DeadAddress,
-                 NewAddress, Suspend, Hup::InsideMessage>;
+                 NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate>;
 
 // These are over at once, or end by themselves.
 using InstantFault =

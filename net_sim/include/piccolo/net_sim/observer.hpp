@@ -83,7 +83,8 @@ class Observer {
   virtual void storage_used(ProcessId, std::string_view /*path*/, const StorageRequest&,
                             const std::error_code&) {}
   // A power loss undid changes that were not synced: "page 3 of `log` kept its old content (#7)".
-  // The number is that in `PowerLoss::may_undo`.
+  // The number is that in `PowerLoss::may_undo`. Or a host was recreated: "`log` was lost because
+  // it is outside the volumes".
   virtual void disk_lost(ProcessId, std::string_view /*what*/) {}
   // A fault changed a file without an error: "flipped a bit of byte 17 of `log`".
   virtual void disk_damaged(ProcessId, std::string_view /*what*/) {}

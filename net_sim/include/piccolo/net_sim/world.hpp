@@ -63,7 +63,20 @@ class World {
   const std::string& host_name(HostId host) const;
   // The current one: see `NewAddress`.
   Address host_address(HostId host, Address::Family family = Address::Family::v4) const;
+  // Replaces the IPv4 address for good. Call it before anything runs. No other host may have the
+  // same fixed address; one that has it by chance gets another.
+  void fix_address(HostId host, Address address);
+  bool has_fixed_address(HostId host) const;
   std::size_t host_count() const noexcept;
+
+  // Allows the fault `recreate` on this host. It keeps only these directories or files: absolute
+  // paths for existing programs, and paths of `Env::storage` for others. All other files return to
+  // what they were when the first process started that also starts at boot. Calls add up.
+  void allow_recreation(HostId host, const std::vector<std::string>& volumes);
+  bool allows_recreation(HostId host) const;
+  // The same happens before each further start of this program, and does not count as a fault. The
+  // other running processes of its host restart then. The host must allow recreation.
+  void make_stateless(ProcessId process);
 
   // Does not start the process. Each start calls `program` again, with new random numbers.
   ProcessId add_process(HostId host, std::string name, Program program);

@@ -86,6 +86,8 @@ struct FaultScene {
   std::vector<std::pair<HostId, HostId>> used_links = {};       // the caller first
   std::vector<std::pair<HostId, std::string>> used_files = {};  // patterns, as in `Fault::files`
   Duration failover{0};  // how long the system made no progress after it had lost its leader
+  std::vector<HostId> recreatable = {};      // see `World::allow_recreation`
+  std::vector<HostId> fixed_addresses = {};  // see `World::fix_address`
 
   std::size_t node_hosts() const noexcept { return hosts.size() - clients; }
   // These two also accept the process of a client.

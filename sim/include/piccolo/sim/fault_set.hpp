@@ -23,7 +23,8 @@ class FaultSet {
 
   bool has(FaultKind kind) const noexcept { return kinds_[static_cast<std::size_t>(kind)]; }
   // `all` also gives existing programs a few faults of the kinds `dead_flow` and `new_address`,
-  // unless these were removed. `has` is false for them.
+  // and hosts that allow it a few of `recreate`, unless these were removed. `has` is false for
+  // them.
   bool implies_for_programs(FaultKind kind) const noexcept;
   void add(FaultKind kind) noexcept;
   void remove(FaultKind kind) noexcept;

@@ -146,7 +146,7 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
     const std::uint8_t form = both ? PartitionForm::pair : PartitionForm::cut;
     faults.push_back(partition(fault, form, fault.subjects));
   }
-  if (fault.kind == FaultKind::power_loss) {
+  if (fault.kind == FaultKind::power_loss || fault.kind == FaultKind::recreate) {
     for (const std::uint32_t process : processes_on(fault.subjects[0], scene)) {
       Fault crash;
       crash.kind = FaultKind::crash;

@@ -6,6 +6,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
+#include "piccolo/net_sim/detail/outside_volumes.hpp"
 
 namespace piccolo::sim {
 
@@ -167,7 +168,9 @@ void LogObserver::storage_used(ProcessId process, std::string_view path,
 }
 
 void LogObserver::disk_lost(ProcessId process, std::string_view what) {
-  LogLine made = line_now(LineKind::process, process, fmt::format("power loss: {}", what));
+  const char* const cause =
+      what.ends_with(piccolo::detail::lost_outside_volumes) ? "" : "power loss: ";
+  LogLine made = line_now(LineKind::process, process, fmt::format("{}{}", cause, what));
   made.mark = LineMark::undone;
   line(std::move(made));
 }
