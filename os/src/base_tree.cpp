@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "piccolo/os/machine_tree.hpp"
 
 namespace piccolo::os {
@@ -22,6 +23,12 @@ BaseTreePtr& tree_of_thread() noexcept {
 std::uint64_t next_tree_id() noexcept {
   static std::atomic<std::uint64_t> last{0};
   return ++last;
+}
+
+// Where `..` ends and absolute links begin, so that no path leads out of an image.
+std::string root_for(const std::string& directory) {
+  const std::optional<std::string> image = image_of_path(directory);
+  return image && is_within(directory, image_root(*image)) ? image_root(*image) : "/";
 }
 
 }  // namespace
@@ -42,14 +49,14 @@ std::optional<std::string> BaseTree::resolve(const std::string& path) const {
     const std::size_t slash = rest.find('/');
     const std::string name = rest.substr(0, slash);
     rest.erase(0, slash == std::string::npos ? slash : slash + 1);
-    if (name == "..") found.resize(std::max<std::size_t>(found.rfind('/'), 1));
+    if (name == "..") found.resize(std::max(found.rfind('/'), root_for(found).size()));
     if (name.empty() || name == "." || name == "..") continue;
     std::string next = path_in(found, name);
     const std::optional<TreeEntry> entry = find(next);
     if (!entry) return std::nullopt;
     if (S_ISLNK(entry->mode)) {
       if (++links > links_max) return std::nullopt;
-      if (entry->link_target.starts_with('/')) found = "/";
+      if (entry->link_target.starts_with('/')) found = root_for(found);
       rest.insert(0, entry->link_target + (slash == std::string::npos ? "" : "/"));
     } else if (S_ISDIR(entry->mode) || slash == std::string::npos) {
       found = std::move(next);

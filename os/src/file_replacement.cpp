@@ -73,7 +73,8 @@ void sync_file(const FileDescriptor& file) {
 
 }  // namespace
 
-FileReplacement::FileReplacement(const std::string& path, const ReplacementOptions& options) {
+FileReplacement::FileReplacement(const std::string& path, const ReplacementOptions& options)
+    : is_durable_(options.is_durable) {
   if (path.empty()) refuse(ENOENT, path);
   const fs::path place = follow_links(path);
   struct stat old{};
@@ -139,9 +140,11 @@ void FileReplacement::commit() {
   write_all(file_.get(), buffer_);
   buffer_.clear();
   if (!is_direct()) {
-    sync_file(file_);
+    if (is_durable_) sync_file(file_);
     if (std::rename(temporary_.c_str(), place_.c_str()) != 0) throw_errno(place_);
     temporary_.clear();
+  }
+  if (!is_direct() && is_durable_) {
     // A directory that may only be written to cannot be opened for a sync.
     const FileDescriptor directory = open_file(directory_of(place_), O_RDONLY | O_DIRECTORY);
     if (!directory.valid() && errno != EACCES) throw_errno(place_);

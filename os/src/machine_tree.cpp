@@ -11,6 +11,7 @@
 
 #include "piccolo/core/random.hpp"
 #include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/image_paths.hpp"
 
 namespace piccolo::os {
 namespace {
@@ -31,9 +32,21 @@ std::uint64_t version_in(const struct stat& status) noexcept {
   return version | 1U;
 }
 
+BaseTreePtr& tree_of_images() noexcept {
+  static BaseTreePtr tree;
+  return tree;
+}
+
+bool is_for_images(std::string_view path) noexcept {
+  return tree_of_images() != nullptr && is_within(path, images_directory);
+}
+
 }  // namespace
 
+void MachineTree::use_images(BaseTreePtr images) noexcept { tree_of_images() = std::move(images); }
+
 std::optional<TreeEntry> MachineTree::find(const std::string& path) const {
+  if (is_for_images(path)) return tree_of_images()->find(path);
   struct stat real{};
   if (::lstat(path.c_str(), &real) != 0) return std::nullopt;
   if (filter_ && filter_(path, real.st_mode & S_IFMT) == Visibility::hidden) return std::nullopt;
@@ -51,6 +64,7 @@ std::optional<TreeEntry> MachineTree::find(const std::string& path) const {
 }
 
 std::vector<TreeName> MachineTree::list(const std::string& directory) const {
+  if (is_for_images(directory)) return tree_of_images()->list(directory);
   std::vector<TreeName> names;
   const std::unique_ptr<DIR, CloseDirectory> real(::opendir(directory.c_str()));
   if (real == nullptr) {
@@ -74,6 +88,7 @@ std::vector<TreeName> MachineTree::list(const std::string& directory) const {
 }
 
 TreeContent MachineTree::content(const std::string& path) const {
+  if (is_for_images(path)) return tree_of_images()->content(path);
   // It was a regular file when it was looked up. The flags are for one that was replaced since.
   const FileDescriptor file(
       ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));

@@ -29,7 +29,9 @@ bool is_file_name(std::string_view name) noexcept {
 
 bool add_entry(TreeIndex& index, const std::string& path, Fields fields) {
   TreeEntry entry;
-  if (fields.size() != 4 || !read_number(fields[0], entry.mode, 8) ||
+  const bool has_owner = fields.size() == 6 && read_number(fields[4], entry.user) &&
+                         read_number(fields[5], entry.group);
+  if ((fields.size() != 4 && !has_owner) || !read_number(fields[0], entry.mode, 8) ||
       !read_number(fields[1], entry.size) || !read_number(fields[2], entry.modified))
     return false;
   entry.link_target = fields[3];
@@ -68,8 +70,11 @@ std::string TreeIndex::to_text() const {
   const auto out = std::back_inserter(text);
   for (const auto& [path, entry] : entries) {
     if (entry) {
-      fmt::format_to(out, "entry\t{}\t{:o}\t{}\t{}\t{}\n", escape_field(path), entry->mode,
+      fmt::format_to(out, "entry\t{}\t{:o}\t{}\t{}\t{}", escape_field(path), entry->mode,
                      entry->size, entry->modified, escape_field(entry->link_target));
+      if (entry->user != 0 || entry->group != 0)
+        fmt::format_to(out, "\t{}\t{}", entry->user, entry->group);
+      text += '\n';
     } else {
       fmt::format_to(out, "absent\t{}\n", escape_field(path));
     }

@@ -19,6 +19,8 @@ struct ReplacementOptions {
   // Only one writer at a time; another fails with EWOULDBLOCK. The temporary file is `PATH.part`,
   // and one that a killed writer has left is removed. Otherwise it is the first free `PATH.partN`.
   bool is_exclusive = false;
+  // If false, nothing is synced, so a power loss can leave a short file. That suits a cache.
+  bool is_durable = true;
 };
 
 // Writes a temporary file in the same directory, and renames it. Symbolic links are followed and
@@ -36,7 +38,7 @@ class FileReplacement {
   bool is_direct() const noexcept { return place_.empty(); }
 
   void write(std::string_view bytes);  // buffered
-  // Afterwards, the content and the name are durable.
+  // Afterwards, the content and the name are durable, unless the options say otherwise.
   void commit();
 
  private:
@@ -45,6 +47,7 @@ class FileReplacement {
 
   std::string place_;      // the path without symbolic links
   std::string temporary_;  // empty if there is none
+  bool is_durable_;
   FileDescriptor file_;
   std::string buffer_;
 };

@@ -2,7 +2,7 @@
 
 // Where a base tree has the files of images. The directory does not exist on the machine, and `/`
 // does not list it. As images are part of the one tree, they are frozen, recorded and bundled with
-// the other files.
+// the other files. `BaseTree::resolve` never leaves the root of an image that it has entered.
 
 #include <optional>
 #include <string>

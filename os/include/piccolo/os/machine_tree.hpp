@@ -24,6 +24,10 @@ class MachineTree final : public BaseTree {
 
   explicit MachineTree(Filter filter = nullptr) : filter_(std::move(filter)) {}
 
+  // From now on, all machine trees of this process pass on their questions about `images_directory`
+  // (image_paths.hpp). Call it before there are other threads.
+  static void use_images(BaseTreePtr images) noexcept;
+
   std::optional<TreeEntry> find(const std::string& path) const override;
   std::vector<TreeName> list(const std::string& directory) const override;
   TreeContent content(const std::string& path) const override;
