@@ -181,7 +181,7 @@ void extend_paths_of_repro(sim::Scenario& scenario, const sim::Project& project)
   const bool lacks_file = std::ranges::any_of(scenario.repro->digests, [&](const auto& each) {
     const std::string name = os::unescape_field(each.first).value_or(each.first);
     std::error_code ignored;
-    return !name.ends_with("**") &&
+    return !name.ends_with("**") && !sim::is_in_image(each.first) &&
            !exists(symlink_status(std::filesystem::path(project.directory) / name, ignored));
   });
   if (!lacks_file) return;

@@ -15,6 +15,7 @@
 #include "faults/stable_sort.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/os/frozen_tree.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "run/file_digest.hpp"
 
 namespace piccolo::sim {
@@ -27,14 +28,15 @@ enum class InputUse : std::uint8_t { content, listing, status };
 
 constexpr std::string_view status_prefix = "status:";
 constexpr std::string_view all_below = "**";
+constexpr std::string_view image_prefix = "image(";
 
 std::string text_digest(std::string_view prefix, std::string_view text) {
   return fmt::format("{}{:016x}", prefix, checksum(std::as_bytes(std::span(text)), 0));
 }
 
 // Nothing if it does not exist. Empty for a file that a bundle has left out.
-std::optional<std::string> digest_in(const os::BaseTree& tree, const std::string& path,
-                                     InputUse use) {
+std::optional<std::string> plain_digest_in(const os::BaseTree& tree, const std::string& path,
+                                           InputUse use) {
   const std::filesystem::path place(path);
   const std::optional<std::string> parent = tree.resolve(place.parent_path());
   if (use == InputUse::status) {
@@ -57,7 +59,20 @@ std::optional<std::string> digest_in(const os::BaseTree& tree, const std::string
   return text_digest("xxh3:", names);
 }
 
-// Without the directories that only lead to others.
+// In an image, the permissions and the owner count too.
+std::optional<std::string> digest_in(const os::BaseTree& tree, const std::string& path,
+                                     InputUse use) {
+  std::optional<std::string> digest = plain_digest_in(tree, path, use);
+  if (!digest || digest->empty() || !os::image_of_path(path)) return digest;
+  const std::filesystem::path place(path);
+  const std::string parent = tree.resolve(place.parent_path()).value_or("/");
+  const os::TreeEntry entry =
+      tree.find(os::path_in(parent, place.filename().native())).value_or(os::TreeEntry());
+  return text_digest(use == InputUse::status ? status_prefix : "xxh3:",
+                     fmt::format("{} {} {} {}", *digest, entry.mode, entry.user, entry.group));
+}
+
+// Without the directories that only lead to others, unless they belong to a user of an image.
 std::set<std::pair<std::string, InputUse>> inputs_in(const os::TreeIndex& read,
                                                      const Project& project) {
   std::set<std::pair<std::string, InputUse>> inputs;
@@ -69,18 +84,62 @@ std::set<std::pair<std::string, InputUse>> inputs_in(const os::TreeIndex& read,
   }
   for (const auto& [path, entry] : read.entries) {
     if (entry && !read.contents.contains(path) && !read.listings.contains(path) &&
-        !parents.contains(path) && !os::is_within(project.directory, path))
+        (!parents.contains(path) || entry->user != 0) && !os::is_within(project.directory, path))
       inputs.emplace(path, InputUse::status);
   }
   return inputs;
 }
 
+std::string with_escaped(char special, const std::string& text) {
+  std::string escaped;
+  for (const char each : os::escape_field(text))
+    escaped += each == special ? fmt::format("%{:02X}", each) : std::string(1, each);
+  return escaped;
+}
+
+// "image(./app.tar)/etc/passwd"; "image(redis:7)" for the configuration; "image(redis:7)/." for
+// `/`.
+std::optional<std::string> name_in_image(const std::string& path, const Project& project) {
+  const std::optional<std::string> image = os::image_of_path(path);
+  if (!image) return std::nullopt;
+  const std::string root = os::image_root(*image);
+  if (path != os::image_config(*image) && !os::is_within(path, root)) return std::nullopt;
+  const std::string inside = path == root             ? "/."
+                             : path.starts_with(root) ? path.substr(root.size())
+                                                      : "";
+  std::string shown = project.name_of(*image);
+  if (shown != *image && !shown.starts_with("../")) shown.insert(0, "./");
+  return fmt::format("{}{}){}", image_prefix, with_escaped(')', shown), os::escape_field(inside));
+}
+
+// The two parts of such a name, still escaped.
+std::optional<std::pair<std::string, std::string>> image_and_path(const std::string& name) {
+  const std::size_t end = name.find(')');
+  if (!is_in_image(name) || end == std::string::npos) return std::nullopt;
+  return std::pair(name.substr(0, end).substr(image_prefix.size()), name.substr(end + 1));
+}
+
 std::string input_name(const std::string& path, InputUse use, const Project& project) {
-  const std::string name = os::escape_field(project.name_of(path));
+  std::string name = os::escape_field(project.name_of(path));
+  if (is_in_image(name)) name = with_escaped('(', project.name_of(path));
+  name = name_in_image(path, project).value_or(name);
   return use == InputUse::listing ? os::path_in(name, "") : name;
 }
 
+std::string normal_input_path(const std::filesystem::path& path) {
+  std::string normal = path.lexically_normal();
+  if (normal.size() > 1 && normal.ends_with('/')) normal.pop_back();
+  return normal;
+}
+
 std::string path_of_input(const std::string& name, const Project& project) {
+  if (const auto parts = image_and_path(name)) {
+    std::string image = os::unescape_field(parts->first).value_or("");
+    if (image.starts_with('.')) image = normal_input_path(os::path_in(project.directory, image));
+    if (parts->second.empty()) return os::image_config(image);
+    return normal_input_path(os::image_root(image) +
+                             os::unescape_field(parts->second).value_or(""));
+  }
   const std::filesystem::path path(os::unescape_field(name).value_or(name));
   return (project.directory / path).lexically_normal();
 }
@@ -122,10 +181,23 @@ bool fits_into_repro(const Digests& digests) {
 
 }  // namespace
 
+bool is_in_image(std::string_view name) noexcept { return name.starts_with(image_prefix); }
+
 std::vector<InputChange> project_first(std::vector<InputChange> changes) {
-  return stably_sorted(std::move(changes), [](const InputChange& each) {
+  changes = stably_sorted(std::move(changes), [](const InputChange& each) {
     return std::pair(each.name.starts_with('/'), each.name.ends_with('/'));
   });
+  std::vector<InputChange> merged;
+  std::map<std::string, std::size_t> first_of_image;
+  for (InputChange& each : changes) {
+    const auto parts = image_and_path(each.name);
+    if (parts && !first_of_image.emplace(parts->first, merged.size()).second) {
+      merged[first_of_image[parts->first]].more_of_image += each.more_of_image + 1;
+    } else {
+      merged.push_back(std::move(each));
+    }
+  }
+  return merged;
 }
 
 std::string Project::name_of(const std::string& path) const {
@@ -140,6 +212,11 @@ Digests digests_of(const os::TreeIndex& read, const Project& project) {
 }
 
 std::string InputChange::text() const {
+  if (const auto parts = image_and_path(name)) {
+    return fmt::format("the image `{}` has changed ({}{})", parts->first,
+                       parts->second.empty() ? "its configuration" : "`" + parts->second + "`",
+                       more_of_image == 0 ? "" : fmt::format(" and {} more", more_of_image));
+  }
   std::string_view what = name.ends_with('/') ? "lists other files" : "has changed";
   if (kind == Kind::removed) what = "has been removed";
   if (kind == Kind::added) what = "is new, or was not read before";

@@ -32,12 +32,16 @@ struct InputChange {
 
   std::string name;
   Kind kind = Kind::changed;
+  std::size_t more_of_image = 0;  // other changes in the image of `name`
 
   // "`client.sh` has changed"
   std::string text() const;
 };
 
-// Files come before directories, in the project and outside it.
+// Whether this name of a digest is for a file of an image, and so no path of the machine.
+bool is_in_image(std::string_view name) noexcept;
+
+// Files come before directories, in the project and outside it. An image has only one change.
 std::vector<InputChange> project_first(std::vector<InputChange> changes);
 
 enum class Compared : std::uint8_t { project_files, everything };
