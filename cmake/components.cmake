@@ -3,10 +3,10 @@ include(${CMAKE_CURRENT_LIST_DIR}/compile_time.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/dependencies.cmake)
 
 # In the order of their dependencies.
-set(piccolo_libraries core config os net_real net_sim sim posix program_file programs bundle node echo_world raft store node_world compat compat_sim)
+set(piccolo_libraries core config os net_real net_sim sim posix program_file programs image bundle node echo_world raft store node_world compat compat_sim)
 set(piccolo_programs piccolo-run piccolo)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  list(REMOVE_ITEM piccolo_libraries posix programs bundle)
+  list(REMOVE_ITEM piccolo_libraries posix programs image bundle)
   list(REMOVE_ITEM piccolo_programs piccolo-run)
 endif()
 
@@ -68,7 +68,7 @@ function(piccolo_component name)
     set_target_properties(piccolo_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()
   # The simulated kernel owns the signals and much of the address space of its process, so it is only for executables.
-  if(NOT name MATCHES "^(posix|programs|bundle)$" AND NOT PICCOLO_SANITIZE)
+  if(NOT name MATCHES "^(posix|programs|image|bundle)$" AND NOT PICCOLO_SANITIZE)
     piccolo_make_position_independent(piccolo_${name})
   endif()
   target_compile_features(piccolo_${name} PUBLIC cxx_std_23)

@@ -39,6 +39,9 @@ constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
      "--seeds 1..20   # tests it\n"
      "--out failures  # also shrinks the failures, and writes reports"},
     {"init", "Describe your programs", "init\ninit -f staging.toml"},
+    {"pull", "Describe your programs",
+     "pull           # gets the pinned images, and pins new ones\n"
+     "pull --update  # follows their tags"},
     {"sim", ""},
     {"crash-test", "Find failures"},
     {"stress", "Find failures",

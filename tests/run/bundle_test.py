@@ -175,7 +175,7 @@ class Damage(BundleTest):
                               ([*members[:-1], (last, content[::-1])], "wrong digest"),
                               ([*members, (link, b"")], "not a regular file"),
                               ([members[0], (members[1][0], members[1][1] + b"\n"), *members[2:]], "wrong checksum"),
-                              ([(members[0][0], b"piccolo bundle 2\n"), *members[1:]], "newer Piccolo"),
+                              ([(members[0][0], b"piccolo bundle 3\n"), *members[1:]], "newer Piccolo"),
                               *(([*members, (tarfile.TarInfo(name), b"x")], "not as its index")
                                 for name in ("../escaped", f"{self.top}/escaped", f"files/..{self.top}/escaped"))):
             with self.subTest(text):

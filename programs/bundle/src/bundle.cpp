@@ -7,12 +7,18 @@
 #include <utility>
 
 #include "piccolo/core/checksum.hpp"
+#include "piccolo/os/image_paths.hpp"
 
 namespace piccolo::bundle {
 namespace {
 
 constexpr std::string_view first_words = "piccolo bundle ";
-constexpr std::string_view format_version = "1";
+
+// Version 2 has images, and owners in its entries. Earlier releases can still read the others.
+int version_for(const os::TreeIndex& files) {
+  const auto top = files.entries.find(os::images_directory);
+  return top != files.entries.end() && top->second ? 2 : 1;
+}
 
 std::string checksum_line(std::string_view index, std::string_view repro) {
   const std::uint64_t of_repro = checksum(std::as_bytes(std::span(repro)), 0);
@@ -39,7 +45,7 @@ bool add_bundle_line(std::string_view line, Bundle& bundle) {
 }  // namespace
 
 std::string index_text(const Bundle& bundle) {
-  std::string text = fmt::format("{}{}\n", first_words, format_version) +
+  std::string text = fmt::format("{}{}\n", first_words, version_for(bundle.files)) +
                      path_line("directory", bundle.project.directory) +
                      path_line("root", bundle.project.root) +
                      path_line("programs", bundle.programs_file);
@@ -51,7 +57,8 @@ std::string index_text(const Bundle& bundle) {
 std::expected<Bundle, std::string> parse_index(std::string_view text, std::string repro) {
   if (!text.starts_with(first_words)) return std::unexpected("it is not a bundle of Piccolo");
   const std::size_t first_end = text.find('\n');
-  if (text.substr(first_words.size(), first_end - first_words.size()) != format_version)
+  const std::string_view version = text.substr(first_words.size(), first_end - first_words.size());
+  if (version != "1" && version != "2")
     return std::unexpected("a newer Piccolo has written it; upgrade this one");
   const std::size_t last = text.rfind("\nchecksum\t");
   if (last == std::string_view::npos ||

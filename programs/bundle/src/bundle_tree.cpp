@@ -11,6 +11,7 @@
 
 #include "archive_file.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "piccolo/sim/shell.hpp"
 
 namespace piccolo::bundle {
@@ -55,8 +56,10 @@ bool BundleTree::is_known(const std::string& path) const {
 }
 
 bool BundleTree::may_use_machine(const std::string& path) const {
-  if (overlays_.empty() || !os::is_within(path, "/usr") || bundle_.left_out.contains(path))
-    return false;
+  if (overlays_.empty() || bundle_.left_out.contains(path)) return false;
+  if (const std::optional<std::string> image = os::image_of_path(path))
+    return !image->starts_with('/') && machine_->find(path);
+  if (!os::is_within(path, "/usr")) return false;
   if (machine_->resolve(parent_of(path)) != parent_of(path))
     return false;  // a link could leave /usr
   const std::optional<os::TreeEntry> entry = machine_->find(path);

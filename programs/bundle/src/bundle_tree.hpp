@@ -21,7 +21,7 @@ struct Overlay {
 
 // A file whose content the bundle lacks fails with ENODATA, and an unknown name does not exist.
 // But new code can need more than the old did: with an overlay, both come from this machine if they
-// are in /usr and all users can read them.
+// are in /usr and all users can read them, or in an image that was pulled.
 class BundleTree final : public os::BaseTree {
  public:
   // Throws as `read_bundle`. `machine` is only for overlays.

@@ -1,4 +1,4 @@
-// Adds bundles to the commands of `piccolo-run`.
+// Adds bundles and images to the commands of `piccolo-run`.
 
 #include "piccolo/bundle/command_line.hpp"
 
@@ -15,6 +15,7 @@
 #include "bundle_tree.hpp"
 #include "command/whole_file.hpp"
 #include "command/world_flags.hpp"
+#include "image_commands.hpp"
 #include "overlay_flags.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/frozen_tree.hpp"
@@ -135,6 +136,11 @@ std::string warnings_of(const Selected& selected) {
 
 class BundleExtension final : public programs::ProgramsExtension {
  public:
+  void add_commands(CLI::App& app, int& exit_code, const std::string& called) const override {
+    add_pull_command(app, exit_code, *this);
+    ProgramsExtension::add_commands(app, exit_code, called);
+  }
+
   void add_flags(CLI::App& command, sim::ExtensionFlags& flags) const override {
     ProgramsExtension::add_flags(command, flags);
     const auto add = [&](const char* name, const char* type, const char* about) {
@@ -166,7 +172,13 @@ class BundleExtension final : public programs::ProgramsExtension {
       throw sim::UsageError(
           "--with: it needs a bundle; a seed or a repro file reads the files of this machine "
           "anyway");
-    if (!chosen.is_bundle) return ProgramsExtension::apply_flags(flags, chosen);
+    if (!chosen.is_bundle) {
+      use_pins_for(flags);
+      ProgramsExtension::apply_flags(flags, chosen);
+      // Only commands that run something have frozen their inputs.
+      if (os::current_frozen_tree() != nullptr) import_images(chosen.scenario.programs);
+      return;
+    }
     const BundleTree& tree = *open_tree();
     sim::WorldFlags with_file = flags;
     const bool names_programs = std::ranges::any_of(
@@ -178,6 +190,7 @@ class BundleExtension final : public programs::ProgramsExtension {
     ProgramsExtension::apply_flags(with_file, chosen);
     if (chosen.scenario.programs != recorded)
       move_into_bundle(chosen.scenario.programs, recorded, tree);
+    expect_images_in(tree, chosen.scenario.programs);
     chosen.file.reset();  // it is no path of the bundle
     for (const std::string& each : overlays)
       chosen.flags +=
@@ -198,6 +211,7 @@ class BundleExtension final : public programs::ProgramsExtension {
 
   std::optional<sim::LoadedScenario> open_bundle(
       const sim::WorldFlags& flags, std::span<const sim::WorldDescription> worlds) const override {
+    use_pins_for(flags);  // a scenario file is loaded next
     if (!flags.scenario || !is_bundle_file(*flags.scenario)) return std::nullopt;
     const Bundle& bundle = open(*flags.scenario, flags.of_extensions).bundle();
     auto loaded = sim::parse_scenario(bundle.repro,
@@ -251,6 +265,9 @@ class BundleExtension final : public programs::ProgramsExtension {
 
 }  // namespace
 
-int run(int argc, char** argv) { return programs::run_with(BundleExtension(), argc, argv); }
+int run(int argc, char** argv) {
+  add_images_to_machine();
+  return programs::run_with(BundleExtension(), argc, argv);
+}
 
 }  // namespace piccolo::bundle

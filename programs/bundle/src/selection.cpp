@@ -12,6 +12,8 @@
 #include <optional>
 #include <set>
 
+#include "piccolo/os/image_paths.hpp"
+
 namespace piccolo::bundle {
 namespace {
 
@@ -74,8 +76,9 @@ class Privacy {
   }
 
   // Outside the project: what other users of this machine cannot read, and the settings in $HOME.
+  // The permissions in an image are for its own users.
   bool is_private(const std::string& path) const {
-    if (bundle_.project.contains(path)) return false;
+    if (bundle_.project.contains(path) || os::image_of_path(path)) return false;
     if ((mode_of(path) & S_IROTH) == 0) return true;
     const auto is_installed_in = [&path](const Path& each) {
       return os::is_within(path, each.native());

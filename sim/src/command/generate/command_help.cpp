@@ -94,6 +94,11 @@ void piccolo::detail::describe_commands(CLI::App& app, std::string_view program,
                                         std::span<const CommandHelp> table) {
   std::vector<std::string> order;
   for (const CommandHelp& each : table) {
+    // Programs can share a table without having all of its commands.
+    const auto has_name = [&each](const CLI::App* own) { return own->get_name() == each.command; };
+    if (!each.command.empty() && !each.command.contains(' ') &&
+        std::as_const(app).get_subcommands(has_name).empty())
+      continue;
     CLI::App* command = &app;
     std::istringstream words{std::string(each.command)};
     for (std::string word; words >> word;) command = command->get_subcommand(word);

@@ -1,0 +1,30 @@
+# Importing, pulling and running images, which the tests build from this machine's packages.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+
+target_sources(run_tests PRIVATE image_parsers_test.cpp any_image.cpp)
+target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/image/src)
+target_link_libraries(run_tests PRIVATE piccolo::image)
+
+# Some cases limit the address space, and a sanitizer makes existing programs too slow.
+if(NOT PICCOLO_SANITIZE)
+  add_executable(list_image list_image.cpp)
+  target_link_libraries(list_image PRIVATE piccolo_options piccolo::image piccolo::os piccolo::core)
+  foreach(name layers formats bad_images cache pull)
+    add_test(NAME "images:${name}"
+      COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
+    set_tests_properties("images:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 10
+      ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli:${PROJECT_SOURCE_DIR}/tests/run;LIST_IMAGE=$<TARGET_FILE:list_image>")
+  endforeach()
+endif()
+
+# ./dev fuzz
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
+  set(parsers blob image_index layer_stack manifest pins reference refusal sha256 tar_reader)
+  list(TRANSFORM parsers REPLACE ".+" "${PROJECT_SOURCE_DIR}/programs/image/src/\\0.cpp")
+  add_executable(image_fuzzer EXCLUDE_FROM_ALL any_image.cpp image_fuzzer.cpp ${parsers})
+  target_include_directories(image_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/programs/image/include ${PROJECT_SOURCE_DIR}/programs/image/src)
+  target_link_libraries(image_fuzzer PRIVATE piccolo_options piccolo::config piccolo::os piccolo_libarchive OpenSSL::Crypto
+    Threads::Threads nlohmann_json::nlohmann_json)
+  target_compile_options(image_fuzzer PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
+  target_link_options(image_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)
+endif()
