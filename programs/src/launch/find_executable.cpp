@@ -12,7 +12,9 @@
 #include <string_view>
 
 #include "piccolo/os/base_tree.hpp"
+#include "piccolo/posix/container.hpp"
 #include "piccolo/sim/programs.hpp"
+#include "piccolo/sim/shell.hpp"
 #include "simple_command.hpp"
 
 namespace piccolo::programs {
@@ -23,40 +25,36 @@ namespace fs = std::filesystem;
 constexpr std::string_view children_may_crash = "PICCOLO_CHILDREN_MAY_CRASH=1";
 
 // 0 if there is no such file.
-std::uint32_t mode_of(const fs::path& path) {
-  return os::current_tree()->status(path).value_or(os::TreeEntry()).mode;
+std::uint32_t mode_of(const os::BaseTree& tree, const fs::path& path) {
+  return tree.status(path).value_or(os::TreeEntry()).mode;
 }
 
-bool can_execute(const fs::path& path) {
-  const std::uint32_t mode = mode_of(path);
+bool can_execute(const os::BaseTree& tree, const fs::path& path) {
+  const std::uint32_t mode = mode_of(tree, path);
   return S_ISREG(mode) && (mode & (S_IXUSR | S_IXGRP | S_IXOTH)) != 0;
 }
 
 // The result is relative to `directory`.
-std::expected<std::string, std::string> look_up(const std::string& name, const std::string& path,
+std::expected<std::string, std::string> look_up(const os::BaseTree& tree, const std::string& name,
+                                                const std::string& path,
                                                 const fs::path& directory) {
   if (name.contains('/')) {
-    if (can_execute(directory / name)) return name;
-    if (mode_of(directory / name) == 0)
+    if (can_execute(tree, directory / name)) return name;
+    if (mode_of(tree, directory / name) == 0)
       return std::unexpected(fmt::format("there is no program `{}`", (directory / name).native()));
-    if (S_ISDIR(mode_of(directory / name)))
+    if (S_ISDIR(mode_of(tree, directory / name)))
       return std::unexpected(fmt::format("`{}` is a directory; name a program", name));
     return std::unexpected(fmt::format("`{0}` is not executable; run `chmod +x {0}`", name));
   }
   std::istringstream entries(path);
   for (std::string entry; std::getline(entries, entry, ':');) {
-    if (can_execute(directory / entry / name)) return fs::path(entry) / name;
+    if (can_execute(tree, directory / entry / name)) return fs::path(entry) / name;
   }
-  const bool is_here = S_ISREG(mode_of(directory / name));
+  const bool is_here = S_ISREG(mode_of(tree, directory / name));
   std::string fix = is_here ? fmt::format("write `./{}`", name) : "install it, or give its path";
   if (!is_here && path.contains("$PATH"))
     fix = "`$PATH` is not expanded there, so list all directories";
   return std::unexpected(fmt::format("there is no program `{}` in PATH; {}", name, fix));
-}
-
-// As much as Linux looks at.
-std::string first_bytes(const fs::path& file) {
-  return os::current_tree()->read(file, 256).value_or("");
 }
 
 // Each returns what is wrong with the file, after its name; or nothing.
@@ -67,18 +65,20 @@ std::string complaint_about_elf(std::string_view bytes) {
   return "is not an x86-64 program; rebuild it for x86-64";
 }
 
-std::string complaint_about_script(std::string_view bytes, const fs::path& directory) {
+std::string complaint_about_script(const os::BaseTree& tree, std::string_view bytes,
+                                   const fs::path& directory) {
   std::string_view line = bytes.substr(2, bytes.find('\n') - 2);
   if (line.contains('\r'))
     return "has Windows line endings, so Linux cannot start it; use `dos2unix`";
   line.remove_prefix(std::min(line.size(), line.find_first_not_of(" \t")));
   const std::string_view interpreter = line.substr(0, line.find_first_of(" \t"));
-  if (can_execute(directory / interpreter)) return {};
+  if (can_execute(tree, directory / interpreter)) return {};
   return fmt::format("needs the interpreter `{}`; install it, or fix the `#!` line", interpreter);
 }
 
 // `found` has the directory and the environment.
-std::expected<posix::Executable, std::string> find_program_of(std::span<const std::string> words,
+std::expected<posix::Executable, std::string> find_program_of(const os::BaseTree& tree,
+                                                              std::span<const std::string> words,
                                                               posix::Executable found) {
   const fs::path directory = found.directory;
   for (; !words.empty() && sim::is_assignment(words.front()); words = words.subspan(1))
@@ -88,17 +88,17 @@ std::expected<posix::Executable, std::string> find_program_of(std::span<const st
   for (const std::string& variable : found.environment) {
     if (variable.starts_with("PATH=")) path = variable.substr(std::strlen("PATH="));
   }
-  const auto file = look_up(words.front(), path, directory);
+  const auto file = look_up(tree, words.front(), path, directory);
   if (!file) return std::unexpected(file.error());
   found.path = *file;
   found.called_as = words.front();
   found.arguments.assign(words.begin() + 1, words.end());
-  const std::string bytes = first_bytes(directory / *file);
+  const std::string bytes = tree.read(directory / *file, 256).value_or("");  // as Linux does
   std::string complaint;
   if (bytes.starts_with(ELFMAG)) {
     complaint = complaint_about_elf(bytes);
   } else if (bytes.starts_with("#!")) {
-    complaint = complaint_about_script(bytes, directory);
+    complaint = complaint_about_script(tree, bytes, directory);
   } else if (bytes.contains('\0')) {
     complaint = "is neither an ELF file nor a script; name a Linux program";
   } else {  // a shell runs other text as a script of its own
@@ -113,20 +113,25 @@ std::expected<posix::Executable, std::string> find_program_of(std::span<const st
 
 std::expected<posix::Executable, std::string> find_executable(const std::string& text,
                                                               const CommandContext& context) {
-  if (!S_ISDIR(mode_of(context.directory))) {
+  const os::BaseTreePtr tree =
+      context.container ? posix::tree_of(*context.container) : os::current_tree();
+  if (!context.container && !S_ISDIR(mode_of(*tree, context.directory))) {
     return std::unexpected(
         fmt::format("there is no directory `{}`; fix the key `directory`", context.directory));
   }
   posix::Executable shell;
   shell.directory = context.directory;
   shell.environment = context.variables;
+  shell.container = context.container;
   shell.children_may_crash = text.starts_with(children_may_crash) ||
                              std::ranges::count(context.variables, children_may_crash) > 0;
   if (const auto words = split_simple_command(text, context.variables)) {
     shell.children_may_crash |= std::ranges::count(*words, children_may_crash) > 0;
-    auto found = find_program_of(*words, shell);
-    if (found || !context.may_appear) return found;
+    auto found = find_program_of(*tree, *words, shell);
+    if (found || !context.may_appear || !can_execute(*tree, "/bin/sh")) return found;
   }
+  if (context.container && !can_execute(*tree, "/bin/sh"))
+    return std::unexpected("the command needs /bin/sh; name only a program and its arguments");
   shell.path = "/bin/sh";
   shell.called_as = "sh";
   shell.arguments = {"-c", text};
@@ -138,11 +143,27 @@ std::expected<posix::Executable, std::string> find_executable_of_words(
   posix::Executable env;
   env.directory = context.directory;
   env.environment = context.variables;
-  auto found = find_program_of(words, env);
+  auto found = find_program_of(*os::current_tree(), words, env);
   if (found || !context.may_appear) return found;
   env.path = "/usr/bin/env";
   env.arguments = words;
   return env;
+}
+
+// `shell_word` writes a newline in a way that only bash reads.
+std::string command_of_words(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) {
+    if (!text.empty()) text += ' ';
+    if (sim::shell_word(word) == word) {
+      text += word;
+      continue;
+    }
+    text += '\'';
+    for (const char each : word) text += each == '\'' ? R"('\'')" : std::string(1, each);
+    text += '\'';
+  }
+  return text;
 }
 
 }  // namespace piccolo::programs

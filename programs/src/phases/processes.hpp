@@ -7,24 +7,29 @@
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
+#include "piccolo/sim/programs.hpp"
 
 namespace piccolo::programs {
 
 struct RunProcesses {
   struct Node {
     ProcessId run = 0;
+    const sim::ProgramSection* section = nullptr;
     std::optional<ProcessId> init = {};
     std::optional<ProcessId> ready = {};
-    bool may_panic = true;
   };
   struct Client {
     ProcessId run = 0;
     bool must_succeed = false;
     std::string section = {};
     bool has_own_host = true;
+    bool ends_by_itself = false;  // soon after the faults, so it is only stopped if it is late
   };
 
   std::vector<Node> nodes;
+  // These start with the nodes, but no fault is aimed at them: jobs, and the main programs of
+  // clients that have test commands.
+  std::vector<Node> companions;
   std::vector<Client> clients;
   std::optional<ProcessId> setup;
   std::optional<ProcessId> final;

@@ -159,7 +159,8 @@ bool ProgramErrors::has_timed_out_on_slow_link(ProcessId client) const {
 void ProgramErrors::report_panic(const RunProcesses::Node& node, const std::string& message) {
   constexpr std::size_t listed_max = 10;
   const std::string& name = world_.process_name(node.run);
-  if (!node.may_panic) return simulation_.violated("panic", fmt::format("{}: {}", name, message));
+  if (!node.section->may_panic)
+    return simulation_.violated("panic", fmt::format("{}: {}", name, message));
   const std::string text = fmt::format("{} panicked: `{}`", name, message);
   if (panics_.size() < listed_max && panics_.insert(sim::signature({"panic", text})).second)
     simulation_.warn_with_seed(text + "; `may_panic = false` makes this a failure");

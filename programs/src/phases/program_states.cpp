@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "piccolo/config/printable.hpp"
+#include "program_errors.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -60,6 +61,7 @@ void ProgramStates::program_started(ProcessId process) {
   ++program.starts_of_command;
   program.running_since = world_.now();
   program.last_line.clear();
+  program.is_held = false;
 }
 
 void ProgramStates::program_printed(ProcessId process, std::string_view line) {
@@ -79,6 +81,11 @@ void ProgramStates::program_exited(ProcessId process, int code) {
   const Duration uptime = world_.now() - program.running_since.value_or(world_.now());
   program.last_exit = {code, uptime, program.last_line};
   program.running_since.reset();
+  using enum sim::ProgramSection::Restart;
+  const auto found = restarts_.find(process);
+  if (found == restarts_.end() || found->second == always) return;
+  program.has_finished = code == 0 && !has_fault_had_effect(world_);
+  program.is_held = !program.has_finished && !is_recovering_ && (code == 0 || found->second == no);
 }
 
 // A success before a crash says nothing about the files that the next start finds.

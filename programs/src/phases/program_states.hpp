@@ -26,6 +26,9 @@ struct ProgramState {
   std::string last_line = {};      // of this start
   TimePoint last_line_since = {};  // since then, its lines have only differed in numbers
   std::optional<Exit> last_exit = {};
+  // What `restart` has decided after its last exit:
+  bool has_finished = false;  // for good
+  bool is_held = false;       // until the recovery, or the next fault that restarts it
 
   bool has_failed() const noexcept { return last_exit && last_exit->code != 0; }
   // Whether a shell has exited because it could not find or execute a program.
@@ -48,6 +51,12 @@ class ProgramStates final : public Observer {
     states_[process].starts_of_command = 0;
   }
   const ProgramState& of(ProcessId process) const { return states_.at(process); }
+  // From now on, an exit of this node can set `has_finished` or `is_held`.
+  void set_restart(ProcessId process, sim::ProgramSection::Restart restart) {
+    restarts_[process] = restart;
+  }
+  // No node is held from now on.
+  void begin_recovery() noexcept { is_recovering_ = true; }
 
  private:
   void program_started(ProcessId process) override;
@@ -57,6 +66,8 @@ class ProgramStates final : public Observer {
 
   World& world_;
   std::map<ProcessId, ProgramState> states_;
+  std::map<ProcessId, sim::ProgramSection::Restart> restarts_;
+  bool is_recovering_ = false;
 };
 
 // The exit code of a shell for a program that it cannot find.

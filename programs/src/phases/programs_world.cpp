@@ -5,24 +5,26 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <stdexcept>
 #include <string>
 #include <utility>
 
 #include "checks/checks.hpp"
+#include "commands.hpp"
 #include "control_run.hpp"
 #include "data_loss.hpp"
+#include "first_start.hpp"
+#include "image_defaults.hpp"
 #include "init_cache.hpp"
-#include "launch/find_executable.hpp"
 #include "line_patterns.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "program_errors.hpp"
-#include "project_paths.hpp"
 #include "recovery.hpp"
 #include "restart_delays.hpp"
 #include "set_up.hpp"
 #include "stress_test.hpp"
+#include "test_composer.hpp"
+#include "test_plan.hpp"
 #include "working_clients.hpp"
 
 namespace piccolo::programs {
@@ -32,23 +34,13 @@ using namespace std::chrono_literals;
 using sim::ProgramSection;
 using sim::ShellCommand;
 
-// A section on one of its hosts.
-struct Instance {
-  const ProgramSection* section;
-  std::string name;
-  std::string host;
-  std::size_t index;  // from 1
-};
-
-struct CannotStart : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-
 class Builder {
  public:
+  // Throws CannotStart, as `build` does.
   explicit Builder(sim::Simulation& simulation)
       : sim_(simulation),
-        programs_(simulation.scenario().programs),
+        programs_(simulation.keep<sim::Programs>(with_workloads_as_clients(
+            simulation, with_image_defaults(simulation.scenario().programs)))),
         recovery_timeout_(simulation.scenario().recovery_timeout.value_or(60s)),
         setup_timeout_(programs_.setup_timeout.value_or(2min)),
         processes_(simulation.keep<RunProcesses>()),
@@ -57,25 +49,20 @@ class Builder {
         checks_(simulation.keep<Checks>(simulation)),
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
-  // Throws CannotStart.
   void build(bool is_control) {
-    const std::vector<Instance> nodes = node_instances();
+    const std::vector<Instance> all = node_instances(programs_);
     if (is_stress_test(sim_.scenario())) {
-      add_stress_test(sim_, tool(nodes.front(), nodes.front().section->run, nullptr), states_);
+      add_stress_test(sim_, commands_.tool(all.front(), all.front().section->run, nullptr),
+                      states_);
       if (sim_.world().process_count() == 0) return;  // refused
-      watch(0, *nodes.front().section);
+      watch(0, *all.front().section);
       return checks_.add(0, Checks::Source::client);
     }
-    for (const Instance& node : nodes) {
-      if (node.section->init) hosts_with_init_.insert(node.host);
-    }
-    for (const Instance& node : nodes) add_node(node);
-    for (const Instance& client : client_instances()) add_client(client);
-    for (const auto& [name, host] : hosts_) use_cached_init(host, nodes);
-    for (std::size_t at = 0; at < nodes.size(); ++at) add_helpers(nodes[at], processes_.nodes[at]);
-    add_setup_and_final();
+    add_processes(all);
     for (const ProgramSection& section : programs_.nodes) name_group(section);
-    sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
+    auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
+    if (composer_ != nullptr)
+      set_up.wait_for_announcement([composer = composer_] { composer->begin(); });
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
     const auto& traffic = sim_.keep<Traffic>(sim_.world());
     sim_.keep<ProgramErrors>(sim_, processes_, states_, traffic);
@@ -86,64 +73,55 @@ class Builder {
   }
 
  private:
-  std::vector<Instance> node_instances() const {
+  // In the order that `Simulation` requires: nodes, clients, helpers.
+  void add_processes(const std::vector<Instance>& nodes_and_jobs) {
     std::vector<Instance> nodes;
-    for (const ProgramSection& section : programs_.nodes) {
-      const bool is_numbered = programs_.count_of(section) > 0;
-      for (const std::string& host : programs_.hosts_of(section)) {
-        const std::size_t index = index_of(host);
-        nodes.push_back(
-            {&section, section.name + (is_numbered ? std::to_string(index) : ""), host, index});
-      }
+    std::vector<Instance> jobs;
+    for (const Instance& each : nodes_and_jobs) {
+      (each.section->job ? jobs : nodes).push_back(each);
+      if (each.section->init || (each.section->job && !each.section->on.empty()))
+        commands_.expect_files_on(each.host);
     }
-    return nodes;
-  }
-
-  // Those on the hosts of nodes come first. If there are more than hosts, they take them in turn.
-  std::vector<Instance> client_instances() const {
-    std::vector<Instance> guests;
-    std::vector<Instance> others;
-    for (const ProgramSection& section : programs_.clients) {
-      ProgramSection counted = section;
-      if (section.count == 0) counted.count = programs_.count_of(section);
-      const std::vector<std::string> hosts = programs_.hosts_of(section);
-      std::size_t index = 0;
-      for (const std::string& name : counted.numbered_names()) {
-        (section.on.empty() ? others : guests)
-            .push_back({&section, name, hosts[index % hosts.size()], index + 1});
-        ++index;
-      }
+    const std::vector<Instance> clients = client_instances(programs_);
+    std::vector<Instance> all = nodes;
+    all.insert(all.end(), clients.begin(), clients.end());
+    const TestPlan tests = plan_tests(all, commands_, sim_.random());
+    for (const Instance& node : nodes) add_node(node);
+    for (const Instance& client : clients) {
+      const bool has_tests =
+          client.section->on.empty() && std::ranges::count(tests.hosts, client.host) > 0;
+      has_tests ? add_workload(client) : add_client(client);
     }
-    guests.insert(guests.end(), others.begin(), others.end());
-    return guests;
-  }
-
-  std::size_t index_of(const std::string& host) const {
-    for (const ProgramSection& section : programs_.nodes) {
-      const std::vector<std::string> names = section.numbered_names();
-      const auto found = std::ranges::find(names, host);
-      if (section.on.empty() && found != names.end())
-        return static_cast<std::size_t>(found - names.begin()) + 1;
+    for (const Instance& node : nodes) {
+      if (!node.section->on.empty()) continue;
+      use_cached_init(node.host, nodes);
+      use_first_start(node, nodes_and_jobs);
     }
-    return 1;
+    for (std::size_t at = 0; at < nodes.size(); ++at) add_helpers(nodes[at], processes_.nodes[at]);
+    for (const Instance& job : jobs) add_job(job);
+    add_runners(tests);
+    add_setup(tests.first);
+    add_final(tests.last);
   }
 
   void add_node(const Instance& node) {
     const auto [host, is_new] = hosts_.try_emplace(node.host);
     if (is_new) host->second = sim_.add_host(node.host);
-    Program& version = sim_.keep<Program>(server(node, node.section->run));
-    const ProcessId process = sim_.add_node(host->second, claim(node.name),
-                                            [&version](Env& env) { return version(env); });
+    const ProcessId process = next_process();
+    states_.add(process, node.section->run);
+    states_.set_restart(process, node.section->restart);
+    Program& version = sim_.keep<Program>(server(node, node.section->run, process));
+    sim_.add_node(host->second, claim(node.name), unless_finished(version, states_.of(process)));
     watch(process, *node.section);
     if (node.section->checks) checks_.add(process, Checks::Source::client);
-    processes_.nodes.push_back({.run = process, .may_panic = node.section->may_panic});
+    processes_.nodes.push_back({process, node.section});
     const ShellCommand& upgrade = node.section->upgrade;
     if (!upgrade) return;
-    sim_.upgradable(process,
-                    [&version, &upgrade, &states = states_, process, next = server(node, upgrade)] {
-                      version = next;
-                      states.add(process, upgrade);
-                    });
+    sim_.upgradable(process, [&version, &upgrade, &states = states_, process,
+                              next = server(node, upgrade, process)] {
+      version = next;
+      states.add(process, upgrade);
+    });
   }
 
   // The name of a section with a `count` leads to all its hosts, unless a host has that name.
@@ -158,20 +136,29 @@ class Builder {
     world.add_name(section.name, std::move(hosts));
   }
 
-  Program server(const Instance& node, const ShellCommand& command) {
-    posix::Executable found = find(node, command);
-    found.next_start = delays_of_node(sim_.world(), recovery_timeout_);
-    found.may_daemonize = true;
-    // A line that is judged must not wait in a buffer that is lost when its program is stopped.
-    found.line_buffered =
-        node.section->never_prints || node.section->leader || node.section->checks;
+  Program server(const Instance& node, const ShellCommand& command, ProcessId process) {
+    posix::Executable found = commands_.server(node, command);
+    found.next_start = delays_of_node(sim_.world(), recovery_timeout_, states_.of(process));
     return posix::executable(std::move(found));
+  }
+
+  // A client whose own command only prepares its host for its test commands.
+  void add_workload(const Instance& client) {
+    const ProcessId process = next_process();
+    states_.add(process, client.section->run);
+    states_.set_restart(process, ProgramSection::Restart::on_failure);
+    const Program& program = sim_.keep<Program>(server(client, client.section->run, process));
+    sim_.add_client(claim(client.name), unless_finished(program, states_.of(process)));
+    hosts_[client.host] = sim_.world().process_host(process);
+    watch(process, *client.section);
+    checks_.add(process, Checks::Source::client);
+    processes_.companions.push_back({process, client.section});
   }
 
   void add_client(const Instance& client) {
     const ProgramSection& section = *client.section;
-    posix::Executable program = tool(client, section.run, nullptr);
-    const auto process = static_cast<ProcessId>(sim_.world().process_count());
+    posix::Executable program = commands_.tool(client, section.run, nullptr);
+    const ProcessId process = next_process();
     program.request_ended = [&clients = clients_, process](int code) {
       if (clients) clients->request_ended(process, code);
     };
@@ -192,117 +179,152 @@ class Builder {
     processes_.clients.push_back({process, section.must_succeed, section.name, has_own_host});
   }
 
-  void use_cached_init(HostId host, const std::vector<Instance>& nodes) {
+  void use_cached_init(const std::string& host, const std::vector<Instance>& nodes) {
     std::vector<InitCommand> commands;
     std::vector<std::string> names;
     for (const Instance& node : nodes) {
       const ShellCommand& init = node.section->init;
-      if (!init || hosts_.at(node.host) != host) continue;
+      if (!init || node.host != host) continue;
       // The comment is the deprecated way to write `cache_init = false`.
-      if (!node.section->cache_init || init.text.contains("# PICCOLO_SEED")) return;
-      commands.push_back({init, tool(node, init, once())});
+      if (!may_start_alone(*node.section) || init.text.contains("# PICCOLO_SEED")) return;
+      commands.push_back({init, commands_.tool(node, init, no_restart())});
       names.push_back(node.name + "-init");
     }
     if (commands.empty()) return;
-    auto programs = restore_init(sim_.world(), host, std::move(commands), setup_timeout_);
+    auto programs =
+        restore_init(sim_.world(), hosts_.at(host), std::move(commands), setup_timeout_);
     for (std::size_t at = 0; at < programs.size(); ++at)
       cached_inits_[names[at]] = std::move(programs[at]);
   }
 
+  void use_first_start(const Instance& node, const std::vector<Instance>& nodes) {
+    const ProgramSection& section = *node.section;
+    const auto keeps_data = [](const ProgramSection::Mount& each) {
+      return !each.read_only && each.kind != ProgramSection::Mount::Kind::tmpfs;
+    };
+    if (!section.container.image || section.init || section.checks || section.stateless ||
+        !may_start_alone(section) || std::ranges::none_of(section.mounts, keeps_data) ||
+        std::ranges::count(nodes, node.host, &Instance::host) > 1)
+      return;
+    FirstStart programs{commands_.server(node, section.run), std::nullopt};
+    if (section.ready) programs.ready = commands_.tool(node, section.ready, nullptr);
+    restore_first_start(sim_.world(), hosts_.at(node.host), std::move(programs),
+                        setup_timeout_ / 2);
+  }
+
+  bool may_start_alone(const ProgramSection& node) {
+    return node.cache_init && node.depends_on.empty() && node.address.empty() &&
+           !has_shared_mount(commands_.container_of(node).get());
+  }
+
   void add_helpers(const Instance& node, RunProcesses::Node& to) {
     const ProgramSection& section = *node.section;
-    const HostId host = hosts_.at(node.host);
-    if (section.init) to.init = add_helper(host, node.name + "-init", node, section.init, once());
-    if (section.ready)
-      to.ready =
-          add_helper(host, node.name + "-ready", node, section.ready, delays_until_success());
+    if (section.init) {
+      const auto cached = cached_inits_.find(node.name + "-init");
+      to.init = add_helper(
+          node.host, node.name + "-init", section.init,
+          cached != cached_inits_.end() ? cached->second : tool(node, section.init, no_restart()));
+    }
+    if (!section.ready) return;
+    const auto delays = [&sim = sim_, &section, next = delays_until_success()](int code) {
+      return code != 0 && section.ready_interval && sim.is_setting_up() ? section.ready_interval
+                                                                        : next(code);
+    };
+    Program ready = tool(node, section.ready, delays);
+    if (section.ready_interval)
+      ready = after_interval(std::move(ready), *section.ready_interval, sim_);
+    to.ready = add_helper(node.host, node.name + "-ready", section.ready, std::move(ready));
   }
 
-  // They share a host, so `setup` can leave files for `final`.
-  void add_setup_and_final() {
-    const ProgramSection& setup = programs_.setup;
-    const ProgramSection& final = programs_.final;
-    if (!setup.run && !final.run) return;
-    std::string name = "control";
-    while (names_.contains(name)) name += "-2";
-    const HostId host = sim_.add_helper_host(name);
-    if (setup.run) {
-      processes_.setup = add_helper(host, "setup", {&setup, name, name, 1}, setup.run, once());
-      checks_.add(*processes_.setup, Checks::Source::setup);
-      hosts_with_init_.insert(name);
-    }
-    if (final.run) {
-      const auto delays = [&checks = checks_, next = delays_until_success()](int code) {
-        return next(checks.must_repeat_final() ? 1 : code);
-      };
-      processes_.final = add_helper(host, "final", {&final, name, name, 1}, final.run, delays);
-      checks_.add(*processes_.final, Checks::Source::final);
+  void add_job(const Instance& job) {
+    const ProgramSection& section = *job.section;
+    if (section.on.empty()) hosts_[job.host] = sim_.add_helper_host(job.host);
+    const auto delays = [next = delays_of_node(sim_.world(), recovery_timeout_)](int code) {
+      return code == 0 ? std::nullopt : next(code);
+    };
+    const ProcessId process =
+        add_helper(job.host, job.name, section.run, tool(job, section.run, delays));
+    patterns_.add(process, section);
+    if (section.checks) checks_.add(process, Checks::Source::setup);
+    processes_.companions.push_back({process, &section});
+  }
+
+  void add_runners(const TestPlan& tests) {
+    if (!tests.runners.empty()) composer_ = &sim_.keep<TestComposer>(sim_, states_);
+    for (const auto& [instance, name, commands] : tests.runners) {
+      std::vector<TestComposer::Runnable> programs;
+      programs.reserve(commands.size());
+      for (const TestCommand& each : commands)
+        programs.push_back({each.kind, each.name, tool(instance, each.command, no_restart())});
+      const auto node =
+          std::ranges::find_if(processes_.nodes, [&, &host = instance.host](const auto& each) {
+            return sim_.world().process_host(each.run) == hosts_.at(host);
+          });
+      const bool has_faults = node != processes_.nodes.end();
+      const ProcessId process =
+          add_helper(instance.host, name, commands.front().command,
+                     composer_->add_runner(next_process(), std::move(programs),
+                                           has_faults ? std::optional(node->run) : std::nullopt));
+      checks_.add(process, Checks::Source::client);
+      processes_.clients.push_back({process, false, instance.section->name, !has_faults, true});
     }
   }
 
-  ProcessId add_helper(HostId host, const std::string& name, const Instance& instance,
-                       const ShellCommand& command, RestartDelay delay) {
-    const auto cached = cached_inits_.find(name);
-    Program program = cached != cached_inits_.end()
-                          ? cached->second
-                          : posix::executable(tool(instance, command, std::move(delay)));
-    const ProcessId process = sim_.add_helper(host, claim(name), std::move(program));
+  // Without `on`, `setup` and `final` share a host, so one can leave files for the other.
+  Instance place(const ProgramSection& section) {
+    if (!section.on.empty())
+      return {&section, section.name, programs_.hosts_of(section).front(), 1};
+    if (control_host_.empty()) {
+      control_host_ = "control";
+      while (names_.contains(control_host_)) control_host_ += "-2";
+      hosts_[control_host_] = sim_.add_helper_host(control_host_);
+    }
+    return {&section, control_host_, control_host_, 1};
+  }
+
+  // The user's own command replaces a test command.
+  void add_setup(const std::optional<TestPlan::Placed>& first) {
+    const ProgramSection& own = programs_.setup;
+    if (!own.run && !first) return;
+    const Instance instance = own.run ? place(own) : first->instance;
+    const ShellCommand& command = own.run ? own.run : first->command.command;
+    if (own.run && first) sim_.warn("`setup` replaces the `first_` commands of the images");
+    processes_.setup = add_helper(instance.host, own.run ? "setup" : instance.name + "-first",
+                                  command, tool(instance, command, no_restart()));
+    checks_.add(*processes_.setup, Checks::Source::setup);
+    commands_.expect_files_on(instance.host);
+  }
+
+  void add_final(const std::optional<TestPlan::Placed>& last) {
+    const ProgramSection& own = programs_.final;
+    if (!own.run && !last) return;
+    const Instance instance = own.run ? place(own) : last->instance;
+    const ShellCommand& command = own.run ? own.run : last->command.command;
+    if (own.run && last)
+      sim_.warn("`final` replaces the `eventually_` and `finally_` commands of the images");
+    const auto delays = [&checks = checks_, next = delays_until_success()](int code) {
+      return next(checks.must_repeat_final() ? 1 : code);
+    };
+    Program program = tool(instance, command, delays);
+    if (!own.run && last->command.kind == TestCommand::Kind::finally)
+      program = composer_->if_all_completed(std::move(program));
+    processes_.final = add_helper(instance.host, own.run ? "final" : instance.name + "-last",
+                                  command, std::move(program));
+    checks_.add(*processes_.final, Checks::Source::final);
+  }
+
+  ProcessId add_helper(const std::string& host, const std::string& name,
+                       const ShellCommand& command, Program program) {
+    const ProcessId process = sim_.add_helper(hosts_.at(host), claim(name), std::move(program));
     states_.add(process, command);
     return process;
   }
 
-  static RestartDelay once() {
-    return [](int) { return std::nullopt; };
+  Program tool(const Instance& instance, const ShellCommand& command, RestartDelay delay) {
+    return posix::executable(commands_.tool(instance, command, std::move(delay)));
   }
 
-  posix::Executable tool(const Instance& instance, const ShellCommand& command,
-                         RestartDelay delay) {
-    posix::Executable found = find(instance, command);
-    found.line_buffered = true;
-    found.ends_daemons = true;
-    found.next_start = std::move(delay);
-    return found;
-  }
-
-  posix::Executable find(const Instance& instance, const ShellCommand& command) {
-    const ProgramSection& section = *instance.section;
-    CommandContext context{section.directory,
-                           {"PATH=" + search_path_of(section), "PICCOLO_HOST=" + instance.host,
-                            fmt::format("PICCOLO_INDEX={}", instance.index),
-                            fmt::format("PICCOLO_SEED={}", sim_.world().seed())},
-                           &command != &section.init && hosts_with_init_.contains(instance.host)};
-    for (const ProgramSection* const from : {&programs_.setup, &section})
-      std::ranges::copy(from->environment, std::back_inserter(context.variables));
-    auto found = find_executable(command.text, context);
-    if (!found) {
-      const bool is_option = command.place.starts_with("--");
-      throw CannotStart((is_option ? "" : command.place + ": ") + instance.name + ": " +
-                        found.error());
-    }
-    found->restarts_after = 1s;
-    found->may_abort = section.may_abort;
-    found->children_may_crash |= section.children_may_crash;
-    set_limits(instance, *found);
-    Checks::prepare(*found);
-    return std::move(*found);
-  }
-
-  // Nodes that share a host share its limits, whichever of them sets them.
-  void set_limits(const Instance& instance, posix::Executable& program) const {
-    const auto take = [&limits = program.limits](const ProgramSection& section) {
-      limits.memory = std::max(limits.memory, section.memory);
-      limits.disk_size = std::max(limits.disk_size, section.disk_size);
-      if (section.processes > limits.processes) limits.processes = section.processes;
-    };
-    take(*instance.section);
-    for (const ProgramSection& node : programs_.nodes) {
-      if (std::ranges::count(programs_.hosts_of(node), instance.host) > 0) take(node);
-    }
-    const ProgramSection& top = programs_.setup;
-    if (!program.limits.memory) program.limits.memory = top.memory;
-    if (!program.limits.disk_size) program.limits.disk_size = top.disk_size;
-    if (!program.limits.processes) program.limits.processes = top.processes;
-  }
+  ProcessId next_process() { return static_cast<ProcessId>(sim_.world().process_count()); }
 
   void watch(ProcessId process, const ProgramSection& section) {
     states_.add(process, section.run);
@@ -324,8 +346,10 @@ class Builder {
   LinePatterns& patterns_;
   Checks& checks_;
   std::optional<WorkingClients>& clients_;  // once all processes exist
-  std::map<std::string, HostId> hosts_;     // of nodes
-  std::set<std::string> hosts_with_init_;
+  Commands commands_{sim_, programs_};
+  TestComposer* composer_ = nullptr;     // if there are test commands
+  std::map<std::string, HostId> hosts_;  // all but those of plain clients
+  std::string control_host_;
   std::map<std::string, Program> cached_inits_;  // by the name of the process
   std::set<std::string> names_;
 };

@@ -17,7 +17,7 @@ constexpr Duration uptime_min = std::chrono::seconds(5);
 
 // Of conditions that fail together, the first is reported. So causes come before their effects.
 Recovery::Recovery(sim::Simulation& simulation, const RunProcesses& processes,
-                   const ProgramStates& states, Checks& checks, Duration timeout)
+                   ProgramStates& states, Checks& checks, Duration timeout)
     : simulation_(simulation),
       world_(simulation.world()),
       processes_(processes),
@@ -76,6 +76,8 @@ void Recovery::program_exited(ProcessId process, int code) {
                                    program.describe_command(), program.describe_exit()));
   }
   if (!deadline_) return;
+  if (program.has_finished && process < processes_.nodes.size())
+    excuse_ready(processes_.nodes[process]);
   if (code != 0) ++errors_[process];
   if (process == processes_.final && checks_.must_repeat_final()) return;
   if (code == 0 && awaited_.erase(process) > 0) world_.at(world_.now(), [this] { advance(); });
@@ -89,19 +91,36 @@ void Recovery::begin() {
   deadline_ = world_.now() + timeout_;
   // Before the verdicts of this class, because a failed check says more.
   world_.at(*deadline_, [this] { checks_.recovery_timed_out(); });
+  states_.begin_recovery();
+  for (const RunProcesses::Client& client : processes_.clients) {
+    if (client.ends_by_itself)
+      world_.at(world_.now() + timeout_ / 3, [this, &client] { simulation_.stop(client.run); });
+  }
   for (const RunProcesses::Node& node : processes_.nodes) {
-    if (states_.of(node.run).running_since) check_again_at(stable_from(node.run));
-    if (!node.ready) continue;
+    const ProgramState& program = states_.of(node.run);
+    if (program.is_held) world_.restart(node.run);
+    if (program.running_since) check_again_at(stable_from(node.run));
+    if (program.has_finished) excuse_ready(node);
+    if (!node.ready || program.has_finished) continue;
     world_.start(*node.ready);
     limit_attempt(*node.ready, timeout_ / 6);
   }
   if (!checks_.requests().is_waiting()) stop_clients();
 }
 
+// For a node that has finished.
+void Recovery::excuse_ready(const RunProcesses::Node& node) {
+  if (!node.ready || awaited_.erase(*node.ready) == 0) return;
+  world_.at(world_.now(), [this, ready = *node.ready] {
+    world_.terminate(ready);
+    advance();
+  });
+}
+
 // All clients run until no request is awaited, because one may need another to finish.
 void Recovery::stop_clients() {
   for (const RunProcesses::Client& client : processes_.clients) {
-    if (!client.must_succeed) simulation_.stop(client.run);
+    if (!client.must_succeed && !client.ends_by_itself) simulation_.stop(client.run);
   }
   advance();
 }
@@ -111,7 +130,9 @@ void Recovery::advance() {
   if (!processes_.final || has_final_begun_ || awaited_.size() > 1 ||
       checks_.requests().is_waiting())
     return;
-  for (const RunProcesses::Client& client : processes_.clients) simulation_.stop(client.run);
+  for (const RunProcesses::Client& client : processes_.clients) {
+    if (!client.ends_by_itself) simulation_.stop(client.run);
+  }
   const auto runs = [this](const auto& client) { return world_.running(client.run); };
   if (std::ranges::any_of(processes_.clients, runs)) return;
   has_final_begun_ = true;
@@ -151,7 +172,7 @@ bool Recovery::is_out_of_time() const { return deadline_ && world_.now() >= *dea
 
 bool Recovery::is_up(ProcessId node) const {
   const ProgramState& program = states_.of(node);
-  if (program.last_exit && program.last_exit->code == 0) return true;
+  if (program.has_finished || (program.last_exit && program.last_exit->code == 0)) return true;
   if (!program.running_since) return false;
   return world_.now() >= stable_from(node) || (is_out_of_time() && errors_of(node) <= 1);
 }

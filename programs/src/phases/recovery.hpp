@@ -22,7 +22,7 @@ namespace piccolo::programs {
 class Recovery final : public Observer {
  public:
   // The references must outlive this.
-  Recovery(sim::Simulation& simulation, const RunProcesses& processes, const ProgramStates& states,
+  Recovery(sim::Simulation& simulation, const RunProcesses& processes, ProgramStates& states,
            Checks& checks, Duration timeout);
 
   // `action` is called when the clients have ended and `final` is about to start.
@@ -37,6 +37,7 @@ class Recovery final : public Observer {
   void require_success(ProcessId process, std::string invariant);
   void begin();
   void stop_clients();
+  void excuse_ready(const RunProcesses::Node& node);
   void advance();
   void limit_attempt(ProcessId ready, Duration limit);
   void check_again_at(TimePoint when);
@@ -51,7 +52,7 @@ class Recovery final : public Observer {
   sim::Simulation& simulation_;
   World& world_;
   const RunProcesses& processes_;
-  const ProgramStates& states_;
+  ProgramStates& states_;
   Checks& checks_;
   const Duration timeout_;
   std::function<void()> before_final_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "piccolo/net_sim/disk_image.hpp"
 
@@ -15,61 +16,137 @@ SetUp::SetUp(sim::Simulation& simulation, const RunProcesses& processes,
       processes_(processes),
       states_(states),
       timeout_(timeout) {
-  bool is_needed = processes.setup.has_value();
-  for (const RunProcesses::Node& node : processes.nodes) {
-    auto& of_host = inits_[world_.process_host(node.run)];
-    if (node.init) of_host.push_back(*node.init);
-    if (node.ready) awaited_.insert(*node.ready);
-    is_needed = is_needed || node.init || node.ready;
-  }
-  if (!is_needed) return;
-  world_.add_observer(*this);
-  const auto begin = [this] {
-    for (HostId host = 0; host < world_.host_count(); ++host) {
-      if (inits_.contains(host)) advance_host(host);
+  for (HostId host = 0; host < world_.host_count(); ++host) {
+    for (const auto* const group : {&processes.nodes, &processes.companions}) {
+      for (const RunProcesses::Node& node : *group) {
+        if (world_.process_host(node.run) == host) steps_.push_back({&node, host});
+      }
     }
+  }
+  const auto takes_time = [](const RunProcesses::Node& node) {
+    return node.init || node.ready || !node.section->depends_on.empty();
   };
+  if (!processes.setup && processes.companions.empty() &&
+      std::ranges::none_of(processes.nodes, takes_time))
+    return;
+  world_.add_observer(*this);
   simulation_.set_up(
-      timeout, begin, [this] { return is_done_; }, [this] { return explain_timeout(); });
+      timeout, [this] { advance(); }, [this] { return is_done_; },
+      [this] { return explain_timeout(); });
+}
+
+void SetUp::wait_for_announcement(std::function<void()> action) {
+  when_done_ = std::move(action);
+  awaits_announcement_ = true;
+  world_.at(world_.now() + timeout_ / 2, [this] {
+    if (!std::exchange(awaits_announcement_, false)) return;
+    simulation_.warn(fmt::format(
+        "no program announced `setup_complete` within {}, so the test commands started without it",
+        format_duration(timeout_ / 2)));
+    advance();
+  });
+}
+
+void SetUp::program_wrote(ProcessId /*process*/, const ProgramLine& line) {
+  if (line.is_assertion && line.text.contains(R"("antithesis_setup")") &&
+      std::exchange(awaits_announcement_, false))
+    world_.at(TimePoint(), [this] { advance(); });
+}
+
+void SetUp::program_exited(ProcessId process, int code) {
+  if (is_done_) return;
+  if (code == exit_not_found || states_.of(process).lacks_program()) return reject_exit(process);
+  if (process == processes_.setup) return code == 0 ? finish() : reject_exit(process);
+  for (Step& step : steps_) {
+    const RunProcesses::Node& node = *step.node;
+    if (process == node.run) return node_exited(step, code);
+    if (process == node.init)
+      return code == 0 ? reach(step, Stage::initialised) : reject_exit(process);
+    if (process == node.ready && code == 0) return reach(step, Stage::ready);
+  }
+}
+
+void SetUp::node_exited(Step& step, int code) {
+  const RunProcesses::Node& node = *step.node;
+  const ProgramState& program = states_.of(node.run);
+  if (code != 0) {
+    const bool is_repeated = node.section->job
+                                 ? node.section->restart == sim::ProgramSection::Restart::on_failure
+                                 : !program.is_held;
+    if (!is_repeated) reject_exit(node.run);
+    return;
+  }
+  if (node.section->job) return reach(step, Stage::ready);
+  if (!program.has_finished || !node.ready || step.stage == Stage::ready) return;
+  simulation_.warn(
+      fmt::format("{} exited with 0 before it was ready; if it should run once, set `job = true`",
+                  world_.process_name(node.run)));
+  world_.at(TimePoint(), [this, ready = *node.ready] { world_.terminate(ready); });
+  reach(step, Stage::ready);
 }
 
 // Programs start in actions, because the code of another one is running here.
-void SetUp::program_exited(ProcessId process, int code) {
-  if (is_done_) return;
-  const HostId host = world_.process_host(process);
-  const bool is_init = inits_.contains(host);
-  const bool runs_once = is_init || process == processes_.setup;
-  if (code == exit_not_found || states_.of(process).lacks_program() || (runs_once && code != 0))
-    return reject_exit(process);
-  if (code != 0) return;
-  if (is_init) {
-    inits_[host].pop_front();
-    world_.at(TimePoint(), [this, host] {
-      make_durable(world_, host);
-      advance_host(host);
-    });
-  } else if (process == processes_.setup) {
-    is_done_ = true;
-  } else if (awaited_.erase(process) > 0 && awaited_.empty()) {
-    world_.at(TimePoint(), [this] { advance(); });
+void SetUp::reach(Step& step, Stage stage) {
+  const bool has_left_files = stage == Stage::initialised || step.node->section->job;
+  if (!has_left_files) {
+    step.stage = stage;
+    const auto is_waiting = [](const Step& each) { return each.stage == Stage::waiting; };
+    if (!are_all_ready() && std::ranges::none_of(steps_, is_waiting)) return;
   }
-}
-
-void SetUp::advance_host(HostId host) {
-  if (const auto& left = inits_[host]; !left.empty()) return world_.start(left.front());
-  inits_.erase(host);
-  for (const RunProcesses::Node& node : processes_.nodes) {
-    if (world_.process_host(node.run) != host) continue;
-    world_.start(node.run);
-    if (node.ready) world_.start(*node.ready);
-  }
-  advance();
+  world_.at(TimePoint(), [this, &step, stage, has_left_files] {
+    if (has_left_files) make_durable(world_, step.host);
+    step.stage = stage;
+    advance();
+  });
 }
 
 void SetUp::advance() {
-  if (!inits_.empty() || !awaited_.empty()) return;
+  for (std::size_t at = 0; at < steps_.size();) at = advance(steps_[at]) ? 0 : at + 1;
+  if (is_done_ || awaits_announcement_ || !are_all_ready()) return;
   if (processes_.setup) return world_.start(*processes_.setup);
+  finish();
+}
+
+// Returns whether it has changed its stage.
+bool SetUp::advance(Step& step) {
+  const RunProcesses::Node& node = *step.node;
+  const auto on_its_host = [&](const auto& is_true) {
+    return std::ranges::any_of(
+        steps_, [&](const Step& each) { return each.host == step.host && is_true(each); });
+  };
+  if (step.stage == Stage::waiting) {
+    const auto runs_init = [](const Step& each) { return each.stage == Stage::initialising; };
+    if (!are_dependencies_met(step) || (node.init && on_its_host(runs_init))) return false;
+    step.stage = node.init ? Stage::initialising : Stage::initialised;
+    if (node.init) world_.start(*node.init);
+    return true;
+  }
+  const auto has_init_to_run = [this](const Step& each) {
+    return each.node->init && each.stage < Stage::initialised && are_dependencies_met(each);
+  };
+  if (step.stage != Stage::initialised || on_its_host(has_init_to_run)) return false;
+  world_.start(node.run);
+  if (node.ready) world_.start(*node.ready);
+  step.stage = node.ready || node.section->job ? Stage::started : Stage::ready;
+  return true;
+}
+
+bool SetUp::are_dependencies_met(const Step& step) const {
+  return std::ranges::all_of(step.node->section->depends_on, [this](const auto& dependency) {
+    const Stage wanted = dependency.waits_for_ready ? Stage::ready : Stage::started;
+    return std::ranges::all_of(steps_, [&](const Step& each) {
+      return each.node->section->name != dependency.node || each.stage >= wanted;
+    });
+  });
+}
+
+bool SetUp::are_all_ready() const {
+  return std::ranges::all_of(steps_, [](const Step& each) { return each.stage == Stage::ready; });
+}
+
+void SetUp::finish() {
   is_done_ = true;
+  if (when_done_) world_.at(TimePoint(), when_done_);
 }
 
 void SetUp::reject_exit(ProcessId process) {
@@ -78,17 +155,23 @@ void SetUp::reject_exit(ProcessId process) {
       process == processes_.setup && std::ranges::none_of(processes_.nodes, [](const auto& node) {
         return node.ready.has_value();
       });
-  simulation_.reject(fmt::format(
-      "{} failed on {} during setup, with exit code {}; {}", program.describe_command(),
-      world_.host_name(world_.process_host(process)), program.describe_exit(),
-      may_be_early ? "fix it, or give the nodes a `ready` command so that it waits for them"
-                   : "fix the command"));
+  std::string_view fix = "fix the command";
+  if (may_be_early) fix = "fix it, or give the nodes a `ready` command so that it waits for them";
+  for (const Step& step : steps_) {
+    const bool may_lack_server = program.last_exit && program.last_exit->code != exit_not_found;
+    if (step.node->run == process && may_lack_server && !program.lacks_program())
+      fix = "fix it, or let its `depends_on` wait until what it needs is `ready`";
+  }
+  simulation_.reject(
+      fmt::format("{} failed on {} during setup, with exit code {}; {}", program.describe_command(),
+                  world_.host_name(world_.process_host(process)), program.describe_exit(), fix));
 }
 
 // A node that fails is the likely cause of a `ready` that does.
 std::string SetUp::explain_timeout() const {
   const std::string within = format_duration(timeout_);
-  for (const RunProcesses::Node& node : processes_.nodes) {
+  for (const Step& step : steps_) {
+    const RunProcesses::Node& node = *step.node;
     const ProgramState& program = states_.of(node.run);
     if (!program.has_failed() || (program.running_since && program.starts <= 2)) continue;
     return fmt::format("{} keeps failing on {} during setup, with exit code {}; fix the command",
@@ -96,8 +179,12 @@ std::string SetUp::explain_timeout() const {
                        program.describe_exit());
   }
   ProcessId late = processes_.setup.value_or(0);
-  if (!awaited_.empty()) late = *awaited_.begin();
-  if (!inits_.empty()) late = inits_.begin()->second.front();
+  for (const Stage stage : {Stage::started, Stage::initialising}) {
+    const auto step = std::ranges::find(steps_, stage, &Step::stage);
+    if (step == steps_.end()) continue;
+    late =
+        (stage == Stage::started ? step->node->ready : step->node->init).value_or(step->node->run);
+  }
   const ProgramState& program = states_.of(late);
   return fmt::format("{} did not succeed on {} within {}: {}; fix it, or raise `setup_timeout`",
                      program.describe_command(), world_.host_name(world_.process_host(late)),

@@ -1,12 +1,13 @@
 #pragma once
 
-// The phase before the faults. On each host, the `init` commands run one after the other, and then
-// the nodes start. When each `ready` has succeeded, `setup` runs. A failure is the user's mistake.
+// The phase before the faults. A node waits for its `depends_on`. On each host, the `init` commands
+// run one after the other, and then the nodes start. When each `ready` and each job has succeeded,
+// `setup` runs. A failure is the user's mistake.
 
-#include <deque>
-#include <map>
-#include <set>
+#include <cstdint>
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "piccolo/sim/simulation.hpp"
 #include "processes.hpp"
@@ -20,11 +21,28 @@ class SetUp final : public Observer {
   SetUp(sim::Simulation& simulation, const RunProcesses& processes, const ProgramStates& states,
         Duration timeout);
 
+  // Before `setup`, it also waits for Antithesis' `setup_complete`, but for at most half of the
+  // timeout. `action` is called at time 0. The processes must have companions.
+  void wait_for_announcement(std::function<void()> action);
+
  private:
+  enum class Stage : std::uint8_t { waiting, initialising, initialised, started, ready };
+  struct Step {
+    const RunProcesses::Node* node;
+    HostId host;
+    Stage stage = Stage::waiting;
+  };
+
+  void program_wrote(ProcessId process, const ProgramLine& line) override;
   void program_exited(ProcessId process, int code) override;
 
-  void advance_host(HostId host);
+  void node_exited(Step& step, int code);
+  void reach(Step& step, Stage stage);
   void advance();
+  bool advance(Step& step);
+  bool are_dependencies_met(const Step& step) const;
+  bool are_all_ready() const;
+  void finish();
   void reject_exit(ProcessId process);
   std::string explain_timeout() const;
 
@@ -33,8 +51,9 @@ class SetUp final : public Observer {
   const RunProcesses& processes_;
   const ProgramStates& states_;
   const Duration timeout_;
-  std::map<HostId, std::deque<ProcessId>> inits_;  // not done yet, for hosts that have not started
-  std::set<ProcessId> awaited_;                    // `ready` commands that have not succeeded
+  std::vector<Step> steps_;  // by host
+  std::function<void()> when_done_;
+  bool awaits_announcement_ = false;
   bool is_done_ = false;
 };
 

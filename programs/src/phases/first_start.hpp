@@ -1,0 +1,24 @@
+#pragma once
+
+// The entrypoint of a database creates its files at the first start. That happens once for each
+// process and base tree, in a world of its own, as `init` does (init_cache.hpp).
+
+#include <optional>
+
+#include "piccolo/net_sim/world.hpp"
+#include "piccolo/posix/executable.hpp"
+
+namespace piccolo::programs {
+
+struct FirstStart {
+  posix::Executable server;  // in a container
+  std::optional<posix::Executable> ready;
+};
+
+// Gives the host the files that the server has after one start and a clean stop. Does nothing if
+// that leaves its volumes unchanged, if it contacts another host or writes assertions, or if it is
+// not up in time, both then and after one more start. It is up when it accepts connections from
+// other hosts, and `ready` succeeds.
+void restore_first_start(World& world, HostId host, FirstStart programs, Duration timeout);
+
+}  // namespace piccolo::programs

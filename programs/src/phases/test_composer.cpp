@@ -1,0 +1,113 @@
+#include "test_composer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "piccolo/config/printable.hpp"
+#include "piccolo/net_sim/program_events.hpp"
+#include "program_errors.hpp"
+
+namespace piccolo::programs {
+
+using namespace std::chrono_literals;
+
+TestComposer::TestComposer(sim::Simulation& simulation, const ProgramStates& states)
+    : simulation_(simulation), world_(simulation.world()), states_(states) {
+  world_.add_observer(*this);
+}
+
+Program TestComposer::add_runner(ProcessId process, std::vector<Runnable> commands,
+                                 std::optional<ProcessId> node) {
+  runners_[process] = {std::move(commands), node};
+  return [this, process](Env& env) { return run(env, process); };
+}
+
+void TestComposer::begin() {
+  has_begun_ = true;
+  for (const auto& [process, runner] : runners_) world_.start(process);
+}
+
+Program TestComposer::if_all_completed(Program finally) {
+  return [this, finally = std::move(finally)](Env& env) {
+    simulation_.expect_in_some_run(
+        "no `finally_` command ran, because a driver never completed; raise `recovery_timeout`",
+        [this] { return !was_interrupted_; });
+    return was_interrupted_ ? skip_finally(env) : finally(env);
+  };
+}
+
+Task<void> TestComposer::skip_finally(Env& env) {
+  program_events::started(env);
+  simulation_.note("a driver did not complete, so no `finally_` command runs");
+  program_events::exited(env, 0);
+  co_return;
+}
+
+Task<void> TestComposer::run(Env& env, ProcessId process) {
+  Runner& runner = runners_.at(process);
+  const Runnable* next = nullptr;
+  while (!runner.commands.empty() && !simulation_.healed()) {
+    if (next == nullptr)
+      next = &runner.commands[env.random.between(std::size_t{0}, runner.commands.size() - 1)];
+    if (may_start(process, next->kind)) {
+      runner.running = std::exchange(next, nullptr);
+      env.log.info("running {}", one_line(runner.running->name));
+      co_await runner.running->program(env);
+      runner.running = nullptr;
+      if (exclusive_ == process) exclusive_.reset();
+    }
+    const Result<void> slept = co_await env.clock.sleep_for(env.random.between(50ms, 1s));
+    if (!slept) co_return;
+  }
+}
+
+// A serial driver keeps new ones from starting, or it would never get its turn.
+bool TestComposer::may_start(ProcessId process, TestCommand::Kind kind) {
+  using enum TestCommand::Kind;
+  if (kind == anytime) return true;
+  if (kind == singleton) return !std::exchange(has_singleton_run_, true);
+  if (kind == parallel || (exclusive_ && exclusive_ != process)) return !exclusive_;
+  exclusive_ = process;
+  return std::ranges::none_of(runners_, [](const auto& each) {
+    return each.second.running != nullptr && each.second.running->kind != anytime;
+  });
+}
+
+void TestComposer::process_started(ProcessId process) {
+  for (auto& [id, runner] : runners_) {
+    if (id == process) runner.is_stopping = false;
+    if (has_begun_ && runner.node == process && !simulation_.healed())
+      world_.at(world_.now(), [this, started = id] { world_.start(started); });
+  }
+}
+
+void TestComposer::process_asked_to_stop(ProcessId process) {
+  if (const auto found = runners_.find(process); found != runners_.end())
+    found->second.is_stopping = true;
+}
+
+void TestComposer::program_exited(ProcessId process, int code) {
+  const auto found = runners_.find(process);
+  if (found == runners_.end() || found->second.running == nullptr) return;
+  const Runner& runner = found->second;
+  if (runner.is_stopping || (code != 0 && runner.node && has_fault_had_effect(world_))) {
+    was_interrupted_ |= runner.running->kind != TestCommand::Kind::anytime;
+    return;
+  }
+  const std::string invariant = one_line(runner.running->name) + " succeeds";
+  simulation_.evaluated(invariant, 1, simulation_.healed() ? 0 : 1);
+  if (code != 0)
+    simulation_.violated(invariant, "its exit code was " + states_.of(process).describe_exit());
+}
+
+void TestComposer::process_ended(ProcessId process, bool /*killed*/) {
+  const auto found = runners_.find(process);
+  if (found == runners_.end()) return;
+  const Runnable* const running = std::exchange(found->second.running, nullptr);
+  was_interrupted_ |= running != nullptr && running->kind != TestCommand::Kind::anytime;
+  if (exclusive_ == process) exclusive_.reset();
+}
+
+}  // namespace piccolo::programs

@@ -1,0 +1,68 @@
+#pragma once
+
+// Runs the drivers and `anytime_` commands of one test template (test_commands.hpp) during the
+// faults, by Antithesis' rules:
+//   * parallel drivers overlap, and a serial one runs while no other driver does;
+//   * a singleton is the only driver of its seed, and runs once;
+//   * a command that exits with an error fails the seed.
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "piccolo/sim/simulation.hpp"
+#include "program_states.hpp"
+#include "test_commands.hpp"
+
+namespace piccolo::programs {
+
+class TestComposer final : public Observer {
+ public:
+  struct Runnable {
+    TestCommand::Kind kind;
+    std::string name;
+    Program program;  // runs once
+  };
+
+  // The arguments must outlive this.
+  TestComposer(sim::Simulation& simulation, const ProgramStates& states);
+
+  // The program of `process`, a helper that runs random ones of these commands until the faults
+  // end. If its host has faults, they excuse an error, and it starts again with `node`.
+  Program add_runner(ProcessId process, std::vector<Runnable> commands,
+                     std::optional<ProcessId> node);
+  // Starts the runners.
+  void begin();
+  // The program of a `finally_` command, which may rely on the end of all drivers. So it does
+  // nothing if one was killed.
+  Program if_all_completed(Program finally);
+
+ private:
+  struct Runner {
+    std::vector<Runnable> commands;
+    std::optional<ProcessId> node;
+    const Runnable* running = nullptr;
+    bool is_stopping = false;
+  };
+
+  void process_started(ProcessId process) override;
+  void process_asked_to_stop(ProcessId process) override;
+  void program_exited(ProcessId process, int code) override;
+  void process_ended(ProcessId process, bool killed) override;
+
+  Task<void> run(Env& env, ProcessId process);
+  bool may_start(ProcessId process, TestCommand::Kind kind);
+  Task<void> skip_finally(Env& env);
+
+  sim::Simulation& simulation_;
+  World& world_;
+  const ProgramStates& states_;
+  std::map<ProcessId, Runner> runners_;
+  std::optional<ProcessId> exclusive_;  // runs a serial driver, or waits to
+  bool has_begun_ = false;
+  bool has_singleton_run_ = false;
+  bool was_interrupted_ = false;  // a driver
+};
+
+}  // namespace piccolo::programs
