@@ -1,5 +1,6 @@
 #include "piccolo/net_sim/host_state.hpp"
 
+#include "piccolo/net_sim/detail/world_state.hpp"
 #include "process_instance.hpp"
 
 namespace piccolo {
@@ -12,6 +13,8 @@ ProcessInstance& instance_of(Env& env) noexcept {
 }  // namespace
 
 HostStates& host_states(Env& env) noexcept { return instance_of(env).host.states; }
+
+HostStates& detail::world_states(Env& env) noexcept { return instance_of(env).world.states; }
 
 void use_files_of_host(Env& env, std::string_view working_folder) {
   ProcessInstance& instance = instance_of(env);

@@ -313,6 +313,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   std::vector<std::string> posix_only_losses;
   std::optional<WorldFailure> failure;
   std::vector<Observer*> observers;
+  HostStates states;  // see piccolo/net_sim/detail/world_state.hpp
   std::deque<Host> hosts;
   std::map<std::string, HostId, std::less<>> host_by_name;
   std::map<std::string, std::vector<HostId>, std::less<>> shared_names;

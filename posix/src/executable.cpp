@@ -5,15 +5,20 @@
 #include <filesystem>
 #include <memory>
 #include <new>
+#include <stdexcept>
 #include <utility>
 
 #include "calls/find_program.hpp"
+#include "calls/ipc/ipc_namespace.hpp"
 #include "debug/debugger.hpp"
+#include "fs/mounts.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 #include "piccolo/os/base_tree.hpp"
+#include "piccolo/posix/container.hpp"
 #include "proc/system_mounts.hpp"
+#include "process/accounts.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
 #include "run_thread.hpp"
@@ -22,13 +27,12 @@ namespace piccolo::posix {
 namespace {
 
 // Each name occurs once, because programs disagree on which of two values counts.
-std::vector<std::string> environment_of(const Executable& what) {
-  std::vector<std::string> all{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/", "LANG=C.UTF-8",
-                               // What a sanitizer finds ends the run. To find leaks, it would have
-                               // to stop the process from outside.
-                               "ASAN_OPTIONS=abort_on_error=1 detect_leaks=0",
-                               "TSAN_OPTIONS=halt_on_error=1 abort_on_error=1",
-                               "UBSAN_OPTIONS=halt_on_error=1 abort_on_error=1"};
+std::vector<std::string> environment_of(const Executable& what, std::vector<std::string> all) {
+  // What a sanitizer finds ends the run. To find leaks, it would have to stop the process from
+  // outside.
+  all.insert(all.end(), {"ASAN_OPTIONS=abort_on_error=1 detect_leaks=0",
+                         "TSAN_OPTIONS=halt_on_error=1 abort_on_error=1",
+                         "UBSAN_OPTIONS=halt_on_error=1 abort_on_error=1"});
   for (const std::string& variable : what.environment) {
     const std::string name = variable.substr(0, variable.find('=')) + '=';
     std::erase_if(all, [&name](const std::string& each) { return each.starts_with(name); });
@@ -38,15 +42,25 @@ std::vector<std::string> environment_of(const Executable& what) {
   return all;
 }
 
+// Gives the process its user, and returns the default variables.
+std::vector<std::string> log_in(const Caller& caller, const Executable& what) {
+  if (what.container == nullptr)
+    return {"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/", "LANG=C.UTF-8"};
+  Account account = find_account(caller, what.user);
+  caller.context.credentials = std::move(account.credentials);
+  return {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+          "HOSTNAME=" + caller.context.mounts().hostname(), "HOME=" + account.home};
+}
+
 std::shared_ptr<const StartInfo> start_info(Process& process, const Executable& what) {
+  const Caller caller{process.env, process.file_system, process, process.id};
   // As on Linux, a script gets its name as it was written, which is the same in each directory.
   const std::filesystem::path written = std::filesystem::path(what.directory) / what.called_as;
   const bool is_written_path =
       what.called_as.contains('/') && written.lexically_normal() == what.path;
   StartInfo info{is_written_path ? what.called_as : what.path, what.arguments,
-                 environment_of(what)};
+                 environment_of(what, log_in(caller, what))};
   info.arguments.insert(info.arguments.begin(), what.called_as);
-  const Caller caller{process.env, process.file_system, process, process.id};
   // If the file cannot be run, the loader says why.
   if (OrErrno<ExecutableFile> file = find_program(caller, info))
     process.executable = std::move(*file);
@@ -62,8 +76,8 @@ void set_host_limits(Env& env, const Executable::Limits& wanted) noexcept {
 }
 
 Task<int> run_tree(Env& env, const Executable* what, std::uint64_t start) {
-  ProcessTree processes(env, &run_thread, *what, start,
-                        FsContext(env, what->directory, &system_mounts));
+  ProcessTree processes(env, &run_thread, *what, start, FsContext(env, *what, &system_mounts));
+  if (what->role != Executable::Role::guest) IpcNamespace::renew(env);
   const DebuggedTree debugged(processes);
   co_return co_await processes.run(start_info(processes.processes().front(), *what));
 }
@@ -104,7 +118,16 @@ Task<void> run_program(Env& env, std::shared_ptr<const Executable> what) {
 Program executable(Executable what) {
   namespace fs = std::filesystem;
   if (what.called_as.empty()) what.called_as = what.path;
-  std::optional<std::string> directory = os::current_tree()->resolve(what.directory);
+  if (what.stop_signal < 1 || what.stop_signal > last_signal)
+    throw std::invalid_argument("`stop_signal` is not the number of a signal");
+  std::optional<std::string> directory;
+  if (what.container != nullptr) {
+    tree_of(*what.container);  // throws now
+    directory = fs::path("/") / what.directory;
+  } else {
+    what.role = Executable::Role::guest;
+    directory = os::current_tree()->resolve(what.directory);
+  }
   if (!directory) {
     throw fs::filesystem_error("no working directory", what.directory,
                                std::make_error_code(std::errc::no_such_file_or_directory));

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <sstream>
 #include <string>
@@ -53,6 +54,13 @@ void simulate(const std::string& name, std::uint64_t seed, Recorder& recorder) {
   program.path = PICCOLO_CASES;
   program.arguments = {name};
   program.directory = sandbox.working_directory();
+  if (is_in_container(name)) {
+    using Kind = posix::Executable::Container::Mount::Kind;
+    const std::string old = sandbox.working_directory().parent_path() / "old/directory";
+    program.container = std::make_shared<posix::Executable::Container>(posix::Executable::Container{
+        "/", {{Kind::volume, "", program.directory}, {Kind::volume, "", old, true}}});
+    program.role = posix::Executable::Role::main;
+  }
   World world(seed, WorldOptions());
   world.add_observer(recorder);
   world.start(world.add_process(world.add_host("machine"), "case", posix::executable(program)));
@@ -83,8 +91,7 @@ void print_difference(const std::string& expected, const std::string& simulated,
   }
 }
 
-bool is_as_on_linux(const std::string& name, bool shows, bool traces) {
-  const std::string expected = run_on_linux(name);
+bool is_as_on_linux(const std::string& name, const std::string& expected, bool shows, bool traces) {
   if (expected.empty() || lines_of(expected).back().starts_with("exit code ")) {
     fmt::print("{} must print something and exit with 0; on Linux:\n{}", name, expected);
     return false;
@@ -140,8 +147,17 @@ int compare(std::set<std::string> words) {
   const bool shows = words.erase("--show") > 0;
   const bool traces = words.erase("--trace") > 0;
   const std::vector<std::string> names = select_cases(words);
-  const auto differing = std::ranges::count_if(
-      names, [&](const std::string& name) { return !is_as_on_linux(name, shows, traces); });
+  if (std::ranges::any_of(names, is_in_container) && !can_create_container()) {
+    constexpr int skipped = 4;
+    fmt::print("skipped: the cases of containers need root and namespaces\n");
+    return skipped;
+  }
+  // First, because the simulator's seccomp filter makes set-user-ID bits ineffective for good.
+  std::map<std::string, std::string> on_linux;
+  for (const std::string& name : names) on_linux[name] = run_on_linux(name);
+  const auto differing = std::ranges::count_if(names, [&](const std::string& name) {
+    return !is_as_on_linux(name, on_linux[name], shows, traces);
+  });
   fmt::print("{} of {} cases differ\n", differing, names.size());
   return differing == 0 ? 0 : 1;
 }

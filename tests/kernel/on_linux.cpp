@@ -2,12 +2,16 @@
 
 #include <fcntl.h>
 #include <grp.h>
+#include <linux/capability.h>
 #include <poll.h>
+#include <sched.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstdio>
@@ -20,6 +24,36 @@ namespace piccolo::test {
 namespace {
 
 constexpr int silence_timeout_ms = 30'000;
+
+constexpr int namespaces = CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWIPC;
+
+bool mount_onto_itself(const std::string& path, unsigned long flags) {
+  return ::mount(path.c_str(), path.c_str(), nullptr, MS_BIND, nullptr) == 0 &&
+         ::mount(nullptr, path.c_str(), nullptr, MS_BIND | MS_REMOUNT | flags, nullptr) == 0;
+}
+
+// Returns in a child, whose exit code becomes that of this process.
+bool enter_container(const Sandbox& sandbox) {
+  constexpr std::array of_docker{
+      CAP_CHOWN,      CAP_DAC_OVERRIDE, CAP_FOWNER,      CAP_FSETID,           CAP_KILL,
+      CAP_SETGID,     CAP_SETUID,       CAP_SETPCAP,     CAP_NET_BIND_SERVICE, CAP_NET_RAW,
+      CAP_SYS_CHROOT, CAP_MKNOD,        CAP_AUDIT_WRITE, CAP_SETFCAP};
+  if (::setsid() < 0 || ::unshare(namespaces) != 0) return false;
+  if (const pid_t first = ::fork(); first != 0) {
+    int status = 0;
+    ::_exit(::waitpid(first, &status, 0) == first && WIFEXITED(status) ? WEXITSTATUS(status) : 128);
+  }
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  for (int each = 0; each <= CAP_LAST_CAP; ++each) {
+    if (std::ranges::count(of_docker, each) == 0) ::prctl(PR_CAPBSET_DROP, each);
+  }
+  const gid_t root = 0;
+  return ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
+         ::mount("proc", "/proc", "proc", 0, nullptr) == 0 &&
+         mount_onto_itself(sandbox.working_directory(), 0) &&
+         mount_onto_itself(sandbox.working_directory() / "../old/directory", MS_RDONLY) &&
+         ::setgroups(1, &root) == 0;
+}
 
 [[noreturn]] void become_case(const std::string& name, const Sandbox& sandbox, uid_t user,
                               int output) {
@@ -34,7 +68,8 @@ constexpr int silence_timeout_ms = 30'000;
   const rlimit no_core{0, 0};
   ::setrlimit(RLIMIT_CORE, &no_core);
   const bool is_ready =
-      ::setsid() >= 0 && ::chdir(sandbox.working_directory().c_str()) == 0 &&
+      (!is_in_container(name) || enter_container(sandbox)) && ::setsid() >= 0 &&
+      ::chdir(sandbox.working_directory().c_str()) == 0 &&
       (user == ::geteuid() || (::fchown(output, user, user) == 0 && ::setgroups(1, &user) == 0 &&
                                ::setgid(user) == 0 && ::setuid(user) == 0));
   std::string path = PICCOLO_CASES;
@@ -49,8 +84,14 @@ constexpr int silence_timeout_ms = 30'000;
 
 }  // namespace
 
+bool can_create_container() {
+  const Sandbox sandbox(::geteuid());
+  os::ChildProcess probe([&] { ::_exit(enter_container(sandbox) ? 0 : 1); });
+  return probe.wait() == 0;
+}
+
 std::string run_on_linux(const std::string& name) {
-  const uid_t user = ::geteuid() == 0 ? 1000 : ::geteuid();
+  const uid_t user = ::geteuid() == 0 && !is_in_container(name) ? 1000 : ::geteuid();
   const Sandbox sandbox(user);
   os::Pipe pipe = os::make_pipe();
   os::ChildProcess child([&] { become_case(name, sandbox, user, pipe.writer.get()); });

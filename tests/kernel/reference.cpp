@@ -24,7 +24,8 @@ constexpr std::string_view introduction = R"(# System calls
 
 <!-- Generated from posix/src/calls/table.cpp: build/release/bin/kernel_reference > docs/reference/system-calls.md -->
 
-[Existing programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. What is not simulated fails as on
+[Existing programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. In a container they can be root,
+but only with Docker's default capabilities, which do not allow what "needs root" below. What is not simulated fails as on
 a kernel that lacks the feature, and a call that is not listed here returns `ENOSYS`.
 
 A refusal can be the cause of a failure, so campaigns and failure reports list them. With `--strict`, the campaign exits with code 6.

@@ -10,8 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "fs/context.hpp"
+#include "fs/mounts.hpp"
 #include "fs/resolve.hpp"
-#include "piccolo/net_sim/program_events.hpp"
 #include "process/program_files.hpp"
 
 namespace piccolo::posix {
@@ -68,7 +69,7 @@ OrErrno<ExecutableFile> find_program(const Caller& caller, DentryPtr file, Start
                                      bool loses_path) {
   constexpr int most_scripts = 5;  // as Linux
   for (int scripts = 0; scripts <= most_scripts; ++scripts) {
-    OrErrno<ExecutableFile> found = open_executable(file);
+    OrErrno<ExecutableFile> found = open_executable(caller.context.credentials, file);
     if (!found) return found;
     std::string path = absolute_path(caller, program.path, *file);
     const std::string header = read_part(*found, 0, header_bytes);
@@ -79,7 +80,7 @@ OrErrno<ExecutableFile> find_program(const Caller& caller, DentryPtr file, Start
     }
     if (!put_interpreter_first(program, header)) return std::unexpected(-ENOEXEC);
     if (loses_path) return std::unexpected(-ENOENT);
-    program_events::loaded(caller.env, path);
+    caller.context.mounts().report_loaded(caller.env, path);
     OrErrno<DentryPtr> next = resolve(caller, caller.context.working_directory, program.path);
     if (!next) return std::unexpected(next.error());
     file = std::move(*next);

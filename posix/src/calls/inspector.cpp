@@ -89,9 +89,7 @@ void Inspector::after_call(SysResult result) {
 void Inspector::thread_ends() {
   if (process_.threads().size() > 1) return;
   search_memory({0, layout::highest});
-  const DentryPtr shm = process_.file_system.mounts().find_directory("/dev/shm");
-  const Caller caller{process_.env, process_.file_system, process_, thread_.id};
-  inspection_->has_files_in_shm = shm != nullptr && !shm->inode().list(caller).empty();
+  inspection_->has_files_in_shm = process_.file_system.mounts().has_files_off_disk();
 }
 
 void Inspector::search_memory(Extent addresses) {

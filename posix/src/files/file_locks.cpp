@@ -111,17 +111,19 @@ bool FileLocks::replace(const LockOwner* owner, const LockTarget& target, const 
 }
 
 LockOwner::~LockOwner() {
-  for (const LockTarget& each : targets_) locks_->replace(this, each, {}, true);
+  for (const auto& [target, locks] : targets_) locks->replace(this, target, {}, true);
 }
 
-void LockOwner::lock(const LockTarget& target, const Lock& lock) {
-  locks_->replace(this, target, lock, false);
-  targets_.insert(target);
+void LockOwner::lock(const std::shared_ptr<FileLocks>& among, const LockTarget& target,
+                     const Lock& lock) {
+  among->replace(this, target, lock, false);
+  targets_.emplace(target, among);
 }
 
 void LockOwner::unlock(const LockTarget& target, const Lock& range) {
-  if (targets_.contains(target) && !locks_->replace(this, target, range, true))
-    targets_.erase(target);
+  const auto found = targets_.find(target);
+  if (found != targets_.end() && !found->second->replace(this, target, range, true))
+    targets_.erase(found);
 }
 
 }  // namespace piccolo::posix

@@ -1,7 +1,7 @@
 #pragma once
 
-// The advisory locks of a host: those of fcntl(2) on ranges of bytes, and those of flock(2). The
-// two kinds do not see each other.
+// The advisory locks of a host or of a shared volume: those of fcntl(2) on ranges of bytes, and
+// those of flock(2). The two kinds do not see each other.
 
 #include <sys/types.h>
 
@@ -11,7 +11,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -86,19 +85,18 @@ class FileLocks {
 // A descriptor table or an open file. Its locks end with it.
 class LockOwner {
  public:
-  explicit LockOwner(std::shared_ptr<FileLocks> locks) noexcept : locks_(std::move(locks)) {}
+  LockOwner() = default;
   ~LockOwner();
   LockOwner(const LockOwner&) = delete;
   LockOwner& operator=(const LockOwner&) = delete;
 
   // Replaces what it has in that range. There must be no conflict.
-  void lock(const LockTarget& target, const Lock& lock);
+  void lock(const std::shared_ptr<FileLocks>& among, const LockTarget& target, const Lock& lock);
   void unlock(const LockTarget& target, const Lock& range = {});
   bool has_locks() const noexcept { return !targets_.empty(); }
 
  private:
-  std::shared_ptr<FileLocks> locks_;
-  std::set<LockTarget> targets_;
+  std::map<LockTarget, std::shared_ptr<FileLocks>> targets_;
 };
 
 }  // namespace piccolo::posix

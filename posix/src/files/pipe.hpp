@@ -60,6 +60,7 @@ class Pipe {
   std::size_t unread_bytes() const noexcept { return unread_bytes_; }
   std::size_t capacity() const noexcept { return most_pages_ * page; }
   std::int64_t set_capacity(std::uint32_t bytes);  // F_SETPIPE_SZ
+  void end_drain() noexcept { drain_.reset(); }
 
  private:
   friend class PipeEnd;

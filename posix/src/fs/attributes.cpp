@@ -4,20 +4,16 @@
 #include <unistd.h>
 
 #include <functional>
+#include <tuple>
 #include <utility>
 
+#include "fs/context.hpp"
 #include "fs/inotify.hpp"
 #include "fs/resolve.hpp"
 #include "fs/stored_inode.hpp"
 
 namespace piccolo::posix {
 namespace {
-
-bool is_owned(const Inode& inode) {
-  struct stat status{};
-  inode.status(status);
-  return status.st_uid == file_user;
-}
 
 void note_change(Env& env, const Dentry& file, std::function<void(Metadata&)> undo,
                  std::uint32_t events = IN_ATTRIB) {
@@ -32,41 +28,57 @@ void note_change(Env& env, const Dentry& file, std::function<void(Metadata&)> un
 
 }  // namespace
 
-std::int64_t change_mode(Env& env, const Dentry& file, mode_t mode) {
+std::int64_t change_mode(const Caller& caller, const Dentry& file, mode_t mode) {
   Inode& inode = file.inode();
   mode &= ALLPERMS;
   if (inode.type() == S_IFLNK) return -EOPNOTSUPP;
   if (inode.stored() == nullptr) return inode.set_mode(mode);
-  if (!is_owned(inode)) return -EPERM;
+  if (file.is_read_only) return -EROFS;
+  const Credentials& who = caller.context.credentials;
   Metadata& metadata = inode.stored()->metadata;
+  if (!who.acts_as_owner(metadata.user)) return -EPERM;
+  if (!who.is_in_group(metadata.group) && !who.can(CAP_FSETID)) mode &= ~mode_t{S_ISGID};
   const mode_t before = std::exchange(metadata.mode, inode.type() | mode);
-  note_change(env, file, [before](Metadata& of) { of.mode = before; });
+  note_change(caller.env, file, [before](Metadata& of) { of.mode = before; });
   return 0;
 }
 
-std::int64_t change_owner(Env& env, const Dentry& file, uid_t user, gid_t group) {
-  constexpr auto unchanged = static_cast<uid_t>(-1);
+std::int64_t change_owner(const Caller& caller, const Dentry& file, uid_t user, gid_t group) {
   Inode& inode = file.inode();
-  const bool names_an_id = user != unchanged || group != unchanged;
-  if ((user != unchanged && user != file_user) || (group != unchanged && group != file_group))
-    return -EPERM;
-  if (names_an_id && !is_owned(inode)) return -EPERM;
-  if (inode.stored() == nullptr || !is_owned(inode)) return 0;
+  const Credentials& who = caller.context.credentials;
+  struct stat now = stored_status(inode);
+  who.show_owner(now);
+  const bool is_own = who.is_owner(now.st_uid);
+  if (file.is_read_only) return -EROFS;
+  if (!who.can(CAP_CHOWN)) {
+    if (user != unchanged_id && (!is_own || user != now.st_uid)) return -EPERM;
+    if (group != unchanged_id && (!is_own || (group != now.st_gid && !who.is_in_group(group))))
+      return -EPERM;
+    if (!is_own) return 0;
+  }
+  if (inode.stored() == nullptr) return 0;
   Metadata& metadata = inode.stored()->metadata;
-  const mode_t before = metadata.mode;
-  if (!inode.is_directory()) metadata.mode = without_privileges(before);
-  note_change(env, file, [before](Metadata& of) { of.mode = before; });
+  auto undo = [before = std::tuple(metadata.mode, metadata.user, metadata.group)](Metadata& of) {
+    std::tie(of.mode, of.user, of.group) = before;
+  };
+  if (!inode.is_directory()) metadata.mode = without_privileges(metadata.mode);
+  if (who.is_in_container && user != unchanged_id) metadata.user = user;
+  if (who.is_in_container && group != unchanged_id) metadata.group = group;
+  note_change(caller.env, file, undo);
   return 0;
 }
 
-std::int64_t change_times(Env& env, const Dentry& file, const std::array<timespec, 2>& times) {
+std::int64_t change_times(const Caller& caller, const Dentry& file,
+                          const std::array<timespec, 2>& times) {
   Inode& inode = file.inode();
   const auto [access, modification] = times;
-  if (!is_owned(inode)) {
+  const Credentials& who = caller.context.credentials;
+  if (file.is_read_only) return -EROFS;
+  if (!who.acts_as_owner(stored_status(inode).st_uid)) {
     if (access.tv_nsec != UTIME_NOW || modification.tv_nsec != UTIME_NOW) return -EPERM;
-    if (!permits(inode, W_OK)) return -EACCES;
+    if (!permits(who, inode, W_OK)) return -EACCES;
   }
-  const timespec now = file_time(env);
+  const timespec now = file_time(caller.env);
   const auto set = [now](timespec& time, const timespec& wanted) {
     if (wanted.tv_nsec != UTIME_OMIT) time = wanted.tv_nsec == UTIME_NOW ? now : wanted;
   };
@@ -92,7 +104,7 @@ std::int64_t change_times(Env& env, const Dentry& file, const std::array<timespe
   std::uint32_t events = IN_ATTRIB;
   if (access.tv_nsec == UTIME_OMIT) events = IN_MODIFY;
   if (modification.tv_nsec == UTIME_OMIT) events = IN_ACCESS;
-  note_change(env, file, undo, events);
+  note_change(caller.env, file, undo, events);
   return 0;
 }
 

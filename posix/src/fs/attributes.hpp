@@ -14,11 +14,12 @@
 
 namespace piccolo::posix {
 
-std::int64_t change_mode(Env& env, const Dentry& file, mode_t mode);
+std::int64_t change_mode(const Caller& caller, const Dentry& file, mode_t mode);
 // -1 keeps an id.
-std::int64_t change_owner(Env& env, const Dentry& file, uid_t user, gid_t group);
+std::int64_t change_owner(const Caller& caller, const Dentry& file, uid_t user, gid_t group);
 // The times of access and of modification, as for utimensat(2).
-std::int64_t change_times(Env& env, const Dentry& file, const std::array<timespec, 2>& times);
+std::int64_t change_times(const Caller& caller, const Dentry& file,
+                          const std::array<timespec, 2>& times);
 // Without a value, removes it. The file must be stored.
 void change_extended(Env& env, const Dentry& file, const std::string& name,
                      std::optional<std::string> value);

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <stdexcept>
 
 #include "piccolo/os/rooted_tree.hpp"
 #include "piccolo/posix/container.hpp"
@@ -14,6 +15,16 @@ os::RootedTree::Mount in_tree(const Executable::Container::Mount& mount) {
   if (mount.kind == Given::file) kind = Shown::file;
   if (mount.kind == Given::bind || (mount.kind == Given::shared && mount.source.starts_with('/')))
     kind = Shown::bind;
+  const auto is_of_kernel = [](const std::string& path) {
+    return os::is_within(path, "/proc") || os::is_within(path, "/sys") || path == "/dev";
+  };
+  const bool is_device =
+      os::is_within(mount.source, "/dev") && !os::is_within(mount.source, "/dev/shm");
+  if (is_of_kernel(mount.target) ||
+      (kind == Shown::bind && (is_of_kernel(mount.source) || is_device))) {
+    throw std::runtime_error("cannot mount at `" + mount.target +
+                             "`: /dev, /proc and /sys are simulated; remove this mount");
+  }
   return {kind, mount.source, mount.target, mount.permissions};
 }
 

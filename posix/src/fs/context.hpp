@@ -13,13 +13,15 @@
 namespace piccolo::posix {
 
 class Mounts;
+struct Executable;
 struct Mount;
 
 class FsContext {
  public:
-  // For the first process of a program. `directory` is absolute and has no links. Throws
-  // std::runtime_error if it does not exist. `system_mounts` is called once after each boot.
-  FsContext(Env& env, const std::string& directory, std::vector<Mount> (*system_mounts)(Env&));
+  // For the first process of a program, which in a container begins as root. Elsewhere its
+  // directory is absolute and has no links. Throws std::runtime_error if that does not exist.
+  // `system_mounts` is called after each boot, and at each start of a container.
+  FsContext(Env& env, const Executable& program, std::vector<Mount> (*system_mounts)(Env&));
 
   const DentryPtr& root() const noexcept;
   Mounts& mounts() const noexcept { return *mounts_; }
@@ -30,6 +32,7 @@ class FsContext {
  public:
   DentryPtr working_directory;
   mode_t umask = 022;
+  Credentials credentials;
 };
 
 }  // namespace piccolo::posix

@@ -49,6 +49,9 @@ class NamelessInode final : public Inode {
 Dentry::Dentry(DentryPtr parent, std::string name, InodePtr inode)
     : parent_(std::move(parent)), name_(std::move(name)), inode_(std::move(inode)) {
   inode_->dentries_.push_back(this);
+  if (parent_ == nullptr) return;
+  mount_number = parent_->mount_number;
+  is_read_only = parent_->is_read_only;
 }
 
 Dentry::~Dentry() {

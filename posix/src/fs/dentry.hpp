@@ -41,6 +41,10 @@ class Dentry {
 
   // The roots of the file systems that are mounted in this directory.
   std::map<std::string, InodePtr, std::less<>> mounts;
+  // These are only set in containers. The first two are those of the parent, or of a mount.
+  std::uint32_t mount_number = 0;
+  bool is_read_only = false;
+  bool leads_to_mount = false;
 
  private:
   DentryPtr parent_;

@@ -10,10 +10,10 @@
 
 namespace piccolo::posix {
 
-OrErrno<ExecutableFile> open_executable(const DentryPtr& file) {
+OrErrno<ExecutableFile> open_executable(const Credentials& user, const DentryPtr& file) {
   StoredInode* const inode = file->inode().stored();
   if (file->inode().type() == S_IFLNK) return std::unexpected(-ELOOP);
-  if (inode == nullptr || inode->type() != S_IFREG || !permits(*inode, X_OK))
+  if (inode == nullptr || inode->type() != S_IFREG || !permits(user, *inode, X_OK))
     return std::unexpected(-EACCES);
   // Linux does not count the descriptor that memfd_create(2) has returned.
   if (inode->writers > 0 && inode->store->device != memfd_device) return std::unexpected(-ETXTBSY);

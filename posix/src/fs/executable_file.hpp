@@ -20,6 +20,6 @@ struct ExecutableFile {
 };
 
 // Fails as execve(2) does: with -EACCES, -ELOOP for a symbolic link, or -ETXTBSY.
-OrErrno<ExecutableFile> open_executable(const DentryPtr& file);
+OrErrno<ExecutableFile> open_executable(const Credentials& user, const DentryPtr& file);
 
 }  // namespace piccolo::posix

@@ -16,10 +16,13 @@ const Metadata& metadata_in(const DiskNode& node) noexcept {
 FileAttributes attributes_for_image(const DiskNode& node) {
   const Metadata& metadata = metadata_in(node);
   const Origin& origin = metadata.origin;
-  FileAttributes attributes{metadata.mode, metadata.link_target, origin.path, origin.size};
+  FileAttributes attributes{metadata.mode, metadata.link_target,
+                            origin.source.empty() ? origin.path : origin.source, origin.size};
   std::uint64_t& hash = attributes.hash_of_rest;
   for (const auto& [name, value] : metadata.extended)
     hash = mix(mix(hash, site_hash(name)), site_hash(value));
+  if (metadata.user != origin.user || metadata.group != origin.group)
+    hash = mix(mix(hash + 1, metadata.user), metadata.group);
   if (metadata.is_modified_set) {
     hash = mix(hash, static_cast<std::uint64_t>(metadata.modified.tv_sec));
     hash = mix(hash, static_cast<std::uint64_t>(metadata.modified.tv_nsec));
@@ -46,7 +49,7 @@ std::shared_ptr<void> copy_metadata(const DiskNode& node, const DiskNode& copy) 
 }
 
 std::string file_in_current_tree(const std::string& path) {
-  return os::current_tree()->content(path).file;
+  return is_real_memfd(path) ? path : os::current_tree()->content(path).file;
 }
 
 constexpr DiskEmulation emulation_of_metadata{&attributes_for_image, &has_status_changed,

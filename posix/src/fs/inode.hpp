@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "files/file.hpp"
+#include "fs/credentials.hpp"
 
 namespace piccolo::posix {
 
@@ -31,10 +32,6 @@ class StoredInode;
 using InodePtr = std::shared_ptr<Inode>;
 using DentryPtr = std::shared_ptr<Dentry>;
 
-// The user and the group of all programs. They have no privileges, so they cannot get others.
-inline constexpr uid_t file_user = 1000;
-inline constexpr gid_t file_group = 1000;
-
 // The time of the files that existed before the run: a day before worlds begin by default.
 inline constexpr timespec time_of_old_files{1'767'139'200, 0};
 
@@ -46,6 +43,8 @@ inline constexpr dev_t sys_device = 20;
 inline constexpr dev_t proc_device = 21;
 inline constexpr dev_t pts_device = 22;
 inline constexpr dev_t shm_device = 23;
+inline constexpr dev_t first_tmpfs_device = 64;      // of those that containers mount
+inline constexpr dev_t first_shared_device = 0x810;  // of the volumes that hosts share
 
 // Who resolves a path.
 struct Caller {

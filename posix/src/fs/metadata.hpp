@@ -21,6 +21,11 @@ struct Origin {
   std::string path;  // empty if a program has created the file
   mode_t mode = 0;
   std::uint64_t size = 0;  // of a regular file
+  uid_t user = any_owner;
+  gid_t group = any_owner;
+  // In a container: its path in the current base tree, or else the real file with its content.
+  std::string source;
+  bool is_installed = false;  // by the distribution, or as part of an image
   bool is_copied = false;  // its content is on the simulated disk, because a program may change it
   // Of a directory in the working directory: those that were not looked up yet. Others are not
   // counted, because they differ between machines.
@@ -31,7 +36,8 @@ struct Origin {
 
 struct Metadata {
   mode_t mode = 0;  // with the type
-  bool belongs_to_root = false;
+  uid_t user = any_owner;
+  gid_t group = any_owner;
   timespec accessed = time_of_old_files;
   timespec modified = time_of_old_files;
   timespec changed = time_of_old_files;

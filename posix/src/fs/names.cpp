@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "fs/context.hpp"
 #include "fs/inotify.hpp"
 #include "fs/stored_inode.hpp"
 
@@ -26,9 +27,28 @@ void look_again(Place& place) { place.found = find_stored_child(place.directory,
 
 std::int64_t check_directory(const Place& place) {
   Inode& directory = place.directory->inode();
-  if (place.directory->is_removed()) return -ENOENT;
-  if (!permits(directory, W_OK | X_OK)) return -EACCES;
-  return directory.stored() == nullptr ? -EPERM : 0;
+  const StoredInode* const stored = directory.stored();
+  // Another host can remove a shared directory.
+  if (place.directory->is_removed() || (stored != nullptr && stored->node->names == 0))
+    return -ENOENT;
+  if (const std::int64_t error = check_access(*place.user, *place.directory, W_OK | X_OK))
+    return error;
+  return stored == nullptr ? -EPERM : 0;
+}
+
+bool is_same_mount(const Dentry& one, const Dentry& other) noexcept {
+  return one.mount_number == other.mount_number &&
+         device_of(one.inode()) == device_of(other.inode());
+}
+
+// inode_init_owner()
+void give_owner(Metadata& created, const Credentials& user, const Metadata& directory) noexcept {
+  if (!user.is_in_container) return;
+  created.user = user.user.files;
+  created.group = (directory.mode & S_ISGID) != 0 ? directory.group : user.group.files;
+  const bool sets_group = !S_ISDIR(created.mode) && (created.mode & S_IXGRP) != 0;
+  if (sets_group && !user.is_in_group(created.group) && !user.can(CAP_FSETID))
+    created.mode &= ~mode_t{S_ISGID};
 }
 
 bool is_mount_point(const Place& place) { return place.directory->mounts.contains(place.name); }
@@ -59,6 +79,7 @@ std::int64_t create_now(Env& env, Place& place, mode_t mode, const std::string& 
                                        disk_path(*place.directory, place.name));
   const auto created = StoredInode::make(env, directory.store, node, mode);
   created->metadata.link_target = target;
+  give_owner(created->metadata, *place.user, directory.metadata);
   directory.note_modification(env);
   place.found = Dentry::of(place.directory, place.name, created);
   report_in_directory(*place.found, IN_CREATE);
@@ -68,10 +89,12 @@ std::int64_t create_now(Env& env, Place& place, mode_t mode, const std::string& 
 std::int64_t check_link(const DentryPtr& file, const Place& place) {
   if (place.found != nullptr) return -EEXIST;
   if (place.has_slash || place.directory->is_removed()) return -ENOENT;
-  if (device_of(file->inode()) != device_of(place.directory->inode())) return -EXDEV;
+  if (place.directory->is_read_only) return -EROFS;
+  if (!is_same_mount(*file, *place.directory)) return -EXDEV;
   const StoredInode* const linked = file->inode().stored();
   // As with fs.protected_hardlinks.
-  if (linked == nullptr || (linked->metadata.belongs_to_root && !permits(*linked, R_OK | W_OK)))
+  if (linked == nullptr || (!place.user->acts_as_owner(linked->metadata.user) &&
+                            !permits(*place.user, *linked, R_OK | W_OK)))
     return -EPERM;
   if (const std::int64_t error = check_directory(place); error < 0) return error;
   if (linked->is_directory()) return -EPERM;
@@ -99,6 +122,10 @@ std::int64_t link_now(Env& env, const DentryPtr& file, Place& place) {
 // Whether the name can be removed or replaced, by a call that expects this type.
 std::int64_t check_victim(const Place& place, bool is_directory) {
   if (const std::int64_t error = check_directory(place); error < 0) return error;
+  const Metadata& directory = stored_inode(place.directory).metadata;
+  if ((directory.mode & S_ISVTX) != 0 && !place.user->is_owner(directory.user) &&
+      !place.user->acts_as_owner(stored_status(place.found->inode()).st_uid))
+    return -EPERM;
   if (place.found->inode().is_directory() != is_directory) return is_directory ? -ENOTDIR : -EISDIR;
   return is_mount_point(place) ? -EBUSY : 0;
 }
@@ -143,7 +170,7 @@ bool is_same_file(const Place& from, const Place& to) noexcept {
 
 std::int64_t check_rename_paths(const Place& from, const Place& to, unsigned flags) {
   const bool exchanges = (flags & RENAME_EXCHANGE) != 0;
-  if (device_of(from.directory->inode()) != device_of(to.directory->inode())) return -EXDEV;
+  if (!is_same_mount(*from.directory, *to.directory)) return -EXDEV;
   if (!from.is_ordinary()) return -EBUSY;
   if (!to.is_ordinary()) return (flags & RENAME_NOREPLACE) != 0 ? -EEXIST : -EBUSY;
   if (from.found == nullptr) return -ENOENT;
@@ -169,9 +196,12 @@ std::int64_t check_rename(const Place& from, const Place& to, unsigned flags) {
       to.found == nullptr ? check_directory(to)
                           : check_victim(to, exchanges ? replaces_directory : moves_directory);
   if (error < 0) return error;
+  // The mounts could not follow. Docker's overlayfs refuses to move these directories, too.
+  if (from.found->leads_to_mount || (exchanges && to.found->leads_to_mount)) return -EXDEV;
   if (from.directory != to.directory) {  // ".." changes
-    if (moves_directory && !permits(from.found->inode(), W_OK)) return -EACCES;
-    if (exchanges && replaces_directory && !permits(to.found->inode(), W_OK)) return -EACCES;
+    if (moves_directory && !permits(*from.user, from.found->inode(), W_OK)) return -EACCES;
+    if (exchanges && replaces_directory && !permits(*to.user, to.found->inode(), W_OK))
+      return -EACCES;
   }
   return replaces_directory && !exchanges && has_entries(to.found) ? -ENOTEMPTY : 0;
 }
@@ -228,12 +258,16 @@ Task<std::int64_t> create_file(Env& env, Place* place, mode_t mode, std::string 
   co_return co_await disk.run(env, request, effect);
 }
 
-DentryPtr create_unnamed(Env& env, const std::shared_ptr<Store>& store, const DentryPtr& directory,
-                         mode_t mode, std::string label) {
+DentryPtr create_unnamed(const Caller& caller, const std::shared_ptr<Store>& store,
+                         const DentryPtr& directory, mode_t mode, std::string label) {
+  Env& env = caller.env;
   const DiskNodePtr node = store->disk.create(env, nullptr, "", false, "");
   if (label.empty()) label = "#" + std::to_string(node->number);
   auto made = std::make_shared<Dentry>(directory, std::move(label),
                                        StoredInode::make(env, store, node, S_IFREG | mode));
+  give_owner(stored_inode(made).metadata, caller.context.credentials,
+             stored_inode(directory).metadata);
+  made->is_read_only = false;  // a memfd
   made->remove();
   return made;
 }

@@ -19,8 +19,8 @@ std::int64_t check_creation(const Place& place, mode_t type);
 // The mode has the type. `target` is that of a symbolic link. Sets `Place::found`.
 Task<std::int64_t> create_file(Env& env, Place* place, mode_t mode, std::string target = {});
 // A regular file without a name, which /proc shows in this directory under `label`.
-DentryPtr create_unnamed(Env& env, const std::shared_ptr<Store>& store, const DentryPtr& directory,
-                         mode_t mode, std::string label);
+DentryPtr create_unnamed(const Caller& caller, const std::shared_ptr<Store>& store,
+                         const DentryPtr& directory, mode_t mode, std::string label);
 
 Task<std::int64_t> link_file(Env& env, DentryPtr file, Place place);
 Task<std::int64_t> remove_name(Env& env, Place place, bool is_directory);

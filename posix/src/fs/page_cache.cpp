@@ -56,8 +56,9 @@ std::int64_t PageCache::open_original() {
   if (content.error != 0) return -content.error;
   metadata_.origin.size = content.size;
   original_file_ = std::move(content.file);
+  const int links = is_real_memfd(original_file_) ? 0 : O_NOFOLLOW;
   original_ = os::FileDescriptor(
-      ::open(original_file_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
+      ::open(original_file_.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY | links));
   if (!original_.valid()) note_if_out_of_descriptors();
   return original_.valid() ? 0 : -errno;
 }

@@ -5,6 +5,7 @@
 
 #include "memory/machine_limits.hpp"
 #include "piccolo/core/random.hpp"
+#include "piccolo/posix/container.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -24,6 +25,12 @@ Answer or_at_limit(Answer otherwise, const Ask& ask) {
 }
 
 }  // namespace
+
+static_assert(any_owner == os::RootedTree::any_owner);
+
+RealFiles::RealFiles(const Executable::Container& of_container)
+    : tree_(os::current_tree()),
+      container_(std::static_pointer_cast<const os::RootedTree>(tree_of(of_container))) {}
 
 bool RealFiles::is_in_working_directory(const std::string& path) const noexcept {
   return path.starts_with(working_directory_) && path[working_directory_.size()] == '/';
@@ -48,29 +55,50 @@ ino_t RealFiles::number_of(const std::string& directory, ino_t its_number,
   return first_real_number + hash % first_real_number;
 }
 
+void RealFiles::describe_in_container(const os::TreeEntry& real, Metadata& into) const {
+  Origin& origin = into.origin;
+  into.user = real.user;
+  into.group = real.group;
+  origin.source = container_->path_in_source(origin.path);
+  if (!S_ISREG(real.mode)) return;
+  origin.is_installed = real.user != any_owner;
+  if (origin.source.empty()) {
+    origin.source = content(origin.path).file;
+  } else if (origin.is_installed || has_cache_with_time(origin.path)) {
+    into.modified = {real.modified, 0};
+  }
+}
+
 std::optional<Metadata> RealFiles::find(const std::string& directory, std::string_view name) const {
   std::string path = os::path_in(directory, name);
-  auto real = or_at_limit(std::optional<os::TreeEntry>(), [&] { return tree_->find(path); });
+  auto real = or_at_limit(std::optional<os::TreeEntry>(), [&] { return tree().find(path); });
   if (!real) return std::nullopt;
   Metadata found;
+  Origin& origin = found.origin;
+  origin.path = std::move(path);
+  origin.size = real->size;
   found.mode = real->mode;
-  if (path == working_directory_) found.mode |= S_IRWXU;
-  if (S_ISDIR(real->mode) && (path == working_directory_ || is_in_working_directory(path))) {
-    found.origin.unseen_subdirectories =
-        or_at_limit(0U, [&] { return tree_->count_subdirectories(path); });
+  if (origin.path == working_directory_) found.mode |= S_IRWXU;
+  if (container_ != nullptr) {
+    describe_in_container(*real, found);
   } else if (S_ISREG(real->mode)) {
-    found.belongs_to_root = is_installed(path);
-    found.origin.size = real->size;
-    if (has_cache_with_time(path)) found.modified = {real->modified, 0};
+    origin.is_installed = is_installed(origin.path);
+    if (origin.is_installed) found.user = found.group = 0;
+    if (has_cache_with_time(origin.path)) found.modified = {real->modified, 0};
+  } else if (S_ISDIR(real->mode) &&
+             (origin.path == working_directory_ || is_in_working_directory(origin.path))) {
+    origin.unseen_subdirectories =
+        or_at_limit(0U, [&] { return tree_->count_subdirectories(origin.path); });
   }
   found.link_target = std::move(real->link_target);
-  found.origin.mode = found.mode;
-  found.origin.path = std::move(path);
+  origin.mode = found.mode;
+  origin.user = found.user;
+  origin.group = found.group;
   return found;
 }
 
 std::vector<DirectoryEntry> RealFiles::list(const std::string& directory, ino_t its_number) const {
-  auto names = or_at_limit(std::vector<os::TreeName>(), [&] { return tree_->list(directory); });
+  auto names = or_at_limit(std::vector<os::TreeName>(), [&] { return tree().list(directory); });
   std::vector<DirectoryEntry> entries;
   entries.reserve(names.size());
   for (os::TreeName& each : names) {
@@ -81,7 +109,7 @@ std::vector<DirectoryEntry> RealFiles::list(const std::string& directory, ino_t 
 }
 
 os::TreeContent RealFiles::content(const std::string& path) const {
-  return or_at_limit(os::TreeContent{.error = EIO}, [&] { return tree_->content(path); });
+  return or_at_limit(os::TreeContent{.error = EIO}, [&] { return tree().content(path); });
 }
 
 }  // namespace piccolo::posix

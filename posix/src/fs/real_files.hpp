@@ -11,10 +11,12 @@
 // * An inode number is a hash of the path; below the working directory, of the relative path. Each
 //   file that is not a directory has one link.
 // * All times are `time_of_old_files`. Installed Python modules and Java archives keep the second
-// of
-//   their modification: .pyc files and class data archives have recorded it, and would be stale.
+//   of their modification: .pyc files and class data archives have recorded it, and would be stale.
+//
+// In a container, the files of the image keep their owners and times of modification.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,14 +25,26 @@
 
 #include "fs/metadata.hpp"
 #include "piccolo/os/base_tree.hpp"
+#include "piccolo/os/rooted_tree.hpp"
+#include "piccolo/posix/executable.hpp"
 
 namespace piccolo::posix {
+
+// Whether a real path is that of a file which a container has mounted from memory.
+inline bool is_real_memfd(std::string_view path) noexcept {
+  return path.starts_with("/proc/self/fd/");
+}
 
 class RealFiles {
  public:
   // The path is absolute, and has no links.
   RealFiles(os::BaseTreePtr tree, std::string working_directory) noexcept
       : tree_(std::move(tree)), working_directory_(std::move(working_directory)) {}
+  // Of the current base tree.
+  explicit RealFiles(const Executable::Container& of_container);
+
+  const os::BaseTree& tree() const noexcept { return container_ != nullptr ? *container_ : *tree_; }
+  const os::RootedTree* container() const noexcept { return container_.get(); }
 
   // The names in a real directory. One that the user cannot read has none.
   std::vector<DirectoryEntry> list(const std::string& directory, ino_t its_number) const;
@@ -40,12 +54,14 @@ class RealFiles {
   os::TreeContent content(const std::string& path) const;
 
  private:
+  void describe_in_container(const os::TreeEntry& real, Metadata& into) const;
   bool has_cache_with_time(const std::string& path) const noexcept;
   bool is_installed(const std::string& path) const noexcept;
   bool is_in_working_directory(const std::string& path) const noexcept;
 
   os::BaseTreePtr tree_;
   std::string working_directory_;
+  std::shared_ptr<const os::RootedTree> container_;  // a view of `tree_`, or null
 };
 
 }  // namespace piccolo::posix

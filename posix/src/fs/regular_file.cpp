@@ -54,7 +54,7 @@ RegularFile::RegularFile(DentryPtr name, int status_flags, bool is_linking)
       known_failures(std::make_shared<std::uint32_t>(name->inode().stored()->failed_syncs)),
       inode_(*name->inode().stored()),
       is_of_linker_(is_linking && inode_.cache.is_original()),
-      can_fail_(!is_of_linker_ && !inode_.metadata.belongs_to_root &&
+      can_fail_(!is_of_linker_ && !inode_.metadata.origin.is_installed &&
                 !inode_.metadata.origin.path.starts_with("/etc/")) {
   dentry = std::move(name);
   if (is_for_writing()) ++inode_.writers;
@@ -261,7 +261,7 @@ OrErrno<std::shared_ptr<FilePages>> RegularFile::map(bool is_shared, bool is_wri
   // A shared mapping must show later writes. Copying costs too much for the large files that
   // runtimes map, such as the modules of a JVM.
   constexpr std::uint64_t most_copied = 16U << 20U;
-  if (is_shared && !inode_.metadata.belongs_to_root && inode_.cache.size() <= most_copied) {
+  if (is_shared && !inode_.metadata.origin.is_installed && inode_.cache.size() <= most_copied) {
     if (const std::int64_t copied = inode_.cache.copy_original(); copied < 0)
       return std::unexpected(copied);
   }

@@ -42,7 +42,7 @@ class Walk {
 // Null if the name is free.
 OrErrno<DentryPtr> Walk::step(const DentryPtr& at, std::string_view name) const {
   if (!at->inode().is_directory()) return std::unexpected(-ENOTDIR);
-  if (!permits(at->inode(), X_OK)) return std::unexpected(-EACCES);
+  if (!permits(caller_.context.credentials, at->inode(), X_OK)) return std::unexpected(-EACCES);
   if (name == ".") return at;
   if (name == ".." && at == root_) {
     if (has(RESOLVE_BENEATH)) return std::unexpected(-EXDEV);
@@ -120,7 +120,10 @@ OrErrno<DentryPtr> resolve(const Caller& caller, const DentryPtr& start, std::st
 
 OrErrno<Place> resolve_place(const Caller& caller, const DentryPtr& start, std::string_view path,
                              ResolveOptions options) {
-  return Walk(caller, start, options.restrictions).to_place(start, path, options.follows, false);
+  OrErrno<Place> place =
+      Walk(caller, start, options.restrictions).to_place(start, path, options.follows, false);
+  if (place) place->user = &caller.context.credentials;
+  return place;
 }
 
 DentryPtr find_stored_child(const DentryPtr& directory, std::string_view name) {
@@ -142,17 +145,30 @@ OrErrno<DentryPtr> find_child(const Caller& caller, const DentryPtr& directory,
   return std::unexpected(found.error());
 }
 
-bool permits(const Inode& inode, int access) noexcept {
+struct stat stored_status(const Inode& inode) noexcept {
   struct stat status{};
   inode.status(status);
-  const unsigned shift = status.st_uid == file_user ? 6 : status.st_gid == file_group ? 3 : 0;
-  return (static_cast<mode_t>(access) & ~(status.st_mode >> shift)) == 0;
+  return status;
 }
 
-dev_t device_of(const Inode& inode) noexcept {
-  struct stat status{};
-  inode.status(status);
-  return status.st_dev;
+bool permits(const Credentials& user, const Inode& inode, int access) noexcept {
+  const struct stat status = stored_status(inode);
+  if (user.mode_permits(status, access)) return true;
+  // Docker mounts /sys and /proc/sys read-only.
+  const bool is_setting = status.st_dev == proc_device || status.st_dev == sys_device;
+  if (!user.can(CAP_DAC_OVERRIDE) || (is_setting && (access & W_OK) != 0)) return false;
+  constexpr mode_t executable = S_IXUSR | S_IXGRP | S_IXOTH;
+  return (access & X_OK) == 0 || inode.is_directory() || (status.st_mode & executable) != 0;
 }
+
+std::int64_t check_access(const Credentials& user, const Dentry& file, int access) noexcept {
+  const Inode& inode = file.inode();
+  if (file.is_read_only && (access & W_OK) != 0 &&
+      (inode.is_directory() || inode.type() == S_IFREG))
+    return -EROFS;
+  return permits(user, inode, access) ? 0 : -EACCES;
+}
+
+dev_t device_of(const Inode& inode) noexcept { return stored_status(inode).st_dev; }
 
 }  // namespace piccolo::posix

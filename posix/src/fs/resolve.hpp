@@ -22,9 +22,10 @@ struct Place {
       : directory(std::move(in_directory)), name(with_name), found(std::move(file)) {}
 
   DentryPtr directory;
-  std::string name;        // can be "." or "..", and is empty for the root
-  DentryPtr found;         // null if the name is free
-  bool has_slash = false;  // at its end
+  std::string name;                   // can be "." or "..", and is empty for the root
+  DentryPtr found;                    // null if the name is free
+  bool has_slash = false;             // at its end
+  const Credentials* user = nullptr;  // of the process that has resolved it
 
   bool is_ordinary() const noexcept { return !name.empty() && name != "." && name != ".."; }
 };
@@ -42,8 +43,12 @@ OrErrno<DentryPtr> find_child(const Caller& caller, const DentryPtr& directory,
 // The same without the file systems that need a caller.
 DentryPtr find_stored_child(const DentryPtr& directory, std::string_view name);
 
-// Whether programs have these permissions: R_OK, W_OK and X_OK.
-bool permits(const Inode& inode, int access) noexcept;
+// `access` has R_OK, W_OK and X_OK.
+bool permits(const Credentials& user, const Inode& inode, int access) noexcept;
+// The same with the mount: 0, -EROFS or -EACCES.
+std::int64_t check_access(const Credentials& user, const Dentry& file, int access) noexcept;
+// With `any_owner`.
+struct stat stored_status(const Inode& inode) noexcept;
 dev_t device_of(const Inode& inode) noexcept;
 
 }  // namespace piccolo::posix

@@ -45,7 +45,11 @@ std::shared_ptr<StoredInode> StoredInode::of(const std::shared_ptr<Store>& in_st
 
 std::shared_ptr<StoredInode> StoredInode::root_of(const std::shared_ptr<Store>& in_store) {
   const DiskNodePtr& root = in_store->disk.root();
-  if (root->state == nullptr && in_store->real_files) metadata_of(*root).origin.path = "/";
+  if (root->state == nullptr && in_store->real_files) {
+    Metadata& made = metadata_of(*root);
+    made.origin.path = "/";
+    if (in_store->real_files->container() != nullptr) made.user = made.group = 0;
+  }
   return of(in_store, root);
 }
 
@@ -64,8 +68,8 @@ void StoredInode::status(struct stat& into) const {
   into.st_ino = node->number;
   into.st_mode = metadata.mode;
   into.st_nlink = node->names;
-  into.st_uid = metadata.belongs_to_root ? 0 : file_user;
-  into.st_gid = metadata.belongs_to_root ? 0 : file_group;
+  into.st_uid = metadata.user;
+  into.st_gid = metadata.group;
   into.st_blksize = page;
   into.st_atim = metadata.accessed;
   into.st_mtim = metadata.modified;

@@ -3,6 +3,7 @@
 // Puts an executable into the memory of a process, with its interpreter: the dynamic linker, which
 // then loads the libraries.
 
+#include <array>
 #include <cstdint>
 #include <expected>
 #include <functional>
@@ -38,6 +39,9 @@ struct StartInfo {
   std::string path;
   std::vector<std::string> arguments;    // the first one is the name of the program
   std::vector<std::string> environment;  // "NAME=value"
+  // For the auxiliary vector: the real and the effective user, the same two groups, and AT_SECURE.
+  std::array<std::uint32_t, 4> ids = {};
+  bool is_secure = false;
 };
 
 struct StartState {

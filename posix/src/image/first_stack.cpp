@@ -24,9 +24,8 @@ struct StackAddresses {
 };
 
 // No AT_SYSINFO_EHDR: that is the real kernel's code for clocks.
-std::vector<std::uint64_t> auxiliary_vector(const LoadedProgram& program,
+std::vector<std::uint64_t> auxiliary_vector(const StartInfo& info, const LoadedProgram& program,
                                             const StackAddresses& at) {
-  constexpr std::uint64_t user = 1000;
   constexpr std::uint64_t smallest_signal_stack = 3376;
   // clang-format off
   return {
@@ -40,11 +39,11 @@ std::vector<std::uint64_t> auxiliary_vector(const LoadedProgram& program,
       AT_BASE, program.interpreter_base,
       AT_FLAGS, 0,
       AT_ENTRY, program.entry,
-      AT_UID, user,
-      AT_EUID, user,
-      AT_GID, user,
-      AT_EGID, user,
-      AT_SECURE, 0,
+      AT_UID, info.ids[0],
+      AT_EUID, info.ids[1],
+      AT_GID, info.ids[2],
+      AT_EGID, info.ids[3],
+      AT_SECURE, info.is_secure ? 1U : 0U,
       AT_RANDOM, at.random,
       AT_HWCAP2, 0,
       AT_EXECFN, at.path,
@@ -101,7 +100,7 @@ FirstStack create_first_stack(AddressSpace& space, const StartInfo& info,
   const StackAddresses at{first - 32, first - 16, first + before_path};
   put(at.platform, std::as_bytes(std::span(platform)));
   put(at.random, std::as_bytes(std::span(random)));
-  const std::vector<std::uint64_t> auxiliary = auxiliary_vector(program, at);
+  const std::vector<std::uint64_t> auxiliary = auxiliary_vector(info, program, at);
   const auto auxiliary_bytes = std::as_bytes(std::span(auxiliary));
   space.auxiliary_vector.assign(auxiliary_bytes.begin(), auxiliary_bytes.end());
   words.insert(words.end(), auxiliary.begin(), auxiliary.end());

@@ -74,7 +74,7 @@ Node sink_node(std::string_view name, SinkKind kind) {
   return {.name = std::string(name),
           .mode = S_IFCHR | 0666,
           .varies = true,
-          .owner = file_user,
+          .owner = any_owner,
           .special = line_buffered_device(),
           .open = [kind](const Caller& opener, int flags) -> OrErrno<FilePtr> {
             return std::make_shared<SinkFile>(opener, kind, flags);

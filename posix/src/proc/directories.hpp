@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "fs/mounts.hpp"
 #include "proc/node.hpp"
 
 namespace piccolo::posix {
@@ -15,6 +16,9 @@ Nodes list_proc(const Caller& caller);      // proc.cpp
 Nodes list_proc_net(const Caller& caller);  // proc_net.cpp
 Nodes list_proc_sys(const Caller& caller);  // proc_sys.cpp
 Nodes list_sys(const Caller& caller);       // sys.cpp
+
+// etc.cpp: the files that Docker replaces.
+std::vector<Mount> etc_of_container(Env& env);
 
 // assertions_device.cpp: Piccolo's own files can be found, but are not listed.
 std::optional<Node> find_in_dev(const Caller& caller, std::string_view name);

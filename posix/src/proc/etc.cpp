@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "fs/mounts.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/random.hpp"
@@ -53,17 +54,32 @@ std::string with_own_account(const char* path, std::string_view own) {
   return text.append(own);
 }
 
-std::string known_hosts(Env& env) {
-  std::string text = "127.0.0.1 localhost\n::1 localhost\n";
+// `text` has the lines for the loopback.
+std::string known_hosts(Env& env, std::string text, char separator) {
   const auto addresses = env.network.local_addresses();
   if (!addresses) return text;
   for (const auto& each : *addresses) {
-    if (!each.is_loopback()) text += fmt::format("{} {}\n", each.to_string(), host_name(env));
+    if (!each.is_loopback())
+      text += fmt::format("{}{}{}\n", each.to_string(), separator, Mounts::of(env).hostname());
   }
   return text;
 }
 
 }  // namespace
+
+std::vector<Mount> etc_of_container(Env& env) {
+  const std::string loopback =
+      "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\nfe00::\tip6-localnet\n"
+      "ff00::\tip6-mcastprefix\nff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
+  const bool is_read_only = Mounts::of(env).container()->read_only;
+  return {
+      {"/etc/gai.conf", nullptr, order_of_addresses, is_read_only},
+      {"/etc/hostname", nullptr, Mounts::of(env).hostname() + '\n', is_read_only},
+      {"/etc/hosts", nullptr, known_hosts(env, loopback, '\t'), is_read_only},
+      {"/etc/mtab", make_inode(link_node("mtab", "/proc/mounts"), disk_device, 0)},
+      {"/etc/resolv.conf", nullptr, "nameserver 127.0.0.11\noptions ndots:0\n", is_read_only},
+  };
+}
 
 Nodes list_etc(Env& env) {
   thread_local std::uint64_t tree = 0;
@@ -79,7 +95,7 @@ Nodes list_etc(Env& env) {
       etc_file("group", groups),
       etc_file("host.conf", "multi on\n"),
       etc_file("hostname", host_name(env) + '\n', true),
-      etc_file("hosts", known_hosts(env), true),
+      etc_file("hosts", known_hosts(env, "127.0.0.1 localhost\n::1 localhost\n", ' '), true),
       link_node("localtime", "/usr/share/zoneinfo/Etc/UTC"),
       etc_file("machine-id", fmt::format("{:016x}{:016x}\n", machine, mix64(machine)), true),
       link_node("mtab", "../proc/self/mounts"),

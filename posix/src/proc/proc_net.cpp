@@ -67,7 +67,7 @@ Node socket_table(std::string name, int family, int type) {
           "0000000000000000 100 0 0 10 0\n",
           slot++, local, in_hexadecimal(socket->remote(), family), state,
           std::max<std::int64_t>(socket->unsent_bytes(), 0),
-          std::max<std::int64_t>(socket->unread_bytes(), 0), Identity::user, inode);
+          std::max<std::int64_t>(socket->unread_bytes(), 0), default_user, inode);
     }
     return text;
   });

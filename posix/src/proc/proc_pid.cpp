@@ -1,6 +1,7 @@
 // /proc/PID and /proc/PID/task/TID. Their nodes keep ids, and look the process up at each use.
 
 #include <fmt/format.h>
+#include <sys/sysmacros.h>
 
 #include <algorithm>
 #include <array>
@@ -17,6 +18,7 @@
 #include "fs/context.hpp"
 #include "fs/dentry.hpp"
 #include "fs/mounts.hpp"
+#include "fs/resolve.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "proc/directories.hpp"
 #include "proc/task_summary.hpp"
@@ -47,16 +49,41 @@ constexpr auto mount_lines = std::to_array<MountLine>({
     {"cgroup2", "/sys/fs/cgroup", "cgroup2", "0:20"},
 });
 
-std::string format_mounts(bool as_mountinfo) {
+std::string escaped_for_mounts(std::string_view path) {
   std::string text;
-  int id = 0;
-  for (const MountLine& each : mount_lines) {
-    text += as_mountinfo
-                ? fmt::format("{} 1 {} / {} rw,relatime - {} {} rw\n", ++id, each.device, each.path,
-                              each.type, each.source)
-                : fmt::format("{} {} {} rw,relatime 0 0\n", each.source, each.path, each.type);
+  for (const char letter : path) {
+    const bool is_special = std::string_view(" \t\n\\").contains(letter);
+    text += is_special ? fmt::format("\\{:03o}", int{letter}) : std::string(1, letter);
   }
   return text;
+}
+
+std::string format_mounts(const Mounts& mounts, bool as_mountinfo) {
+  std::string text;
+  int id = 0;
+  const auto add = [&](const MountLine& line, bool is_read_only) {
+    const std::string_view access = is_read_only ? "ro" : "rw";
+    text += as_mountinfo ? fmt::format("{} 1 {} / {} {},relatime - {} {} rw\n", ++id, line.device,
+                                       line.path, access, line.type, line.source)
+                         : fmt::format("{} {} {} {},relatime 0 0\n", line.source, line.path,
+                                       line.type, access);
+  };
+  for (const MountLine& each : mount_lines)
+    add(each, each.path == "/" && mounts.root()->is_read_only);
+  for (const Mount& each : mounts.of_container()) {
+    const DentryPtr top = mounts.find(each.path);
+    const dev_t number = top == nullptr ? disk_device : device_of(top->inode());
+    const std::string device = fmt::format("{}:{}", major(number), minor(number));
+    const bool is_tmpfs = each.root == nullptr;
+    add({is_tmpfs ? "tmpfs" : "/dev/sda1", escaped_for_mounts(each.path),
+         is_tmpfs ? "tmpfs" : "ext4", device},
+        each.is_read_only);
+  }
+  return text;
+}
+
+Node mounts_file(bool as_mountinfo) {
+  return variable_node({}, [=](Env& env) { return format_mounts(Mounts::of(env), as_mountinfo); });
 }
 
 std::string format_limits(const Process& process) {
@@ -141,15 +168,14 @@ Node summary_file(TaskId id, std::string (*format)(const TaskSummary&)) {
 
 // `find` gives the target in the process, or null.
 template <class Find>
-Node magic_link(int pid, Find find, mode_t permissions = 0777) {
-  return {.name = {},
-          .mode = S_IFLNK | permissions,
-          .jump = [=](const Caller& caller) -> OrErrno<DentryPtr> {
-            const Process* const process = caller.process.table.find(pid);
-            DentryPtr target = process == nullptr ? nullptr : find(*process);
-            if (target == nullptr) return std::unexpected(-ENOENT);
-            return target;
-          }};
+Node magic_link(int pid, Find find) {
+  return {
+      .name = {}, .mode = S_IFLNK | 0777, .jump = [=](const Caller& caller) -> OrErrno<DentryPtr> {
+        const Process* const process = caller.process.table.find(pid);
+        DentryPtr target = process == nullptr ? nullptr : find(*process);
+        if (target == nullptr) return std::unexpected(-ENOENT);
+        return target;
+      }};
 }
 
 // A file with a number that `store` checks and stores.
@@ -195,19 +221,26 @@ Node name_file(TaskId id) {
   return file;
 }
 
+// Null if it is not open.
+FilePtr file_of_process(const ProcessTable& table, int pid, int descriptor) {
+  if (const Process* const process = table.find(pid))
+    return process->files.find(descriptor) == nullptr ? nullptr : process->files.share(descriptor);
+  const auto index = static_cast<std::size_t>(descriptor);
+  return pid == init_id && index < table.files_of_init.size() ? table.files_of_init[index]
+                                                              : nullptr;
+}
+
 Node descriptor_link(int pid, int descriptor, const File& file) {
   const int access = file.flags & O_ACCMODE;
   const mode_t permissions = (access != O_WRONLY ? 0500U : 0U) | (access != O_RDONLY ? 0300U : 0U);
-  Node link = magic_link(
-      pid,
-      [descriptor](const Process& process) {
-        return process.files.find(descriptor) == nullptr
-                   ? nullptr
-                   : dentry_of(process.files.share(descriptor));
-      },
-      permissions);
-  link.size = 64;
-  return link;
+  return {.name = {},
+          .mode = S_IFLNK | permissions,
+          .size = 64,
+          .jump = [=](const Caller& caller) -> OrErrno<DentryPtr> {
+            const FilePtr open = file_of_process(caller.process.table, pid, descriptor);
+            if (open == nullptr) return std::unexpected(-ENOENT);
+            return dentry_of(open);
+          }};
 }
 
 Node descriptor_info(int pid, int descriptor, const File& /*file*/) {
@@ -225,13 +258,12 @@ Node descriptor_info(int pid, int descriptor, const File& /*file*/) {
 
 Node descriptor_directory(int pid, Node (*make)(int, int, const File&)) {
   const auto find = [=](const Caller& caller, std::string_view name) -> std::optional<Node> {
-    const Process* const process = caller.process.table.find(pid);
     const int descriptor = number_in(name).value_or(-1);
-    const File* const file = process == nullptr ? nullptr : process->files.find(descriptor);
+    const FilePtr file = file_of_process(caller.process.table, pid, descriptor);
     if (file == nullptr) return std::nullopt;
     Node node = make(pid, descriptor, *file);
     node.name = name;
-    node.owner = Identity::user;
+    node.owner = any_owner;
     return node;
   };
   const auto list = [=](const Caller& caller) {
@@ -294,14 +326,15 @@ Node children_file(TaskId id) {
   });
 }
 
-Node task_directory(TaskId id);
+Node task_directory(const ProcessTable& table, TaskId id);
 
 Node thread_list(int pid) {
   Node directory = directory_node({}, [pid](const Caller& caller) {
     const Process* const process = caller.process.table.find(pid);
-    if (process == nullptr) return Nodes{task_directory({pid, pid})};
+    if (process == nullptr) return Nodes{task_directory(caller.process.table, {pid, pid})};
     Nodes nodes;
-    for (const Thread& each : process->threads()) nodes.push_back(task_directory({pid, each.id}));
+    for (const Thread& each : process->threads())
+      nodes.push_back(task_directory(caller.process.table, {pid, each.id}));
     return nodes;
   });
   directory.varies = true;
@@ -338,8 +371,8 @@ constexpr auto task_entries = std::to_array<TaskEntry>({
     {"io", [](TaskId) { return constant_node({}, no_transfers); }},
     {"limits", [](TaskId id) { return process_file(id.process, &format_limits); }},
     {"maps", [](TaskId id) { return process_file(id.process, &maps_of); }},
-    {"mountinfo", [](TaskId) { return constant_node({}, format_mounts(true)); }},
-    {"mounts", [](TaskId) { return constant_node({}, format_mounts(false)); }},
+    {"mountinfo", [](TaskId) { return mounts_file(true); }},
+    {"mounts", [](TaskId) { return mounts_file(false); }},
     {"net", [](TaskId) { return directory_node({}, &list_proc_net); }},
     {"oom_score", [](TaskId) { return constant_node({}, "0\n"); }},
     {"oom_score_adj", [](TaskId id) {
@@ -358,6 +391,15 @@ bool process_exists(const ProcessTable& table, int pid) noexcept {
   return pid == init_id || table.find(pid) != nullptr || table.find_zombie(pid) != nullptr;
 }
 
+void give_to_process(Node& node, const ProcessTable& table, int pid) noexcept {
+  const Process* const process = table.find(pid);
+  const Zombie* const zombie = process == nullptr ? table.find_zombie(pid) : nullptr;
+  if (process == nullptr && zombie == nullptr) return;
+  const Credentials& its = process != nullptr ? process->credentials() : zombie->credentials;
+  node.owner = its.user.effective;
+  node.group = its.group.effective;
+}
+
 std::optional<Node> find_in_task(const Caller& caller, TaskId id, std::string_view name) {
   const auto* const entry = std::ranges::find(task_entries, name, &TaskEntry::name);
   const auto elsewhere = id.thread == 0 ? TaskEntry::In::thread : TaskEntry::In::process;
@@ -367,11 +409,14 @@ std::optional<Node> find_in_task(const Caller& caller, TaskId id, std::string_vi
   }
   Node node = entry->make(id);
   node.name = name;
-  node.owner = id.process == init_id ? 0 : Identity::user;
+  give_to_process(node, caller.process.table, id.process);
+  // Programs write their logs there, also after they have become another user.
+  if (id.process == init_id && name == "fd" && caller.context.credentials.is_in_container)
+    node.owner = any_owner;
   return node;
 }
 
-Node task_directory(TaskId id) {
+Node task_directory(const ProcessTable& table, TaskId id) {
   const auto list = [id](const Caller& caller) {
     Nodes nodes;
     for (const TaskEntry& each : task_entries) {
@@ -384,7 +429,7 @@ Node task_directory(TaskId id) {
   };
   Node directory =
       directory_node(std::to_string(id.thread != 0 ? id.thread : id.process), list, find);
-  directory.owner = id.process == init_id ? 0 : Identity::user;
+  give_to_process(directory, table, id.process);
   return directory;
 }
 
@@ -395,7 +440,7 @@ Node self_link(int pid) {
   link.varies = true;
   link.jump = [pid](const Caller& caller) -> OrErrno<DentryPtr> {
     return Dentry::of(caller.context.mounts().find_directory("/proc"), std::to_string(pid),
-                      make_inode(task_directory({pid, 0}), proc_device, 1));
+                      make_inode(task_directory(caller.process.table, {pid, 0}), proc_device, 1));
   };
   return link;
 }
@@ -413,8 +458,9 @@ Nodes list_processes(const Caller& caller) {
   for (const auto& [id, process] : caller.process.table.processes()) ids.push_back(id);
   for (const auto& [id, zombie] : caller.process.table.zombies()) ids.push_back(id);
   std::ranges::sort(ids);
+  if (!caller.process.table.is_implicit_init(init_id)) ids.erase(ids.begin());
   Nodes nodes{self_link(caller.process.id), thread_self_link(caller)};
-  for (const int id : ids) nodes.push_back(task_directory({id, 0}));
+  for (const int id : ids) nodes.push_back(task_directory(caller.process.table, {id, 0}));
   return nodes;
 }
 
@@ -424,10 +470,11 @@ std::optional<Node> find_process(const Caller& caller, std::string_view name) {
   const std::optional<int> id = number_in(name);
   if (!id) return std::nullopt;
   caller.process.can_be_prepared = false;
-  if (process_exists(caller.process.table, *id)) return task_directory({*id, 0});
+  if (process_exists(caller.process.table, *id))
+    return task_directory(caller.process.table, {*id, 0});
   const Process* const process = caller.process.table.find_thread(*id).process;
   if (process == nullptr) return std::nullopt;
-  return task_directory({process->id, *id});
+  return task_directory(caller.process.table, {process->id, *id});
 }
 
 }  // namespace piccolo::posix

@@ -115,7 +115,8 @@ Nodes list_random_settings(const Caller& /*caller*/) {
 
 Nodes list_kernel_settings(const Caller& /*caller*/) {
   Nodes nodes = constant_nodes(kernel_settings);
-  nodes.push_back(variable_node("hostname", [](Env& env) { return host_name(env) + '\n'; }));
+  nodes.push_back(
+      variable_node("hostname", [](Env& env) { return Mounts::of(env).hostname() + '\n'; }));
   nodes.push_back(directory_node("random", &list_random_settings));
   return nodes;
 }

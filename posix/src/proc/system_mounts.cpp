@@ -16,6 +16,10 @@ std::vector<Mount> system_mounts(Env& env) {
   std::vector<Mount> mounts{{"/dev", root(&list_dev, dev_device, 0755, &find_in_dev)},
                             {"/proc", root(&list_proc, proc_device, 0555, &find_in_proc)},
                             {"/sys", root(&list_sys, sys_device, 0555)}};
+  if (Mounts::of(env).container() != nullptr) {
+    for (Mount& each : etc_of_container(env)) mounts.push_back(std::move(each));
+    return mounts;
+  }
   for (Node& each : list_etc(env)) {
     std::string path = "/etc/" + each.name;
     mounts.push_back({std::move(path), make_inode(std::move(each), disk_device, 0)});

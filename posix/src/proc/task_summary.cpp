@@ -1,6 +1,7 @@
 #include "proc/task_summary.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <bit>
@@ -25,6 +26,7 @@ TaskSummary summarize_thread(const Process& process, const Thread& thread, bool 
   task.has_no_new_privileges = thread.options.has_no_new_privileges;
   task.name = is_whole ? process.name() : thread.name;
   task.state = process.is_stopped() ? 'T' : thread.is_parked() ? 'S' : 'R';
+  task.credentials = process.credentials();
   task.threads = process.threads().size();
   task.started_at =
       process.clocks.peek(ClockBase::monotonic) - (process.clocks.now() - process.started_at);
@@ -55,6 +57,7 @@ TaskSummary summarize_zombie(const Zombie& zombie) {
   task.session = zombie.session;
   task.name = zombie.name;
   task.state = 'Z';
+  task.credentials = zombie.credentials;
   task.used = zombie.used;
   task.status = zombie.status;
   return task;
@@ -75,6 +78,14 @@ std::string list_of_processors(std::uint64_t mask) {
     mask &= ~std::uint64_t{0} << (first + count);
   }
   return text;
+}
+
+std::string id_lines(const Credentials& of) {
+  const auto line = [](const Ids& ids) {
+    return fmt::format("{}\t{}\t{}\t{}", ids.real, ids.effective, ids.saved, ids.files);
+  };
+  return fmt::format("Uid:\t{}\nGid:\t{}\nFDSize:\t64\nGroups:\t{} \n", line(of.user),
+                     line(of.group), fmt::join(of.groups, " "));
 }
 
 std::string memory_lines(const TaskSummary& task) {
@@ -103,7 +114,8 @@ std::optional<TaskSummary> summarize_task(const ProcessTable& table, int process
   TaskSummary init;
   init.id = init.process = init.group = init.session = init_id;
   init.name = "init";
-  init.user = 0;
+  init.credentials.user = init.credentials.group = Ids::all(0);
+  init.credentials.groups = {0};
   return init;
 }
 
@@ -141,26 +153,25 @@ std::string format_status(const TaskSummary& task) {
   if (task.state != 'Z') text += fmt::format("Umask:\t{:04o}\n", task.umask);
   text += fmt::format(
       "State:\t{0} ({1})\nTgid:\t{2}\nNgid:\t0\nPid:\t{3}\nPPid:\t{4}\nTracerPid:\t0\n"
-      "Uid:\t{5}\t{5}\t{5}\t{5}\nGid:\t{5}\t{5}\t{5}\t{5}\nFDSize:\t64\nGroups:\t{5} \n"
-      "NStgid:\t{2}\nNSpid:\t{3}\nNSpgid:\t{6}\nNSsid:\t{7}\n",
-      task.state, state, task.process, task.id, task.parent, task.user, task.group, task.session);
+      "{5}NStgid:\t{2}\nNSpid:\t{3}\nNSpgid:\t{6}\nNSsid:\t{7}\n",
+      task.state, state, task.process, task.id, task.parent, id_lines(task.credentials), task.group,
+      task.session);
   if (task.mapped_bytes > 0) text += memory_lines(task);
   text += fmt::format(
       "Threads:\t{}\nSigQ:\t0/{}\nSigPnd:\t{:016x}\nShdPnd:\t{:016x}\nSigBlk:\t{:016x}\n"
       "SigIgn:\t{:016x}\nSigCgt:\t{:016x}\n",
       task.threads, task.most_signals, task.pending_for_thread, task.pending_for_process,
       task.blocked, task.ignored, task.caught);
-  return text +
-         fmt::format(
-             "CapInh:\t{0:016x}\nCapPrm:\t{0:016x}\nCapEff:\t{0:016x}\nCapBnd:\t000001ffffffffff\n"
-             "CapAmb:\t{0:016x}\nNoNewPrivs:\t{3:d}\nSeccomp:\t0\nCpus_allowed:\t{1:x}\nCpus_"
-             "allowed_"
-             "list:\t{2}\n"
-             "Mems_allowed:\t00000000,00000001\nMems_allowed_list:\t0\nvoluntary_ctxt_switches:"
-             "\t0\n"
-             "nonvoluntary_ctxt_switches:\t0\n",
-             0, task.scheduling.affinity, list_of_processors(task.scheduling.affinity),
-             task.has_no_new_privileges);
+  const Credentials& own = task.credentials;
+  text += fmt::format(
+      "CapInh:\t{:016x}\nCapPrm:\t{:016x}\nCapEff:\t{:016x}\nCapBnd:\t{:016x}\nCapAmb:\t{:016x}\n",
+      own.inheritable, own.permitted, own.effective, own.bounding, own.ambient);
+  return text + fmt::format(
+                    "NoNewPrivs:\t{:d}\nSeccomp:\t0\nCpus_allowed:\t{:x}\nCpus_allowed_list:\t{}\n"
+                    "Mems_allowed:\t00000000,00000001\nMems_allowed_list:\t0\n"
+                    "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n",
+                    task.has_no_new_privileges, task.scheduling.affinity,
+                    list_of_processors(task.scheduling.affinity));
 }
 
 }  // namespace piccolo::posix

@@ -24,7 +24,7 @@ struct TaskSummary {
   int foreground_group = -1;  // of the terminal
   std::string name;
   char state = 'S';
-  uid_t user = Identity::user;
+  Credentials credentials;
   std::size_t threads = 1;
   Duration started_at{0};
   CpuTime used;

@@ -1,6 +1,6 @@
 #pragma once
 
-// Who a process is, what it may use, and the machine that it sees.
+// What a process may use, and the machine that it sees.
 
 #include <sys/resource.h>
 #include <sys/types.h>
@@ -32,11 +32,6 @@ inline constexpr std::string_view kernel_version = "#1 SMP Piccolo";
 
 // Inherited by fork(2) and kept by execve(2).
 struct Identity {
-  // The real, effective, saved and file system ids, and the only supplementary group. A process
-  // has no capabilities and set-user-ID bits have no effect, so they never change.
-  static constexpr uid_t user = 1000;
-  static constexpr gid_t group = 1000;
-
   using Limits = std::array<rlimit, RLIM_NLIMITS>;
   // Those of a Debian 12 with this memory. As part of `LinkInputs`, they keep a program that
   // has seen one size of the memory from being reused for another.

@@ -5,11 +5,11 @@
 #include <ranges>
 #include <utility>
 
+#include "fs/mounts.hpp"
 #include "fs/resolve.hpp"
 #include "fs/stored_inode.hpp"
 #include "image/late_strings.hpp"
 #include "memory/machine_limits.hpp"
-#include "piccolo/os/base_tree.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -24,7 +24,7 @@ std::uint32_t hash(std::string_view text) noexcept {
 // Leaves out paths, so that a program has the same addresses in each directory and on each machine.
 // Of other arguments it takes the lengths, which are all that a prepared program depends on.
 int first_place(const LinkInputs& program) {
-  std::string words = program.path.substr(program.path.rfind('/') + 1);
+  std::string words = program.path.substr(program.path.rfind('/') + 1) + program.user;
   for (const std::string& each : program.arguments | std::views::drop(1)) {
     const bool is_path = each.contains('/') && !each.contains(' ');
     if (!is_path) words.append(" ").append(std::to_string(each.size()));
@@ -45,10 +45,14 @@ LinkInputs::LinkInputs(const StartInfo& program, const ExecutableFile& file,
       affinity(scheduling.affinity) {
   for (std::size_t i = 0; i < limits.size(); ++i)
     limits[i] = {identity.limits[i].rlim_cur, identity.limits[i].rlim_max};
+  if (context.credentials.is_in_container) {
+    user = context.mounts().hostname() + (program.is_secure ? " secure" : "");
+    for (const std::uint32_t id : program.ids) user.append(" ").append(std::to_string(id));
+  }
   struct stat real{};
   if (!file.is_original || ::fstat(file.content->host_descriptor, &real) != 0) return;
   resolved_path = file.content->path;
-  tree = os::current_tree()->id();
+  tree = context.mounts().real_files().tree().id();
   version = version_of(real);
 }
 
@@ -67,7 +71,9 @@ std::optional<LinkedFiles> look_for_files(const Caller& caller, std::vector<std:
     if (stored == nullptr) continue;
     if (!stored->is_directory() && !stored->cache.is_original()) return std::nullopt;
     files.found.push_back(static_cast<std::int64_t>(stored->node->number));
-    files.found.push_back(stored->metadata.mode);
+    const Credentials& user = caller.context.credentials;
+    const bool is_hidden = user.is_in_container && !permits(user, *stored, R_OK);
+    files.found.push_back(is_hidden ? 0 : stored->metadata.mode);
   }
   return files;
 }

@@ -64,6 +64,8 @@ struct LinkInputs {
   std::vector<int> descriptors;  // that are open
   std::array<std::pair<rlim_t, rlim_t>, RLIM_NLIMITS> limits{};
   std::uint64_t affinity = 0;
+  // In a container: its host name and all that the linker can ask of the credentials.
+  std::string user;
 };
 
 // The addresses for a new process, and the program that is ready there, if any.

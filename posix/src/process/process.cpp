@@ -9,11 +9,12 @@
 #include <filesystem>
 #include <utility>
 
+#include "fs/mounts.hpp"
+#include "fs/resolve.hpp"
 #include "image/dynamic_symbols.hpp"
 #include "image/late_strings.hpp"
 #include "machine/caches.hpp"
 #include "machine/guard.hpp"
-#include "piccolo/net_sim/program_events.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
 #include "process/program_files.hpp"
@@ -29,8 +30,10 @@ Process::Process(ProcessTree& of_tree)
       table(*of_tree.table),
       env(of_tree.env),
       random(of_tree.random),
-      id(table.next_id()),
-      parent(init_id),
+      id(tree.settings.role == Executable::Role::main ? init_id : table.next_id()),
+      parent(tree.settings.container == nullptr || tree.settings.role == Executable::Role::main_init
+                 ? init_id
+                 : 0),
       session(init_id),
       file_system(of_tree.file_system) {
   identity.limits = Identity::default_limits(detail::host_limits(env));
@@ -72,9 +75,10 @@ void Process::execute(Thread& thread, StartInfo program) {
   guard_thread();
   started_with = std::move(program);
   if (tree.settings.line_buffered) unbuffer_isolated_python(started_with);
-  program_events::loaded(env, started_with.path);
+  take_credentials_of_program(thread);
+  file_system.mounts().report_loaded(env, started_with.path);
   if (const std::string_view script = script_of(started_with); !script.empty())
-    program_events::loaded(
+    file_system.mounts().report_loaded(
         env, (std::filesystem::path(file_system.working_directory->path()) / script).native());
   files.close_for_exec();
   async_queues.clear();
@@ -102,6 +106,16 @@ void Process::execute(Thread& thread, StartInfo program) {
   thread.cpu.rdi = start.stack;
   thread.cpu.rsp -= sizeof thread.cpu.rip;
   can_be_prepared = !is_sanitized && executable.is_original && uses_caches();
+}
+
+void Process::take_credentials_of_program(const Thread& thread) {
+  Credentials& own = credentials();
+  if (own.is_in_container && executable.dentry != nullptr) {
+    own.execute(stored_status(executable.dentry->inode()), !thread.options.has_no_new_privileges);
+    options.is_dumpable = !own.is_secure_start;
+  }
+  started_with.ids = {own.user.real, own.user.effective, own.group.real, own.group.effective};
+  started_with.is_secure = own.is_secure_start;
 }
 
 void Process::copy_prepared(Thread& thread, const PreparedProgram& prepared) {
@@ -202,7 +216,7 @@ void Process::pass_children_on(const Thread& thread) noexcept {
   for (Process& each : tree.processes()) {
     if (each.parent != id || each.parent_thread != thread.id) continue;
     if (heir != threads_.end()) each.parent_thread = heir->id;
-    each.send_signal(signal_from(id, each.options.signal_at_end_of_parent));
+    each.send_signal(own_signal(each.options.signal_at_end_of_parent));
   }
 }
 

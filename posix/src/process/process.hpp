@@ -84,6 +84,8 @@ class Process {
   Thread* find_thread(int thread) noexcept;
   std::list<Thread>& threads() noexcept { return threads_; }
   const std::list<Thread>& threads() const noexcept { return threads_; }
+  Credentials& credentials() noexcept { return file_system.credentials; }
+  const Credentials& credentials() const noexcept { return file_system.credentials; }
   // That of its main thread.
   const std::string& name() const noexcept;
   // To the parent, if it was borrowed.
@@ -113,6 +115,12 @@ class Process {
   void send_signal(int signal) noexcept;
   // As from the process itself, like SIGPIPE. False if there is no such thread.
   bool send_signal(int signal, int thread) noexcept;
+  // With this process as its sender.
+  siginfo_t own_signal(int signal, int code = SI_USER) const noexcept {
+    return signal_from(id, credentials().user.real, signal, code);
+  }
+  // By its action, or because this is PID 1 of a container and has no handler.
+  bool ignores(const siginfo_t& info) const noexcept;
   // Whether a signal ends the wait of the thread's call now.
   bool is_interrupted(const Thread& thread) const noexcept {
     return may_have_signal(thread) && thread.interruption != Interruption::none &&
@@ -176,6 +184,7 @@ class Process {
   WatchList memory_returned;
 
  private:
+  void take_credentials_of_program(const Thread& thread);
   void copy_prepared(Thread& thread, const PreparedProgram& prepared);
   void begin(Thread& thread, std::uint64_t random_at);
   void release_thread_memory(Thread& thread);

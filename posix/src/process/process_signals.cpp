@@ -14,7 +14,7 @@ namespace piccolo::posix {
 void Process::send_signal(int signal) noexcept { send_signal(kernel_signal(signal)); }
 
 bool Process::send_signal(int signal, int thread) noexcept {
-  return send_signal(signal_from(id, signal), thread) >= 0;
+  return send_signal(own_signal(signal), thread) >= 0;
 }
 
 int Process::send_signal(const siginfo_t& info, int thread) noexcept {
@@ -27,7 +27,7 @@ int Process::send_signal(const siginfo_t& info, int thread) noexcept {
   if (signal == SIGCONT) continue_after_stop();
   // The action of a blocked signal can change before it is delivered.
   const Thread& judge = target != nullptr ? *target : threads_.front();
-  if (signals.is_ignored(signal) && (judge.blocked_signals & bit) == 0) return 0;
+  if (ignores(info) && (judge.blocked_signals & bit) == 0) return 0;
 
   SignalQueue& queue = target != nullptr ? target->pending : signals.pending;
   const bool is_pending = (queue.set() & bit) != 0;
@@ -40,7 +40,7 @@ int Process::send_signal(const siginfo_t& info, int thread) noexcept {
     }
   }
   Thread* const receiver = target != nullptr ? target : receiver_of(bit);
-  if (is_fatal_at_once(signal, receiver)) {
+  if (is_fatal_at_once(signal, receiver) && !ignores(info)) {
     end(signal);
     return 0;
   }
@@ -50,6 +50,17 @@ int Process::send_signal(const siginfo_t& info, int thread) noexcept {
   table.signal_sent.notify();
   table.caller = sender;
   return 1;
+}
+
+// On Linux, PID 1 also ignores the SIGABRT of its own abort(3), which then ends it with a fault.
+// That would hide the cause in the report.
+bool Process::ignores(const siginfo_t& info) const noexcept {
+  const int signal = info.si_signo;
+  if (signals.is_ignored(signal)) return true;
+  if (id != init_id || signals.action(signal).has_handler()) return false;
+  const SignalSet bit = signal_set(signal);
+  if ((bit & unblockable_signals) != 0) return sender_of(info) != 0;
+  return (bit & crash_signals) == 0 || sender_of(info) != id;
 }
 
 // A crash waits for its delivery, because the report needs the thread.
@@ -144,7 +155,8 @@ void Process::report_to_parent(int new_status) noexcept {
   if (receiver == nullptr) return;
   const SignalAction& action = receiver->signals.action(SIGCHLD);
   if (action.handler != SignalAction::ignore && !action.has(SA_NOCLDSTOP))
-    receiver->send_signal(child_signal(id, new_status, timers.used_with_children()));
+    receiver->send_signal(
+        child_signal(id, credentials().user.real, new_status, timers.used_with_children()));
   receiver->children_changed.notify();
 }
 

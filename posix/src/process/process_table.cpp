@@ -13,9 +13,9 @@
 
 namespace piccolo::posix {
 
-siginfo_t child_signal(int child, int status, const CpuTime& used) noexcept {
+siginfo_t child_signal(int child, uid_t user, int status, const CpuTime& used) noexcept {
   using Ticks = std::chrono::duration<std::int64_t, std::centi>;
-  siginfo_t info = signal_from(child, SIGCHLD, CLD_EXITED);
+  siginfo_t info = signal_from(child, user, SIGCHLD, CLD_EXITED);
   info.si_status = WEXITSTATUS(status);  // also the signal that has stopped it
   if (WIFSTOPPED(status)) info.si_code = CLD_STOPPED;
   if (WIFSIGNALED(status)) {
@@ -150,7 +150,7 @@ void ProcessTable::retire(Process& process) {
   }
   report_end({process.id, process.parent, process.parent_thread, process.group, process.session,
               process.status(), process.exit_signal, process.timers.used_with_children(),
-              process.name(), process.has_executed});
+              process.name(), process.has_executed, process.credentials()});
 }
 
 void ProcessTable::hang_up_if_stopped(int group) const noexcept {
@@ -165,7 +165,8 @@ void ProcessTable::hang_up_if_stopped(int group) const noexcept {
 void ProcessTable::report_end(Zombie zombie) {
   Process* const parent = find(zombie.parent);
   if (parent == nullptr) return;
-  siginfo_t info = child_signal(zombie.id, zombie.status, zombie.used);
+  siginfo_t info =
+      child_signal(zombie.id, zombie.credentials.user.real, zombie.status, zombie.used);
   info.si_signo = zombie.exit_signal;
   const SignalAction& action = parent->signals.action(SIGCHLD);
   const bool is_usual = zombie.exit_signal == SIGCHLD;

@@ -6,8 +6,11 @@
 #include <cstddef>
 #include <map>
 #include <string>
+#include <vector>
 
+#include "files/file.hpp"
 #include "files/watch_list.hpp"
+#include "fs/credentials.hpp"
 #include "process/futexes.hpp"
 #include "process/host_memory.hpp"
 #include "process/timers.hpp"
@@ -17,7 +20,8 @@ namespace piccolo::posix {
 class Process;
 class Thread;
 
-// The parent of orphans. It belongs to root, and has no `Process`.
+// The parent of orphans. It belongs to root and has no `Process`, unless it is the main program of
+// a container.
 inline constexpr int init_id = 1;
 
 // A process that has ended, and whose parent has not waited for it yet.
@@ -32,6 +36,7 @@ struct Zombie {
   CpuTime used;  // with its children
   std::string name;
   bool has_executed = false;
+  Credentials credentials;
 };
 
 struct ThreadOfHost {
@@ -40,7 +45,7 @@ struct ThreadOfHost {
 };
 
 // What SIGCHLD and waitid(2) tell about a status of wait(2).
-siginfo_t child_signal(int child, int status, const CpuTime& used) noexcept;
+siginfo_t child_signal(int child, uid_t user, int status, const CpuTime& used) noexcept;
 
 class ProcessTable {
  public:
@@ -53,6 +58,8 @@ class ProcessTable {
   ThreadOfHost find_thread(int id) const noexcept;
   const std::map<int, Process*>& processes() const noexcept { return processes_; }
   const std::map<int, Zombie>& zombies() const noexcept { return zombies_; }
+  // Whether it is the id of an init without a `Process`.
+  bool is_implicit_init(int id) const noexcept { return id == init_id && find(id) == nullptr; }
   const Zombie* find_zombie(int id) const noexcept;
   Zombie* find_zombie(int id) noexcept;
   // Including zombies, as RLIMIT_NPROC counts them.
@@ -75,6 +82,10 @@ class ProcessTable {
   void remove(const Process& process) noexcept;
   void reap(int zombie) noexcept;
 
+  // In a container with an implicit init: the process to which that passes signals, and its
+  // standard streams.
+  int child_of_init = 0;
+  std::vector<FilePtr> files_of_init;
   Futexes futexes;
   HostMemory memory;
   WatchList process_ended;

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <csignal>
 #include <exception>
+#include <stdexcept>
 #include <utility>
 
+#include "files/pipe.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "process/buffered_lines.hpp"
 #include "process/robust_list.hpp"
@@ -30,8 +32,17 @@ ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
       random(environment.random.stream("getrandom", start)),
       run_thread_(run_thread),
       supervisor_(environment.clock) {
-  first_id_ = processes_.emplace_back(*this).id;
-  processes_.front().threads().front().lineage = start;
+  if (is_main() && (table->child_of_init != 0 || !table->is_implicit_init(init_id)))
+    throw std::runtime_error("its container already has a main program");
+  Process& first = processes_.emplace_back(*this);
+  first_id_ = first.id;
+  first.threads().front().lineage = start;
+  outputs_ = {static_cast<PipeEnd*>(first.files.find(STDOUT_FILENO))->pipe(),
+              static_cast<PipeEnd*>(first.files.find(STDERR_FILENO))->pipe()};
+  if (settings.role != Executable::Role::main_init) return;
+  table->child_of_init = first_id_;
+  for (const int each : first.files.all_open())
+    table->files_of_init.push_back(first.files.share(each));
 }
 
 // Processes can wait for files of each other, so all files end before the first process does.
@@ -45,6 +56,13 @@ ProcessTree::~ProcessTree() {
     env.log.warn("cannot read the output buffers of a killed process: {}", error.what());
   }
   for (Process& each : processes_) each.files.close_all();
+  if (settings.role == Executable::Role::main_init) {
+    table->child_of_init = 0;
+    table->files_of_init.clear();
+  }
+  for (const std::weak_ptr<Pipe>& each : outputs_) {
+    if (const std::shared_ptr<Pipe> pipe = each.lock()) pipe->end_drain();
+  }
 }
 
 // The program was killed. Others on the host may share robust mutexes with it.
@@ -65,9 +83,12 @@ void ProcessTree::release_shared_locks() noexcept {
 
 void ProcessTree::ask_to_stop() noexcept {
   asked_to_stop_ = true;
+  const int sender = settings.role == Executable::Role::main ? 0 : init_id;
+  const uid_t user = settings.container != nullptr ? 0 : default_user;
   for (Process& each : processes_) {
-    each.send_signal(signal_from(init_id, SIGTERM));
-    if (each.is_stopping()) each.send_signal(signal_from(init_id, SIGCONT));
+    if (is_main() && !is_first(each)) continue;
+    each.send_signal(signal_from(sender, user, settings.stop_signal));
+    if (each.is_stopping()) each.send_signal(signal_from(sender, user, SIGCONT));
   }
 }
 
@@ -113,8 +134,8 @@ Task<void> ProcessTree::end(Process* process) {
   const int status = process->status();
   if (process->has_sent_request && settings.request_ended)
     settings.request_ended(shell_exit_code(status));
-  const bool is_daemon =
-      settings.may_daemonize && process->parent == init_id && find(first_id_) == nullptr;
+  const bool is_daemon = settings.may_daemonize && !is_main() && process->parent == init_id &&
+                         find(first_id_) == nullptr;
   if (was_first || (is_daemon && first_status_ == 0)) first_status_ = status;
   table->retire(*process);
   processes_.remove_if([process](const Process& each) { return &each == process; });
@@ -123,7 +144,7 @@ Task<void> ProcessTree::end(Process* process) {
   const auto is_detached = [](const Process& each) { return each.session != init_id; };
   const bool is_done = settings.ends_daemons && find(first_id_) == nullptr &&
                        std::ranges::all_of(processes_, is_detached);
-  if (has_failed || is_done) {
+  if (has_failed || is_done || (was_first && is_main())) {
     for (Process& each : processes_) each.end(SIGKILL);
   }
   supervisor_.changed();

@@ -3,6 +3,7 @@
 // A program and the processes that it starts. They share a disk, and run in one environment. The
 // tree lasts until all of them have ended.
 
+#include <array>
 #include <list>
 #include <memory>
 #include <optional>
@@ -25,8 +26,9 @@ class ProcessTree {
   ProcessTree& operator=(const ProcessTree&) = delete;
 
   // Runs the program until all processes have ended. Returns the exit code of the first one. A
-  // request to stop becomes SIGTERM for each. Throws std::runtime_error if the program cannot be
-  // loaded, and rethrows the exceptions of `run_thread`.
+  // request to stop becomes the stop signal for each, or only for the first one of a container's
+  // main program. Throws std::runtime_error if the program cannot be loaded, and rethrows the
+  // exceptions of `run_thread`.
   Task<int> run(std::shared_ptr<const StartInfo> program);
 
   // ---- for system calls ----
@@ -48,6 +50,7 @@ class ProcessTree {
   bool has_hit_process_limit = false;
 
  private:
+  bool is_main() const noexcept { return settings.role != Executable::Role::guest; }
   void ask_to_stop() noexcept;
   void release_shared_locks() noexcept;
 
@@ -56,6 +59,7 @@ class ProcessTree {
   int first_id_ = 0;
   int first_status_ = 0;
   bool asked_to_stop_ = false;
+  std::array<std::weak_ptr<Pipe>, 2> outputs_;  // other programs can open them through /proc
   std::list<Process> processes_;
   std::optional<Scope> running_;
 };

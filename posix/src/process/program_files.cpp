@@ -12,6 +12,7 @@
 #include <string>
 #include <system_error>
 
+#include "fs/mounts.hpp"
 #include "fs/resolve.hpp"
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/file_descriptor.hpp"
@@ -23,7 +24,7 @@ namespace {
 OrErrno<ExecutableFile> open_interpreter(const Caller& caller, const std::string& path) {
   const OrErrno<DentryPtr> found = resolve(caller, caller.context.working_directory, path);
   if (!found) return std::unexpected(found.error());
-  return open_executable(*found);
+  return open_executable(caller.context.credentials, *found);
 }
 
 ProgramFile for_loader(const ExecutableFile& file) {
@@ -49,7 +50,7 @@ std::int64_t check_loadable(const Caller& caller, const ExecutableFile& file) {
 int executable_descriptor(const Process& process) {
   if (process.executable.content != nullptr) return process.executable.content->host_descriptor;
   const std::string& path = process.started_with.path;
-  const os::BaseTree& tree = *os::current_tree();
+  const os::BaseTree& tree = process.file_system.mounts().real_files().tree();
   const std::optional<std::string> resolved = tree.resolve(path);
   const os::TreeEntry entry = tree.status(path).value_or(os::TreeEntry());
   if (!resolved) throw std::system_error(ENOENT, std::generic_category(), path);

@@ -78,7 +78,7 @@ bool deliver_signal(Process& process, Thread& thread) {
   if (!info) return false;
   if (process.signals.action(info->si_signo).has_handler()) {
     handle_or_end(process, thread, *info);
-  } else if (!process.signals.is_ignored(info->si_signo)) {
+  } else if (!process.ignores(*info)) {
     act_by_default(process, thread, *info);
   }
   return true;

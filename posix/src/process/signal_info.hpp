@@ -36,10 +36,10 @@ inline siginfo_t kernel_signal(int signal, int code = SI_KERNEL) noexcept {
   return info;
 }
 
-inline siginfo_t signal_from(int sender, int signal, int code = SI_USER) noexcept {
+inline siginfo_t signal_from(int sender, uid_t user, int signal, int code = SI_USER) noexcept {
   siginfo_t info = kernel_signal(signal, code);
   info.si_pid = sender;
-  info.si_uid = Identity::user;
+  info.si_uid = user;
   return info;
 }
 

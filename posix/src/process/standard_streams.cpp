@@ -67,8 +67,8 @@ FilePtr open_output(const Process& first, const Executable& settings, int descri
     into.st_ino = static_cast<ino_t>(descriptor);
     into.st_mode = S_IFIFO | 0600;
     into.st_nlink = 1;
-    into.st_uid = file_user;
-    into.st_gid = file_group;
+    into.st_uid = any_owner;
+    into.st_gid = any_owner;
     into.st_blksize = Pipe::page;
     if (!line_buffered) return;
     // stdio takes the device number of a pseudo-terminal as proof of one.

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 
+#include "fs/mounts.hpp"
 #include "piccolo/core/error.hpp"
 
 namespace piccolo::posix {
@@ -57,9 +58,10 @@ std::vector<std::string_view> labels_of(std::string_view name) {
 
 }  // namespace
 
-Endpoint name_server() {
+Endpoint name_server(Env& env) {
   constexpr std::uint16_t domain = 53;
-  return Endpoint(IpAddress::v4(127, 0, 0, 53), domain);
+  return Endpoint(IpAddress::v4(127, 0, 0, Mounts::of(env).container() != nullptr ? 11 : 53),
+                  domain);
 }
 
 std::optional<NameQuestion> read_question(std::span<const std::byte> message) {

@@ -11,13 +11,14 @@
 #include <vector>
 
 #include "piccolo/core/endpoint.hpp"
+#include "piccolo/core/env.hpp"
 #include "piccolo/core/result.hpp"
 #include "sockets/socket_address.hpp"
 
 namespace piccolo::posix {
 
-// 127.0.0.53:53
-Endpoint name_server();
+// 127.0.0.53:53, or in a container 127.0.0.11:53.
+Endpoint name_server(Env& env);
 
 // One question about a name.
 struct NameQuestion {

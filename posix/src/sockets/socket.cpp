@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "files/ioctl.hpp"
+#include "fs/credentials.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 
 namespace piccolo::posix {
@@ -61,7 +62,7 @@ std::int64_t Socket::status(struct stat& into) const {
   into.st_ino = number_;
   into.st_mode = S_IFSOCK | 0777;
   into.st_nlink = 1;
-  into.st_uid = into.st_gid = 1000;
+  into.st_uid = into.st_gid = any_owner;
   into.st_blksize = 4096;
   return 0;
 }

@@ -223,7 +223,7 @@ std::int64_t UdpSocket::transmit(const Route& route, std::span<const std::byte> 
   if (data.size() > (is_v4 ? datagram_bytes_max_v4 : datagram_bytes_max_v6)) return -EMSGSIZE;
   if (step > route.bytes_max) return route.segment_bytes > 0 ? -EINVAL : -EMSGSIZE;
   if (data.size() > step * segments_max) return -EINVAL;
-  if (route.to == name_server()) {
+  if (route.to.address.is_loopback() && route.to == name_server(env_)) {
     ask_name_server(data);
     return 0;
   }
@@ -308,7 +308,7 @@ void UdpSocket::add_answer(std::vector<std::byte> answer) {
 }
 
 std::int64_t UdpSocket::take_answer(std::span<std::byte> into, bool peeks, Message& message) {
-  message.peer = address_for(name_server(), family);
+  message.peer = address_for(name_server(env_), family);
   message.whole_bytes = answers_.front().size();
   const std::int64_t count = copy_datagram(answers_.front(), into);
   if (!peeks) answers_.pop_front();

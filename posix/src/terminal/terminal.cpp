@@ -25,7 +25,7 @@ struct stat Terminal::status() const noexcept {
   status.st_ino = static_cast<ino_t>(number) + 3;
   status.st_mode = mode;
   status.st_nlink = 1;
-  status.st_uid = file_user;
+  status.st_uid = any_owner;
   status.st_gid = tty_group;
   status.st_rdev = device();
   status.st_blksize = 1024;

@@ -42,6 +42,9 @@ class RootedTree final : public BaseTree {
   std::vector<TreeName> list(const std::string& directory) const override;
   TreeContent content(const std::string& path) const override;
 
+  // Empty if it is not from the source.
+  std::string path_in_source(const std::string& path) const;
+
  private:
   // What is at a mount point.
   struct Graft {
@@ -53,8 +56,6 @@ class RootedTree final : public BaseTree {
 
   BaseTreePtr source() const;
   Grafts::const_iterator graft_of(std::string_view path) const;
-  // Empty if the source has nothing for it.
-  std::string path_in_source(const std::string& path) const;
   std::string mount_point(const std::string& target) const;
   Graft graft_for(const Mount& mount, std::string path_in_root) const;
 

@@ -102,15 +102,18 @@ struct Executable {
     std::vector<Mount> mounts = {};
     std::string hostname = {};  // empty: the name of the host
     bool read_only = false;     // outside of its mounts
+
+    bool operator==(const Container&) const = default;
   };
   // The same for all programs of a host. `path` and `directory` are then within it; a missing
   // `directory` is created, and an empty one is `/`.
   std::shared_ptr<const Container> container = {};
   // In a container: USER[:GROUP], as names from its /etc/passwd and /etc/group, or as numbers.
-  // Empty: root, with Docker's default capabilities. HOME is that user's, unless it is given.
+  // Empty: root, with Docker's default capabilities. Unless they are given, HOME is that user's,
+  // PATH and HOSTNAME are as in Docker, and there is no LANG.
   std::string user = {};
   enum class Role : std::uint8_t {
-    guest,      // as with `docker exec`
+    guest,      // as with `docker exec`, but it does not end with the main program
     main,       // its first process is PID 1, and when that ends, so do its other processes
     main_init,  // likewise, but behaves as under `docker run --init`
   };
@@ -120,7 +123,8 @@ struct Executable {
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A
 // system call that is not simulated returns an error (`Observer::program_refused`). Throws
-// `std::filesystem::filesystem_error` if `directory` does not exist.
+// `std::filesystem::filesystem_error` if `directory` does not exist, and as `tree_of`
+// (container.hpp).
 Program executable(Executable what);
 Program executable(std::string path, std::vector<std::string> arguments = {});
 

@@ -31,8 +31,8 @@ Pipe::Describe describe_new_pipe(Env& env) {
     into.st_ino = number;
     into.st_mode = S_IFIFO | 0600;
     into.st_nlink = 1;
-    into.st_uid = file_user;
-    into.st_gid = file_group;
+    into.st_uid = any_owner;
+    into.st_gid = any_owner;
     into.st_blksize = Pipe::page;
     into.st_atim = into.st_mtim = into.st_ctim = created;
   };

@@ -23,7 +23,9 @@ struct WriteHints {
 SysResult set_status_flags(const Call& call, Fd fd, File& file, int flags) {
   constexpr int changeable = O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME;
   const int added = flags & ~file.flags;
-  if ((added & O_NOATIME) != 0 && file_status(file).st_uid == 0) return -EPERM;
+  if ((added & O_NOATIME) != 0 &&
+      !call.process.credentials().acts_as_owner(file_status(file).st_uid))
+    return -EPERM;
   if ((added & O_DIRECT) != 0 && file_type(file) != S_IFREG && pipe_of(file) == nullptr)
     return -EINVAL;
   set_signal_driven(call, fd, file, (flags & O_ASYNC) != 0);
@@ -68,7 +70,7 @@ SysResult control_write_hint(const Call& call, const File& file, int command,
 
 SysResult set_lease(const Call& call, const File& file, int type) {
   const struct stat status = file_status(file);
-  if (status.st_uid == 0) return -EACCES;
+  if (!call.process.credentials().is_owner(status.st_uid)) return -EACCES;
   if (!S_ISREG(status.st_mode) || (type != F_RDLCK && type != F_WRLCK && type != F_UNLCK))
     return -EINVAL;
   return type == F_UNLCK ? -EAGAIN : call.refuse(EINVAL, "F_SETLEASE");

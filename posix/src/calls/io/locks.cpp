@@ -7,6 +7,7 @@
 #include "calls/io/io.hpp"
 #include "calls/io/open_files.hpp"
 #include "files/file_locks.hpp"
+#include "fs/mounts.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 
 namespace piccolo::posix {
@@ -49,12 +50,17 @@ struct flock describe_conflict(const std::optional<FileLocks::Conflict>& conflic
   return asked;
 }
 
+std::shared_ptr<FileLocks> locks_for(const Call& call, const LockTarget& target) {
+  const Store* const shared = call.process.file_system.mounts().shared_store(target.device);
+  return shared != nullptr ? shared->shared_locks : host_state<FileLocks>(call.process.env);
+}
+
 SysResult acquire_lock(const Call& call, std::shared_ptr<LockOwner>& owner,
                        const LockTarget& target, const Lock& lock, bool waits) {
-  const auto locks = host_state<FileLocks>(call.process.env);
-  if (owner == nullptr) owner = std::make_shared<LockOwner>(locks);
+  const auto locks = locks_for(call, target);
+  if (owner == nullptr) owner = std::make_shared<LockOwner>();
   if (!locks->conflict(owner.get(), target, lock)) {
-    owner->lock(target, lock);
+    owner->lock(locks, target, lock);
     return 0;
   }
   if (!waits) return -EAGAIN;
@@ -85,7 +91,7 @@ SysResult control_record_lock(const Call& call, Fd fd, File& file, int command,
   std::shared_ptr<LockOwner>& owner = is_of_file ? file.locks : call.process.files.record_locks;
   const LockTarget target = LockTarget::of(file, LockKind::record);
   if (is_test) {
-    const auto locks = host_state<FileLocks>(call.process.env);
+    const auto locks = locks_for(call, target);
     return call.write(argument,
                       describe_conflict(locks->conflict(owner.get(), target, *lock), *wanted));
   }
@@ -110,7 +116,7 @@ SysResult sys_flock(const Call& call, Fd fd, Flags<flock_operations> operation) 
   Lock lock;
   lock.is_exclusive = type == LOCK_EX;
   if (file->locks != nullptr) {
-    const auto locks = host_state<FileLocks>(call.process.env);
+    const auto locks = locks_for(call, target);
     if (type != LOCK_UN && locks->holds(file->locks.get(), target, lock.is_exclusive)) return 0;
     file->locks->unlock(target);  // a conversion is not atomic
   }

@@ -10,14 +10,16 @@
 #include <map>
 
 #include "calls/call.hpp"
+#include "calls/ipc/ipc_namespace.hpp"
 #include "files/times.hpp"
-#include "process/identity.hpp"
 
 namespace piccolo::posix {
 
 struct IpcObject {
-  // The creator keeps the permissions of the owner, so the other bits never apply.
-  bool allows(mode_t wanted) const noexcept { return (wanted & ~permissions.mode) == 0; }
+  // `wanted` has the bits for an owner, such as S_IRUSR.
+  bool allows(const Call& call, mode_t wanted) const noexcept {
+    return ipc_permits(call.process.credentials(), permissions, wanted >> 6U);
+  }
   // IPC_SET.
   SysResult set_permissions(const ipc_perm& wanted) noexcept {
     if (wanted.uid == static_cast<uid_t>(-1) || wanted.gid == static_cast<gid_t>(-1))
@@ -48,13 +50,13 @@ class IpcTable {
     return found == objects.end() ? nullptr : &found->second;
   }
   // The object that a call such as semget(2) opens, or null if it must create one.
-  OrErrno<Object*> find_by_key(key_t key, int flags) noexcept {
+  OrErrno<Object*> find_by_key(const Call& call, key_t key, int flags) noexcept {
     if (key == IPC_PRIVATE) return nullptr;
     for (auto& [id, object] : objects) {
       if (object.permissions.__key != key) continue;
       if ((flags & IPC_CREAT) != 0 && (flags & IPC_EXCL) != 0) return std::unexpected(-EEXIST);
       const auto wanted = static_cast<mode_t>(flags | flags << 3 | flags << 6) & S_IRWXU;
-      if (!object.allows(wanted)) return std::unexpected(-EACCES);
+      if (!object.allows(call, wanted)) return std::unexpected(-EACCES);
       return &object;
     }
     if ((flags & IPC_CREAT) == 0) return std::unexpected(-ENOENT);
@@ -66,8 +68,7 @@ class IpcTable {
     Object& object = objects[next_id_];
     object.id = next_id_++;
     object.permissions.__key = key;
-    object.permissions.uid = object.permissions.cuid = Identity::user;
-    object.permissions.gid = object.permissions.cgid = Identity::group;
+    give_to_creator(object.permissions, process.credentials());
     object.permissions.mode = static_cast<mode_t>(flags) & ACCESSPERMS;
     object.changed_at = ipc_time(process);
     return &object;

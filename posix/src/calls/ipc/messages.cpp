@@ -10,8 +10,8 @@
 
 #include "calls/call.hpp"
 #include "calls/ipc/ipc.hpp"
+#include "calls/ipc/ipc_namespace.hpp"
 #include "calls/ipc/ipc_table.hpp"
-#include "piccolo/net_sim/host_state.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -38,9 +38,9 @@ struct TypedQueue : IpcObject {
 using TypedQueues = IpcTable<TypedQueue>;
 
 OrErrno<TypedQueue*> find_typed_queue(const Call& call, int id, mode_t wanted) {
-  TypedQueue* const queue = host_state<TypedQueues>(call.process.env)->find(id);
+  TypedQueue* const queue = IpcNamespace::state<TypedQueues>(call.process.env)->find(id);
   if (queue == nullptr) return std::unexpected(call.thread.is_repeated ? -EIDRM : -EINVAL);
-  if (!queue->allows(wanted)) return std::unexpected(-EACCES);
+  if (!queue->allows(call, wanted)) return std::unexpected(-EACCES);
   return queue;
 }
 
@@ -89,8 +89,8 @@ msqid_ds describe_typed_queue(const TypedQueue& queue) noexcept {
 }  // namespace
 
 SysResult sys_msgget(const Call& call, key_t key, Flags<ipc_get_flags> flags) {
-  const auto queues = host_state<TypedQueues>(call.process.env);
-  const auto found = queues->find_by_key(key, flags.value);
+  const auto queues = IpcNamespace::state<TypedQueues>(call.process.env);
+  const auto found = queues->find_by_key(call, key, flags.value);
   if (!found) return found.error();
   const TypedQueue* const queue =
       *found != nullptr ? *found : queues->create(call.process, key, flags.value);
@@ -151,17 +151,19 @@ SysResult sys_msgrcv(const Call& call, int id, GuestPtr<long> message, std::size
 SysResult sys_msgctl(const Call& call, int id, Symbol<msgctl_commands> command,
                      GuestPtr<msqid_ds> data) {
   if (id < 0 || command.name().empty()) return -EINVAL;
-  const auto queues = host_state<TypedQueues>(call.process.env);
+  const auto queues = IpcNamespace::state<TypedQueues>(call.process.env);
   if (command.value == IPC_INFO || command.value == MSG_INFO)
     return describe_typed_queues(call, *queues, command.value == MSG_INFO, {data.address});
   TypedQueue* const queue = queues->find(id);
   if (queue == nullptr) return -EINVAL;
+  const bool controls = command.value == IPC_RMID || command.value == IPC_SET;
+  if (controls && !owns_ipc(call.process.credentials(), queue->permissions)) return -EPERM;
   if (command.value == IPC_RMID) {
     queues->objects.erase(id);
     return 0;
   }
   if (command.value != IPC_SET) {
-    if (command.value != MSG_STAT_ANY && !queue->allows(S_IRUSR)) return -EACCES;
+    if (command.value != MSG_STAT_ANY && !queue->allows(call, S_IRUSR)) return -EACCES;
     if (call.write(data, describe_typed_queue(*queue)) < 0) return -EFAULT;
     return command.value == IPC_STAT ? 0 : id;
   }

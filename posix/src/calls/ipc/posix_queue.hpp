@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "files/file.hpp"
-#include "process/identity.hpp"
+#include "fs/credentials.hpp"
 
 namespace piccolo::posix {
 
@@ -50,8 +50,8 @@ class PosixQueueFile final : public File, private Watcher {
     into = {};
     into.st_mode = S_IFREG | queue->mode;
     into.st_nlink = 1;
-    into.st_uid = Identity::user;
-    into.st_gid = Identity::group;
+    into.st_uid = any_owner;
+    into.st_gid = any_owner;
     into.st_blksize = 4096;
     return 0;
   }

@@ -11,9 +11,9 @@
 
 #include "calls/call.hpp"
 #include "calls/ipc/ipc.hpp"
+#include "calls/ipc/ipc_namespace.hpp"
 #include "calls/ipc/posix_queue.hpp"
 #include "files/times.hpp"
-#include "piccolo/net_sim/host_state.hpp"
 #include "process/deadline.hpp"
 #include "process/process_table.hpp"
 
@@ -93,7 +93,7 @@ void notify_of_message(const Process& sender, PosixQueue& queue) {
   info.si_signo = notification->signal;
   info.si_code = SI_MESGQ;
   info.si_pid = sender.id;
-  info.si_uid = Identity::user;
+  info.si_uid = sender.credentials().user.real;
   info.si_value = notification->value;
   static_cast<void>(receiver->send_signal(info));
 }
@@ -108,7 +108,7 @@ SysResult sys_mq_open(const Call& call, GuestString name, Flags<mq_open_flags> f
   const auto text = read_queue_name(call, name);
   if (!text) return text.error();
   if (call.process.files.is_full()) return -EMFILE;
-  const auto names = host_state<PosixQueueNames>(call.process.env);
+  const auto names = IpcNamespace::state<PosixQueueNames>(call.process.env);
   auto found = names->queues.find(*text);
   const int access = flags.value & O_ACCMODE;
   if (found == names->queues.end()) {
@@ -130,7 +130,8 @@ SysResult sys_mq_open(const Call& call, GuestString name, Flags<mq_open_flags> f
 SysResult sys_mq_unlink(const Call& call, GuestString name) {
   const auto text = read_queue_name(call, name);
   if (!text) return text.error();
-  return host_state<PosixQueueNames>(call.process.env)->queues.erase(*text) > 0 ? 0 : -ENOENT;
+  return IpcNamespace::state<PosixQueueNames>(call.process.env)->queues.erase(*text) > 0 ? 0
+                                                                                         : -ENOENT;
 }
 
 SysResult sys_mq_timedsend(const Call& call, Fd fd, GuestPtr<const std::byte> data,

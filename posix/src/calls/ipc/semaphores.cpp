@@ -9,9 +9,9 @@
 
 #include "calls/call.hpp"
 #include "calls/ipc/ipc.hpp"
+#include "calls/ipc/ipc_namespace.hpp"
 #include "calls/ipc/semaphore_set.hpp"
 #include "files/times.hpp"
-#include "piccolo/net_sim/host_state.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -38,7 +38,7 @@ class SemaphoreUndo {
 };
 
 SysResult submit_request(const Call& call, int id, std::vector<sembuf> operations) {
-  const auto sets = host_state<SemaphoreSets>(call.process.env);
+  const auto sets = IpcNamespace::state<SemaphoreSets>(call.process.env);
   SemaphoreSet* const set = sets->find(id);
   if (set == nullptr) return -EINVAL;
   bool changes = false;
@@ -48,7 +48,7 @@ SysResult submit_request(const Call& call, int id, std::vector<sembuf> operation
     if ((each.sem_flg & SEM_UNDO) != 0 && call.process.semaphore_undo == nullptr)
       call.process.semaphore_undo = std::make_shared<SemaphoreUndo>(sets, call.process.id);
   }
-  if (!set->allows(changes ? S_IWUSR : S_IRUSR)) return -EACCES;
+  if (!set->allows(call, changes ? S_IWUSR : S_IRUSR)) return -EACCES;
   const auto request = std::make_shared<SemaphoreRequest>();
   request->operations = std::move(operations);
   request->pid = call.process.id;
@@ -72,7 +72,7 @@ SysResult describe_semaphores(const Call& call, const SemaphoreSets& sets, bool 
 }
 
 SysResult describe_set(const Call& call, const SemaphoreSet& set, int command, Address to) {
-  if (command != SEM_STAT_ANY && !set.allows(S_IRUSR)) return -EACCES;
+  if (command != SEM_STAT_ANY && !set.allows(call, S_IRUSR)) return -EACCES;
   semid_ds about{};
   about.sem_perm = set.permissions;
   about.sem_otime = set.operated_at;
@@ -84,7 +84,7 @@ SysResult describe_set(const Call& call, const SemaphoreSet& set, int command, A
 
 SysResult get_values(const Call& call, const SemaphoreSet& set, int number, int command,
                      Address to) {
-  if (!set.allows(S_IRUSR)) return -EACCES;
+  if (!set.allows(call, S_IRUSR)) return -EACCES;
   if (command == GETALL) {
     std::vector<std::uint16_t> values;
     values.reserve(set.semaphores.size());
@@ -103,7 +103,7 @@ SysResult set_values(const Call& call, SemaphoreSet& set, int number, int comman
                      Address argument) {
   const auto first = command == SETVAL ? static_cast<std::size_t>(number) : 0;
   if (first >= set.semaphores.size()) return -EINVAL;
-  if (!set.allows(S_IWUSR)) return -EACCES;
+  if (!set.allows(call, S_IWUSR)) return -EACCES;
   std::vector<std::uint16_t> values{static_cast<std::uint16_t>(argument.value)};
   if (command == SETALL) {
     values.resize(set.semaphores.size());
@@ -121,8 +121,8 @@ SysResult set_values(const Call& call, SemaphoreSet& set, int number, int comman
 
 SysResult sys_semget(const Call& call, key_t key, int count, Flags<ipc_get_flags> flags) {
   if (count < 0 || count > most_in_set) return -EINVAL;
-  const auto sets = host_state<SemaphoreSets>(call.process.env);
-  const auto found = sets->find_by_key(key, flags.value);
+  const auto sets = IpcNamespace::state<SemaphoreSets>(call.process.env);
+  const auto found = sets->find_by_key(call, key, flags.value);
   if (!found) return found.error();
   const auto size = static_cast<std::size_t>(count);
   if (*found != nullptr) return size > (*found)->semaphores.size() ? -EINVAL : (*found)->id;
@@ -155,7 +155,7 @@ SysResult sys_semtimedop(const Call& call, int id, GuestPtr<const sembuf> operat
   const auto request = std::static_pointer_cast<SemaphoreRequest>(std::move(thread.wait_state));
   thread.wait_state.reset();
   if (request->result == 0) {
-    SemaphoreSet* const set = host_state<SemaphoreSets>(call.process.env)->find(id);
+    SemaphoreSet* const set = IpcNamespace::state<SemaphoreSets>(call.process.env)->find(id);
     if (set != nullptr) set->operated_at = ipc_time(call.process);
   }
   if (request->result) return *request->result;
@@ -170,7 +170,7 @@ SysResult sys_semtimedop(const Call& call, int id, GuestPtr<const sembuf> operat
 SysResult sys_semctl(const Call& call, int id, int number, Symbol<semctl_commands> command,
                      Address argument) {
   if (id < 0 || command.name().empty()) return -EINVAL;
-  const auto sets = host_state<SemaphoreSets>(call.process.env);
+  const auto sets = IpcNamespace::state<SemaphoreSets>(call.process.env);
   if (command.value == IPC_INFO || command.value == SEM_INFO)
     return describe_semaphores(call, *sets, command.value == SEM_INFO, argument);
   if (command.value == SETVAL &&
@@ -178,6 +178,8 @@ SysResult sys_semctl(const Call& call, int id, int number, Symbol<semctl_command
     return -ERANGE;
   SemaphoreSet* const set = sets->find(id);
   if (set == nullptr) return -EINVAL;
+  const bool controls = command.value == IPC_RMID || command.value == IPC_SET;
+  if (controls && !owns_ipc(call.process.credentials(), set->permissions)) return -EPERM;
   switch (command.value) {
     case IPC_RMID:
       set->fail_waiters();

@@ -9,9 +9,9 @@
 #include <memory>
 #include <vector>
 
+#include "calls/ipc/ipc_namespace.hpp"
 #include "calls/memory/checks.hpp"
 #include "calls/memory/memory.hpp"
-#include "piccolo/net_sim/host_state.hpp"
 #include "process/identity.hpp"
 
 namespace piccolo::posix {
@@ -26,8 +26,8 @@ struct Segment {
   std::uint64_t attachments() const noexcept {
     return static_cast<std::uint64_t>(object.use_count() - 1);
   }
-  bool permits(unsigned access) const noexcept {
-    return (access & ~(static_cast<unsigned>(status.shm_perm.mode) >> 6U) & 7U) == 0;
+  bool permits(const Call& call, unsigned access) const noexcept {
+    return ipc_permits(call.process.credentials(), status.shm_perm, access);
   }
 
   int id = 0;
@@ -47,7 +47,7 @@ struct Segments {
 };
 
 Segments& segments_of(const Call& call) {
-  Segments& segments = *host_state<Segments>(call.process.env);
+  Segments& segments = *IpcNamespace::state<Segments>(call.process.env);
   std::erase_if(segments.by_index, [](const auto& each) {
     return (each.second.status.shm_perm.mode & SHM_DEST) != 0 && each.second.attachments() == 0;
   });
@@ -77,8 +77,7 @@ SysResult create_segment(const Call& call, Segments& segments, key_t key, std::s
   if (segment.object == nullptr) return -ENOMEM;
   ipc_perm& permissions = segment.status.shm_perm;
   permissions.__key = key;
-  permissions.uid = permissions.cuid = Identity::user;
-  permissions.gid = permissions.cgid = Identity::group;
+  give_to_creator(permissions, call.process.credentials());
   permissions.mode = static_cast<mode_t>(flags.value) & 0777U;
   permissions.__seq = static_cast<unsigned short>(segment.id / ids_of_index);
   segment.status.shm_segsz = size;
@@ -115,7 +114,7 @@ SysResult describe_segment(const Call& call, Segments& segments, int id, int com
   }
   Segment* const segment = segments.find(id);
   if (segment == nullptr) return -EINVAL;
-  if (command != SHM_STAT_ANY && !segment->permits(4)) return -EACCES;
+  if (command != SHM_STAT_ANY && !segment->permits(call, 4)) return -EACCES;
   segment->status.shm_nattch = segment->attachments();
   if (call.write(GuestPtr<shmid_ds>{buffer.value}, segment->status) < 0) return -EFAULT;
   return command == IPC_STAT ? 0 : id;
@@ -127,6 +126,7 @@ SysResult change_segment(const Call& call, Segment* segment, int command, Addres
   if (command == IPC_SET && !wanted) return -EFAULT;
   if (segment == nullptr) return -EINVAL;
   ipc_perm& permissions = segment->status.shm_perm;
+  if (!owns_ipc(call.process.credentials(), permissions)) return -EPERM;
   if (command == IPC_SET) {
     if (wanted->shm_perm.uid == UINT32_MAX || wanted->shm_perm.gid == UINT32_MAX) return -EINVAL;
     permissions.uid = wanted->shm_perm.uid;
@@ -156,7 +156,7 @@ SysResult sys_shmget(const Call& call, key_t key, std::size_t size, Flags<shmget
     if (flags.has(IPC_CREAT) && flags.has(IPC_EXCL)) return -EEXIST;
     if (size > each.status.shm_segsz) return -EINVAL;
     const auto mode = static_cast<unsigned>(flags.value);
-    return each.permits(mode >> 6U | mode >> 3U | mode) ? each.id : -EACCES;
+    return each.permits(call, mode >> 6U | mode >> 3U | mode) ? each.id : -EACCES;
   }
   return flags.has(IPC_CREAT) ? create_segment(call, segments, key, size, flags) : -ENOENT;
 }
@@ -168,7 +168,8 @@ SysResult sys_shmat(const Call& call, int id, Address address, Flags<shmat_names
   Segment* const segment = segments_of(call).find(id);
   if (segment == nullptr || (begin == 0 && flags.has(SHM_REMAP))) return -EINVAL;
   const bool writes = !flags.has(SHM_RDONLY);
-  if (!segment->permits(4U | (writes ? 2U : 0U) | (flags.has(SHM_EXEC) ? 1U : 0U))) return -EACCES;
+  if (!segment->permits(call, 4U | (writes ? 2U : 0U) | (flags.has(SHM_EXEC) ? 1U : 0U)))
+    return -EACCES;
   const std::uint64_t size = whole_pages(segment->status.shm_segsz);
   if (address.value == 0) {
     begin = memory.find_room(size, AddressSpace::Room::anywhere);

@@ -28,13 +28,12 @@ SysResult set_file_times(const Call& call, DirFd directory, GuestString path,
            (time.tv_nsec >= 0 && time.tv_nsec < 1'000'000'000);
   };
   if (!std::ranges::all_of(times, is_valid)) return -EINVAL;
-  return change_times(call.process.env, **file, times);
+  return change_times(caller_of(call), **file, times);
 }
 
 SysResult set_file_owner(const Call& call, const OrErrno<DentryPtr>& file, int user, int group) {
   if (!file) return file.error();
-  return change_owner(call.process.env, **file, static_cast<uid_t>(user),
-                      static_cast<gid_t>(group));
+  return change_owner(caller_of(call), **file, static_cast<uid_t>(user), static_cast<gid_t>(group));
 }
 
 }  // namespace
@@ -49,12 +48,12 @@ SysResult sys_chmod(const Call& call, GuestString path, Mode mode) {
 
 SysResult sys_fchmod(const Call& call, Fd fd, Mode mode) {
   const OrErrno<DentryPtr> file = find_open_dentry(call, fd);
-  return file ? change_mode(call.process.env, **file, mode.value) : file.error();
+  return file ? change_mode(caller_of(call), **file, mode.value) : file.error();
 }
 
 SysResult sys_fchmodat(const Call& call, DirFd directory, GuestString path, Mode mode) {
   const OrErrno<DentryPtr> file = find_path(call, directory, path);
-  return file ? change_mode(call.process.env, **file, mode.value) : file.error();
+  return file ? change_mode(caller_of(call), **file, mode.value) : file.error();
 }
 
 SysResult sys_chown(const Call& call, GuestString path, int user, int group) {

@@ -66,7 +66,7 @@ SysResult sys_truncate(const Call& call, GuestString path, off_t size) {
   if (is_sink_device((*file)->inode())) return 0;
   if ((*file)->inode().type() != S_IFREG)
     return (*file)->inode().is_directory() ? -EISDIR : -EINVAL;
-  if (!permits((*file)->inode(), W_OK)) return -EACCES;
+  if (const SysResult error = check_access(call.process.credentials(), **file, W_OK)) return error;
   const StoredInode* const inode = regular_inode(*file);
   if (inode == nullptr) return -EINVAL;
   return inode->executors > 0 ? -ETXTBSY : resize_file(call, *file, size);

@@ -31,7 +31,7 @@ SysResult read_directory(const Call& call, Fd fd, Address to, unsigned size, boo
 SysResult enter_directory(const Call& call, const OrErrno<DentryPtr>& directory) {
   if (!directory) return directory.error();
   if (!(*directory)->inode().is_directory()) return -ENOTDIR;
-  if (!permits((*directory)->inode(), X_OK)) return -EACCES;
+  if (!permits(call.process.credentials(), (*directory)->inode(), X_OK)) return -EACCES;
   call.process.file_system.working_directory = *directory;
   return 0;
 }

@@ -32,12 +32,14 @@ OrErrno<std::string> attribute_name(const Call& call, const Found& file, GuestSt
   if (name ? name->empty() : name.error() == -ENAMETOOLONG) return std::unexpected(-ERANGE);
   if (!name) return name;
   Inode& inode = (*file)->inode();
+  if (access == W_OK && (*file)->is_read_only) return std::unexpected(-EROFS);
   const bool is_users = name->starts_with("user.");
   if (name->starts_with("trusted.") || name->starts_with("security.") ||
       (is_users && inode.type() != S_IFREG && !inode.is_directory())) {
     return std::unexpected(access == W_OK ? -EPERM : -ENODATA);
   }
-  if (!name->starts_with("system.") && !permits(inode, access)) return std::unexpected(-EACCES);
+  if (!name->starts_with("system.") && !permits(call.process.credentials(), inode, access))
+    return std::unexpected(-EACCES);
   const bool is_known = is_users || (is_list_name(*name) && inode.type() != S_IFLNK);
   if (!is_known || inode.stored() == nullptr) return std::unexpected(-EOPNOTSUPP);
   if (*name == "user.") return std::unexpected(-EINVAL);
@@ -65,7 +67,7 @@ SysResult set_control_list(const Call& call, const Dentry& file, std::string_vie
     mode = mode << 3U | entries[i].permissions;
   }
   const mode_t before = file.inode().stored()->metadata.mode;
-  return change_mode(call.process.env, file, (before & ~mode_t{ACCESSPERMS}) | mode);
+  return change_mode(caller_of(call), file, (before & ~mode_t{ACCESSPERMS}) | mode);
 }
 
 SysResult set_attribute(const Call& call, const Found& file, GuestString name,

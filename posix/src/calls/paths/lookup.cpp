@@ -93,7 +93,8 @@ std::int64_t create_socket_name(const Call& call, const File& socket, std::strin
 OrErrno<FilePtr> find_socket(const Call& call, std::string_view path) {
   const OrErrno<DentryPtr> found = find_path(call, AT_FDCWD, path);
   if (!found) return std::unexpected(found.error());
-  if (!permits((*found)->inode(), W_OK)) return std::unexpected(-EACCES);
+  if (!permits(call.process.credentials(), (*found)->inode(), W_OK))
+    return std::unexpected(-EACCES);
   FilePtr socket = (*found)->inode().socket.lock();
   if (socket == nullptr) return std::unexpected(-ECONNREFUSED);
   return socket;

@@ -22,7 +22,8 @@ SysResult create_at(const Call& call, DirFd directory, GuestString path, mode_t 
   if (!S_ISLNK(mode)) mode &= ~call.process.file_system.umask;
   if (S_ISCHR(mode) || S_ISBLK(mode)) {
     const SysResult error = check_creation(*place, mode & S_IFMT);
-    return error < 0 ? error : -EPERM;  // needs CAP_MKNOD
+    if (error < 0) return error;
+    return call.process.credentials().can(CAP_MKNOD) ? call.refuse(EPERM, "a device") : -EPERM;
   }
   return call.later(create_later(call.process.env, std::move(*place), mode, std::move(target)));
 }

@@ -47,7 +47,8 @@ SysResult add_descriptor(const Call& call, FilePtr file, Opening how) {
   return call.process.files.add(std::move(file), how.has(O_CLOEXEC));
 }
 
-SysResult check_open(Inode& inode, Opening how) {
+SysResult check_open(const Credentials& user, const Dentry& file, Opening how) {
+  Inode& inode = file.inode();
   if (how.has(O_CREAT) && inode.is_directory()) return -EISDIR;
   if (how.has(O_DIRECTORY) && !inode.is_directory()) return -ENOTDIR;
   if (inode.type() == S_IFLNK) return -ELOOP;
@@ -55,12 +56,9 @@ SysResult check_open(Inode& inode, Opening how) {
   // A device of the real machine is never opened, as if the disk were mounted with nodev.
   if (inode.stored() != nullptr && (inode.type() == S_IFCHR || inode.type() == S_IFBLK))
     return -EACCES;
-  if (!permits(inode, (how.reads() ? R_OK : 0) | (how.writes() ? W_OK : 0))) return -EACCES;
-  if (how.has(O_NOATIME)) {
-    struct stat status{};
-    inode.status(status);
-    if (status.st_uid != file_user) return -EPERM;
-  }
+  const int access = (how.reads() ? R_OK : 0) | (how.writes() ? W_OK : 0);
+  if (const SysResult error = check_access(user, file, access)) return error;
+  if (how.has(O_NOATIME) && !user.acts_as_owner(stored_status(inode).st_uid)) return -EPERM;
   const bool can_be_direct = inode.stored() != nullptr && inode.type() == S_IFREG;
   return how.has(O_DIRECT) && !can_be_direct ? -EINVAL : 0;
 }
@@ -112,7 +110,8 @@ Task<SysResult> create_and_open(Call call, Place place, Opening how) {
   // Another call may have created it meanwhile.
   if (created != -EEXIST || how.has(O_EXCL)) co_return created;
   Inode& inode = place.found->inode();
-  if (const SysResult error = check_open(inode, how); error < 0) co_return error;
+  if (const SysResult error = check_open(call.process.credentials(), *place.found, how); error < 0)
+    co_return error;
   if (inode.type() != S_IFREG) co_return -ENXIO;
   if (const SysResult error = prepare_content(*inode.stored(), how); error < 0) co_return error;
   co_return co_await open_on_disk(call, place.found, how);
@@ -120,11 +119,12 @@ Task<SysResult> create_and_open(Call call, Place place, Opening how) {
 
 SysResult open_temporary(const Call& call, const DentryPtr& directory, Opening how) {
   if (!directory->inode().is_directory()) return -ENOTDIR;
-  if (!permits(directory->inode(), W_OK | X_OK)) return -EACCES;
+  if (const SysResult error = check_access(call.process.credentials(), *directory, W_OK | X_OK))
+    return error;
   const StoredInode* const stored = directory->inode().stored();
   if (stored == nullptr) return -EOPNOTSUPP;
   if (directory->is_removed()) return -EPERM;
-  const DentryPtr file = create_unnamed(call.process.env, stored->store, directory,
+  const DentryPtr file = create_unnamed(caller_of(call), stored->store, directory,
                                         how.mode & ~call.process.file_system.umask, "");
   file->inode().stored()->can_get_name = !how.has(O_EXCL);
   return add_descriptor(call, make_regular_file(call, file, how), how);
@@ -150,7 +150,8 @@ SysResult open_named_pipe(const Call& call, const DentryPtr& file, Opening how) 
 
 SysResult open_existing(const Call& call, const DentryPtr& file, Opening how) {
   Inode& inode = file->inode();
-  if (const SysResult error = check_open(inode, how); error < 0) return error;
+  if (const SysResult error = check_open(call.process.credentials(), *file, how); error < 0)
+    return error;
   if (inode.is_directory()) {
     call.process.can_be_prepared = false;  // each start must cause the event
     report_event(*file, IN_OPEN);
@@ -249,7 +250,7 @@ SysResult sys_memfd_create(const Call& call, GuestString name,
   const OrErrno<std::string> text = call.string(name, longest_name);
   if (!text) return text.error() == -ENAMETOOLONG ? -EINVAL : text.error();
   const FsContext& context = call.process.file_system;
-  const DentryPtr file = create_unnamed(call.process.env, context.mounts().memfd_store(),
+  const DentryPtr file = create_unnamed(caller_of(call), context.mounts().memfd_store(),
                                         context.root(), ACCESSPERMS, "memfd:" + *text);
   if (flags.has(MFD_ALLOW_SEALING)) file->inode().stored()->metadata.seals = 0;
   return call.process.files.add(std::make_shared<RegularFile>(file, O_RDWR | large_file_flag),

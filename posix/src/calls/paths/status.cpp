@@ -8,6 +8,7 @@
 #include <climits>
 #include <span>
 #include <string>
+#include <tuple>
 
 #include "calls/paths/lookup.hpp"
 #include "calls/paths/path_calls.hpp"
@@ -23,9 +24,9 @@ statx_timestamp to_statx_time(const timespec& time) noexcept {
   return made;
 }
 
-struct statx extended_status(const Dentry& file) {
-  struct stat from{};
-  file.inode().status(from);
+struct statx extended_status(const Credentials& user, const Dentry& file) {
+  struct stat from = stored_status(file.inode());
+  user.show_owner(from);
   struct statx to{};
   to.stx_mask = STATX_BASIC_STATS;
   to.stx_blksize = static_cast<std::uint32_t>(from.st_blksize);
@@ -54,7 +55,7 @@ struct statx extended_status(const Dentry& file) {
   return to;
 }
 
-long file_system_type(const Inode& inode) noexcept {
+long file_system_type(Inode& inode) noexcept {
   switch (device_of(inode)) {
     case disk_device:
       return EXT4_SUPER_MAGIC;
@@ -69,6 +70,8 @@ long file_system_type(const Inode& inode) noexcept {
     case memfd_device:
       return TMPFS_MAGIC;
     default:
+      if (const StoredInode* const stored = inode.stored())
+        return stored->store->shared_locks != nullptr ? EXT4_SUPER_MAGIC : TMPFS_MAGIC;
       if (inode.type() == S_IFIFO) return PIPEFS_MAGIC;
       return inode.type() == S_IFSOCK ? SOCKFS_MAGIC : ANON_INODE_FS_MAGIC;
   }
@@ -83,7 +86,7 @@ SysResult report_file_system(const Call& call, const OrErrno<DentryPtr>& file,
   status.f_type = file_system_type(inode);
   status.f_bsize = status.f_frsize = HostDisk::page_bytes;
   status.f_namelen = NAME_MAX;
-  status.f_flags = valid_flags | ST_RELATIME;
+  status.f_flags = valid_flags | ST_RELATIME | ((*file)->is_read_only ? ST_RDONLY : 0);
   status.f_fsid = {{static_cast<int>(device_of(inode)), 0}};
   if (const StoredInode* const stored = inode.stored()) {
     const HostDisk& disk = stored->disk();
@@ -110,6 +113,7 @@ SysResult sys_fstat(const Call& call, Fd fd, GuestPtr<struct stat> status) {
   if (file == nullptr) return -EBADF;
   struct stat found{};
   const SysResult result = status_of(*file, found);
+  call.process.credentials().show_owner(found);
   return result < 0 ? result : call.write(status, found);
 }
 
@@ -125,6 +129,7 @@ SysResult sys_newfstatat(const Call& call, DirFd directory, GuestString path,
   if (!file) return file.error();
   struct stat found{};
   (*file)->inode().status(found);
+  call.process.credentials().show_owner(found);
   return call.write(status, found);
 }
 
@@ -133,7 +138,8 @@ SysResult sys_statx(const Call& call, DirFd directory, GuestString path,
   if ((mask & STATX__RESERVED) != 0 || flags.unknown() != 0) return -EINVAL;
   if (flags.has(AT_STATX_FORCE_SYNC) && flags.has(AT_STATX_DONT_SYNC)) return -EINVAL;
   const OrErrno<DentryPtr> file = find_path(call, directory, path, flags.value);
-  return file ? call.write(status, extended_status(**file)) : file.error();
+  return file ? call.write(status, extended_status(call.process.credentials(), **file))
+              : file.error();
 }
 
 SysResult sys_statfs(const Call& call, GuestString path, GuestPtr<struct statfs> status) {
@@ -154,13 +160,21 @@ SysResult sys_faccessat(const Call& call, DirFd directory, GuestString path,
   return sys_faccessat2(call, directory, path, wanted, {});
 }
 
-// AT_EACCESS makes no difference, because the real and the effective ids are equal.
+// Without AT_EACCESS, the real ids count for the whole path.
 SysResult sys_faccessat2(const Call& call, DirFd directory, GuestString path,
                          Flags<permission_names> wanted, Flags<access_flag_names> flags) {
   if (wanted.unknown() != 0 || flags.unknown() != 0) return -EINVAL;
+  Credentials& user = call.process.credentials();
+  const std::tuple before(user.user.files, user.group.files, user.effective);
+  if (!flags.has(AT_EACCESS)) {
+    user.user.files = user.user.real;
+    user.group.files = user.group.real;
+    user.effective = user.user.real == 0 ? user.permitted : 0;
+  }
   const OrErrno<DentryPtr> file = find_path(call, directory, path, flags.value);
-  if (!file) return file.error();
-  return permits((*file)->inode(), wanted.value) ? 0 : -EACCES;
+  const SysResult result = file ? check_access(user, **file, wanted.value) : file.error();
+  std::tie(user.user.files, user.group.files, user.effective) = before;
+  return result;
 }
 
 SysResult sys_readlink(const Call& call, GuestString path, GuestPtr<char> target, int size) {

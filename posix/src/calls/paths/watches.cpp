@@ -37,7 +37,7 @@ SysResult sys_inotify_add_watch(const Call& call, Fd fd, GuestString path,
                                             mask.has(IN_DONT_FOLLOW) ? AT_SYMLINK_NOFOLLOW : 0);
   if (!file) return file.error();
   if (mask.has(IN_ONLYDIR) && !(*file)->inode().is_directory()) return -ENOTDIR;
-  if (!permits((*file)->inode(), R_OK)) return -EACCES;
+  if (!permits(call.process.credentials(), (*file)->inode(), R_OK)) return -EACCES;
   return (*inotify)->add_watch((*file)->shared_inode(), mask.value);
 }
 

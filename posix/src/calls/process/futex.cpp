@@ -10,6 +10,8 @@
 
 #include "calls/process/threads.hpp"
 #include "files/times.hpp"
+#include "fs/mounts.hpp"
+#include "piccolo/net_sim/host_info.hpp"
 #include "process/deadline.hpp"
 #include "time/clocks.hpp"
 
@@ -26,11 +28,25 @@ struct FutexTimeout {
   std::optional<ClockBase> absolute_on;
 };
 
+// Each host has its own futexes, so a second one could not wake the first.
+bool is_used_by_other_host(const Process& process, std::uint64_t address) {
+  const Mounts& mounts = process.file_system.mounts();
+  if (mounts.of_container().empty()) return false;
+  const auto* const found = std::as_const(*process.memory).areas().find(address);
+  if (found == nullptr || !found->second.is_shared) return false;
+  Store* const store = mounts.shared_store(found->second.object->name.device);
+  if (store == nullptr) return false;
+  if (store->futex_host.empty()) store->futex_host = host_name(process.env);
+  return store->futex_host != host_name(process.env);
+}
+
 OrErrno<FutexWord> find_word(const Call& call, std::uint64_t address, bool is_private) {
   if (address % sizeof(std::uint32_t) != 0) return std::unexpected(-EINVAL);
   if (address >= end_of_user_addresses) return std::unexpected(-EFAULT);
   if (is_private) return FutexWord{address, {call.process.memory.get(), address, true}};
   if (!call.process.read_value<std::uint32_t>(address)) return std::unexpected(-EFAULT);
+  if (is_used_by_other_host(call.process, address))
+    return std::unexpected(call.refuse(ENOSYS, "futexes of several hosts in a shared volume"));
   return FutexWord{address, call.process.futex_place(address)};
 }
 

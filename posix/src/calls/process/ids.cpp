@@ -18,7 +18,7 @@ struct Membership {
 
 std::optional<Membership> membership_of(const Call& call, int pid) {
   const ProcessTable& table = call.process.table;
-  if (pid == init_id) return Membership{init_id, init_id};
+  if (table.is_implicit_init(pid)) return Membership{init_id, init_id};
   if (const Zombie* const zombie = table.find_zombie(pid))
     return Membership{zombie->group, zombie->session};
   const Process* process = pid == 0 ? &call.process : table.find(pid);
@@ -97,7 +97,7 @@ SysResult sys_pidfd_getfd(const Call& call, Fd pidfd, int target, unsigned flags
   if (flags != 0) return -EINVAL;
   const int pid = process_of_file(call.file(pidfd));
   if (pid == 0) return -EBADF;
-  if (pid == init_id) return -EPERM;
+  if (call.process.table.is_implicit_init(pid)) return -EPERM;
   const Process* const owner = call.process.table.find(pid);
   if (owner == nullptr) return -ESRCH;
   if (owner != &call.process && !owner->options.is_dumpable) return -EPERM;

@@ -1,4 +1,4 @@
-// Sending signals. All processes of a host have the same user, so only init is out of reach.
+// Sending signals.
 
 #include <algorithm>
 #include <cerrno>
@@ -18,6 +18,35 @@ namespace {
 
 bool can_be_sent(int signal) noexcept { return signal == 0 || is_signal(signal); }
 
+// `thread` is 0 for the whole process.
+SysResult send_if_permitted(const Call& call, Process& receiver, const siginfo_t& info,
+                            int thread = 0) {
+  const bool continues = info.si_signo == SIGCONT && receiver.session == call.process.session;
+  if (!continues && !call.process.credentials().may_signal(receiver.credentials())) return -EPERM;
+  return std::min(0, receiver.send_signal(info, thread));
+}
+
+// In a container, it passes the signal on as tini does.
+SysResult signal_implicit_init(const Call& call, siginfo_t info) {
+  const ProcessTable& table = call.process.table;
+  Process* const child = table.find(table.child_of_init);
+  if (child == nullptr) return -EPERM;
+  if (info.si_signo == SIGKILL || info.si_signo == SIGSTOP || info.si_signo == SIGCHLD) return 0;
+  info.si_pid = init_id;
+  return send_if_permitted(call, *child, info);
+}
+
+SysResult signal_members(const Call& call, int group, const siginfo_t& info) {
+  const ProcessTable& table = call.process.table;
+  bool has_sent = std::ranges::any_of(
+      table.zombies(), [group](const auto& each) { return each.second.group == group; });
+  for (const auto& [id, process] : table.processes()) {
+    if (process->group == group && send_if_permitted(call, *process, info) != -EPERM)
+      has_sent = true;
+  }
+  return has_sent ? 0 : -EPERM;
+}
+
 // The id of any thread stands for its process.
 SysResult signal_process(const Call& call, int pid, const siginfo_t& info) {
   const ProcessTable& table = call.process.table;
@@ -25,8 +54,8 @@ SysResult signal_process(const Call& call, int pid, const siginfo_t& info) {
   if (process == nullptr) process = table.find_thread(pid).process;
   if (process == nullptr && pid != init_id && table.find_zombie(pid) == nullptr) return -ESRCH;
   if (!can_be_sent(info.si_signo)) return -EINVAL;
-  if (pid == init_id) return -EPERM;
-  return process == nullptr ? 0 : std::min(0, process->send_signal(info));
+  if (table.is_implicit_init(pid)) return signal_implicit_init(call, info);
+  return process == nullptr ? 0 : send_if_permitted(call, *process, info);
 }
 
 // `pid` is 0 if any process may have the thread.
@@ -38,16 +67,19 @@ SysResult signal_thread(const Call& call, int pid, int tid, const siginfo_t& inf
   const bool is_main = (pid == 0 || pid == tid) && process_exists(table, tid);
   if (!is_running && !is_main) return -ESRCH;
   if (!can_be_sent(info.si_signo)) return -EINVAL;
-  if (tid == init_id) return -EPERM;
-  return is_running ? std::min(0, process->send_signal(info, tid)) : 0;
+  if (table.is_implicit_init(tid)) return signal_implicit_init(call, info);
+  return is_running ? send_if_permitted(call, *process, info, tid) : 0;
 }
 
 SysResult signal_all_others(const Call& call, const siginfo_t& info) {
   const ProcessTable& table = call.process.table;
-  if (table.processes().size() + table.zombies().size() == 1) return -ESRCH;
+  const auto is_other = [&call](const auto& each) {
+    return each.first != call.process.id && each.first != init_id;
+  };
+  if (table.zombies().empty() && std::ranges::none_of(table.processes(), is_other)) return -ESRCH;
   if (!can_be_sent(info.si_signo)) return -EINVAL;
-  for (const auto& [id, process] : table.processes()) {
-    if (id != call.process.id) process->send_signal(info);
+  for (const auto& each : table.processes()) {
+    if (is_other(each)) send_if_permitted(call, *each.second, info);
   }
   return 0;
 }
@@ -81,25 +113,24 @@ bool is_forged(const Call& call, const siginfo_t& info, int receiver) noexcept {
 }  // namespace
 
 SysResult sys_kill(const Call& call, int pid, SignalNumber signal) {
-  const siginfo_t info = signal_from(call.process.id, signal.value);
+  const siginfo_t info = call.process.own_signal(signal.value);
   if (pid > 0) return signal_process(call, pid, info);
   if (pid == -1) return signal_all_others(call, info);
   if (pid == INT_MIN) return -ESRCH;
   const int group = pid == 0 ? call.process.group : -pid;
   if (call.process.table.session_of(group) == 0) return -ESRCH;
   if (!can_be_sent(signal.value)) return -EINVAL;
-  call.process.table.signal_group(group, info);
-  return 0;
+  return signal_members(call, group, info);
 }
 
 SysResult sys_tkill(const Call& call, int tid, SignalNumber signal) {
   if (tid <= 0) return -EINVAL;
-  return signal_thread(call, 0, tid, signal_from(call.process.id, signal.value, SI_TKILL));
+  return signal_thread(call, 0, tid, call.process.own_signal(signal.value, SI_TKILL));
 }
 
 SysResult sys_tgkill(const Call& call, int pid, int tid, SignalNumber signal) {
   if (pid <= 0 || tid <= 0) return -EINVAL;
-  return signal_thread(call, pid, tid, signal_from(call.process.id, signal.value, SI_TKILL));
+  return signal_thread(call, pid, tid, call.process.own_signal(signal.value, SI_TKILL));
 }
 
 SysResult sys_rt_sigqueueinfo(const Call& call, int pid, SignalNumber signal,
@@ -127,7 +158,7 @@ SysResult sys_pidfd_send_signal(const Call& call, Fd pidfd, SignalNumber signal,
   const File* const file = call.file(pidfd);
   const int pid = std::max(process_of_file(file), process_of_directory(file));
   if (pid == 0) return -EBADF;
-  if (!info) return signal_process(call, pid, signal_from(call.process.id, signal.value));
+  if (!info) return signal_process(call, pid, call.process.own_signal(signal.value));
   const auto given = read_signal_info(call, info);
   if (!given) return given.error();
   if (given->si_signo != signal.value) return -EINVAL;

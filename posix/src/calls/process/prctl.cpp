@@ -1,4 +1,4 @@
-// prctl(2) and arch_prctl(2), for a user without capabilities.
+// prctl(2) and arch_prctl(2).
 
 #include <linux/capability.h>
 #include <linux/securebits.h>
@@ -12,8 +12,6 @@
 
 namespace piccolo::posix {
 namespace {
-
-constexpr std::uint64_t last_capability = CAP_CHECKPOINT_RESTORE;
 
 struct PrctlArguments {
   std::uint64_t first = 0;
@@ -59,12 +57,66 @@ SysResult set_machine_check_policy(ThreadOptions& options, const PrctlArguments&
   return 0;
 }
 
-// The ambient set is empty, and stays so.
-SysResult ambient_capabilities(const PrctlArguments& given) noexcept {
-  if (given.first == PR_CAP_AMBIENT_CLEAR_ALL) return given.has_only(1) ? 0 : -EINVAL;
+SysResult ambient_capabilities(Credentials& own, const PrctlArguments& given) noexcept {
+  if (given.first == PR_CAP_AMBIENT_CLEAR_ALL) {
+    if (!given.has_only(1)) return -EINVAL;
+    own.ambient = 0;
+    return 0;
+  }
   if (given.second > last_capability || !given.has_only(2)) return -EINVAL;
-  if (given.first == PR_CAP_AMBIENT_RAISE) return -EPERM;
-  return given.first == PR_CAP_AMBIENT_IS_SET || given.first == PR_CAP_AMBIENT_LOWER ? 0 : -EINVAL;
+  const CapabilitySet one = capability_set(given.second);
+  switch (given.first) {
+    case PR_CAP_AMBIENT_IS_SET:
+      return (own.ambient & one) != 0 ? 1 : 0;
+    case PR_CAP_AMBIENT_LOWER:
+      own.ambient &= ~one;
+      return 0;
+    case PR_CAP_AMBIENT_RAISE:
+      if ((own.permitted & own.inheritable & one) == 0 ||
+          (own.secure_bits & SECBIT_NO_CAP_AMBIENT_RAISE) != 0)
+        return -EPERM;
+      own.ambient |= one;
+      return 0;
+    default:
+      return -EINVAL;
+  }
+}
+
+// Empty if it does not concern capabilities.
+std::optional<SysResult> capability_option(const Call& call, int option,
+                                           const PrctlArguments& given) {
+  constexpr std::uint64_t lock_bits = 0xaa;  // each is above the secure bit that it locks
+  constexpr std::uint64_t keep_bit = SECBIT_KEEP_CAPS;
+  Credentials& own = call.process.credentials();
+  bool& keeps = call.thread.options.keeps_capabilities;
+  const std::uint64_t bits = own.secure_bits | (keeps ? keep_bit : 0);
+  const std::uint64_t locked = (bits & lock_bits) | (bits & lock_bits) >> 1U;
+  switch (option) {
+    case PR_CAPBSET_READ:
+      if (given.first > last_capability) return -EINVAL;
+      return (own.bounding & capability_set(given.first)) != 0 ? 1 : 0;
+    case PR_CAPBSET_DROP:
+      if (!own.can(CAP_SETPCAP)) return -EPERM;
+      if (given.first > last_capability) return -EINVAL;
+      own.bounding &= ~capability_set(given.first);
+      return 0;
+    case PR_CAP_AMBIENT:
+      return ambient_capabilities(own, given);
+    case PR_SET_KEEPCAPS:
+      return given.first <= 1 && (locked & keep_bit) != 0 ? -EPERM : set_switch(keeps, given.first);
+    case PR_GET_KEEPCAPS:
+      return keeps ? 1 : 0;
+    case PR_SET_SECUREBITS:
+      if (!own.can(CAP_SETPCAP) || given.first > UINT8_MAX || ((given.first ^ bits) & locked) != 0)
+        return -EPERM;
+      own.secure_bits = static_cast<std::uint32_t>(given.first & ~keep_bit);
+      keeps = (given.first & keep_bit) != 0;
+      return 0;
+    case PR_GET_SECUREBITS:
+      return static_cast<SysResult>(bits);
+    default:
+      return std::nullopt;
+  }
 }
 
 // Empty if the answer depends on the process.
@@ -78,12 +130,6 @@ std::optional<SysResult> constant_option(const Call& call, int option,
       return 0;
     case PR_SET_TIMING:
       return given.first == PR_TIMING_STATISTICAL ? 0 : -EINVAL;
-    case PR_CAPBSET_READ:
-      return given.first <= last_capability ? 1 : -EINVAL;
-    case PR_CAP_AMBIENT:
-      return ambient_capabilities(given);
-    case PR_CAPBSET_DROP:
-    case PR_SET_SECUREBITS:
     case PR_SET_MM:
     case PR_SET_IO_FLUSHER:
     case PR_GET_IO_FLUSHER:
@@ -119,12 +165,6 @@ std::optional<SysResult> thread_option(const Call& call, int option, const Prctl
       return set_thread_name(call, given.first);
     case PR_GET_NAME:
       return get_thread_name(call, given.first);
-    case PR_SET_KEEPCAPS:
-      return set_switch(options.keeps_capabilities, given.first);
-    case PR_GET_KEEPCAPS:
-      return options.keeps_capabilities ? 1 : 0;
-    case PR_GET_SECUREBITS:
-      return options.keeps_capabilities ? SECBIT_KEEP_CAPS : 0;
     case PR_SET_TIMERSLACK:
       options.timer_slack = given.first == 0 ? options.default_timer_slack : given.first;
       return 0;
@@ -187,6 +227,7 @@ SysResult sys_prctl(const Call& call, Symbol<prctl_options> option, std::uint64_
                     std::uint64_t second, std::uint64_t third, std::uint64_t fourth) {
   const PrctlArguments given{first, second, third, fourth};
   if (const auto result = constant_option(call, option.value, given)) return *result;
+  if (const auto result = capability_option(call, option.value, given)) return *result;
   if (const auto result = thread_option(call, option.value, given)) return *result;
   return process_option(call, option.value, given);
 }

@@ -36,7 +36,7 @@ SysResult sys_set_robust_list(const Call& call, Address head, std::size_t size) 
 
 SysResult sys_get_robust_list(const Call& call, int tid, GuestPtr<std::uint64_t> head,
                               GuestPtr<std::size_t> size) {
-  if (tid == init_id) return -EPERM;
+  if (call.process.table.is_implicit_init(tid)) return -EPERM;
   const Thread* const thread = tid == 0 ? &call.thread : call.process.table.find_thread(tid).thread;
   if (thread == nullptr) return -ESRCH;
   if (call.write(size, sizeof(robust_list_head)) < 0) return -EFAULT;

@@ -32,13 +32,14 @@ struct ChildEvent {
   SysResult result = 0;  // the id of the child; 0 if none has changed; an error; `call_waits`
   int status = 0;
   CpuTime used = {};
+  uid_t user = 0;
 };
 
 std::optional<ChildEvent> take_ended_child(const Call& call, const ChildFilter& filter) {
   ProcessTable& table = call.process.table;
   for (const auto& [id, zombie] : table.zombies()) {
     if (!filter.accepts(call, zombie)) continue;
-    const ChildEvent event{id, zombie.status, zombie.used};
+    const ChildEvent event{id, zombie.status, zombie.used, zombie.credentials.user.real};
     if (filter.options.has(WNOWAIT)) return event;
     call.process.timers.children += zombie.used;
     table.reap(zombie.id);
@@ -60,7 +61,7 @@ ChildEvent wait_for_child(const Call& call, const ChildFilter& filter) {
     const int status = *child.unreported_status;
     if (!options.has(WIFSTOPPED(status) ? WUNTRACED : WCONTINUED)) continue;
     if (!options.has(WNOWAIT)) child.unreported_status.reset();
-    return {child.id, status, child.timers.used_with_children()};
+    return {child.id, status, child.timers.used_with_children(), child.credentials().user.real};
   }
   if (!has_child) return {-ECHILD};
   if (options.has(WNOHANG)) return {0};
@@ -71,9 +72,9 @@ ChildEvent wait_for_child(const Call& call, const ChildFilter& filter) {
 // Leaves the other fields as they are.
 SysResult write_child_info(const Call& call, GuestPtr<siginfo_t> to, const ChildEvent& event) {
   constexpr std::size_t up_to_status = 28;
-  const siginfo_t info = event.result > 0
-                             ? child_signal(static_cast<int>(event.result), event.status, {})
-                             : siginfo_t{};
+  const siginfo_t info =
+      event.result > 0 ? child_signal(static_cast<int>(event.result), event.user, event.status, {})
+                       : siginfo_t{};
   const auto bytes = std::as_bytes(std::span(&info, 1)).first(up_to_status);
   return !to || call.process.write(to.address, bytes) ? 0 : -EFAULT;
 }

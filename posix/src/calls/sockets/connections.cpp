@@ -61,6 +61,8 @@ SysResult check_internet_protocol(const Call& call, const SocketKind& kind) {
   const int ping = kind.family == AF_INET ? int{IPPROTO_ICMP} : int{IPPROTO_ICMPV6};
   if (kind.protocol < 0 || kind.protocol >= IPPROTO_MAX) return -EINVAL;
   if (kind.type == SOCK_PACKET && kind.family == AF_INET) return -EPERM;
+  if (kind.type == SOCK_RAW && kind.protocol != 0 && call.process.credentials().can(CAP_NET_RAW))
+    return call.refuse(EPERM, "SOCK_RAW");
   if (kind.type == SOCK_RAW) return kind.protocol == 0 ? -EPROTONOSUPPORT : -EPERM;
   if (kind.protocol == IPPROTO_SCTP) return call.refuse(EPROTONOSUPPORT, "IPPROTO_SCTP");
   if (kind.type != SOCK_STREAM && kind.type != SOCK_DGRAM) return -ESOCKTNOSUPPORT;

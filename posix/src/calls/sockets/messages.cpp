@@ -45,7 +45,7 @@ bool is_compat(SocketMessageFlags flags) noexcept { return flags.value < 0; }
 // ---- sending ----
 
 SysResult address_unix_message(const Call& call, UnixSocket& socket, Message& message) {
-  message.sender = credentials_of(call);
+  if (!message.has_explicit_sender) message.sender = credentials_of(call);
   if (socket.type == SOCK_STREAM) return 0;
   message.time = call.process.env.clock.wall_now();
   name_if_needed(call, socket);

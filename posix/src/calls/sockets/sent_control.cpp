@@ -47,10 +47,13 @@ SysResult read_unix_control(const Call& call, const Control& control, Message& i
   if (control.type != SCM_CREDENTIALS || !claimed) return -EINVAL;
   if (claimed->uid == static_cast<uid_t>(-1) || claimed->gid == static_cast<gid_t>(-1))
     return -EINVAL;
-  const ucred real = credentials_of(call);
+  const Credentials& own = call.process.credentials();
   into.has_explicit_sender = true;
-  return claimed->pid == real.pid && claimed->uid == real.uid && claimed->gid == real.gid ? 0
-                                                                                          : -EPERM;
+  const bool is_allowed = claimed->pid == call.process.id &&
+                          (own.user.has(claimed->uid) || own.can(CAP_SETUID)) &&
+                          (own.group.has(claimed->gid) || own.can(CAP_SETGID));
+  if (is_allowed) into.sender = claimed;
+  return is_allowed ? 0 : -EPERM;
 }
 
 // __sock_cmsg_send()

@@ -5,7 +5,6 @@
 #include <cerrno>
 
 #include "calls/io/open_files.hpp"
-#include "process/identity.hpp"
 
 namespace piccolo::posix {
 
@@ -51,7 +50,8 @@ SysResult write_socket_address(const Call& call, const SocketAddress& address,
 }
 
 ucred credentials_of(const Call& call) noexcept {
-  return {call.process.id, Identity::user, Identity::group};
+  const Credentials& own = call.process.credentials();
+  return {call.process.id, own.user.effective, own.group.effective};
 }
 
 }  // namespace piccolo::posix

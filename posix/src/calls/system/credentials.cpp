@@ -1,18 +1,46 @@
-// An ordinary user can only switch between the ids that it has, and here these are all the same.
+// The ids and capabilities of a process: see credentials(7).
 
-#include <cerrno>
+#include <algorithm>
+#include <vector>
 
 #include "calls/call.hpp"
 #include "calls/system/system.hpp"
-#include "process/identity.hpp"
 #include "process/process_table.hpp"
 
 namespace piccolo::posix {
 namespace {
 
-static_assert(Identity::user == Identity::group);
+constexpr int unchanged_argument = -1;
 
-constexpr int unchanged_id = -1;
+const Ids& ids_of(const Call& call, IdKind kind) noexcept {
+  const Credentials& own = call.process.credentials();
+  return kind == IdKind::user ? own.user : own.group;
+}
+
+bool can_take_any(const Call& call, IdKind kind) noexcept {
+  return call.process.credentials().can(kind == IdKind::user ? CAP_SETUID : CAP_SETGID);
+}
+
+std::uint32_t id_or(int given, std::uint32_t otherwise) noexcept {
+  return given == unchanged_argument ? otherwise : static_cast<std::uint32_t>(given);
+}
+
+// The C library repeats the call in each thread, so any of them may be the first.
+SysResult commit_ids(const Call& call, IdKind kind, Ids to) {
+  Process& process = call.process;
+  to.files = to.effective;
+  if (to.effective != ids_of(call, kind).effective) {
+    process.options.is_dumpable = false;
+    process.options.signal_at_end_of_parent = 0;
+  }
+  const auto keeps = [](const Thread& each) { return each.options.keeps_capabilities; };
+  if (kind == IdKind::user) {
+    process.credentials().change_user(to, std::ranges::any_of(process.threads(), keeps));
+  } else {
+    process.credentials().group = to;
+  }
+  return 0;
+}
 
 // How many structures of capabilities the caller has. For an unknown version, this writes the
 // preferred one into the header.
@@ -28,42 +56,88 @@ OrErrno<std::size_t> capability_words(const Call& call, GuestPtr<__user_cap_head
 
 }  // namespace
 
-SysResult sys_getuid(const Call& /*call*/) { return Identity::user; }
-
-SysResult sys_getresuid(const Call& call, GuestPtr<uid_t> real, GuestPtr<uid_t> effective,
-                        GuestPtr<uid_t> saved) {
-  for (const GuestPtr<uid_t> each : {real, effective, saved}) {
-    if (call.write(each, Identity::user) < 0) return -EFAULT;
-  }
-  return 0;
+template <IdKind Kind>
+SysResult IdCalls<Kind>::get_real(const Call& call) {
+  return ids_of(call, Kind).real;
 }
 
-SysResult sys_setuid(const Call& call, int id) {
-  return id == unchanged_id ? -EINVAL : sys_setresuid(call, id, id, id);
+template <IdKind Kind>
+SysResult IdCalls<Kind>::get_effective(const Call& call) {
+  return ids_of(call, Kind).effective;
 }
 
-SysResult sys_setreuid(const Call& call, int real, int effective) {
-  return sys_setresuid(call, real, effective, unchanged_id);
+template <IdKind Kind>
+SysResult IdCalls<Kind>::get_all(const Call& call, GuestPtr<uid_t> real, GuestPtr<uid_t> effective,
+                                 GuestPtr<uid_t> saved) {
+  const Ids& ids = ids_of(call, Kind);
+  if (call.write(real, ids.real) < 0 || call.write(effective, ids.effective) < 0) return -EFAULT;
+  return call.write(saved, ids.saved);
 }
 
-SysResult sys_setresuid(const Call& /*call*/, int real, int effective, int saved) {
-  for (const int each : {real, effective, saved}) {
-    if (each != unchanged_id && static_cast<uid_t>(each) != Identity::user) return -EPERM;
-  }
-  return 0;
+template <IdKind Kind>
+SysResult IdCalls<Kind>::set(const Call& call, int id) {
+  if (id == unchanged_argument) return -EINVAL;
+  const auto wanted = static_cast<std::uint32_t>(id);
+  if (can_take_any(call, Kind)) return commit_ids(call, Kind, Ids::all(wanted));
+  const Ids& now = ids_of(call, Kind);
+  if (wanted != now.real && wanted != now.saved) return -EPERM;
+  return commit_ids(call, Kind, {now.real, wanted, now.saved});
+}
+
+template <IdKind Kind>
+SysResult IdCalls<Kind>::set_real_and_effective(const Call& call, int real, int effective) {
+  const Ids& now = ids_of(call, Kind);
+  Ids to{id_or(real, now.real), id_or(effective, now.effective), now.saved};
+  const bool has_both = (to.real == now.real || to.real == now.effective) && now.has(to.effective);
+  if (!has_both && !can_take_any(call, Kind)) return -EPERM;
+  if (real != unchanged_argument || id_or(effective, now.real) != now.real) to.saved = to.effective;
+  return commit_ids(call, Kind, to);
+}
+
+template <IdKind Kind>
+SysResult IdCalls<Kind>::set_all(const Call& call, int real, int effective, int saved) {
+  const Ids& now = ids_of(call, Kind);
+  const Ids to{id_or(real, now.real), id_or(effective, now.effective), id_or(saved, now.saved)};
+  const bool has_all = now.has(to.real) && now.has(to.effective) && now.has(to.saved);
+  return has_all || can_take_any(call, Kind) ? commit_ids(call, Kind, to) : -EPERM;
 }
 
 // Returns the old id, whether or not it has changed.
-SysResult sys_setfsuid(const Call& /*call*/, int /*id*/) { return Identity::user; }
+template <IdKind Kind>
+SysResult IdCalls<Kind>::set_for_files(const Call& call, int id) {
+  const Ids before = ids_of(call, Kind);
+  const std::uint32_t wanted = id_or(id, before.files);
+  if (!before.has(wanted) && !can_take_any(call, Kind)) return before.files;
+  if constexpr (Kind == IdKind::user) {
+    call.process.credentials().change_user_of_files(wanted);
+  } else {
+    call.process.credentials().group.files = wanted;
+  }
+  return before.files;
+}
+
+template struct IdCalls<IdKind::user>;
+template struct IdCalls<IdKind::group>;
 
 SysResult sys_getgroups(const Call& call, int size, GuestPtr<gid_t> groups) {
-  if (size < 0) return -EINVAL;
-  return size > 0 && call.write(groups, Identity::group) < 0 ? -EFAULT : 1;
+  const std::vector<gid_t>& own = call.process.credentials().groups;
+  if (size == 0) return std::ssize(own);
+  if (size < std::ssize(own)) return -EINVAL;
+  return call.process.write(groups.address, std::as_bytes(std::span(own))) ? std::ssize(own)
+                                                                           : -EFAULT;
 }
 
 // Needs CAP_SETGID even if nothing would change.
-SysResult sys_setgroups(const Call& /*call*/, int /*size*/, GuestPtr<const gid_t> /*groups*/) {
-  return -EPERM;
+SysResult sys_setgroups(const Call& call, int size, GuestPtr<const gid_t> groups) {
+  constexpr int most_groups = 65'536;  // NGROUPS_MAX
+  if (!can_take_any(call, IdKind::group)) return -EPERM;
+  if (size < 0 || size > most_groups) return -EINVAL;
+  std::vector<gid_t> wanted(static_cast<std::size_t>(size));
+  if (!call.process.read(std::as_writable_bytes(std::span(wanted)), groups.address)) return -EFAULT;
+  std::ranges::sort(wanted);
+  if (!wanted.empty() && wanted.back() == unchanged_id) return -EINVAL;
+  call.process.credentials().groups = std::move(wanted);
+  return 0;
 }
 
 SysResult sys_capget(const Call& call, GuestPtr<__user_cap_header_struct> header,
@@ -74,9 +148,16 @@ SysResult sys_capget(const Call& call, GuestPtr<__user_cap_header_struct> header
   const auto given = call.read(header);
   if (!given) return -EFAULT;
   if (given->pid < 0) return -EINVAL;
-  if (given->pid > 1 && call.process.table.find_thread(given->pid).thread == nullptr) return -ESRCH;
+  const Process* const process =
+      given->pid == 0 ? &call.process : call.process.table.find_thread(given->pid).process;
+  if (process == nullptr && given->pid != init_id) return -ESRCH;
+  const Credentials its = process != nullptr ? process->credentials() : Credentials();
   for (std::size_t i = 0; i < *words; ++i) {
-    if (call.write(data + i, {}) < 0) return -EFAULT;
+    const auto word = [i](CapabilitySet set) {
+      return static_cast<std::uint32_t>(set >> (32 * i));
+    };
+    if (call.write(data + i, {word(its.effective), word(its.permitted), word(its.inheritable)}) < 0)
+      return -EFAULT;
   }
   return 0;
 }
@@ -88,14 +169,28 @@ SysResult sys_capset(const Call& call, GuestPtr<__user_cap_header_struct> header
   const auto given = call.read(header);
   if (!given) return -EFAULT;
   if (given->pid != 0 && given->pid != call.thread.id) return -EPERM;
-  std::uint32_t wanted = 0;
+  CapabilitySet effective = 0;
+  CapabilitySet permitted = 0;
+  CapabilitySet inheritable = 0;
   for (std::size_t i = 0; i < *words; ++i) {
     const auto sets = call.read(data + i);
     if (!sets) return -EFAULT;
-    const std::uint32_t known = i == 0 ? UINT32_MAX : (1U << (CAP_CHECKPOINT_RESTORE - 31)) - 1;
-    wanted |= (sets->effective | sets->permitted | sets->inheritable) & known;
+    const auto set = [i](CapabilitySet word) { return word << (32 * i) & all_capabilities; };
+    effective |= set(sets->effective);
+    permitted |= set(sets->permitted);
+    inheritable |= set(sets->inheritable);
   }
-  return wanted == 0 ? 0 : -EPERM;
+  Credentials& own = call.process.credentials();
+  const CapabilitySet can_inherit =
+      own.bounding & (own.can(CAP_SETPCAP) ? all_capabilities : own.permitted);
+  if ((inheritable & ~(own.inheritable | can_inherit)) != 0 || (permitted & ~own.permitted) != 0 ||
+      (effective & ~permitted) != 0)
+    return -EPERM;
+  own.effective = effective;
+  own.permitted = permitted;
+  own.inheritable = inheritable;
+  own.ambient &= permitted & inheritable;
+  return 0;
 }
 
 }  // namespace piccolo::posix

@@ -36,7 +36,7 @@ SysResult sys_prlimit64(const Call& call, pid_t pid, Resource resource,
   const auto wanted = limit ? call.read(limit) : std::nullopt;
   if (limit && !wanted) return -EFAULT;
   if (wanted || pid != 0) call.process.can_be_prepared = false;
-  if (pid == 1) return -EPERM;
+  if (call.process.table.is_implicit_init(pid)) return -EPERM;
   Process* const target = pid == 0 ? &call.process : call.process.table.find_thread(pid).process;
   if (target == nullptr) return -ESRCH;
   if (resource.value < 0 || resource.value >= RLIM_NLIMITS) return -EINVAL;

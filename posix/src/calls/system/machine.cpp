@@ -12,6 +12,7 @@
 
 #include "calls/call.hpp"
 #include "calls/system/system.hpp"
+#include "fs/mounts.hpp"
 #include "piccolo/net_sim/host_info.hpp"
 #include "process/identity.hpp"
 #include "process/process_table.hpp"
@@ -22,7 +23,7 @@ SysResult sys_uname(const Call& call, GuestPtr<utsname> names) {
   utsname answer{};
   const auto set = [](auto& to, std::string_view text) { text.copy(to, sizeof to - 1); };
   set(answer.sysname, "Linux");
-  set(answer.nodename, host_name(call.process.env));
+  set(answer.nodename, call.process.file_system.mounts().hostname());
   set(answer.release, kernel_release);
   set(answer.version, kernel_version);
   set(answer.machine,

@@ -24,10 +24,11 @@ std::vector<Scheduling*> threads_of(const Call& call, int which, int who) {
     if (thread == nullptr) return {};
     return {&thread->scheduling};
   }
-  if (which == PRIO_USER && who != 0 && static_cast<uid_t>(who) != Identity::user) return {};
+  const uid_t user = who == 0 ? call.process.credentials().user.real : static_cast<uid_t>(who);
   std::vector<Scheduling*> found;
   for (const auto& [id, process] : call.process.table.processes()) {
     if (which == PRIO_PGRP && process->group != (who == 0 ? call.process.group : who)) continue;
+    if (which == PRIO_USER && process->credentials().user.real != user) continue;
     for (Thread& each : process->threads()) found.push_back(&each.scheduling);
   }
   return found;
@@ -41,7 +42,7 @@ bool is_io_target(int which) noexcept { return which > PRIO_PROCESS && which <= 
 // The call returns 20 - nice, which is never negative.
 SysResult sys_getpriority(const Call& call, Symbol<priority_targets> which, int who) {
   if (which.name().empty()) return -EINVAL;
-  if (which.value == PRIO_PROCESS && who == 1) return 20;
+  if (which.value == PRIO_PROCESS && call.process.table.is_implicit_init(who)) return 20;
   SysResult highest = -ESRCH;
   for (const Scheduling* const each : threads_of(call, which.value, who))
     highest = std::max<SysResult>(highest, 20 - each->nice);
@@ -51,7 +52,7 @@ SysResult sys_getpriority(const Call& call, Symbol<priority_targets> which, int 
 // RLIMIT_NICE is 0, so no thread can lower its value.
 SysResult sys_setpriority(const Call& call, Symbol<priority_targets> which, int who, int nice) {
   if (which.name().empty()) return -EINVAL;
-  if (which.value == PRIO_PROCESS && who == 1) return -EPERM;
+  if (which.value == PRIO_PROCESS && call.process.table.is_implicit_init(who)) return -EPERM;
   const int wanted = std::clamp(nice, -20, 19);
   const std::vector<Scheduling*> threads = threads_of(call, which.value, who);
   SysResult result = threads.empty() ? -ESRCH : 0;

@@ -56,14 +56,26 @@ struct SchedulingAttributes {
 };
 
 // ---- credentials.cpp ----
-// User and group have the same number, so each of these also serves the call for groups.
-SysResult sys_getuid(const Call& call);
-SysResult sys_getresuid(const Call& call, GuestPtr<uid_t> real, GuestPtr<uid_t> effective,
-                        GuestPtr<uid_t> saved);
-SysResult sys_setuid(const Call& call, int id);
-SysResult sys_setreuid(const Call& call, int real, int effective);
-SysResult sys_setresuid(const Call& call, int real, int effective, int saved);
-SysResult sys_setfsuid(const Call& call, int id);
+enum class IdKind : std::uint8_t { user, group };
+
+// getuid(2), geteuid(2), getresuid(2), setuid(2), setreuid(2), setresuid(2) and setfsuid(2), or the
+// same calls for groups.
+template <IdKind Kind>
+struct IdCalls {
+  static SysResult get_real(const Call& call);
+  static SysResult get_effective(const Call& call);
+  static SysResult get_all(const Call& call, GuestPtr<uid_t> real, GuestPtr<uid_t> effective,
+                           GuestPtr<uid_t> saved);
+  static SysResult set(const Call& call, int id);
+  static SysResult set_real_and_effective(const Call& call, int real, int effective);
+  static SysResult set_all(const Call& call, int real, int effective, int saved);
+  static SysResult set_for_files(const Call& call, int id);
+};
+extern template struct IdCalls<IdKind::user>;
+extern template struct IdCalls<IdKind::group>;
+using UserCalls = IdCalls<IdKind::user>;
+using GroupCalls = IdCalls<IdKind::group>;
+
 SysResult sys_getgroups(const Call& call, int size, GuestPtr<gid_t> groups);
 SysResult sys_setgroups(const Call& call, int size, GuestPtr<const gid_t> groups);
 SysResult sys_capget(const Call& call, GuestPtr<__user_cap_header_struct> header,

@@ -36,7 +36,8 @@ struct Inspection {
   std::vector<std::string> endings;  // it only counts before one of these, which are no longer
   // A process has read it, or had it in private memory at `munmap`, `execve` or its end.
   bool has_seen_text = false;
-  bool has_files_in_shm = false;  // at the end of the last process
+  // At the end of the last process. A tmpfs or a shared volume of a container counts, too.
+  bool has_files_in_shm = false;
   // System V objects and POSIX message queues, by the call that made them and their id.
   std::set<std::pair<std::uint64_t, std::int64_t>> ipc_objects;
   // Constant parts of real files, by path and offset: each is only searched once.
