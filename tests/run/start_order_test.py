@@ -118,7 +118,7 @@ class Jobs(OrderTest):
         self.replay(2, DB + self.JOB + 'run = "echo no such table; exit 3"', "piccolo.toml:8:7:", "3, after `no such table`")
 
     def test_a_job_that_never_ends_is_named(self):
-        self.replay(2, DB + self.JOB + 'run = "sleep 999"', "`sleep 999` did not succeed on migrate within 2m")
+        self.replay(2, DB + self.JOB + 'run = "sleep 999"', "`sleep 999` did not succeed on migrate within 120s")
 
     def test_on_failure_repeats_it(self):
         log = self.replay(0, DB + self.JOB + """restart = "on-failure"

@@ -26,7 +26,12 @@ class TrialStart final : private Observer {
  public:
   TrialStart(const World& of, HostId host, FirstStart programs)
       : world_(site_hash(of.host_name(host)), options_like(of)), host_(host) {
-    for (HostId each = 0; each < of.host_count(); ++each) world_.add_host(of.host_name(each));
+    for (HostId each = 0; each < of.host_count(); ++each) {
+      world_.add_host(of.host_name(each));
+      programs.names.erase(of.host_name(each));
+    }
+    const HostId other = world_.add_host("any other host");
+    for (const std::string& name : programs.names) world_.add_name(name, {other});
     piccolo::detail::Preemptions::of(world_).random_max = 0;
     world_.add_observer(*this);
     programs.server.next_start = no_restart();
@@ -150,6 +155,7 @@ void restore_first_start(World& world, HostId host, FirstStart programs, Duratio
       fmt::format("{} {} {} {}", posix::tree_of(*programs.server.container)->id(), host,
                   timeout.count(), world.wall_start().time_since_epoch().count())};
   for (HostId each = 0; each < world.host_count(); ++each) key.push_back(world.host_name(each));
+  key.insert(key.end(), programs.names.begin(), programs.names.end());
   for (posix::Executable* const each :
        {&programs.server, programs.ready ? &*programs.ready : nullptr}) {
     if (each == nullptr) continue;

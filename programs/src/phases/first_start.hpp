@@ -4,6 +4,8 @@
 // process and base tree, in a world of its own, as `init` does (init_cache.hpp).
 
 #include <optional>
+#include <set>
+#include <string>
 
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/posix/executable.hpp"
@@ -13,6 +15,8 @@ namespace piccolo::programs {
 struct FirstStart {
   posix::Executable server;  // in a container
   std::optional<posix::Executable> ready;
+  // Those that are not of hosts. If they did not resolve, a server might decide that it is alone.
+  std::set<std::string> names = {};
 };
 
 // Gives the host the files that the server has after one start and a clean stop. Does nothing if

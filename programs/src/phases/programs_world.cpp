@@ -207,6 +207,10 @@ class Builder {
         std::ranges::count(nodes, node.host, &Instance::host) > 1)
       return;
     FirstStart programs{commands_.server(node, section.run), std::nullopt};
+    for (const ProgramSection& each : programs_.nodes) {
+      programs.names.insert(each.name);
+      programs.names.insert(each.aliases.begin(), each.aliases.end());
+    }
     if (section.ready) programs.ready = commands_.tool(node, section.ready, nullptr);
     restore_first_start(sim_.world(), hosts_.at(node.host), std::move(programs),
                         setup_timeout_ / 2);
