@@ -85,7 +85,7 @@ class Commands(SectionTest):
         for keys, *expected in [('image = "./i"', "piccolo.toml:4:9: a: the image", "has no command"),
                                 ('image = "./i"\nrun = "python3"', "piccolo.toml:5:7: a: in the image", "no program `python3`"),
                                 ('image = "./bare"\nrun = "/sleep 1; /sleep 2"', "needs /bin/sh"),
-                                ('image = "./i"\nrun = "true"\nvolumes = ["./gone:/x"]', "piccolo.toml:4:9: a:", "gone")]:
+                                ('image = "./i"\nrun = "true"\nvolumes = ["./gone:/x:ro"]', "piccolo.toml:4:9: a:", "gone")]:
             with self.subTest(keys):
                 self.run_file(2, f"[node.a]\n{keys}\n", *expected)
 
@@ -100,9 +100,9 @@ class Commands(SectionTest):
             run = "cat /text"
             volumes = ["./text:/text"]
             """)
-        self.expect(1, ["shrink", "1", "-f", "old/piccolo.toml", "-o", "old/repro.toml"])
+        self.expect(0, ["shrink", "1", "-f", "old/piccolo.toml", "-o", "old/repro.toml"])
         Path("old").rename("new")
-        self.expect(1, ["replay", "--scenario", "new/repro.toml"], "failed `wrong`")
+        self.expect(1, ["replay", "new/repro.toml"], "failed `wrong`")
 
 
 class FirstStart(SectionTest):
@@ -139,8 +139,8 @@ class TestCommands(SectionTest):
         self.commands(first_a="echo prepared > /tmp/state", parallel_driver_b="echo drives $(cat /tmp/state); sleep 3; echo completed",
                       anytime_c="echo looks", finally_d="echo last", helper_e="echo never")
         log = self.run_file(0, self.FILE + NO_FAULTS, "setup finished after 2", "looks", "drives prepared")
-        self.assertEqual(log.count("drives prepared"), log.split("  last")[0].count("completed"))
-        self.assertIn("  last", log)
+        self.assertEqual(log.count("drives prepared"), log.split("work-last last")[0].count("completed"))
+        self.assertIn("work-last last", log)
         self.assertNotIn("never", log.replace("never failed", ""))
 
     def test_a_serial_driver_runs_alone(self):
@@ -156,11 +156,12 @@ class TestCommands(SectionTest):
         self.commands(anytime_a="echo out of balance; exit 3")
         self.run_file(1, self.FILE + NO_FAULTS, "failed `anytime_a succeeds`", "3, after `out of balance`")
         self.commands(anytime_a="true", eventually_b="echo not converged; false")
-        self.run_file(1, self.FILE + NO_FAULTS, "failed `final succeeds`", "not converged")
+        self.run_file(3, self.FILE + NO_FAULTS, "failed `final succeeds`", "not converged")
 
-    def test_the_workload_gets_no_faults_of_nodes(self):
+    def test_the_workload_is_a_client_unless_a_node_needs_it(self):
         self.commands(parallel_driver_a="true")
-        self.run_file(2, self.FILE + '[faults]\nlist = ["1s kill work, restart in 1s"]', "`work`")
+        self.assertNotIn("work keeps running", self.run_file(0, self.FILE + NO_FAULTS, "db keeps running"))
+        self.run_file(0, self.FILE + '[node.user]\nrun = "sleep 999"\ndepends_on = ["work"]\n' + NO_FAULTS, "work keeps running")
 
     def test_a_missing_announcement_is_reported(self):
         self.commands(parallel_driver_a="echo drives")

@@ -114,6 +114,14 @@ std::shared_ptr<const Commands::Container> Commands::container_of(const ProgramS
   Container container{.root = os::image_root(owner.container.image.text),
                       .hostname = owner.container.hostname};
   for (const ProgramSection::Mount& each : owner.mounts) {
+    // Docker creates a missing directory, which is only useful if it can be written.
+    if (each.kind == ProgramSection::Mount::Kind::bind && each.read_only &&
+        !os::current_tree()->status(each.source)) {
+      throw CannotStart(
+          fmt::format("{}: {}: there is no `{}` to mount at `{}`; create it, or fix `volumes`",
+                      owner.container.image.place, owner.name, printable(each.source, 200),
+                      printable(each.target, 200)));
+    }
     container.mounts.push_back({is_shared(each) ? MountKind::shared : kind_in_container(each.kind),
                                 each.source, each.target, each.read_only});
   }
@@ -133,7 +141,7 @@ bool Commands::is_shared(const ProgramSection::Mount& mount) const {
   using enum ProgramSection::Mount::Kind;
   const bool is_directory =
       mount.kind == bind &&
-      S_ISDIR(os::current_tree()->status(mount.source).value_or(os::TreeEntry()).mode);
+      S_ISDIR(os::current_tree()->status(mount.source).value_or(os::TreeEntry{S_IFDIR}).mode);
   if (!is_directory && (mount.kind != volume || mount.source.empty())) return false;
   std::size_t users = 0;
   bool is_written = false;

@@ -61,8 +61,7 @@ class Builder {
     add_processes(all);
     for (const ProgramSection& section : programs_.nodes) name_group(section);
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
-    if (composer_ != nullptr)
-      set_up.wait_for_announcement([composer = composer_] { composer->begin(); });
+    if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
     const auto& traffic = sim_.keep<Traffic>(sim_.world());
     sim_.keep<ProgramErrors>(sim_, processes_, states_, traffic);
@@ -254,7 +253,13 @@ class Builder {
   }
 
   void add_runners(const TestPlan& tests) {
-    if (!tests.runners.empty()) composer_ = &sim_.keep<TestComposer>(sim_, states_);
+    if (tests.runners.empty()) return;
+    composer_ = &sim_.keep<TestComposer>(sim_, states_);
+    static const ProgramSection announcement{.name = {}, .job = true};
+    const Instance& first = tests.runners.front().instance;
+    processes_.companions.push_back({add_helper(first.host, first.name + "-setup-complete", {},
+                                                composer_->await_announcement(setup_timeout_ / 2)),
+                                     &announcement});
     for (const auto& [instance, name, commands] : tests.runners) {
       std::vector<TestComposer::Runnable> programs;
       programs.reserve(commands.size());

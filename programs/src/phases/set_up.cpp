@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "piccolo/net_sim/disk_image.hpp"
 
@@ -33,24 +32,6 @@ SetUp::SetUp(sim::Simulation& simulation, const RunProcesses& processes,
   simulation_.set_up(
       timeout, [this] { advance(); }, [this] { return is_done_; },
       [this] { return explain_timeout(); });
-}
-
-void SetUp::wait_for_announcement(std::function<void()> action) {
-  when_done_ = std::move(action);
-  awaits_announcement_ = true;
-  world_.at(world_.now() + timeout_ / 2, [this] {
-    if (!std::exchange(awaits_announcement_, false)) return;
-    simulation_.warn(fmt::format(
-        "no program announced `setup_complete` within {}, so the test commands started without it",
-        format_duration(timeout_ / 2)));
-    advance();
-  });
-}
-
-void SetUp::program_wrote(ProcessId /*process*/, const ProgramLine& line) {
-  if (line.is_assertion && line.text.contains(R"("antithesis_setup")") &&
-      std::exchange(awaits_announcement_, false))
-    world_.at(TimePoint(), [this] { advance(); });
 }
 
 void SetUp::program_exited(ProcessId process, int code) {
@@ -102,7 +83,7 @@ void SetUp::reach(Step& step, Stage stage) {
 
 void SetUp::advance() {
   for (std::size_t at = 0; at < steps_.size();) at = advance(steps_[at]) ? 0 : at + 1;
-  if (is_done_ || awaits_announcement_ || !are_all_ready()) return;
+  if (is_done_ || !are_all_ready()) return;
   if (processes_.setup) return world_.start(*processes_.setup);
   finish();
 }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "piccolo/sim/simulation.hpp"
@@ -21,9 +22,8 @@ class SetUp final : public Observer {
   SetUp(sim::Simulation& simulation, const RunProcesses& processes, const ProgramStates& states,
         Duration timeout);
 
-  // Before `setup`, it also waits for Antithesis' `setup_complete`, but for at most half of the
-  // timeout. `action` is called at time 0. The processes must have companions.
-  void wait_for_announcement(std::function<void()> action);
+  // `action` is called at time 0, if the run has this phase.
+  void when_done(std::function<void()> action) { when_done_ = std::move(action); }
 
  private:
   enum class Stage : std::uint8_t { waiting, initialising, initialised, started, ready };
@@ -33,7 +33,6 @@ class SetUp final : public Observer {
     Stage stage = Stage::waiting;
   };
 
-  void program_wrote(ProcessId process, const ProgramLine& line) override;
   void program_exited(ProcessId process, int code) override;
 
   void node_exited(Step& step, int code);
@@ -53,7 +52,6 @@ class SetUp final : public Observer {
   const Duration timeout_;
   std::vector<Step> steps_;  // by host
   std::function<void()> when_done_;
-  bool awaits_announcement_ = false;
   bool is_done_ = false;
 };
 

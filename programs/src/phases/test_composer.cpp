@@ -24,6 +24,29 @@ Program TestComposer::add_runner(ProcessId process, std::vector<Runnable> comman
   return [this, process](Env& env) { return run(env, process); };
 }
 
+Program TestComposer::await_announcement(Duration limit) {
+  return [this, limit](Env& env) { return wait_for_announcement(env, limit); };
+}
+
+Task<void> TestComposer::wait_for_announcement(Env& env, Duration limit) {
+  constexpr Duration step = 100ms;
+  program_events::started(env);
+  for (Duration waited{0}; !is_announced_ && waited < limit; waited += step) {
+    const Result<void> slept = co_await env.clock.sleep_for(step);
+    if (!slept) co_return;
+  }
+  if (!is_announced_) {
+    simulation_.warn(fmt::format(
+        "no program announced `setup_complete` within {}, so the test commands started without it",
+        format_duration(limit)));
+  }
+  program_events::exited(env, 0);
+}
+
+void TestComposer::program_wrote(ProcessId /*process*/, const ProgramLine& line) {
+  is_announced_ |= line.is_assertion && line.text.contains(R"("antithesis_setup")");
+}
+
 void TestComposer::begin() {
   has_begun_ = true;
   for (const auto& [process, runner] : runners_) world_.start(process);

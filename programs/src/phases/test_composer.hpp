@@ -32,6 +32,8 @@ class TestComposer final : public Observer {
   // end. If its host has faults, they excuse an error, and it starts again with `node`.
   Program add_runner(ProcessId process, std::vector<Runnable> commands,
                      std::optional<ProcessId> node);
+  // A job that ends when a program has announced `setup_complete`, or with a warning after `limit`.
+  Program await_announcement(Duration limit);
   // Starts the runners.
   void begin();
   // The program of a `finally_` command, which may rely on the end of all drivers. So it does
@@ -48,9 +50,11 @@ class TestComposer final : public Observer {
 
   void process_started(ProcessId process) override;
   void process_asked_to_stop(ProcessId process) override;
+  void program_wrote(ProcessId process, const ProgramLine& line) override;
   void program_exited(ProcessId process, int code) override;
   void process_ended(ProcessId process, bool killed) override;
 
+  Task<void> wait_for_announcement(Env& env, Duration limit);
   Task<void> run(Env& env, ProcessId process);
   bool may_start(ProcessId process, TestCommand::Kind kind);
   Task<void> skip_finally(Env& env);
@@ -60,6 +64,7 @@ class TestComposer final : public Observer {
   const ProgramStates& states_;
   std::map<ProcessId, Runner> runners_;
   std::optional<ProcessId> exclusive_;  // runs a serial driver, or waits to
+  bool is_announced_ = false;
   bool has_begun_ = false;
   bool has_singleton_run_ = false;
   bool was_interrupted_ = false;  // a driver
