@@ -4,6 +4,7 @@
 
 #include "piccolo/core/assert.hpp"
 #include "piccolo/net_sim/crash_states.hpp"
+#include "piccolo/net_sim/detail/outside_volumes.hpp"
 #include "world_impl.hpp"
 
 namespace piccolo {
@@ -12,6 +13,7 @@ struct DiskAccess {
   static std::shared_ptr<Volume>& files(World& world, HostId host) {
     return world.impl_->host(host).files;
   }
+  static Host& host(World& world, HostId id) { return world.impl_->host(id); }
   static Process& process(World& world, ProcessId id) { return world.impl_->process(id); }
   static void remove_disk_if_off(World& world, HostId id) {
     Host& host = world.impl_->host(id);
@@ -61,6 +63,11 @@ void restore_volume(std::shared_ptr<Volume>& files, const DiskImage& image) {
 void restore_image(World& world, HostId host, const DiskImage& image) {
   DiskAccess::remove_disk_if_off(world, host);
   restore_volume(DiskAccess::files(world, host), image);
+}
+
+void detail::note_first_start(World& world, HostId host) {
+  if (const auto& recreation = DiskAccess::host(world, host).recreation)
+    recreation->has_started = true;
 }
 
 void restore_image_of_process(World& world, ProcessId process, const DiskImage& image) {

@@ -11,6 +11,7 @@
 
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/core/endpoint.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -72,8 +73,6 @@ FoundProblem check_keys(const ProgramSection& section) {
                     {"stress", section.stress}},
                    "does not apply to a job, which runs once; remove this key or `job`");
   }
-  if (!found && section.count > 1)
-    found = forbid(section, {{"address", !section.address.empty()}}, "is for one host; remove it");
   return found;
 }
 
@@ -130,6 +129,41 @@ FoundProblem check_start_order(const sim::Programs& programs) {
                         "all nodes are jobs, so there is nothing to test; add the server"};
 }
 
+FoundProblem check_address(const sim::Programs& programs, const ProgramSection& node) {
+  const Result<Address> address = Address::parse(node.address);
+  if (!address) return std::nullopt;
+  const auto problem = [&node](std::string_view why) {
+    return SectionProblem{node.name, "address", fmt::format("`{}` {}", node.address, why)};
+  };
+  constexpr std::uint8_t first_multicast = 224;
+  const std::uint8_t first = address->bytes()[0];
+  if (first == 0 || first >= first_multicast || address->is_loopback() ||
+      *address == Address::v4(10, 0, 255, 255))
+    return problem("cannot be the address of a host; use one such as 172.20.0.5");
+  if (programs.hosts_of(node).size() > 1) return problem("is for one host; remove `address`");
+  const ProgramSection& owner =
+      *std::ranges::find(programs.nodes, node.address, &ProgramSection::address);
+  if (&owner == &node) return std::nullopt;
+  return problem(fmt::format("is already the address of `{}`; give each node its own", owner.name));
+}
+
+FoundProblem check_aliases(const sim::Programs& programs, const ProgramSection& node) {
+  for (const auto* const group : {&programs.nodes, &programs.clients}) {
+    for (const ProgramSection& other : *group) {
+      if (node.aliases.empty() || !other.on.empty()) continue;
+      for (const std::string& host : programs.hosts_of(other)) {
+        if (std::ranges::count(node.aliases, host) == 0 ||
+            programs.hosts_of(node) == std::vector{host})
+          continue;
+        return SectionProblem{
+            node.name, "aliases",
+            fmt::format("`{}` is the name of a host; rename that, or remove this alias", host)};
+      }
+    }
+  }
+  return std::nullopt;
+}
+
 FoundProblem check_placement_on_node(const sim::Programs& programs, const ProgramSection& section,
                                      const std::string& key) {
   if (section.on.empty()) return std::nullopt;
@@ -167,6 +201,10 @@ std::optional<SectionProblem> find_section_problem(const sim::Programs& programs
       if (FoundProblem found = check_placement_on_node(programs, section, "on")) return found;
       if (FoundProblem found = check_dependencies(programs, section)) return found;
     }
+  }
+  for (const ProgramSection& node : programs.nodes) {
+    if (FoundProblem found = check_address(programs, node)) return found;
+    if (FoundProblem found = check_aliases(programs, node)) return found;
   }
   for (const ProgramSection* const each : {&programs.setup, &programs.final}) {
     if (FoundProblem found = check_placement_on_node(programs, *each, each->name + "_on"))

@@ -85,6 +85,11 @@ void LoneHost::program_exited(ProcessId /*process*/, int code) {
   world_.interrupt();
 }
 
+// The name may be an alias, or that of a group.
+void LoneHost::name_unknown(ProcessId /*process*/, std::string_view /*name*/) {
+  program_.used_network = true;
+}
+
 void LoneHost::listening(ProcessId /*process*/, const Endpoint& local) {
   program_.used_network |= !local.address.is_loopback();
 }

@@ -63,6 +63,7 @@ class LoneHost final : private Observer {
   void program_probed(ProcessId process, std::string_view call) override;
   void program_hit_limit(ProcessId process, std::string_view what) override;
   void program_exited(ProcessId process, int code) override;
+  void name_unknown(ProcessId process, std::string_view name) override;
   void listening(ProcessId process, const Endpoint& local) override;
   void connecting(ProcessId process, const Endpoint& remote) override;
   void datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,

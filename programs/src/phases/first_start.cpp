@@ -10,6 +10,7 @@
 
 #include "launch/watchdog.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/net_sim/detail/outside_volumes.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/disk_image.hpp"
 #include "piccolo/os/base_tree.hpp"
@@ -169,7 +170,9 @@ void restore_first_start(World& world, HostId host, FirstStart programs, Duratio
   }
   const auto [entry, is_new] = cache.try_emplace(std::move(key));
   if (is_new) entry->second = try_first_start(world, host, programs, timeout);
-  if (entry->second) restore_image(world, host, *entry->second);
+  if (!entry->second) return;
+  restore_image(world, host, *entry->second);
+  piccolo::detail::note_first_start(world, host);
 }
 
 }  // namespace piccolo::programs

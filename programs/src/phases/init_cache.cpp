@@ -70,11 +70,14 @@ bool have_same_effect(const std::optional<CachedInit>& one,
 // Files can depend on addresses, as OpenSSL's random numbers do. So the first run has a placeholder
 // of the same size, and the values are too long for the kernel to pad them (late_variables.hpp).
 std::optional<CachedInit> run_if_independent_of_seed(const std::vector<std::string>& hosts,
-                                                     HostId host, WallTime start,
+                                                     HostId host, const World& world,
                                                      const std::vector<InitCommand>& commands,
                                                      Duration timeout) {
   const auto run_with = [&](std::string_view variable, int value) {
-    LoneHost alone(site_hash(hosts[host]), start, hosts, host, {});
+    LoneHost alone(site_hash(hosts[host]), world.wall_start(), hosts, host, {});
+    for (HostId each = 0; each < hosts.size(); ++each) {
+      if (world.has_fixed_address(each)) alone.world().fix_address(each, world.host_address(each));
+    }
     if (variable != seed_variable) {
       alone.inspection().watches_calls = true;
       // A name that is built at run time may be overwritten soon, but its first part stays.
@@ -122,6 +125,8 @@ std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCom
   hosts.reserve(world.host_count());
   for (HostId each = 0; each < world.host_count(); ++each) hosts.push_back(world.host_name(each));
   std::vector<std::string> key = hosts;
+  for (HostId each = 0; each < world.host_count(); ++each)
+    key.push_back(world.host_address(each).to_string());
   key.push_back(fmt::format("{} {} {} {}", os::current_tree()->id(), host, timeout.count(),
                             world.wall_start().time_since_epoch().count()));
   for (InitCommand& each : commands) {
@@ -134,8 +139,7 @@ std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCom
     key.insert(key.end(), variables.begin(), variables.end());
   }
   const auto [entry, is_new] = cache.try_emplace(std::move(key));
-  if (is_new)
-    entry->second = run_if_independent_of_seed(hosts, host, world.wall_start(), commands, timeout);
+  if (is_new) entry->second = run_if_independent_of_seed(hosts, host, world, commands, timeout);
   const std::optional<CachedInit>& cached = entry->second;
   if (!cached) return {};
   restore_image(world, host, cached->files);

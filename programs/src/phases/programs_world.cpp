@@ -13,6 +13,7 @@
 #include "control_run.hpp"
 #include "data_loss.hpp"
 #include "first_start.hpp"
+#include "host_names.hpp"
 #include "image_defaults.hpp"
 #include "init_cache.hpp"
 #include "line_patterns.hpp"
@@ -20,6 +21,7 @@
 #include "piccolo/sim/simulation.hpp"
 #include "program_errors.hpp"
 #include "recovery.hpp"
+#include "recreation.hpp"
 #include "restart_delays.hpp"
 #include "set_up.hpp"
 #include "stress_test.hpp"
@@ -59,7 +61,7 @@ class Builder {
       return checks_.add(0, Checks::Source::client);
     }
     add_processes(all);
-    for (const ProgramSection& section : programs_.nodes) name_group(section);
+    add_names(sim_.world(), programs_);
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
@@ -112,6 +114,9 @@ class Builder {
     Program& version = sim_.keep<Program>(server(node, node.section->run, process));
     sim_.add_node(host->second, claim(node.name), unless_finished(version, states_.of(process)));
     watch(process, *node.section);
+    fix_address(sim_.world(), host->second, *node.section);
+    allow_recreation(sim_.world(), process, *node.section,
+                     commands_.container_of(*node.section).get());
     if (node.section->checks) checks_.add(process, Checks::Source::client);
     processes_.nodes.push_back({process, node.section});
     const ShellCommand& upgrade = node.section->upgrade;
@@ -121,18 +126,6 @@ class Builder {
       version = next;
       states.add(process, upgrade);
     });
-  }
-
-  // The name of a section with a `count` leads to all its hosts, unless a host has that name.
-  void name_group(const ProgramSection& section) {
-    World& world = sim_.world();
-    for (HostId host = 0; host < world.host_count(); ++host) {
-      if (world.host_name(host) == section.name) return;
-    }
-    if (programs_.count_of(section) == 0) return;
-    std::vector<HostId> hosts;
-    for (const std::string& host : programs_.hosts_of(section)) hosts.push_back(hosts_.at(host));
-    world.add_name(section.name, std::move(hosts));
   }
 
   Program server(const Instance& node, const ShellCommand& command, ProcessId process) {
@@ -242,6 +235,7 @@ class Builder {
   void add_job(const Instance& job) {
     const ProgramSection& section = *job.section;
     if (section.on.empty()) hosts_[job.host] = sim_.add_helper_host(job.host);
+    fix_address(sim_.world(), hosts_.at(job.host), section);
     const auto delays = [next = delays_of_node(sim_.world(), recovery_timeout_)](int code) {
       return code == 0 ? std::nullopt : next(code);
     };
@@ -285,7 +279,8 @@ class Builder {
       return {&section, section.name, programs_.hosts_of(section).front(), 1};
     if (control_host_.empty()) {
       control_host_ = "control";
-      while (names_.contains(control_host_)) control_host_ += "-2";
+      while (names_.contains(control_host_) || is_alias(programs_, control_host_))
+        control_host_ += "-2";
       hosts_[control_host_] = sim_.add_helper_host(control_host_);
     }
     return {&section, control_host_, control_host_, 1};

@@ -146,7 +146,7 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
     const std::uint8_t form = both ? PartitionForm::pair : PartitionForm::cut;
     faults.push_back(partition(fault, form, fault.subjects));
   }
-  if (fault.kind == FaultKind::power_loss || fault.kind == FaultKind::recreate) {
+  if (fault.kind == FaultKind::power_loss) {
     for (const std::uint32_t process : processes_on(fault.subjects[0], scene)) {
       Fault crash;
       crash.kind = FaultKind::crash;
@@ -245,8 +245,11 @@ void add_rounder_times(Faults& faults, const Fault& fault) {
     faults.back().*time = value;
   };
   if (has_value(fault, "{for}")) {
+    // A node that has no time to stop is killed, which can fail for another reason.
+    const Duration least =
+        fault.kind == FaultKind::recreate ? std::chrono::seconds(1) : Duration(1);
     for (const Duration shorter : simpler_times(fault.lasting)) {
-      if (shorter.count() > 0) add(&Fault::lasting, shorter);
+      if (shorter >= least) add(&Fault::lasting, shorter);
     }
   }
   if (fault.by.count() > 0) {
