@@ -28,7 +28,12 @@ void show_keys() {
   }
 }
 
-void show(const std::string& name) {
+void show(const std::string& name, std::span<const WorldDescription> worlds) {
+  if (name.contains('/') || name.ends_with(".toml")) {
+    const auto loaded = load_scenario(name, worlds);
+    if (!loaded) throw UsageError(one_line(loaded.error()));
+    return print(to_toml(loaded->scenario, loaded->world->name));
+  }
   const std::vector<BuiltInScenario> all = built_in_scenarios();
   const auto found = find_name(name, all, &BuiltInScenario::name);
   if (found) return print(all[*found].text);
@@ -65,9 +70,10 @@ void add_scenario_command(CLI::App& app, int& exit_code, const Application& prog
   add_action(*command, "list", "List the built-in scenarios")->callback(&list);
   add_action(*command, "keys", "List the keys of a scenario file")->callback(&show_keys);
   const auto name = std::make_shared<std::string>();
-  CLI::App* const shown = add_action(*command, "show", "Print a built-in scenario");
-  shown->add_option("NAME", *name, "Name of the scenario")->type_name("")->required();
-  shown->callback([name] { show(*name); });
+  CLI::App* const shown =
+      add_action(*command, "show", "Print a built-in scenario, or a file as it is understood");
+  shown->add_option("NAME", *name, "Name of the scenario, or a file")->type_name("")->required();
+  shown->callback([name, &program] { show(*name, program.worlds); });
   const auto flags = std::make_shared<CheckFlags>();
   CLI::App* const checked = add_action(*command, "check", "Check scenario files for errors");
   checked->add_option("FILE", flags->files, "Files, or names printed by `scenario list`")
