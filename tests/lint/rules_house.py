@@ -31,6 +31,7 @@ _ROOMS = {
     "sim": {"core", "config", "os", "net_sim", "sim"},
     "posix": {"core", "os", "net_sim", "posix"},
     "programs": {"core", "config", "os", "net_sim", "sim", "posix", "programs"},
+    "programs/compose": {"core", "config", "os", "sim", "programs/compose"},
     "programs/file": {"core", "config", "os", "sim"},
     "programs/image": {"core", "config", "os", "programs/image"},
     "programs/bundle": {"core", "config", "os", "sim", "programs", "programs/image", "programs/bundle"},

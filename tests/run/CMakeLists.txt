@@ -19,7 +19,7 @@ if(NOT PICCOLO_SANITIZE)
   endforeach()
 
   foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
-      proof schedules processes start_order service_checks defaults inputs bundle regression recreate)
+      proof schedules processes start_order service_checks defaults inputs bundle regression recreate compose)
     add_test(NAME "run:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
@@ -31,9 +31,11 @@ if(NOT PICCOLO_SANITIZE)
 endif()
 
 piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp
-  bundle_index_test.cpp LIBRARIES piccolo::bundle)
+  bundle_index_test.cpp compose_reader_test.cpp LIBRARIES piccolo::bundle piccolo::compose)
+target_compile_definitions(run_tests PRIVATE PICCOLO_COMPOSE_SAMPLE="${CMAKE_CURRENT_SOURCE_DIR}/compose_corpus/shop")
 target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/programs/file/src
-  ${PROJECT_SOURCE_DIR}/programs/bundle/src ${PROJECT_SOURCE_DIR}/posix/src ${PROJECT_SOURCE_DIR}/sim/src)
+  ${PROJECT_SOURCE_DIR}/programs/bundle/src ${PROJECT_SOURCE_DIR}/posix/src ${PROJECT_SOURCE_DIR}/sim/src
+  ${PROJECT_SOURCE_DIR}/programs/compose/src)
 
 # ./dev fuzz
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
@@ -42,6 +44,15 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
   add_executable(lines_fuzzer EXCLUDE_FROM_ALL lines_fuzzer.cpp ${parsers})
   target_include_directories(lines_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/posix/src)
   target_link_libraries(lines_fuzzer PRIVATE piccolo_options piccolo::config piccolo::net_sim nlohmann_json::nlohmann_json)
-  target_compile_options(lines_fuzzer PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
-  target_link_options(lines_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)
+
+  set(compose ${PROJECT_SOURCE_DIR}/programs/compose)
+  file(GLOB sources CONFIGURE_DEPENDS ${compose}/src/*.cpp)
+  add_executable(compose_fuzzer EXCLUDE_FROM_ALL compose_fuzzer.cpp ${sources})
+  target_include_directories(compose_fuzzer PRIVATE ${compose}/include ${PROJECT_SOURCE_DIR}/programs/file/src)
+  target_link_libraries(compose_fuzzer PRIVATE piccolo_options piccolo::sim piccolo::os piccolo_libfyaml)
+
+  foreach(fuzzer IN ITEMS lines_fuzzer compose_fuzzer)
+    target_compile_options(${fuzzer} PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
+    target_link_options(${fuzzer} PRIVATE -fsanitize=fuzzer,address,undefined)
+  endforeach()
 endif()

@@ -17,6 +17,7 @@
 #include "command/world_flags.hpp"
 #include "image_commands.hpp"
 #include "overlay_flags.hpp"
+#include "piccolo/compose/services.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
@@ -195,6 +196,11 @@ class BundleExtension final : public programs::ProgramsExtension {
     for (const std::string& each : overlays)
       chosen.flags +=
           fmt::format("{}--with {}", chosen.flags.empty() ? "" : " ", sim::shell_word(each));
+  }
+
+  std::optional<programs::ComposeServices> read_compose(
+      const programs::ComposeRequest& request) const override {
+    return compose::read_services(request);
   }
 
   sim::Project project_of(const sim::Scenario& scenario) const override {

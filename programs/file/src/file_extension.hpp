@@ -3,6 +3,9 @@
 // Adds piccolo.toml, --node and --client to a world, whose `build` finds them in
 // `Scenario::programs`. This needs no simulated kernel.
 
+#include <optional>
+
+#include "compose_request.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::programs {
@@ -29,6 +32,11 @@ class FileExtension : public sim::WorldExtension {
   sim::Project project_of(const sim::Scenario& scenario) const override;
   bool prepare_repro(sim::Scenario& scenario,
                      const std::optional<std::string>& directory) const override;
+
+  // Nothing, unless the program links programs/compose. Throws `sim::UsageError`.
+  virtual std::optional<ComposeServices> read_compose(const ComposeRequest& /*request*/) const {
+    return std::nullopt;
+  }
 
   sim::RunPolicy policy() const override;
   bool waits_until_ready(const sim::Scenario& scenario) const override;

@@ -3,15 +3,21 @@
 #include "init_command.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <optional>
+#include <ranges>
 
 #include "command/command_line.hpp"
 #include "command/whole_file.hpp"
+#include "compose_keys.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "program_flags.hpp"
+#include "run/scenario/toml_writer.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -61,7 +67,80 @@ kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists
 # hosts_max = 1                   # at most this many hosts are faulty at once
 )toml";
 
-void write_first_file(const ProgramFlags& flags, const std::string& called) {
+// {0}: the Compose file. {1}: one of its services.
+constexpr std::string_view file_for_compose =
+    R"toml(# What `piccolo run` tests: each service becomes a node, and gets faults.
+compose = "{0}"
+# compose_profiles = ["test"]     # the services of these profiles run, too
+
+# After the faults, until it exits with 0. Each value of `@acked` must be in its `@has`.
+# final = "./list_orders.sh"
+
+# A section with the name of a service adds keys to it, or replaces them.
+# [node.{1}]
+# trusted = true                  # a dependency: it gets outages, but keeps its data
+# never_prints = "panic|corrupt"  # a line that fails the seed
+# image = ""                      # no image: `run` starts a program of this machine
+# run = "./server --port 80"
+
+# A client runs during the faults, and reaches the services by their names, not
+# through `ports`. If it has the name of a service, it is that service.
+# [client.tests]
+# run = "pytest tests/"           # as for `sh -c`, in this directory
+# must_succeed = true             # it must pass before the faults, and again after them
+#
+# Lines of a client that Piccolo checks:
+#   @fail NAME: text              fails the seed
+#   @acked NAME VALUE             `final` must print `@has NAME VALUE`
+#   @once NAME VALUE              no VALUE is printed twice
+)toml";
+
+struct FoundCompose {
+  std::string name;
+  std::vector<sim::ProgramSection> services = {};
+  std::string error = {};  // if they cannot be read yet
+};
+
+std::optional<FoundCompose> find_compose(const std::filesystem::path& directory,
+                                         const FileExtension& extension) {
+  for (const std::string_view name : standard_compose_files) {
+    if (std::error_code ignored; !std::filesystem::is_regular_file(directory / name, ignored))
+      continue;
+    try {
+      auto read = extension.read_compose({.files = {{directory / name, "compose"}},
+                                          .finds_override = true,
+                                          .environment = user_environment()});
+      if (!read) return std::nullopt;
+      return FoundCompose{std::string(name), std::move(read->sections)};
+    } catch (const sim::UsageError& error) {
+      return FoundCompose{.name = std::string(name), .error = error.what()};
+    }
+  }
+  return std::nullopt;
+}
+
+// `option`: empty, or that which names the file.
+std::string next_steps(const FoundCompose& found, const std::string& file,
+                       const std::string& called, const std::string& option) {
+  const auto names = found.services | std::views::transform(&sim::ProgramSection::name);
+  std::string text = fmt::format("wrote {} for {}", file, found.name);
+  if (!names.empty()) text += fmt::format(" ({})", fmt::join(names, ", "));
+  text += "; next:\n";
+  std::vector<std::string> steps;
+  if (!found.error.empty()) steps.push_back("fix this: " + found.error);
+  const auto is_built = [](const auto& each) { return !each.container.build_command.empty(); };
+  if (std::ranges::any_of(found.services, is_built))
+    steps.emplace_back("build your own images: docker compose build");
+  steps.push_back(fmt::format("get the images: {} pull{}", called, option));
+  steps.push_back(fmt::format("put your test in {}, as a client", file));
+  steps.push_back(fmt::format("look for failures: {}{} --out found", called, option));
+  for (std::size_t index = 0; index < steps.size(); ++index)
+    text += fmt::format("  {}. {}\n", index + 1, steps[index]);
+  return text;
+}
+
+void write_first_file(const ProgramFlags& flags, const std::string& called,
+                      const FileExtension& extension) {
   if (!flags.nodes.empty() || !flags.clients.empty())
     throw sim::UsageError(
         "--node and --client are not written to the file; omit them, and edit it");
@@ -71,16 +150,23 @@ void write_first_file(const ProgramFlags& flags, const std::string& called) {
     throw sim::UsageError(
         fmt::format("`{}` exists; remove it, or choose another name with -f", file));
   }
-  sim::write_whole_file("-f", file, first_file);
+  const auto found = find_compose(std::filesystem::path(file).parent_path(), extension);
+  const std::string service =
+      found && !found->services.empty() ? found->services.front().name : "db";
+  sim::write_whole_file("-f", file,
+                        found ? fmt::format(file_for_compose, found->name, sim::toml_key(service))
+                              : std::string(first_file));
   if (file == "-") return;
+  const std::string option = flags.file ? " -f " + sim::shell_word(file) : "";
+  if (found) return sim::print(next_steps(*found, sim::shell_word(file), called, option));
   sim::print(fmt::format("wrote {}; put your server's commands in it, then run: {}{} --out found\n",
-                         sim::shell_word(file), called,
-                         flags.file ? " -f " + sim::shell_word(file) : ""));
+                         sim::shell_word(file), called, option));
 }
 
 }  // namespace
 
-void add_init_command(CLI::App& app, int& exit_code, const std::string& called) {
+void add_init_command(CLI::App& app, int& exit_code, const std::string& called,
+                      const FileExtension& extension) {
   CLI::App* const command =
       app.add_subcommand("init", "Write a commented piccolo.toml to start from");
   const auto flags = std::make_shared<sim::ExtensionFlags>();
@@ -90,8 +176,8 @@ void add_init_command(CLI::App& app, int& exit_code, const std::string& called) 
       ->description("File to write; `-` for standard output")
       ->default_str(default_program_file);
   command->set_help_flag("-h,--help", "Print this help");
-  command->callback([flags, called, &exit_code] {
-    write_first_file(ProgramFlags(*flags), called);
+  command->callback([flags, called, &exit_code, &extension] {
+    write_first_file(ProgramFlags(*flags), called, extension);
     exit_code = sim::exit_passed;
   });
 }

@@ -1,6 +1,5 @@
 #include "key_values.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "piccolo/config/find_name.hpp"
@@ -25,11 +24,10 @@ std::optional<std::string> assignment_of(const TomlValue& entry, bool has_key) {
 }
 
 // Services also have names such as `discovery.type`, which a shell cannot assign.
-bool is_variable(std::string text) {
-  std::replace_if(
-      text.begin() + (text.empty() ? 0 : 1), text.end(),
-      [](char each) { return std::string_view(".-:/[]").contains(each); }, '_');
-  return sim::is_assignment(text);
+bool is_variable(std::string_view text) {
+  const std::size_t equals = text.find('=');
+  return equals != 0 && equals != std::string_view::npos && !text.substr(0, equals).contains(' ') &&
+         !has_control_characters(text.substr(0, equals));
 }
 
 }  // namespace

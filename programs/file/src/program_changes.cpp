@@ -10,6 +10,7 @@
 #include "file_extension.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/shell.hpp"
+#include "piccolo/sim/usage.hpp"
 #include "program_flags.hpp"
 #include "project_paths.hpp"
 #include "simple_command.hpp"
@@ -29,6 +30,9 @@ std::vector<std::string> texts_of(sim::Programs programs) {
   std::vector<std::string> texts;
   for (const sim::ProgramSection* const each : programs.sections()) {
     texts.insert(texts.end(), {each->name, each->run.text, each->init.text, each->ready.text});
+    for (const auto& words : {each->container.entrypoint, each->container.command}) {
+      if (words) texts.insert(texts.end(), words->begin(), words->end());
+    }
     texts.insert(texts.end(), each->environment.begin(), each->environment.end());
   }
   return texts;
@@ -87,8 +91,12 @@ std::string unused_program_file(const sim::Scenario& scenario, const sim::WorldD
   const std::string file = std::filesystem::proximate(
       std::filesystem::path(own.nodes.front().directory) / default_program_file, ".", error);
   if (error || !std::filesystem::is_regular_file(file, error)) return {};
-  const auto loaded = sim::load_scenario(file, std::span(&world, 1));
-  if (!loaded || texts_of(loaded->scenario.programs) == texts_of(own)) return {};
+  try {
+    const auto loaded = sim::load_scenario(file, std::span(&world, 1));
+    if (!loaded || texts_of(loaded->scenario.programs) == texts_of(own)) return {};
+  } catch (const sim::UsageError&) {
+    return {};  // about its Compose files, which a repro file does not need
+  }
   return warning(fmt::format(
       "the repro file runs its own commands, and {} has others; to test those, add `-f {}`", file,
       sim::shell_word(file)));

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -12,6 +11,7 @@
 #include <utility>
 
 #include "command/world_flags.hpp"
+#include "compose_keys.hpp"
 #include "file_extension.hpp"
 #include "init_command.hpp"
 #include "piccolo/config/printable.hpp"
@@ -50,8 +50,7 @@ sim::ProgramSection program_of(const std::string& option, const std::string& tex
     throw sim::UsageError(fmt::format("{}: the command is empty; name a program", option));
   sim::ProgramSection program;
   program.run = {text, option};
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view variable = *entry;
+  for (const std::string_view variable : user_environment()) {
     const std::string_view name = variable.substr(0, variable.find('='));
     if (std::ranges::count(simulated, name) == 0 && sim::is_assignment(variable) &&
         names_variable(text, name))
@@ -146,6 +145,8 @@ void load_program_file(const std::string& file, bool has_scenario, sim::ChosenWo
   const bool is_path = file.contains('/') || file.ends_with(".toml");
   const std::string path = is_path ? file : "./" + file;
   // From the frozen tree, because a campaign starts replays, which must find the same text.
+  const os::TreeScope scope;
+  if (chosen.is_bundle) os::use_tree(nullptr);  // its Compose files are those of the machine
   const std::optional<std::string> text =
       chosen.is_bundle ? std::nullopt : os::current_tree()->read(path, sim::scenario_bytes_max + 1);
   auto loaded = text && text->size() <= sim::scenario_bytes_max && !has_control_characters(path)
@@ -205,7 +206,7 @@ void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std:
 
 void FileExtension::add_commands(CLI::App& app, int& exit_code, const std::string& called) const {
   static sim::ExtensionFlags ignored;
-  add_init_command(app, exit_code, called);
+  add_init_command(app, exit_code, called, *this);
   ignore_program_flags(app, ignored);
 }
 
@@ -242,6 +243,8 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
   chosen.warnings += follow_renames(chosen.scenario, recorded);
   if (!chosen.is_bundle && !chosen.file && programs == recorded)
     chosen.warnings += unused_program_file(chosen.scenario, *chosen.world);
+  if (const auto file = chosen.file || chosen.is_bundle ? chosen.file : flags.scenario)
+    chosen.warnings += compose_note(*this, *file);
   std::vector<std::string> again;
   if (chosen.file) again.push_back("-f " + sim::shell_word(*chosen.file));
   if (own.stress) again.push_back("--stress " + sim::shell_word(*own.stress));

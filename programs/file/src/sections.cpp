@@ -1,10 +1,14 @@
 // Reads and writes `[node.NAME]`, `[client.NAME]` and their keys of the top level, by the table.
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
+#include <utility>
 #include <vector>
 
+#include "compose_keys.hpp"
 #include "file_extension.hpp"
+#include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "program_keys.hpp"
 #include "program_names.hpp"
@@ -37,9 +41,13 @@ void write_keys(std::span<const ProgramKey<Owner>> keys, const Owner& of, const 
   }
 }
 
-sim::ProgramSection read_program(const TomlValue& section, bool is_node, sim::Reading& reading) {
+sim::ProgramSection read_program(const TomlValue& section, bool is_node,
+                                 const ComposeServices& services, sim::Reading& reading) {
   const auto keys = is_node ? node_keys() : client_keys();
-  sim::ProgramSection program{section.key};
+  const auto service =
+      std::ranges::find(services.sections, section.key, &sim::ProgramSection::name);
+  const bool is_service = service != services.sections.end();
+  sim::ProgramSection program = is_service ? *service : sim::ProgramSection{section.key};
   if (!is_program_name(section.key)) {
     reading.problems.report(
         section.key_at,
@@ -54,16 +62,21 @@ sim::ProgramSection read_program(const TomlValue& section, bool is_node, sim::Re
     sim::report_stray(entry, is_node ? "node.NAME" : "client.NAME", names, reading);
     has_stray = true;
   }
-  if (section.find("run") == nullptr && !program.container.image && !has_stray) {
-    reading.problems.report(section.key_at,
-                            fmt::format("`{}` has no `run`; add it, for example `run = {}`",
-                                        printable(section.key), keys.front().example));
-  }
+  if (is_service) drop_overridden(program);
+  if (section.find("run") != nullptr || program.container.image || has_stray) return program;
+  const auto found = find_name(section.key, services.sections, &sim::ProgramSection::name);
+  reading.problems.report(section.key_at,
+                          found || services.sections.empty()
+                              ? fmt::format("`{}` has no `run`; add it, for example `run = {}`",
+                                            printable(section.key), keys.front().example)
+                              : fmt::format("`{}` is not a service, and has no `run`; {}",
+                                            printable(section.key), found.error()));
   return program;
 }
 
 // `section` is `node` or `client`.
-void read_programs(const TomlValue& section, sim::Programs& programs, sim::Reading& reading) {
+void read_programs(const TomlValue& section, const ComposeServices& services,
+                   sim::Programs& programs, sim::Reading& reading) {
   if (!require_section(section, reading.problems)) return;
   const bool is_node = section.key == "node";
   for (const TomlValue& entry : section.items) {
@@ -71,8 +84,41 @@ void read_programs(const TomlValue& section, sim::Programs& programs, sim::Readi
       return reading.problems.report(
           entry.key_at, fmt::format("`[{0}]` needs a name; write `[{0}.NAME]`", section.key));
     }
-    (is_node ? programs.nodes : programs.clients).push_back(read_program(entry, is_node, reading));
+    (is_node ? programs.nodes : programs.clients)
+        .push_back(read_program(entry, is_node, services, reading));
   }
+}
+
+// Gives each service that has no section an empty `[node.NAME]`, at the place of `compose`.
+// Services come first and keep their order, so that adding a section does not change a run.
+TomlValue with_sections_of(const ComposeServices& services, TomlValue root) {
+  if (services.sections.empty()) return root;
+  const TextPosition at = root.find("compose")->key_at;
+  const auto empty_section = [at](const std::string& name) {
+    TomlValue section;
+    section.key = name;
+    section.at = section.key_at = at;
+    return section;
+  };
+  if (root.find("node") == nullptr) root.items.push_back(empty_section("node"));
+  const TomlValue* const clients = root.find("client");
+  std::vector<TomlValue>& nodes = std::ranges::find(root.items, "node", &TomlValue::key)->items;
+  std::vector<TomlValue> others = std::exchange(nodes, {});
+  for (const sim::ProgramSection& service : services.sections) {
+    if (clients != nullptr && clients->find(service.name) != nullptr) continue;
+    const auto own = std::ranges::find(others, service.name, &TomlValue::key);
+    nodes.push_back(own != others.end() ? *own : empty_section(service.name));
+    if (own != others.end()) others.erase(own);
+  }
+  nodes.insert(nodes.end(), others.begin(), others.end());
+  return root;
+}
+
+// The health checks get their time in addition to the rest of the setup.
+void extend_setup(const ComposeServices& services, sim::Programs& programs) {
+  using namespace std::chrono_literals;
+  if (programs.setup_timeout || services.time_until_healthy == 0s) return;
+  programs.setup_timeout = std::min<Duration>(services.time_until_healthy + 2min, 24h);
 }
 
 // At its key, or as near to it as the file has anything.
@@ -95,6 +141,7 @@ std::vector<sim::ScenarioKey> describe_keys() {
     }
   };
   add("", top_level_keys());
+  add("", compose_keys());
   add("node.NAME", node_keys());
   add("client.NAME", client_keys());
   return all;
@@ -109,17 +156,26 @@ std::span<const sim::ScenarioKey> FileExtension::keys() const {
 
 bool FileExtension::read_entry(const TomlValue& entry, sim::Scenario& scenario,
                                sim::Reading& reading) const {
-  if (entry.key != "node" && entry.key != "client")
-    return read_listed_key(entry, top_level_keys(), scenario.programs, reading);
-  read_programs(entry, scenario.programs, reading);
-  return true;
+  const bool is_read_later =
+      entry.key == "node" || entry.key == "client" ||
+      std::ranges::count(compose_keys(), entry.key, &ProgramKey<ComposeRequest>::name) > 0;
+  return is_read_later || read_listed_key(entry, top_level_keys(), scenario.programs, reading);
 }
 
-// Gives each program the values of the top level that it does not set itself. Directories then
-// begin at the working directory, not at the file's.
-void FileExtension::finish_reading(const TomlValue& root, std::string_view file,
+// Reads the sections over the services of `compose`. Gives each program the values of the top level
+// that it does not set itself. Directories then begin at the working directory, not at the file's.
+void FileExtension::finish_reading(const TomlValue& written, std::string_view file,
                                    sim::Scenario& scenario, sim::Reading& reading) const {
   sim::Programs& programs = scenario.programs;
+  const ComposeServices services = services_of(*this, written, file, reading);
+  // Without its service, a section would seem incomplete.
+  if (written.find("compose") != nullptr && reading.problems.first("")) return;
+  const TomlValue root = with_sections_of(services, written);
+  for (const char* const group : {"node", "client"}) {
+    if (const TomlValue* const all = root.find(group))
+      read_programs(*all, services, programs, reading);
+  }
+  extend_setup(services, programs);
   check_program_names(root, programs, reading.problems);
   if (programs == sim::Programs()) return;
   if (!reading.problems.first(reading.source_name)) {

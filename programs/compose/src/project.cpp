@@ -1,0 +1,333 @@
+#include "project.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include "env_file.hpp"
+#include "merge.hpp"
+#include "piccolo/config/find_name.hpp"
+#include "piccolo/config/printable.hpp"
+#include "piccolo/config/text_input.hpp"
+#include "piccolo/os/base_tree.hpp"
+#include "piccolo/sim/usage.hpp"
+#include "variables.hpp"
+#include "yaml.hpp"
+
+namespace piccolo::compose {
+namespace {
+
+constexpr std::size_t files_max = 1000;
+constexpr std::size_t services_max = 256;
+
+std::string directory_of(const std::string& path) { return path_from(path, ".."); }
+
+bool is_file(const std::string& path) {
+  return S_ISREG(os::current_tree()->status(path).value_or(os::TreeEntry()).mode);
+}
+
+bool has_standard_name(const std::string& path) {
+  return std::ranges::count(programs::standard_compose_files,
+                            std::filesystem::path(path).filename().native()) > 0;
+}
+
+std::optional<std::string> override_file_in(const std::string& directory) {
+  for (const char* const name : {"compose.override.yml", "compose.override.yaml",
+                                 "docker-compose.override.yml", "docker-compose.override.yaml"}) {
+    if (std::string path = os::path_in(directory, name); is_file(path)) return path;
+  }
+  return std::nullopt;
+}
+
+Variables variables_in(const std::vector<std::string>& environment) {
+  Variables variables;
+  for (const std::string& each : environment) {
+    const std::size_t equals = each.find('=');
+    if (equals != std::string::npos) variables[each.substr(0, equals)] = {each.substr(equals + 1)};
+  }
+  return variables;
+}
+
+void check_top_level(const Value& document) {
+  constexpr std::array<std::string_view, 9> known{"services", "volumes", "networks",
+                                                  "secrets",  "configs", "include",
+                                                  "name",     "version", "models"};
+  for (const Value& entry : document.entries()) {
+    const auto found = find_name(entry.key, known);
+    if (found || entry.key.starts_with("x-")) continue;
+    const bool is_service = entry.kind == Value::Kind::mapping &&
+                            (entry.find("image") != nullptr || entry.find("build") != nullptr);
+    entry.key_place.fail(fmt::format("`{}` is not a key of the top level; {}", printable(entry.key),
+                                     is_service ? "indent it below `services:`" : found.error()));
+  }
+}
+
+}  // namespace
+
+Project::Project(const programs::ComposeRequest& request) {
+  const std::string here = std::filesystem::current_path();
+  const auto absolute = [&here](const std::vector<sim::ShellCommand>& paths) {
+    std::vector<File> files;
+    files.reserve(paths.size());
+    for (const sim::ShellCommand& each : paths)
+      files.push_back({path_from(here, each.text), each.place});
+    return files;
+  };
+  std::vector<File> files = absolute(request.files);
+  const std::vector<File> env_files = absolute(request.env_files);
+  directory_ = directory_of(files.front().path);
+  const bool is_standard = request.finds_override && has_standard_name(files.front().path);
+  if (const auto path = is_standard ? override_file_in(directory_) : std::nullopt)
+    files.push_back({*path, files.front().named_at});
+  for (const File& each : files) {
+    if (is_standard && directory_ == here) break;
+    docker_command_.insert(docker_command_.end(), {"-f", shown_path(each.path)});
+  }
+  for (const File& each : env_files)
+    docker_command_.insert(docker_command_.end(), {"--env-file", shown_path(each.path)});
+
+  Variables& variables = add_variables(variables_in(request.environment), env_files, directory_);
+  std::vector<Value> documents;
+  for (const File& each : files) {
+    including_.push_back(each.path);
+    std::ranges::move(parse(each, directory_, variables), std::back_inserter(documents));
+  }
+  const Place start{&sources_[sources_.size() - files.size()]};
+  choose_name(documents, variables);
+  root_ = combine(std::move(documents));
+  if (root_.entries_of("services").empty())
+    start.fail("there are no services; add them below `services:`");
+  if (root_.entries_of("services").size() > services_max)
+    start.fail(fmt::format("there are more than {} services; remove some", services_max));
+  for (const Value& each : root_.entries_of("services")) {
+    if (each.kind != Value::Kind::mapping) each.fail_as_not("its keys below it, such as `image:`");
+  }
+}
+
+const Value* Project::service(std::string_view name) const {
+  return root_.find("services")->find(name);
+}
+
+Variables Project::environment_of(const Value& service) {
+  Variables own;
+  std::vector<std::string> removed;
+  for (const Value& each : service.entries_of("environment")) {
+    if (each.kind == Value::Kind::null) {
+      const Text* const inherited = find_variable(*each.place.source->variables, each.key);
+      if (inherited != nullptr) budget_.charge(each.place, 0, inherited->text.size());
+      if (inherited != nullptr) own[each.key] = *inherited;
+      if (inherited == nullptr) removed.push_back(each.key);
+      continue;
+    }
+    own[each.key] = {each.text()};
+    if (each.key.empty() || each.key.find_first_of("= ") != std::string::npos)
+      each.key_place.fail("this is not a variable; write `NAME: value` or `- NAME=value`");
+  }
+  Variables all;
+  std::set<std::string> seen;
+  for (const Value& each : service.list_of("env_file")) {
+    const bool is_long = each.kind == Value::Kind::mapping;
+    const File file{(is_long ? each.required("path") : each).path(), each.place.text()};
+    if (is_long && !each.flag_of("required", true) && !is_file(file.path)) continue;
+    if (!seen.insert(file.path).second) continue;
+    const Value* const format = is_long ? each.find("format") : nullptr;
+    if (format != nullptr && format->text() != "raw") format->fail_as_not("`raw`, or remove it");
+    const Lookup outer = [&](std::string_view name) {
+      const Text* const found = find_variable(*each.place.source->variables, name);
+      return found != nullptr ? found : find_variable(own, name);
+    };
+    read_env_file(read(file), {shown_path(file.path)},
+                  format != nullptr ? EnvFormat::raw : EnvFormat::dotenv, outer, all, budget_);
+  }
+  for (const std::string& each : removed) all.erase(each);
+  own.merge(all);
+  return own;
+}
+
+// One path or a list of them.
+std::vector<Project::File> Project::files_in(const Value* paths) {
+  std::vector<File> files;
+  if (paths == nullptr) return files;
+  for (const Value& each : paths->kind == Value::Kind::list ? paths->list() : std::span(paths, 1)) {
+    if (each.text().contains("://") || each.text().starts_with("git@"))
+      each.place.fail("Piccolo reads no remote files; download it, and give its path");
+    files.push_back({each.path(), each.place.text()});
+  }
+  return files;
+}
+
+std::string Project::read(const File& file) {
+  const auto fail = [&file](std::string_view problem) {
+    throw sim::UsageError(fmt::format("{}: cannot read `{}`: {}", file.named_at,
+                                      printable(shown_path(file.path), 200), problem));
+  };
+  if (++files_read_ > files_max) fail("the project reads more than 1,000 files; use fewer");
+  const std::optional<os::TreeEntry> status = os::current_tree()->status(file.path);
+  if (!status) fail("there is no such file; create it, or correct the path");
+  if (!S_ISREG(status->mode)) fail("it is not a regular file; name a file");
+  const std::optional<std::string> bytes =
+      status->size > file_bytes_max ? std::nullopt
+                                    : os::current_tree()->read(file.path, file_bytes_max);
+  if (status->size > file_bytes_max) fail("it is larger than 1 MiB; split it");
+  if (!bytes) fail("it cannot be opened; check its permissions");
+  auto text = clean_text(*bytes);
+  if (!text) fail(text.error());
+  const Source source{shown_path(file.path)};
+  budget_.charge({&source}, 0, text->size());
+  return std::move(*text);
+}
+
+std::vector<Value> Project::parse(const File& file, const std::string& directory,
+                                  const Variables& variables) {
+  const std::string text = read(file);
+  sources_.push_back({shown_path(file.path), directory, &variables});
+  std::vector<Value> documents = parse_yaml(text, sources_.back(), budget_);
+  std::erase_if(documents, [](const Value& each) { return each.kind == Value::Kind::null; });
+  return documents;
+}
+
+// `outer` wins over the files, of which `.env` is the default.
+Variables& Project::add_variables(Variables outer, std::vector<File> env_files,
+                                  const std::string& directory) {
+  const std::string standard = os::path_in(directory, ".env");
+  if (env_files.empty() && is_file(standard)) env_files.push_back({standard, shown_path(standard)});
+  const Lookup lookup = [&outer](std::string_view name) { return find_variable(outer, name); };
+  Variables of_files;
+  for (const File& each : env_files)
+    read_env_file(read(each), {shown_path(each.path)}, EnvFormat::dotenv, lookup, of_files,
+                  budget_);
+  outer.merge(of_files);
+  return variables_.emplace_back(std::move(outer));
+}
+
+void Project::choose_name(const std::vector<Value>& documents, Variables& variables) {
+  std::string name = std::filesystem::path(directory_).filename();
+  for (const Value& document : documents) {
+    const Value* const given = document.find("name");
+    if (given == nullptr) continue;
+    Value copy = *given;
+    interpolate_values(copy, budget_);
+    if (!copy.scalar.text.empty()) name = copy.scalar.text;
+  }
+  Text& variable = variables["COMPOSE_PROJECT_NAME"];
+  for (const char each : variable.text.empty() ? name : variable.text) {
+    const auto byte = static_cast<unsigned char>(each);
+    if (std::isalnum(byte) != 0 || (!name_.empty() && (each == '_' || each == '-')))
+      name_ += static_cast<char>(std::tolower(byte));
+  }
+  variable = {name_};
+}
+
+void Project::prepare(Value& document) {
+  check_top_level(document);
+  interpolate_values(document, budget_);
+  if (document.entries_of("services").empty()) return;
+  for (Value& service : document.entry("services")->items) {
+    constexpr std::string_view letters =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+    if (service.key.empty() || service.key.find_first_not_of(letters) != std::string::npos) {
+      service.key_place.fail(
+          fmt::format("`{}` cannot be the name of a service; use letters, digits, `.`, `_` and `-`",
+                      printable(service.key)));
+    }
+    normalise_service(service);
+  }
+}
+
+Value Project::combine(std::vector<Value> documents) {
+  Value all;
+  for (Value& document : documents) {
+    prepare(document);
+    for (const Value& each : document.list_of("include")) merge(all, included(each));
+    if (Value* const services = document.entry("services")) {
+      for (Value& service : services->items) extend(service, *services);
+    }
+    merge(all, std::move(document));
+  }
+  apply_tags(all);
+  return all;
+}
+
+// It is a project of its own, with its own directory and `.env`.
+Value Project::included(const Value& entry) {
+  const bool is_long = entry.kind == Value::Kind::mapping;
+  const std::vector<File> files = files_in(is_long ? &entry.required("path") : &entry);
+  if (files.empty()) entry.fail_as_not("a path");
+  const Value* const given = is_long ? entry.find("project_directory") : nullptr;
+  const std::string directory = given != nullptr ? given->path() : directory_of(files.front().path);
+  const Variables& outer = *entry.place.source->variables;
+  for (const auto& [name, value] : outer) budget_.charge(entry.place, 0, 128 + value.text.size());
+  const Variables& variables =
+      add_variables(outer, files_in(is_long ? entry.find("env_file") : nullptr), directory);
+  const std::size_t depth = including_.size();
+  check_depth(entry.place, depth);
+  std::vector<Value> documents;
+  for (const File& each : files) {
+    if (std::ranges::count(including_, each.path) > 0) {
+      entry.place.fail(fmt::format("`{}` includes itself through this line; remove it",
+                                   printable(shown_path(each.path), 200)));
+    }
+    std::ranges::move(parse(each, directory, variables), std::back_inserter(documents));
+  }
+  including_.push_back(files.front().path);
+  Value project = combine(std::move(documents));
+  including_.pop_back();
+  return project;
+}
+
+// `services`: those of the file that has this one.
+void Project::extend(Value& service, Value& services) {
+  const Value* const extends = service.find("extends");
+  if (extends == nullptr) return;
+  if (std::ranges::count(extending_, &service) > 0) {
+    extends->place.fail(fmt::format("`{}` extends itself through this line; remove an `extends`",
+                                    printable(service.key)));
+  }
+  check_depth(extends->place, extending_.size());
+  extending_.push_back(&service);
+  Value merged = base_of(*extends, services);
+  extending_.pop_back();
+  std::erase_if(service.items, [](const Value& each) { return each.key == "extends"; });
+  merged.key = service.key;
+  merged.key_place = service.key_place;
+  merged.place = service.place;
+  const Value::Tag tag = std::exchange(service.tag, Value::Tag::none);
+  merge(merged, std::move(service));
+  merged.tag = tag;
+  service = std::move(merged);
+}
+
+Value Project::base_of(const Value& extends, Value& services) {
+  const bool is_long = extends.kind == Value::Kind::mapping;
+  const Value& name = is_long ? extends.required("service") : extends;
+  Value* others = &services;
+  for (const File& file : files_in(is_long ? extends.find("file") : nullptr)) {
+    const Variables& variables = *extends.place.source->variables;
+    const auto [cached, is_new] = extended_files_.try_emplace({file.path, &variables});
+    if (is_new) {
+      for (Value& document : parse(file, directory_of(file.path), variables)) {
+        prepare(document);
+        merge(cached->second, std::move(document));
+      }
+    }
+    others = cached->second.entry("services");
+  }
+  Value* const base = others != nullptr ? others->entry(name.text()) : nullptr;
+  if (base == nullptr) {
+    name.place.fail(fmt::format("there is no service `{}` in {} file; correct the name, or `file`",
+                                printable(name.text()), others == &services ? "this" : "that"));
+  }
+  extend(*base, *others);
+  budget_.charge_copy(extends.place, *base, 0);
+  Value copy = *base;
+  apply_tags(copy);
+  return copy;
+}
+
+}  // namespace piccolo::compose
