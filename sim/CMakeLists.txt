@@ -22,12 +22,12 @@ piccolo_component(sim
   SOURCES ${built_in} ${report_pages} ${gdb_script}
   DEPENDS piccolo::config piccolo::net_sim
   PRIVATE_DEPENDS piccolo::os Threads::Threads
-  BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
+  BUILD_DEPENDS Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
 target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
 # A piece for each folder, whose sources include much the same headers.
 set(pieces)
-foreach(folder IN ITEMS faults run run/scenario check trace trace/export campaign command)
+foreach(folder IN ITEMS faults run run/scenario check trace trace/export trace/traffic trace/follow campaign command)
   file(GLOB_RECURSE sources src/${folder}/*.cpp)
   list(APPEND pieces PIECE ${sources})
 endforeach()

@@ -8,7 +8,7 @@ from pathlib import Path
 RULES = {
     "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
     "deprecated-header": "a header of an earlier release: include its replacement (docs/guide/upgrading.md)",
-    "boost": "Boost only in net_real/src, an asio_interop header and pattern.cpp: hide it behind an interface of core",
+    "boost": "Boost only in net_real/src, an asio_interop header, pattern.cpp and http.cpp: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in the sources of command lines: let the command line fill an options struct",
     "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of os/ instead of a second copy",
@@ -177,7 +177,7 @@ def _includes(source):
         if forbidden or target.startswith("../") or is_out_of_order:
             findings.append((line, "arrow"))
         elif target.startswith(("boost/", "asio")) and not source.path.startswith(("net_real/src/", "sim/include/piccolo/sim/adapters/")):
-            if not name.startswith("asio_interop") and source.path != "config/src/pattern.cpp":
+            if not name.startswith("asio_interop") and source.path not in ("config/src/pattern.cpp", "sim/src/trace/traffic/http.cpp"):
                 findings.append((line, "boost"))
         elif target == "nlohmann/json_fwd.hpp" and "/src/" in source.path:
             continue  # intended for headers

@@ -50,7 +50,7 @@ void LogObserver::add_transfer(ProcessId process, std::optional<ConnectionId> co
 
 void LogObserver::messages_described(
     const std::vector<piccolo::detail::MessageDescriber>& describers) {
-  message_texts_ = piccolo::detail::MessageTexts(describers);
+  message_texts_ = piccolo::detail::MessageTexts(describers, decodes_);
 }
 
 void LogObserver::note(std::string_view text) {

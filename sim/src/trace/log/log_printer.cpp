@@ -125,7 +125,10 @@ std::string packet_text(const PacketView& packet) {
 }
 
 LogPrinter::LogPrinter(Sink sink, LogOptions options)
-    : LogObserver(options.level), sink_(std::move(sink)), options_(std::move(options)) {}
+    : LogObserver(options.level,
+                  options.detail == LogDetail::data || options.detail == LogDetail::packets),
+      sink_(std::move(sink)),
+      options_(std::move(options)) {}
 
 LogPrinter::LogPrinter(Sink sink, LogLevel level)
     : LogPrinter(std::move(sink), LogOptions{.level = level}) {}

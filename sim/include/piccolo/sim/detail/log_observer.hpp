@@ -14,7 +14,9 @@ namespace piccolo::sim {
 
 class LogObserver : public RunObserver {
  public:
-  explicit LogObserver(LogLevel level) noexcept : level_(level) {}
+  // Without `decodes`, only the messages that the world describes have a text.
+  explicit LogObserver(LogLevel level, bool decodes = true) noexcept
+      : level_(level), decodes_(decodes) {}
 
   LogLevel level() const noexcept final { return level_; }
   // Overrides of this and `fault_began` must call these functions.
@@ -59,6 +61,7 @@ class LogObserver : public RunObserver {
                     const Endpoint& peer, std::size_t bytes, std::string_view message);
 
   LogLevel level_;
+  bool decodes_;
   World* world_ = nullptr;
   piccolo::detail::MessageTexts message_texts_;
 };

@@ -1,0 +1,65 @@
+#pragma once
+
+// Turns the bytes of a connection into messages. CONTRIBUTING.md says how to add a protocol.
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/net_sim/observer.hpp"
+#include "piccolo/sim/detail/decoded_message.hpp"
+
+namespace piccolo::sim::traffic {
+
+using Message = piccolo::detail::DecodedMessage;
+
+// No decoder keeps more bytes of one message. A longer one is shown as its size.
+inline constexpr std::size_t message_bytes_max = std::size_t{16} << 20U;
+
+// Of a message that comes in parts, each repeats so much `content`, so that no value is cut in two.
+inline constexpr std::size_t overlap_bytes = 256;
+
+struct Write {
+  Role from = Role::client;
+  std::uint64_t offset = 0;  // of `bytes` in this direction
+  std::string_view bytes;
+
+  std::uint64_t end() const noexcept { return offset + bytes.size(); }
+  std::size_t side() const noexcept { return static_cast<std::size_t>(from); }
+};
+
+// Of both directions of one connection.
+class Decoder {
+ public:
+  Decoder() = default;
+  Decoder(const Decoder&) = delete;
+  Decoder& operator=(const Decoder&) = delete;
+  virtual ~Decoder() = default;
+
+  // Appends the messages that this write completes or extends, in order. It accepts any bytes, and
+  // shows no secret, wherever the writes are split.
+  virtual void decode(const Write& write, std::vector<Message>& messages) = 0;
+};
+
+// Whether the first bytes of a client begin a protocol.
+enum class Match : std::uint8_t { no, yes, needs_more };
+
+Match begins_http(std::string_view bytes);
+Match begins_resp(std::string_view bytes);
+Match begins_postgres(std::string_view bytes);
+std::unique_ptr<Decoder> make_http_decoder();
+std::unique_ptr<Decoder> make_resp_decoder();
+std::unique_ptr<Decoder> make_postgres_decoder();
+
+// Each write is a message. Its text is shown until its direction has had a byte that is not text.
+std::unique_ptr<Decoder> make_text_decoder();
+// The same without any text.
+std::unique_ptr<Decoder> make_binary_decoder();
+
+// Chooses one of the above by the first bytes, whatever the port.
+std::unique_ptr<Decoder> make_decoder();
+
+}  // namespace piccolo::sim::traffic
