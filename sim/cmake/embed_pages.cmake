@@ -64,7 +64,7 @@ set(shared shared/time.js shared/theme.js)
 if(NOT LACKS)
   compose(run run.html LIBRARY ${D3} STYLES shared/look.css run.css
     SCRIPTS ${shared} run/model.js run/state.js run/bins.js run/view.js run/draw.js run/marks.js run/pick.js
-      run/operations.js run/story.js run/details.js run/tabs.js run/log.js
+      run/operations.js run/story.js run/path.js run/details.js run/tabs.js run/log.js
       run/search.js run/overview.js run/address.js run/keys.js run/main.js)
   compose(campaign campaign.html LIBRARY ${CHART} STYLES shared/look.css campaign.css
     SCRIPTS ${shared} campaign.js)

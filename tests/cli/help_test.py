@@ -18,7 +18,7 @@ EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--jsonl": "none", "--merma
 OPTIONS = {
     "sim": WORLD | LISTED | CAMPAIGN,
     "replay": WORLD | LISTED | EXPORTS | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none",
-                                "--break": "none", "--nearby": "none", "--nearby-runs": None},
+                                "--break": "none", "--nearby": "none", "--nearby-runs": None, "--follow": "none"},
     "debug": {option: value for option, value in WORLD.items() if option != "--report"} | LISTED
     | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none", "--break": "none", "--at": "none",
        "--nearby": "none"},

@@ -1,9 +1,11 @@
 #include "piccolo/net_sim/disk_image.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "piccolo/core/assert.hpp"
 #include "piccolo/net_sim/crash_states.hpp"
+#include "piccolo/net_sim/detail/file_lookup.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
 #include "world_impl.hpp"
 
@@ -78,6 +80,20 @@ void watch_disk(World& world, HostId host, std::function<void(FileOperation)> wa
   const auto& files = DiskAccess::files(world, host);
   PICCOLO_ASSERT(files != nullptr, "the host has no disk to watch yet");
   files->watcher = std::move(watcher);
+}
+
+detail::FoundFile detail::look_up_file(World& world, ProcessId process, std::string_view path) {
+  const std::shared_ptr<Volume>& files = DiskAccess::process(world, process).files;
+  if (files == nullptr) return {nullptr, std::string(path)};
+  FoundFile found{files->root(), files->shown(std::string(path))};
+  while (found.node != nullptr && !path.empty()) {
+    const std::size_t end = std::min(path.find('/'), path.size());
+    const auto entry = found.node->entries.find(path.substr(0, end));
+    found.node = entry == found.node->entries.end() ? nullptr : entry->second;
+    path.remove_prefix(std::min(end + 1, path.size()));
+  }
+  if (found.node != nullptr && found.node->file == nullptr) found.node = nullptr;
+  return found;
 }
 
 std::uint64_t memory_of(const DiskImage& image) {

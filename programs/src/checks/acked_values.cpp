@@ -76,6 +76,24 @@ void AckedValues::printed(std::string_view line) {
   }
 }
 
+std::string AckedValues::value_in(std::string_view text) const {
+  std::string longest;
+  // A value can have punctuation inside, or around it.
+  for (const std::string_view separators :
+       {" \t", " \t,;()[]{}<>'\"`=!?", " \t,;()[]{}<>'\"`=!?:./"}) {
+    for (std::string_view rest = text; !rest.empty();) {
+      std::string word(rest.substr(0, rest.find_first_of(separators)));
+      rest.remove_prefix(std::min(word.size() + 1, rest.size()));
+      if (word.ends_with('.') || word.ends_with(':')) word.pop_back();
+      const auto has_word = [&word](const auto& set) { return set.second.values.contains(word); };
+      if (word.size() > longest.size() && Judge::is_distinctive(word) &&
+          std::ranges::any_of(sets_, has_word))
+        longest = word;
+    }
+  }
+  return longest;
+}
+
 // Correct systems have both kinds of extra values: a client retries, or misses a reply.
 void AckedValues::attempt_succeeded(ProcessId reader) {
   if (duplicates_ > 0)
@@ -86,7 +104,7 @@ void AckedValues::attempt_succeeded(ProcessId reader) {
   }
   for (auto& [name, set] : sets_) count_checked(name, set);
   for (const CheckFailure& each : losses(reader))
-    judge_.fail(each.name, each.detail, each.cause_at);
+    judge_.fail(each.name, each.detail, each.cause_at, each.value);
 }
 
 void AckedValues::count_checked(const std::string& name, Set& set) const {
@@ -141,7 +159,8 @@ std::optional<CheckFailure> AckedValues::loss(const std::string& reader, const s
   } else if (missing.size() == due && !set.stranger.empty()) {
     detail += "\nit listed only other values, such as " + Judge::shown(set.stranger);
   }
-  return CheckFailure{name, std::move(detail), missing.front()->second.origin.at};
+  return CheckFailure{name, std::move(detail), missing.front()->second.origin.at,
+                      missing.front()->first};
 }
 
 }  // namespace piccolo::programs

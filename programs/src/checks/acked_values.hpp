@@ -25,6 +25,8 @@ class AckedValues {
   void has(const std::string& name, std::span<const std::string> values);
   // A line of `final` that is no check.
   void printed(std::string_view line);
+  // The longest word of the text that is an acknowledged value; empty if there is none.
+  std::string value_in(std::string_view text) const;
   // One for each name of which this attempt of `reader` lacks a value.
   std::vector<CheckFailure> losses(ProcessId reader) const;
   void attempt_succeeded(ProcessId reader);

@@ -88,7 +88,7 @@ void Checks::recovery_timed_out() {
   transactions_.check();
   for (const CheckFailure& each : std::exchange(postponed_, {}))
     judge_.fail(each.name, each.detail + "\nfinal was repeated until the recovery timed out",
-                each.cause_at);
+                each.cause_at, each.value);
 }
 
 void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
@@ -237,7 +237,8 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
   }
   if (const auto failure = parse_fail_line(*text)) {
     reporters_.insert(process);
-    return judge_.fail(failure->name, failure->text.empty() ? who : who + ": " + failure->text);
+    return judge_.fail(failure->name, failure->text.empty() ? who : who + ": " + failure->text,
+                       std::nullopt, acked_.value_in(failure->text));
   }
   switch (line.end) {
     case ProgramLine::End::newline:

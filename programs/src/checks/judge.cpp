@@ -9,12 +9,22 @@
 
 namespace piccolo::programs {
 
-void Judge::fail(std::string_view name, std::string detail,
-                 std::optional<TimePoint> cause_at) const {
+void Judge::fail(std::string_view name, std::string detail, std::optional<TimePoint> cause_at,
+                 std::string value) const {
   const std::string invariant = one_line(name);
   simulation.group_by_name(invariant);
-  if (cause_at) return simulation.violated_since(*cause_at, invariant, std::move(detail));
-  simulation.violated(invariant, std::move(detail));
+  if (cause_at) {
+    simulation.violated_since(*cause_at, invariant, std::move(detail));
+  } else {
+    simulation.violated(invariant, std::move(detail));
+  }
+  simulation.name_value(invariant, std::move(value));
+}
+
+// A short number is more likely a count or an amount.
+bool Judge::is_distinctive(std::string_view value) noexcept {
+  const bool is_number = value.find_first_not_of("0123456789") == std::string_view::npos;
+  return value.size() >= (is_number ? 5U : 2U);
 }
 
 void Judge::require(std::string untested, sim::Condition is_met) const {

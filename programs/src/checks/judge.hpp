@@ -36,6 +36,7 @@ struct CheckFailure {
   std::string name;
   std::string detail;
   std::optional<TimePoint> cause_at = {};
+  std::string value = {};
 };
 
 class Judge {
@@ -43,9 +44,11 @@ class Judge {
   // `only_warns`: about checks that tested nothing.
   Judge(sim::Simulation& of, bool only_warns) noexcept : simulation(of), only_warns_(only_warns) {}
 
-  // The run continues if the failure is a known one.
-  void fail(std::string_view name, std::string detail,
-            std::optional<TimePoint> cause_at = {}) const;
+  // The run continues if the failure is a known one. The report tells the path of `value`.
+  void fail(std::string_view name, std::string detail, std::optional<TimePoint> cause_at = {},
+            std::string value = {}) const;
+  // Whether a value of a check that need not be in any message, such as an ID, is worth following.
+  static bool is_distinctive(std::string_view value) noexcept;
   // A line for failures of checks that depend on when their lines arrive.
   const std::string& caveat() const noexcept { return caveat_; }
   void set_caveat(std::string line) { caveat_ = '\n' + std::move(line); }

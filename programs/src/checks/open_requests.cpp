@@ -79,6 +79,7 @@ void OpenRequests::report_open() const {
   const std::string invariant = one_line(key.first);
   judge_.simulation.group_by_name(invariant);
   judge_.simulation.timed_out(invariant, detail + judge_.caveat());
+  if (Judge::is_distinctive(key.second)) judge_.simulation.name_value(invariant, key.second);
 }
 
 }  // namespace piccolo::programs

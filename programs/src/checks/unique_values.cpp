@@ -50,7 +50,7 @@ void UniqueValues::add(const LineOrigin& origin, const std::string& name,
               fmt::format("{} occurs twice: {} printed it {}, and {} {}", Judge::shown(value),
                           judge_.who(first.process), Judge::when(first), judge_.who(origin.process),
                           Judge::when(origin)),
-              first.at);
+              first.at, value);
 }
 
 }  // namespace piccolo::programs

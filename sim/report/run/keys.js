@@ -14,6 +14,7 @@ const keys = [
   [['N'], 'N', 'previous hit', () => nextHit(-1)],
   [['m'], 'm', 'follow the message', () => followSelected('message')],
   [['f'], 'f', 'follow the stream', () => followSelected('stream')],
+  [['p'], 'p', 'the path of the value, or the timeline', () => togglePath()],
   [['d'], 'd', 'dark or light', () => switchTheme()],
   [['Escape'], 'Esc', 'close the help, stop following, clear the selection', () => leave()],
   [['?'], '?', 'this help', () => toggleHelp()],

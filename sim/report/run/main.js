@@ -124,6 +124,7 @@ function start() {
   layOutOverview();
   showDetails();
   fillStory();
+  startPath();
   startAddress();
   if (!readAddress()) showStory();
   new ResizeObserver(() => {

@@ -41,7 +41,7 @@ function packetsOf(data) {
     wire: column('wire', Uint32Array), payload: column('payload', Uint32Array),
     sequence: column('sequence', Float64Array), acknowledged: column('acknowledged', Float64Array),
     window: column('window', Float64Array),
-    message: (raw.message ?? []).map(number => raw.messages[number]),  // the world's text, or ''
+    message: (raw.message ?? []).map(number => raw.messages[number]),  // its text, or ''
     ended: new Float64Array(count), endedEvent: new Float64Array(count),
     kind: new Uint8Array(count), fate: new Uint8Array(count),
     latest: new Float64Array(count),  // latest end of all packets up to this one

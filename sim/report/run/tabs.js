@@ -1,4 +1,4 @@
-// The tabs of the log: what programs have printed, the checks of clients, or all lines.
+// The tabs of the log: what programs have printed, the checks of clients, messages, or all lines.
 
 /* global byId, data, element, fillLog, lines, logKind, syncLog */
 /* exported isInTab, showTabOf, startTabs */
@@ -6,13 +6,16 @@
 const isOfStory = i => ['fault', 'note', 'process'].includes(data.line_kinds[lines.kind[i]]);
 // Nodes log their users' data, so only the lines of clients are checks.
 const isCheck = i => lines.kind[i] === logKind && lines.text[i].startsWith('@') && data.processes[lines.process[i]].client;
+// Each is also read, which would list it twice.
+const isMessage = i => lines.hasMessage[i] === 1 && /^(wrote|sent) /.test(lines.text[i]);
 
 const tabs = [
   { name: 'Output', has: i => lines.kind[i] === logKind || isOfStory(i) },
   { name: 'Operations', has: i => isCheck(i) || (isOfStory(i) && lines.process[i] < 0), needs: isCheck },
+  { name: 'Messages', has: i => isMessage(i) || isOfStory(i), needs: isMessage },
   { name: 'All', has: () => true },
 ];
-const allLines = tabs[2];
+const allLines = tabs.at(-1);
 let openTab = data.has_executables ? tabs[0] : allLines;
 
 function isInTab(line) {

@@ -36,6 +36,14 @@ void add_replay_command(CLI::App& app, int& exit_code, const Application& progra
         ->type_name("N")
         ->default_str("40 to 400 with --as-test, else a quarter");
   }
+  if (command->get_option_no_throw("--follow") == nullptr) {
+    command
+        ->add_option("--follow", flags->follow,
+                     "Print the messages, file writes and faults on the path of this text, in "
+                     "place of the log")
+        ->type_name("TEXT")
+        ->default_str("none");
+  }
   command->callback([flags, &program, called, &exit_code] {
     const std::uint64_t seed = seed_or_repro(flags->seed, *flags, program.worlds);
     flags->quiet = writes_to_output(flags->exports);

@@ -20,7 +20,6 @@ namespace piccolo::sim {
 namespace {
 
 constexpr std::size_t groups_max = 20;
-constexpr std::size_t groups_in_full = 3;
 constexpr std::size_t checks_shown = 20;
 constexpr std::size_t examples_max = 3;
 
@@ -73,6 +72,7 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
     const std::string_view rest = std::string_view(violation.detail).substr(line + 1);
     text += indented(head.verbose ? rest : without_repetitions(violation, rest), "  | ");
   }
+  if (in_full) text += indented(run.value_path, "  | ");
   if (violation.event && head.verbose)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
                         *violation.event);
@@ -299,7 +299,9 @@ std::string text_report(const Report& report) {
 
 std::string text_of_run(const CampaignHead& head, const RunResult& run) {
   const Report report = report_of(head, run);
-  const std::string text = text_of_findings(report) + verdict_of_run(report, run.seed);
+  // A failure has the path among its details.
+  const std::string path = report.result.groups.empty() ? indented(run.value_path, "") : "";
+  const std::string text = path + text_of_findings(report) + verdict_of_run(report, run.seed);
   // A run that crashed has no trace hash.
   return run.trace_hash == 0 ? text : text + fmt::format("trace hash: {:016x}\n", run.trace_hash);
 }

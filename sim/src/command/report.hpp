@@ -32,6 +32,9 @@ struct CampaignHead {
   std::string warnings = {};  // about the command line; whole lines
 };
 
+// So many failures are told with their details, unless the report is verbose.
+inline constexpr std::size_t groups_in_full = 3;
+
 struct Report {
   CampaignHead head;
   CampaignResult result;

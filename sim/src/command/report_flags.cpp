@@ -6,6 +6,7 @@
 
 #include "command/whole_file.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "trace/page/run_page.hpp"
 
 namespace piccolo::sim {
 
@@ -37,10 +38,11 @@ void check_report(const ReportFlags& flags) {
 }
 
 void write_run_page(const ReportFlags& flags, const CampaignHead& head, const ChosenWorld& chosen,
-                    std::uint64_t seed, LogLevel level) {
+                    std::uint64_t seed, LogLevel level, const std::optional<ValuePath>& path) {
   if (!flags.report) return;
   const Recording recording = record_world(*chosen.world, chosen.scenario, seed, level);
-  write_whole_file("--report", *flags.report, run_page(recording, replay_command(head, seed)));
+  write_whole_file("--report", *flags.report,
+                   run_page(recording, replay_command(head, seed), path));
 }
 
 void FoundFailures::add(const RunResult& run) {

@@ -10,6 +10,7 @@
 #include "command/report.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/sim/detail/report_page.hpp"
+#include "trace/follow/value_path.hpp"
 
 namespace piccolo::sim {
 
@@ -26,7 +27,7 @@ void check_report(const ReportFlags& flags);
 
 // Runs the seed again and writes its page, if --report is used.
 void write_run_page(const ReportFlags& flags, const CampaignHead& head, const ChosenWorld& chosen,
-                    std::uint64_t seed, LogLevel level);
+                    std::uint64_t seed, LogLevel level, const std::optional<ValuePath>& path);
 
 // Collects the failing seeds for the page of a campaign.
 class FoundFailures {

@@ -412,6 +412,7 @@ std::string json_of_run(const CampaignHead& head, const RunResult& run, const Re
   json["not_tested"] = json_of_not_tested(report);
   json["violation"] = report.result.failed > 0 ? json_of_failure(head, run) : Json();
   json["trace_hash"] = hex(run.trace_hash);
+  if (!run.value_path.empty()) json["path"] = run.value_path;
   if (repro != nullptr) {
     json["repro"] = {
         {"result", repro->result.empty() ? Json() : Json(repro->result)},

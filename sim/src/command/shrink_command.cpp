@@ -9,6 +9,7 @@
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
+#include "command/failure_path.hpp"
 #include "command/in_test/request.hpp"
 #include "command/interruption.hpp"
 #include "command/out/out_directory.hpp"
@@ -115,6 +116,10 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
     out->save(*result, options);
     return exit_passed;
   }
+  const std::string path =
+      path_of_failure(*chosen.world, result->scenario, result->scenario.repro->seed,
+                      result->violation, options.fork);
+  if (!path.empty()) print_aside(path + "\n");
   for (const std::string& each : unusual_faults(*chosen.world, chosen.scenario, result->scenario))
     print_aside(fmt::format("note: {}\n", each));
   return exit_passed;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdio>
 #include <cstdlib>
@@ -14,6 +15,7 @@
 #include "command/campaign_log.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
+#include "command/failure_path.hpp"
 #include "command/interruption.hpp"
 #include "command/new_process.hpp"
 #include "command/out/out_directory.hpp"
@@ -195,6 +197,18 @@ CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
   return head;
 }
 
+// Each costs one more run, so only the failures that are told in full get a path.
+void add_paths(const SimFlags& flags, const ChosenWorld& chosen, const Interruption& interruption,
+               CampaignResult& result) {
+  if (flags.json) return;
+  for (std::size_t at = 0; at < std::min(result.groups.size(), groups_in_full); ++at) {
+    if (interruption.flag()) return;
+    RunResult& run = result.groups[at].examples.front();
+    run.value_path =
+        path_of_failure(*chosen.world, chosen.scenario, run.seed, *run.violation, !flags.no_fork);
+  }
+}
+
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
   const ChosenWorld chosen = choose_world(flags, program.worlds);
   CampaignOptions options = campaign_of(flags);
@@ -231,6 +245,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
         result.end != CampaignEnd::interrupted)
       report.head.warnings +=
           extension_of(*chosen.world).explain_failures(*chosen.world, chosen.scenario, options);
+    add_paths(flags, chosen, interruption, result);
     if (is_merged) inputs.merge(observed_inputs(chosen, options, result));
   }
   if (log) log->finished(report.result, inputs);

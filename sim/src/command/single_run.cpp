@@ -128,6 +128,31 @@ RunResult run_with_log(const ChosenWorld& chosen, std::uint64_t seed, const LogO
   return result;
 }
 
+void check_follow(const SingleRunFlags& flags) {
+  if (!flags.follow) return;
+  if (flags.follow->empty())
+    throw UsageError("--follow: the text is empty; give a value, such as the id of an order");
+  if (flags.log.step || flags.log.break_at)
+    throw UsageError("--follow prints a path in place of the log; omit --step and --break");
+}
+
+// The path is that of --follow, or else of the value that the failure names.
+std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFlags& flags,
+                                                              const ChosenWorld& chosen,
+                                                              std::uint64_t seed,
+                                                              const LogOptions& options) {
+  if (flags.follow) {
+    FollowedRun followed = follow_text(*chosen.world, chosen.scenario, seed, *flags.follow);
+    return {std::move(followed.result), std::move(followed.path)};
+  }
+  RunResult run = flags.json || flags.quiet
+                      ? run_world(*chosen.world, chosen.scenario, seed)
+                      : run_with_log(chosen, seed, options, flags.log.break_at);
+  if (!run.violation || flags.quiet || flags.log.break_at) return {std::move(run), std::nullopt};
+  auto path = follow_failure(*chosen.world, chosen.scenario, seed, run.violation->value);
+  return {std::move(run), std::move(path)};
+}
+
 }  // namespace
 
 int run_single(const std::string& called, const SingleRunFlags& flags,
@@ -140,6 +165,7 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   if (silent && (flags.log.step || flags.log.break_at)) {
     throw UsageError("--step and --break print to standard output; omit --json and `-`");
   }
+  check_follow(flags);
   check_report(flags);
   static_cast<void>(search_of(flags));  // a wrong option is an error before the run
   // If the run crashes, its log must already be printed, even to a pipe.
@@ -148,8 +174,8 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   const Rerun without_log = [&](const Scenario& scenario) {
     return run_world(*chosen.world, scenario, seed);
   };
-  RunResult run = silent ? without_log(chosen.scenario)
-                         : run_with_log(chosen, seed, options, flags.log.break_at);
+  auto [run, path] = run_and_follow(flags, chosen, seed, options);
+  if (path) run.value_path = path_text(*path);
   const auto& repro = chosen.scenario.repro;
   // A repro file that was written for this rule keeps its meaning.
   if (!repro || repro->invariant != "endless") run = with_limits_recognised(std::move(run));
@@ -160,7 +186,7 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   if (flags.quiet) return finish_run(flags, chosen, head, run);
   note_posix_only(run, chosen.scenario, without_log);
   const int exit_code = finish_run(flags, chosen, head, run);
-  write_run_page(flags, head, chosen, seed, options.level);
+  write_run_page(flags, head, chosen, seed, options.level, path);
   return exit_code;
 }
 

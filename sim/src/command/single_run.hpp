@@ -19,6 +19,7 @@ struct SingleRunFlags : WorldFlags, ReportFlags {
   bool no_fork = false;
   bool as_test = false;  // see `judge_repro`
   std::optional<std::string> nearby_runs;
+  std::optional<std::string> follow;  // a text, whose path is printed in place of the log
 };
 
 void add_output_flags(CLI::App& command, SingleRunFlags& flags);

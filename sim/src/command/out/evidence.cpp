@@ -17,6 +17,7 @@
 #include "piccolo/sim/detail/report_page.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "trace/page/run_page.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -66,9 +67,12 @@ class Evidence {
       write_output(recording);
       write_files();
     }
+    const auto path = follow_failure(request_.world, request_.scenario, recording.result.seed,
+                                     violation ? violation->value : "");
+    if (path) result_.value_path = path_text(*path);
     if (page_lacks().empty()) {
       write_whole_file("--out", request_.directory / "report.html",
-                       run_page(recording, request_.replay));
+                       run_page(recording, request_.replay, path));
     } else {
       remark(std::string(page_lacks()));
     }
@@ -141,7 +145,7 @@ class Evidence {
 
 }  // namespace
 
-std::vector<std::string> save_evidence(const EvidenceRequest& request, bool fork) {
+SavedEvidence save_evidence(const EvidenceRequest& request, bool fork) {
   const auto work = [&request](const RunRequest& /*run*/, RunWatch& /*watch*/) {
     return Evidence(request).save();
   };
@@ -153,12 +157,12 @@ std::vector<std::string> save_evidence(const EvidenceRequest& request, bool fork
   } catch (const std::runtime_error& error) {  // a worker's exception loses its type
     throw UsageError(error.what());
   }
-  if (is_unfinished(result)) return {"no report, output or files: " + result.violation->detail};
-  if (result.violation) return {"no report, output or files: the run terminates the simulator"};
+  if (is_unfinished(result)) return {{"no report, output or files: " + result.violation->detail}};
+  if (result.violation) return {{"no report, output or files: the run terminates the simulator"}};
   std::vector<std::string> remarks;
   remarks.reserve(result.totals.warnings.size());
   for (RunWarning& each : result.totals.warnings) remarks.push_back(std::move(each.text));
-  return remarks;
+  return {std::move(remarks), std::move(result.value_path)};
 }
 
 }  // namespace piccolo::sim

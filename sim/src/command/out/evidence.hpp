@@ -20,7 +20,12 @@ struct EvidenceRequest {
   std::filesystem::path directory;  // a new one
 };
 
-// Returns a line for each part that is missing or incomplete. `fork` is as in `CampaignOptions`.
-std::vector<std::string> save_evidence(const EvidenceRequest& request, bool fork);
+struct SavedEvidence {
+  std::vector<std::string> remarks;  // a line for each part that is missing or incomplete
+  std::string value_path = {};       // as in `RunResult`
+};
+
+// `fork` is as in `CampaignOptions`.
+SavedEvidence save_evidence(const EvidenceRequest& request, bool fork);
 
 }  // namespace piccolo::sim

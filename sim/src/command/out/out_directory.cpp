@@ -131,10 +131,12 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
   if (!extension.prepare_repro(shrunk.scenario, canonical(directory)))
     remarks = "  warning: a command is not UTF-8, so the repro needs --node and --client\n";
   write_whole_file("--out", repro, repro_toml(shrunk, chosen_.world->name, called_, repro));
+  const SavedEvidence evidence =
+      save_evidence({*chosen_.world, scenario, violation, replay, directory}, options.fork);
+  const std::string path = evidence.value_path.empty() ? "" : evidence.value_path + "\n";
   write_whole_file("--out", directory / "failure.txt",
-                   failure_text(seed, violation) + "faults:\n" + fault_list(scenario));
-  for (const std::string& each :
-       save_evidence({*chosen_.world, scenario, violation, replay, directory}, options.fork))
+                   failure_text(seed, violation) + path + "faults:\n" + fault_list(scenario));
+  for (const std::string& each : evidence.remarks)
     remarks += fmt::format("  warning: {}\n", one_line(each));
   const std::string bundle = extension.save_bundle(chosen_, as_run, directory, called_);
   for (const std::string& each : unusual_faults(*chosen_.world, chosen_.scenario, scenario))
@@ -148,8 +150,8 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
                        one_line(violation.invariant), seed, shrunk.after.faults,
                        shrunk.before.faults) +
            (shrunk.after.faults <= faults_shown ? fault_list(scenario) : "") +
-           place_line("failure", directory / "failure.txt") + place_line("repro", repro) +
-           place_line("report", directory / "report.html") +
+           (path.empty() ? "" : "  " + path) + place_line("failure", directory / "failure.txt") +
+           place_line("repro", repro) + place_line("report", directory / "report.html") +
            place_line("output", directory / "output") + place_line("files", directory / "files") +
            bundle + fmt::format("  replay:   {}\n", replay) + remarks);
   static_cast<void>(std::fflush(stdout));

@@ -1,3 +1,5 @@
+#include "trace/page/run_page.hpp"
+
 #include <fmt/format.h>
 
 #include <array>
@@ -6,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <unordered_set>
 
+#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/operation_text.hpp"
 #include "piccolo/sim/detail/report_page.hpp"
 #include "trace/page/fill_page.hpp"
@@ -213,6 +216,27 @@ Json json_of_violation(const std::optional<Violation>& violation) {
           {"liveness", violation->liveness}};
 }
 
+Json json_of_path(const std::optional<ValuePath>& path) {
+  if (!path) return {};
+  constexpr std::array kinds{"message", "reply", "file", "output", "loss", "fault"};
+  Json steps = Json::array();
+  for (const PathStep& step : path->steps) {
+    steps.push_back({{"kind", kinds[static_cast<std::size_t>(step.kind)]},
+                     {"at", nanoseconds(step.at)},
+                     {"event", step.event},
+                     {"from", step.from},
+                     {"to", step.to},
+                     {"text", step.text},
+                     {"reply", step.reply},
+                     {"remark", step.remark},
+                     {"is_unread", step.is_unread}});
+  }
+  return {{"value", printable(path->value)},
+          {"obstacle", path->obstacle},
+          {"steps", steps},
+          {"omitted", path->omitted}};
+}
+
 // Counts of trace events, with which tests compare the counts of the page.
 Json json_of_trace(const Recording& recording) {
   Json counts = Json::object();
@@ -264,7 +288,14 @@ Json json_of(const Recording& recording, std::string_view replay) {
 }  // namespace
 
 std::string run_page(const Recording& recording, std::string_view replay) {
-  return fill_page(embedded_run_page(), script_text(json_of(recording, replay)));
+  return run_page(recording, replay, std::nullopt);
+}
+
+std::string run_page(const Recording& recording, std::string_view replay,
+                     const std::optional<ValuePath>& path) {
+  Json json = json_of(recording, replay);
+  json["path"] = json_of_path(path);
+  return fill_page(embedded_run_page(), script_text(json));
 }
 
 }  // namespace piccolo::sim
