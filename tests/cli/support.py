@@ -23,8 +23,8 @@ class Outcome(NamedTuple):
 
 def piccolo(*words, **more):
     """Runs the program to its end, without standard input."""
-    settings = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE} | more
-    done = subprocess.run([PICCOLO, *words], timeout=PATIENCE, check=False, **settings)
+    settings = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "timeout": PATIENCE} | more
+    done = subprocess.run([PICCOLO, *words], check=False, **settings)
     return Outcome(done.returncode, _text(done.stdout), _text(done.stderr))
 
 
