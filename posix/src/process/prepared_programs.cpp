@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <ranges>
 #include <utility>
 
@@ -78,12 +79,22 @@ std::optional<LinkedFiles> look_for_files(const Caller& caller, std::vector<std:
   return files;
 }
 
+PreparedPrograms::Entries::iterator PreparedPrograms::entry_for(int place,
+                                                                const LinkInputs& program) {
+  for (auto [each, end] = entries_.equal_range(place); each != end; ++each) {
+    const LinkInputs& known = each->second.inputs;
+    if (known.resolved_path == program.resolved_path && known.user == program.user) return each;
+  }
+  return entries_.end();
+}
+
 std::shared_ptr<const PreparedProgram> PreparedPrograms::prepared_at(int place,
                                                                      const LinkInputs& program,
                                                                      const Caller& caller) {
-  const auto found = entries_.find(place);
+  const auto found = entry_for(place, program);
   if (found == entries_.end()) return nullptr;
-  if (const Entry& known = found->second; known.inputs == program) {
+  if (Entry& known = found->second; known.inputs == program) {
+    known.last_use = ++uses_;
     const LinkedFiles& then = known.program->files;
     const std::optional<LinkedFiles> now = look_for_files(caller, then.paths);
     if (now && now->found == then.found) return known.program;
@@ -112,8 +123,14 @@ StartPlace PreparedPrograms::find(const LinkInputs& program, const Caller& calle
 std::shared_ptr<const PreparedProgram> PreparedPrograms::keep(const LinkInputs& program,
                                                               PreparedProgram prepared) {
   const int place = prepared.memory->home()->place();
-  entries_[place] = {program, std::make_shared<const PreparedProgram>(std::move(prepared))};
-  return entries_[place].program;
+  auto replaced = entry_for(place, program);
+  if (replaced == entries_.end() && std::ssize(entries_) >= AddressRange::places)
+    replaced = std::ranges::min_element(entries_, {},
+                                        [](const auto& each) { return each.second.last_use; });
+  if (replaced != entries_.end()) entries_.erase(replaced);
+  auto kept = std::make_shared<const PreparedProgram>(std::move(prepared));
+  entries_.emplace(place, Entry{program, kept, ++uses_});
+  return kept;
 }
 
 }  // namespace piccolo::posix

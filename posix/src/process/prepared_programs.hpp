@@ -89,13 +89,19 @@ class PreparedPrograms {
   struct Entry {
     LinkInputs inputs;
     std::shared_ptr<const PreparedProgram> program;
+    std::uint64_t last_use = 0;
   };
+  // A place has one entry for each executable and user. Programs whose places collide would
+  // otherwise be linked again at each start.
+  using Entries = std::multimap<int, Entry>;
 
+  Entries::iterator entry_for(int place, const LinkInputs& program);
   // Removes an entry that does not fit.
   std::shared_ptr<const PreparedProgram> prepared_at(int place, const LinkInputs& program,
                                                      const Caller& caller);
 
-  std::map<int, Entry> entries_;  // by place
+  Entries entries_;  // by place; not more than there are places
+  std::uint64_t uses_ = 0;
   std::array<std::weak_ptr<AddressRange>, AddressRange::places> homes_;
 };
 
