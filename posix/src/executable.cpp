@@ -18,8 +18,8 @@
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/posix/container.hpp"
 #include "proc/system_mounts.hpp"
-#include "process/accounts.hpp"
 #include "process/line_buffering.hpp"
+#include "process/log_in.hpp"
 #include "process/process_tree.hpp"
 #include "run_thread.hpp"
 
@@ -43,13 +43,12 @@ std::vector<std::string> environment_of(const Executable& what, std::vector<std:
 }
 
 // Gives the process its user, and returns the default variables.
-std::vector<std::string> log_in(const Caller& caller, const Executable& what) {
+std::vector<std::string> begin_session(const Caller& caller, const Executable& what) {
   if (what.container == nullptr)
     return {"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/", "LANG=C.UTF-8"};
-  Account account = find_account(caller, what.user);
-  caller.context.credentials = std::move(account.credentials);
+  const std::string home = log_in(caller, what.user);
   return {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-          "HOSTNAME=" + caller.context.mounts().hostname(), "HOME=" + account.home};
+          "HOSTNAME=" + caller.context.mounts().hostname(), "HOME=" + home};
 }
 
 std::shared_ptr<const StartInfo> start_info(Process& process, const Executable& what) {
@@ -59,7 +58,7 @@ std::shared_ptr<const StartInfo> start_info(Process& process, const Executable& 
   const bool is_written_path =
       what.called_as.contains('/') && written.lexically_normal() == what.path;
   StartInfo info{is_written_path ? what.called_as : what.path, what.arguments,
-                 environment_of(what, log_in(caller, what))};
+                 environment_of(what, begin_session(caller, what))};
   info.arguments.insert(info.arguments.begin(), what.called_as);
   // If the file cannot be run, the loader says why.
   if (OrErrno<ExecutableFile> file = find_program(caller, info))

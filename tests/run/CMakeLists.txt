@@ -39,7 +39,8 @@ target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src 
 
 # ./dev fuzz
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
-  set(parsers programs/src/checks/assertion_line programs/src/checks/check_line programs/src/checks/fail_line posix/src/files/line_buffer)
+  set(parsers programs/src/checks/assertion_line programs/src/checks/check_line programs/src/checks/fail_line posix/src/files/line_buffer
+    posix/src/process/accounts posix/src/fs/credentials)
   list(TRANSFORM parsers REPLACE ".+" "${PROJECT_SOURCE_DIR}/\\0.cpp")
   add_executable(lines_fuzzer EXCLUDE_FROM_ALL lines_fuzzer.cpp ${parsers})
   target_include_directories(lines_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/posix/src)

@@ -11,6 +11,7 @@
 #include "files/line_buffer.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
+#include "process/accounts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -42,6 +43,14 @@ void parse_as_assertion(std::string_view line) {
   if (const auto& found = *parsed) expect_printable(found->message + found->place + found->details);
 }
 
+// Programs also write /etc/passwd and /etc/group.
+void parse_as_accounts(std::string_view text) {
+  const auto account = posix::find_account(text.substr(0, text.find('\n')), text, text);
+  if (!account) return;
+  const posix::Credentials& found = account->credentials;
+  PICCOLO_ASSERT(found.user.real != posix::any_owner && !found.groups.empty(), "not an account");
+}
+
 }  // namespace
 }  // namespace piccolo::programs
 
@@ -54,6 +63,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     parse_as_check(line);
     parse_as_assertion(line);
   });
+  parse_as_accounts({reinterpret_cast<const char*>(data), size});
   piccolo::posix::LineBuffer::Writer writer;
   for (std::string_view rest(reinterpret_cast<const char*>(data), size);;) {
     const std::size_t end = rest.find_first_of("\1\2\3\4");

@@ -7,18 +7,10 @@
 #include <optional>
 #include <ranges>
 #include <set>
-#include <stdexcept>
 #include <vector>
-
-#include "fs/context.hpp"
-#include "fs/resolve.hpp"
-#include "fs/stored_inode.hpp"
-#include "piccolo/posix/container.hpp"
 
 namespace piccolo::posix {
 namespace {
-
-constexpr std::size_t account_bytes_max = std::size_t{16} << 20U;
 
 using AccountFields = std::vector<std::string_view>;
 
@@ -57,17 +49,6 @@ const AccountFields* account_of(const std::vector<AccountFields>& accounts, std:
   return found == accounts.end() ? nullptr : &*found;
 }
 
-// Empty if it cannot be read.
-std::string text_of_file(const Caller& caller, std::string_view path) {
-  const OrErrno<DentryPtr> file = resolve(caller, caller.context.root(), path);
-  StoredInode* const inode = file ? (*file)->inode().stored() : nullptr;
-  if (inode == nullptr || inode->type() != S_IFREG || inode->cache.open_original() < 0) return {};
-  std::string text(std::min<std::uint64_t>(inode->cache.size(), account_bytes_max), '\0');
-  const std::int64_t got = inode->cache.read(nullptr, 0, std::as_writable_bytes(std::span(text)));
-  text.resize(static_cast<std::size_t>(std::max<std::int64_t>(got, 0)));
-  return text;
-}
-
 }  // namespace
 
 std::expected<Account, std::string> find_account(std::string_view user, std::string_view passwd,
@@ -100,20 +81,6 @@ std::expected<Account, std::string> find_account(std::string_view user, std::str
   all.insert(*group_id);
   return Account{Credentials::of_container(*user_id, *group_id, {all.begin(), all.end()}),
                  known == nullptr || (*known)[5].empty() ? "/" : std::string((*known)[5])};
-}
-
-Account find_account(const Caller& caller, std::string_view user) {
-  auto found =
-      find_account(user, text_of_file(caller, "/etc/passwd"), text_of_file(caller, "/etc/group"));
-  if (!found) throw std::runtime_error(found.error());
-  return std::move(*found);
-}
-
-std::string problem_with_user(const Executable::Container& container, std::string_view user) {
-  const os::BaseTreePtr tree = tree_of(container);
-  const auto found = find_account(user, tree->read("/etc/passwd", account_bytes_max).value_or(""),
-                                  tree->read("/etc/group", account_bytes_max).value_or(""));
-  return found ? "" : found.error();
 }
 
 }  // namespace piccolo::posix

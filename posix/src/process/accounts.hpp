@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "fs/inode.hpp"
+#include "fs/credentials.hpp"
 
 namespace piccolo::posix {
 
@@ -19,7 +19,5 @@ struct Account {
 // The error is a message.
 std::expected<Account, std::string> find_account(std::string_view user, std::string_view passwd,
                                                  std::string_view group);
-// With the files as they are now. Throws std::runtime_error with that message.
-Account find_account(const Caller& caller, std::string_view user);
 
 }  // namespace piccolo::posix
