@@ -45,6 +45,27 @@ int main(void) {
   printf("%s: user %d, peer %d, back to root %d\\n", TEXT, getuid(), peer->h_addr[3], setuid(0));
 }
 """
+SHARED_SOCKET = """
+[node.cache]
+image = "./image"
+run = "redis-server --port 0 --unixsocket /shared/socket"
+volumes = ["both:/shared"]
+
+[client.user]
+image = "./image"
+run = "redis-cli -s /shared/socket ping"
+volumes = ["both:/shared"]
+"""
+SHARED_FUTEX = """
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(void) {
+  int file = open("/shared/lock", O_CREAT | O_RDWR, 0600), wake = 1;
+  if (ftruncate(file, 4) == 0) syscall(SYS_futex, mmap(0, 4, PROT_WRITE, MAP_SHARED, file, 0), wake, 1);
+}
+"""
 CRASH = "void FUNCTION(void) { *(volatile int*)0 = 1; }\nint main(void) { FUNCTION(); }\n"
 
 
@@ -77,7 +98,8 @@ class ContainersTest(ImageTest):
         image.add_file("/accounts", ACCOUNTS + "sleep 1000")
         image.write("image", cmd=["sh", "/accounts"])
         self.use("./image")
-        self.expect(0, ["replay", "1", *CALM], "su: worker /new", "'/etc/file': Permission denied", "uid=300(worker) gid=300(worker)")
+        self.expect(0, ["replay", "1", *CALM], "su: worker /new", "'/etc/file': Permission denied",
+                    "uid=300(worker) gid=300(worker)")
 
     def test_two_images_of_musl_have_their_own_program_and_find_names(self):
         for name, flags in (("dynamic", []), ("static", ["-static"])):
@@ -87,6 +109,19 @@ class ContainersTest(ImageTest):
         self.write("piccolo.toml", '[node.peer]\nrun = "sleep 1000"\n'
                                    '[client.a]\nimage = "./dynamic"\n[client.b]\nimage = "./static"\n')
         self.expect(0, ["replay", "1", *CALM], *(f"{each}: user 70, peer 1, back to root -1" for each in ("dynamic", "static")))
+
+    def test_a_socket_in_a_shared_volume_connects_hosts(self):
+        image = Image()
+        image.add_programs("redis-server", "redis-cli")
+        image.write("image")
+        self.write("piccolo.toml", SHARED_SOCKET)
+        self.expect(0, ["replay", "1", *CALM], "PONG")
+
+    def test_a_futex_in_a_shared_volume_is_refused_for_a_second_host(self):
+        self.compile("gcc", SHARED_FUTEX).write("image", cmd=["/program"])
+        self.write("piccolo.toml", '[node.idle]\nrun = "sleep 1000"\n'
+                                   '[client.a]\nimage = "./image"\ncount = 2\nvolumes = ["both:/shared"]\n')
+        self.expect(0, ["replay", "1", *CALM], "futexes of several hosts in a shared volume")
 
     def test_stacks_and_gdb_have_the_symbols_of_the_image(self):
         self.compile("gcc", "int main(void) {}").write("other", cmd=["/program"])
