@@ -30,7 +30,8 @@ class SectionTest(ImageTest):
 
 class Commands(SectionTest):
     def test_entrypoint_and_command(self):
-        self.image("i", {"/e": 'echo "e:$#:$*"; exec sleep 99', "/f": 'echo "f:$#:$*"; exec sleep 99'}, Entrypoint=["/e"], Cmd=["a b", "c"])
+        self.image("i", {"/e": 'echo "e:$#:$*"; exec sleep 99', "/f": 'echo "f:$#:$*"; exec sleep 99'},
+                   Entrypoint=["/e"], Cmd=["a b", "c"])
         for keys, line in [("", "e:2:a b c"), ("command = [\"it's $X\"]", "e:1:it's $X"), ("command = []", "e:0:\n"),
                            ('entrypoint = ["/f"]', "f:0:\n"), ('entrypoint = [""]\ncommand = ["/f", "x"]', "f:1:x"),
                            ('run = "/f y"', "f:1:y")]:
@@ -130,13 +131,16 @@ class FirstStart(SectionTest):
 
 class TestCommands(SectionTest):
     FILE = '[node.db]\nrun = "sleep 999"\n[node.work]\nimage = "./i"\n'
-    ANNOUNCE = """sleep 2; echo '{"antithesis_setup": {"status": "complete"}}' >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl; exec sleep 999"""
+    ANNOUNCE = """sleep 2; echo '{"antithesis_setup": {"status": "complete"}}' >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl
+        exec sleep 999"""
 
     def commands(self, **scripts):
-        self.image("i", {f"/opt/antithesis/test/v1/main/{name}": text for name, text in scripts.items()}, Cmd=["sh", "-c", self.ANNOUNCE])
+        self.image("i", {f"/opt/antithesis/test/v1/main/{name}": text for name, text in scripts.items()},
+                   Cmd=["sh", "-c", self.ANNOUNCE])
 
     def test_they_are_setup_clients_and_final(self):
-        self.commands(first_a="echo prepared > /tmp/state", parallel_driver_b="echo drives $(cat /tmp/state); sleep 3; echo completed",
+        self.commands(first_a="echo prepared > /tmp/state",
+                      parallel_driver_b="echo drives $(cat /tmp/state); sleep 3; echo completed",
                       anytime_c="echo looks", finally_d="echo last", helper_e="echo never")
         log = self.run_file(0, self.FILE + NO_FAULTS, "setup finished after 2", "looks", "drives prepared")
         self.assertEqual(log.count("drives prepared"), log.split("work-last last")[0].count("completed"))
@@ -146,7 +150,8 @@ class TestCommands(SectionTest):
     def test_a_serial_driver_runs_alone(self):
         self.commands(parallel_driver_a="touch /tmp/p$$; test ! -e /tmp/s || exit 1; sleep 0.5; rm /tmp/p$$",
                       serial_driver_b="mkdir /tmp/s && sleep 0.5 && test \"$(ls /tmp)\" = s && rmdir /tmp/s")
-        self.run_file(0, self.FILE + NO_FAULTS, "parallel_driver_a succeeds", "serial_driver_b succeeds", words=("--seeds", "1..8"))
+        self.run_file(0, self.FILE + NO_FAULTS, "parallel_driver_a succeeds", "serial_driver_b succeeds",
+                      words=("--seeds", "1..8"))
 
     def test_a_singleton_runs_once(self):
         self.commands(singleton_driver_a="echo alone")
@@ -165,7 +170,8 @@ class TestCommands(SectionTest):
 
     def test_a_missing_announcement_is_reported(self):
         self.commands(parallel_driver_a="echo drives")
-        self.run_file(0, self.FILE + 'run = "sleep 999"\n' + NO_FAULTS, "no program announced `setup_complete` within 60s", "drives")
+        self.run_file(0, self.FILE + 'run = "sleep 999"\n' + NO_FAULTS,
+                      "no program announced `setup_complete` within 60s", "drives")
 
     def test_a_template_needs_a_driver(self):
         self.commands(first_a="true")
