@@ -35,7 +35,7 @@ struct MemorySettings {
   bool is_concurrent = false;
 };
 
-class AddressSpace : public MemorySettings {
+class AddressSpace : public MemorySettings, public std::enable_shared_from_this<AddressSpace> {
  public:
   enum class Room : std::uint8_t {
     anywhere,
@@ -171,14 +171,17 @@ class AddressSpace : public MemorySettings {
   bool join_ranges(Extent addresses);
   AddressRange& range_of(std::uint64_t address) const noexcept;
   void exchange(AddressRange& range);
+  void swap_small_runs(AddressRange& range);
   void park(AddressRange& range);
   void unpark(Extent wanted, bool (*is_needed)(Area&) noexcept = nullptr);
   void make_own(Entry& entry);
+  void hand_back_to(AddressSpace& parent);
   void free_pages(AddressRange& range) noexcept;
 
   static constinit inline thread_local AddressSpace* current = nullptr;  // whose turn it is
 
   std::vector<std::shared_ptr<AddressRange>> ranges_;  // that it has pages in; first its home
+  std::weak_ptr<AddressSpace> parent_;                 // that it was forked from
   Areas areas_;
   Extent heap_;
   CallStubs stubs_;

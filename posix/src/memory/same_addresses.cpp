@@ -1,11 +1,12 @@
 // Processes with memory in the same `AddressRange` take turns at it. Moving memory changes the page
 // tables only, but costs a microsecond or more for each area. So what is the same for both
 // processes stays in place (`CommonPages`), and what a process seldom uses stays parked until it
-// does (`UseInTurns`).
+// does (`UseInTurns`). Small areas that both have exchange their bytes instead of their pages.
 
 #include <sys/mman.h>
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <iterator>
 #include <utility>
@@ -61,12 +62,46 @@ bool is_needed_in_turn(Area& area) noexcept {
          area.use.is_likely_in_new_turn();
 }
 
+// Two moves cost about as much as comparing this many bytes. The smallest areas are swapped even if
+// neither process is likely to use them, because the next fork or exit does.
+constexpr std::uint64_t largest_swapped = 32 * page_bytes;
+constexpr std::uint64_t largest_always_swapped = 8 * page_bytes;
+
+bool is_plain_data(const Area& area) noexcept {
+  return area.pages == Area::Pages::anonymous && area.common == nullptr &&
+         area.real_protection() == (PROT_READ | PROT_WRITE);
+}
+
+// Most pages of a library's data are the same in forked processes.
+void swap_pages(std::uint64_t one, std::uint64_t other, std::uint64_t size) noexcept {
+  std::array<std::byte, page_bytes> saved;  // NOLINT(*-member-init): it is written first
+  for (std::uint64_t at = 0; at < size; at += page_bytes) {
+    std::byte* const first = bytes_at(one + at, page_bytes).data();
+    std::byte* const second = bytes_at(other + at, page_bytes).data();
+    if (std::memcmp(first, second, page_bytes) == 0) continue;
+    std::memcpy(saved.data(), first, page_bytes);
+    std::memcpy(first, second, page_bytes);
+    std::memcpy(second, saved.data(), page_bytes);
+  }
+}
+
 // Spare memory would grow to all pages that any start has used. So now and then, that of a process
 // is freed. The period is a prime, so that each of the programs of a world has its turn.
 bool is_time_to_free() noexcept {
   constexpr unsigned period = 47;
   thread_local unsigned ends = 0;
   return ++ends % period == 0;
+}
+
+// Neighbours need only one system call.
+void free_parked(std::vector<Extent> all) noexcept {
+  std::ranges::sort(all, {}, &Extent::begin);
+  for (auto next = all.begin(); next != all.end();) {
+    Extent joined = *next++;
+    while (next != all.end() && next->begin == joined.end) joined.end = (next++)->end;
+    unmap_pages(joined.begin, joined.size());
+    return_parking(joined.begin, joined.size());
+  }
 }
 
 // Stops at the first page after the end of a file.
@@ -145,7 +180,10 @@ AddressRange& AddressSpace::range_of(std::uint64_t address) const noexcept {
 }
 
 void AddressSpace::exchange(AddressRange& range) {
-  if (range.present != nullptr) range.present->park(range);
+  if (range.present != nullptr) {
+    swap_small_runs(range);
+    range.present->park(range);
+  }
   range.present = this;
   for (auto next = range.common_in_place.begin(); next != range.common_in_place.end();) {
     CommonPages* const common = *next++;
@@ -153,6 +191,30 @@ void AddressSpace::exchange(AddressRange& range) {
     if (own == nullptr || own->second.common.get() != common) common->park();
   }
   unpark(range.extent, &is_needed_in_turn);
+}
+
+// Like `SparePages`, this leaves pages of zeros where a process has written nothing.
+void AddressSpace::swap_small_runs(AddressRange& range) {
+  if (account.is_exact || range.present->account.is_exact || debug_hooks != nullptr) return;
+  for_each_run(range.present->areas_.in(range.extent), [this](auto leaving, Extent addresses) {
+    if (addresses.size() > largest_swapped || leaving.front().second.parked != 0) return;
+    const auto coming = areas_.in(addresses);
+    const auto is_recent = [](const Entry& each) { return each.second.use.is_recent(); };
+    const auto matches = [](const Entry& one, const Entry& other) {
+      return one.first == other.first && one.second.end == other.second.end &&
+             is_plain_data(one.second) && is_plain_data(other.second) && other.second.parked != 0;
+    };
+    if (!std::ranges::equal(leaving, coming, matches)) return;
+    if (addresses.size() > largest_always_swapped && std::ranges::none_of(coming, is_recent) &&
+        std::ranges::none_of(leaving, is_recent))
+      return;
+    auto left = leaving.begin();
+    for (auto& [begin, area] : coming) {
+      swap_pages(begin, area.parked, area.end - begin);
+      (left++)->second.parked = std::exchange(area.parked, 0);
+      area.use.is_likely_in_new_turn();
+    }
+  });
 }
 
 void AddressSpace::park(AddressRange& range) {
@@ -214,6 +276,7 @@ void AddressSpace::share_low_constants(const FileVersion& file) {
 
 AddressSpace::AddressSpace(const AddressSpace& forked_from)
     : MemorySettings(forked_from),
+      std::enable_shared_from_this<AddressSpace>(),
       ranges_(forked_from.ranges_),
       heap_(forked_from.heap_),
       stubs_(forked_from.stubs_),
@@ -227,6 +290,7 @@ std::shared_ptr<AddressSpace> AddressSpace::fork() {
   move_in();
   unpark({0, layout::highest});
   const std::shared_ptr<AddressSpace> forked(new AddressSpace(*this));
+  forked->parent_ = weak_from_this();
   for (auto& [begin, area] : areas_.in({0, layout::highest})) {
     if (!area.is_forked) continue;
     const Extent addresses{begin, area.end};
@@ -291,24 +355,39 @@ void AddressSpace::free_pages(AddressRange& range) noexcept {
   // If one member is left at home, it is probably the prepared program.
   const bool keeps = &range == home().get() && range.members == 1 &&
                      reached_limit == MachineLimit::none && !is_time_to_free();
+  std::vector<Extent> parked;
   for_each_run(areas_.in(range.extent), [&](auto run, Extent addresses) {
-    if (const std::uint64_t parked = run.front().second.parked; parked != 0) {
-      unmap_pages(parked, addresses.size());
-      return return_parking(parked, addresses.size());
-    }
+    if (const std::uint64_t at = run.front().second.parked; at != 0)
+      return parked.push_back({at, at + addresses.size()});
     if (range.members == 0) return;  // the range ends too
     if (!keeps || run.front().second.pages != Area::Pages::anonymous)
       return static_cast<void>(reserve_pages(addresses.begin, addresses.size()));
     for (const auto& [begin, area] : run)
       range.spare.keep({begin, area.end}, area.real_protection());
   });
+  free_parked(std::move(parked));
   // Or a wild pointer in a later run would find the code of a prepared program at a low address.
   if (!is_in_place || &range == home().get() || range.members == 0) return;
   while (!range.common_in_place.empty()) (*range.common_in_place.begin())->park();
 }
 
+// The parent probably runs next. It also clears the breakpoints in their common code at its own
+// end, so it need not set them again after each child.
+void AddressSpace::hand_back_to(AddressSpace& parent) {
+  if (home()->present == this && reached_limit == MachineLimit::none) parent.exchange(*home());
+  if (breakpoint_version_ == 0 || parent.breakpoint_version_ == 0) return;
+  breakpoint_version_ = 0;
+  for (const auto& [begin, area] : areas_.map()) {
+    if (area.common == nullptr || area.common->breakpoints.version == 0) continue;
+    const Entry* const same = parent.areas_.find(begin);
+    if (same == nullptr || same->second.common != area.common) area.common->clear_breakpoints();
+  }
+}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): only if this machine is out of memory
 AddressSpace::~AddressSpace() {
   if (current == this) current = nullptr;
+  if (const std::shared_ptr<AddressSpace> parent = parent_.lock()) hand_back_to(*parent);
   clear_breakpoints();
   for (const auto& range : ranges_) {
     --range->members;
