@@ -85,22 +85,27 @@ void LoneHost::program_exited(ProcessId /*process*/, int code) {
   world_.interrupt();
 }
 
+void LoneHost::note_network_use() {
+  program_.used_network = true;
+  if (stops_at_network_) world_.interrupt();
+}
+
 // The name may be an alias, or that of a group.
 void LoneHost::name_unknown(ProcessId /*process*/, std::string_view /*name*/) {
-  program_.used_network = true;
+  note_network_use();
 }
 
 void LoneHost::listening(ProcessId /*process*/, const Endpoint& local) {
-  program_.used_network |= !local.address.is_loopback();
+  if (!local.address.is_loopback()) note_network_use();
 }
 
 void LoneHost::connecting(ProcessId /*process*/, const Endpoint& remote) {
-  program_.used_network |= !remote.address.is_loopback();
+  if (!remote.address.is_loopback()) note_network_use();
 }
 
 void LoneHost::datagram_sent(ProcessId /*process*/, const Endpoint& /*from*/, const Endpoint& to,
                              std::span<const std::byte> /*data*/) {
-  program_.used_network |= !to.address.is_loopback();
+  if (!to.address.is_loopback()) note_network_use();
 }
 
 }  // namespace piccolo::programs

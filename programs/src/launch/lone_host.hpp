@@ -52,10 +52,14 @@ class LoneHost final : private Observer {
 
   // For the following programs.
   piccolo::detail::Inspection& inspection() noexcept { return *inspection_; }
+  // One that uses the network is abandoned then, like one that does not end.
+  void stop_at_network() noexcept { stops_at_network_ = true; }
   World& world() noexcept { return world_; }
   DiskImage durable_files();
 
  private:
+  void note_network_use();
+
   void program_loaded(ProcessId process, std::string_view path) override;
   void program_printed(ProcessId process, std::string_view line) override;
   void program_wrote(ProcessId process, const ProgramLine& line) override;
@@ -71,6 +75,7 @@ class LoneHost final : private Observer {
 
   FinishedProgram program_;
   LineSink on_report_;
+  bool stops_at_network_ = false;
   std::shared_ptr<piccolo::detail::Inspection> inspection_ =
       std::make_shared<piccolo::detail::Inspection>();
   World world_;

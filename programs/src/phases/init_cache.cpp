@@ -78,6 +78,7 @@ std::optional<CachedInit> run_if_independent_of_seed(const std::vector<std::stri
     for (HostId each = 0; each < hosts.size(); ++each) {
       if (world.has_fixed_address(each)) alone.world().fix_address(each, world.host_address(each));
     }
+    alone.stop_at_network();  // it may wait for another host until its timeout
     if (variable != seed_variable) {
       alone.inspection().watches_calls = true;
       // A name that is built at run time may be overwritten soon, but its first part stays.
