@@ -178,5 +178,22 @@ class TestCommands(SectionTest):
         self.run_file(2, self.FILE, "the test template `main` has no driver")
 
 
+class Recreation(SectionTest):
+    def test_only_volumes_and_binds_keep_their_content_also_after_a_cached_first_start(self):
+        files = "/anonymous/f /named/f /bound/f /tmp/f /etc/f /layer"
+        script = f"for f in {files}; do echo -n x >> $f; done; echo seen: $(for f in {files}; do cat $f; echo; done)"
+        serve = "trap exit TERM; httpd -p 80; sleep 99 & wait"
+        self.image("i", {"/e": f"{script}; {serve}"}, Cmd=["/e"], Volumes={"/anonymous": {}})
+        self.write("source/other", "")
+        words = ["replay", "1", "--fault", "1s kill a, restart in 100ms", "--fault", "2s recreate a, back in 1s"]
+        for keys, counts in [("cache_init = false", ["111111", "222222", "333111"]), ("", ["222222", "333333", "444111"]),
+                             ("stateless = true", ["111111", "222111", "333111"])]:
+            with self.subTest(keys):
+                text = f'[node.a]\nimage = "./i"\nvolumes = ["named:/named", "./source:/bound"]\n{keys}\n'
+                log = self.run_file(0, text, "layer` was lost because it is outside the volumes", words=words)
+                seen = re.findall(r"(?m)(?<!`)seen: (.*)$", log)
+                self.assertEqual(["".join(str(len(each)) for each in line.split()) for line in seen], counts)
+
+
 if __name__ == "__main__":
     main()

@@ -46,6 +46,10 @@ void cut_to(FailingCase& of, Duration duration) {
   FaultPlan kept;
   for (Fault& fault : of.plan) {
     if (fault.at >= duration && fault.kind != FaultKind::preempt) continue;
+    // Its node would be killed before it has stopped.
+    if (fault.kind == FaultKind::recreate &&
+        duration - fault.at < std::min<Duration>(fault.lasting, seconds(1)))
+      continue;
     if (fault.lasting.count() > 0) fault.lasting = std::min(fault.lasting, duration - fault.at);
     kept.push_back(std::move(fault));
   }
