@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind crashes detection edits fidelity flame headers memory planted posix races servers shrink store zoo"
+bench_words="blind crashes detection edits fidelity flame headers memory planted posix races servers service shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -115,6 +115,13 @@ bench_servers() {
     need_gallery
     build release --target piccolo-run
     bench/posix/servers build/release/bin/piccolo-run "$@"
+}
+
+bench_service() {
+    need "${build_packages[@]}" curl gunicorn python3-flask python3-psycopg2 python3-requests
+    need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
+    build release --target piccolo-run
+    bench/posix/service build/release/bin/piccolo-run "$@"
 }
 
 # Compilers are looked for by program, because Go, Rust and Java often come from elsewhere.
