@@ -80,12 +80,28 @@ class Commands(SectionTest):
             volumes = ["config:/in:ro"]
             """ + NO_FAULTS, "a has from the machine", "a has from the file")
 
+    def test_mounts_that_hosts_have_in_common_are_shared_or_reported(self):
+        self.image("i")
+        self.write("data/inner/file", "")
+        self.write("one", "")
+        self.run_file(0, """[node.a]
+            image = "./i"
+            run = "echo written > /one; exec sleep 99"
+            volumes = ["./data:/data", "./one:/one", "both:/both"]
+            [node.b]
+            image = "./i"
+            run = "sleep 1; echo b has $(cat /one); exec sleep 99"
+            volumes = ["./data/inner:/inner", "./one:/one", "both:/both:ro"]
+            """ + NO_FAULTS, "b has written", "`/both` of a is shared", "`/inner` of b is within a mount")
+
     def test_mistakes(self):
         self.image("i")
         write_image("bare", tar_of([(member_of("sleep", mode=0o755), Path(BUSYBOX).read_bytes())]), compress=bytes)
         for keys, *expected in [('image = "./i"', "piccolo.toml:4:9: a: the image", "has no command"),
                                 ('image = "./i"\nrun = "python3"', "piccolo.toml:5:7: a: in the image", "no program `python3`"),
                                 ('image = "./bare"\nrun = "/sleep 1; /sleep 2"', "needs /bin/sh"),
+                                ('image = "./i"\nrun = "true"\nuser = "postgress"', "piccolo.toml:5:7: a:", "postgress"),
+                                ('image = "./i"\nrun = "true"\nworking_dir = "/bin/sh"', "fix `working_dir`"),
                                 ('image = "./i"\nrun = "true"\nvolumes = ["./gone:/x:ro"]', "piccolo.toml:4:9: a:", "gone")]:
             with self.subTest(keys):
                 self.run_file(2, f"[node.a]\n{keys}\n", *expected)
@@ -124,6 +140,10 @@ class FirstStart(SectionTest):
         ids, has_created = self.ids(keys="cache_init = false")
         self.assertEqual((len(ids), has_created), (2, True))
 
+    def test_a_line_of_never_prints_is_not_hidden(self):
+        self.image("i", {"/server": self.SERVER % ""}, Cmd=["/server"], Volumes={"/data": {}})
+        self.run_file(1, '[node.a]\nimage = "./i"\nnever_prints = "creating"\n' + NO_FAULTS, "failed `never_prints`")
+
     def test_one_that_contacts_another_host_is_not_shared(self):
         ids, has_created = self.ids(before="nc other 80;")
         self.assertEqual((len(ids), has_created), (2, True))
@@ -160,6 +180,8 @@ class TestCommands(SectionTest):
     def test_an_error_fails_the_seed(self):
         self.commands(anytime_a="echo out of balance; exit 3")
         self.run_file(1, self.FILE + NO_FAULTS, "failed `anytime_a succeeds`", "3, after `out of balance`")
+        self.commands(anytime_a="true", finally_b="test -e /tmp/seen || { touch /tmp/seen; exit 1; }")
+        self.run_file(1, self.FILE + NO_FAULTS, "failed `finally_b succeeds`")
         self.commands(anytime_a="true", eventually_b="echo not converged; false")
         self.run_file(3, self.FILE + NO_FAULTS, "failed `final succeeds`", "not converged")
 
@@ -172,6 +194,11 @@ class TestCommands(SectionTest):
         self.commands(parallel_driver_a="echo drives")
         self.run_file(0, self.FILE + 'run = "sleep 999"\n' + NO_FAULTS,
                       "no program announced `setup_complete` within 60s", "drives")
+
+    def test_a_client_that_must_succeed_runs_its_own_command(self):
+        self.commands(parallel_driver_a="true")
+        own = '[client.work]\nimage = "./i"\nrun = "false"\nmust_succeed = true\n'
+        self.run_file(1, '[node.db]\nrun = "sleep 999"\nready = "true"\n' + own + NO_FAULTS, "failed `work succeeds`")
 
     def test_a_template_needs_a_driver(self):
         self.commands(first_a="true")

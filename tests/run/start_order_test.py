@@ -1,6 +1,8 @@
 """`depends_on`, jobs and `restart`."""
 
 import re
+import tomllib
+from pathlib import Path
 
 from support import main
 from workspace import RunTest
@@ -74,6 +76,14 @@ class Dependencies(OrderTest):
     def test_ready_interval_delays_each_try(self):
         self.replay(0, DB + 'ready_interval = "4s"\n' + NO_FAULTS, "setup finished after 8")
 
+    def test_options_cannot_remove_a_node_that_the_file_names(self):
+        self.write("piccolo.toml", 'final = "true"\nfinal_on = "db"\n' + DB)
+        self.expect(2, ["replay", "1", "-f", "piccolo.toml", "--node", "x=sleep 9"], "`db` is neither")
+
+    def test_a_client_has_its_aliases_and_address(self):
+        self.replay(0, DB + '[client.c]\naliases = ["me"]\naddress = "172.20.0.9"\nrun = "getent ahostsv4 me"\n' + NO_FAULTS,
+                    "172.20.0.9      STREAM")
+
     def test_mistakes(self):
         web = '[node.web]\nrun = "sleep 1"\n'
         for text, *expected in [
@@ -93,6 +103,12 @@ class Dependencies(OrderTest):
                 (web + 'restart = "never"\n', "piccolo.toml:4:11:", "on-failure")]:
             with self.subTest(text):
                 self.replay(2, text, *expected)
+
+    def test_init_trusts_well_known_dependencies(self):
+        self.write("compose.yaml", "services: {db: {image: 'localhost:5000/library/postgres:17'}, web: {image: redis-admin}}")
+        self.expect(0, ["init"])
+        text = Path("piccolo.toml").read_text(encoding="utf-8")
+        self.assertEqual(tomllib.loads(text)["node"], {"db": {"trusted": True}})
 
 
 class Jobs(OrderTest):
@@ -137,9 +153,14 @@ class Restarts(OrderTest):
             """ + faults("3s power off once, back in 1s"))
         self.assertEqual(self.count(log, "works"), 1)
 
-    def test_its_ready_is_not_awaited(self):
-        self.replay(0, self.OTHER + '[node.once]\nrestart = "no"\nrun = "sleep 1"\nready = "false"\n' + NO_FAULTS,
-                    "once exited with 0 before it was ready")
+    def test_one_that_finishes_after_a_fault_does_not_run_again(self):
+        once = '[node.once]\nrestart = "no"\nrun = "sleep 3; mkdir made && echo works"\n'
+        log = self.replay(0, 'final = "sleep 9"\n' + self.OTHER + once + faults("1s kill other, restart in 1s"))
+        self.assertEqual(self.count(log, "works"), 1)
+
+    def test_a_server_must_not_end_in_the_setup(self):
+        self.replay(2, self.OTHER + '[node.a]\nrestart = "on-failure"\nrun = "echo giving up"\nready = "false"\n' + NO_FAULTS,
+                    "ended on a during setup, with exit code 0, after `giving up`", "`job = true`")
 
     def test_no_keeps_a_failed_node_down_until_the_recovery(self):
         node = """[node.a]

@@ -67,7 +67,7 @@ kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists
 # hosts_max = 1                   # at most this many hosts are faulty at once
 )toml";
 
-// {0}: the Compose file. {1}: one of its services.
+// {0}: the Compose file. {1}: one of its services. {2}: the sections of its dependencies.
 constexpr std::string_view file_for_compose =
     R"toml(# What `piccolo run` tests: each service becomes a node, and gets faults.
 compose = "{0}"
@@ -76,7 +76,7 @@ compose = "{0}"
 # After the faults, until it exits with 0. Each value of `@acked` must be in its `@has`.
 # final = "./list_orders.sh"
 
-# A section with the name of a service adds keys to it, or replaces them.
+{2}# A section with the name of a service adds keys to it, or replaces them.
 # [node.{1}]
 # trusted = true                  # a dependency: it gets outages, but keeps its data
 # never_prints = "panic|corrupt"  # a line that fails the seed
@@ -119,6 +119,38 @@ std::optional<FoundCompose> find_compose(const std::filesystem::path& directory,
   return std::nullopt;
 }
 
+// Most users test their own services, and would first meet the ways in which these lose data.
+bool is_well_known_dependency(const sim::ProgramSection& service) {
+  constexpr std::string_view names =
+      " cassandra clickhouse-server cockroach couchdb cp-kafka cp-zookeeper elasticsearch etcd "
+      "influxdb "
+      "kafka localstack mariadb memcached minio mongo mongodb mysql nats neo4j opensearch pgvector "
+      "postgis postgres postgresql rabbitmq redis redis-stack redis-stack-server redismod redpanda "
+      "timescaledb valkey zookeeper ";
+  std::string name = service.container.image.text;
+  name.erase(0, name.rfind('/') + 1);
+  name.resize(std::min(name.size(), name.find_first_of(":@")));
+  return !service.job && service.container.build_command.empty() &&
+         names.contains(" " + name + " ");
+}
+
+std::string text_for_compose(const FoundCompose& found) {
+  std::string sections;
+  std::string example;
+  for (const sim::ProgramSection& each : found.services) {
+    if (is_well_known_dependency(each)) {
+      sections += fmt::format("[node.{}]\ntrusted = true\n\n", sim::toml_key(each.name));
+    } else if (example.empty()) {
+      example = each.name;
+    }
+  }
+  if (!sections.empty())
+    sections.insert(
+        0, "# These get outages, but keep their data. Remove a key to test that server, too.\n");
+  return fmt::format(file_for_compose, found.name,
+                     sim::toml_key(example.empty() ? "NAME" : example), sections);
+}
+
 // `option`: empty, or that which names the file.
 std::string next_steps(const FoundCompose& found, const std::string& file,
                        const std::string& called, const std::string& option) {
@@ -151,11 +183,7 @@ void write_first_file(const ProgramFlags& flags, const std::string& called,
         fmt::format("`{}` exists; remove it, or choose another name with -f", file));
   }
   const auto found = find_compose(std::filesystem::path(file).parent_path(), extension);
-  const std::string service =
-      found && !found->services.empty() ? found->services.front().name : "db";
-  sim::write_whole_file("-f", file,
-                        found ? fmt::format(file_for_compose, found->name, sim::toml_key(service))
-                              : std::string(first_file));
+  sim::write_whole_file("-f", file, found ? text_for_compose(*found) : std::string(first_file));
   if (file == "-") return;
   const std::string option = flags.file ? " -f " + sim::shell_word(file) : "";
   if (found) return sim::print(next_steps(*found, sim::shell_word(file), called, option));

@@ -141,8 +141,11 @@ FoundProblem check_address(const sim::Programs& programs, const ProgramSection& 
       *address == Address::v4(10, 0, 255, 255))
     return problem("cannot be the address of a host; use one such as 172.20.0.5");
   if (programs.hosts_of(node).size() > 1) return problem("is for one host; remove `address`");
+  const auto of_node = std::ranges::find(programs.nodes, node.address, &ProgramSection::address);
   const ProgramSection& owner =
-      *std::ranges::find(programs.nodes, node.address, &ProgramSection::address);
+      of_node != programs.nodes.end()
+          ? *of_node
+          : *std::ranges::find(programs.clients, node.address, &ProgramSection::address);
   if (&owner == &node) return std::nullopt;
   return problem(fmt::format("is already the address of `{}`; give each node its own", owner.name));
 }
@@ -200,11 +203,9 @@ std::optional<SectionProblem> find_section_problem(const sim::Programs& programs
       if (FoundProblem found = check_keys(section)) return found;
       if (FoundProblem found = check_placement_on_node(programs, section, "on")) return found;
       if (FoundProblem found = check_dependencies(programs, section)) return found;
+      if (FoundProblem found = check_address(programs, section)) return found;
+      if (FoundProblem found = check_aliases(programs, section)) return found;
     }
-  }
-  for (const ProgramSection& node : programs.nodes) {
-    if (FoundProblem found = check_address(programs, node)) return found;
-    if (FoundProblem found = check_aliases(programs, node)) return found;
   }
   for (const ProgramSection* const each : {&programs.setup, &programs.final}) {
     if (FoundProblem found = check_placement_on_node(programs, *each, each->name + "_on"))

@@ -18,6 +18,7 @@
 #include "piccolo/sim/scenario.hpp"
 #include "project_paths.hpp"
 #include "section_rules.hpp"
+#include "shared_mounts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -40,6 +41,17 @@ posix::Executable::Role role_of(const ProgramSection& section, const ShellComman
   if (!section.on.empty() || (&command != &section.run && &command != &section.upgrade))
     return guest;
   return is_client || section.container.init_process ? main_init : main;
+}
+
+// Another command may add the user first.
+std::string problem_with_settings(const Commands::Container& container,
+                                  const ProgramSection& section, const CommandContext& context) {
+  const auto directory = posix::tree_of(container)->status(context.directory);
+  if (directory && !S_ISDIR(directory->mode))
+    return fmt::format("`{}` is not a directory; fix `working_dir`",
+                       printable(context.directory, 200));
+  return context.may_appear ? ""
+                            : one_line(posix::problem_with_user(container, section.container.user));
 }
 
 }  // namespace
@@ -86,6 +98,10 @@ posix::Executable Commands::find(const Instance& instance, const ShellCommand& c
                       std::back_inserter(context.variables));
   std::ranges::copy(section.environment, std::back_inserter(context.variables));
   auto found = find_executable(command.text, context);
+  if (container) {
+    if (std::string problem = problem_with_settings(*container, section, context); !problem.empty())
+      found = std::unexpected(std::move(problem));
+  }
   if (!found) {
     const std::string image = printable(section.container.image.text, 200);
     throw CannotStart(fmt::format(
@@ -122,8 +138,9 @@ std::shared_ptr<const Commands::Container> Commands::container_of(const ProgramS
                       owner.container.image.place, owner.name, printable(each.source, 200),
                       printable(each.target, 200)));
     }
-    container.mounts.push_back({is_shared(each) ? MountKind::shared : kind_in_container(each.kind),
-                                each.source, each.target, each.read_only});
+    container.mounts.push_back(
+        {is_shared(programs_, each) ? MountKind::shared : kind_in_container(each.kind), each.source,
+         each.target, each.read_only});
   }
   // A repro file lists them in another order.
   std::ranges::sort(container.mounts, {}, &Container::Mount::target);
@@ -134,27 +151,6 @@ std::shared_ptr<const Commands::Container> Commands::container_of(const ProgramS
         fmt::format("{}: {}: {}", owner.container.image.place, owner.name, one_line(error.what())));
   }
   return known = std::make_shared<const Container>(std::move(container));
-}
-
-// Whether what one host writes to this volume or directory must be visible on another.
-bool Commands::is_shared(const ProgramSection::Mount& mount) const {
-  using enum ProgramSection::Mount::Kind;
-  const bool is_directory =
-      mount.kind == bind &&
-      S_ISDIR(os::current_tree()->status(mount.source).value_or(os::TreeEntry{S_IFDIR}).mode);
-  if (!is_directory && (mount.kind != volume || mount.source.empty())) return false;
-  std::size_t users = 0;
-  bool is_written = false;
-  for (const auto* const group : {&programs_.nodes, &programs_.clients}) {
-    for (const ProgramSection& section : *group) {
-      for (const ProgramSection::Mount& each : section.mounts) {
-        if (!section.on.empty() || each.kind != mount.kind || each.source != mount.source) continue;
-        users += std::max(section.count, 1U);
-        is_written |= !each.read_only;
-      }
-    }
-  }
-  return users > 1 && is_written;
 }
 
 // Nodes that share a host share its limits, whichever of them sets them.

@@ -35,7 +35,6 @@ class Commands {
  private:
   posix::Executable find(const Instance& instance, const sim::ShellCommand& command);
   void set_limits(const Instance& instance, posix::Executable& program) const;
-  bool is_shared(const sim::ProgramSection::Mount& mount) const;
 
   sim::Simulation& simulation_;
   const sim::Programs& programs_;

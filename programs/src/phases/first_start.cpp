@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <map>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "checks/fail_line.hpp"
 #include "launch/watchdog.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
@@ -26,10 +28,15 @@ using namespace std::chrono_literals;
 class TrialStart final : private Observer {
  public:
   TrialStart(const World& of, HostId host, FirstStart programs)
-      : world_(site_hash(of.host_name(host)), options_like(of)), host_(host) {
+      : world_(site_hash(of.host_name(host)), options_like(of)),
+        host_(host),
+        never_prints_(programs.never_prints) {
     for (HostId each = 0; each < of.host_count(); ++each) {
       world_.add_host(of.host_name(each));
       programs.names.erase(of.host_name(each));
+    }
+    for (HostId each = 0; each < of.host_count(); ++each) {
+      if (of.has_fixed_address(each)) world_.fix_address(each, of.host_address(each));
     }
     const HostId other = world_.add_host("any other host");
     for (const std::string& name : programs.names) world_.add_name(name, {other});
@@ -43,14 +50,14 @@ class TrialStart final : private Observer {
   }
 
   // Entrypoints first run a server that only they can reach, which would satisfy `ready`. Without
-  // `ready`, one that listens gets a moment to install its signal handlers.
+  // `ready`, one that listens may still be initialising itself.
   bool start(Duration timeout) {
     const TimePoint deadline = world_.now() + timeout;
     is_listening_ = is_ready_ = false;
     exit_code_.reset();
     world_.start(server_);
     if (!run_until(deadline, [this] { return is_listening_; })) return false;
-    if (!ready_) return !run_until(world_.now() + 1s, [] { return false; }) && is_going_well();
+    if (!ready_) return !run_until(world_.now() + 20s, [] { return false; }) && is_going_well();
     world_.start(*ready_);
     return run_until(deadline, [this] { return is_ready_; });
   }
@@ -60,7 +67,7 @@ class TrialStart final : private Observer {
     constexpr int terminated = 143;
     world_.stop(server_);
     run_until(world_.now() + 30s, [] { return false; });
-    if (!is_alone_ || world_.failure() || (exit_code_ != 0 && exit_code_ != terminated))
+    if (!is_repeatable_ || world_.failure() || (exit_code_ != 0 && exit_code_ != terminated))
       return std::nullopt;
     world_.run_until(world_.now() + 1s);
     make_durable(world_, host_);
@@ -75,7 +82,7 @@ class TrialStart final : private Observer {
     return options;
   }
 
-  bool is_going_well() const { return is_alone_ && !exit_code_ && !world_.failure(); }
+  bool is_going_well() const { return is_repeatable_ && !exit_code_ && !world_.failure(); }
 
   template <class Condition>
   bool run_until(TimePoint deadline, const Condition& is_met) {
@@ -85,7 +92,7 @@ class TrialStart final : private Observer {
 
   void contact(const Address& address) {
     if (address.is_loopback() || address == world_.host_address(host_, address.family())) return;
-    is_alone_ = false;
+    is_repeatable_ = false;
     world_.interrupt();
   }
 
@@ -101,7 +108,17 @@ class TrialStart final : private Observer {
     contact(to.address);
   }
   void program_wrote(ProcessId /*process*/, const ProgramLine& line) override {
-    is_alone_ &= !line.is_assertion && !line.is_in_checks_file;
+    is_repeatable_ &= !line.is_assertion && !line.is_in_checks_file;
+  }
+  // A pattern that is too costly is reported in the seed.
+  void program_printed(ProcessId process, std::string_view line) override {
+    try {
+      if (process == server_ && never_prints_ &&
+          (never_prints_->is_in(line) || never_prints_->is_in(without_colours(line))))
+        is_repeatable_ = false;
+    } catch (const std::runtime_error&) {
+      is_repeatable_ = false;
+    }
   }
   void program_exited(ProcessId process, int code) override {
     if (process == server_) exit_code_ = code;
@@ -109,12 +126,13 @@ class TrialStart final : private Observer {
     world_.interrupt();
   }
 
-  bool is_alone_ = true;
+  bool is_repeatable_ = true;
   bool is_listening_ = false;
   bool is_ready_ = false;
   std::optional<int> exit_code_;
   World world_;
   const HostId host_;
+  const std::optional<Pattern> never_prints_;
   ProcessId server_ = 0;
   std::optional<ProcessId> ready_;
 };
@@ -155,7 +173,9 @@ void restore_first_start(World& world, HostId host, FirstStart programs, Duratio
   std::vector<std::string> key{
       fmt::format("{} {} {} {}", posix::tree_of(*programs.server.container)->id(), host,
                   timeout.count(), world.wall_start().time_since_epoch().count())};
-  for (HostId each = 0; each < world.host_count(); ++each) key.push_back(world.host_name(each));
+  for (HostId each = 0; each < world.host_count(); ++each)
+    key.insert(key.end(), {world.host_name(each), world.host_address(each).to_string()});
+  key.push_back(programs.never_prints ? programs.never_prints->text() : "");
   key.insert(key.end(), programs.names.begin(), programs.names.end());
   for (posix::Executable* const each :
        {&programs.server, programs.ready ? &*programs.ready : nullptr}) {

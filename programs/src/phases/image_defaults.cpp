@@ -57,7 +57,10 @@ void take_from_image(ProgramSection& section, bool is_server,
   if (!section.run) refuse_image(section, "has no command; add `command` or `run`");
   if (is_server && !section.ready && !config->health_check.empty()) {
     section.ready = {command_of_words(config->health_check), own.image.place};
-    if (!section.ready_interval) section.ready_interval = config->health_interval;
+    // As Docker's default while a container starts. Intervals of minutes are meant for later.
+    constexpr Duration longest = std::chrono::seconds(5);
+    if (!section.ready_interval && config->health_interval)
+      section.ready_interval = std::min(*config->health_interval, longest);
   }
   if (section.stop_signal.empty()) section.stop_signal = config->stop_signal;
   if (!section.stop_signal.empty() && !signal_number(section.stop_signal))

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "piccolo/config/printable.hpp"
-#include "program_errors.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -82,16 +82,30 @@ void ProgramStates::program_exited(ProcessId process, int code) {
   program.last_exit = {code, uptime, program.last_line};
   program.running_since.reset();
   using enum sim::ProgramSection::Restart;
-  const auto found = restarts_.find(process);
-  if (found == restarts_.end() || found->second == always) return;
-  program.has_finished = code == 0 && !has_fault_had_effect(world_);
-  program.is_held = !program.has_finished && !is_recovering_ && (code == 0 || found->second == no);
+  const auto found = policies_.find(process);
+  if (found == policies_.end() || found->second.restart == always) return;
+  Policy& policy = found->second;
+  const bool was_stopped = std::exchange(policy.is_stopping, false);
+  program.has_finished = code == 0 && !policy.is_server && !was_stopped;
+  program.is_held = !program.has_finished && !is_recovering_ && (code == 0 || policy.restart == no);
+}
+
+void ProgramStates::listening(ProcessId process, const Endpoint& /*local*/) {
+  if (const auto found = policies_.find(process); found != policies_.end())
+    found->second.is_server = true;
+}
+
+void ProgramStates::process_asked_to_stop(ProcessId process) {
+  if (const auto found = policies_.find(process); found != policies_.end())
+    found->second.is_stopping = true;
 }
 
 // A success before a crash says nothing about the files that the next start finds.
 void ProgramStates::process_ended(ProcessId process, bool /*killed*/) {
   ProgramState& program = states_.at(process);
   program.running_since.reset();
+  if (const auto found = policies_.find(process); found != policies_.end())
+    found->second.is_stopping = false;
   if (!program.has_failed()) program.last_exit.reset();
 }
 

@@ -52,13 +52,21 @@ class ProgramStates final : public Observer {
   }
   const ProgramState& of(ProcessId process) const { return states_.at(process); }
   // From now on, an exit of this node can set `has_finished` or `is_held`.
-  void set_restart(ProcessId process, sim::ProgramSection::Restart restart) {
-    restarts_[process] = restart;
+  void set_restart(ProcessId process, sim::ProgramSection::Restart restart, bool has_ready) {
+    policies_[process] = {restart, has_ready};
   }
   // No node is held from now on.
   void begin_recovery() noexcept { is_recovering_ = true; }
 
  private:
+  struct Policy {
+    sim::ProgramSection::Restart restart = sim::ProgramSection::Restart::always;
+    bool is_server = false;  // it has `ready`, or has listened
+    bool is_stopping = false;
+  };
+
+  void listening(ProcessId process, const Endpoint& local) override;
+  void process_asked_to_stop(ProcessId process) override;
   void program_started(ProcessId process) override;
   void program_printed(ProcessId process, std::string_view line) override;
   void program_exited(ProcessId process, int code) override;
@@ -66,7 +74,7 @@ class ProgramStates final : public Observer {
 
   World& world_;
   std::map<ProcessId, ProgramState> states_;
-  std::map<ProcessId, sim::ProgramSection::Restart> restarts_;
+  std::map<ProcessId, Policy> policies_;
   bool is_recovering_ = false;
 };
 

@@ -23,7 +23,9 @@
 #include "recovery.hpp"
 #include "recreation.hpp"
 #include "restart_delays.hpp"
+#include "section_rules.hpp"
 #include "set_up.hpp"
+#include "shared_mounts.hpp"
 #include "stress_test.hpp"
 #include "test_composer.hpp"
 #include "test_plan.hpp"
@@ -62,6 +64,7 @@ class Builder {
     }
     add_processes(all);
     add_names(sim_.world(), programs_);
+    for (std::string& text : warnings_about_mounts(programs_)) sim_.warn(std::move(text));
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
@@ -110,7 +113,7 @@ class Builder {
     if (is_new) host->second = sim_.add_host(node.host);
     const ProcessId process = next_process();
     states_.add(process, node.section->run);
-    states_.set_restart(process, node.section->restart);
+    states_.set_restart(process, node.section->restart, static_cast<bool>(node.section->ready));
     Program& version = sim_.keep<Program>(server(node, node.section->run, process));
     sim_.add_node(host->second, claim(node.name), unless_finished(version, states_.of(process)));
     watch(process, *node.section);
@@ -138,10 +141,11 @@ class Builder {
   void add_workload(const Instance& client) {
     const ProcessId process = next_process();
     states_.add(process, client.section->run);
-    states_.set_restart(process, ProgramSection::Restart::on_failure);
+    states_.set_restart(process, ProgramSection::Restart::on_failure, false);
     const Program& program = sim_.keep<Program>(server(client, client.section->run, process));
     sim_.add_client(claim(client.name), unless_finished(program, states_.of(process)));
     hosts_[client.host] = sim_.world().process_host(process);
+    fix_address(sim_.world(), hosts_[client.host], *client.section);
     watch(process, *client.section);
     checks_.add(process, Checks::Source::client);
     processes_.companions.push_back({process, client.section});
@@ -161,6 +165,7 @@ class Builder {
       sim_.add_client_on(hosts_.at(client.host), claim(client.name),
                          posix::executable(std::move(program)));
     }
+    fix_address(sim_.world(), sim_.world().process_host(process), section);
     watch(process, section);
     // `final` waits for the clients, and one that ignores SIGTERM must not use up its time.
     const Duration stop_timeout =
@@ -198,7 +203,7 @@ class Builder {
         !may_start_alone(section) || std::ranges::none_of(section.mounts, keeps_data) ||
         std::ranges::count(nodes, node.host, &Instance::host) > 1)
       return;
-    FirstStart programs{commands_.server(node, section.run), std::nullopt};
+    FirstStart programs{commands_.server(node, section.run), std::nullopt, section.never_prints};
     for (const ProgramSection& each : programs_.nodes) {
       programs.names.insert(each.name);
       programs.names.insert(each.aliases.begin(), each.aliases.end());
@@ -209,7 +214,7 @@ class Builder {
   }
 
   bool may_start_alone(const ProgramSection& node) {
-    return node.cache_init && node.depends_on.empty() && node.address.empty() &&
+    return node.cache_init && node.depends_on.empty() &&
            !has_shared_mount(commands_.container_of(node).get());
   }
 
@@ -311,7 +316,8 @@ class Builder {
     };
     Program program = tool(instance, command, delays);
     if (!own.run && last->command.kind == TestCommand::Kind::finally)
-      program = composer_->if_all_completed(std::move(program));
+      program = composer_->add_finally(
+          next_process(), {last->command.kind, last->command.name, std::move(program)});
     processes_.final = add_helper(instance.host, own.run ? "final" : instance.name + "-last",
                                   command, std::move(program));
     checks_.add(*processes_.final, Checks::Source::final);
@@ -367,6 +373,9 @@ void build(sim::Simulation& sim, bool is_control) {
         "there is no program to test; describe one as `[node.NAME]` in piccolo.toml, which "
         "`piccolo run init` writes, or with `--node NAME=COMMAND`");
   }
+  // Options can replace the nodes that a file names.
+  if (const auto problem = find_section_problem(scenario.programs))
+    return sim.refuse(problem->section + ": " + problem->what);
   try {
     Builder(sim).build(is_control);
   } catch (const CannotStart& error) {

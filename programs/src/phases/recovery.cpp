@@ -76,8 +76,6 @@ void Recovery::program_exited(ProcessId process, int code) {
                                    program.describe_command(), program.describe_exit()));
   }
   if (!deadline_) return;
-  if (program.has_finished && process < processes_.nodes.size())
-    excuse_ready(processes_.nodes[process]);
   if (code != 0) ++errors_[process];
   if (process == processes_.final && checks_.must_repeat_final()) return;
   if (code == 0 && awaited_.erase(process) > 0) world_.at(world_.now(), [this] { advance(); });
@@ -100,21 +98,11 @@ void Recovery::begin() {
     const ProgramState& program = states_.of(node.run);
     if (program.is_held) world_.restart(node.run);
     if (program.running_since) check_again_at(stable_from(node.run));
-    if (program.has_finished) excuse_ready(node);
-    if (!node.ready || program.has_finished) continue;
+    if (!node.ready) continue;
     world_.start(*node.ready);
     limit_attempt(*node.ready, timeout_ / 6);
   }
   if (!checks_.requests().is_waiting()) stop_clients();
-}
-
-// For a node that has finished.
-void Recovery::excuse_ready(const RunProcesses::Node& node) {
-  if (!node.ready || awaited_.erase(*node.ready) == 0) return;
-  world_.at(world_.now(), [this, ready = *node.ready] {
-    world_.terminate(ready);
-    advance();
-  });
 }
 
 // All clients run until no request is awaited, because one may need another to finish.

@@ -37,7 +37,6 @@ class Recovery final : public Observer {
   void require_success(ProcessId process, std::string invariant);
   void begin();
   void stop_clients();
-  void excuse_ready(const RunProcesses::Node& node);
   void advance();
   void limit_attempt(ProcessId ready, Duration limit);
   void check_again_at(TimePoint when);

@@ -58,12 +58,11 @@ void SetUp::node_exited(Step& step, int code) {
     return;
   }
   if (node.section->job) return reach(step, Stage::ready);
-  if (!program.has_finished || !node.ready || step.stage == Stage::ready) return;
-  simulation_.warn(
-      fmt::format("{} exited with 0 before it was ready; if it should run once, set `job = true`",
-                  world_.process_name(node.run)));
-  world_.at(TimePoint(), [this, ready = *node.ready] { world_.terminate(ready); });
-  reach(step, Stage::ready);
+  if (!program.is_held) return;
+  simulation_.reject(fmt::format(
+      "{} ended on {} during setup, with exit code {}; fix it, or set `job = true` and `ready = "
+      "\"none\"` if it should run once",
+      program.describe_command(), world_.host_name(step.host), program.describe_exit()));
 }
 
 // Programs start in actions, because the code of another one is running here.

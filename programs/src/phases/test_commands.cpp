@@ -34,7 +34,8 @@ std::vector<os::TreeName> names_in(const os::BaseTree& tree, const std::string& 
 std::vector<TestCommand> test_commands_of(const ProgramSection& section, Commands& commands) {
   const std::string root = "/opt/antithesis/test/v1";
   std::vector<TestCommand> found;
-  if (!section.container.image || !section.on.empty() || section.job) return found;
+  if (!section.container.image || !section.on.empty() || section.job || section.must_succeed)
+    return found;
   const os::BaseTreePtr tree = posix::tree_of(*commands.container_of(section));
   for (const os::TreeName& test : names_in(*tree, root)) {
     if (test.name.starts_with("helper_")) continue;

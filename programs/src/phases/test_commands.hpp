@@ -28,7 +28,8 @@ struct TestCommand {
   sim::ShellCommand command;
 };
 
-// Sorted by template and name. None for a job, and for a section without an image of its own.
+// Sorted by template and name. None for a job, a `must_succeed` client, and a section without an
+// image of its own.
 std::vector<TestCommand> test_commands_of(const sim::ProgramSection& section, Commands& commands);
 
 // Makes clients of the nodes that only exist to run test commands: nothing depends on them or runs

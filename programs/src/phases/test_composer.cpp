@@ -52,8 +52,9 @@ void TestComposer::begin() {
   for (const auto& [process, runner] : runners_) world_.start(process);
 }
 
-Program TestComposer::if_all_completed(Program finally) {
-  return [this, finally = std::move(finally)](Env& env) {
+Program TestComposer::add_finally(ProcessId process, Runnable command) {
+  finally_.emplace(process, command.name);
+  return [this, finally = std::move(command.program)](Env& env) {
     simulation_.expect_in_some_run(
         "no `finally_` command ran, because a driver never completed; raise `recovery_timeout`",
         [this] { return !was_interrupted_; });
@@ -112,6 +113,8 @@ void TestComposer::process_asked_to_stop(ProcessId process) {
 }
 
 void TestComposer::program_exited(ProcessId process, int code) {
+  if (finally_ && finally_->first == process && !was_interrupted_)
+    judge(process, finally_->second, code);
   const auto found = runners_.find(process);
   if (found == runners_.end() || found->second.running == nullptr) return;
   const Runner& runner = found->second;
@@ -119,7 +122,11 @@ void TestComposer::program_exited(ProcessId process, int code) {
     was_interrupted_ |= runner.running->kind != TestCommand::Kind::anytime;
     return;
   }
-  const std::string invariant = one_line(runner.running->name) + " succeeds";
+  judge(process, runner.running->name, code);
+}
+
+void TestComposer::judge(ProcessId process, const std::string& name, int code) {
+  const std::string invariant = one_line(name) + " succeeds";
   simulation_.evaluated(invariant, 1, simulation_.healed() ? 0 : 1);
   if (code != 0)
     simulation_.violated(invariant, "its exit code was " + states_.of(process).describe_exit());

@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "piccolo/sim/simulation.hpp"
@@ -36,9 +37,9 @@ class TestComposer final : public Observer {
   Program await_announcement(Duration limit);
   // Starts the runners.
   void begin();
-  // The program of a `finally_` command, which may rely on the end of all drivers. So it does
-  // nothing if one was killed.
-  Program if_all_completed(Program finally);
+  // The program of `process`, for a `finally_` command. That may rely on the end of all drivers, so
+  // it does nothing if one was killed.
+  Program add_finally(ProcessId process, Runnable command);
 
  private:
   struct Runner {
@@ -58,12 +59,14 @@ class TestComposer final : public Observer {
   Task<void> run(Env& env, ProcessId process);
   bool may_start(ProcessId process, TestCommand::Kind kind);
   Task<void> skip_finally(Env& env);
+  void judge(ProcessId process, const std::string& name, int code);
 
   sim::Simulation& simulation_;
   World& world_;
   const ProgramStates& states_;
   std::map<ProcessId, Runner> runners_;
-  std::optional<ProcessId> exclusive_;  // runs a serial driver, or waits to
+  std::optional<std::pair<ProcessId, std::string>> finally_;  // with its name
+  std::optional<ProcessId> exclusive_;                        // runs a serial driver, or waits to
   bool is_announced_ = false;
   bool has_begun_ = false;
   bool has_singleton_run_ = false;
