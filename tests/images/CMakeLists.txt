@@ -9,7 +9,7 @@ target_link_libraries(run_tests PRIVATE piccolo::image)
 if(NOT PICCOLO_SANITIZE)
   add_executable(list_image list_image.cpp)
   target_link_libraries(list_image PRIVATE piccolo_options piccolo::image piccolo::os piccolo::core)
-  foreach(name layers formats bad_images cache pull sections containers)
+  foreach(name layers formats bad_images cache pull sections containers running)
     add_test(NAME "images:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("images:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 10

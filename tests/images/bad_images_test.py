@@ -38,7 +38,7 @@ class BadImagesTest(ImageTest):
         self.refuse_image("empty", "or write `./empty` for the path")
         os.mkfifo("fifo")
         self.refuse_image("./fifo", "is not a regular file")
-        self.succeed("scenario", "check", "piccolo.toml")  # it runs nothing
+        self.refuse(["scenario", "check", "piccolo.toml"], "is not a regular file")
 
     def test_not_an_image(self):
         self.write("text.tar", "<html>404</html>\n" * 100)

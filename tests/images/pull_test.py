@@ -132,6 +132,19 @@ class PullTest(ImageTest):
         self.pull(0, "taken from docker and not pinned")
         self.assertEqual(self.contents(image), {"/name": b"local"})
 
+    def test_a_built_image(self):
+        os.remove("bin/skopeo")
+        self.write("bin/docker", ENGINE)
+        self.write("compose.yaml", "name: shop\nservices:\n  web:\n    build: .\n")
+        self.write("piccolo.toml", 'compose = "compose.yaml"\n')
+        self.pull(2, "compose.yaml:", "No such image: shop-web", "builds no images; run `docker compose")
+        self.refuse([], "run `piccolo run pull` after `docker compose")
+        for content in (b"first", b"rebuilt"):
+            self.save(content)
+            self.pull(0, "shop-web: taken from docker")
+            self.assertEqual(self.contents("shop-web"), {"/name": content})
+        self.assertFalse(Path("piccolo.lock").exists())
+
 
 if __name__ == "__main__":
     main()

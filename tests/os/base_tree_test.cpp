@@ -12,6 +12,7 @@
 
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/os/frozen_tree.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "piccolo/os/machine_tree.hpp"
 #include "piccolo/os/rooted_tree.hpp"
 #include "piccolo/os/tree_index.hpp"
@@ -89,6 +90,21 @@ TEST_CASE("rooted tree: no path leads out of the root, and mounts follow its lin
     CHECK_THROWS(RootedTree(machine, real.path("root"), {{Kind::file, "", each}}));
 }
 
+TEST_CASE("base tree: no path leads out of an image") {
+  struct Links final : BaseTree {
+    std::optional<TreeEntry> find(const std::string& path) const override {
+      if (path.ends_with("/link")) return TreeEntry{S_IFLNK | 0777, 0, 0, "/etc"};
+      return TreeEntry{S_IFDIR | 0755};
+    }
+    std::vector<TreeName> list(const std::string& /*directory*/) const override { return {}; }
+    TreeContent content(const std::string& /*path*/) const override { return {}; }
+  };
+  const std::string root = image_root("/my/app.tar");
+  CHECK(Links().resolve(root + "/a/link") == root + "/etc");
+  CHECK(Links().resolve(root + "/a/../../../b") == root + "/b");
+  CHECK(Links().resolve("/a/link") == "/etc");
+}
+
 TEST_CASE("frozen tree: what a fork has read stays, also after its end") {
   const RealTree real;
   real.write("file", "old");
@@ -131,6 +147,8 @@ TEST_CASE("tree index: its text keeps any names") {
     TreeIndex index;
     index.entries["/" + name] = TreeEntry{S_IFLNK | 0777, 0, *rc::gen::arbitrary<int>(), name};
     index.entries["/a/" + name];
+    index.entries["/b/" + name] = TreeEntry{
+        .mode = S_IFREG, .user = *rc::gen::arbitrary<std::uint32_t>(), .group = *rc::gen::element(0U, 5U)};
     index.listings["/"] = {{name, S_IFLNK}};
     index.subdirectories["/" + name] = *rc::gen::arbitrary<std::uint32_t>();
     index.contents["/" + name] = {0, name, *rc::gen::arbitrary<std::uint64_t>(), 7};

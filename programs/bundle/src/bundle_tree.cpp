@@ -35,7 +35,26 @@ BundleTree::BundleTree(std::string file, os::BaseTreePtr machine)
       machine_(std::move(machine)),
       bundle_(read_bundle(file_, extracted_)) {}
 
+std::optional<std::string> BundleTree::overlaid_image(const std::string& image) const {
+  for (const Overlay& each : overlays_) {
+    if (!os::is_within(image, each.target) && !image.starts_with(each.target + ':')) continue;
+    const std::string real = each.source + image.substr(each.target.size());
+    const std::string without_tag = real.substr(0, real.find(':', each.source.size()));
+    if (machine_->find(real) || machine_->find(without_tag)) return real;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> BundleTree::in_overlaid_image(const std::string& path) const {
+  const std::optional<std::string> image = os::image_of_path(path);
+  const std::optional<std::string> newer = image ? overlaid_image(*image) : std::nullopt;
+  if (!newer) return std::nullopt;
+  const std::size_t inside = std::min(path.find('/', os::images_directory.size() + 1), path.size());
+  return parent_of(os::image_root(*newer)) + path.substr(inside);
+}
+
 std::optional<std::string> BundleTree::overlaid(const std::string& path) const {
+  if (std::optional<std::string> real = in_overlaid_image(path)) return real;
   for (const Overlay& each : overlays_) {
     if (!os::is_within(path, each.target)) continue;
     std::string real = each.source;
@@ -77,6 +96,7 @@ std::optional<os::TreeEntry> BundleTree::find(const std::string& path) const {
 }
 
 std::vector<os::TreeName> BundleTree::list(const std::string& directory) const {
+  if (const auto real = in_overlaid_image(directory)) return machine_->list(*real);
   std::map<std::string, std::uint32_t> types;
   const auto add_all = [&types](const std::vector<os::TreeName>& names) {
     for (const os::TreeName& each : names) types[each.name] = each.type;
@@ -109,7 +129,8 @@ std::vector<os::TreeName> BundleTree::list(const std::string& directory) const {
 std::uint32_t BundleTree::count_subdirectories(const std::string& directory) const {
   const auto known = bundle_.files.subdirectories.find(directory);
   const std::uint32_t listed = BaseTree::count_subdirectories(directory);
-  return known == bundle_.files.subdirectories.end() ? listed : std::max(known->second, listed);
+  if (known == bundle_.files.subdirectories.end() || in_overlaid_image(directory)) return listed;
+  return std::max(known->second, listed);
 }
 
 os::TreeContent BundleTree::content(const std::string& path) const {

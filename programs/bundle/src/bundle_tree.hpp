@@ -40,10 +40,13 @@ class BundleTree final : public os::BaseTree {
   const std::vector<Overlay>& overlays() const noexcept { return overlays_; }
   // The real file that an overlay has for this path.
   std::optional<std::string> overlaid(const std::string& path) const;
+  // The image that an overlay has at the path of this one. It replaces all of its files.
+  std::optional<std::string> overlaid_image(const std::string& image) const;
   // `asked` has the answers of this tree.
   sim::MissingInputs missing_inputs(const os::TreeIndex& asked) const;
 
  private:
+  std::optional<std::string> in_overlaid_image(const std::string& path) const;
   bool is_known(const std::string& path) const;
   bool may_use_machine(const std::string& path) const;
 

@@ -73,6 +73,15 @@ std::optional<std::string> new_programs_file(const BundleTree& tree) {
   return is_same ? std::nullopt : real;
 }
 
+// From one side of the last overlay that has it to the other.
+std::string moved(const std::string& path, const BundleTree& tree, std::string Overlay::* from,
+                  std::string Overlay::* to) {
+  for (const Overlay& each : tree.overlays()) {
+    if (os::is_within(path, each.*from)) return each.*to + path.substr((each.*from).size());
+  }
+  return path;
+}
+
 // Programs of -f, --node and --client have the directory and `PATH` of this machine.
 void move_into_bundle(sim::Programs& programs, sim::Programs recorded, const BundleTree& tree) {
   if (recorded.nodes.empty())
@@ -81,6 +90,8 @@ void move_into_bundle(sim::Programs& programs, sim::Programs recorded, const Bun
   for (sim::ProgramSection* const each : programs.sections()) {
     if (each->path == sim::search_path() && !old.front()->path.empty())
       each->path = old.front()->path;
+    for (std::string* const source : programs::sources_of(*each))
+      *source = moved(*source, tree, &Overlay::source, &Overlay::target);
     if (std::ranges::count(old, each->directory, &sim::ProgramSection::directory) > 0 &&
         !each->directory.empty())
       continue;
@@ -97,6 +108,8 @@ void move_into_bundle(sim::Programs& programs, sim::Programs recorded, const Bun
 
 void move_out_of_bundle(sim::Programs& programs, const BundleTree& tree) {
   for (sim::ProgramSection* const each : programs.sections()) {
+    for (std::string* const source : programs::sources_of(*each))
+      *source = moved(*source, tree, &Overlay::target, &Overlay::source);
     const std::string own = programs::real_directory(each->directory);
     for (const Overlay& overlay : tree.overlays() | std::views::reverse) {
       if (os::is_within(own, overlay.target))
@@ -176,9 +189,7 @@ class BundleExtension final : public programs::ProgramsExtension {
     if (!chosen.is_bundle) {
       use_pins_for(flags);
       ProgramsExtension::apply_flags(flags, chosen);
-      // Only commands that run something have frozen their inputs.
-      if (os::current_frozen_tree() != nullptr) import_images(chosen.scenario.programs);
-      return;
+      return import_images(chosen.scenario.programs);
     }
     const BundleTree& tree = *open_tree();
     sim::WorldFlags with_file = flags;

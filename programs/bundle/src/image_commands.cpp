@@ -123,7 +123,8 @@ void pull_images(const sim::WorldFlags& flags, bool updates,
                  const programs::ProgramsExtension& extension) {
   const sim::WorldDescription world = programs::programs_world(extension);
   sim::ChosenWorld chosen{&world, sim::Scenario(world), {}};
-  extension.apply_flags(flags, chosen);
+  use_pins_for(flags);
+  extension.programs::ProgramsExtension::apply_flags(flags, chosen);  // which imports nothing
   if (!chosen.file)
     throw sim::UsageError(
         "there is no piccolo.toml; name a file with -f, or run `piccolo run init`");
@@ -156,10 +157,14 @@ void import_images(sim::Programs programs) {
   for (const Container& each : images_of(programs)) import_image(each);
 }
 
-void expect_images_in(const os::BaseTree& bundle, sim::Programs programs) {
-  for (const Container& each : images_of(programs)) {
-    if (!bundle.find(os::image_root(each.image.text)))
+void expect_images_in(const BundleTree& bundle, sim::Programs programs) {
+  for (Container& each : images_of(programs)) {
+    if (const std::optional<std::string> newer = bundle.overlaid_image(each.image.text)) {
+      each.image.text = *newer;
+      import_image(each);
+    } else if (!bundle.find(os::image_root(each.image.text))) {
       refuse_image(each, "is not in the bundle; replay the repro file instead");
+    }
   }
 }
 

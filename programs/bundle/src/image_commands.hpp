@@ -4,9 +4,9 @@
 
 #include <string>
 
+#include "bundle_tree.hpp"
 #include "command/world_flags.hpp"
 #include "phases/programs_world.hpp"
-#include "piccolo/os/base_tree.hpp"
 
 namespace piccolo::bundle {
 
@@ -18,7 +18,7 @@ void use_pins_for(const sim::WorldFlags& flags);
 
 // So that their errors come once, and before any run.
 void import_images(sim::Programs programs);
-void expect_images_in(const os::BaseTree& bundle, sim::Programs programs);
+void expect_images_in(const BundleTree& bundle, sim::Programs programs);
 
 // The extension must outlive the application.
 void add_pull_command(CLI::App& app, int& exit_code, const programs::ProgramsExtension& extension);

@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::bundle {
@@ -21,8 +22,16 @@ std::ptrdiff_t files_in_common(const std::filesystem::path& source, const std::s
            is_regular_file(source / std::filesystem::path(path).lexically_relative(target),
                            ignored);
   };
-  return std::ranges::count_if(bundle.files.entries,
-                               [&](const auto& each) { return is_in_source(each.first); });
+  const auto has_image = [&](const std::string& path) {
+    const std::optional<std::string> image = os::image_of_path(path);
+    if (!image || path != os::image_config(*image) || !os::is_within(*image, target)) return false;
+    const std::string name = std::filesystem::path(*image).lexically_relative(target);
+    std::error_code ignored;
+    return exists(source / name, ignored) || exists(source / name.substr(0, name.find(':')), ignored);
+  };
+  return std::ranges::count_if(bundle.files.entries, [&](const auto& each) {
+    return is_in_source(each.first) || has_image(each.first);
+  });
 }
 
 }  // namespace

@@ -50,17 +50,6 @@ std::optional<std::string> repository_of(std::filesystem::path directory) {
   return std::nullopt;
 }
 
-// The paths of the machine from which its hosts get files.
-std::vector<std::string*> sources_of(sim::ProgramSection& section) {
-  std::vector<std::string*> paths;
-  if (is_written_as_path(section.container.image.text))
-    paths.push_back(&section.container.image.text);
-  for (sim::ProgramSection::Mount& each : section.mounts) {
-    if (each.kind == sim::ProgramSection::Mount::Kind::bind) paths.push_back(&each.source);
-  }
-  return paths;
-}
-
 // If `is_chosen` says so.
 template <class Chooser>
 void make_sources_relative(sim::ProgramSection& section, const Chooser& is_chosen) {
@@ -72,6 +61,16 @@ void make_sources_relative(sim::ProgramSection& section, const Chooser& is_chose
 }
 
 }  // namespace
+
+std::vector<std::string*> sources_of(sim::ProgramSection& section) {
+  std::vector<std::string*> paths;
+  if (is_written_as_path(section.container.image.text))
+    paths.push_back(&section.container.image.text);
+  for (sim::ProgramSection::Mount& each : section.mounts) {
+    if (each.kind == sim::ProgramSection::Mount::Kind::bind) paths.push_back(&each.source);
+  }
+  return paths;
+}
 
 void make_sources_absolute(sim::ProgramSection& section) {
   for (std::string* const each : sources_of(section))

@@ -3,6 +3,7 @@
 // Keeps the place of a project out of its repro files, so that they work in any checkout.
 
 #include <string>
+#include <vector>
 
 #include "piccolo/sim/scenario.hpp"
 #include "run/input_digests.hpp"
@@ -14,6 +15,8 @@ std::string real_directory(const std::string& directory);
 
 // The paths of its image and its bind mounts are written relative to its `directory`.
 void make_sources_absolute(sim::ProgramSection& section);
+// The paths of the machine from which its hosts get files.
+std::vector<std::string*> sources_of(sim::ProgramSection& section);
 
 // Writes the entries of each `path` that are inside the project as `$PWD/venv/bin`.
 void make_paths_relative(sim::Programs& programs, const sim::Project& project);
