@@ -11,6 +11,7 @@
 #include "command/world_flags.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/os/base_tree.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/file_digest.hpp"
 #include "run/world_extension.hpp"
@@ -41,6 +42,21 @@ void add_input_file(const std::filesystem::path& path, InputDigests& to) {
     to["file " + name] = std::move(*digest);
 }
 
+// Those of images have the names that repro files give them, which are relative to the project.
+void add_program_files(const ChosenWorld& chosen, const CampaignResult& result, InputDigests& to) {
+  os::TreeIndex of_images;
+  for (const std::string& path : result.program_files) {
+    if (const std::optional<std::string> image = os::image_of_path(path)) {
+      of_images.contents.try_emplace(path);
+      of_images.contents.try_emplace(os::image_config(*image));
+    } else {
+      add_input_file(path, to);
+    }
+  }
+  const Project project = extension_of(*chosen.world).project_of(chosen.scenario);
+  for (const auto& [name, digest] : digests_of(of_images, project)) to["file " + name] = digest;
+}
+
 }  // namespace
 
 std::string subject_of(const ChosenWorld& chosen) {
@@ -55,6 +71,9 @@ InputDigests declared_inputs(const ChosenWorld& chosen) {
   InputDigests inputs;
   if (auto digest = file_digest("/proc/self/exe")) inputs["build"] = std::move(*digest);
   Scenario scenario = chosen.scenario;
+  // The paths of images and mounts become relative.
+  if (!extension_of(*chosen.world).prepare_repro(scenario, std::nullopt))
+    scenario = chosen.scenario;
   for (ProgramSection* const program : scenario.programs.sections()) program->directory.clear();
   const std::string text = to_toml(scenario, chosen.world->name);
   inputs["scenario"] = fmt::format("xxh3:{:016x}", checksum(std::as_bytes(std::span(text)), 0));
@@ -66,7 +85,7 @@ InputDigests declared_inputs(const ChosenWorld& chosen) {
 InputDigests observed_inputs(const ChosenWorld& chosen, const CampaignOptions& options,
                              const CampaignResult& result) {
   InputDigests inputs;
-  for (const std::string& path : result.program_files) add_input_file(path, inputs);
+  add_program_files(chosen, result, inputs);
   // A failure counts in any case, and its cause may be that runs are not deterministic.
   if (result.failed > 0 || result.totals.runs == 0 || result.end == CampaignEnd::interrupted)
     return inputs;
