@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind crashes detection edits fidelity flame headers memory planted posix races servers service shrink store zoo"
+bench_words="blind crashes detection edits fidelity flame headers images memory planted posix races servers service shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -137,6 +137,12 @@ bench_races() {
     need_compilers
     build release --target piccolo-run
     python3 -B bench/races/measure build/release/bin/piccolo-run "$@"
+}
+
+bench_images() {
+    need "${build_packages[@]}" umoci skopeo time zstd redis-server redis-tools
+    build release --target piccolo-run
+    python3 -B bench/images/measure build/release/bin/piccolo-run "$@"
 }
 
 bench_edits() {
