@@ -58,11 +58,37 @@ class Commands(SectionTest):
             run = "{show}"
             """ + NO_FAULTS, "  123 7 /w a", "122 8 /tmp other", "123 9 /w a", "final: 123 7 /w a")
 
+    def test_final_can_use_the_image_of_a_client(self):
+        self.image("i", {"/check": "echo checked $(cat /tmp/left)"})
+        self.run_file(0, """final = "/check"
+            final_on = "c"
+            [node.a]
+            run = "sleep 99"
+            [client.c]
+            image = "./i"
+            run = "echo by the client > /tmp/left"
+            """ + NO_FAULTS, "checked by the client")
+
     def test_the_health_check_of_the_image_is_its_ready(self):
         check = {"Test": ["CMD-SHELL", "test -e /tmp/up"], "Interval": 2_000_000_000}
         self.image("i", Cmd=["sh", "-c", "sleep 3; touch /tmp/up; exec sleep 99"], Healthcheck=check)
         self.run_file(0, '[node.a]\nimage = "./i"\n' + NO_FAULTS, "setup finished after 4")
         self.assertNotIn("a-ready", self.run_file(0, '[node.a]\nimage = "./i"\nready = "none"\n' + NO_FAULTS))
+
+    def test_the_setup_waits_for_a_service_without_a_health_check(self):
+        self.image("i")
+        server = '[node.a]\nimage = "./i"\nrun = "sleep 2; httpd -f -p 80 -h /bin"\nstateless = true\n'
+        client = '[client.c]\nimage = "./i"\nmust_succeed = true\nrun = "wget -qO /dev/null http://%s/sh"\n'
+        self.assertNotIn("refused", self.run_file(0, server + client % "a" + NO_FAULTS, "setup finished after 2"))
+        self.run_file(2, server + client % "localhost" + NO_FAULTS, "piccolo.toml:10:7:", "has only tried to reach localhost")
+        self.run_file(6, server + NO_FAULTS, "there is no client", words=("--seeds", "1..2", "--strict"))
+        self.run_file(2, '[node.a]\nimage = "./i"\nrun = "echo no password; false"', "keeps failing on a during setup")
+
+    def test_names_have_no_ipv6_address(self):
+        self.image("i")
+        log = self.run_file(0, '[node.a]\nimage = "./i"\nrun = "nslookup a; cat /etc/hosts; sleep 99"\n' + NO_FAULTS,
+                            "Address: 10.0.0.1")
+        self.assertNotIn("fd00", log)
 
     def test_a_job_passes_files_through_a_named_volume(self):
         self.image("i")

@@ -78,7 +78,7 @@ class Dependencies(OrderTest):
 
     def test_options_cannot_remove_a_node_that_the_file_names(self):
         self.write("piccolo.toml", 'final = "true"\nfinal_on = "db"\n' + DB)
-        self.expect(2, ["replay", "1", "-f", "piccolo.toml", "--node", "x=sleep 9"], "`db` is neither")
+        self.expect(2, ["replay", "1", "-f", "piccolo.toml", "--node", "x=sleep 9"], "`db` has no host")
 
     def test_a_client_has_its_aliases_and_address(self):
         self.replay(0, DB + '[client.c]\naliases = ["me"]\naddress = "172.20.0.9"\nrun = "getent ahostsv4 me"\n' + NO_FAULTS,
@@ -95,7 +95,7 @@ class Dependencies(OrderTest):
                 (web + "job = true\n", "all nodes are jobs"),
                 (DB + "job = true\n" + web, "`ready` does not apply to a job"),
                 (DB + web + 'job = true\n[client.c]\non = "web"\nrun = "true"', "`web` is a job"),
-                ('final = "true"\nfinal_on = "bd"\n' + DB, "piccolo.toml:3:12: `bd` is neither"),
+                ('final = "true"\nfinal_on = "bd"\n' + DB, "piccolo.toml:3:12: `bd` has no host"),
                 (web + 'user = "root"\n', "piccolo.toml:4:8: `user` needs an image"),
                 (web + 'volumes = ["./a:/b"]\n', "without an `image`"),
                 (web + 'volumes = ["data"]\n', "piccolo.toml:4:12:", "/TARGET"),

@@ -59,7 +59,7 @@ std::string known_hosts(Env& env, std::string text, char separator) {
   const auto addresses = env.network.local_addresses();
   if (!addresses) return text;
   for (const auto& each : *addresses) {
-    if (!each.is_loopback())
+    if (!each.is_loopback() && (each.is_v4() || Mounts::of(env).container() == nullptr))
       text += fmt::format("{}{}{}\n", each.to_string(), separator, Mounts::of(env).hostname());
   }
   return text;

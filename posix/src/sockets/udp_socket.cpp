@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "files/error_number.hpp"
+#include "fs/mounts.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/task.hpp"
 #include "sockets/internet_socket.hpp"
@@ -297,8 +298,11 @@ void UdpSocket::ask_name_server(std::span<const std::byte> data) {
 }
 
 Task<void> UdpSocket::look_up(Env& env, std::weak_ptr<UdpSocket> asking, NameQuestion question) {
-  const Result<std::vector<Endpoint>> found = co_await env.network.resolve(question.name, 0);
+  Result<std::vector<Endpoint>> found = co_await env.network.resolve(question.name, 0);
   if (!found && is_canceled(found.error())) co_return;
+  // Docker's default networks have no IPv6, and nginx takes a second address for a second server.
+  if (found && Mounts::of(env).container() != nullptr)
+    std::erase_if(*found, [](const Endpoint& each) { return !each.address.is_v4(); });
   if (const auto socket = asking.lock()) socket->add_answer(write_answer(question, found));
 }
 

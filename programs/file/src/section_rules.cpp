@@ -173,7 +173,7 @@ FoundProblem check_placement_on_node(const sim::Programs& programs, const Progra
   const ProgramSection& owner = owner_of_hosts(programs, section);
   std::string what;
   if (&owner == &section) {
-    what = "is neither a node without `on` nor one of its hosts; name one";
+    what = "has no host; name a section that has one, or one of the hosts of a node";
   } else if (owner.job) {
     what = "is a job, which has ended by then; name another node";
   } else if (!owner.container.image &&
@@ -189,6 +189,9 @@ FoundProblem check_placement_on_node(const sim::Programs& programs, const Progra
 
 const ProgramSection& owner_of_hosts(const sim::Programs& programs, const ProgramSection& section) {
   const std::vector<std::string> hosts = programs.hosts_of(section);
+  const auto client = std::ranges::find(programs.clients, section.on, &ProgramSection::name);
+  const bool may_use_client = &section == &programs.setup || &section == &programs.final;
+  if (may_use_client && client != programs.clients.end() && client->on.empty()) return *client;
   if (section.on.empty() || hosts.empty()) return section;
   for (const ProgramSection& node : programs.nodes) {
     if (node.on.empty() && std::ranges::count(node.numbered_names(), hosts.front()) > 0)

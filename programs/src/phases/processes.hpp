@@ -2,6 +2,7 @@
 
 // The processes of a run, by their parts in it.
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,6 +34,11 @@ struct RunProcesses {
   std::vector<Client> clients;
   std::optional<ProcessId> setup;
   std::optional<ProcessId> final;
+
+  bool has_images() const {
+    return std::ranges::any_of(
+        nodes, [](const Node& each) { return static_cast<bool>(each.section->container.image); });
+  }
 };
 
 }  // namespace piccolo::programs

@@ -69,7 +69,12 @@ void ProgramErrors::program_exited(ProcessId process, int code) {
     return;
   if (!simulation_.healed())
     simulation_.evaluated(world_.process_name(process) + " succeeds", 1, 0);
-  if (code != 0) client_failed(process);
+  if (code == 0) return;
+  if (!client->has_own_host || !expects_published_port(process)) return client_failed(process);
+  simulation_.reject(fmt::format(
+      "{} failed, and has only tried to reach localhost; a client has a host of its own, "
+      "so use the name of the service and the port that it listens on",
+      states_.of(process).describe_command()));
 }
 
 // Behind a pipe, as in `server | tee log`, a server that dies exits with 0. So does a job that has
@@ -117,6 +122,14 @@ bool ProgramErrors::has_started_up(ProcessId node, bool has_panicked) const {
   if (!exit || traffic.has_failed_to_connect) return false;
   if (!traffic.peers.empty()) return exit->uptime >= 5s;
   return traffic.is_listening || exit->uptime >= (has_panicked ? 100ms : 1s);
+}
+
+// With Docker, a test on the machine reaches its services through their `ports`.
+bool ProgramErrors::expects_published_port(ProcessId client) const {
+  const ProgramTraffic& traffic = traffic_.of(client);
+  return processes_.has_images() && !traffic.has_reached_peer &&
+         traffic.start.has_failed_to_connect &&
+         std::ranges::all_of(traffic.start.peers, &Address::is_loopback);
 }
 
 void ProgramErrors::client_failed(ProcessId client) {

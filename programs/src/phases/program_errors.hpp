@@ -44,6 +44,7 @@ class ProgramErrors final : public Observer {
 
   void node_exited(const RunProcesses::Node& node, int code);
   void node_ended(const RunProcesses::Node& node);  // with 0, and without a fault
+  bool expects_published_port(ProcessId client) const;
   void client_failed(ProcessId client);
   bool has_started_up(ProcessId node, bool has_panicked) const;
   std::optional<ProcessId> starting_node_used_by(ProcessId client) const;

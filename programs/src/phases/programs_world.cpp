@@ -26,6 +26,7 @@
 #include "section_rules.hpp"
 #include "set_up.hpp"
 #include "shared_mounts.hpp"
+#include "start_up.hpp"
 #include "stress_test.hpp"
 #include "test_composer.hpp"
 #include "test_plan.hpp"
@@ -103,6 +104,10 @@ class Builder {
     }
     for (std::size_t at = 0; at < nodes.size(); ++at) add_helpers(nodes[at], processes_.nodes[at]);
     for (const Instance& job : jobs) add_job(job);
+    if (std::ranges::any_of(processes_.nodes, &StartUp::is_awaited)) {
+      add_waiting_job(nodes.front().host, "start-up-wait",
+                      sim_.keep<StartUp>(sim_, processes_, states_).wait(setup_timeout_ / 2));
+    }
     add_runners(tests);
     add_setup(tests.first);
     add_final(tests.last);
@@ -165,7 +170,8 @@ class Builder {
       sim_.add_client_on(hosts_.at(client.host), claim(client.name),
                          posix::executable(std::move(program)));
     }
-    fix_address(sim_.world(), sim_.world().process_host(process), section);
+    hosts_[client.host] = sim_.world().process_host(process);
+    fix_address(sim_.world(), hosts_[client.host], section);
     watch(process, section);
     // `final` waits for the clients, and one that ignores SIGTERM must not use up its time.
     const Duration stop_timeout =
@@ -251,14 +257,17 @@ class Builder {
     processes_.companions.push_back({process, &section});
   }
 
+  void add_waiting_job(const std::string& host, const std::string& name, Program program) {
+    static const ProgramSection section{.name = {}, .job = true};
+    processes_.companions.push_back({add_helper(host, name, {}, std::move(program)), &section});
+  }
+
   void add_runners(const TestPlan& tests) {
     if (tests.runners.empty()) return;
     composer_ = &sim_.keep<TestComposer>(sim_, states_);
-    static const ProgramSection announcement{.name = {}, .job = true};
     const Instance& first = tests.runners.front().instance;
-    processes_.companions.push_back({add_helper(first.host, first.name + "-setup-complete", {},
-                                                composer_->await_announcement(setup_timeout_ / 2)),
-                                     &announcement});
+    add_waiting_job(first.host, first.name + "-setup-complete",
+                    composer_->await_announcement(setup_timeout_ / 2));
     for (const auto& [instance, name, commands] : tests.runners) {
       std::vector<TestComposer::Runnable> programs;
       programs.reserve(commands.size());
@@ -280,8 +289,11 @@ class Builder {
 
   // Without `on`, `setup` and `final` share a host, so one can leave files for the other.
   Instance place(const ProgramSection& section) {
-    if (!section.on.empty())
-      return {&section, section.name, programs_.hosts_of(section).front(), 1};
+    if (!section.on.empty()) {
+      std::vector<std::string> hosts = programs_.hosts_of(section);
+      if (hosts.empty()) hosts = owner_of_hosts(programs_, section).numbered_names();
+      return {&section, section.name, hosts.front(), 1};
+    }
     if (control_host_.empty()) {
       control_host_ = "control";
       while (names_.contains(control_host_) || is_alias(programs_, control_host_))
@@ -357,8 +369,8 @@ class Builder {
   Checks& checks_;
   std::optional<WorkingClients>& clients_;  // once all processes exist
   Commands commands_{sim_, programs_};
-  TestComposer* composer_ = nullptr;     // if there are test commands
-  std::map<std::string, HostId> hosts_;  // all but those of plain clients
+  TestComposer* composer_ = nullptr;  // if there are test commands
+  std::map<std::string, HostId> hosts_;
   std::string control_host_;
   std::map<std::string, Program> cached_inits_;  // by the name of the process
   std::set<std::string> names_;

@@ -16,6 +16,12 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const RunProcesses& 
       states_(states),
       traffic_(traffic),
       checks_(checks) {
+  if (processes.clients.empty() && !processes.final && processes.has_images()) {
+    simulation.expect_in_some_run(
+        "only crashes and recovery were tested: there is no client; add your test as "
+        "`[client.NAME]`",
+        [] { return false; });
+  }
   if (processes.clients.empty()) return;
   World& world = simulation.world();
   world.add_observer(*this);
