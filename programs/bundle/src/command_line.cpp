@@ -63,14 +63,25 @@ const BundleTree& open(const std::string& file, const sim::ExtensionFlags& flags
   return *tree;
 }
 
-// The piccolo.toml of an overlay, if it is not the one that the bundle was made with.
+// Whether an overlay has another file there than the bundle.
+bool is_changed(const BundleTree& tree, const std::string& path) {
+  const std::optional<std::string> real = tree.overlaid(path);
+  const auto old = tree.bundle().files.contents.find(path);
+  return real && (old == tree.bundle().files.contents.end() ||
+                  sim::file_digest(*real) != sim::file_digest(old->second.file));
+}
+
+// The piccolo.toml of an overlay, if it or what may be one of its Compose files has changed.
 std::optional<std::string> new_programs_file(const BundleTree& tree) {
   const std::string& path = tree.bundle().programs_file;
-  const std::optional<std::string> real = path.empty() ? std::nullopt : tree.overlaid(path);
-  const auto old = tree.bundle().files.contents.find(path);
-  const bool is_same = real && old != tree.bundle().files.contents.end() &&
-                       sim::file_digest(*real) == sim::file_digest(old->second.file);
-  return is_same ? std::nullopt : real;
+  const auto may_change_services = [&tree](const std::string& each) {
+    return (each.ends_with(".yaml") || each.ends_with(".yml") || each.ends_with(".env")) &&
+           is_changed(tree, each);
+  };
+  const auto paths = tree.bundle().files.contents | std::views::keys;
+  if (path.empty() || !(is_changed(tree, path) || std::ranges::any_of(paths, may_change_services)))
+    return std::nullopt;
+  return tree.overlaid(path);
 }
 
 // From one side of the last overlay that has it to the other.
