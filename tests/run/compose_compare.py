@@ -26,6 +26,10 @@ class Plain(str):
     """YAML text that is written as it is."""
 
 
+class Lines(str):
+    """Text for a block, or for single quotes."""
+
+
 class Tagged(list):
     """A tag and its value."""
 
@@ -52,6 +56,10 @@ class Generator(random.Random):
             return self.choice(["a", " ", "$$", "${SET}", "$SET/", "${DOT}", "${SPACED}", "${EMPTY:-}", *":=é-", "{x}"])
         return "".join(piece() for _ in range(self.randint(0, 4)))
 
+    def lines(self):
+        pieces = ["a", " ", "é", "\t", "#b", "''", '"', "\n", "\n"]
+        return Lines("a" + "".join(self.choices(pieces, k=self.randint(0, 12))) + "z")
+
     def command(self):
         if self.random() < 0.4:
             return self.choice([None, [], [self.text() for _ in range(3)]])
@@ -71,7 +79,7 @@ class Generator(random.Random):
         names = self.some(["A", "B", "C", "d.e", "SET", "UNSET"])
         if self.random() < 0.5:
             return [name + self.choice(["", "=" + self.text()]) for name in names]
-        return {name: self.choice([self.text(), Plain(self.choice(SCALARS))]) for name in names}
+        return {name: self.choice([self.text(), Plain(self.choice(SCALARS)), self.lines()]) for name in names}
 
     def service(self, earlier):
         conditions = ["service_started", "service_healthy"]
@@ -94,6 +102,9 @@ class Generator(random.Random):
         return {key: keys[key] for key in self.sample(list(keys), self.randint(1, 7))}
 
     def yaml(self, value, indent=""):
+        if isinstance(value, Lines):
+            start, end = self.choice([(" '", "'"), *((f" {each}\n{indent}", "") for each in ["|", "|-", ">", ">-", ">+ # c"])])
+            return start + re.sub(r"\n(?!\n)", "\n" + indent, value) + end
         if not isinstance(value, (dict, list)) or isinstance(value, Tagged) or not value or (indent and self.random() < 0.2):
             return " " + flow(value)
         pairs = [(f"{key}:", each) for key, each in value.items()] if isinstance(value, dict) else [("-", each) for each in value]

@@ -67,6 +67,25 @@ class Keys(ComposeTest):
             "hostname": "first", "init_process": True, "stop_signal": "SIGINT", "stop_timeout": "90s", "memory": "512MiB",
             "processes": 100, "aliases": ["shop_a", "first", "other"], "address": "172.20.0.5", "restart": "on-failure"})
 
+    def test_scalars_that_libfyaml_misreads(self):
+        node = self.node("""\
+    command:
+      - 'save ''''  now
+        or
+
+        never'
+      - >  # a > b
+        if a;
+        then
+
+          b
+        fi
+
+      - >-
+        c
+""")
+        self.assertEqual(node["command"], ["save ''  now or\nnever", "if a; then\n\n  b\nfi\n", "c"])
+
     def test_null_keeps_the_command_of_the_image_and_empty_replaces_it(self):
         self.assertNotIn("command", self.node("    command:\n"))
         self.assertEqual(self.node("    command: ''\n")["command"], [])
@@ -86,6 +105,7 @@ class Keys(ComposeTest):
 """
         shown = self.shown(yaml)
         self.assertEqual((shown["setup_timeout"], shown["node"]["a"]["ready_interval"]), ("330s", "10s"))
+        self.assertEqual(shown["node"]["b"]["ready_interval"], "30s")
         self.assertEqual(self.shown(yaml, 'setup_timeout = "7s"')["setup_timeout"], "7s")
 
     def test_restart(self):
@@ -183,7 +203,7 @@ class Sections(ComposeTest):
                                 "restart": "on-failure"})
 
     def test_a_client_brings_the_services_that_it_needs(self):
-        shown = self.shown(A + "  tests: {image: t, profiles: [test], depends_on: [mock], restart: no}\n"
+        shown = self.shown(A + "  tests: {image: t, profiles: [test], depends_on: [mock], container_name: t}\n"
                            "  mock: {image: m, profiles: [test]}\n  other: {image: o, profiles: [test]}\n", "[client.tests]")
         self.assertEqual(list(shown["node"]), ["a", "mock"])
         self.assertEqual(shown["client"], {"tests": {"image": "t", "depends_on": {"mock": "started"}}})
@@ -230,6 +250,16 @@ secrets: {key: {file: key.txt}}
         self.expect(1, CALM + FEW + ["--out", "found", "--no-bundle"], env=os.environ | {"WORD": "secret"})
         os.remove("compose.yaml")
         self.expect(1, ["replay", str(next(Path("found").glob("*/repro.toml")))], "still fails")
+
+    def test_a_bundle_notices_a_changed_compose_file(self):
+        toml = 'compose = "compose.yaml"\n[node.a]\nimage = ""\nrun = "printenv WORD; sleep 999"\nnever_prints = "bad"'
+        for directory, word in ("old", "bad"), ("new", "good"):
+            self.write(f"{directory}/piccolo.toml", toml)
+            self.write(f"{directory}/compose.yaml", A + f"    environment: [WORD={word}]\n")
+        self.expect(1, CALM + FEW + ["--out", "../found"], cwd="old")
+        bundle = str(next(Path("found").glob("*/bundle.tar.zst")))
+        self.expect(1, ["replay", bundle, "--with", "old"], "same run")
+        self.expect(0, ["replay", bundle, "--with", "new"])
 
 
 class Messages(ComposeTest):
@@ -278,6 +308,11 @@ class Messages(ComposeTest):
             ("    environment:\n      - A: 1", "5:", "has a mapping; write a string"),
             ("    stop_grace_period: 10", "4:24", "write a time"),
             ("    stop_signal: SIGNO", "2:3", "`SIGNO` is not a signal"),
+            ("    hostname: b\n  b: {image: x}", "2:3", "in the service `a`: `b` is the name of a host"),
+            ("    user:\u00a0u\n    init: true", "", "no-break spaces"),
+            ("  b: {build: .}\nname: é", "4:7", "add `name: app`"),
+            ("    user: |\n\n    init: true", "5:1", "the block before this line is empty"),
+            ('    user: "a\\ \n      b"', "4:12", "followed by a blank"),
             ("    extends: a", "4:14", "extends itself"),
             ("include: [compose.yaml]", "4:11", "includes itself"),
             ("web: {image: x}", "4:1", "indent it below `services:`"),
@@ -290,6 +325,7 @@ class Messages(ComposeTest):
         self.refused(A + "  web: {image: x}", "piccolo.toml:2:7: `wep` is not a service", "mean `web`?", toml="[node.wep]")
         self.refused(A, "piccolo.toml:2:7: `a` has no `run`", toml='[node.a]\nimage = ""')
         self.refused(A + "  b: {image: x, depends_on: [a]}", "compose.yaml:4:30: `a` is a client", toml="[client.a]")
+        self.refused(A + "    profiles: [p]", "compose.yaml:2:3: no service runs", "compose_profiles")
         self.refused("", "compose.yaml:1:1: there are no services")
         Path("compose.yaml").write_text(A, "utf-16")
         self.refuse(CHECK, "piccolo.toml:1:11: cannot read `compose.yaml`", "save it as UTF-8")

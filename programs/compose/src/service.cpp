@@ -51,6 +51,8 @@ void read_image(const Value& service, const Project& project, ProgramSection::Co
     const bool is_path = image->text().find_first_of("./") == 0;
     into.image = {is_path ? image->path() : image->text(), image->place.text()};
   } else if (build != nullptr) {
+    if (project.name().empty())
+      build->key_place.fail("the image has the project's name, which is empty; add `name: app`");
     into.image = {project.name() + "-" + service.key, build->key_place.text()};
   } else {
     service.key_place.fail(
@@ -109,6 +111,9 @@ void read_health(const Value& check, ProgramSection& section) {
   Duration interval = time_in(check, "start_interval");
   if (interval == Duration(0) || time_in(check, "start_period") == Duration(0))
     interval = time_in(check, "interval");
+  // Docker's defaults matter: `pg_isready` also succeeds while the entrypoint still initialises.
+  if (interval == Duration(0) && section.ready)
+    interval = std::chrono::seconds(time_in(check, "start_period") > Duration(0) ? 5 : 30);
   if (interval > Duration(0)) section.ready_interval = interval;
 }
 

@@ -65,7 +65,15 @@ class ServiceReader {
       result.places[service.key] = service.key_place.text();
       add_dependencies(service, result.sections.back());
     }
+    if (result.sections.empty() && request_.sections.empty()) {
+      all_.front().key_place.fail(
+          "no service runs; name their profile in piccolo.toml, as `compose_profiles = "
+          "[\"NAME\"]`");
+    }
     add_links(result.sections);
+    for (sim::ProgramSection& each : result.sections) {
+      if (use_of(*project_.service(each.name)).is_client) drop_names(each);
+    }
     result.note = findings_.conclude();
     return result;
   }
@@ -214,6 +222,13 @@ class ServiceReader {
         if (!is_taken) add_alias(*linked, alias);
       }
     }
+  }
+
+  void drop_names(sim::ProgramSection& client) {
+    if (!client.aliases.empty() || !client.address.empty())
+      findings_.ignore("aliases and address of " + client.name);
+    client.aliases.clear();
+    client.address.clear();
   }
 
   const ComposeRequest& request_;

@@ -11,6 +11,7 @@
 #include <ranges>
 
 #include "piccolo/config/printable.hpp"
+#include "yaml_scalars.hpp"
 
 namespace piccolo::compose {
 namespace {
@@ -54,7 +55,7 @@ std::string_view fix_for(std::string_view error) {
 class YamlReader {
  public:
   YamlReader(std::string_view text, const Source& source, Budget& budget)
-      : budget_(budget), place_{&source} {
+      : text_(text), budget_(budget), place_{&source} {
     fy_diag_cfg quiet{};
     fy_diag_cfg_default(&quiet);
     quiet.fp = nullptr;
@@ -89,7 +90,8 @@ class YamlReader {
   };
 
   Event next() {
-    fy_event* const raw = fy_parser_parse(parser_.get());
+    const auto release = [this](fy_event* each) { fy_parser_event_free(parser_.get(), each); };
+    const std::unique_ptr<fy_event, decltype(release)> raw(fy_parser_parse(parser_.get()), release);
     if (raw == nullptr) fail_with_error();
     Event event{raw->type};
     const auto take = [&](fy_token* anchor, fy_token* tag, fy_token* start) {
@@ -103,7 +105,7 @@ class YamlReader {
     if (raw->type == FYET_SCALAR) {
       fy_token* const value = raw->scalar.value;
       take(raw->scalar.anchor, raw->scalar.tag, value);
-      event.text = text_of_token(value);
+      event.text = value != nullptr ? text_of_scalar(value) : "";
       event.is_plain = value == nullptr || fy_token_scalar_style(value) == FYSS_PLAIN;
     } else if (raw->type == FYET_ALIAS) {
       take(nullptr, nullptr, raw->alias.anchor);
@@ -113,9 +115,24 @@ class YamlReader {
     } else if (raw->type == FYET_MAPPING_START) {
       take(raw->mapping_start.anchor, raw->mapping_start.tag, raw->mapping_start.mapping_start);
     }
-    fy_parser_event_free(parser_.get(), raw);
     event.place = place_;
     return event;
+  }
+
+  std::string text_of_scalar(fy_token* token) const {
+    const fy_scalar_style style = fy_token_scalar_style(token);
+    if (style == FYSS_PLAIN) return text_of_token(token);
+    const std::size_t begin = fy_token_start_mark(token)->input_pos;
+    const ScalarSource scalar{text_.substr(0, begin),
+                              text_.substr(begin, fy_token_end_mark(token)->input_pos - begin),
+                              place_};
+    if (style == FYSS_SINGLE_QUOTED) return single_quoted_text(scalar);
+    if (style == FYSS_DOUBLE_QUOTED) {
+      check_double_quoted(scalar);
+    } else if (std::optional<std::string> text = block_text(scalar)) {
+      return std::move(*text);
+    }
+    return text_of_token(token);
   }
 
   [[noreturn]] void fail_with_error() {
@@ -126,7 +143,9 @@ class YamlReader {
                    static_cast<std::uint32_t>(std::max(error->column, 1))};
     }
     const std::string_view what = error != nullptr ? error->msg : "unexpected text";
-    place_.fail(fmt::format("invalid YAML: {}; {}", printable(what, 100), fix_for(what)));
+    place_.fail(
+        fmt::format("invalid YAML: {}; {}{}", printable(what, 100), fix_for(what),
+                    text_.contains("\u00a0") ? "; replace the file's no-break spaces" : ""));
   }
 
   Value read(const Event& event, std::size_t depth) {
@@ -217,6 +236,7 @@ class YamlReader {
     }
   }
 
+  std::string_view text_;
   Budget& budget_;
   Place place_;  // of the last event that has one
   std::unique_ptr<fy_diag, void (*)(fy_diag*)> errors_{nullptr, fy_diag_destroy};

@@ -78,7 +78,7 @@ std::optional<ComposeRequest> request_in(const TomlValue& root, std::string_view
 }
 
 // Repro files must be able to hold it, so each value has to pass as that of its key.
-void check_values(const sim::ProgramSection& section, const std::string& place_of_service) {
+void check_values(const sim::ProgramSection& section, const ComposeServices& services) {
   const sim::ProgramSection defaults;
   for (const ProgramKey<sim::ProgramSection>& key : node_keys()) {
     const std::string text = key.text(section);
@@ -90,10 +90,8 @@ void check_values(const sim::ProgramSection& section, const std::string& place_o
     } else {
       problems.report({}, fmt::format("its `{}` is not UTF-8; save its files as UTF-8", key.name));
     }
-    if (const auto problem = problems.first("")) {
-      throw sim::UsageError(fmt::format("{}: in the service `{}`: {}", place_of_service,
-                                        section.name, problem->substr(problem->find(' ') + 1)));
-    }
+    if (const auto problem = problems.first(""))
+      fail_in_service(services, section.name, problem->substr(problem->find(' ') + 1));
   }
 }
 
@@ -128,8 +126,7 @@ ComposeServices services_of(const FileExtension& extension, const TomlValue& roo
                             "output of `piccolo run scenario show` for this file");
     return {};
   }
-  for (const sim::ProgramSection& each : services->sections)
-    check_values(each, services->places.at(each.name));
+  for (const sim::ProgramSection& each : services->sections) check_values(each, *services);
   return std::move(*services);
 }
 
@@ -140,6 +137,12 @@ std::string compose_note(const FileExtension& extension, const std::string& file
       parse_toml(os::current_tree()->read(file, sim::scenario_bytes_max).value_or(""));
   sim::Reading reading{file, {}, {}};
   return root ? services_of(extension, *root, file, reading).note : "";
+}
+
+void fail_in_service(const ComposeServices& services, const std::string& name,
+                     const std::string& problem) {
+  throw sim::UsageError(
+      fmt::format("{}: in the service `{}`: {}", services.places.at(name), name, problem));
 }
 
 void drop_overridden(sim::ProgramSection& section) {

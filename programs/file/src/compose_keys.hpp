@@ -3,10 +3,10 @@
 // `compose` and its companions. They are not written to repro files, which have the sections that
 // result from them.
 
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "compose_request.hpp"
 #include "file_extension.hpp"
@@ -27,6 +27,9 @@ ComposeServices services_of(const FileExtension& extension, const TomlValue& roo
 
 // What is ignored in the Compose files of this scenario file, which must be valid.
 std::string compose_note(const FileExtension& extension, const std::string& file);
+
+[[noreturn]] void fail_in_service(const ComposeServices& services, const std::string& name,
+                                  const std::string& problem);
 
 // Of equal variables, dependencies and mount targets, keeps the last.
 void drop_overridden(sim::ProgramSection& section);

@@ -122,13 +122,16 @@ void extend_setup(const ComposeServices& services, sim::Programs& programs) {
 }
 
 // At its key, or as near to it as the file has anything.
-void report_in_file(const SectionProblem& problem, const TomlValue& root, Problems& problems) {
+void report_in_file(const SectionProblem& problem, const TomlValue& root,
+                    const ComposeServices& services, Problems& problems) {
   const TomlValue* near = &root;
   for (const char* const group : {"node", "client"}) {
     const TomlValue* const all = root.find(group);
     if (all != nullptr && all->find(problem.section) != nullptr) near = all->find(problem.section);
   }
   const TomlValue* const entry = near->find(problem.key);
+  if (entry == nullptr && services.places.contains(problem.section))
+    fail_in_service(services, problem.section, problem.what);
   problems.report(entry != nullptr ? entry->at : near->key_at, problem.what);
 }
 
@@ -180,7 +183,7 @@ void FileExtension::finish_reading(const TomlValue& written, std::string_view fi
   if (programs == sim::Programs()) return;
   if (!reading.problems.first(reading.source_name)) {
     if (const auto problem = find_section_problem(programs))
-      report_in_file(*problem, root, reading.problems);
+      report_in_file(*problem, root, services, reading.problems);
   }
   const std::filesystem::path of_file = std::filesystem::path(file).parent_path();
   const sim::ProgramSection shared = programs.setup;
