@@ -71,9 +71,6 @@ class ServiceReader {
           "[\"NAME\"]`");
     }
     add_links(result.sections);
-    for (sim::ProgramSection& each : result.sections) {
-      if (use_of(*project_.service(each.name)).is_client) drop_names(each);
-    }
     result.note = findings_.conclude();
     return result;
   }
@@ -222,13 +219,6 @@ class ServiceReader {
         if (!is_taken) add_alias(*linked, alias);
       }
     }
-  }
-
-  void drop_names(sim::ProgramSection& client) {
-    if (!client.aliases.empty() || !client.address.empty())
-      findings_.ignore("aliases and address of " + client.name);
-    client.aliases.clear();
-    client.address.clear();
   }
 
   const ComposeRequest& request_;
