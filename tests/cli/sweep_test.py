@@ -10,7 +10,7 @@ BY_NAME = ["dead-flow", "new-address", "suspend", "recreate"]
 DISK_KINDS = ["slow-disk", "disk-error", "full-disk", "torn-write", "damage", "new-disk", "ignored-sync",
               "read-error"]
 SMALL = ["--nodes", "3", "--duration", "5s"]
-PROGRESS = re.compile(r"\d+/\d+ seeds, 0 failed, \d+/s(, \d+s left)?")
+PROGRESS = re.compile(r"\d+/\d+ seeds, 0 failed, \d+/(?:s|min)(, \d+s left)?")
 
 
 class Sweep(CliTest):

@@ -206,7 +206,7 @@ class Sections(ComposeTest):
         shown = self.shown(A + "  tests: {image: t, profiles: [test], depends_on: [mock], container_name: t}\n"
                            "  mock: {image: m, profiles: [test]}\n  other: {image: o, profiles: [test]}\n", "[client.tests]")
         self.assertEqual(list(shown["node"]), ["a", "mock"])
-        self.assertEqual(shown["client"], {"tests": {"image": "t", "depends_on": {"mock": "started"}}})
+        self.assertEqual(shown["client"], {"tests": {"image": "t", "aliases": ["t"], "depends_on": {"mock": "started"}}})
 
     def test_services_run_from_the_machine_and_have_their_names(self):
         names = ["my_db", "Web.App", "control", "setup"]

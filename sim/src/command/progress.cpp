@@ -27,10 +27,15 @@ std::string clock_text(std::uint64_t seconds) {
   return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
+std::uint64_t seeds_per_minute(const CampaignProgress& progress) {
+  return progress.done * 60'000 / (milliseconds(progress.elapsed) + 1);
+}
+
 // The time until all seeds are done or the time budget is used up.
 std::uint64_t seconds_left(const CampaignProgress& progress) {
-  const std::uint64_t rate = progress.done * 1000 / (milliseconds(progress.elapsed) + 1);
-  std::uint64_t left = rate > 0 ? (progress.planned - progress.done) / rate + 1 : 0;
+  const std::uint64_t rate = seeds_per_minute(progress);
+  const std::uint64_t seeds = std::min(progress.planned - progress.done, std::uint64_t{1} << 56U);
+  std::uint64_t left = rate > 0 ? seeds * 60 / rate + 1 : 0;
   if (progress.time_budget) {
     const Duration rest = std::max(*progress.time_budget - progress.elapsed, Duration(0));
     const std::uint64_t of_budget = milliseconds(rest) / 1000 + 1;
@@ -52,10 +57,12 @@ std::uint64_t share_done(const CampaignProgress& progress, std::uint64_t whole) 
 }
 
 std::string summary(const CampaignProgress& progress, bool colors) {
-  const std::uint64_t rate = progress.done * 1000 / (milliseconds(progress.elapsed) + 1);
+  const std::uint64_t per_minute = seeds_per_minute(progress);
+  const std::string rate =
+      per_minute < 60 ? fmt::format("{}/min", per_minute) : fmt::format("{}/s", per_minute / 60);
   const bool red = colors && progress.failed > 0;
   std::string text =
-      fmt::format("{}/{} seeds, {}{} failed{}, {}/s", progress.done, progress.planned,
+      fmt::format("{}/{} seeds, {}{} failed{}, {}", progress.done, progress.planned,
                   red ? "\x1b[31m" : "", progress.failed, red ? "\x1b[0m" : "", rate);
   const std::uint64_t left = progress.done < progress.planned ? seconds_left(progress) : 0;
   if (left > 0) text += fmt::format(", {} left", clock_text(left));
