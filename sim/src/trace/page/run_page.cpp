@@ -13,6 +13,7 @@
 #include "piccolo/sim/detail/report_page.hpp"
 #include "trace/page/fill_page.hpp"
 #include "trace/page/page_files.hpp"
+#include "trace/traffic/secrets.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -282,7 +283,7 @@ Json json_of(const Recording& recording, std::string_view replay) {
           {"lines", json_of_lines(recording, flows)},
           {"packets", std::move(packets).json()},
           {"trace", json_of_trace(recording)},
-          {"scenario", recording.scenario}};
+          {"scenario", traffic::masked(recording.scenario)}};
 }
 
 }  // namespace
