@@ -12,6 +12,7 @@
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "recorded.hpp"
+#include "trace/follow/value_path.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -125,6 +126,20 @@ TEST_CASE("exports show the texts of messages") {
     CHECK_THAT(test::jsonl_of(run), contains_text(R"("message":"<\")" + message));
     CHECK(capture.contains("<\"" + message));
   }
+}
+
+TEST_CASE("a text is followed through a world, also if only a description has it") {
+  const auto path_of = [](const Conversation& talk, const std::string& text) {
+    return path_text(follow_text(talk.world, talk.scenario, 1, text).path);
+  };
+  CHECK_THAT(path_of(Conversation(nullptr), "second"),
+             contains_text("client -> server: the second vote"));
+  CHECK_THAT(path_of(Conversation(nullptr, true), "second vote"),
+             contains_text("client -> server: "));
+  CHECK(path_of(Conversation(nullptr), "ping").ends_with("client -> server: ping"));
+  const Conversation sizes(
+      [](std::string_view bytes) { return "size " + std::to_string(bytes.size()); });
+  CHECK(path_of(sizes, "16").ends_with("client -> server: size 16"));
 }
 
 TEST_CASE("the world of the store describes its elections") {

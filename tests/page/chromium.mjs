@@ -354,6 +354,24 @@ test('an operation is a bar from its call to its end', withPrograms, () => visit
   }
 }));
 
+test('a page opens on the path of its value, unless the URL has a view', withPrograms, async () => {
+  await visit('path', '', async page => {
+    assert.deepEqual(await page.locator('#path-lanes strong').allTextContents(), ['c', 'db']);
+    const step = page.locator('#path .step').first();
+    assert.match(await step.textContent(), /POST \/ <img\/src=x\/onerror=intruded=1>/);
+    const [arrow, lane] = [await step.locator('.arrow').first().boundingBox(), await page.locator('#path-lanes strong').last().boundingBox()];
+    assert.ok(Math.abs(arrow.x + arrow.width - lane.x - lane.width / 2) < 2);
+    await step.click();
+    assert.match(await page.locator('#details').textContent(), /wrote POST/);
+    await page.locator('#tabs button', { hasText: 'Messages' }).click();
+    assert.ok((await rowsOf(page)).some(line => line.includes('501 Unsupported')));
+    await page.keyboard.press('p');
+    assert.ok(await page.locator('#path').isHidden());
+    assert.equal(await page.locator('img').count(), 0);
+  });
+  await visit('path', '#t=0s,1s', async page => assert.ok(await page.locator('#path').isHidden()));
+});
+
 test('the campaign page has groups, charts and numbers', () => visit('campaign', '', async page => {
   const { report, positions, steps } = await page.evaluate(() => ({ report: piccolo.report,
     positions: piccolo.found.position, steps: piccolo.charts[0].data.datasets[0].data }));

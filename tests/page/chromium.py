@@ -26,6 +26,17 @@ sleep 3; echo '<img src=x onerror=intruded=1>'; echo '@fail late: no answer''''
 [faults]
 list = ["8s pause db for 1s", "10s kill db, restart in 1s"]
 """
+# The value is HTML.
+LOST_VALUE = """duration = "3s"
+final = "echo @has values"
+[node.db]
+run = "exec /usr/bin/python3 -m http.server 8000 2>/dev/null"
+ready = "curl -fsI localhost:8000"
+[client.c]
+run = "v='<img/src=x/onerror=intruded=1>'; curl -so /dev/null -d $v db:8000; echo @acked values $v; sleep 9"
+[faults]
+kinds = "none"
+"""
 
 
 def skip(reason):
@@ -83,6 +94,8 @@ def main():
         for run in sys.argv[5:]:
             (pages / "piccolo.toml").write_text(PROGRAMS, encoding="utf-8")
             write(pages / "programs.html", run, "replay", "1", "-f", str(pages / "piccolo.toml"))
+            (pages / "piccolo.toml").write_text(LOST_VALUE, encoding="utf-8")
+            write(pages / "path.html", run, "replay", "1", "-f", str(pages / "piccolo.toml"))
         words = ["node", str(HERE / "chromium.mjs"), str(folder), made, shutil.which("chromium")]
         sys.exit(subprocess.run(words, timeout=500, check=False).returncode)
 

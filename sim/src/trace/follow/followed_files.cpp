@@ -29,7 +29,25 @@ std::string file_name(std::string_view path) {
   return "`" + printable(path, characters_max) + "`";
 }
 
+// Empty unless the text is a UUID.
+std::string bytes_of_uuid(std::string digits) {
+  constexpr std::size_t uuid_digits = 32;
+  std::erase(digits, '-');
+  if (digits.size() != uuid_digits ||
+      digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos)
+    return {};
+  std::string bytes;
+  for (std::size_t at = 0; at < uuid_digits; at += 2)
+    bytes += static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16));
+  return bytes;
+}
+
 }  // namespace
+
+FollowedFiles::FollowedFiles(StepLog& log) : log_(log), forms_{log.value} {
+  if (std::string bytes = bytes_of_uuid(log.value); !bytes.empty())
+    forms_.push_back(std::move(bytes));
+}
 
 void FollowedFiles::used(ProcessId process, std::string_view path, const StorageRequest& request,
                          const std::error_code& code) {
@@ -54,23 +72,24 @@ void FollowedFiles::used(ProcessId process, std::string_view path, const Storage
 std::vector<std::uint64_t> FollowedFiles::new_offsets(const DiskNodePtr& node, std::uint64_t begin,
                                                       std::uint64_t end) const {
   constexpr std::size_t offsets_max = 16;
-  const std::string& value = log_.value;
-  const std::uint64_t margin = value.size() + 2;
+  const std::uint64_t margin = log_.value.size() + 2;
   const std::uint64_t first = begin - std::min(begin, margin);
   const std::string bytes = bytes_of_file(*node, first, end + margin - first);
   std::vector<std::uint64_t> offsets;
-  if (!bytes.contains(value)) return offsets;
-  const bool is_binary =
-      !traffic::is_text(std::string_view(bytes).substr(traffic::character_start(bytes, 0)), true);
-  for (std::size_t at = find_value(bytes, value, is_binary);
-       at != std::string_view::npos && offsets.size() < offsets_max;
-       at = find_value(bytes, value, is_binary, at + 1)) {
-    const std::uint64_t offset = first + at;
-    const auto has_it = [&](const Copy& copy) {
-      return copy.node.lock() == node && std::ranges::count(copy.offsets, offset) > 0;
-    };
-    if (offset < end && offset + value.size() > begin && std::ranges::none_of(copies_, has_it))
-      offsets.push_back(offset);
+  for (const std::string& form : forms_) {
+    if (!bytes.contains(form)) continue;
+    const bool is_binary =
+        !traffic::is_text(std::string_view(bytes).substr(traffic::character_start(bytes, 0)), true);
+    for (std::size_t at = find_value(bytes, form, is_binary);
+         at != std::string_view::npos && offsets.size() < offsets_max;
+         at = find_value(bytes, form, is_binary, at + 1)) {
+      const std::uint64_t offset = first + at;
+      const auto has_it = [&](const Copy& copy) {
+        return copy.node.lock() == node && std::ranges::count(copy.offsets, offset) > 0;
+      };
+      if (offset < end && offset + form.size() > begin && std::ranges::none_of(copies_, has_it))
+        offsets.push_back(offset);
+    }
   }
   return offsets;
 }
@@ -154,7 +173,9 @@ bool FollowedFiles::is_intact(const Copy& copy) const {
   if (node == nullptr) return false;
   // A file that has replaced it may have the value at the same place.
   return std::ranges::any_of(copy.offsets, [&](std::uint64_t offset) {
-    return bytes_of_file(*node, offset, log_.value.size()) == log_.value;
+    const std::string bytes = bytes_of_file(*node, offset, log_.value.size());
+    return std::ranges::any_of(
+        forms_, [&bytes](const std::string& form) { return bytes.starts_with(form); });
   });
 }
 
@@ -166,6 +187,8 @@ void FollowedFiles::drop_missing(ProcessId process, std::string_view how, bool i
     missing.push_back(copy);
     return true;
   });
+  // A recreated host has new nodes for the files that it keeps.
+  for (Copy& copy : copies_) copy.node = look_up_file(log_.world, copy.process, copy.path).node;
   for (std::size_t index = 0; index < missing.size(); ++index) {
     const Copy& copy = missing[index];
     if (index > 0 && missing[index - 1].path == copy.path) continue;

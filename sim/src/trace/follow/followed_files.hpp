@@ -15,7 +15,7 @@ namespace piccolo::sim {
 
 class FollowedFiles {
  public:
-  explicit FollowedFiles(StepLog& log) noexcept : log_(log) {}
+  explicit FollowedFiles(StepLog& log);
 
   // As `Observer::storage_used`.
   void used(ProcessId process, std::string_view path, const StorageRequest& request,
@@ -49,6 +49,7 @@ class FollowedFiles {
   void drop_missing(ProcessId process, std::string_view how, bool is_by_fault);
 
   StepLog& log_;
+  std::vector<std::string> forms_;  // of the value: its text, and the bytes of a UUID
   std::vector<Copy> copies_;
   std::uint64_t ignored_syncs_ = 0;
 };

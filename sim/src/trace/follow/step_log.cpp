@@ -31,7 +31,7 @@ std::string StepLog::short_text(std::string_view text) const {
 LoggedStep* StepLog::last_outage(HostId host) {
   for (LoggedStep& step : steps | std::views::reverse) {
     if (step.kind == PathStep::Kind::fault && std::ranges::count(step.hosts, host) > 0 &&
-        (step.has_killed || step.at == world.now()))
+        (step.has_killed || step.at == world.now() || step.stops_programs_at(world.now())))
       return &step;
   }
   return nullptr;

@@ -39,6 +39,10 @@ struct LoggedStep : PathStep {
   TimePoint until = {};
   bool has_killed = false;
 
+  // These faults ask them to stop, which takes time.
+  bool stops_programs_at(TimePoint now) const noexcept {
+    return (fault == FaultKind::recreate || fault == FaultKind::upgrade) && now <= until;
+  }
   bool is_answered() const noexcept { return answer != nullptr && !answer->is_unread; }
 };
 
@@ -51,7 +55,7 @@ class StepLog {
                   StepRank rank);
   // Of a message or a line, for `PathStep::text`.
   std::string short_text(std::string_view text) const;
-  // The last fault that has killed a process of the host, or that names it and begins now.
+  // The last fault of the host that has ended a process, or may do so now.
   LoggedStep* last_outage(HostId host);
   // Counts a message or file write that has the value, and is no repetition. Returns false if there
   // are too many to log them.

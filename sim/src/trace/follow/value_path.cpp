@@ -147,9 +147,10 @@ void Follower::process_ended(ProcessId process, bool killed) {
   World& world = log_->world;
   const HostId host = world.process_host(process);
   LoggedStep* const outage = log_->last_outage(host);
-  if (!killed || outage == nullptr || outage->at != world.now() ||
-      std::exchange(outage->has_killed, true))
-    return;
+  if (outage == nullptr) return;
+  const bool is_by_fault =
+      (killed && outage->at == world.now()) || outage->stops_programs_at(world.now());
+  if (!is_by_fault || std::exchange(outage->has_killed, true)) return;
   std::optional<TimePoint> got_at;
   bool has_passed_on = false;
   for (const LoggedStep& step : log_->steps | std::views::reverse) {
@@ -165,7 +166,8 @@ void Follower::process_ended(ProcessId process, bool killed) {
   } else if (!has_passed_on) {
     outage->rank = StepRank::important;
     log_->add(PathStep::Kind::loss, process,
-              "loses its memory, and none of its files shows the value", StepRank::important);
+              "loses its memory; none of its files has the value as plain text",
+              StepRank::important);
   } else if (world.now() - *got_at < still_working) {
     outage->rank = StepRank::useful;
   }
