@@ -19,9 +19,11 @@ bool same_event(const TraceEvent& one, const TraceEvent& other) {
 }
 
 bool same_line(const LogLine& one, const LogLine& other) {
+  // The events cover the bytes of messages, and older files have only their sizes as text.
+  const bool is_message = one.kind == LineKind::data || one.kind == LineKind::datagram;
   return one.at == other.at && one.event == other.event && one.kind == other.kind &&
          one.level == other.level && one.process == other.process &&
-         one.connection == other.connection && one.text == other.text;
+         one.connection == other.connection && (is_message || one.text == other.text);
 }
 
 bool has_all_events(const Recording& recording) {
