@@ -47,18 +47,32 @@ void add_remarks(LoggedStep& step) {
 // A message that is sent again and again matters when something new follows it: another message for
 // the first or second time, or a file write.
 void rank_repetitions(StepLog& log) {
-  std::map<const LoggedStep*, std::size_t> news_at_next;  // by the step that it repeats
-  std::size_t news = 0;                                   // after the current step
+  std::map<std::size_t, std::size_t> news_at_next;  // by the number of the step that it repeats
+  std::size_t news = 0;                             // after the current step
   for (LoggedStep& step : log.steps | std::views::reverse) {
     const bool is_new = step.kind == StepKind::file || step.attempt == 1 || step.attempt == 2;
-    const auto next = news_at_next.find(&step);
+    const auto next = news_at_next.find(step.number);
     const bool is_last = next == news_at_next.end();
     const bool has_effect = news > (is_last ? 0 : next->second);
     if (step.attempt > 2 && !has_effect) step.rank = is_last ? StepRank::useful : StepRank::minor;
     if (step.attempt > 1 && has_effect && has_failed(*step.previous))
       step.rank = StepRank::essential;
     if (is_new) ++news;
-    if (step.previous != nullptr) news_at_next[step.previous] = news;
+    if (step.previous != nullptr) news_at_next[step.previous->number] = news;
+  }
+}
+
+// A request that is stored a second time is how a value gets duplicated.
+void rank_stored_repetitions(StepLog& log) {
+  std::map<HostId, LoggedStep*> last_requests;  // by their receivers
+  for (LoggedStep& step : log.steps) {
+    if (step.kind == StepKind::message && step.attempt > 0)
+      last_requests[step.hosts.back()] = &step;
+    if (step.kind != StepKind::file || step.hosts.empty()) continue;
+    LoggedStep* const request = last_requests[step.hosts.front()];
+    if (request == nullptr || request->attempt != 2 || step.at - request->at > noticeable_delay)
+      continue;
+    request->rank = log.steps[request->previous->number].rank = StepRank::essential;
   }
 }
 
@@ -211,6 +225,7 @@ ValuePath choose_steps(StepLog& log, const FaultCounts& faults, std::size_t step
   ValuePath path{log.value, obstacle_of(log)};
   if (!path.obstacle.empty()) return path;
   rank_repetitions(log);
+  rank_stored_repetitions(log);
   for (LoggedStep& step : log.steps) {
     if (is_sent(step)) add_remarks(step);
     if (step.request != nullptr) step.rank = std::max(step.rank, step.request->rank);

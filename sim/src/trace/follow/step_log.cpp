@@ -12,6 +12,7 @@ namespace piccolo::sim {
 LoggedStep& StepLog::add(PathStep::Kind kind, std::optional<ProcessId> process, std::string text,
                          StepRank rank) {
   LoggedStep& step = steps.emplace_back();
+  step.number = steps.size() - 1;
   step.kind = kind;
   step.at = world.now();
   step.event = std::max<std::uint64_t>(world.trace().count(), 1) - 1;

@@ -19,6 +19,7 @@ namespace piccolo::sim {
 enum class StepRank : std::uint8_t { essential, important, useful, minor, unrelated };
 
 struct LoggedStep : PathStep {
+  std::size_t number = 0;  // its index in the log
   StepRank rank = StepRank::important;
   std::vector<HostId> hosts = {};  // the sender's and the receiver's, or those that a fault names
 

@@ -63,7 +63,10 @@ class Follower final : public RunObserver, public TraceSink {
     messages_->ended(end, "gets " + std::string(error_name(code)) + " on its connection to");
   }
   void closed(const StreamEnd& end) override {
-    if (!has_failed_) messages_->ended(end, "closes its connection to");
+    if (has_failed_) return;
+    const LoggedStep* const outage = log_->last_outage(log_->world.process_host(end.process));
+    const bool is_killed = outage != nullptr && outage->at == log_->world.now();
+    messages_->ended(end, is_killed ? "loses its connection to" : "closes its connection to");
   }
   void datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,
                      std::span<const std::byte> bytes) override {
