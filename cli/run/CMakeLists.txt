@@ -9,5 +9,5 @@ if(PROJECT_IS_TOP_LEVEL AND PICCOLO_STATIC_LIBARCHIVE)
   add_executable(piccolo-run-portable EXCLUDE_FROM_ALL main.cpp static_libarchive.cpp)
   target_link_options(piccolo-run-portable PRIVATE LINKER:--as-needed LINKER:--wrap=arc4random_buf
     LINKER:--wrap=__archive_write_entry_filetype_unsupported)
-  target_link_libraries(piccolo-run-portable PRIVATE piccolo_options piccolo::bundle ${PICCOLO_STATIC_LIBARCHIVE} zstd z bz2 lzma)
+  target_link_libraries(piccolo-run-portable PRIVATE piccolo_options piccolo::bundle piccolo::image ${PICCOLO_STATIC_LIBARCHIVE} zstd z bz2 lzma)
 endif()
