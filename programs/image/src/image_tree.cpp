@@ -88,7 +88,7 @@ struct ImageTree::Image {
   // Nothing if the kernel would follow a link on the way, which could leave the directory.
   std::optional<std::string> real_path(const std::string& inside) const {
     if (inside.empty()) return directory;
-    const std::filesystem::path path = os::path_in(directory, inside.substr(1));
+    std::filesystem::path path = os::path_in(directory, inside.substr(1));
     std::error_code ignored;
     if (!os::is_tree_path(inside) || canonical(path.parent_path(), ignored) != path.parent_path() ||
         os::is_within(path.native(), os::images_directory))

@@ -61,7 +61,7 @@ ImageIndex import_once(const std::string& key, const Cache& cache, const Read& r
   if (std::optional<ImageIndex> known = cache.find(key)) return std::move(*known);
   const Cache::Lock lock(cache);
   if (std::optional<ImageIndex> known = cache.find(key)) return std::move(*known);
-  const Manifest manifest = read(lock);
+  const Manifest& manifest = read(lock);
   import_manifest(manifest, cache, lock);
   cache.add_key(key, manifest.id);
   std::optional<ImageIndex> imported = cache.find(key);
