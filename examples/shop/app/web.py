@@ -21,7 +21,7 @@ def database() -> psycopg2.extensions.connection:
 
 @app.put("/orders/<order_id>")
 def place_order(order_id: str) -> tuple[str, int]:
-    queue.lpush("orders", json.dumps({"id": order_id, "cents": request.get_json()["cents"]}))
+    queue.lpush("orders", json.dumps({"id": order_id, "cents": json.loads(request.data)["cents"]}))
     return "queued", 202
 
 
