@@ -45,7 +45,6 @@ class UseInTurns {
     --turns_in_place_;
     return true;
   }
-  bool is_recent() const noexcept { return turns_in_place_ > 0; }
   void note_fault() noexcept {
     constexpr std::uint8_t turns_after_use = 15;
     turns_in_place_ = turns_away_ <= 1 ? turns_after_use : 0;

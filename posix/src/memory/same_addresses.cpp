@@ -1,7 +1,7 @@
 // Processes with memory in the same `AddressRange` take turns at it. Moving memory changes the page
 // tables only, but costs a microsecond or more for each area. So what is the same for both
 // processes stays in place (`CommonPages`), and what a process seldom uses stays parked until it
-// does (`UseInTurns`). Small areas that both have exchange their bytes instead of their pages.
+// does (`UseInTurns`). A parent and its child swap the bytes of small areas instead.
 
 #include <sys/mman.h>
 
@@ -62,10 +62,8 @@ bool is_needed_in_turn(Area& area) noexcept {
          area.use.is_likely_in_new_turn();
 }
 
-// Two moves cost about as much as comparing this many bytes. The smallest areas are swapped even if
-// neither process is likely to use them, because the next fork or exit does.
-constexpr std::uint64_t largest_swapped = 32 * page_bytes;
-constexpr std::uint64_t largest_always_swapped = 8 * page_bytes;
+// Two moves cost more than comparing this many bytes.
+constexpr std::uint64_t largest_swapped = 16 * page_bytes;
 
 bool is_plain_data(const Area& area) noexcept {
   return area.pages == Area::Pages::anonymous && area.common == nullptr &&
@@ -193,21 +191,21 @@ void AddressSpace::exchange(AddressRange& range) {
   unpark(range.extent, &is_needed_in_turn);
 }
 
+// A fork and an exit use the data of all libraries. Other processes leave most of it parked.
 // Like `SparePages`, this leaves pages of zeros where a process has written nothing.
 void AddressSpace::swap_small_runs(AddressRange& range) {
   if (account.is_exact || range.present->account.is_exact || debug_hooks != nullptr) return;
-  for_each_run(range.present->areas_.in(range.extent), [this](auto leaving, Extent addresses) {
+  const bool is_parent_and_child =
+      parent_.lock().get() == range.present || range.present->parent_.lock().get() == this;
+  if (!is_parent_and_child) return;
+  for_each_run(range.present->areas_.in(range.extent), [&](auto leaving, Extent addresses) {
     if (addresses.size() > largest_swapped || leaving.front().second.parked != 0) return;
     const auto coming = areas_.in(addresses);
-    const auto is_recent = [](const Entry& each) { return each.second.use.is_recent(); };
     const auto matches = [](const Entry& one, const Entry& other) {
       return one.first == other.first && one.second.end == other.second.end &&
              is_plain_data(one.second) && is_plain_data(other.second) && other.second.parked != 0;
     };
     if (!std::ranges::equal(leaving, coming, matches)) return;
-    if (addresses.size() > largest_always_swapped && std::ranges::none_of(coming, is_recent) &&
-        std::ranges::none_of(leaving, is_recent))
-      return;
     auto left = leaving.begin();
     for (auto& [begin, area] : coming) {
       swap_pages(begin, area.parked, area.end - begin);
