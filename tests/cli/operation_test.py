@@ -65,7 +65,13 @@ class Memory(StoreTest):
         return nodes, ports
 
     def write(self, port, *words):
-        self.wait_until(lambda: send(port, words) == "+OK\r\n", f"{words} succeeds")
+        def succeeds():
+            try:
+                return send(port, words) == "+OK\r\n"
+            except ConnectionRefusedError:  # the member does not listen yet
+                return False
+
+        self.wait_until(succeeds, f"{words} succeeds")
 
     def test_no_request_ends_a_member(self):
         for name in LIMITS:
