@@ -116,7 +116,10 @@ RootedTree::Graft RootedTree::graft_for(const Mount& mount, std::string path_in_
 // A parent sorts before its children, so the last match is the deepest.
 RootedTree::Grafts::const_iterator RootedTree::graft_of(std::string_view path) const {
   auto graft = grafts_.upper_bound(path);
-  while (graft != grafts_.begin() && !is_within(path, (--graft)->first)) continue;
+  while (graft != grafts_.begin()) {
+    --graft;
+    if (is_within(path, graft->first)) break;
+  }
   return graft;
 }
 
@@ -133,7 +136,7 @@ std::optional<TreeEntry> RootedTree::find(const std::string& path) const {
   if (!graft.path.empty()) entry = source()->find(path_in_source(path));
   const auto below = grafts_.lower_bound(path + '/');
   // Mounts can be below a link if the mount that has it came later.
-  if (below != grafts_.end() && is_within(below->first, path) && !(entry && S_ISDIR(entry->mode)))
+  if (below != grafts_.end() && is_within(below->first, path) && (!entry || !S_ISDIR(entry->mode)))
     entry = TreeEntry{created_directory};
   if (entry && graft.entry.user == any_owner) entry->user = entry->group = any_owner;
   return entry;

@@ -274,7 +274,7 @@ void AddressSpace::share_low_constants(const FileVersion& file) {
 
 AddressSpace::AddressSpace(const AddressSpace& forked_from)
     : MemorySettings(forked_from),
-      std::enable_shared_from_this<AddressSpace>(),
+      std::enable_shared_from_this<AddressSpace>(forked_from),
       ranges_(forked_from.ranges_),
       heap_(forked_from.heap_),
       stubs_(forked_from.stubs_),

@@ -38,7 +38,7 @@ BundleTree::BundleTree(std::string file, os::BaseTreePtr machine)
 std::optional<std::string> BundleTree::overlaid_image(const std::string& image) const {
   for (const Overlay& each : overlays_) {
     if (!os::is_within(image, each.target) && !image.starts_with(each.target + ':')) continue;
-    const std::string real = each.source + image.substr(each.target.size());
+    std::string real = each.source + image.substr(each.target.size());
     const std::string without_tag = real.substr(0, real.find(':', each.source.size()));
     if (machine_->find(real) || machine_->find(without_tag)) return real;
   }

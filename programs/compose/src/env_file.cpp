@@ -98,7 +98,10 @@ class EnvReader {
         take(at + 1);
         return text;
       }
-      if (rest_[at] == '\\' && at + 1 < rest_.size() && rest_[++at] != quote) text += '\\';
+      if (rest_[at] == '\\' && at + 1 < rest_.size()) {
+        ++at;
+        if (rest_[at] != quote) text += '\\';
+      }
       text += rest_[at];
     }
     place_.fail(fmt::format("the value has no closing {0}; add it", quote));

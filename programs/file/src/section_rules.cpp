@@ -170,13 +170,13 @@ FoundProblem check_aliases(const sim::Programs& programs, const ProgramSection& 
 FoundProblem check_placement_on_node(const sim::Programs& programs, const ProgramSection& section,
                                      const std::string& key) {
   if (section.on.empty()) return std::nullopt;
-  const ProgramSection& owner = owner_of_hosts(programs, section);
+  const ProgramSection* const owner = owner_of_hosts(programs, section);
   std::string what;
-  if (&owner == &section) {
+  if (owner == nullptr) {
     what = "has no host; name a section that has one, or one of the hosts of a node";
-  } else if (owner.job) {
+  } else if (owner->job) {
     what = "is a job, which has ended by then; name another node";
-  } else if (!owner.container.image &&
+  } else if (!owner->container.image &&
              !(section.container.user.empty() && section.container.working_dir.empty())) {
     what = "has no image; remove `user` and `working_dir`";
   } else {
@@ -187,17 +187,17 @@ FoundProblem check_placement_on_node(const sim::Programs& programs, const Progra
 
 }  // namespace
 
-const ProgramSection& owner_of_hosts(const sim::Programs& programs, const ProgramSection& section) {
+const ProgramSection* owner_of_hosts(const sim::Programs& programs, const ProgramSection& section) {
   const std::vector<std::string> hosts = programs.hosts_of(section);
   const auto client = std::ranges::find(programs.clients, section.on, &ProgramSection::name);
   const bool may_use_client = &section == &programs.setup || &section == &programs.final;
-  if (may_use_client && client != programs.clients.end() && client->on.empty()) return *client;
-  if (section.on.empty() || hosts.empty()) return section;
+  if (may_use_client && client != programs.clients.end() && client->on.empty()) return &*client;
+  if (section.on.empty() || hosts.empty()) return nullptr;
   for (const ProgramSection& node : programs.nodes) {
     if (node.on.empty() && std::ranges::count(node.numbered_names(), hosts.front()) > 0)
-      return node;
+      return &node;
   }
-  return section;
+  return nullptr;
 }
 
 std::optional<SectionProblem> find_section_problem(const sim::Programs& programs) {

@@ -18,9 +18,9 @@ struct SectionProblem {
 // The first one. The `on` of nodes and clients must be valid.
 std::optional<SectionProblem> find_section_problem(const sim::Programs& programs);
 
-// The section whose hosts a program runs on: itself, or the node that its `on` names. That of
-// `setup` and `final` can also name a client.
-const sim::ProgramSection& owner_of_hosts(const sim::Programs& programs,
+// The node whose hosts the section's `on` names; for `setup` and `final`, it can be a client. Null
+// if there is none.
+const sim::ProgramSection* owner_of_hosts(const sim::Programs& programs,
                                           const sim::ProgramSection& section);
 
 }  // namespace piccolo::programs

@@ -124,7 +124,7 @@ posix::Executable Commands::find(const Instance& instance, const ShellCommand& c
 
 std::shared_ptr<const Commands::Container> Commands::container_of(const ProgramSection& section) {
   if (!section.container.image) return nullptr;
-  const ProgramSection& owner = owner_of_hosts(programs_, section);
+  const ProgramSection& owner = section.on.empty() ? section : *owner_of_hosts(programs_, section);
   std::shared_ptr<const Container>& known = containers_[owner.name];
   if (known) return known;
   Container container{.root = os::image_root(owner.container.image.text),

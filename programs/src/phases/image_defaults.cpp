@@ -95,10 +95,10 @@ sim::Programs with_image_defaults(sim::Programs programs) {
     if (client.container.image) take_from_image(client, false, shared);
   }
   for (ProgramSection* const each : programs.sections()) {
-    const ProgramSection& owner = owner_of_hosts(programs, *each);
-    if (&owner == each || !owner.container.image) continue;
+    const ProgramSection* const owner = owner_of_hosts(programs, *each);
+    if (owner == nullptr || !owner->container.image) continue;
     if (each == &programs.setup || each == &programs.final) each->environment.clear();
-    take_from_host(*each, owner);
+    take_from_host(*each, *owner);
   }
   return programs;
 }

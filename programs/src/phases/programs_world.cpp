@@ -291,7 +291,7 @@ class Builder {
   Instance place(const ProgramSection& section) {
     if (!section.on.empty()) {
       std::vector<std::string> hosts = programs_.hosts_of(section);
-      if (hosts.empty()) hosts = owner_of_hosts(programs_, section).numbered_names();
+      if (hosts.empty()) hosts = owner_of_hosts(programs_, section)->numbered_names();
       return {&section, section.name, hosts.front(), 1};
     }
     if (control_host_.empty()) {

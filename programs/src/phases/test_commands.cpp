@@ -72,7 +72,8 @@ sim::Programs with_workloads_as_clients(sim::Simulation& simulation,
   if (!has_other_server) return changed;
   for (const ProgramSection* const each : changed.sections()) {
     for (const ProgramSection::Dependency& other : each->depends_on) workloads.erase(other.node);
-    if (!each->on.empty()) workloads.erase(owner_of_hosts(programs, *each).name);
+    if (const ProgramSection* const owner = owner_of_hosts(changed, *each))
+      workloads.erase(owner->name);
     if (each->init || each->upgrade) workloads.erase(each->name);
   }
   const auto is_workload = [&](const ProgramSection& node) {
