@@ -28,15 +28,15 @@ void add(const os::BaseTree& tree, const std::string& path, const std::string& n
 
 int main(int argc, char** argv) {
   if (argc != 2) return 2;
-  const image::ImageTree tree;
   try {
+    const image::ImageTree tree;
     tree.load(argv[1]);
-  } catch (const image::ImageError& error) {
+    os::TreeIndex index;
+    add(tree, os::image_root(argv[1]), "/", index);
+    add(tree, os::image_config(argv[1]), "config", index);
+    return std::fputs(index.to_text().c_str(), stdout) < 0 ? 1 : 0;
+  } catch (const std::exception& error) {
     static_cast<void>(std::fputs(error.what(), stderr));
     return 2;
   }
-  os::TreeIndex index;
-  add(tree, os::image_root(argv[1]), "/", index);
-  add(tree, os::image_config(argv[1]), "config", index);
-  return std::fputs(index.to_text().c_str(), stdout) < 0 ? 1 : 0;
 }

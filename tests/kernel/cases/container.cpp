@@ -206,7 +206,7 @@ CASE(container_first_process) {
       SHOW(kill(1, each));
   })));
   SHOW(sigwaitinfo(&blocked, nullptr));
-  SHOW(sigprocmask(SIG_UNBLOCK, &blocked, nullptr));
+  SHOW(pthread_sigmask(SIG_UNBLOCK, &blocked, nullptr));
   const Gate adopted;
   SHOW(wait_status(start_child([&] {
     start_child([&] {
