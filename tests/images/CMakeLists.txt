@@ -1,7 +1,6 @@
 # Importing, pulling and running images, which the tests build from this machine's packages.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-target_sources(run_tests PRIVATE image_parsers_test.cpp any_image.cpp)
 target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/image/src)
 target_link_libraries(run_tests PRIVATE piccolo::image)
 

@@ -147,8 +147,9 @@ TEST_CASE("tree index: its text keeps any names") {
     TreeIndex index;
     index.entries["/" + name] = TreeEntry{S_IFLNK | 0777, 0, *rc::gen::arbitrary<int>(), name};
     index.entries["/a/" + name];
-    index.entries["/b/" + name] = TreeEntry{
-        .mode = S_IFREG, .user = *rc::gen::arbitrary<std::uint32_t>(), .group = *rc::gen::element(0U, 5U)};
+    index.entries["/b/" + name] = TreeEntry{.mode = S_IFREG,
+                                            .user = *rc::gen::arbitrary<std::uint32_t>(),
+                                            .group = *rc::gen::element(0U, 5U)};
     index.listings["/"] = {{name, S_IFLNK}};
     index.subdirectories["/" + name] = *rc::gen::arbitrary<std::uint32_t>();
     index.contents["/" + name] = {0, name, *rc::gen::arbitrary<std::uint64_t>(), 7};

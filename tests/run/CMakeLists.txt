@@ -31,7 +31,8 @@ if(NOT PICCOLO_SANITIZE)
 endif()
 
 piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp
-  bundle_index_test.cpp compose_reader_test.cpp LIBRARIES piccolo::bundle piccolo::compose)
+  bundle_index_test.cpp compose_reader_test.cpp ../images/image_parsers_test.cpp ../images/any_image.cpp
+  LIBRARIES piccolo::bundle piccolo::compose)
 target_compile_definitions(run_tests PRIVATE PICCOLO_COMPOSE_SAMPLE="${CMAKE_CURRENT_SOURCE_DIR}/compose_corpus/shop")
 target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/programs/file/src
   ${PROJECT_SOURCE_DIR}/programs/bundle/src ${PROJECT_SOURCE_DIR}/posix/src ${PROJECT_SOURCE_DIR}/sim/src

@@ -27,7 +27,8 @@ std::ptrdiff_t files_in_common(const std::filesystem::path& source, const std::s
     if (!image || path != os::image_config(*image) || !os::is_within(*image, target)) return false;
     const std::string name = std::filesystem::path(*image).lexically_relative(target);
     std::error_code ignored;
-    return exists(source / name, ignored) || exists(source / name.substr(0, name.find(':')), ignored);
+    return exists(source / name, ignored) ||
+           exists(source / name.substr(0, name.find(':')), ignored);
   };
   return std::ranges::count_if(bundle.files.entries, [&](const auto& each) {
     return is_in_source(each.first) || has_image(each.first);
