@@ -29,24 +29,29 @@ class WithFiles(unittest.TestCase):
 
 
 class Pages(WithFiles):
-    def follow(self, page):
+    def follow(self, page, is_strict=True):
         root = self.directory({"page.md": page, "other.md": NOTES + block("sh", "false"), "a prefix/share/data": "installed"})
         with contextlib.redirect_stdout(io.StringIO()):
-            return Reader(root / "a prefix", self.directory({})).follow(root / "page.md")
+            return Reader(root / "a prefix", self.directory({}), is_strict).read(root / "page.md")
 
     def test_correct_pages_pass(self):
         for page in (
-            NOTES + block("text append=notes", "four") + block("console", "$ cat notes", "one", "…", "f…r"),
+            NOTES + block("text append=notes", "four") + block("console", "$ cat notes", "one", "…", "four"),
             NOTES + block("diff file=notes", " one", "-  two", "+2") + block("console", "$ cat \\", "notes", "one", "2", "…"),
             NOTES + block("text excerpt=notes", "one", "// …", "three"),
             block("text source=LICENSE", "Apache License"),
-            block("console exit=3", "$ echo unchecked", "$ echo a >&2; exit 3", "…", "a", "…"),
+            block("console exit=3", "$ echo unchecked", "$ echo a >&2; (exit 3)", "…", "a", "…"),
             block("console sample=0", "$ seq -f 'a %g' 2", "a 1,000", "  other"),
             block("console exit=1,0", "$ false", "$ cat /usr/local/share/data", "installed"),
             block("console", "$ echo '1/9 seeds, 0 failed, 1/s' >&2; echo done", "done"),
             block("sh", "printf 'a = 1  # one\\n# two\\nb = 2' > f") + block("toml excerpt=f", "a = 1", "b = 2"),
             PROGRAM + COMPILE + PROGRAM + COMPILE,
             block("sh", "./dev test  # listed"),
+            block("sh", "mkdir a", "cd a", "x=1") + NOTES + block("console", "$ echo $x $PWD *", "1 /home/me/a notes"),
+            "`s`:\n" + block("sh file=s", "#!/bin/sh") + "<!-- run: ./s && touch t -->\n\n" + block("sh", "test -f t"),
+            block("console", "$ echo 'done (1.5 s, 2,000 seeds/s)'", "done (0.1 s, 9.5 seeds/s)"),
+            block("console sample=0", "$ echo at 0x7f3a, hash 9ab0", "at 0x1, hash c0ffee"),
+            block("console", "$ mkfifo f; (echo up; cat f) &", "up", "$ echo > f; wait"),
             "<!-- files of: other.md -->\n\n" + block("sh", "test -s notes"),
         ):
             with self.subTest(page):
@@ -71,7 +76,11 @@ class Pages(WithFiles):
             (block("console", "$ seq 3", "1", "2"), "nothing more"),
             (block("console", "$ seq 3", "2", "3"), "`seq 3`: 2"),
             (block("console", "$ seq 3", "…", "3", "…", "2", "…"), "`seq 3`: 2"),
-            (block("console", "$ seq 3", "1…3"), "1…3"),
+            (block("console", "$ echo 123", "1…3"), "1…3"),
+            (block("console", "$ echo down &", "up"), "`echo down &`: up"),
+            (block("sh", "exit 0"), "ended the shell"),
+            ("<!-- run: false -->\n", "exited with 1"),
+            (block("sh not-run=needs root", "true"), "cannot check"),
             (block("console", "$ echo abc", "a.c"), "a.c"),
             (block("text file=notes", "x"), "does not name `notes`"),
             (block("text append=notes", "x"), "No such file"),
@@ -87,6 +96,12 @@ class Pages(WithFiles):
                 with self.assertRaises(Failure) as raised:
                     self.follow(page)
                 self.assertIn(message, str(raised.exception))
+
+    def test_only_tutorials_must_be_checked_in_full(self):
+        self.assertEqual(self.follow(block("toml", "a = 1") + block("sh not-run=needs root", "false") + COMPILE, False), 1)
+        for page in (block("sh", "false"), block("sh not-run", "true"), block("bash", "true"), block("toml fiel=a", "a = 1")):
+            with self.subTest(page), self.assertRaises(Failure):
+                self.follow(page, False)
 
 
 class Links(WithFiles):

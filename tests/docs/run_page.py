@@ -1,41 +1,54 @@
-"""Follows a page from top to bottom in an empty directory, with the Piccolo that is installed in PREFIX: run_page.py PREFIX PAGE
+"""Follows a page from top to bottom in an empty directory, with the Piccolo that is installed in PREFIX.
 
-Needs Debian's python3-markdown-it. The words after the language of a code block say what it is, and any other block is an error:
+  run_page.py [--show] PREFIX PAGE
 
-  file=NAME     the content of this file, which the paragraph before the block must name
+--show prints the output of each command, to paste into the page, and goes on after a mismatch. Needs Debian's python3-markdown-it.
+The words after the language of a code block say what it is:
+
+  file=NAME     the content of this file, which the paragraph before the block must name. It is executable if it begins with #!
   append=NAME   more of that file
   diff file=NAME  a change of it, without headers; the old lines must occur exactly once
   excerpt=NAME  lines of that file; a line `…` or `// …` omits some, and the comments of TOML do not count
   source=PATH   the same for a file of the repository
   sh            commands, each of which must exit with 0
   console       `$ COMMAND` and all of its output, if any is shown: standard output, then standard error without progress lines.
-                `…` stands for any text, and alone on a line for any lines.
+                A line `…` omits lines. Real times in a summary need not match.
                 exit=N is the exit code of the last command, and exit=N,N,... that of each
-                sample=N in its place marks real output that varies: each shown line that is not indented must occur
-                somewhere, with any numbers
+                sample=N in its place marks output that varies, such as with the versions of Debian's programs: each shown line
+                that is not indented must occur somewhere, with any numbers
+  not-run=REASON  commands that no test can run here, such as those of systemd
 
-Write `…` for all that depends on real time, the number of cores, paths, or the versions of Debian's programs. Each command has
-its own shell, and /usr/local stands for PREFIX. A later command must compile each C++ file. The commands of elsewhere.toml are
-not run here. The line `<!-- files of: PAGE -->` writes the files of another page, without its commands.
+Other blocks are illustrations, which are not checked. The README and docs/start may have neither those nor `not-run`; their
+commands that cannot run here are listed in elsewhere.toml.
+
+All commands of a page run in one bash. If one ends with `&`, the test waits until it has printed the shown lines, and stops it
+at the end of the page. /usr/local stands for PREFIX, and /home/me for the empty directory. A later command must compile each C++
+file. The line `<!-- files of: PAGE -->` writes the files of another page, without its commands, and `<!-- run: COMMAND -->` runs a
+command that the page only describes.
 """
 
+import argparse
 import os
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 import tempfile
+import time
 import tomllib
 from pathlib import Path
 
 from markdown_it import MarkdownIt
+from page_shell import Shell
 
 CHECKOUT = Path(__file__).resolve().parent.parent.parent
 ELSEWHERE = tomllib.loads(Path(__file__).with_name("elsewhere.toml").read_text(encoding="utf-8"))
 GAP = "…"
 # Whether these lines appear depends on real time.
 PROGRESS = re.compile(r"^(?:[\d,]+/[\d,]+ seeds, |shrinking .*, \d+ runs, ).*\n", re.MULTILINE)
+REAL_TIME = re.compile(r"\([\d.]+ s, [\d.,]+ seeds/s\)")
+NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]*\d[0-9a-f]*\b|\d+")
+HOME = "/home/me"
 
 
 class Failure(Exception):
@@ -43,7 +56,7 @@ class Failure(Exception):
 
 
 def lines_of(text):
-    return [" ".join(line.split()) for line in text.splitlines() if line.strip()]
+    return [" ".join(REAL_TIME.sub("(real time)", line).split()) for line in text.splitlines() if line.strip()]
 
 
 def mismatch(shown, actual):
@@ -53,8 +66,7 @@ def mismatch(shown, actual):
         if line == GAP:
             ends = set(range(min(ends), len(actual) + 1))
             continue
-        pattern = re.compile(".*".join(map(re.escape, line.split(GAP))))
-        ends = {end + 1 for end in ends if end < len(actual) and pattern.fullmatch(actual[end])}
+        ends = {end + 1 for end in ends if end < len(actual) and actual[end] == line}
         if not ends:
             return line
     return None if len(actual) in ends else "(nothing more)"
@@ -63,7 +75,7 @@ def mismatch(shown, actual):
 def missing_from_sample(shown, actual):
     """The first of the shown lines that is not indented and has no counterpart, or None."""
     def shape(line):
-        return re.sub(r"\d[\d.,]*", "#", line)
+        return re.sub(r"#(?:[.,]#)*", "#", NUMBER.sub("#", " ".join(line.split())))
     shapes = set(map(shape, actual.splitlines()))
     return next((line for line in shown.splitlines() if line != GAP and line[:1].strip() and shape(line) not in shapes), None)
 
@@ -99,23 +111,31 @@ def blocks_of(page):
             yield token.map[0] + 1, token.info.split(), token.content, paragraph
         elif token.type == "html_block" and (other := re.match(r"<!-- files of: (\S+) -->", token.content)):
             yield token.map[0] + 1, ["", f"files-of={other[1]}"], "", paragraph
+        elif token.type == "html_block" and (hidden := re.match(r"<!-- run: (.+) -->", token.content)):
+            yield token.map[0] + 1, ["sh"], hidden[1] + "\n", paragraph
 
 
 class Reader:
-    def __init__(self, prefix, directory):
-        self.prefix, self.directory = prefix, directory
+    def __init__(self, prefix, home, is_strict=True, shows=False):
+        self.prefix, self.home, self.is_strict, self.shows = prefix, home, is_strict, shows
         self.uncompiled = set()
-        self.environment = {name: os.environ[name] for name in ("CXX", "CMAKE_GENERATOR", "TMPDIR") if name in os.environ} | {
-            "PATH": f"{prefix}/bin:{Path(shutil.which('cmake')).parent}:/usr/bin:/bin",
-            "CMAKE_PREFIX_PATH": str(prefix),
-            "HOME": str(directory),
+        self.mismatches = 0
+        self.shell = None
+
+    def read(self, page):
+        """Returns the number of checked blocks."""
+        environment = {name: os.environ[name] for name in ("CXX", "CMAKE_GENERATOR", "TMPDIR") if name in os.environ} | {
+            "PATH": f"{self.prefix}/bin:{Path(shutil.which('cmake')).parent}:/usr/bin:/bin:/usr/sbin",
+            "CMAKE_PREFIX_PATH": str(self.prefix),
+            "HOME": str(self.home),
             "LANG": "C.UTF-8",
         }
+        with Shell(self.home, environment) as self.shell:
+            return self.follow(page)
 
     def follow(self, page, only_files=False):
-        """Returns the number of blocks."""
-        blocks = list(blocks_of(page))
-        for line, words, text, paragraph in blocks:
+        count = 0
+        for line, words, text, paragraph in blocks_of(page):
             language, *attributes = words or [""]
             kind, _, value = " ".join(attributes).partition("=")
             try:
@@ -124,16 +144,27 @@ class Reader:
                     self.uncompiled.clear()
                 elif kind in ("file", "append"):
                     self.write(language, kind, value, text, paragraph)
-                elif not only_files:
+                elif only_files or self.is_left_out(language, kind, value):
+                    continue
+                else:
                     self.check(language, kind, value, text)
+                count += 1
             except (Failure, OSError) as failure:
                 raise Failure(f"{page}:{line}: error: {failure}") from None
         if self.uncompiled and not only_files:
             raise Failure(f"{page}: error: no command compiles the last version of {', '.join(sorted(self.uncompiled))}")
-        return len(blocks)
+        return count
+
+    def is_left_out(self, language, kind, value):
+        if self.is_strict:
+            return False
+        if kind == "not-run" and value:
+            print(f"not run: {value}", flush=True)
+            return True
+        return not kind and language not in ("sh", "console", "bash", "shell", "")
 
     def write(self, language, kind, name, text, paragraph):
-        file = self.directory / name
+        file = self.shell.directory() / name
         if language == "diff":
             text = changed(file.read_text(encoding="utf-8"), text)
         elif kind == "append":
@@ -144,17 +175,19 @@ class Reader:
             raise Failure(f"no command compiles the previous version of {name}")
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(text, encoding="utf-8")
+        if text.startswith("#!"):
+            file.chmod(0o755)
         if file.suffix in (".cpp", ".hpp"):
             self.uncompiled.add(name)
             for stale in self.objects(name):
                 stale.unlink()
 
     def objects(self, name):
-        return list(self.directory.rglob(f"{Path(name).name}.o" if name.endswith(".cpp") else "*.cpp.o"))
+        return list(self.home.rglob(f"{Path(name).name}.o" if name.endswith(".cpp") else "*.cpp.o"))
 
     def check(self, language, kind, value, text):
         if kind in ("excerpt", "source"):
-            whole = ((self.directory if kind == "excerpt" else CHECKOUT) / value).read_text(encoding="utf-8")
+            whole = ((self.shell.directory() if kind == "excerpt" else CHECKOUT) / value).read_text(encoding="utf-8")
             if language == "toml":
                 whole, text = (re.sub(r"(?m)(^|\s)#.*", "", each) for each in (whole, text))
             shown = [GAP if line == f"// {GAP}" else line for line in lines_of(text)]
@@ -177,19 +210,40 @@ class Reader:
                 raise Failure(f"`{command}` is not run here, so its result cannot be checked")
             print(f"not run here: {command}", flush=True)
             return
-        if re.match(r"(sudo|cd|export|\./dev)\b", command):
+        if re.match(r"(sudo|\./dev)\b", command):
             raise Failure(f"`{command}` cannot run here: see tests/docs/elsewhere.toml")
         print(f"$ {command}", flush=True)
-        done = subprocess.run(["bash", "-o", "pipefail", "-ec", command.replace("/usr/local", shlex.quote(str(self.prefix)))],
-                              cwd=self.directory, env=self.environment, stdin=subprocess.DEVNULL, capture_output=True,
-                              encoding="utf-8", errors="replace", check=False)  # fmt: skip
-        output = PROGRESS.sub("", f"{done.stdout}\n{done.stderr}")
-        if str(done.returncode) != code:
-            raise Failure(f"`{command}` exited with {done.returncode} instead of {code}:\n{output}")
-        line = missing_from_sample(shown, output) if is_sample else mismatch(lines_of(shown), lines_of(output))
-        if shown.strip() and line:
-            raise Failure(f"the page shows this for `{command}`: {line}\nThe output is:\n{output}")
+        done = self.shell.run(command.replace("/usr/local", shlex.quote(str(self.prefix))))
+        if done.code is None:
+            raise Failure(f"`{command}` has ended the shell")
+        if without_comment(command).endswith(" &"):
+            self.wait_for(done, shown, is_sample)
+        output = self.output_of(done)
+        line = shown.strip() and difference(shown, output, is_sample)
+        problem = f"the page shows this for `{command}`: {line}\nThe output is" if line else ""
+        if str(done.code) != code:
+            problem = f"`{command}` exited with {done.code} instead of {code}"
+        if self.shows:
+            print(f"MISMATCH: {problem}:\n{output}" if problem else output, flush=True)
+            self.mismatches += bool(problem)
+        elif problem:
+            raise Failure(f"{problem}:\n{output}")
         self.uncompiled = {name for name in self.uncompiled if not self.objects(name)}
+
+    def output_of(self, done):
+        return PROGRESS.sub("", done.output()).replace(str(self.prefix), "/usr/local").replace(str(self.home), HOME)
+
+    def wait_for(self, job, shown, is_sample):
+        """Until a background job has printed the shown lines, or will not."""
+        deadline = time.monotonic() + (10 if self.shows else 300)
+        while shown.strip() and difference(shown, self.output_of(job), is_sample):
+            if not self.shell.last_job_runs() or time.monotonic() > deadline:
+                return
+            time.sleep(0.02)
+
+
+def difference(shown, output, is_sample):
+    return missing_from_sample(shown, output) if is_sample else mismatch(lines_of(shown), lines_of(output))
 
 
 def changed(text, diff):
@@ -204,16 +258,20 @@ def changed(text, diff):
 
 
 def main():
-    if len(sys.argv) != 3:
-        sys.exit(__doc__)
-    prefix, page = Path(sys.argv[1]).resolve(), Path(sys.argv[2])
+    parser = argparse.ArgumentParser(usage=__doc__)
+    parser.add_argument("--show", action="store_true")
+    parser.add_argument("prefix", type=Path)
+    parser.add_argument("page", type=Path)
+    options = parser.parse_args()
+    is_strict = options.page.name == "README.md" or options.page.resolve().parent.name == "start"
     with tempfile.TemporaryDirectory() as directory:
+        reader = Reader(options.prefix.resolve(), Path(directory).resolve(), is_strict, options.show)
         try:
-            count = Reader(prefix, Path(directory)).follow(page)
+            count = reader.read(options.page)
         except Failure as failure:
             sys.exit(str(failure))
-    print(f"{page.name}: {count} blocks checked")
-    sys.exit(0 if count else 1)
+    print(f"{options.page.name}: {count} blocks checked, {reader.mismatches} mismatches")
+    sys.exit(0 if count and not reader.mismatches else 1)
 
 
 if __name__ == "__main__":
