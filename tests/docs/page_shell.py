@@ -27,12 +27,14 @@ class Shell(contextlib.AbstractContextManager):
         self.bash = subprocess.Popen(["bash", "-o", "pipefail"], cwd=directory, env=environment, stdin=subprocess.PIPE,
                                      stdout=subprocess.PIPE, encoding="utf-8", start_new_session=True)  # fmt: skip
 
-    def run(self, text):
-        """The code of the result is None if the command has ended the shell."""
+    def run(self, text, typed=""):
+        """`typed` is its standard input. The code of the result is None if the command has ended the shell."""
         self.count += 1
         command = Command(Path(self.outputs.name, str(self.count)))
-        words = [shlex.quote(str(each)) for each in (text, command.out, command.err)]
-        code = self.ask("eval {} >{} 2>{} </dev/null; echo $?".format(*words))
+        source = command.out.with_suffix(".in")
+        source.write_text(typed, encoding="utf-8")
+        words = [shlex.quote(str(each)) for each in (text, source, command.out, command.err)]
+        code = self.ask("eval {} <{} >{} 2>{}; echo $?".format(*words))
         command.code = int(code) if code else None
         return command
 

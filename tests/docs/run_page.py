@@ -12,7 +12,7 @@ The words after the language of a code block say what it is:
   source=PATH   the same for a file of the repository
   sh            commands, each of which must exit with 0
   console       `$ COMMAND` and all of its output, if any is shown: standard output, then standard error without progress lines.
-                A line `…` omits lines. Real times in a summary need not match.
+                A line `…` omits lines. Real times in a summary need not match. What follows a prompt `(gdb) ` is typed.
                 exit=N is the exit code of the last command, and exit=N,N,... that of each
                 sample=N in its place marks output that varies, such as with the versions of Debian's programs: each shown line
                 that is not indented must occur somewhere, with any numbers
@@ -49,6 +49,7 @@ PROGRESS = re.compile(r"^(?:[\d,]+/[\d,]+ seeds, |shrinking .*, \d+ runs, ).*\n"
 REAL_TIME = re.compile(r"\([\d.]+ s, [\d.,]+ seeds/s\)")
 NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]*\d[0-9a-f]*\b|\d+")
 HOME = "/home/me"
+PROMPT = "(gdb) "
 
 
 class Failure(Exception):
@@ -213,12 +214,13 @@ class Reader:
         if re.match(r"(sudo|\./dev)\b", command):
             raise Failure(f"`{command}` cannot run here: see tests/docs/elsewhere.toml")
         print(f"$ {command}", flush=True)
-        done = self.shell.run(command.replace("/usr/local", shlex.quote(str(self.prefix))))
+        typed = [line.removeprefix(PROMPT) for line in shown.splitlines(keepends=True) if line.startswith(PROMPT)]
+        done = self.shell.run(command.replace("/usr/local", shlex.quote(str(self.prefix))), "".join(typed))
         if done.code is None:
             raise Failure(f"`{command}` has ended the shell")
         if without_comment(command).endswith(" &"):
             self.wait_for(done, shown, is_sample)
-        output = self.output_of(done)
+        output = with_echo(self.output_of(done), typed)
         line = shown.strip() and difference(shown, output, is_sample)
         problem = f"the page shows this for `{command}`: {line}\nThe output is" if line else ""
         if str(done.code) != code:
@@ -240,6 +242,12 @@ class Reader:
             if not self.shell.last_job_runs() or time.monotonic() > deadline:
                 return
             time.sleep(0.02)
+
+
+def with_echo(output, typed):
+    """As on a terminal, which shows each typed line after its prompt."""
+    first, *rest = output.split(PROMPT, len(typed))
+    return first + "".join(PROMPT + line + part for line, part in zip(typed, rest))
 
 
 def difference(shown, output, is_sample):
