@@ -109,6 +109,11 @@ list = {json.dumps(faults)}
         output = self.expect(0, ["replay", "1", "--follow", "01234567-89ab-cdef-0123-456789abcdef"])
         self.assertEqual(self.path_in(output), ["shop: writes it to `table` (synced at T)"])
 
+    def test_a_sync_of_a_replacement_is_not_one_of_the_replaced_file(self):
+        self.system("echo order-4711 > a; echo order-4711 > b; mv b a; sync a", "true")
+        self.assertEqual(self.path_in(self.expect(0, ["replay", "1", "--follow", "order-4711"])),
+                         ["shop: writes it to `a` (not synced)", "shop: writes it to `b`, later renamed to `a` (synced at T)"])
+
     def test_a_common_value_is_not_followed(self):
         self.write("many", r"printf 'GET /7/%s HTTP/1.1\r\n\r\n' {1..40} > /dev/tcp/db/7777")
         self.system("bash many", "true")

@@ -137,7 +137,7 @@ void FollowedFiles::synced(ProcessId process, std::string_view path, const Stora
   const bool may_sync_all = request.kind == StorageRequest::Kind::sync_folder && path == ".";
   for (Copy& copy : copies_) {
     const DiskNodePtr node = copy.node.lock();
-    if (copy.is_synced || node == nullptr) continue;
+    if (!copy.awaits_sync || node == nullptr) continue;
     const bool is_clean = HostDisk::unsynced_bytes(*node) == 0;
     const bool is_of_host = copy.step->hosts.front() == log_.world.process_host(process);
     if (node != file && !(may_sync_all && is_clean && is_of_host)) continue;
@@ -150,7 +150,7 @@ void FollowedFiles::synced(ProcessId process, std::string_view path, const Stora
       copy.step->remark = fmt::format("synced at {} s", time);
     }
     // After a failed sync, a later one succeeds without writing the page.
-    copy.is_synced = code || !is_ignored;
+    copy.awaits_sync = !code && is_ignored;
   }
 }
 
@@ -187,8 +187,13 @@ void FollowedFiles::drop_missing(ProcessId process, std::string_view how, bool i
     missing.push_back(copy);
     return true;
   });
-  // A recreated host has new nodes for the files that it keeps.
-  for (Copy& copy : copies_) copy.node = look_up_file(log_.world, copy.process, copy.path).node;
+  // A recreated host has new nodes for the files that it keeps. But if the program has replaced a
+  // file, a sync of the new one says nothing about a write to the old one.
+  for (Copy& copy : copies_) {
+    const DiskNodePtr node = look_up_file(log_.world, copy.process, copy.path).node;
+    if (!is_by_fault && node != copy.node.lock()) copy.awaits_sync = false;
+    copy.node = node;
+  }
   for (std::size_t index = 0; index < missing.size(); ++index) {
     const Copy& copy = missing[index];
     if (index > 0 && missing[index - 1].path == copy.path) continue;

@@ -34,7 +34,7 @@ class FollowedFiles {
     std::weak_ptr<DiskNode> node;  // it must not outlive its last use by the run
     std::vector<std::uint64_t> offsets;
     LoggedStep* step = nullptr;
-    bool is_synced = false;
+    bool awaits_sync = true;
   };
 
   void wrote(ProcessId process, std::string_view path, const StorageRequest& request,
