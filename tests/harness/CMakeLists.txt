@@ -11,3 +11,6 @@ add_test(NAME "harness:scripts and exit codes"
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/harness_test.py)
 set_tests_properties("harness:scripts and exit codes" PROPERTIES
   LABELS harness TIMEOUT 300 ENVIRONMENT "SAMPLES=$<TARGET_FILE:harness_samples>;CTEST=${CMAKE_CTEST_COMMAND}")
+
+add_test(NAME "harness:the help of dev is complete" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/dev_help_test.py)
+set_tests_properties("harness:the help of dev is complete" PROPERTIES LABELS harness TIMEOUT ${default_timeout})
