@@ -158,6 +158,9 @@ class Stress(ScheduleTest):
         self.refuse(["stress", "--faults", "crash", "--", "true"], "no faults but preemptions")
         self.refuse(["stress", "--node", "a=true", "--", "true"], "runs alone")
 
+    def test_the_help_says_what_stress_does_by_default(self):
+        self.expect(0, ["stress", "--help"], "Examples:", "seeds 1 to 1000", "all options of `piccolo run` work")
+
 
 if __name__ == "__main__":
     main()

@@ -104,7 +104,11 @@ void piccolo::detail::describe_commands(CLI::App& app, std::string_view program,
     for (std::string word; words >> word;) command = command->get_subcommand(word);
     command->formatter(std::make_shared<sim::HelpFormatter>(std::vector<std::string>()));
     if (!each.group.empty()) command->group(std::string(each.group));
-    if (!each.examples.empty()) command->footer(sim::example_footer(program, each.examples));
+    if (!each.examples.empty()) {
+      const std::string notes = command->get_footer();
+      command->footer(sim::example_footer(program, each.examples) +
+                      (notes.empty() ? "" : "\n\n" + notes));
+    }
     if (command->get_parent() == &app) order.emplace_back(each.command);
   }
   app.formatter(std::make_shared<sim::HelpFormatter>(std::move(order)));
