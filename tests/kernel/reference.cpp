@@ -12,6 +12,7 @@
 
 #include "calls/optional_features.hpp"
 #include "calls/row.hpp"
+#include "calls/system/system.hpp"
 #include "machine/call_names.hpp"
 #include "sockets/option_table.hpp"
 
@@ -58,6 +59,17 @@ void print_heading(std::string_view heading, Status status, std::string_view mea
   fmt::print("\n## {}\n\nThese {} calls {}\n\n", heading, rows_with(status).size(), meaning);
 }
 
+void print_complete() {
+  std::vector<const Row*> complete;
+  std::vector<const Row*> absent;
+  for (const Row* const row : rows_with(Status::complete))
+    (row->invoke == &Binding<&sys_ni_syscall>::invoke ? absent : complete).push_back(row);
+  fmt::print(
+      "\n## Complete\n\nThese {} calls behave as on Linux. A test runs each on both kernels.\n\n"
+      "{}\n\nLinux does not implement these {} either, so they return `ENOSYS`:\n\n{}\n",
+      complete.size(), names_of(complete), absent.size(), names_of(absent));
+}
+
 // Calls with the same note and error share a line.
 void print_notes(Status status) {
   for (std::vector<const Row*> rest = rows_with(status); !rest.empty();) {
@@ -101,9 +113,7 @@ void print_page() {
       "Such a probe passes `--strict`, and only a failure report lists it. The same holds for "
       "calls that are newer than Linux 6.1.\n\n`{}`\n",
       fmt::join(optional_features(), "`, `"));
-  print_heading("Complete", Status::complete,
-                "behave as on Linux. A test runs each on both kernels.");
-  fmt::print("{}\n", names_of(rows_with(Status::complete)));
+  print_complete();
   print_heading("Partial", Status::partial, "differ from Linux as noted.");
   print_notes(Status::partial);
   print_heading("Harmless", Status::harmless, "validate their arguments, and have no effect.");
@@ -112,7 +122,7 @@ void print_page() {
   print_notes(Status::refused);
 
   fmt::print("\n## Socket options\n");
-  print_options(SocketOption::Status::works, "These options work:");
+  print_options(SocketOption::Status::works, "These options work, except as noted:");
   print_options(SocketOption::Status::harmless,
                 "These are validated and can be read back, but have no effect:");
   print_options(SocketOption::Status::refused, "These fail with `ENOPROTOOPT`, or as noted:");
