@@ -51,7 +51,7 @@ class Pages(WithFiles):
             "`s`:\n" + block("sh file=s", "#!/bin/sh") + "<!-- run: ./s && touch t -->\n\n" + block("sh", "test -f t"),
             block("console", "$ echo 'done (1.5 s, 2,000 seeds/s)'", "done (0.1 s, 9.5 seeds/s)"),
             block("console", "$ printf '(gdb) '; rev", "(gdb) print", "tnirp"),
-            block("console sample=0", "$ echo at 0x7f3a, hash 9ab0", "at 0x1, hash c0ffee"),
+            block("console sample=0", "$ echo 1 fault at 0x7f3a, 9ab0 in 1.5ms", "2 faults at 0x1, c0ffee in 2s"),
             block("console", "$ mkfifo f; (echo up; cat f) &", "up", "$ echo > f; wait"),
             "<!-- files of: other.md -->\n\n" + block("sh", "test -s notes"),
         ):

@@ -76,7 +76,8 @@ def mismatch(shown, actual):
 def missing_from_sample(shown, actual):
     """The first of the shown lines that is not indented and has no counterpart, or None."""
     def shape(line):
-        return re.sub(r"#(?:[.,]#)*", "#", NUMBER.sub("#", " ".join(line.split())))
+        line = re.sub(r"#(?:[.,]#)*(?:[num]?s\b)?", "#", NUMBER.sub("#", " ".join(line.split())))
+        return re.sub(r"(# \w+)s\b", r"\1", line)  # 1 fault, 2 faults
     shapes = set(map(shape, actual.splitlines()))
     return next((line for line in shown.splitlines() if line != GAP and line[:1].strip() and shape(line) not in shapes), None)
 
@@ -130,6 +131,7 @@ class Reader:
             "CMAKE_PREFIX_PATH": str(self.prefix),
             "HOME": str(self.home),
             "LANG": "C.UTF-8",
+            "COLUMNS": "200",
         }
         with Shell(self.home, environment) as self.shell:
             return self.follow(page)
