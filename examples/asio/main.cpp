@@ -1,13 +1,5 @@
 // Tests unchanged Boost.Asio programs in simulated worlds.
-//
-// The world `echo` finds two bugs, which `echo-fixed` corrects. repros/ has both:
-// - Without free descriptors, `accept` fails, and the server calls it again at once: a busy loop.
-//   The corrected server waits 100 ms first.
-// - The server loses power after its kernel has acknowledged a request. Nobody tells the client,
-//   whose `read` has no timeout. The corrected client gives up after five seconds.
-//
-// The world `https` passes. In tutorials, the first error of `async_accept` ends the web server
-// with exit code 0; remove the correction from its `listen` to see that fail in most seeds.
+// docs/guide/examples.md explains the failures, and the files in repros/.
 
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/run.hpp"

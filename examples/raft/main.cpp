@@ -1,22 +1,5 @@
 // Do three servers on libraft agree? Runs them unchanged in a simulated network.
-//
-// With libraft 0.15.0, seeds crash, apply different numbers, or acknowledge none. The last two have
-// at least three causes, in each of which libraft continues after a failed file operation. They
-// come from its own trace (LIBRAFT_TRACE=1), and on_linux.py shows each on the real kernel:
-// - A write of the leader fails. It drops the entry, which it has already sent, and stays the
-//   leader. Its next entry has the same index and term, so a follower keeps the first one.
-// - A server has no descriptors when it takes a snapshot, so the segment `open-1` keeps its name.
-//   The next start reads its old entries as the newest ones, and applies them again.
-// - A write of a follower fails, so its count of stored entries stays behind its log. As the next
-//   leader it commits only up to that count, and never its newest entry.
-//
-// The files in repros/:
-// - crash-after-pause: a server that was paused during a write has no leader any more, and sends
-//   its answer to the address null.
-// - crash-after-failed-sync: the leader sends a snapshot although there is none yet.
-//   crash-without-descriptors crashes at the same place.
-// - nothing-is-committed: answers take 144 ms, and the leader adds a number every 100 ms. It only
-//   checks whether its newest entry has a majority, which that entry never has.
+// docs/guide/examples.md explains the failures, and the files in repros/.
 
 #include <fmt/format.h>
 
