@@ -21,7 +21,7 @@ class CTestRecipe(Case):
     def test_a_failing_suite_keeps_its_repro_files(self):
         self.project("enable_testing()\npiccolo_add_test(NAME campaign COMMAND plain_runner SEEDS 20)\n"
                      "add_test(NAME test COMMAND gtest_runner --gtest_filter=Counter.Expect)")
-        (commands,) = (block for block in re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL) if "ctest" in block)
+        (commands,) = (block for block in re.findall(r"```sh\b[^\n]*\n(.*?)```", PAGE, re.DOTALL) if "ctest" in block)
         for code, more in ((0, {"FIXED": "1"}), (8, {})):
             self.expect(code, commands, **more)
             for name in ("repro.toml", "report.html"):
