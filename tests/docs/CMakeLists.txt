@@ -5,7 +5,8 @@ set(here ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME "docs:links" COMMAND ${python} ${here}/links.py)
 add_test(NAME "docs:the checks can fail" COMMAND ${python} ${here}/checks_test.py)
 add_test(NAME "docs:commands that run elsewhere" COMMAND ${python} ${here}/elsewhere_test.py)
-set_tests_properties("docs:links" "docs:the checks can fail" "docs:commands that run elsewhere"
+add_test(NAME "docs:the keys of config.toml" COMMAND ${python} ${here}/configuration_test.py)
+set_tests_properties("docs:links" "docs:the checks can fail" "docs:commands that run elsewhere" "docs:the keys of config.toml"
   PROPERTIES LABELS lint TIMEOUT ${default_timeout})
 
 # A program must be sanitized if its libraries are, and nobody installs sanitized libraries.
