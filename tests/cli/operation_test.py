@@ -14,7 +14,8 @@ from store_support import StoreTest, free_ports, redis
 from support import PATIENCE, main
 
 MEBIBYTE = 1 << 20
-UNIT = Path(__file__).resolve().parents[2] / "deploy/systemd/piccolo.service"
+CHECKOUT = Path(__file__).resolve().parents[2]
+UNIT = CHECKOUT / "deploy/systemd/piccolo.service"
 LIMITS = {"ulimit -d": (resource.RLIMIT_DATA, 96 * MEBIBYTE), "ulimit -v": (resource.RLIMIT_AS, 256 * MEBIBYTE)}
 GREEDY_SCRIPTS = [
     "local t = {} for i = 1, 1e6 do t[i] = string.rep('x', 1e5) .. i end",
@@ -126,7 +127,8 @@ class Service(StoreTest):
         self.assertIn("Overall exposure level", done.stdout, done.stderr)
         self.assertEqual(done.returncode, 0, done.stdout)
 
-    def test_metrics_of_the_process(self):
+    def start_and_get_metrics(self):
+        """Those of a leader with TLS, which has all metrics."""
         self.succeed("certs", "-o", str(self.folder), "--days", "30", "127.0.0.1")
         http = free_ports(1)
         (self.folder / "config.toml").write_text(
@@ -134,7 +136,18 @@ class Service(StoreTest):
             'key = "member-127.0.0.1.key"\nclients = "off"\n', encoding="utf-8")  # fmt: skip
         self.start_node()
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{http}/metrics") as page:
-            lines = re.findall(r"^piccolo_(\w+) (\S+)$", page.read().decode(), re.MULTILINE)
+            return page.read().decode()
+
+    def test_the_manual_lists_exactly_the_metrics(self):
+        served = re.findall(r"^# TYPE piccolo_(\w+) ", self.start_and_get_metrics(), re.MULTILINE)
+        page = (CHECKOUT / "docs/store/monitoring.md").read_text(encoding="utf-8")
+        table = page.partition("\n## Metrics\n")[2].partition("\n## ")[0]
+        listed = [name for cell in re.findall(r"^\| (`.*?) \|", table, re.MULTILINE) for name in re.findall(r"`(\w+)`", cell)]
+        self.assertCountEqual(listed, served)
+        self.assertEqual(set(re.findall(r"`piccolo_(\w+)`", page)) - {"version"} - set(served), set())  # that one is in INFO
+
+    def test_metrics_of_the_process(self):
+        lines = re.findall(r"^piccolo_(\w+) (\S+)$", self.start_and_get_metrics(), re.MULTILINE)
         metrics = {name: float(value) for name, value in lines}
         self.assertLess(MEBIBYTE, metrics["resident_memory_bytes"])
         self.assertLess(metrics["resident_memory_bytes"], metrics["memory_limit_bytes"])
