@@ -13,7 +13,8 @@ from three_members import ThreeMembers
 HOUR = 3600
 PAGE = Path(__file__).resolve().parents[2] / "docs/store/recipes.md"
 recipes = types.ModuleType("recipes")
-exec("\n".join(re.findall(r"```python\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)), vars(recipes))
+BLOCKS = re.findall(r"```python (?:file|append)=recipes\.py\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
+exec("\n".join(BLOCKS), vars(recipes))
 
 
 class Unlucky(redis.Redis):

@@ -13,8 +13,9 @@ sys.path.append(str(ROOT / "examples/gallery"))
 from packages import Packages  # noqa: E402
 
 
-def blocks(page, language):
-    return re.findall(rf"```{language}\n(.*?)```", (ROOT / "docs/store" / page).read_text(encoding="utf-8"), re.DOTALL)
+def blocks(page, fence):
+    """The code blocks whose first line, after the backticks, matches this pattern."""
+    return re.findall(rf"```{fence}\n(.*?)```", (ROOT / "docs/store" / page).read_text(encoding="utf-8"), re.DOTALL)
 
 
 def install_npm():
@@ -33,8 +34,8 @@ def install_npm():
 
 def provide(directory):
     """Adds redis_py.py, recipes.py, ioredis.mjs, node-redis.mjs and recipes.mjs, and links `pkg` and `node_modules`."""
-    (directory / "recipes.py").write_text("\n".join(blocks("recipes.md", "python")), encoding="utf-8")
-    (directory / "redis_py.py").write_text("\n".join(blocks("clients.md", "python")), encoding="utf-8")
+    for page, name in (("recipes.md", "recipes.py"), ("clients.md", "redis_py.py")):
+        (directory / name).write_text("\n".join(blocks(page, f"python (?:file|append)={name}")), encoding="utf-8")
     for name, code in zip(("ioredis", "node-redis", "recipes"), blocks("clients.md", "js"), strict=True):
         (directory / f"{name}.mjs").write_text(code, encoding="utf-8")
     (directory / "node_modules").symlink_to(install_npm() / "node_modules")
