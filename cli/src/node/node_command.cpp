@@ -98,7 +98,7 @@ void add_node_command(CLI::App& app, int& exit_code) {
       ->default_str("127.0.0.1")
       ->check(check_host, "");
   add("--bind-port", options->bind_port,
-      "First port to try, or 0 for any free port; overrides the file", "PORT")
+      "Port for other nodes, or 0 for any free port; overrides the file", "PORT")
       ->default_str("19919")
       ->check(check_port, "");
   add("--peer", options->peers, "Node to connect to; repeatable; replaces the hosts in the file",
