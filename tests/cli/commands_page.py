@@ -269,8 +269,8 @@ def renames():
     keys = old_names.SCENARIO_KEYS + old_names.CONFIG_KEYS
     rows += [(f"{section}.{old}".lstrip("."), f"{section}.{new}".lstrip(".")) for section, old, new in keys]
     rows += dict.fromkeys((f'"{old}"', f'"{new}"') for _, old, new in old_names.VALUES)
-    text = "\n## Old names\n\nThese options, keys and values also have an old name. It still works, and the files that\n"
-    text += "Piccolo writes use it.\n"
+    text = "\n## Old names\n\nThese options, keys and values also have an old name. It still works, and some of the old\n"
+    text += "values also appear in the files that Piccolo writes.\n"
     return text + "\n| old | new |\n| --- | --- |\n" + "".join(f"| `{old}` | `{new}` |\n" for old, new in rows)
 
 
