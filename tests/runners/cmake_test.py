@@ -47,6 +47,16 @@ class AddTest(Case):
             self.configure(f"piccolo_add_test(r COMMAND gtest_runner --gtest_filter=Counter.Expect {what})")
             self.expect(8, CTEST, "needs the filter of a test and `--piccolo-check 1`", FIXED="1")
 
+    def test_an_ordinary_program_is_refused(self):
+        (self.root / "main.c").write_text("int main(void) { return 0; }\n", encoding="utf-8")
+        lines = ("enable_language(C)\nenable_testing()\npiccolo_add_test(NAME a COMMAND ordinary --verbose)\n"
+                 "add_library(piccolo::sim INTERFACE IMPORTED)\nadd_library(helpers STATIC main.c)\n"
+                 "add_executable(ordinary main.c)\ntarget_link_libraries(ordinary helpers m)\n")
+        self.project(lines)
+        self.expect(1, CONFIGURE, "`ordinary` does not link piccolo::sim")
+        self.project(lines + "target_link_libraries(helpers PRIVATE piccolo::sim)")
+        self.expect(0, CONFIGURE)
+
     def test_wrong_arguments(self):
         (self.root / "empty").mkdir()
         for arguments, text in (("", "has no name"), ("NAME a", "nothing to test"), ("NAME a TARGET b", "unexpected `TARGET`"),
