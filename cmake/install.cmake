@@ -59,15 +59,11 @@ endif()
 if(TARGET piccolo)
   install(FILES deploy/systemd/piccolo.service DESTINATION lib/systemd/system COMPONENT programs)
 endif()
-install(FILES LICENSE README.md TYPE DOC COMPONENT programs)
+install(FILES LICENSE README.md CONTRIBUTING.md config.toml TYPE DOC COMPONENT programs)
+# The manual with what it uses and links to, except the source, and except what running an example in the checkout leaves behind.
 install(DIRECTORY docs TYPE DOC COMPONENT programs)
+install(DIRECTORY deploy examples TYPE DOC USE_SOURCE_PERMISSIONS COMPONENT programs
+  REGEX "/([.][^/]*|__pycache__|node_modules|pkg|found|piccolo-out|images|package[^/]*[.]json|[^/]*[.]test)$" EXCLUDE
+  REGEX "/examples/(ledger/(server|client)|gallery/sqlite-wal-reset/worker)$" EXCLUDE)
 install(FILES deploy/systemd/config.toml DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT programs)
-# The examples that the manual uses, without what running them in the checkout leaves behind.
-foreach(name IN ITEMS failover ledger redis shop sqlite suites)
-  install(DIRECTORY examples/${name} DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples USE_SOURCE_PERMISSIONS COMPONENT programs
-    REGEX "/examples/${name}/(\\..*|.*__pycache__|found|piccolo-out|images|server|client|.*\\.test)$" EXCLUDE)
-endforeach()
 install(FILES tests/images/build_image.py DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/shop COMPONENT programs)
-foreach(name IN ITEMS hello tickets)
-  install(FILES examples/${name}/main.cpp DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/${name} COMPONENT programs)
-endforeach()
