@@ -34,6 +34,7 @@ class Backup(StoreTest):
         self.start("node", "-c", str(config), *words, "--client-port", str(client_port), "--log-level", "off")
         self.wait_until(lambda: redis(client_port, "GET", "color") == "green", "the new store has the data")
         self.assertEqual(redis(client_port, "SET", "color", "blue"), "OK")
+        self.refuse(["restore", str(self.backup), *words], "stop the member that uses it")
 
     def test_a_backup_replaces_no_file_of_the_store(self):
         _, _, client_port = self.start_node()

@@ -105,6 +105,7 @@ class Member(StoreTest):
         refusal = self.member("add", client_port, client_port, "--timeout", "1", code=1)
         self.assertIn("its peer address", refusal)
         self.assertNotIn("versions", refusal)
+        self.assertNotIn("damaged", refusal)
         self.assertEqual(len(self.members(client_port)), 1)
 
 

@@ -38,6 +38,7 @@ std::string explain_refusal(const MemberInfo* member) {
   std::string state = member == nullptr ? "no answer" : printable(member->state, 200);
   if (state.contains("; upgrade ")) return "it " + state;
   if (state.contains("; ")) return state;
+  if (state == "damaged_data") state = "it is not using the peer protocol";
   return state +
          "; start it with an empty directory and with all members in `hosts`, and give its peer "
          "address (`bind_port`)";

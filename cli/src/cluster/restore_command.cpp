@@ -137,7 +137,9 @@ int run_restore_command(const RestoreOptions& options) {
   try {
     outcome = restore_into(folder, options, address.to_string(), report);
   } catch (const std::system_error& failed) {
-    throw sim::UsageError(fmt::format("{}; name a new directory with --directory", failed.what()));
+    const bool is_in_use = failed.code() == Errc::folder_in_use;
+    throw sim::UsageError(fmt::format("{}; {}name a new directory with --directory", failed.what(),
+                                      is_in_use ? "stop the member that uses it, and " : ""));
   }
   if (!outcome) throw sim::UsageError(fmt::format("{} {}", options.file, explain(outcome.error())));
   fmt::print("{}", report);

@@ -89,7 +89,8 @@ compose = "{0}"
 # run = "pytest tests/"           # as for `sh -c`, in this directory
 # must_succeed = true             # it must pass before the faults, and again after them
 #
-# Lines of a client that Piccolo checks:
+# During the faults, a failed test is expected and only restarted. For what must
+# hold even then, let it print these lines, which Piccolo checks:
 #   @fail NAME: text              fails the seed
 #   @acked NAME VALUE             `final` must print `@has NAME VALUE`
 #   @once NAME VALUE              no VALUE is printed twice

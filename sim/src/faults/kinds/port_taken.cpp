@@ -26,7 +26,7 @@ Injected take_port(World& world, const Fault& fault) {
 
 const FaultRules port_taken_rules{
     .kind = FaultKind::port_taken,
-    .needs = "a node that listens on a port",
+    .needs = "a node that listens on a TCP port",
     .forms = {"take port {port} of {host} for {for}",
               "restart {process} with its port taken for {for}"},
     .draw =
