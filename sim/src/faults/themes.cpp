@@ -33,8 +33,8 @@ constexpr std::array clocks{clock_step, clock_drift};
 
 constexpr Theme some_kinds{"some kinds", 8, every_kind, &Incidents::mixed, every_kind, 4};
 constexpr Theme everything{"everything", 6, every_kind, &Incidents::mixed, every_kind};
-// docs/guide/faults.md has the same table. With this order, seeds 1 to 4 have the four most
-// frequent themes, because a slow system gets few seeds.
+// docs/reference/random-faults.md has the same table. With this order, seeds 1 to 4 have the four
+// most frequent themes, because a slow system gets few seeds.
 constexpr std::array themes{
     Theme{"failovers", 26, deposing, &Incidents::failovers, lateness, 3},
     Theme{"blackouts", 16, outages, &Incidents::blackouts},

@@ -18,11 +18,11 @@ namespace piccolo {
 using FaultPlan = std::vector<Fault>;
 
 // Chooses random faults, sorted by time. All of them start and end within the scene's duration. The
-// seed selects a theme (docs/guide/faults.md), unless the profile is `steady` or a `swarm`. Within
-// a theme, the faults of one kind do not depend on the other enabled kinds or their profiles,
-// unless the profile limits hosts or the total number. Upgradable nodes get upgrades whenever
-// `kinds` is not empty. With both `power_loss` and `torn_write`, pages are torn by power losses,
-// unless `torn_write` has a profile of its own.
+// seed selects a theme (docs/reference/random-faults.md), unless the profile is `steady` or a
+// `swarm`. Within a theme, the faults of one kind do not depend on the other enabled kinds or their
+// profiles, unless the profile limits hosts or the total number. Upgradable nodes get upgrades
+// whenever `kinds` is not empty. With both `power_loss` and `torn_write`, pages are torn by power
+// losses, unless `torn_write` has a profile of its own.
 FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::uint64_t seed,
                           const FaultProfile& profile = FaultProfile());
 

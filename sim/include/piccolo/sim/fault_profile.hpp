@@ -72,7 +72,7 @@ struct FaultProfile {
   std::optional<std::uint32_t> count_max = std::nullopt;  // of faults in one run, without upgrades
   FaultAim aim = {};
   // True: faults come at an even rate from time 0. False: most seeds wait until the system works,
-  // and have one theme (docs/guide/faults.md); a swarm only waits.
+  // and have one theme (docs/reference/random-faults.md); a swarm only waits.
   bool steady = false;
 
   KindProfile& of(FaultKind kind) noexcept { return kinds[static_cast<std::size_t>(kind)]; }
