@@ -2,8 +2,8 @@
 
   run_page.py [--show] PREFIX PAGE
 
---show prints the output of each command, to paste into the page, and goes on after a mismatch. Needs Debian's python3-markdown-it.
-The words after the language of a code block say what it is:
+--show prints the output of each command, to paste into the page, and goes on after a mismatch.
+Needs Debian's python3-markdown-it. The words after the language of a code block say what it is:
 
   file=NAME     the content of this file, which the paragraph before the block must name. It is executable if it begins with #!
   append=NAME   more of that file
@@ -23,8 +23,8 @@ commands that cannot run here are listed in elsewhere.toml.
 
 All commands of a page run in one bash. If one ends with `&`, the test waits until it has printed the shown lines, and stops it
 at the end of the page. /usr/local stands for PREFIX, and /home/me for the empty directory. A later command must compile each C++
-file. The line `<!-- files of: PAGE -->` writes the files of another page, without its commands, and `<!-- run: COMMAND -->` runs a
-command that the page only describes.
+file. The line `<!-- files of: PAGE -->` writes the files of another page, without its commands, and `<!-- run: COMMAND -->` runs
+a command that the page only describes.
 """
 
 import argparse
