@@ -149,7 +149,8 @@ class Subproject(UserProject):
     def repository(self):
         """The address of a git repository with the files of this checkout, committed or not."""
         copy = self.root / "piccolo.git"
-        shutil.copytree(PICCOLO, copy, ignore=lambda folder, _: ["build", ".git"] if Path(folder) == PICCOLO else [])
+        shutil.copytree(PICCOLO, copy, symlinks=True,  # the gallery links its packages into the checkout
+                        ignore=lambda folder, _: ["build", ".git"] if Path(folder) == PICCOLO else [])
         git = ["git", "-C", copy, "-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"]
         for words in (["init", "--initial-branch=main"], ["add", "."], ["commit", "--message=All files"]):
             self.run_all(*git, *words)
