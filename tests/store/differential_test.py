@@ -352,6 +352,8 @@ class DifferentialTest(TwoServers):
                 server.call("ZADD", "equal", *(word for each in NAMES for word in ("0", each)))
         got = store.call(*words)
         expected = delete_if(redis, *words[1:]) if name == "delex" else redis.call(*words)
+        if name in ("zrank", "zrevrank") and len(words) == 4:  # since 7.2, Redis takes this word for a misspelt WITHSCORE
+            return self.assertEqual((got[0], expected[0]), ("-", "-"), words)
         if got[0] == expected[0] != "-":
             if name in ("ttl", "pttl", "expiretime", "pexpiretime") and min(got[1], expected[1]) > 0:
                 unit = 1000 if name[0] == "p" else 1
