@@ -116,7 +116,7 @@ def draw(root, title):
 def sample(command):
     with tempfile.TemporaryDirectory() as folder:
         data = str(Path(folder) / "perf.data")
-        record = ["perf", "record", "-q", "-F", "1999", "--call-graph", "dwarf,16384", "-o", data, "--", *command]
+        record = ["perf", "record", "-q", "-F", "999", "--call-graph", "dwarf,65528", "-o", data, "--", *command]
         try:
             subprocess.run(record, check=True, stdout=subprocess.DEVNULL)
             script = ["perf", "script", "--no-inline", "-i", data]
