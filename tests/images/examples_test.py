@@ -23,7 +23,7 @@ class Examples(ImageTest):
         self.assertGreaterEqual(found.split("shrunk to")[1].count("worker -> db: INSERT INTO payments"), 2, found)
         [bundle] = Path("found").glob("*/bundle.tar.zst")
         subprocess.run(["patch", "-p1", "-i", "fix.patch"], check=True)
-        self.expect(0, ["--seeds", "1..20"], "20 of 20 seeds passed", "check `@once payments`", **SLOW)
+        self.expect(0, ["--seeds", "1..20"], "all 20 seeds passed", "check `@once payments`", **SLOW)
         shutil.rmtree("images")
         shutil.rmtree(self.cache)
         self.expect(1, ["replay", str(bundle)], "failed `payments`", "same run", **SLOW)
