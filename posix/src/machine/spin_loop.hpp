@@ -36,6 +36,7 @@ class SpinLoop {
   // The same for a loop that counts; see counting_loop.hpp.
   CpuStop search_counting(CpuState& cpu, std::size_t most);
 
+  std::size_t length() const noexcept { return length_; }  // in instructions
   // The memory that the loop reads or writes.
   const std::vector<Range>& ranges() const noexcept { return ranges_; }
   // Whether the thread may leave the loop now.

@@ -151,7 +151,8 @@ CpuStop Computation::run_long() {
       note_long_run(next_note);
       next_note *= 4;
     }
-    if (used >= first_search) stop = search(search_length(++ticks));
+    if (used >= first_search)
+      stop = search(std::max(search_length(++ticks), std::exchange(last_loop_length_, 0)));
     if (stop.reason == CpuStop::Reason::stalled) stop = run_until_call(thread_.cpu);
   }
   return stop;
@@ -184,6 +185,7 @@ Task<void> Computation::let_others_run(CpuStop::Reason reason) {
   if (reason == CpuStop::Reason::spins) {
     co_await wait_for_memory();
     has_spun_ = true;
+    last_loop_length_ = loop_.length();
   } else {
     if (reason == CpuStop::Reason::yields) co_await pause(pauses_.next());
     slice_.resume(stopped_at, process_.env.clock.now());

@@ -72,6 +72,9 @@ class Computation {
   Duration end_of_slice_{0};  // the pause that is due
   SpinLoop loop_;
   bool has_spun_ = false;
+  // A thread often returns to its loop, and a long one would take many ticks to find again. Go's
+  // runtime interrupts a spinning thread every 100 microseconds.
+  std::size_t last_loop_length_ = 0;
   std::size_t yields_ = 0;  // in a row
   GrowingPause pauses_{first_pause};
 };
