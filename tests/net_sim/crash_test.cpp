@@ -33,7 +33,7 @@ TEST_CASE("the kernel of a killed process closes its streams with FIN") {
   CHECK(lab.world.open_sockets(server) == 0);
   CHECK(lab.world.live_connections() == 0);
   CHECK(lab.world.fault_counts()[FaultKind::crash].injected == 1);
-  CHECK(lab.world.fault_counts()[FaultKind::crash].observed == 1);
+  CHECK(lab.world.fault_counts()[FaultKind::crash].observed == 2);  // with the listener
 }
 
 TEST_CASE("the kernel of a killed process resets streams with unread data") {

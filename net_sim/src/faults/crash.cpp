@@ -11,7 +11,8 @@ InjectedFault Crash::apply(WorldImpl& world) const {
   for (const TcpEnd* const end : target.alive->ends) {
     if (end->state() != TcpEnd::State::dead) ++world.faults[kind].observed;
   }
-  world.faults[kind].observed += target.alive->datagram_sockets.size() +
+  world.faults[kind].observed += target.alive->listeners.size() +
+                                 target.alive->datagram_sockets.size() +
                                  target.alive->storage.open_files() +
                                  static_cast<std::size_t>(target.alive->files_in_use.use_count());
   world.end(target, true);

@@ -86,6 +86,14 @@ Task<void> has_open(Env& env, Lab* lab) {
   co_await env.clock.sleep_for(minutes(60));
 }
 
+TEST_CASE("a crash of an idle server is observed, because it closes the listener") {
+  Lab lab;
+  const ProcessId server = lab.run(lab.server, [&](Env& env) { return echoes(env, &lab); });
+  lab.world.at(at(seconds(1)), [&] { lab.world.kill(server); });
+  lab.run_for(seconds(2));
+  CHECK(lab.world.fault_counts()[FaultKind::crash].observed == 1);
+}
+
 TEST_CASE("a crash is observed once for each stream and socket that it closes") {
   Lab lab;
   lab.run(lab.server, [&](Env& env) { return echoes(env, &lab); });
