@@ -121,6 +121,12 @@ TEST_CASE("a fault without effect is only a warning unless the campaign is compl
   CHECK_THAT(text_of_run(head, run), contains_text("warning: hup had no effect"));
 }
 
+TEST_CASE("beside a failure, a fault without effect is only a warning") {
+  Report report = report_of({broken(4, "echo", false)});
+  report.head.demanded = report.head.faults;
+  CHECK_THAT(text_report(report), contains_text("warning: hup had no effect"));
+}
+
 TEST_CASE("a campaign fails if no seed finished") {
   Report report = report_of({});
   report.result.totals.runs = 0;

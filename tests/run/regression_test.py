@@ -100,7 +100,7 @@ class LostWrite(RunTest):
     def test_a_pass_needs_faults_with_an_effect(self):
         self.use_faults("0s fail syncs on db for 1s in files other.db")
         self.write("server.py", SERVER.replace('os.fsync(os.open(".", os.O_RDONLY))', ""))
-        self.expect(6, TEST, "disk-error had no effect")
+        self.assertEqual(self.expect(6, TEST, "disk-error had no effect in any run").count("had no effect"), 1)
         self.use_faults('power off db, back in 1ms at its next "renamed probe"')
         self.expect(6, TEST, 'no run reached the probe "renamed probe"')
 

@@ -84,9 +84,12 @@ int finish_run(const SingleRunFlags& flags, const ChosenWorld& chosen, const Cam
                const RunResult& run) {
   const auto& repro = chosen.scenario.repro;
   std::optional<ReproVerdict> verdict;
-  if (!flags.json && !flags.quiet) print_at_once(text_of_run(head, run));
-  if (repro && repro->seed == run.seed && !is_unfinished(run))
-    verdict = judge_repro(head, chosen, run, search_of(flags), flags.as_test);
+  const bool is_judged = repro && repro->seed == run.seed && !is_unfinished(run);
+  const std::optional<NearbyOptions> search = is_judged ? search_of(flags) : std::nullopt;
+  CampaignHead own_run = head;
+  if (search) own_run.demanded = FaultSet::none();  // the verdict judges the faults of all runs
+  if (!flags.json && !flags.quiet) print_at_once(text_of_run(own_run, run));
+  if (is_judged) verdict = judge_repro(head, chosen, run, search, flags.as_test);
   if (flags.json && !flags.quiet) print(json_of_run(head, run, verdict ? &*verdict : nullptr));
   if (!verdict) return exit_code_of_run(head, run);
   if (!flags.json && !flags.quiet) {
