@@ -52,8 +52,12 @@ class AddTest(Case):
         lines = ("enable_language(C)\nenable_testing()\npiccolo_add_test(NAME a COMMAND ordinary --verbose)\n"
                  "add_library(piccolo::sim INTERFACE IMPORTED)\nadd_library(helpers STATIC main.c)\n"
                  "add_executable(ordinary main.c)\ntarget_link_libraries(ordinary helpers m)\n")
-        self.project(lines)
-        self.expect(1, CONFIGURE, "`ordinary` does not link piccolo::sim")
+        for old, new in (("", ""), ("--verbose", "--level 3"), ("ordinary", "my_piccolo_test")):
+            self.project(lines.replace(old, new))
+            self.expect(1, CONFIGURE, "` does not link piccolo::sim")
+        for program in ("/opt/world", "$<TARGET_FILE:ordinary>"):
+            self.project(lines.replace("--verbose", program))  # it may be a launcher
+            self.expect(0, CONFIGURE)
         self.project(lines + "target_link_libraries(helpers PRIVATE piccolo::sim)")
         self.expect(0, CONFIGURE)
 
