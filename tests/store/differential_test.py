@@ -5,8 +5,9 @@ More seeds: SEEDS=100 SERVER=build/release/bin/store_bare_server python3 tests/s
 
 Redis' own tests are not part of this. The count in docs/internals/store-tests.md is for the files type/string, type/incr,
 type/hash, type/zset, keyspace, expire, multi, scan, scripting, pubsub and protocol of Redis 7.0.15, against one member, with
---singledb --ignore-encoding --ignore-digest --durable. The harness reconnects after a failed test, and sends no DEBUG and no
-settings of encodings. It skips functions, slow tests, and those that need replicas, several databases or their own server.
+--singledb --ignore-encoding --ignore-digest --durable. The harness reconnects after a failed test, and itself answers OK to
+DEBUG and to settings of encodings. It skips functions, slow tests, those of the protocol that need DEBUG, and those that need
+replicas, several databases or their own server.
 """
 
 import os
