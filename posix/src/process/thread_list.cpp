@@ -8,7 +8,7 @@
 #include "process/process_table.hpp"
 #include "process/program_name.hpp"
 
-namespace piccolo::posix::detail {
+namespace piccolo::posix {
 
 std::string describe_threads(Env& env) {
   constexpr std::size_t most = 24;
@@ -27,4 +27,4 @@ std::string describe_threads(Env& env) {
   return count > most ? text + fmt::format("\nand {} more threads", count - most) : text;
 }
 
-}  // namespace piccolo::posix::detail
+}  // namespace piccolo::posix

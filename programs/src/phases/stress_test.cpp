@@ -30,7 +30,7 @@ class StressTest final : public Observer {
         name_ + " ends", 5min, [this] { return has_ended_; },
         [this] {
           return "it is deadlocked, or needs a longer `--recovery-timeout`" +
-                 posix::detail::describe_threads(*env_);
+                 posix::describe_threads(*env_);
         });
   }
 
