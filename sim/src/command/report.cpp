@@ -191,7 +191,8 @@ std::string tell_probes(const RunTotals& totals) {
 std::string tell_shortfalls(const Report& report) {
   std::string text;
   for (const Shortfall& each : shortfalls(report)) {
-    const char* const label = each.fails ? "FAILED" : "warning";
+    // Beside a failed seed, a shortfall does not decide the result.
+    const char* const label = each.fails && report.result.failed == 0 ? "FAILED" : "warning";
     text += fmt::format("{}: {}\n", each.is_limit ? "simulator limit" : label, each.text);
   }
   return text;

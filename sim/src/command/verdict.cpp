@@ -134,7 +134,7 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
     // A program that never reads the wall clock has passed that test.
     if (kind == FaultKind::clock_step && !demanded) continue;
     if (head.strict || (demanded && is_whole(report))) {
-      to.push_back(shortfall_of(kind, totals, report.result.failed == 0));
+      to.push_back(shortfall_of(kind, totals, true));
     } else if (demanded || report.result.planned > 0) {
       // A single run rarely uses all random kinds, so there is no warning about them.
       ineffective.push_back(kind);

@@ -5,7 +5,7 @@
 namespace piccolo {
 
 const FaultRules crash_rules{.kind = FaultKind::crash,
-                             .needs = "a running node that has a socket or a file open",
+                             .needs = "a running node that has a stream or a datagram socket open",
                              .forms = {"kill {process}, restart in {for}"},
                              .draw = draw_one_process,
                              .inject = inject_on_subject<Crash>,
