@@ -20,8 +20,8 @@ function(piccolo_add_test)
     add_custom_target(piccolo_for_tests ALL)
     add_dependencies(piccolo_for_tests piccolo-run)
   endif()
-  # A launcher has the path of the program among its arguments, and is not checked.
-  if(arg_COMMAND MATCHES "^([^;]+)(;-[^;]*|;[^;/$]+)*$")
+  # A launcher has the program among its arguments, so only a target with options, and values that are not paths, is checked.
+  if(arg_COMMAND MATCHES "^([^;]+)(;-[^;]*(;[^;/$]+)?)*$")
     cmake_language(EVAL CODE "cmake_language(DEFER DIRECTORY [[${CMAKE_SOURCE_DIR}]]
       CALL piccolo_check_test_target [==[${call}]==] [==[${CMAKE_MATCH_1}]==])")
   endif()

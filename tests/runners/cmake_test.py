@@ -55,7 +55,7 @@ class AddTest(Case):
         for old, new in (("", ""), ("--verbose", "--level 3"), ("ordinary", "my_piccolo_test")):
             self.project(lines.replace(old, new))
             self.expect(1, CONFIGURE, "` does not link piccolo::sim")
-        for program in ("/opt/world", "$<TARGET_FILE:ordinary>"):
+        for program in ("world", "--run /opt/world", "--run $<TARGET_FILE:ordinary>"):
             self.project(lines.replace("--verbose", program))  # it may be a launcher
             self.expect(0, CONFIGURE)
         self.project(lines + "target_link_libraries(helpers PRIVATE piccolo::sim)")
