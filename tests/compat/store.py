@@ -61,6 +61,23 @@ def ask(member: int, *words: Word) -> Any:
     return ask_in_turn(member, words)[0]
 
 
+def describe_keys(member: int) -> dict[str, dict[str, Any]]:
+    """What the member has under each key. The order of a hash's fields and the spelling of a score do not matter."""
+    keys = sorted(ask(member, "KEYS", "*"))
+    facts = {name: ask_in_turn(member, *([command, key] for key in keys))
+             for name, command in [("type", "TYPE"), ("fence", "FENCE"), ("deadline", "PEXPIRETIME"), ("ttl", "PTTL")]}
+    reads: dict[str, list[Word]] = {"string": ["GET"], "hash": ["HGETALL"], "zset": ["ZRANGE", 0, -1, "WITHSCORES"]}
+    values = ask_in_turn(member, *([reads[kind][0], key, *reads[kind][1:]] for key, kind in zip(keys, facts["type"])))
+    facts["value"] = [digest(repr(_comparable(kind, value)).encode()) for kind, value in zip(facts["type"], values)]
+    return {key.hex(): {name: column[at] for name, column in facts.items()} for at, key in enumerate(keys)}
+
+
+def _comparable(kind: str, value: Any) -> Any:
+    if kind == "hash":
+        return sorted(zip(value[::2], value[1::2]))
+    return list(zip(value[::2], map(float, value[1::2]))) if kind == "zset" else value
+
+
 def info(member: int) -> dict[str, str]:
     """Empty if the member does not answer."""
     try:
@@ -74,6 +91,7 @@ class Store:
     """Member N has the data directory nN in `root`."""
 
     def __init__(self, piccolo: str, root: Path) -> None:
+        self.settings = 'log_bytes = 262144\nrequest_timeout = "30s"'  # of [store]
         self.piccolo, self.root = str(Path(piccolo).resolve()), root
         self.nodes: dict[int, subprocess.Popen[bytes]] = {}
 
@@ -81,7 +99,7 @@ class Store:
         hosts = ", ".join(f'"{address(each)}"' for each in members)
         (self.root / f"n{member}.toml").write_text(
             f'[discovery]\nhosts = [{hosts}]\nbind_host = "127.0.0.1"\nbind_port = {BASE_PORT + member}\n'
-            f'[store]\nfolder = "n{member}"\nclient_port = {client_port(member)}\nlog_bytes = 262144\n')
+            f'[store]\nfolder = "n{member}"\nclient_port = {client_port(member)}\n{self.settings}\n')
         return f"n{member}.toml"
 
     def start(self, member: int, members: list[int]) -> None:

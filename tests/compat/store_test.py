@@ -1,15 +1,16 @@
 """store_test.py PICCOLO: the data directories and backups of all releases open with their whole content."""
 
 import json
-import subprocess
+import shutil
 import sys
 import unittest
 from pathlib import Path
 
-from store import address, ask, digest, temporary_store
+from store import address, ask, describe_keys, digest, info, temporary_store
 
 PICCOLO = sys.argv[1]
-ARCHIVES = sorted(Path(__file__).resolve().parent.glob("*/samples/store.tar.gz"))
+ARCHIVES = sorted(Path(__file__).resolve().parent.glob("*/samples/store.tar.?z"))
+TTL_TOLERANCE = 600_000  # ms. The store's time stands still while no member runs, so the date does not matter.
 
 
 class StoreTest(unittest.TestCase):
@@ -17,12 +18,33 @@ class StoreTest(unittest.TestCase):
         self.assertTrue(ARCHIVES)
         for archive in ARCHIVES:
             with self.subTest(archive.parts[-3]), temporary_store(PICCOLO) as store:
-                subprocess.run(["tar", "xf", archive, "--no-same-owner"], cwd=store.root, check=True)
+                shutil.unpack_archive(archive, store.root)
                 check(store, json.loads((store.root / "expected.json").read_text()))
 
-    def assert_content(self, member, expected, part):
+    def assert_keys(self, member, keys, is_restored):
+        found = describe_keys(member)
+        self.assertEqual(found.keys(), keys.keys())
+        for key, then in keys.items():
+            now, name = found[key], bytes.fromhex(key)
+            self.assertAlmostEqual(now["ttl"], then["ttl"], delta=TTL_TOLERANCE, msg=name)
+            self.assertGreaterEqual(now["fence"], then["fence"], name)
+            for fact in ["type", "value", "deadline"] + ["fence"] * (not is_restored):
+                self.assertEqual(now[fact], then[fact], (name, fact))
+
+    def assert_writes_work(self, member, highest_fence):
+        for source, write in [("early:3:odd-hash", ["HSET", "copy", "new", 1]), ("early:3:odd-zset", ["ZADD", "copy", 1, "new"])]:
+            self.assertEqual([ask(member, "COPY", source, "copy"), ask(member, *write)], [1, 1])
+            self.assertGreater(ask(member, "FENCE", "copy"), highest_fence)
+            ask(member, "DEL", "copy")
+
+    def assert_content(self, member, expected, part, is_restored=False):
+        """Later samples describe each key fully. Earlier ones have the values of strings, and only count other keys."""
         for request, reply in expected.get(f"{part} replies", []):
             self.assertEqual(ask(member, *request), reply.encode() if isinstance(reply, str) else reply, request)
+        if f"{part} keys" in expected:
+            self.assert_keys(member, expected[f"{part} keys"], is_restored)
+            self.assert_writes_work(member, expected["highest fence"])
+            return
         self.assertEqual(ask(member, "DBSIZE"), len(expected[part]) + expected.get(f"{part} collections", 0))
         for key, described in expected[part].items():
             value = ask(member, "GET", bytes.fromhex(key))
@@ -38,18 +60,34 @@ class StoreTest(unittest.TestCase):
             for member in members:  # only the leader answers from its own data
                 store.administer(member, "member", "lead", address(member))
                 self.assert_content(member, expected, "store")
+                self.assertEqual(info(member)["data"], "ok")
+            self.assertNotIn("Repairing", store.logs())  # that would hide files which cannot be read
             status = json.loads(store.administer(members[0], "status", "--json"))
             self.assertEqual(sorted(row["address"] for row in status["members"]), [address(member) for member in members])
             self.assertEqual(ask(members[0], "INCR", "new"), opening)
-            expected["store"][b"new".hex()] = digest(b"1")
-            for member in members:
+            if "store keys" not in expected:
+                expected["store"][b"new".hex()] = digest(b"1")
+            else:
+                expected["store keys"][b"new".hex()] = describe_keys(members[0])[b"new".hex()]
+                if opening == 2:
+                    self.check_new_member(store, expected)
+            for member in list(store.nodes):
                 store.stop(member)
 
+    def check_new_member(self, store, expected):
+        store.start(4, [*expected["members"], 4])
+        for action in ("add", "lead"):
+            store.administer(expected["members"][0], "member", action, address(4))
+        self.assert_content(4, expected, "store")
+
     def check_backup(self, store, expected):
-        store.run("restore", "backup", "-c", store.configure(5, [5]))
-        store.start(5, [5])
-        store.wait_until_settled()
-        self.assert_content(5, expected, "backup")
+        sources = [(5, "backup", "backup")] + [(6, "n2", "store")] * ("store keys" in expected)
+        for member, source, part in sources:
+            store.run("restore", source, "-c", store.configure(member, [member]))
+            store.start(member, [member])
+            store.wait_until_settled()
+            self.assert_content(member, expected, part, is_restored=True)
+            store.stop(member)
 
     def test_data_directories(self):
         self.for_each_archive(self.check_directories)

@@ -1,18 +1,22 @@
-"""write_store.py COMMIT PICCOLO: writes COMMIT/samples/store.tar.gz with the `piccolo` of that commit.
+"""write_store.py COMMIT PICCOLO: writes COMMIT/samples/store.tar.xz with the `piccolo` of that commit.
 
 The archive has the data directories n1, n2 and n3, `backup`, and their content in expected.json. Each directory has a snapshot
 and later entries: of several terms, with all kinds of writes and with changes of the members. n3 got its snapshot from a
-leader. n2 ends with SIGKILL. Both the snapshots and the entries have deadlines, fencing numbers, scripts that meet a limit, and,
-from data version 3 on, hashes and sorted sets."""
+leader. n2 ends with SIGKILL. Both the snapshots and the entries have deadlines, fencing numbers, scripts, hashes and sorted sets.
+The entries also have requests that fail at a limit."""
 
 import hashlib
 import json
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
-from store import ErrorReply, Store, Word, address, ask, ask_in_turn, digest, encode, info, temporary_store
+from store import ErrorReply, Store, Word, address, ask, ask_in_turn, describe_keys, encode, temporary_store
+from write_requests import Writer
+
+Replies = list[tuple[list[str], Any]]  # requests, and the replies that they must get later
 
 
 def pattern(size: int, text: bytes) -> bytes:
@@ -20,11 +24,10 @@ def pattern(size: int, text: bytes) -> bytes:
 
 
 class Data:
-    """Writes to the store, and knows what it must contain."""
+    """Writes to the store, and knows which strings it must contain."""
 
     def __init__(self) -> None:
         self.values: dict[bytes, bytes] = {}
-        self.collections = 0
 
     def do(self, *words: Word, **changes: bytes) -> None:
         reply = ask(1, *words)
@@ -41,9 +44,6 @@ class Data:
             self.put(prefix + key, value)
         for size in (63, 64, 127, 128, 16383, 16384, 65537):  # around the sizes at which a length takes another byte
             self.put(prefix + b"size%d" % size, pattern(size, b"%d." % size))
-
-    def described(self) -> dict[str, str]:
-        return {key.hex(): digest(value) for key, value in self.values.items()}
 
 
 def write_until_compacted(store: Store, data: Data) -> None:
@@ -77,8 +77,7 @@ def write_all_commands(store: Store, data: Data) -> None:
     del data.values[b"key:07"], data.values[b"key:08"]
 
 
-def write_version_2(data: Data, prefix: str) -> list[tuple[list[str], Any]]:
-    """Returns requests, and the replies that they must get later."""
+def write_version_2(data: Data, prefix: str) -> Replies:
     lease, lock, gone, text = (prefix + name for name in ("lease", "lock", "gone", "text"))
     data.do("SET", lease, "held", "EX", 10**9, **{lease: b"held"})
     data.do("SET", lock, "mine", "NX", "PXAT", 4_000_000_000_000)
@@ -90,15 +89,11 @@ def write_version_2(data: Data, prefix: str) -> list[tuple[list[str], Any]]:
     executed = ask_in_turn(1, ["MULTI"], ["APPEND", text, "d"], ["EXEC"])
     assert executed[-1] == [3], executed
     data.values[text.encode()] = b"acd"
-    requests = [["PEXPIRETIME", lease], ["PEXPIRETIME", lock], ["FENCE", lock], ["FENCE", text],
-                ["EVALSHA", hashlib.sha1(script.encode()).hexdigest(), "1", text]]
-    replies = [ask(1, *request) for request in requests]
-    assert all(isinstance(reply, int) and reply > 0 for reply in replies), replies
-    return list(zip(requests, replies))
+    return [(["EVALSHA", hashlib.sha1(script.encode()).hexdigest(), "1", text], 3)]
 
 
-def write_scripts_that_meet_a_limit(data: Data, prefix: str) -> None:
-    """In data version 2, what they leave depends on the cost of each step, and on Lua's addresses. Later, they leave nothing."""
+def write_scripts_that_meet_a_limit(prefix: str) -> None:
+    """They leave nothing."""
     loop = "local t = {{}} for i = 1, 1e9 do {} redis.call('SET', KEYS[1], i) end"
     for number, script in enumerate([
         loop.format(""),
@@ -110,57 +105,73 @@ def write_scripts_that_meet_a_limit(data: Data, prefix: str) -> None:
     ]):
         key = f"{prefix}halfway{number}"
         assert "limit" in ask(1, "EVAL", script, 1, key)
-        if (left := ask(1, "GET", key)) is not None:
-            data.values[key.encode()] = left
-        assert (left is not None) == (info(1)["data_version"] == "2")
+        assert ask(1, "GET", key) is None
 
 
-def write_version_3(data: Data, prefix: str) -> list[tuple[list[str], Any]]:
-    """Like `write_version_2`."""
-    if info(1)["data_version"] == "2":
-        return []
-    fields, scores = prefix + "hash", prefix + "sorted"
-    data.do("HSET", fields, "b", "1", "a", "x" * 200)
-    data.do("EVAL", "redis.call('HINCRBY', KEYS[1], 'b', 2) redis.call('PEXPIREAT', KEYS[1], 4e12)", 1, fields)
-    data.do("ZADD", scores, "2.5", "b", "-inf", "c", "2.5", "a")
-    data.collections += 2
-    requests = [["HGET", fields, "a"], ["HGET", fields, "b"], ["PEXPIRETIME", fields],
-                ["ZRANK", scores, "b"], ["ZSCORE", scores, "c"]]
-    return list(zip(requests, ["x" * 200, "3", 4 * 10**12, 2, "-inf"]))
+def start_from_a_backup(store: Store) -> None:
+    """A restored store has large fencing numbers."""
+    store.start(0, [0])
+    store.wait_until_settled()
+    ask_in_turn(0, ["HSET", "flushed", "a", 1], ["FLUSHALL"], ["ZADD", "restored", 1, "a"], ["EXPIRE", "restored", 10**9])
+    store.administer(0, "backup", "-o", "backup")
+    store.stop(0)
+    shutil.rmtree(store.root / "n0")
+    store.run("restore", "backup", "-c", store.configure(0, [0]))
+    store.start(0, [0])
+    store.wait_until_settled()
+    for member in (1, 2):
+        store.start(member, [0, 1, 2])
+        store.administer(0, "member", "add", address(member))
+
+
+def write_new_kinds(data: Data, prefix: str) -> Replies:
+    writer = Writer(prefix + ":3")
+    writer.write_all_kinds()
+    return write_version_2(data, prefix + ":") + [(["EVALSHA", sha, "0"], reply) for sha, reply in writer.scripts.items()]
+
+
+def checked_keys(data: Data) -> dict[str, dict[str, Any]]:
+    for key, value in data.values.items():
+        assert ask(1, "GET", key) == value, key
+    return describe_keys(1)
+
+
+def fill(store: Store) -> dict[str, Any]:
+    """Returns the content of expected.json."""
+    data = Data()
+    start_from_a_backup(store)
+    early = write_new_kinds(data, "early")
+    write_until_compacted(store, data)
+    store.administer(1, "backup", "-o", "backup")
+    in_backup = checked_keys(data)
+    store.start(3, [0, 1, 2, 3])
+    store.administer(1, "member", "add", address(3))
+    store.administer(1, "member", "lead", address(2))
+    store.administer(1, "member", "remove", address(0))
+    store.stop(0, kill=False)
+    late = write_new_kinds(data, "late")  # member 1 forwards these
+    write_scripts_that_meet_a_limit("late:")
+    write_all_commands(store, data)
+    Writer("late:3").write_at_limits()
+    _, highest_fence, _ = ask_in_turn(1, ["SET", "deleted", 1], ["FENCE", "deleted"], ["DEL", "deleted"])
+    return {"members": [1, 2, 3], "store keys": checked_keys(data), "backup keys": in_backup, "highest fence": highest_fence,
+            "store replies": early + late, "backup replies": early}
 
 
 def main(commit: str, piccolo: str) -> None:
-    data = Data()
     with temporary_store(piccolo) as store:
-        for member in (0, 1, 2):
-            store.start(member, [0, 1, 2])
-        store.wait_until_settled()
-        data.do("SET", "flushed", 1)
-        data.do("FLUSHALL")
-        early = write_version_2(data, "early:") + write_version_3(data, "early:")
-        write_until_compacted(store, data)
-        store.administer(1, "backup", "-o", "backup")
-        in_backup, collections_in_backup = data.described(), data.collections
-        store.start(3, [0, 1, 2, 3])
-        store.administer(1, "member", "add", address(3))
-        store.administer(1, "member", "lead", address(2))
-        store.administer(1, "member", "remove", address(0))
-        store.stop(0, kill=False)
-        late = write_version_2(data, "late:") + write_version_3(data, "late:")
-        write_scripts_that_meet_a_limit(data, "late:")
-        write_all_commands(store, data)
+        store.settings = 'log_bytes = 4194304\nrequest_timeout = "30s"\nleader_timeout = "3s"'
+        (store.root / "expected.json").write_text(json.dumps(fill(store)))
         store.wait_until_settled()
         for member in (2, 3, 1):
             store.stop(member, kill=member == 2)
         assert "Sending a snapshot" in store.logs()
-        assert all(any((store.root / f"n{member}/snapshots").iterdir()) for member in (1, 2, 3))
-        expected = {"members": [1, 2, 3], "store": data.described(), "backup": in_backup,
-                    "store collections": data.collections, "backup collections": collections_in_backup,
-                    "store replies": early + late, "backup replies": [each for each in early if each[0][0] != "FENCE"]}
-        (store.root / "expected.json").write_text(json.dumps(expected))
-        archive = Path(__file__).resolve().parent / commit / "samples/store.tar.gz"
+        for member in (1, 2, 3):  # the late requests must be replayed
+            snapshots = b"".join(file.read_bytes() for file in (store.root / f"n{member}/snapshots").iterdir())
+            assert b"early:" in snapshots and b"late:" not in snapshots
+        archive = Path(__file__).resolve().parent / commit / "samples/store.tar.xz"
         archive.parent.mkdir(exist_ok=True)
-        subprocess.run(["tar", "czf", archive, "--owner=0", "--group=0", "--numeric-owner",
+        subprocess.run(["tar", "cJf", archive, "--owner=0", "--group=0", "--numeric-owner",
                         "n1", "n2", "n3", "backup", "expected.json"], cwd=store.root, check=True)
 
 
