@@ -36,7 +36,7 @@ if(PICCOLO_SANITIZE)
 endif()
 
 # Debian's Python, because only that has Debian's bindings of libclang.
-piccolo_command_test("compat:released headers have no new names"
+piccolo_command_test("compat:released headers have the same names"
   COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/names_test.py EXIT_CODE 0 OUTPUT "\nOK")
 
 compat_program(compat_world_faults world_faults.cpp piccolo::compat)
@@ -52,10 +52,17 @@ if(TARGET piccolo_posix)
   set(libraries piccolo::compat_sim piccolo::program_file)
   compat_release(70d03fb api own_programs)
   target_link_libraries(compat_70d03fb_api PRIVATE piccolo::posix piccolo::net_real piccolo::node_world)
-  compat_test("flags and check lines of 70d03fb" run_test.py 70d03fb piccolo=$<TARGET_FILE:piccolo>
-    piccolo-run=$<TARGET_FILE:piccolo-run>)
+
+  compat_release(bbf188f)
+  compat_test("a project of bbf188f with the installed package" installed_test.py bbf188f ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR}
+    -GNinja -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} "-DCMAKE_PREFIX_PATH=${CMAKE_PREFIX_PATH}")
+  foreach(commit IN ITEMS 70d03fb bbf188f)
+    compat_test("flags and check lines of ${commit}" run_test.py ${commit} piccolo=$<TARGET_FILE:piccolo>
+      piccolo-run=$<TARGET_FILE:piccolo-run>)
+  endforeach()
 endif()
 
 compat_test("data directories and backups" store_test.py $<TARGET_FILE:piccolo>)
+set_tests_properties("compat:data directories and backups" PROPERTIES COST 30)
 compat_test("a project links the same targets" project_test.py ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR}
   -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} "-DCMAKE_PREFIX_PATH=${CMAKE_PREFIX_PATH}")

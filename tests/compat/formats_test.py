@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 import tarfile
 import unittest
 from pathlib import Path
@@ -9,6 +10,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 BINARY = r"piccolo (\w+) +(\d{3})"  # the first 16 bytes of a file
+BUNDLE_READER = "programs/bundle/src/bundle.cpp"
 JSON_WRITERS = {"campaign": "sim/src/command/campaign_log.cpp", "run": "sim/src/trace/export/jsonl_write.cpp"}
 
 
@@ -19,15 +21,19 @@ def formats_in_source():
             formats.update((name, int(version)) for name, version in re.findall(f'"{BINARY}"', source.read_text()))
     for name, source in JSON_WRITERS.items():
         formats.update((name, int(version)) for version in re.findall(r'"format"[,:] ?(\d+)', (ROOT / source).read_text()))
+    formats.update(("bundle", int(version)) for version in re.findall(r'version != "(\d+)"', (ROOT / BUNDLE_READER).read_text()))
     return formats
 
 
 def formats_in_samples():
     formats = set()
-    for path in HERE.glob("*/samples/*.tar.gz"):
+    for path in HERE.glob("*/samples/*.tar.[gx]z"):
         with tarfile.open(path) as archive:
             heads = [archive.extractfile(member).read(16).decode("latin-1") for member in archive if member.isfile()]
         formats.update((found[1], int(found[2])) for head in heads if (found := re.fullmatch(BINARY, head)))
+    for path in HERE.glob("*/samples/*.tar.zst"):
+        index = subprocess.run(["tar", "xOf", path, "index"], capture_output=True, check=True).stdout
+        formats.add(("bundle", int(re.match(rb"piccolo bundle (\d+)\n", index)[1])))
     for path in HERE.glob("*/samples/*.jsonl"):
         if not path.name.endswith(".read.jsonl"):  # those have only the first line
             head = json.loads(path.read_text().partition("\n")[0])

@@ -65,12 +65,23 @@ def new_names(then: Contents, now: Contents) -> dict[str, list[str]]:
     return dict(found)
 
 
+def lost_names(then: Contents, now: Contents) -> list[str]:
+    """Each name of a released header that no header declares any more. Users must not include the headers of `detail`."""
+    released = {word for header, words in then.items() if "/detail/" not in header for word in words if word.startswith("::")}
+    return sorted(released.difference(*now.values()))
+
+
+def released_headers(directory: Path) -> list[str]:
+    """Without the adapters, each of which needs its test framework."""
+    return [header for header in (directory / "headers.txt").read_text().split() if "/adapters/" not in header]
+
+
 def read(path: Path) -> Contents:
     return {file: set(words) for file, *words in map(str.split, path.read_text().splitlines())}
 
 
 def main(commit: str, directory: str) -> None:
-    contents = parse((HERE / commit / "headers.txt").read_text().split(), [Path(directory).resolve()])
+    contents = parse(released_headers(HERE / commit), [Path(directory).resolve()])
     lines = [" ".join([file, *sorted(contents[file])]) + "\n" for file in sorted(contents)]
     (HERE / commit / "names.txt").write_text("".join(lines))
 

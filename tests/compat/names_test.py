@@ -1,22 +1,26 @@
-"""A released header gains no name in a released namespace: after `using namespace piccolo`, it could collide with a user's."""
+"""Released names stay, and a released header gains none in a released namespace.
+
+After `using namespace piccolo`, a new name could collide with a user's."""
 
 import tempfile
 import unittest
 from pathlib import Path
 
-from names import HERE, new_names, parse, read
+from names import HERE, lost_names, new_names, parse, read, released_headers
 
 ROOT = HERE.parent.parent
 
 
 class NamesTest(unittest.TestCase):
-    def test_released_headers_have_no_new_names(self):
+    def test_released_headers_have_the_same_names(self):
         directories = [each for pattern in ("*/include", "*/*/include") for each in ROOT.glob(pattern)
                        if not each.is_relative_to(ROOT / "build")]
         releases = list(HERE.glob("*/names.txt"))
         self.assertTrue(releases)
-        for names in releases:
-            found = new_names(read(names), parse(names.with_name("headers.txt").read_text().split(), directories))
+        now = parse(sorted({header for names in releases for header in released_headers(names.parent)}), directories)
+        for then in map(read, releases):
+            self.assertEqual(lost_names(then, now), [], "keep each released name, if need be in compat/")
+            found = new_names(then, now)
             lines = [f"{name} is new in {', '.join(headers[:4])}" for name, headers in sorted(found.items())]
             if lines:
                 self.fail("\n".join(["use a nested namespace, or a header that no released header includes:", *lines]))

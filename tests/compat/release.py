@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, Iterator
 
 HERE = Path(__file__).resolve().parent
-_SHARD_VARIABLES = re.compile("SHARD|^SLURM_ARRAY|^CI_NODE|^JOB_COMPLETION")
+_HIDDEN_VARIABLES = re.compile("SHARD|^SLURM_ARRAY|^CI_NODE|^JOB_COMPLETION|^PICCOLO_OUT$|^COMPOSE_|^WORD$|^MERGED$")
 
 
 class Workspace:
@@ -20,28 +20,30 @@ class Workspace:
         (self.path / "bin").mkdir()
         for name, _, path in (program.partition("=") for program in programs):
             (self.path / "bin" / name).symlink_to(Path(path).resolve())
-        self.environment = {name: value for name, value in os.environ.items() if not _SHARD_VARIABLES.search(name)}
+        self.environment = {name: value for name, value in os.environ.items() if not _HIDDEN_VARIABLES.search(name)}
         self.environment["PATH"] = f"{self.path}/bin:/usr/bin:/bin"
+        self.environment["PICCOLO_IMAGE_CACHE"] = f"{directory}/images"
 
     def run(self, command: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(command, shell=True, cwd=self.path, env=self.environment, stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, errors="replace", timeout=120, check=False)
 
-    def run_list(self, name: str) -> list[str]:
-        """Runs the lines of a file, each with its expected result first, and returns the problems.
+    def parses(self, command: str) -> bool:
+        """Appends an unknown option, which must be the only one that is refused: so nothing runs, and no socket is opened."""
+        done = self.run(command + " --unknown")
+        errors = re.sub(r"(?m)^warning: .*", "", done.stderr)
+        named = set(re.findall(r"(?<![\w-])--?[a-z][a-z-]*", errors))
+        return done.returncode == 2 and named - {"--help", "--help-all"} == {"--unknown"}
 
-        A number is the exit code. `parses` appends an unknown option, which must be the only one that is refused:
-        so nothing runs, and no socket is opened."""
+    def run_list(self, name: str) -> list[str]:
+        """Runs the lines of a file, and returns the problems. Each line begins with its exit code, or with `parses`."""
         lines = [line for line in (self.path / name).read_text().splitlines() if line and not line.startswith("#")]
         problems = [] if lines else [f"{name} has no commands"]
         for expected, _, command in (line.partition(" ") for line in lines):
             if expected == "parses":
-                done = self.run(command + " --unknown")
-                works = done.returncode == 2 and set(re.findall(r"--[a-z-]+", done.stderr)) - {"--help"} == {"--unknown"}
-            else:
-                done = self.run(command)
-                works = done.returncode == int(expected)
-            if not works:
+                if not self.parses(command):
+                    problems.append(f"{command}: an option is refused")
+            elif (done := self.run(command)).returncode != int(expected):
                 problems.append(f"{command}: exit code {done.returncode}, expected {expected}\n{done.stdout[-500:]}{done.stderr}")
         return problems
 

@@ -16,9 +16,9 @@ def script(text):
     return "; ".join(f"echo {shlex.quote(each)}" if each.startswith("@") else each for each in text.split("; "))
 
 
-def scenario(first, second="", final=""):
+def scenario(first, second="", final="", key=""):
     text = f"final = {json.dumps(script(final))}\n" if final else ""
-    text += 'duration = "2s"\n[node.n]\nrun = "sleep 1000"\n'
+    text += f'{key}\nduration = "2s"\n[node.n]\nrun = "sleep 1000"\n'
     for name, delay, commands in (("a", 0.1, first), ("b", 0.5, second)):
         if commands:
             text += f"[client.{name}]\nrun = {json.dumps(f'sleep {delay}; {script(commands)}; exec sleep 1000')}\n"
@@ -35,14 +35,15 @@ class RunTest(unittest.TestCase):
         return [[cell.strip() for cell in line.split(separator)] for line in lines]
 
     def test_flags(self):
-        """A flag that takes a value ends with `=`. One that is no longer listed moves to commands.txt, as a `parses` line."""
+        """A flag that takes a value ends with `=`. One that is no longer listed must still be accepted."""
         listed = {
             command["command"]: {name + "=" * bool(option["value"]) for option in command["options"] for name in option["names"]}
             for program in ("piccolo", "piccolo-run")
             for command in json.loads(self.workspace.run(f"{program} --generate json").stdout)
         }
         for command, flags in self.rows("flags.txt", ":"):
-            self.assertEqual(set(flags.split()) - listed[command], set(), command)
+            for flag in sorted(set(flags.split()) - listed[command]):
+                self.assertTrue(self.workspace.parses(f"{command} {flag.replace('=', ' 1')}"), f"{command} {flag}")
 
     def test_check_lines(self):
         for code, invariant, *programs in self.rows("checks.txt", "|"):

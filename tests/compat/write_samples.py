@@ -2,11 +2,15 @@
 
 It also shows that these programs accept COMMIT/commands.txt. Run it once for a release: its samples never change."""
 
+import re
 import shutil
 import sys
 import tempfile
 
 from release import HERE, Workspace
+
+# These depend on what happens in a run, which a later release can change.
+_NOT_PROMISED = re.compile(r"\.(counters|sometimes|probes)\.|warnings|never_bit|without_effect|not_tested")
 
 
 def main(commit: str, programs: list[str]) -> None:
@@ -17,7 +21,7 @@ def main(commit: str, programs: list[str]) -> None:
         if problems:
             sys.exit("\n".join(problems))
         shutil.copytree(workspace.path / "samples", HERE / commit / "samples", dirs_exist_ok=True)
-        keys = workspace.json_keys()
+        keys = {key for key in workspace.json_keys() if not _NOT_PROMISED.search(key)}
     typed = {key.rpartition(" ")[0] for key in keys}  # these need no line without the type
     (HERE / commit / "keys.txt").write_text("".join(f"{key}\n" for key in sorted(keys - typed)))
 
