@@ -11,7 +11,7 @@ CLIENTS, STEPS = 2, 300
 with open("release", encoding="utf-8") as file:
     HAS_SCRIPTS = file.read().strip() != "b283275"
 NEW_COMMAND = "HSET {0} field value" if HAS_SCRIPTS else "SET {0} {0} EX 100000"
-NEW_IN_INFO = "\nmax_request_bytes:"
+NEW_IN_INFO = "\nmax_request_bytes:"  # a member with this line has NEW_COMMAND, and so counts as new
 
 
 class ErrorReply(OSError):
