@@ -57,7 +57,7 @@ Long tests of the simulator:
 Long tests of the store:
   test-store [SECONDS]     inject faults into real members, then cut the power of their disks; each
                            part runs for SECONDS (default: 60) (root)
-  test-upgrade             upgrade stores of 0.1.0 and 0.2.0 member by member, under faults
+  test-upgrade             upgrade a store of each release member by member, under faults
   test-clients             use Redis libraries on a real and a simulated store that fails (conda)
   explore [--planted]      search the states of the consensus code for bugs, with 2 GB of memory;
                            --planted checks that the search finds known bugs
