@@ -119,7 +119,7 @@ class Installed(UserProject):
             self.assertNotRegex(file.read_text(encoding="utf-8"), rf"/usr/(lib|include)/\w+-|{re.escape(str(PICCOLO))}/", file)
 
     def test_it_satisfies_all_earlier_versions(self):
-        for version in ("", "0.1", "0.1.0", "0.2", "0.3"):
+        for version in ("", "0.1", "0.1.0", "0.2", "0.3", "0.4"):
             self.configure(HEAD + f"find_package(piccolo {version} REQUIRED)\n" * 2, self.path)
         self.assertIn("compatible", self.configure(f"{HEAD}find_package(piccolo 99 REQUIRED)\n", self.path, code=1))
 
