@@ -51,7 +51,8 @@ function(piccolo_optimise_less target)
     endif()
   endif()
   foreach(unit IN LISTS arg_UNITS_OF)
-    if(PICCOLO_UNITY)  # options of a source itself would take it out of its unit
+    get_source_file_property(is_separate ${unit} SKIP_UNITY_BUILD_INCLUSION)
+    if(PICCOLO_UNITY AND NOT is_separate)  # options of a source itself would take it out of its unit
       get_source_file_property(group ${unit} UNITY_GROUP)
       set(unit ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/Unity/unity_${group}_cxx.cxx)
     endif()

@@ -1,6 +1,7 @@
 # Chooses the components that can be built on this machine, and has the functions that define them.
 include(${CMAKE_CURRENT_LIST_DIR}/compile_time.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/dependencies.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/edited_sources.cmake)
 
 # In the order of their dependencies.
 set(piccolo_libraries core config os net_real net_sim sim posix program_file compose programs image bundle node echo_world raft store node_world compat compat_sim)
@@ -96,6 +97,7 @@ function(piccolo_in_pieces target)
       set_source_files_properties(${word} PROPERTIES UNITY_GROUP ${piece})
     endif()
   endforeach()
+  piccolo_separate_edited_sources(${target})
   # What is in a source's own namespace, g++ takes for something that other sources might see.
   target_compile_options(${target} PRIVATE
     $<$<AND:$<BOOL:${PICCOLO_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>)
