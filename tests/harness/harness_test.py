@@ -88,7 +88,7 @@ class Skips(unittest.TestCase):
 
     def test_a_skip_inside_a_passing_test_is_refused(self):
         self.assert_refused(self.check("sh", "-c", "seq 9999 && echo skipped: no root"), "no root")
-        script = "from unittest import *\nclass A(TestCase):\n def test_a(s): s.skipTest('')\n def test_b(s): pass\nmain()"
+        script = "import unittest as u\nclass A(u.TestCase):\n def test_a(s): s.skipTest('')\n def test_b(s): pass\nu.main()"
         self.assert_refused(self.check(sys.executable, "-c", script), "skipped=1")
         self.assert_refused(self.check("echo", "# skipped 2"), "skipped 2")
 
