@@ -2,6 +2,8 @@
 # shellcheck disable=SC2154 # the lists of components and presets are those of dev
 # The text of `./dev help`. `dev` reads this file. tests/harness/dev_help_test.py checks that it is complete, and fits in 100 columns.
 
+word_list() { fold -s -w 70 <<<"$1" | sed 's/ *$//; s/^/                             /'; }
+
 usage() {
     cat <<TEXT
 Usage: ./dev COMMAND [ARGUMENT...]
@@ -12,9 +14,12 @@ or with sudo. Commands marked (root) need root; those marked (conda) need microm
 Every day:
   run                      build piccolo-run, find a write that Redis loses, and shrink the failure;
                            replaces build/demo
-  test [COMPONENT]         build and run all tests with g++, or only those of one component:
-$(fold -s -w 70 <<<"${components[*]}" | sed 's/ *$//; s/^/                             /')
-  lint                     check the project's rules, links and formatting, and run the linters
+  test [COMPONENT...]      build and run the tests of these components with g++. By default:
+$(word_list "$(components_except "${second_tier[@]}" | xargs)")
+  test --rest | --all      the tests of the other components, or all tests. The others are:
+$(word_list "${second_tier[*]}")
+  lint [--all]             check the project's rules, links and formatting, and run the linters on
+                           the files that have changed since they last passed, or on all files
   build [PRESET]           build a CMake preset (default: dev): ${presets[*]}
   examples                 build the examples in build/release/bin, without the tests
   install [DIR]            install the programs and libraries in DIR (default: /usr/local)
@@ -23,24 +28,26 @@ $(fold -s -w 70 <<<"${components[*]}" | sed 's/ *$//; s/^/                      
   help                     print this help
 
 The other steps of CI (.ci/run):
+  budget [--update]        compare instruction counts with bench/budget; --update saves new counts
+  lint-workflows           check the GitHub workflows with actionlint (conda)
+  test-long --next         run the slice of the long checks that has waited longest. The slices:
+$(word_list "${slices[*]}")
+  test-long [NAME...]      run these long checks. By default, all slices and also (root, conda):
+$(word_list "${beyond_ci[*]}")
+
+Sanitizers:
   test-sanitizers          run all but the slow tests with clang++ under ASan and UBSan, and compare
                            trace hashes with those of g++
   test-threads             run the tests of real sockets, files and nodes under ThreadSanitizer
-  budget [--update]        compare instruction counts with bench/budget; --update saves new counts
-  lint-workflows           check the GitHub workflows with actionlint (conda)
 
 Packages and platforms:
   package [tarball]        build the tarball and Debian packages in build/packages, or the tarball
   test-install [HOW]       use Piccolo on an empty Debian. HOW is 'packages' (with the tarball) or
-                           'fetch' (FetchContent); by default, both. CI runs 'packages' (root)
+                           'fetch' (FetchContent); by default, both (root)
   test-debian13 [COMMAND]  run a command of ./dev on a Debian 13 in build/debian13. By default: run,
                            test and test-install, then compare trace hashes with this Debian (root)
 
 Long tests of the simulator:
-  test-long                run 10,000 seeds of the echo cluster and of each correct world of the
-                           zoo; compile each source by itself; run all but the slow tests with
-                           clang++, and the long ones under sanitizers; run test-upgrade and
-                           test-clients (conda)
   gallery [CASE...]        find the bugs of docs/guide/gallery.md, and run their controls; --replay
                            only replays the repro files, and --update writes them again
   test-bundles [CASE...]   replay a bundle of each gallery case on an empty Debian 12 and 13 (root)

@@ -16,7 +16,7 @@ function(piccolo_add_test_directories)
   foreach(directory IN LISTS ARGN)
     # Only these two cannot be configured without packages of their own.
     if(directory MATCHES "^(runners|store_real)$" AND PICCOLO_TEST_COMPONENT
-        AND NOT PICCOLO_TEST_COMPONENT IN_LIST ${directory}_components)
+        AND NOT ${directory}_components IN_LIST PICCOLO_TEST_COMPONENT)
       continue()
     endif()
     add_subdirectory(${directory})

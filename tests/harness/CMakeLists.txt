@@ -12,5 +12,11 @@ add_test(NAME "harness:scripts and exit codes"
 set_tests_properties("harness:scripts and exit codes" PROPERTIES
   LABELS harness TIMEOUT 300 ENVIRONMENT "SAMPLES=$<TARGET_FILE:harness_samples>;CTEST=${CMAKE_CTEST_COMMAND}")
 
-add_test(NAME "harness:the help of dev is complete" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/dev_help_test.py)
-set_tests_properties("harness:the help of dev is complete" PROPERTIES LABELS harness TIMEOUT ${default_timeout})
+function(harness_test name script)
+  add_test(NAME "harness:${name}" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script})
+  set_tests_properties("harness:${name}" PROPERTIES LABELS harness TIMEOUT ${default_timeout})
+endfunction()
+harness_test("the help of dev is complete" dev_help_test.py)
+harness_test("the long checks take turns" verified_test.py)
+harness_test("edited sources leave their units" edited_sources_test.py)
+harness_test("slow tests are listed" costs_test.py)
