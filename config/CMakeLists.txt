@@ -1,2 +1,3 @@
-piccolo_component(config DEPENDS piccolo::core PRIVATE_DEPENDS tomlplusplus::tomlplusplus BUILD_DEPENDS Boost::headers)
+piccolo_component(config DEPENDS piccolo::core PRIVATE_DEPENDS tomlplusplus::tomlplusplus)
+piccolo_use_boost(piccolo_config)
 piccolo_in_pieces(piccolo_config PIECE src/pattern.cpp)

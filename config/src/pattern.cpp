@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <boost/regex.hpp>
 #include <stdexcept>
 
+#include "boost_regex.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo {

@@ -2,8 +2,7 @@
 
 // One attempt to connect, from the start of the operation until it finishes or is forgotten.
 
-#include <boost/asio/io_context.hpp>
-
+#include "boost_asio.hpp"
 #include "piccolo/core/network.hpp"
 #include "waiter.hpp"
 

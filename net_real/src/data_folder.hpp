@@ -3,10 +3,9 @@
 // The folder in which the programs of a world keep their files, and the threads that work on it.
 // The world's loops share it; no other process can use it at the same time.
 
-#include <boost/asio/strand.hpp>
-#include <boost/asio/thread_pool.hpp>
 #include <string>
 
+#include "boost_asio.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::real {

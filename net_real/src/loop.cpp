@@ -1,7 +1,8 @@
 #include "loop.hpp"
 
-#include <boost/asio/post.hpp>
 #include <utility>
+
+#include "boost_asio.hpp"
 
 namespace piccolo::real {
 namespace {

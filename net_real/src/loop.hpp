@@ -3,13 +3,12 @@
 // The part of a real world that runs on one thread: an io_context, an executor, and the environment
 // of the node code.
 
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
 #include <exception>
 #include <mutex>
 #include <string>
 #include <vector>
 
+#include "boost_asio.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"

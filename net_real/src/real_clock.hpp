@@ -2,11 +2,10 @@
 
 // The clocks of the machine. All timers of a loop share one Asio timer.
 
-#include <boost/asio/basic_waitable_timer.hpp>
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <memory>
 
+#include "boost_asio.hpp"
 #include "handler_memory.hpp"
 #include "piccolo/core/clock.hpp"
 

@@ -2,8 +2,7 @@
 
 // A UDP socket as the backend of a datagram socket.
 
-#include <boost/asio/io_context.hpp>
-
+#include "boost_asio.hpp"
 #include "piccolo/core/datagram.hpp"
 #include "waiter.hpp"
 

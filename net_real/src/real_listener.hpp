@@ -2,8 +2,7 @@
 
 // A listening TCP socket as the backend of a listener.
 
-#include <boost/asio/io_context.hpp>
-
+#include "boost_asio.hpp"
 #include "piccolo/core/listener.hpp"
 #include "piccolo/core/network.hpp"
 #include "port_table.hpp"

@@ -2,8 +2,7 @@
 
 // The network of the operating system, as one loop uses it.
 
-#include <boost/asio/io_context.hpp>
-
+#include "boost_asio.hpp"
 #include "piccolo/core/network.hpp"
 #include "port_table.hpp"
 #include "resolver.hpp"

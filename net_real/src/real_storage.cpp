@@ -2,14 +2,12 @@
 
 #include <sys/uio.h>
 
-#include <boost/asio/bind_allocator.hpp>
-#include <boost/asio/defer.hpp>
-#include <boost/asio/post.hpp>
 #include <cstring>
 #include <memory>
 #include <utility>
 #include <vector>
 
+#include "boost_asio.hpp"
 #include "file_call.hpp"
 #include "handler_memory.hpp"
 

@@ -6,8 +6,7 @@
 // A canceled operation may still be running on a thread. So threads only work on copies: of paths,
 // of the data to write, and of the data read.
 
-#include <boost/asio/io_context.hpp>
-
+#include "boost_asio.hpp"
 #include "data_folder.hpp"
 #include "piccolo/core/storage.hpp"
 

@@ -94,6 +94,7 @@ void RealWorld::Impl::stop() {
 }
 
 void RealWorld::Impl::run() {
+  if (signals_) signals_->share_with_program();
   std::vector<std::exception_ptr> exceptions(loops_.size());
   std::atomic<unsigned> others = 0;
   {

@@ -3,8 +3,6 @@
 #include <netdb.h>
 
 #include <algorithm>
-#include <boost/asio/bind_allocator.hpp>
-#include <boost/asio/post.hpp>
 #include <exception>
 #include <map>
 #include <mutex>
@@ -13,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "boost_asio.hpp"
 #include "handler_memory.hpp"
 #include "signals_blocked.hpp"
 #include "socket_address.hpp"

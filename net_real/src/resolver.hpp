@@ -5,10 +5,10 @@
 // whose lookup is already running share its result. The threads are detached, so a world can end
 // without waiting for a name server.
 
-#include <boost/asio/io_context.hpp>
 #include <memory>
 #include <string>
 
+#include "boost_asio.hpp"
 #include "piccolo/core/network.hpp"
 
 namespace piccolo::real {

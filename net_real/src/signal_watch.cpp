@@ -1,8 +1,46 @@
 #include "signal_watch.hpp"
 
+#include <atomic>
 #include <utility>
 
 namespace piccolo::real {
+
+// The handler of the program's own Asio, whose name depends on the version. Null if there is none.
+[[gnu::weak]] void older_asio_handler(int number) __asm__("boost_asio_signal_handler");
+[[gnu::weak]] void newer_asio_handler(int number) __asm__("asio_signal_handler");
+
+namespace {
+
+using SignalHandler = void (*)(int);
+
+std::atomic<SignalHandler> own_handler = nullptr;  // of Piccolo's Asio
+std::array<std::atomic<SignalHandler>, NSIG> program_handlers{};
+
+void call_both_handlers(int number) {
+  own_handler.load()(number);
+  program_handlers[static_cast<std::size_t>(number)].load()(number);
+}
+
+bool is_of_programs_asio(SignalHandler handler) noexcept {
+  return handler != nullptr && (handler == &older_asio_handler || handler == &newer_asio_handler);
+}
+
+struct sigaction action_of(int number) noexcept {
+  struct sigaction action{};
+  static_cast<void>(::sigaction(number, nullptr, &action));
+  return action;
+}
+
+// Gives the signal to Piccolo's Asio, and also to the handler of `replaced` if it has one.
+void take_signal(int number, struct sigaction replaced) noexcept {
+  const bool is_shared = replaced.sa_handler != SIG_DFL;
+  if (is_shared) program_handlers[static_cast<std::size_t>(number)] = replaced.sa_handler;
+  replaced.sa_handler = is_shared ? &call_both_handlers : own_handler.load();
+  static_cast<void>(::sigfillset(&replaced.sa_mask));
+  static_cast<void>(::sigaction(number, &replaced, nullptr));
+}
+
+}  // namespace
 
 sigset_t SignalWatch::set() noexcept {
   sigset_t ours;
@@ -14,9 +52,12 @@ sigset_t SignalWatch::set() noexcept {
 SignalWatch::SignalWatch(boost::asio::io_context& io, std::function<void(int)> on_signal)
     : signals_(io.get_executor()), on_signal_(std::move(on_signal)) {
   for (std::size_t index = 0; index < numbers.size(); ++index) {
-    static_cast<void>(::sigaction(numbers[index], nullptr, &before_[index]));
-    if (numbers[index] == SIGHUP && before_[index].sa_handler == SIG_IGN) continue;
-    signals_.add(numbers[index]);
+    const int number = numbers[index];
+    before_[index] = action_of(number);
+    if (number == SIGHUP && before_[index].sa_handler == SIG_IGN) continue;
+    signals_.add(number);
+    if (own_handler == nullptr) own_handler = action_of(number).sa_handler;
+    if (is_of_programs_asio(before_[index].sa_handler)) take_signal(number, before_[index]);
   }
   wait();
   const sigset_t ours = set();
@@ -28,12 +69,25 @@ SignalWatch::SignalWatch(boost::asio::io_context& io, std::function<void(int)> o
 SignalWatch::~SignalWatch() {
   const sigset_t ours = set();
   static_cast<void>(::pthread_sigmask(SIG_BLOCK, &ours, nullptr));
+  share_with_program();  // for the actions to restore
   boost::system::error_code error;
   [[maybe_unused]] const auto same = signals_.clear(error);
   for (std::size_t index = 0; index < numbers.size(); ++index) {
     static_cast<void>(::sigaction(numbers[index], &before_[index], nullptr));
   }
   static_cast<void>(::pthread_sigmask(SIG_SETMASK, &mask_before_, nullptr));
+}
+
+void SignalWatch::share_with_program() noexcept {
+  if (&older_asio_handler == nullptr && &newer_asio_handler == nullptr) return;
+  for (std::size_t index = 0; index < numbers.size(); ++index) {
+    if (numbers[index] == SIGHUP && before_[index].sa_handler == SIG_IGN) continue;
+    const struct sigaction now = action_of(numbers[index]);
+    const bool has_set = is_of_programs_asio(now.sa_handler);
+    if (!has_set && now.sa_handler != SIG_DFL) continue;
+    if (has_set || is_of_programs_asio(before_[index].sa_handler)) before_[index] = now;
+    take_signal(numbers[index], now);
+  }
 }
 
 void SignalWatch::wait() {

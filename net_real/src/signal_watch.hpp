@@ -4,10 +4,10 @@
 // handling.
 
 #include <array>
-#include <boost/asio/basic_signal_set.hpp>
-#include <boost/asio/io_context.hpp>
 #include <csignal>
 #include <functional>
+
+#include "boost_asio.hpp"
 
 namespace piccolo::real {
 
@@ -24,6 +24,11 @@ class SignalWatch {
   ~SignalWatch();
   SignalWatch(const SignalWatch&) = delete;
   SignalWatch& operator=(const SignalWatch&) = delete;
+
+  // A signal has one handler in a process, and the program's own Asio installs its own for a
+  // `signal_set`, and removes it afterwards. If that has happened since the last call, this takes
+  // the signal back. Both then get it, like two sets of one Asio.
+  void share_with_program() noexcept;
 
  private:
   using SignalSet = boost::asio::basic_signal_set<boost::asio::io_context::executor_type>;

@@ -4,10 +4,9 @@
 // system call then uses the buffer of the operation that is pending at that time. So nothing keeps
 // a pointer to the buffer of an operation that was canceled or destroyed.
 
-#include <boost/smart_ptr/intrusive_ptr.hpp>
-#include <boost/smart_ptr/intrusive_ref_counter.hpp>
 #include <utility>
 
+#include "boost_asio.hpp"
 #include "watch.hpp"
 
 namespace piccolo::real {

@@ -8,12 +8,9 @@
 // yet". The descriptor is registered once and edge-triggered, so the kernel reports everything that
 // happens after the last try. This uses internals of Boost.Asio (boost::asio::detail).
 
-#include <boost/asio/io_context.hpp>
-// Must come after io_context.hpp.
 #include <array>
-#include <boost/asio/detail/reactor.hpp>
-#include <boost/asio/detail/reactor_op.hpp>
 
+#include "boost_asio.hpp"
 #include "event.hpp"
 #include "piccolo/core/result.hpp"
 #include "piccolo/os/file_descriptor.hpp"

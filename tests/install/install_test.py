@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -99,6 +100,16 @@ class Installed(UserProject):
         self.run_all("cmake", "--build", self.root / "build")
         self.assertIn("all 20 seeds passed", self.run_all(self.root / "build/user", "sim", "--seeds", "1..20", "--shard", "none"))
 
+    def test_the_libraries_share_no_symbol_with_the_boost_of_a_program(self):
+        listed = self.run_all("nm", "--extern-only", "--format=just-symbols", *self.prefix.glob("lib*/**/libpiccolo_*.a"))
+        symbols = set(listed.split())
+        for part in ("4asio", "6system", "13re_detail_500", "5beast"):
+            self.assertTrue(any(f"13piccolo_boost{part}" in each for each in symbols), part)
+        shared = {each for each in symbols if re.search(r"(?<![a-z]_)(boost|asio_)|4mpl_", each) and "piccolo_boost" not in each}
+        # Weak references, which tell Piccolo whether the program has Asio's signals or Boost.Test.
+        self.assertEqual(shared, {"boost_asio_signal_handler", "asio_signal_handler",
+                                  "_ZN5boost9unit_test9framework16test_in_progressEv"})
+
     def test_a_project_without_a_compiler_finds_the_programs(self):
         head = "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\nfind_package(piccolo REQUIRED COMPONENTS "
         self.configure(f"{head}piccolo)\nadd_test(NAME t COMMAND $<TARGET_FILE:piccolo::piccolo>)\n", self.path)
@@ -145,6 +156,37 @@ class Subproject(UserProject):
         commands = self.run_all("ninja", "-C", self.root / "build", "-t", "commands", "all")
         self.assertIn("libpiccolo_compat_sim.a", commands)
         self.assertNotRegex(commands, "libpiccolo_(store|raft|node_world)")
+
+    def preprocess_boost(self, lines, *words):
+        """What the compiler sees of a source for each use of Boost, if a project has these lines before Piccolo."""
+        self.configure(f'{HEAD}{lines}add_subdirectory("{PICCOLO}" piccolo)\n', "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON",
+                       "-DPICCOLO_UNITY=OFF", *words)
+        commands = json.loads((self.root / "build/compile_commands.json").read_text(encoding="utf-8"))
+        texts = {}
+        for source in ("net_real/src/loop.cpp", "config/src/pattern.cpp", "sim/src/trace/traffic/http.cpp"):
+            command = shlex.split(next(each["command"] for each in commands if each["file"].endswith(source)))
+            texts[source] = self.run_all(*command[: command.index("-o")], "-E", "-P", PICCOLO / source, cwd=self.root / "build")
+        return texts
+
+    def test_the_boost_of_the_project_does_not_reach_piccolo(self):
+        alone = self.preprocess_boost("")
+        self.assertNotIn("Boost_DIR", (self.root / "build/CMakeCache.txt").read_text(encoding="utf-8"))
+        other = self.root / "other/include"
+        (other / "boost").mkdir(parents=True)
+        (other / "boost/version.hpp").write_text("#define BOOST_VERSION 109100\n", encoding="utf-8")
+        (other / "boost/config.hpp").write_text("#error the Boost of the project\n", encoding="utf-8")
+        beside = self.preprocess_boost(f"""
+            add_library(Boost::headers INTERFACE IMPORTED)
+            target_include_directories(Boost::headers INTERFACE "{other}")
+            target_compile_definitions(Boost::headers INTERFACE BOOST_ASIO_ENABLE_HANDLER_TRACKING)
+            link_libraries(Boost::headers)
+            include_directories(BEFORE "{other}")
+            add_compile_definitions(BOOST_ASIO_DISABLE_THREADS BOOST_NO_EXCEPTIONS=1 BOOST_REGEX_MAX_BLOCKS=1)
+            add_compile_options(-DBOOST_ASIO_SEPARATE_COMPILATION -DBOOST_BEAST_SEPARATE_COMPILATION)
+            """, f"-DCMAKE_PREFIX_PATH={other.parent}", "-DCMAKE_CXX_FLAGS=-DBOOST_ASIO_DISABLE_EPOLL -DBOOST_ASIO_NO_DEPRECATED")
+        for source, text in alone.items():
+            self.assertTrue("namespace piccolo_boost" in text, f"{source} has no private Boost")
+            self.assertTrue(text == beside[source], f"the project's Boost changes {source}")
 
     def repository(self):
         """The address of a git repository with the files of this checkout, committed or not."""

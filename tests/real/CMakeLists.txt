@@ -1,3 +1,4 @@
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers)
 piccolo_test(test_real
   SOURCES
     allocation_test.cpp
@@ -9,14 +10,16 @@ piccolo_test(test_real
     listener_test.cpp
     memory_test.cpp
     network_test.cpp
+    own_asio_test.cpp
     resolver_test.cpp
     share_test.cpp
     stream_test.cpp
     support.cpp
     world_test.cpp
-  LIBRARIES piccolo::node piccolo::net_real
+  LIBRARIES piccolo::node piccolo::net_real Boost::headers
   PIECES
     PIECE allocations.cpp
+    PIECE own_asio_test.cpp
     PIECE forget_test.cpp resolver_test.cpp share_test.cpp stream_test.cpp)
 target_compile_definitions(test_real PRIVATE PICCOLO_SANITIZE="${PICCOLO_SANITIZE}")
 if(PICCOLO_SANITIZE)

@@ -1,16 +1,13 @@
 // HTTP/1.0 and 1.1, parsed by Boost.Beast: `POST /orders [Idempotency-Key: 7] {"item": 3}`.
 
-// Beast asserts that it gets five bytes of a last chunk, but handles four correctly.
-#define BOOST_DISABLE_ASSERTS
-
 #include <algorithm>
 #include <array>
-#include <boost/beast/http/basic_parser.hpp>
 #include <deque>
 #include <limits>
 #include <optional>
 #include <utility>
 
+#include "trace/traffic/boost_beast.hpp"
 #include "trace/traffic/decoder.hpp"
 #include "trace/traffic/secrets.hpp"
 #include "trace/traffic/words.hpp"
