@@ -48,16 +48,18 @@ add_executable(memory_bench memory/heap.cpp memory/main.cpp)
 target_link_libraries(memory_bench PRIVATE piccolo_options bench_work fmt::fmt nlohmann_json::nlohmann_json)
 
 # The echo servers that real/echo.cpp compares, each in its own process.
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers)
+find_package(Threads REQUIRED)
 add_executable(bench_echo_server
   real/servers/main.cpp real/servers/piccolo.cpp real/servers/raw_epoll.cpp
   real/servers/asio_awaitable.cpp real/servers/asio_callbacks.cpp)
-target_link_libraries(bench_echo_server PRIVATE piccolo_options piccolo::net_real piccolo_asio)
+target_link_libraries(bench_echo_server PRIVATE piccolo_options piccolo::net_real Boost::headers Threads::Threads)
 add_dependencies(piccolo_bench bench_echo_server)
 
 # Unchanged programs in a simulation.
 if(TARGET piccolo_posix)
   add_executable(bench_posix_program posix/program.cpp)
-  target_link_libraries(bench_posix_program PRIVATE piccolo_options piccolo_asio)
+  target_link_libraries(bench_posix_program PRIVATE piccolo_options Boost::headers Threads::Threads)
   target_sources(piccolo_bench PRIVATE posix/posix.cpp)
   target_link_libraries(piccolo_bench PRIVATE piccolo::posix fmt::fmt)
   target_compile_definitions(piccolo_bench PRIVATE BENCH_POSIX_PROGRAM="$<TARGET_FILE:bench_posix_program>")

@@ -2,6 +2,7 @@
 include(${CMAKE_CURRENT_LIST_DIR}/compile_time.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/dependencies.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/edited_sources.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/private_boost.cmake)
 
 # In the order of their dependencies.
 set(piccolo_libraries core config os net_real net_sim sim posix program_file compose programs image bundle node echo_world raft store node_world compat compat_sim)

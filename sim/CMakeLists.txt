@@ -22,7 +22,8 @@ piccolo_component(sim
   SOURCES ${built_in} ${report_pages} ${gdb_script}
   DEPENDS piccolo::config piccolo::net_sim
   PRIVATE_DEPENDS piccolo::os Threads::Threads
-  BUILD_DEPENDS Boost::headers CLI11::CLI11 nlohmann_json::nlohmann_json)
+  BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
+piccolo_use_boost(piccolo_sim)
 target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
 # A piece for each folder, whose sources include much the same headers.
