@@ -8,7 +8,7 @@ from pathlib import Path
 RULES = {
     "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
     "deprecated-header": "a header of an earlier release: include its replacement (docs/guide/upgrading.md)",
-    "boost": "Boost only in net_real/src, an asio_interop header, pattern.cpp and http.cpp: hide it behind an interface of core",
+    "boost": "Boost only through boost_asio.hpp, boost_regex.hpp and boost_beast.hpp, or in an asio_interop header: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in the sources of command lines: let the command line fill an options struct",
     "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of os/ instead of a second copy",
@@ -83,6 +83,7 @@ _WRAPPED = re.compile(
 # Where the rule applies, and the files there that need the calls themselves.
 _USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
+_PRIVATE_BOOST = ("net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp")
 _COMMAND_LINES = ("cli/", "sim/src/command/", "programs/file/src/program_flags.", "programs/src/crash_test/command.cpp",
                   "programs/src/stress_command.cpp")
 _FUNCTION_LINES = 70
@@ -176,8 +177,8 @@ def _includes(source):
                            or _contradicts_order(source.path, target, "programs/src/", _PROGRAMS_FOLDERS))
         if forbidden or target.startswith("../") or is_out_of_order:
             findings.append((line, "arrow"))
-        elif target.startswith(("boost/", "asio")) and not source.path.startswith(("net_real/src/", "sim/include/piccolo/sim/adapters/")):
-            if not name.startswith("asio_interop") and source.path not in ("config/src/pattern.cpp", "sim/src/trace/traffic/http.cpp"):
+        elif target.startswith(("boost/", "asio")) and not source.path.startswith("sim/include/piccolo/sim/adapters/"):
+            if not name.startswith("asio_interop") and source.path not in _PRIVATE_BOOST:
                 findings.append((line, "boost"))
         elif target == "nlohmann/json_fwd.hpp" and "/src/" in source.path:
             continue  # intended for headers
