@@ -40,3 +40,10 @@ piccolo_command_test("unit:task: a dropped task does not compile" COMMAND ${comp
   EXIT_CODE 1 OUTPUT "error: [^\n]*a task that is not awaited never runs")
 add_test(NAME "unit:task: an awaited task compiles" COMMAND ${compile_task} -DAWAITED)
 set_tests_properties("unit:task: an awaited task compiles" PROPERTIES LABELS unit)
+
+set(compile_await ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only
+    -I${PROJECT_SOURCE_DIR}/core/include ${CMAKE_CURRENT_SOURCE_DIR}/compile/not_awaitable.cpp)
+piccolo_command_test("unit:task: awaiting another library names the cure" COMMAND ${compile_await} -DFOREIGN
+  EXIT_CODE 1 OUTPUT "error: [^\n]*can only await a Task or an operation of Piccolo")
+piccolo_command_test("unit:task: awaiting a named task names the cure" COMMAND ${compile_await} -DNAMED
+  EXIT_CODE 1 OUTPUT "error: [^\n]*a task is awaited only once")

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <stdexcept>
 #include <string>
 
 #include "catch.hpp"
 #include "manual_world.hpp"
+#include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/with_timeout.hpp"
 
 using namespace piccolo;
@@ -86,6 +88,8 @@ Task<std::string> loser_throws(Executor& executor, Clock& clock, Lines* lines) {
   co_return show(outcome);
 }
 
+Task<void> nothing_after(Clock& clock, Duration time) { co_await clock.sleep_for(time); }
+
 }  // namespace
 
 TEST_CASE("race: the first task to finish wins") {
@@ -153,4 +157,56 @@ TEST_CASE("race: destroying it destroys both tasks") {
   }
   std::sort(lines.begin(), lines.end());
   CHECK(lines == Lines{"~1", "~2"});
+}
+
+TEST_CASE("race: the index tells which of several tasks without a result has won") {
+  ManualWorld world;
+  const auto winner = [&](Duration a, Duration b, Duration c) {
+    return world
+        .run(race(world.executor, nothing_after(world.clock, a), nothing_after(world.clock, b),
+                  nothing_after(world.clock, c)))
+        .index();
+  };
+  CHECK(winner(1s, 2s, 3s) == 0);
+  CHECK(winner(2s, 1s, 3s) == 1);
+  CHECK(winner(3s, 2s, 1s) == 2);
+  CHECK(world.elapsed() == 3s);
+  CHECK(world.clock.armed() == 0);
+}
+
+TEST_CASE("race: tasks and operations can be mixed") {
+  ManualWorld world;
+  Lines lines;
+  Mailbox<std::unique_ptr<int>> mailbox(1);
+  const auto run = [&](Duration word, Duration nothing) {
+    return world.run(race(world.executor, word_after(world.clock, word, &lines),
+                          nothing_after(world.clock, nothing), mailbox.receive()));
+  };
+  STATIC_REQUIRE(
+      std::is_same_v<decltype(run(1s, 1s)),
+                     std::variant<std::string, std::monostate, Result<std::unique_ptr<int>>>>);
+  CHECK(std::get<0>(run(1s, 2s)) == "word");
+  CHECK(run(2s, 1s).index() == 1);
+  const auto sent = world.run(
+      race(world.executor, world.clock.sleep_for(1s), mailbox.send(std::make_unique<int>(3))));
+  CHECK(std::get<1>(sent).has_value());
+  CHECK(*std::get<2>(run(1s, 1s)).value() == 3);
+  CHECK(world.elapsed() == 2s);
+}
+
+TEST_CASE("race: a scope that loses is canceled") {
+  ManualWorld world;
+  Scope scope(world.executor);
+  scope.spawn(nothing_after(world.clock, 1h));
+  CHECK(world.run(race(world.executor, scope.join(), world.clock.sleep_for(1s))).index() == 1);
+  CHECK(scope.empty());
+  CHECK(world.elapsed() == 1s);
+}
+
+TEST_CASE("race: the types of the results can be named") {
+  ManualWorld world;
+  Lines lines;
+  const std::variant<int, std::string> outcome = world.run(race<int, std::string>(
+      world.executor, lingers(world.clock, &lines), word_after(world.clock, 1s, &lines)));
+  CHECK(outcome.index() == 1);
 }

@@ -1,6 +1,7 @@
 #include "piccolo/core/with_timeout.hpp"
 
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 
@@ -93,6 +94,21 @@ Task<std::string> receive_within(Clock& clock, Mailbox<std::unique_ptr<int>>& ma
                                  Duration limit) {
   const auto value = co_await with_timeout(clock, limit, mailbox.receive());
   co_return value ? std::to_string(**value) : error_name(value.error());
+}
+
+Task<void> rest(Clock& clock, Duration time) { co_await clock.sleep_for(time); }
+
+template <class T>
+Task<T> plain_after(Clock& clock, Duration time, T value) {
+  co_await clock.sleep_for(time);
+  co_return value;
+}
+
+Task<void> rest_within(Clock& clock, Duration limit, Lines* lines) {
+  const Result<void> rested = co_await with_timeout(clock, limit, rest(clock, 1h));
+  lines->push_back(outcome(rested));
+  const auto after = co_await clock.sleep_for(1s);
+  lines->push_back(outcome(after));
 }
 
 }  // namespace
@@ -202,4 +218,44 @@ TEST_CASE("with_timeout: a value that arrives at the time of the deadline is not
   world.clock.fire_next();                            // ...before the deadline
   world.settle();
   CHECK(result == "4");
+}
+
+TEST_CASE("with_timeout: a task without a result succeeds only if it ends in time") {
+  ManualWorld world;
+  CHECK(outcome(world.run(with_timeout(world.clock, 2s, rest(world.clock, 1s)))) == "ok");
+  Lines lines;
+  world.run(rest_within(world.clock, 2s, &lines));
+  CHECK(lines == Lines{"timed_out", "ok"});
+  CHECK(world.elapsed() == 4s);
+  CHECK(world.clock.armed() == 0);
+}
+
+TEST_CASE("with_timeout: a task without a result reports a cancellation from outside") {
+  ManualWorld world;
+  Lines lines;
+  const auto outer = world.run(with_timeout(world.clock, 1s, rest_within(world.clock, 2s, &lines)));
+  CHECK(lines == Lines{"operation_canceled", "operation_canceled"});
+  CHECK(outcome(outer) == "timed_out");
+}
+
+TEST_CASE("with_timeout: a plain value becomes a Result, and is dropped if it is late") {
+  ManualWorld world;
+  const auto within = [&](Duration time, auto value) {
+    return world.run(
+        with_timeout(world.clock, 2s, plain_after(world.clock, time, std::move(value))));
+  };
+  CHECK(*within(1s, std::make_unique<int>(7)).value() == 7);
+  CHECK(outcome(within(3s, std::make_unique<int>(7))) == "timed_out");
+  // Neither of these is a failure.
+  CHECK_FALSE(within(1s, false).value());
+  CHECK_FALSE(within(1s, std::optional<int>()).value().has_value());
+}
+
+TEST_CASE("with_timeout: it limits the wait for a scope") {
+  ManualWorld world;
+  Scope scope(world.executor);
+  scope.spawn(rest(world.clock, 1h));
+  CHECK(outcome(world.run(with_timeout(world.clock, 1s, scope.join()))) == "timed_out");
+  CHECK(scope.empty());
+  CHECK(world.elapsed() == 1s);
 }

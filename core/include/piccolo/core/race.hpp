@@ -1,10 +1,11 @@
 #pragma once
 
-// race(executor, a, b): runs both tasks concurrently and returns the result of the one that ends
-// first. The other task is canceled and awaited, and its result is dropped. If a task throws,
-// `race` rethrows the exception.
+// race(executor, a, b, ...): runs two or more tasks or operations concurrently and returns the
+// result of the one that ends first. The others are canceled and awaited, and their results are
+// dropped. If a task throws, `race` rethrows the exception.
 
 #include <optional>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -15,27 +16,64 @@ namespace piccolo {
 
 namespace detail {
 
+template <class... T>
+using RaceOutcome = std::variant<std::conditional_t<std::is_void_v<T>, std::monostate, T>...>;
+
 template <std::size_t Index, class Outcome, class T>
 Task<void> run_racer(Task<T> task, std::optional<Outcome>* winner, Scope* scope) {
-  T result = co_await std::move(task);
-  if (!*winner) {
+  if constexpr (std::is_void_v<T>) {
+    co_await std::move(task);
+    if (*winner) co_return;
+    winner->emplace(std::in_place_index<Index>);
+  } else {
+    T result = co_await std::move(task);
+    if (*winner) co_return;
     winner->emplace(std::in_place_index<Index>, std::move(result));
-    scope->cancel();
+  }
+  scope->cancel();
+}
+
+template <std::size_t... Index, class Outcome, class... T>
+void spawn_racers(std::index_sequence<Index...>, std::optional<Outcome>* winner, Scope* scope,
+                  Task<T>... tasks) {
+  (scope->spawn(detail::run_racer<Index>(std::move(tasks), winner, scope)), ...);
+}
+
+template <class T>
+Task<T> as_task(Task<T> task) noexcept {
+  return task;
+}
+
+template <OperationDescription D>
+Task<Awaited<D>> as_task(D operation) {
+  if constexpr (std::is_void_v<Awaited<D>>) {
+    co_await std::move(operation);
+  } else {
+    auto result = co_await std::move(operation);
+    co_return result;
   }
 }
 
 }  // namespace detail
 
-// The index of the variant identifies the task that ended first.
-template <class A, class B>
-Task<std::variant<A, B>> race(Executor& executor, Task<A> first, Task<B> second) {
-  using Outcome = std::variant<A, B>;
-  std::optional<Outcome> winner;
+// The index of the variant identifies the task that ended first. `std::monostate` stands for
+// `void`.
+template <class... T>
+  requires(sizeof...(T) >= 2)
+Task<detail::RaceOutcome<T...>> race(Executor& executor, Task<T>... tasks) {
+  std::optional<detail::RaceOutcome<T...>> winner;
   Scope scope(executor);
-  scope.spawn(detail::run_racer<0, Outcome, A>(std::move(first), &winner, &scope));
-  scope.spawn(detail::run_racer<1, Outcome, B>(std::move(second), &winner, &scope));
+  detail::spawn_racers(std::index_sequence_for<T...>(), &winner, &scope, std::move(tasks)...);
   co_await scope.join();
   co_return std::move(*winner);
+}
+
+// The same for operations, alone or among tasks.
+template <class... Awaitable>
+  requires(sizeof...(Awaitable) >= 2 && (OperationDescription<Awaitable> || ...))
+Task<detail::RaceOutcome<detail::Awaited<Awaitable>...>> race(Executor& executor,
+                                                              Awaitable... racers) {
+  return piccolo::race(executor, detail::as_task(std::move(racers))...);
 }
 
 }  // namespace piccolo

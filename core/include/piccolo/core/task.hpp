@@ -56,6 +56,33 @@ struct ThisFiberAwaiter {
   Fiber* fiber;
 };
 
+// What a task can await, and the type of the result. No `type` for anything else.
+template <class Awaitable>
+struct AwaitedResult {};
+template <OperationDescription D>
+struct AwaitedResult<D> {
+  using type = decltype(std::declval<typename D::operation_type&>().await_resume());
+};
+template <class T>
+struct AwaitedResult<Task<T>> {
+  using type = T;
+};
+
+template <class Awaitable>
+using Awaited = typename AwaitedResult<Awaitable>::type;
+
+// Anything converts to it, so it is the last choice of `await_transform`.
+struct NotAwaitable {
+  template <class U>
+  constexpr NotAwaitable(const U&) noexcept {  // NOLINT(google-explicit-constructor)
+    constexpr bool is_task = requires { typename Awaited<U>; };
+    static_assert(!is_task, "a task is awaited only once: write `co_await std::move(task)`");
+    static_assert(is_task,
+                  "a piccolo::Task can only await a Task or an operation of Piccolo, not those of "
+                  "another library: use the sockets, files and clock of `Env`");
+  }
+};
+
 struct TaskPromiseBase : PromiseBase {
   explicit TaskPromiseBase(std::source_location where) noexcept {
     function = where.function_name();
@@ -81,6 +108,8 @@ struct TaskPromiseBase : PromiseBase {
   }
 
   ThisFiberAwaiter await_transform(ThisFiber) const noexcept { return ThisFiberAwaiter{fiber}; }
+
+  std::suspend_never await_transform(NotAwaitable) const noexcept { return {}; }
 
   static void* operator new(std::size_t bytes) { return frame_pool::allocate(bytes); }
   static void operator delete(void* memory, std::size_t bytes) noexcept {

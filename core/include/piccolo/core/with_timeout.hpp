@@ -1,9 +1,15 @@
 #pragma once
 
 // with_timeout(clock, 5s, operation): returns the result of the operation, or `timed_out` if it has
-// not completed by then. `operation` is a description (`stream.read_some(buffer)`) or a task that
-// returns a `Result`. A task is canceled as a whole, and `with_timeout` waits until it has ended.
+// not completed by then. `operation` is a description (`stream.read_some(buffer)`) or a task. A
+// task is canceled as a whole, and `with_timeout` waits until it has ended.
+//
+// A task that returns a `Result` says by itself whether it has succeeded. One that returns `void`
+// or a plain `T` cannot, so the result is a `Result<void>` or `Result<T>`, which only succeeds if
+// the task has ended without being canceled. Otherwise the value is dropped, and the error is
+// `timed_out`, or `operation_canceled` if the caller was canceled first.
 
+#include <type_traits>
 #include <utility>
 
 #include "piccolo/core/clock.hpp"
@@ -45,20 +51,19 @@ class Deadline final : private Timer {
 
 namespace detail {
 
-template <class Awaitable>
-struct AwaitedResult {
-  using type = decltype(std::declval<typename Awaitable::operation_type&>().await_resume());
-};
+// A `Result`, or another type that holds a value or an error code.
 template <class T>
-struct AwaitedResult<Task<T>> {
-  using type = T;
+concept CanFail = requires(T result) {
+  !result;
+  is_canceled(result.error());
+  result = failure(std::errc::timed_out);
 };
 
 }  // namespace detail
 
 template <class Awaitable>
-Task<typename detail::AwaitedResult<Awaitable>::type> with_timeout(Clock& clock, Duration after,
-                                                                   Awaitable operation) {
+  requires detail::CanFail<detail::Awaited<Awaitable>>
+Task<detail::Awaited<Awaitable>> with_timeout(Clock& clock, Duration after, Awaitable operation) {
   Fiber* const fiber = co_await this_fiber();
   Deadline deadline(*fiber, clock, after);
   auto result = co_await std::move(operation);
@@ -66,6 +71,21 @@ Task<typename detail::AwaitedResult<Awaitable>::type> with_timeout(Clock& clock,
     result = failure(std::errc::timed_out);
   }
   co_return result;
+}
+
+template <class Awaitable, class T = detail::Awaited<Awaitable>>
+  requires(!detail::CanFail<T>)
+Task<Result<T>> with_timeout(Clock& clock, Duration after, Awaitable operation) {
+  Fiber* const fiber = co_await this_fiber();
+  Deadline deadline(*fiber, clock, after);
+  if constexpr (std::is_void_v<T>) {
+    co_await std::move(operation);
+    if (!fiber->cancel_requested()) co_return Result<T>();
+  } else {
+    T value = co_await std::move(operation);
+    if (!fiber->cancel_requested()) co_return Result<T>(std::in_place, std::move(value));
+  }
+  co_return failure(deadline.expired() ? std::errc::timed_out : std::errc::operation_canceled);
 }
 
 }  // namespace piccolo
