@@ -18,7 +18,7 @@ std::span<const std::string_view> optional_features() noexcept {
        // Optimisations that depend on the kernel's version or on the device.
        "process_madvise", "process_mrelease", "set_mempolicy_home_node", "SO_ZEROCOPY",
        "TCP_ZEROCOPY_RECEIVE", "SO_TXTIME", "SO_BUSY_POLL_BUDGET", "SO_NETNS_COOKIE",
-       "SO_RESERVE_MEM", "SO_TXREHASH", "SIOCETHTOOL",
+       "SO_RESERVE_MEM", "SO_TXREHASH", "SIOCETHTOOL", "PR_SYS_DISPATCH_ON",
        // Only some file systems have these.
        "name_to_handle_at", "quotactl", "quotactl_fd", "FALLOC_FL_COLLAPSE_RANGE",
        "FALLOC_FL_INSERT_RANGE", "RENAME_WHITEOUT", "FS_IOC_FIEMAP", "FS_IOC_GETFLAGS",

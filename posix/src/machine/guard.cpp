@@ -59,6 +59,7 @@ thread_local RunningCpu running;
 
 // What the process did before.
 std::array<struct sigaction, fault_signals.size()> earlier_actions;
+struct sigaction earlier_sigsys_action;
 
 PICCOLO_SIGNAL_SAFE greg_t address_of(void (*code)()) noexcept {
   return reinterpret_cast<greg_t>(code);
@@ -139,7 +140,10 @@ PICCOLO_SIGNAL_SAFE void on_tick(int, siginfo_t*, void* context) {
   }
 }
 
-PICCOLO_SIGNAL_SAFE void on_system_call(int, siginfo_t* info, void* context) {
+PICCOLO_SIGNAL_SAFE void on_system_call(int signal, siginfo_t* info, void* context) {
+  constexpr int user_dispatch = 2;  // SYS_USER_DISPATCH: `sim` watches the calls of a C++ node
+  if (info->si_code == user_dispatch)
+    return earlier_sigsys_action.sa_sigaction(signal, info, context);
   greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
   registers[REG_RAX] = info->si_syscall;
   registers[REG_RCX] = registers[REG_RIP];
@@ -203,7 +207,9 @@ void handle_signals() {
   // The handlers do not return to where they were called, so signals must not stay blocked.
   action.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER;
   action.sa_sigaction = &on_system_call;
-  require(sigaction(SIGSYS, &action, nullptr), "sigaction");
+  struct sigaction before{};
+  require(sigaction(SIGSYS, &action, &before), "sigaction");
+  if (before.sa_sigaction != &on_system_call) earlier_sigsys_action = before;
   action.sa_sigaction = &on_fault;
   for (std::size_t i = 0; i < fault_signals.size(); ++i)
     require(sigaction(fault_signals[i], &action, &earlier_actions[i]), "sigaction");
