@@ -65,6 +65,7 @@ _ALLOWED = [
     ("sim/src/campaign/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "runs complete simulations in parallel and measures them from outside"),
     ("sim/include/piccolo/sim/adapters/*", {"det-static", "det-process"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
+    ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run, and does not change them"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
     ("store/server/src/scripts/frozen/replay.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
