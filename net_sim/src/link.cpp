@@ -126,6 +126,7 @@ void Link::show(PacketStep step, const Packet& packet) noexcept {
   view.wire_bytes = packet.wire_bytes;
   std::vector<std::byte> payload;
   packet.show(view, payload);
+  const detail::OutsideProgram outside(world_.code);
   world_.tap->packet(view);
 }
 

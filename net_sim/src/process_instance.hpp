@@ -210,6 +210,7 @@ struct ProcessInstance final : ExecutorHook {
   bool has_pause = false;
   bool stop_asked = false;  // during a pause
   bool no_descriptors = false;
+  bool is_cxx = true;            // false once it runs an existing program
   std::vector<TcpEnd*> settled;  // connects that completed during a pause
   std::optional<Scope> root;
 };

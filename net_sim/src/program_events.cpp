@@ -33,7 +33,13 @@ std::string_view node_name(Env& env) noexcept {
   return static_cast<SimNetwork&>(env.network).holder().process.name;
 }
 
-void started(Env& env) { notify(env, &Observer::program_started); }
+void started(Env& env) {
+  ProcessInstance& instance = static_cast<SimNetwork&>(env.network).holder();
+  instance.is_cxx = false;
+  instance.world.code.is_running = 0;
+  notify(env, &Observer::program_started);
+}
+
 void loaded(Env& env, std::string_view path) { notify(env, &Observer::program_loaded, path); }
 void refused(Env& env, std::string_view call) { notify(env, &Observer::program_refused, call); }
 void called(Env& env, std::string_view line) { notify(env, &Observer::program_called, line); }

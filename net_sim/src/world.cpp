@@ -53,6 +53,10 @@ World::World(std::uint64_t seed, const WorldOptions& options)
 
 World::~World() = default;
 
+detail::ProgramCode& detail::ProgramCode::of(const World& world) noexcept {
+  return world.impl_->code;
+}
+
 HostId World::add_host(std::string name) {
   const auto id = static_cast<HostId>(impl_->hosts.size());
   PICCOLO_ASSERT(id < 65000, "a world can have at most 65,000 hosts");
@@ -284,7 +288,10 @@ WallTime World::wall_start() const noexcept { return impl_->options.wall_start; 
 
 const Trace& World::trace() const noexcept { return impl_->trace; }
 
-void World::watch_trace(TraceSink* sink) noexcept { impl_->trace.set_sink(sink); }
+void World::watch_trace(TraceSink* sink) noexcept {
+  impl_->outside_sink.sink = sink;
+  impl_->trace.set_sink(sink != nullptr ? &impl_->outside_sink : nullptr);
+}
 
 void World::tap_packets(PacketTap* tap) noexcept { impl_->tap = tap; }
 

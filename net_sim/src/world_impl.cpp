@@ -4,13 +4,42 @@
 
 #include <algorithm>
 #include <exception>
+#include <typeinfo>
 #include <utility>
 
 #include "piccolo/core/assert.hpp"
+#include "piccolo/core/function_name.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "process_instance.hpp"
 
 namespace piccolo {
+namespace {
+
+void enter_program(detail::ProgramCode& code, const ProcessInstance& instance) noexcept {
+  code.process = instance.process.id;
+  code.is_running = static_cast<char>(instance.is_cxx);
+}
+
+// Runs the destructors in its coroutine frames. Another program may have killed it.
+void destroy_tasks(detail::ProgramCode& code, ProcessInstance& instance) noexcept {
+  const detail::OutsideProgram of_killer(code);
+  const ProcessId killer = code.process;
+  enter_program(code, instance);
+  instance.root.reset();
+  code.process = killer;
+}
+
+}  // namespace
+
+void SinkOutsideProgram::recorded(std::uint64_t number, const TraceEvent& event) noexcept {
+  const detail::OutsideProgram outside(code);
+  sink->recorded(number, event);
+}
+
+void SinkOutsideProgram::woke(std::uint32_t process, const Executor& executor) noexcept {
+  const detail::OutsideProgram outside(code);
+  sink->woke(process, executor);
+}
 
 void ScriptedAction::fire() noexcept {
   world->stirred = true;
@@ -111,6 +140,20 @@ void WorldImpl::fail(std::string_view rule, std::string detail, std::string caus
   observe([](Observer& observer) { observer.run_failed(); });
 }
 
+void WorldImpl::observer_threw(const Observer& observer) {
+  const std::string name = short_function_name(typeid(observer).name());
+  try {
+    throw;
+  } catch (const RuleFailed& error) {
+    fail(error.rule, error.what(), error.cause);
+  } catch (const std::exception& error) {
+    fail("exception", fmt::format("the observer `{}` threw: {}", name, error.what()));
+  } catch (...) {
+    fail("exception",
+         fmt::format("the observer `{}` threw something that is not a std::exception", name));
+  }
+}
+
 void WorldImpl::at(TimePoint when, std::function<void()> action) {
   PICCOLO_ASSERT(action != nullptr, "an action is missing");
   auto scripted_action = std::make_unique<ScriptedAction>();
@@ -169,14 +212,17 @@ void WorldImpl::drain() {
     ProcessInstance& instance = *runnable.back();
     runnable.pop_back();
     stirred = true;
+    enter_program(code, instance);
     while (!instance.paused && !instance.executor.idle()) {
       const std::uint64_t ran = instance.executor.run(turns_left());
       resumed += ran;
       if (resumed <= options.spin_limit) continue;
+      code.is_running = 0;
       return fail("spin", fmt::format("{} resumed tasks {} times without waiting\n{}",
                                       instance.process.name, options.spin_limit,
                                       instance.executor.task_tree()));
     }
+    code.is_running = 0;
     if (instance.root->empty()) end(instance.process, false);
   }
   if (!maybe_finished.empty()) reap();
@@ -253,7 +299,7 @@ void WorldImpl::end(Process& process, bool killed) {
   close_sockets(process);
   std::unique_ptr<ProcessInstance> dying = std::move(process.alive);
   stirred = true;
-  dying->root.reset();
+  destroy_tasks(code, *dying);
   // A destructor may have made another fiber of the process ready.
   std::erase(runnable, dying.get());
   if (const std::size_t open = dying->open_descriptors(); open > 0) {

@@ -23,6 +23,7 @@
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
+#include "piccolo/net_sim/detail/program_code.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "slot_list.hpp"
@@ -179,6 +180,16 @@ struct ScriptedAction final : Event {
   }
 };
 
+// Passes the trace to the sink of `World::watch_trace`, as code that is not part of a program.
+struct SinkOutsideProgram final : TraceSink {
+  explicit SinkOutsideProgram(detail::ProgramCode& of) noexcept : code(of) {}
+  void recorded(std::uint64_t number, const TraceEvent& event) noexcept override;
+  void woke(std::uint32_t process, const Executor& executor) noexcept override;
+
+  detail::ProgramCode& code;
+  TraceSink* sink = nullptr;
+};
+
 class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
  public:
   WorldImpl(std::uint64_t seed, const WorldOptions& options);
@@ -280,15 +291,24 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
 
   template <class Call>
   void observe(Call call) {
-    for (Observer* const observer : observers) call(*observer);
+    const detail::OutsideProgram outside(code);
+    for (Observer* const observer : observers) {
+      try {
+        call(*observer);
+      } catch (...) {
+        observer_threw(*observer);
+      }
+    }
   }
   // For events of a stream. Describes the stream once for all observers.
   template <class Call>
   void observe(const TcpEnd& of, Call call) {
     if (observers.empty()) return;
     const StreamEnd end = of.describe();
-    for (Observer* const observer : observers) call(*observer, end);
+    observe([&](Observer& observer) { call(observer, end); });
   }
+  // Call it while the exception is handled.
+  [[gnu::cold]] void observer_threw(const Observer& observer);
 
   std::uint64_t seed;
   WorldOptions options;
@@ -306,6 +326,8 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   bool interrupted = false;
   bool programs_ended = false;  // for good, so faults no longer heal
   std::map<std::string, ProbeCount, std::less<>> probe_counts;
+  detail::ProgramCode code;
+  SinkOutsideProgram outside_sink{code};
   Trace trace;
   PacketTap* tap = nullptr;
   FaultCounts faults;

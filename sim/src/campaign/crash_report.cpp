@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "campaign/simulator_limits.hpp"
-#include "campaign/stack_text.hpp"
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
+#include "run/stack_text.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -78,7 +78,7 @@ std::string section(std::string_view title, const Lines& lines, std::size_t line
 const std::vector<std::string>& functions_of(const std::vector<void*>& frames) {
   static std::map<std::vector<void*>, std::vector<std::string>> known;
   const auto [found, is_new] = known.try_emplace(frames);
-  if (is_new) found->second = stack_text(frames);
+  if (is_new) found->second = stack_text(frames, LibraryFrames::skipped);
   return found->second;
 }
 

@@ -70,11 +70,14 @@ void add_depth(Depth& to, const Depth& from) {
   }
 }
 
-// Their texts come from programs, so each seed could add new ones. Those of the lowest seeds stay.
+// Their texts come from programs, so each seed could add new ones. Those of the lowest seeds stay,
+// and above all those that decide the exit code.
 void limit_seeded_warnings(std::vector<RunWarning>& warnings) {
   constexpr std::ptrdiff_t seeded_max = 64;
   const auto has_seed = [](const RunWarning& each) { return each.seed.has_value(); };
-  const auto order = [](const RunWarning& each) { return std::tie(each.seed, each.text); };
+  const auto order = [](const RunWarning& each) {
+    return std::tuple(each.seed && !each.is_refusal, each.seed, std::string_view(each.text));
+  };
   for (auto count = std::ranges::count_if(warnings, has_seed); count > seeded_max; --count)
     warnings.erase(std::ranges::max_element(warnings, {}, order));
 }
@@ -90,8 +93,11 @@ std::string without_numbers(std::string text, std::string_view line) {
 }
 
 // Warnings that name a seed are one if only their numbers differ, with the text of the lowest seed.
+// Those of real calls are one if they have the same stack, whatever their nodes and paths are.
 void add_warnings(std::vector<RunWarning>& to, const std::vector<RunWarning>& from) {
   const auto pattern = [](const RunWarning& each) {
+    const std::size_t stack = each.is_refusal ? each.text.find('\n') : std::string::npos;
+    if (stack != std::string::npos) return each.text.substr(stack);
     return each.seed ? without_numbers("#", each.text) : std::string();
   };
   for (std::size_t index = 0; index < from.size(); ++index) {

@@ -326,11 +326,13 @@ class Run {
 RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
                      const std::optional<Reseed>& reseed) {
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
+  if (!simulation.is_own_world()) simulation.guard.start(simulation.world());
   try {
     Run(simulation, reseed).all_phases();
   } catch (...) {
     simulation.fail_or_rethrow("an invariant or a callback");
   }
+  simulation.guard.stop();
   report_skipped_faults(simulation);
   if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging())
     simulation.note(failure_note(*failure));

@@ -110,6 +110,10 @@ void Simulation::keep_object(std::shared_ptr<void> object) {
   impl_.kept.push_back(std::move(object));
 }
 
+void Simulation::allow_real_files() noexcept { impl_.guard.allow(RealCall::Kind::file); }
+void Simulation::allow_real_sockets() noexcept { impl_.guard.allow(RealCall::Kind::socket); }
+void Simulation::allow_real_threads() noexcept { impl_.guard.allow(RealCall::Kind::thread); }
+
 void Simulation::role(std::string name, std::function<std::vector<ProcessId>()> holders) {
   PICCOLO_ASSERT(holders != nullptr, "a role needs a function that returns its holders");
   impl_.cast.roles.push_back({std::move(name), std::move(holders)});

@@ -191,8 +191,9 @@ World& Simulation::Impl::world() {
 
 void Simulation::Impl::note(std::string_view text) {
   if (!is_logging()) return;
-  if (the_world) return watcher->note(text);
-  early_notes.emplace_back(text);
+  if (!the_world) return static_cast<void>(early_notes.emplace_back(text));
+  const piccolo::detail::OutsideProgram outside(piccolo::detail::ProgramCode::of(*the_world));
+  watcher->note(text);
 }
 
 void Simulation::Impl::fail(std::string_view invariant, std::string detail, bool of_liveness) {

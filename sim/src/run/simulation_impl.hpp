@@ -22,6 +22,7 @@
 #include "run/fault_history.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/program_output.hpp"
+#include "run/real_calls/real_call_guard.hpp"
 #include "run/run_depth.hpp"
 #include "run/run_evidence.hpp"
 #include "run/run_phase.hpp"
@@ -61,6 +62,11 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   // Whether the faults of this run wait until the system works, and whether it does now.
   bool faults_wait() const;
   bool is_working() const;
+
+  // Whether it is the world of `piccolo run`, which has no C++ code of the user.
+  bool is_own_world() const noexcept {
+    return description.extension != nullptr && policy.has_opaque_programs;
+  }
 
   World& world();
   void fail(std::string_view invariant, std::string detail, bool liveness);
@@ -178,6 +184,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::optional<FaultSchedule> schedule;  // outlives the world
   std::optional<FailoverMeter> failover_meter;
   std::optional<World> the_world;
+  RealCallGuard guard;
   std::vector<HostId> hosts;         // of nodes
   std::vector<ProcessId> processes;  // of nodes, then of clients
   std::size_t nodes = 0;

@@ -35,6 +35,7 @@ RunResult Simulation::Impl::result() const {
     totals.sites.push_back({site, count.passed, count.fired});
   }
   std::ranges::move(output.warnings(*the_world, seed), std::back_inserter(totals.warnings));
+  guard.add_warnings(*the_world, seed, totals.warnings);
   if (used_storage_ && !scenario.storage) {
     totals.warnings.push_back(
         {"programs used files, but the world does not set `storage`, so disks "

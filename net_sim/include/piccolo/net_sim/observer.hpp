@@ -2,7 +2,7 @@
 
 // Tests and invariants observe a world at the boundary between programs and kernels. Observers are
 // called synchronously, in the order of the trace. They must not change the world, except by
-// `World::report_failure`.
+// `World::report_failure`. An exception from an observer fails the run.
 
 #include <cstddef>
 #include <cstdint>

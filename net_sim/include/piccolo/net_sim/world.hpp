@@ -25,7 +25,8 @@ namespace piccolo {
 
 namespace detail {
 struct Preemptions;
-}
+struct ProgramCode;
+}  // namespace detail
 
 // The code of a process. The same code can run on the real network.
 using Program = std::function<Task<void>(Env&)>;
@@ -210,6 +211,7 @@ class World {
  private:
   friend struct DiskAccess;
   friend struct detail::Preemptions;
+  friend struct detail::ProgramCode;
 
   std::shared_ptr<WorldImpl> impl_;  // the only owner; handles of faults have weak pointers
 };

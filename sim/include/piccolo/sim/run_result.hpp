@@ -68,7 +68,7 @@ struct LastLine {
 
 // A reason why a run tested less than it should.
 struct RunWarning {
-  std::string text;        // one line
+  std::string text;        // one line; that of a real system call has more, with its stack
   std::uint64_t runs = 0;  // number of runs with this warning
   // Only relevant if all runs have it. For example, a program may end early in some runs.
   bool only_if_always = false;
@@ -76,7 +76,9 @@ struct RunWarning {
   // in more than their numbers, from the lowest seeds.
   std::uint64_t exits = 0;
   std::vector<LastLine> last_lines = {};
-  bool is_refusal = false;   // see `Observer::program_refused`; fails a campaign with `--strict`
+  // A call that is not simulated: see `Observer::program_refused` and
+  // `Simulation::allow_real_files`. It fails a campaign with `--strict`.
+  bool is_refusal = false;
   bool is_expected = false;  // such as a client's error during faults; only shown with `--verbose`
   std::optional<std::uint64_t> seed = {};  // the lowest that has it, if reports should name one
 

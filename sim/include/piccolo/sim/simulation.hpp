@@ -120,6 +120,16 @@ class Simulation {
     return kept;
   }
 
+  // ---- the real machine ----
+
+  // No fault reaches a real file, socket or thread. So if a C++ node, client or helper uses one,
+  // even through a library, reports warn with the stack of the system call, and `--strict` exits
+  // with 6. Each of these functions allows one kind. Reading files, printing, and all code outside
+  // of programs, such as `build`, invariants and observers, are always allowed.
+  void allow_real_files() noexcept;
+  void allow_real_sockets() noexcept;
+  void allow_real_threads() noexcept;  // and child processes
+
   // ---- invariants; each needs a unique name, which reports print ----
 
   // Checked after every event in which a program ran, until the programs are asked to stop.

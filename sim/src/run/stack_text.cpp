@@ -1,4 +1,4 @@
-#include "campaign/stack_text.hpp"
+#include "run/stack_text.hpp"
 
 #include <fmt/format.h>
 #include <sys/auxv.h>
@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "piccolo/os/symbolizer.hpp"
+#include "run/real_calls/call_trap.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -37,15 +38,15 @@ bool is_assertion_handler(std::string_view function) {
 
 }  // namespace
 
-std::vector<std::string> stack_text(std::span<void* const> frames) {
+std::vector<std::string> stack_text(std::span<void* const> frames, LibraryFrames libraries) {
   if (frames.empty()) return {};
   const os::Symbolizer symbolizer;
   const std::string program = symbolizer.locate(getauxval(AT_ENTRY)).file;
   std::vector<std::string> stack;
   for (const void* const frame : frames) {
+    if (is_code_of_call_trap(frame)) continue;
     const os::Location location = symbolizer.locate(reinterpret_cast<std::uintptr_t>(frame) - 1);
-    // Skip library functions such as `abort` at the top of the stack.
-    if (stack.empty() && location.file != program) continue;
+    if (libraries == LibraryFrames::skipped && stack.empty() && location.file != program) continue;
     for (std::string& function : functions_in(location)) {
       if (is_of_simulator(function) && !stack.empty()) return stack;
       if (!stack.empty() || !is_assertion_handler(function)) stack.push_back(std::move(function));
