@@ -10,6 +10,7 @@
 
 #include "faults/rules.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/real_calls/real_call_guard.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -207,9 +208,9 @@ void add_warnings(const Report& report, std::vector<Shortfall>& to) {
   for (const RunWarning& each : totals.relevant_warnings()) by_seed.emplace(each.seed, each);
   std::size_t seeded = 0;
   for (const auto& [seed, each] : by_seed) {
-    if (each.is_expected) continue;
+    if (each.is_expected && !(report.head.strict && says_guard_was_off(each))) continue;
     const bool fails = each.is_refusal && report.head.strict;
-    if (seed && !fails && !report.head.verbose && ++seeded > seeded_shown) continue;
+    if (seed && !each.is_refusal && !report.head.verbose && ++seeded > seeded_shown) continue;
     to.push_back({each.text, warning_text(each, totals.runs), fails});
   }
   if (seeded <= seeded_shown) return;
@@ -221,10 +222,13 @@ void add_warnings(const Report& report, std::vector<Shortfall>& to) {
 
 std::string warning_text(const RunWarning& warning, std::uint64_t runs) {
   if (warning.exits > 0) return warning.text + tell_exits(warning, runs);
-  if (warning.seed && runs == 1) return fmt::format("{} (in seed {})", warning.text, *warning.seed);
   if (warning.seed) {
-    return fmt::format("{} (in {} of {} seeds, first in seed {})", warning.text,
-                       grouped(warning.runs), grouped(runs), *warning.seed);
+    const std::string seeds =
+        runs == 1 ? fmt::format(" (in seed {})", *warning.seed)
+                  : fmt::format(" (in {} of {} seeds, first in seed {})", grouped(warning.runs),
+                                grouped(runs), *warning.seed);
+    std::string text = warning.text;
+    return text.insert(std::min(text.find('\n'), text.size()), seeds);
   }
   if (warning.runs == runs) return warning.text;
   return fmt::format("{} (in {} runs)", warning.text, grouped(warning.runs));
