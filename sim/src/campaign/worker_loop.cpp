@@ -10,6 +10,7 @@
 #include <stdexcept>
 
 #include "campaign/worker_process.hpp"
+#include "piccolo/sim/usage.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -79,6 +80,9 @@ class Worker {
       reply.threw = false;
     } catch (const std::invalid_argument& error) {
       reply.bad_argument = true;
+      reply.exception = error.what();
+    } catch (const UsageError& error) {
+      reply.bad_usage = true;
       reply.exception = error.what();
     } catch (const std::exception& error) {
       reply.exception = error.what();

@@ -216,6 +216,7 @@ void pass(auto& way, auto& message)
   way(message.errors);
   way(message.threw);
   way(message.bad_argument);
+  way(message.bad_usage);
   way(message.exception);
   pass_run(way, message.result);
 }

@@ -36,6 +36,7 @@ struct ReplyMessage {
   RunResult result;    // empty if the run threw an exception
   bool threw = false;
   bool bad_argument = false;  // the exception was a `std::invalid_argument`
+  bool bad_usage = false;     // it was a `UsageError`
   std::string exception;      // text of the exception
 };
 

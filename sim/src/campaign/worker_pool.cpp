@@ -15,6 +15,7 @@
 #include "piccolo/os/resources.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+#include "piccolo/sim/usage.hpp"
 #include "run/known_failures.hpp"
 
 namespace piccolo::sim {
@@ -38,6 +39,7 @@ void forward_errors(const std::string& errors) {
 std::exception_ptr exception_in(const ReplyMessage& reply) {
   if (!reply.threw) return nullptr;
   if (reply.bad_argument) return std::make_exception_ptr(std::invalid_argument(reply.exception));
+  if (reply.bad_usage) return std::make_exception_ptr(UsageError(reply.exception));
   return std::make_exception_ptr(std::runtime_error(reply.exception));
 }
 

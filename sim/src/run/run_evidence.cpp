@@ -30,11 +30,23 @@ void RunEvidence::warn(RunWarning warning) {
     warnings_.push_back(std::move(warning));
 }
 
-void RunEvidence::add_to(RunTotals& of_run, std::uint64_t seed) const {
-  for (const Counter& each : counters_) of_run.counters.push_back({each.name, each.value()});
+void RunEvidence::add_to(
+    RunTotals& of_run, std::uint64_t seed,
+    const std::function<void(std::string_view, std::string_view)>& threw) const {
+  for (const Counter& each : counters_) {
+    try {
+      of_run.counters.push_back({each.name, each.value()});
+    } catch (...) {
+      threw("the counter", each.name);
+    }
+  }
   for (const auto& [text, conditions] : requirements_) {
-    const bool is_met =
-        std::ranges::any_of(conditions.any_of, [](const auto& each) { return each(); });
+    bool is_met = false;
+    try {
+      is_met = std::ranges::any_of(conditions.any_of, [](const auto& each) { return each(); });
+    } catch (...) {
+      threw("the requirement", text);
+    }
     of_run.requirements.push_back({text, 1, is_met ? 1U : 0U, seed, conditions.is_advisory});
   }
   of_run.checks = checks_;

@@ -23,8 +23,10 @@ class RunEvidence {
   // Ignores a warning whose text the run already has.
   void warn(RunWarning warning);
 
-  // Calls the functions of the counters and requirements.
-  void add_to(RunTotals& of_run, std::uint64_t seed) const;
+  // Calls the functions of the counters and requirements. If one throws, calls `threw` with its
+  // kind and name while the exception is handled.
+  void add_to(RunTotals& of_run, std::uint64_t seed,
+              const std::function<void(std::string_view, std::string_view)>& threw) const;
 
  private:
   struct Counter {

@@ -41,6 +41,10 @@ class Run {
 
   // The phases before the faults. Afterwards, the run has the first draft of its plan.
   bool begin() {
+    if (sim_.has_build_thrown) {
+      if (sim_.is_logging()) sim_.watcher->started(scene_);
+      return false;
+    }
     piccolo::detail::Preemptions::of(world_).explains =
         sim_.watcher == nullptr || sim_.watcher->wants_explanation();
     plan_preemptions(world_, sim_.scenario, sim_.listed, scene_,
@@ -302,7 +306,8 @@ class Run {
 
   bool check_end() {
     for (const auto& check : sim_.end_checks) {
-      std::string complaint = check.complaint();
+      std::string complaint = sim_.attempt("the `at_end` check", check.name, check.complaint);
+      if (world_.failure()) return false;
       // The checks of printed lines count their evaluations themselves.
       if (!sim_.policy.has_opaque_programs && !check.name.starts_with('@'))
         sim_.evidence.evaluated(check.name, 1, 0);
@@ -334,13 +339,14 @@ RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
   }
   simulation.guard.stop();
   report_skipped_faults(simulation);
+  RunTotals measured = simulation.measure();
   if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging())
     simulation.note(failure_note(*failure));
   if (watcher != nullptr && simulation.operations != nullptr)
     watcher->performed(*simulation.operations);
   if (simulation.verdict.conclude(simulation.world()))
     simulation.note("this counts as a known failure; it ends the run");
-  return simulation.result();
+  return simulation.result(std::move(measured));
 }
 
 }  // namespace
@@ -369,9 +375,11 @@ RunResult run_world(const WorldDescription& world, const Scenario& scenario, std
   const std::int64_t before = frame_pool::live_blocks();
   RunResult result;
   std::shared_ptr<std::optional<FailedAssertion>> assertion;
+  std::shared_ptr<std::string> exception;
   {
     Simulation::Impl simulation(world, scenario, seed, watcher);
     assertion = simulation.trap.first;
+    exception = simulation.late_exception;
     result = run_phases(simulation, watcher, reseed);
   }
   // A mock checks its expectations when it is destroyed.
@@ -379,6 +387,8 @@ RunResult run_world(const WorldDescription& world, const Scenario& scenario, std
     result.violation = Violation{std::string(assertion_invariant), (*assertion)->text(),
                                  result.totals.virtual_time, false, (*assertion)->cause()};
   }
+  if (!exception->empty() && !result.violation && result.totals.runs_ended_by_known == 0)
+    result.violation = Violation{"exception", *exception, result.totals.virtual_time, false};
   const std::int64_t left = frame_pool::live_blocks() - before;
   if (left != 0 && !result.violation && result.totals.runs_ended_by_known == 0) {
     result.violation =

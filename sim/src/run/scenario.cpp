@@ -36,7 +36,7 @@ std::optional<std::string> complaint_about(const WorldDescription& world,
   Scenario named = scenario;
   named.listed.emplace();
   Simulation::Impl simulation(world, named, seed, nullptr);
-  if (simulation.build()) return std::nullopt;
+  if (simulation.build() || simulation.has_build_thrown) return std::nullopt;
   std::string complaint =
       complaint_about_aims(scenario.profile, enabled_faults(scenario), simulation.scene());
   if (complaint.empty()) return std::nullopt;

@@ -9,6 +9,18 @@
 #include "run/simulation_impl.hpp"
 
 namespace piccolo::sim {
+namespace {
+
+// A function that fails the run instead of throwing, and then returns a default value.
+template <class Value>
+std::function<Value()> caught(Simulation::Impl& simulation, std::string source,
+                              std::function<Value()> function) {
+  return [&simulation, source = std::move(source), function = std::move(function)] {
+    return simulation.attempt(source, {}, function);
+  };
+}
+
+}  // namespace
 
 const Scenario& Simulation::scenario() const noexcept { return impl_.scenario; }
 const Parameters& Simulation::parameters() const noexcept { return impl_.scenario.parameters; }
@@ -101,7 +113,8 @@ void Simulation::set_up(Duration within, std::function<void()> begin, Condition 
   PICCOLO_ASSERT(begin != nullptr && is_done != nullptr, "a setup needs an action and a condition");
   PICCOLO_ASSERT(!impl_.set_up, "a world has only one setup");
   world().begin_set_up();
-  impl_.set_up = {within, std::move(begin), std::move(is_done), std::move(state)};
+  impl_.set_up = {within, caught(impl_, "the action of `set_up`", std::move(begin)),
+                  caught(impl_, "the condition of `set_up`", std::move(is_done)), std::move(state)};
 }
 
 bool Simulation::is_setting_up() const noexcept { return impl_.phase == RunPhase::setup; }
@@ -110,18 +123,25 @@ void Simulation::keep_object(std::shared_ptr<void> object) {
   impl_.kept.push_back(std::move(object));
 }
 
+void Simulation::destructor_threw() {
+  if (impl_.late_exception->empty())
+    *impl_.late_exception = exception_text("the destructor of an object of `keep`");
+}
+
 void Simulation::allow_real_files() noexcept { impl_.guard.allow(RealCall::Kind::file); }
 void Simulation::allow_real_sockets() noexcept { impl_.guard.allow(RealCall::Kind::socket); }
 void Simulation::allow_real_threads() noexcept { impl_.guard.allow(RealCall::Kind::thread); }
 
 void Simulation::role(std::string name, std::function<std::vector<ProcessId>()> holders) {
   PICCOLO_ASSERT(holders != nullptr, "a role needs a function that returns its holders");
+  holders = caught(impl_, fmt::format("the role `{}`", name), std::move(holders));
   impl_.cast.roles.push_back({std::move(name), std::move(holders)});
 }
 
 void Simulation::progress(std::function<std::uint64_t()> count) {
   PICCOLO_ASSERT(count != nullptr, "progress needs a function that returns its count");
   PICCOLO_ASSERT(!impl_.depth.has_measure(), "a world has only one measure of progress");
+  count = caught(impl_, "the function of `progress`", std::move(count));
   // Existing programs need not report their operations.
   if (!impl_.policy.has_opaque_programs) {
     require_in_some_run(
@@ -135,7 +155,8 @@ void Simulation::upgradable(ProcessId node, std::function<void()> switch_version
   PICCOLO_ASSERT(node < impl_.nodes, "only a node can be upgraded");
   PICCOLO_ASSERT(switch_version != nullptr,
                  "an upgrade needs a function that switches the version");
-  impl_.cast.upgrades[node] = std::move(switch_version);
+  impl_.cast.upgrades[node] =
+      caught(impl_, "the function of `upgradable`", std::move(switch_version));
 }
 
 void Simulation::always(std::string name, Condition holds, State state) {
@@ -244,7 +265,7 @@ Duration Simulation::paused(ProcessId process, TimePoint since) const {
 }
 
 void Simulation::at_heal(std::function<void()> action) {
-  impl_.heal_actions.push_back(std::move(action));
+  impl_.heal_actions.push_back(caught(impl_, "an action of `at_heal`", std::move(action)));
 }
 
 void Simulation::set_stop_patience(Duration patience) noexcept { impl_.stop_patience = patience; }

@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <exception>
+#include <new>
 
 #include "faults/fault_targets.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
+#include "piccolo/net_sim/rule_failed.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
+#include "piccolo/sim/usage.hpp"
 #include "run/core_liveness.hpp"
 #include "run/damage_limit.hpp"
 #include "run/numbered_hosts.hpp"
@@ -37,6 +40,16 @@ ReadyOrder draw_order(const Random& random) {
 
 }  // namespace
 
+std::string exception_text(std::string_view source) {
+  try {
+    throw;
+  } catch (const std::exception& error) {
+    return fmt::format("{} threw: {}", source, error.what());
+  } catch (...) {
+    return fmt::format("{} threw: something that is not a std::exception", source);
+  }
+}
+
 Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::uint64_t with,
                        RunObserver* by)
     : description(of),
@@ -55,12 +68,25 @@ Simulation::Impl::~Impl() {
   kept.clear();
 }
 
-std::optional<std::string> Simulation::Impl::build() {
+void Simulation::Impl::call_build() {
   try {
     description.build(face);
+  } catch (const UsageError&) {
+    throw;
+  } catch (const std::bad_alloc&) {
+    throw;
   } catch (...) {
+    if (!*trap.first && !TrapScope::is_in_command()) throw;
+    has_build_thrown = true;
+    // Their functions can refer to objects that `build` did not get to complete.
+    evidence = {};
+    depth = {};
     fail_or_rethrow("`build`");
   }
+}
+
+std::optional<std::string> Simulation::Impl::build() {
+  call_build();
   if (refusal) return refusal;
   world();
   if (&piccolo_check_executables != nullptr) piccolo_check_executables(face, nodes);
@@ -70,6 +96,7 @@ std::optional<std::string> Simulation::Impl::build() {
   }
   trap.on_first = [this] { fail_assertion(); };
   if (*trap.first) fail_assertion();
+  if (has_build_thrown) return std::nullopt;
   if (is_logging()) watcher->messages_described(describers);
   if (!cast.roles.empty()) {
     if (std::string complaint = complaint_about_roles(scene()); !complaint.empty())
@@ -128,7 +155,7 @@ FaultScene Simulation::Impl::scene() const {
 }
 
 FaultPlan Simulation::Impl::plan(std::uint64_t by_seed, FaultScene known) const {
-  if (scenario.listed) return listed;
+  if (scenario.listed || has_build_thrown) return listed;
   const LatencyModel& latency = options.link.latency;
   const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
   known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
@@ -147,7 +174,7 @@ bool Simulation::Impl::faults_wait() const {
   const auto has_time = [](const KindProfile& kind) {
     return kind.from.count() > 0 || kind.until != Duration::max() || !kind.aim.probe.empty();
   };
-  return (depth.has_measure() || !cast.roles.empty()) && !scenario.listed &&
+  return (depth.has_measure() || !cast.roles.empty()) && !scenario.listed && !has_build_thrown &&
          !scenario.faults.empty() && !scenario.profile.steady &&
          std::ranges::none_of(scenario.profile.kinds, has_time) &&
          scenario.profile.aim.probe.empty() &&
@@ -232,19 +259,21 @@ void Simulation::Impl::fail_assertion() {
        false);
 }
 
-void Simulation::Impl::fail_or_rethrow(std::string_view source) {
+void Simulation::Impl::fail_or_rethrow(std::string_view source, std::string_view name) {
   if (*trap.first) return;  // Catch2's REQUIRE throws
-  std::string what = "something that is not a std::exception";
+  if (is_own_world()) throw;
+  world();
   try {
     throw;
-  } catch (const std::exception& error) {
-    if (!TrapScope::is_in_check()) throw;
-    what = error.what();
+  } catch (const UsageError& error) {
+    reject(error.what());
+  } catch (const RuleFailed& error) {
+    fail(error.rule, error.what(), false);
   } catch (...) {
-    if (!TrapScope::is_in_check()) throw;
+    fail("exception",
+         exception_text(name.empty() ? std::string(source) : fmt::format("{} `{}`", source, name)),
+         false);
   }
-  world();
-  fail("exception", fmt::format("{} threw: {}", source, what), false);
 }
 
 void Simulation::Impl::reject(std::string why) {
@@ -277,7 +306,13 @@ void Simulation::Impl::claim_name(const std::string& name) {
   PICCOLO_ASSERT(names.insert(name).second, "two invariants have the same name");
 }
 
-std::string Simulation::Impl::tell(const State& state) { return state ? state() : std::string(); }
+std::string Simulation::Impl::tell(const State& state) {
+  try {
+    return state ? state() : std::string();
+  } catch (...) {
+    return exception_text("the function that tells its state");
+  }
+}
 
 void Simulation::Impl::see(std::string_view name) {
   for (Sometimes& possibility : possibilities) {
@@ -398,7 +433,9 @@ void Simulation::Impl::settled() {
   check_invariants();
   if (phase == RunPhase::setup && set_up->is_done()) the_world->interrupt();
   for (Sometimes& possibility : possibilities) {
-    if (possibility.seen || !possibility.condition || !possibility.condition()) continue;
+    if (possibility.seen || !possibility.condition ||
+        !attempt("the `sometimes` condition", possibility.name, possibility.condition))
+      continue;
     possibility.seen = true;
     depth.mark(possibility.phases);
   }
@@ -411,7 +448,11 @@ void Simulation::Impl::check_invariants() {
   ++evaluations_;
   if (phase == RunPhase::faults) ++evaluations_during_faults_;
   for (const Invariant& invariant : invariants) {
-    if (invariant.condition() != invariant.broken_when) continue;
+    try {
+      if (invariant.condition() != invariant.broken_when) continue;
+    } catch (...) {
+      return fail_or_rethrow("the invariant", invariant.name);
+    }
     fail(invariant.name, tell(invariant.state), false);
     return;
   }
@@ -420,7 +461,7 @@ void Simulation::Impl::check_invariants() {
 void Simulation::Impl::check_eventuals() {
   bool any_new = false;
   for (Eventually& each : eventuals) {
-    if (each.met || !each.condition()) continue;
+    if (each.met || !attempt("the `eventually` condition", each.name, each.condition)) continue;
     each.met = true;
     any_new = true;
     if (is_logging()) note(fmt::format("condition `{}` met", each.name));

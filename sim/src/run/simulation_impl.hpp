@@ -44,6 +44,9 @@ struct PauseSpan {
   TimePoint until;
 };
 
+// "`source` threw: …", for the exception that is being handled.
+std::string exception_text(std::string_view source);
+
 class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
  public:
   Impl(const WorldDescription& description, const Scenario& scenario, std::uint64_t seed,
@@ -71,8 +74,21 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   World& world();
   void fail(std::string_view invariant, std::string detail, bool liveness);
   void reject(std::string why);
-  // Call it while an exception of `source` is handled. Fails the run, or throws it again.
-  void fail_or_rethrow(std::string_view source);
+  // Call it while an exception is handled. Fails the run, unless the exception cannot be the
+  // user's; then throws it again. `source` and `name`, which may be empty, say which function threw
+  // it.
+  [[gnu::cold]] void fail_or_rethrow(std::string_view source, std::string_view name = {});
+  // Calls a function of the user. If that throws, fails the run and returns a default value.
+  template <class Value>
+  Value attempt(std::string_view source, std::string_view name,
+                const std::function<Value()>& function) {
+    try {
+      return function();
+    } catch (...) {
+      fail_or_rethrow(source, name);
+    }
+    return Value();
+  }
   Duration stop_timeout_of(ProcessId process) const;
   void stop(ProcessId process);
   void kill_unstopped(ProcessId process);
@@ -84,7 +100,9 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool is_logging() const noexcept { return watcher != nullptr && watcher->listens(); }
   void note(std::string_view text);
   void warn(std::string text, bool only_if_always);
-  RunResult result() const;
+  // Calls the functions that the world wants called after the run. They can still fail it.
+  RunTotals measure();
+  RunResult result(RunTotals measured) const;
 
   // ---- invariants ----
   struct Invariant {
@@ -204,9 +222,12 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<piccolo::detail::MessageDescriber> describers;
   const std::vector<ClientOperation>* operations = nullptr;
   std::optional<std::size_t> core_min;
-  std::optional<std::set<HostId>> core;   // if only some hosts recover
-  std::vector<InjectedFault> unhealed;    // on the other hosts
-  std::optional<std::string> refusal;     // set by `Simulation::refuse`
+  std::optional<std::set<HostId>> core;  // if only some hosts recover
+  std::vector<InjectedFault> unhealed;   // on the other hosts
+  std::optional<std::string> refusal;    // set by `Simulation::refuse`
+  bool has_build_thrown = false;         // then the world is incomplete, and does not run
+  // The text of an exception from the destructor of a kept object. Shared, to outlive this.
+  const std::shared_ptr<std::string> late_exception = std::make_shared<std::string>();
   FaultPlan listed;                       // by the scenario
   std::vector<BrokenHost> broken;         // listed by the scenario
   std::vector<PauseSpan> pauses;          // by faults that have begun
@@ -220,6 +241,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   RunVerdict verdict{scenario.known, seed, phase, output};
 
  private:
+  void call_build();
   void fail_assertion();
   bool continues_after(std::string_view invariant, const std::string& detail);
   bool has_holder() const;

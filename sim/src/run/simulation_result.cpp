@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "run/planned_faults.hpp"
 #include "run/repro_invariant.hpp"
@@ -12,8 +13,18 @@
 
 namespace piccolo::sim {
 
-RunResult Simulation::Impl::result() const {
+RunTotals Simulation::Impl::measure() {
+  RunTotals totals;
+  evidence.add_to(totals, seed, [this](std::string_view source, std::string_view name) {
+    fail_or_rethrow(source, name);
+  });
+  totals.depth = depth.totals();
+  return totals;
+}
+
+RunResult Simulation::Impl::result(RunTotals measured) const {
   RunResult result;
+  result.totals = std::move(measured);
   result.seed = seed;
   result.trace_hash = the_world->trace().hash();
   RunTotals& totals = result.totals;
@@ -23,9 +34,7 @@ RunResult Simulation::Impl::result() const {
   totals.virtual_time = (the_world->failure() ? now : stopped_at.value_or(now)).time_since_epoch();
   totals.faults = the_world->fault_counts();
   totals.fingerprint = mix(seed, result.trace_hash);
-  evidence.add_to(totals, seed);
   count_invariants(totals);
-  totals.depth = depth.totals();
   totals.error_lines = error_lines_.totals(seed);
   for (const Sometimes& each : possibilities) {
     totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});

@@ -26,7 +26,9 @@ struct Reseed {
 
 // Runs to the end or to the first violation. `watcher` may be null. Runs share nothing, so several
 // can run at the same time, each on its own thread. Throws `std::invalid_argument` if
-// `complaint_about` rejects the scenario, and whatever the world's `build` throws.
+// `complaint_about` rejects the scenario, and whatever the world's `build` throws. An exception
+// from any other function of the world violates `exception`. In the commands of `run` and in
+// `check`, so does one from `build`, unless it is a `UsageError`.
 RunResult run_world(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                     RunObserver* watcher = nullptr,
                     const std::optional<Reseed>& reseed = std::nullopt);

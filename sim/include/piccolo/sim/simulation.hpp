@@ -16,12 +16,15 @@
 // met. Finally all programs are asked to stop, and nothing may be left over. Clients that are
 // existing programs stop before the nodes.
 //
+// An exception from a function that the world passes to this class fails the run, as `exception`.
+//
 // Single-threaded, like the world. Valid only during the run.
 
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -114,7 +117,18 @@ class Simulation {
   // program leaves in it counts as a leak.
   template <class T, class... Arguments>
   T& keep(Arguments&&... arguments) {
-    auto object = std::make_shared<T>(std::forward<Arguments>(arguments)...);
+    std::shared_ptr<T> object;
+    if constexpr (std::is_nothrow_destructible_v<T>) {
+      object = std::make_shared<T>(std::forward<Arguments>(arguments)...);
+    } else {
+      object.reset(new T(std::forward<Arguments>(arguments)...), [this](T* each) {
+        try {
+          delete each;
+        } catch (...) {
+          destructor_threw();
+        }
+      });
+    }
     T& kept = *object;
     keep_object(std::move(object));
     return kept;
@@ -237,6 +251,7 @@ class Simulation {
 
  private:
   void keep_object(std::shared_ptr<void> object);
+  void destructor_threw();
 
   Impl& impl_;
 };

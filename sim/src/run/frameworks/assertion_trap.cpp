@@ -27,6 +27,7 @@ struct TrapState {
 };
 
 thread_local unsigned trap_scopes = 0;
+thread_local unsigned command_scopes = 0;
 thread_local unsigned check_scopes = 0;
 thread_local std::optional<TrapState> trap_state;
 
@@ -49,24 +50,28 @@ std::string FailedAssertion::cause() const {
   return one_line(fmt::format("{}:{}", file.substr(file.rfind('/') + 1), line));
 }
 
-TrapScope::TrapScope(bool is_check) : is_check_(is_check) {
+TrapScope::TrapScope(Of purpose) : purpose_(purpose) {
   if (trap_scopes == 0) {
     trap_state.emplace();
     if (trap_state->missing) warn_of_missing_adapter(*trap_state->missing);
   }
   ++trap_scopes;
-  check_scopes += is_check ? 1 : 0;
+  command_scopes += purpose != Of::function ? 1 : 0;
+  check_scopes += purpose == Of::check ? 1 : 0;
   traps_all_ = !trap_state->missing;
 }
 
 TrapScope::~TrapScope() {
-  check_scopes -= is_check_ ? 1 : 0;
+  command_scopes -= purpose_ != Of::function ? 1 : 0;
+  check_scopes -= purpose_ == Of::check ? 1 : 0;
   if (--trap_scopes > 0) return;
   for (const adapters::Adapter* const adapter : trap_state->active) {
     if (is_skipped() && adapter->skip != nullptr) adapter->skip(trap_state->skip->reason.data());
   }
   trap_state.reset();
 }
+
+bool TrapScope::is_in_command() noexcept { return command_scopes > 0; }
 
 bool TrapScope::is_in_check() noexcept { return check_scopes > 0; }
 

@@ -3,6 +3,7 @@
 // Keeps the assertions that fail in a simulation from their test framework, which would lose them
 // in a worker process, and does not know the seed.
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -30,13 +31,16 @@ struct FailedAssertion {
 // call of `run_world`, the framework gets its assertions as usual.
 class TrapScope {
  public:
-  // `is_check`: the caller of `check` decides whether the test fails, and an exception in `build`
-  // or an invariant only fails its seed.
-  explicit TrapScope(bool is_check = false);
+  // In a command, an exception from `build` fails its seed, and does not reach the caller. `check`
+  // is a command whose caller decides whether the test fails.
+  enum class Of : std::uint8_t { function, command, check };
+
+  explicit TrapScope(Of purpose = Of::function);
   ~TrapScope();
   TrapScope(const TrapScope&) = delete;
   TrapScope& operator=(const TrapScope&) = delete;
 
+  static bool is_in_command() noexcept;
   static bool is_in_check() noexcept;
   // Whether a run has asked to skip the test, which happens when the outermost scope ends.
   static bool is_skipped() noexcept;
@@ -44,7 +48,7 @@ class TrapScope {
   bool traps_all() const noexcept { return traps_all_; }
 
  private:
-  bool is_check_;
+  Of purpose_;
   bool traps_all_;
 };
 
