@@ -67,7 +67,7 @@ std::vector<std::string> with_joined_values(std::vector<std::string> words) {
 }
 
 int run_program(int argc, char** argv, const Application& program) {
-  const TrapScope traps;
+  const TrapScope traps(TrapScope::Of::command);
   int exit_code = exit_passed;
   CLI::App app(program.about, program.name);
   if (!program.version.empty()) {

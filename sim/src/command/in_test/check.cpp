@@ -182,7 +182,7 @@ CheckResult check(const WorldDescription& world, const CheckSeeds& seeds,
   program.first_words = call.arguments;
   flush_streams();
   const FirstCrashHandlers handlers;
-  const TrapScope traps(true);
+  const TrapScope traps(TrapScope::Of::check);
   if (auto& request = check_request(); request && request->number == call.number) {
     run_requested_command(*request, std::move(call), program, traps);
     return {exit_passed, ""};
