@@ -12,6 +12,7 @@
 #include <atomic>
 #include <bit>
 #include <csignal>
+#include <utility>
 
 extern "C" {
 // Linux does not trap the calls between these two labels.
@@ -108,6 +109,7 @@ struct KernelAction {
 struct ActiveTrap {
   volatile char* selector = nullptr;
   CallTrap::Listener* listener = nullptr;
+  bool has_trapped = false;
 };
 
 thread_local ActiveTrap active_trap;
@@ -193,6 +195,8 @@ greg_t stub_for(greg_t place) noexcept {
 [[gnu::noinline]] void on_trapped_call(const siginfo_t& info, ucontext_t& context) noexcept {
   greg_t* const registers = context.uc_mcontext.gregs;
   *active_trap.selector = 0;
+  // Handlers may have changed since the first trap. This is too slow for runs that make no call.
+  if (!std::exchange(active_trap.has_trapped, true)) unblock_in_all_handlers();
   const greg_t stub = info.si_arch == audit_arch_x86_64 ? stub_for(registers[REG_RIP]) : 0;
   if (stub == 0) {  // repeats the call in place; the trap is off until the selector is set again
     registers[REG_RIP] -= syscall_bytes;
