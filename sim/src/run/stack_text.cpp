@@ -1,9 +1,11 @@
 #include "run/stack_text.hpp"
 
+#include <dlfcn.h>
 #include <fmt/format.h>
 #include <sys/auxv.h>
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -36,6 +38,16 @@ bool is_assertion_handler(std::string_view function) {
   return function.starts_with("piccolo::assertion_failed");
 }
 
+// The exported name of a function of the C library, or an empty one. Its debug information only
+// adds internal names, and takes a second to read.
+std::optional<std::string> name_in_c_library(const void* return_address) {
+  Dl_info code{};
+  if (dladdr(static_cast<const char*>(return_address) - 1, &code) == 0 ||
+      !std::string_view(code.dli_fname).contains("/libc.so"))
+    return std::nullopt;
+  return code.dli_sname != nullptr ? code.dli_sname : "";
+}
+
 }  // namespace
 
 std::vector<std::string> stack_text(std::span<void* const> frames, LibraryFrames libraries) {
@@ -45,6 +57,10 @@ std::vector<std::string> stack_text(std::span<void* const> frames, LibraryFrames
   std::vector<std::string> stack;
   for (const void* const frame : frames) {
     if (is_code_of_call_trap(frame)) continue;
+    if (auto name = libraries == LibraryFrames::shown ? name_in_c_library(frame) : std::nullopt) {
+      if (!name->empty()) stack.push_back(std::move(*name));
+      continue;
+    }
     const os::Location location = symbolizer.locate(reinterpret_cast<std::uintptr_t>(frame) - 1);
     if (libraries == LibraryFrames::skipped && stack.empty() && location.file != program) continue;
     for (std::string& function : functions_in(location)) {

@@ -33,8 +33,9 @@ void piccolo_call_stubs();
 }
 
 // A crash or a hang can happen in a stub, so it must be possible to unwind one. The DWARF
-// expression finds the return address in the operand of the stub's jump:
-//   stub = rip & -8;  address = stub + 8 + *(uint32_t*)(stub + 4)
+// expression finds the return address in the operand of the stub's jump, and only uses operations
+// that valgrind knows. Its result, the place of the address, is
+//   (*(uint64_t*)(rip & -8) >> 32) + (rip & -8) + 8
 // clang-format off
 asm(R"(
 .pushsection .bss
@@ -70,7 +71,7 @@ piccolo_return_from_signal:
 piccolo_call_stubs:
   .cfi_startproc
   .cfi_def_cfa_offset 0
-  .cfi_escape 0x10, 16, 13, 0x80, 0, 0x09, 0xf8, 0x1a, 0x12, 0x23, 4, 0x94, 4, 0x22, 0x23, 8
+  .cfi_escape 0x10, 16, 17, 0x80, 0, 9, 0xf8, 0x1a, 6, 9, 32, 0x25, 0x80, 0, 9, 0xf8, 0x1a, 0x22, 0x23, 8
   .set .Lpiccolo_stub, 0
   .rept 512
     syscall
