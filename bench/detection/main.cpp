@@ -6,16 +6,18 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
+#include <climits>
 #include <cmath>
 #include <cstdio>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "../../tests/sim/broken_nodes.hpp"
 #include "piccolo/node/world/cluster.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "search.hpp"
 #include "zoo.hpp"
 
@@ -47,7 +49,7 @@ sim::Scenario scenario_of(const sim::WorldDescription& world, const Options& opt
   if (options.duration) scenario.duration = parse_duration(*options.duration).value();
   if (options.nodes && scenario.parameters.has("nodes")) {
     const auto set = scenario.parameters.set("nodes", *options.nodes);
-    if (!set) throw CLI::ValidationError("--" + set.error());
+    if (!set) throw std::invalid_argument("--" + set.error());
   }
   return scenario;
 }
@@ -81,17 +83,17 @@ void print(const std::string& name, std::uint64_t searches, const Effort& effort
 
 int run(int argc, char** argv) {
   Options options;
-  CLI::App app("How much CPU time it takes until a campaign finds a bug", "detection_bench");
+  args::Command app("How much CPU time it takes until a campaign finds a bug", "detection_bench");
   app.add_option("BUG", options.bugs, "Prefixes of names; default: all");
-  app.add_option("--bases", options.bases, "Searches for each bug")->check(CLI::Range(1, 1000));
-  app.add_option("--most", options.most, "Seeds of a search")->check(CLI::PositiveNumber);
+  app.add_option("--bases", options.bases, "Searches for each bug")->check_range(1, 1000);
+  app.add_option("--most", options.most, "Seeds of a search")->check_range(1, INT_MAX);
   app.add_option("--nodes", options.nodes, "Nodes, where the world has that parameter");
   app.add_option("--duration", options.duration, "Virtual time in which faults strike")
       ->check([](const std::string& text) {
         return parse_duration(text) ? std::string() : "not a duration; use one such as 10s";
       });
   app.add_flag("--steady", options.steady, "Faults at an even rate, without incidents");
-  CLI11_PARSE(app, argc, argv);
+  if (const auto exit_code = app.parse_or_report(argc, argv)) return *exit_code;
   fmt::print("{:<58} {:>10} {:>9} {:>9}\n", "bug", "found", "seeds", "CPU ms");
   Effort total;
   double logarithms = 0;

@@ -5,14 +5,15 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
+#include <climits>
 #include <cstdio>
 #include <fstream>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "zoo.hpp"
@@ -105,12 +106,12 @@ void run_table(const Options& options) {
 
 int run(int argc, char** argv) {
   Options options;
-  CLI::App app("How small the zoo's failing seeds become", "shrink_bench");
+  args::Command app("How small the zoo's failing seeds become", "shrink_bench");
   app.add_option("SPECIMEN", options.specimens, "Prefixes of names; default: all");
-  app.add_option("--jobs", options.jobs, "Threads")->check(CLI::Range(1, 1024));
-  app.add_option("--seconds", options.seconds, "For each")->check(CLI::PositiveNumber);
+  app.add_option("--jobs", options.jobs, "Threads")->check_range(1, 1024);
+  app.add_option("--seconds", options.seconds, "For each")->check_range(1, INT_MAX);
   app.add_option("--repros", options.repros, "Directory to keep the repro files in");
-  CLI11_PARSE(app, argc, argv);
+  if (const auto exit_code = app.parse_or_report(argc, argv)) return *exit_code;
   run_table(options);
   return 0;
 }

@@ -5,14 +5,15 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
+#include <climits>
 #include <cmath>
 #include <cstdio>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "piccolo/sim/detail/args.hpp"
 #include "search.hpp"
 #include "zoo.hpp"
 
@@ -115,12 +116,12 @@ void run_table(const Options& options, bool swarm) {
 
 int run(int argc, char** argv) {
   Options options;
-  CLI::App app("How soon the zoo's bugs are found", "zoo_bench");
+  args::Command app("How soon the zoo's bugs are found", "zoo_bench");
   app.add_option("SPECIMEN", options.specimens, "Prefixes of names; default: all");
   app.add_option("--policies", options.policies, "Orders of ready tasks")->delimiter(',');
-  app.add_option("--bases", options.bases, "Places to begin")->check(CLI::Range(1, 1000));
-  app.add_option("--most", options.most, "Seeds to try from each")->check(CLI::PositiveNumber);
-  CLI11_PARSE(app, argc, argv);
+  app.add_option("--bases", options.bases, "Places to begin")->check_range(1, 1000);
+  app.add_option("--most", options.most, "Seeds to try from each")->check_range(1, INT_MAX);
+  if (const auto exit_code = app.parse_or_report(argc, argv)) return *exit_code;
   for (const std::string& policy : options.policies) {
     if (policy == "mixed" || parse_ready_order(policy)) continue;
     fmt::print(stderr,

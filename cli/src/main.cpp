@@ -22,24 +22,18 @@ int main(int argc, char** argv) {
   program.version = PICCOLO_VERSION;
   program.worlds = {piccolo::sim::cluster_world(), piccolo::sim::store_world()};
   const std::string called = argc > 0 ? argv[0] : program.name;
-  const auto add_demo = [called](CLI::App& app, int& exit_code) {
-    piccolo::cli::add_demo_command(app, exit_code, called);
-  };
-  const auto add_status = [](CLI::App& app, int& exit_code) {
-    piccolo::cli::add_status_command(app, exit_code);
-  };
-  const auto add_run = [argc, argv](CLI::App& app, int&) {
+  program.commands.emplace_back([argc, argv, called](CLI::App& parser, int& exit_code) {
+    piccolo::args::Command& app = piccolo::args::Command::of(parser);
     piccolo::cli::add_run_command(app, {argv, argv + argc});
-  };
-  program.commands = {add_run,
-                      &piccolo::cli::add_node_command,
-                      add_demo,
-                      add_status,
-                      &piccolo::cli::add_member_command,
-                      &piccolo::cli::add_backup_command,
-                      &piccolo::cli::add_restore_command,
-                      &piccolo::cli::add_certs_command,
-                      &piccolo::cli::add_help};
+    piccolo::cli::add_node_command(app, exit_code);
+    piccolo::cli::add_demo_command(app, exit_code, called);
+    piccolo::cli::add_status_command(app, exit_code);
+    piccolo::cli::add_member_command(app, exit_code);
+    piccolo::cli::add_backup_command(app, exit_code);
+    piccolo::cli::add_restore_command(app, exit_code);
+    piccolo::cli::add_certs_command(app, exit_code);
+    piccolo::cli::add_help(app);
+  });
   const auto notice = piccolo::cli::ignored_file_notice({argv, argv + argc});
   static_cast<void>(std::fputs(notice.before.c_str(), stderr));
   const int code = piccolo::sim::run(argc, argv, program);

@@ -1,10 +1,10 @@
 #include "stress_command.hpp"
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
 #include <string_view>
 
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 
@@ -59,10 +59,13 @@ std::vector<std::string> expand_stress(std::vector<std::string> words) {
   return words;
 }
 
-void add_stress_command(CLI::App& app) {
-  CLI::App* const command =
+void add_stress_command(args::Command& app) {
+  args::Command* const command =
       app.add_subcommand("stress", "Run a test program under many thread schedules");
-  command->add_option("COMMAND", "After `--`: the program and its arguments")->type_name("");
+  command
+      ->add_option_function(
+          "COMMAND", [](const std::string&) {}, "After `--`: the program and its arguments")
+      ->type_name("");
   command->set_help_flag("-h,--help", "Print this help");
   command->footer(stress_footer)->allow_extras()->callback([] {
     throw sim::UsageError("stress: name the program after `--`: `stress -- ./test --flag`");

@@ -6,9 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::programs {
 
@@ -16,6 +14,6 @@ namespace piccolo::programs {
 std::vector<std::string> expand_stress(std::vector<std::string> words);
 
 // For the help, and for words that `expand_stress` has left alone.
-void add_stress_command(CLI::App& app);
+void add_stress_command(args::Command& app);
 
 }  // namespace piccolo::programs

@@ -19,7 +19,7 @@ sys.dont_write_bytecode = True
 
 from clang_tidy import Command, files_read_by_each, read_database  # noqa: E402
 
-LARGE_HEADERS = ("string", "functional", "chrono", "fmt/format.h", "CLI/CLI.hpp", "nlohmann/json.hpp",
+LARGE_HEADERS = ("string", "functional", "chrono", "fmt/format.h", "nlohmann/json.hpp",
                  "boost_asio.hpp", "piccolo/core/env.hpp", "piccolo/net_sim/world.hpp",
                  "piccolo/sim/world_description.hpp", "replica/replica.hpp")
 MIN_USERS = 3  # of a precompiled header; for fewer, it costs more than it saves

@@ -10,7 +10,7 @@ RULES = {
     "deprecated-header": "a header of an earlier release: include its replacement (docs/guide/upgrading.md)",
     "boost": "Boost only through boost_asio.hpp, boost_regex.hpp and boost_beast.hpp, or in an asio_interop header: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
-    "cli11": "CLI11 only in the sources of command lines: let the command line fill an options struct",
+    "cli11": "CLI11 only in sim/src/command/args.cpp, because it is slow to compile: use piccolo/sim/detail/args.hpp",
     "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of os/ instead of a second copy",
     "simulated": "code must not ask whether it is simulated: hide the difference behind the environment's interfaces",
     "marker": "an unfinished-work marker: finish it, or open an issue",
@@ -85,8 +85,8 @@ _WRAPPED = re.compile(
 _USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
 _PRIVATE_BOOST = ("net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp")
-_COMMAND_LINES = ("cli/", "sim/src/command/", "programs/file/src/program_flags.", "programs/src/crash_test/command.cpp",
-                  "programs/src/stress_command.cpp")
+# The second does not link `sim`.
+_USES_CLI11 = ("sim/src/command/args.cpp", "tests/storage/live/main.cpp")
 _FUNCTION_LINES = 70
 _CODE = (".cpp", ".hpp", ".h", ".py", ".sh", ".cmake", ".js", ".html", "CMakeLists.txt", "/dev", "/.ci/run")
 # Split, so that this file does not contain them.
@@ -166,7 +166,7 @@ def _contradicts_order(path, target, root, folders):
 
 
 def _includes(source):
-    findings = []
+    findings = [(line, "cli11") for line, target in includes(source) if target.startswith("CLI/") and source.path not in _USES_CLI11]
     room, name = room_of(source.path), source.path.split("/")[-1]
     if room not in _ROOMS:
         return findings
@@ -185,8 +185,6 @@ def _includes(source):
             continue  # intended for headers
         elif target.startswith(("toml++/", "spdlog/", "nlohmann/", "xxhash")) and not name.endswith(".cpp"):
             findings.append((line, "heavy-header"))
-        elif target.startswith("CLI/") and not source.path.startswith(_COMMAND_LINES):
-            findings.append((line, "cli11"))
     return findings
 
 

@@ -4,13 +4,13 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <chrono>
 #include <exception>
 #include <filesystem>
 #include <string>
 
 #include "namespace.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "recording.hpp"
 #include "rounds.hpp"
 
@@ -57,13 +57,18 @@ int main(int count, char** words) {
   std::string what;
   piccolo::store_real::Round round;
   unsigned seconds = 0;
-  CLI::App app("Runs the store as real processes, and makes them fail.");
-  app.add_option("what", what)->required()->check(CLI::IsMember({"faults", "power-cuts"}));
+  piccolo::args::Command app("Runs the store as real processes, and makes them fail.",
+                             "store_real");
+  app.add_option("what", what, "faults or power-cuts")
+      ->required()
+      ->check([](const std::string& text) {
+        return text == "faults" || text == "power-cuts" ? "" : "use faults or power-cuts";
+      });
   app.add_option("program", round.program, "path of `piccolo`")->required();
   app.add_option("--seconds", seconds, "begin new rounds for this time");
-  app.add_option("--length", round.length, "of each round")->check(CLI::Range(1, 100));
+  app.add_option("--length", round.length, "of each round")->check_range(1, 100);
   app.add_option("--seed", round.seed, "of the first round");
-  CLI11_PARSE(app, count, words);
+  if (const auto exit_code = app.parse_or_report(count, words)) return *exit_code;
   try {
     return piccolo::store_real::run(what, round, seconds);
   } catch (const std::exception& error) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -17,6 +16,7 @@
 #include "certs/certs_directory.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/core/endpoint.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::cli {
@@ -212,8 +212,8 @@ int run_certs_command(CertsOptions options) {
 
 }  // namespace
 
-void add_certs_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command = app.add_subcommand(
+void add_certs_command(args::Command& app, int& exit_code) {
+  args::Command* const command = app.add_subcommand(
       "certs", "Create a certificate authority (CA) and TLS certificates for a store");
   const auto options = std::make_shared<CertsOptions>();
   command
@@ -227,7 +227,7 @@ void add_certs_command(CLI::App& app, int& exit_code) {
       ->type_name("NAME")
       ->default_str("none")
       ->allow_extra_args(false)
-      ->check(check_client_name, "");
+      ->check(check_client_name);
   command
       ->add_option("-o,--output", options->directory,
                    "Output directory; an existing CA in it is reused")
@@ -236,7 +236,7 @@ void add_certs_command(CLI::App& app, int& exit_code) {
   command->add_option("--days", options->days, "Validity in days, 1..7300")
       ->type_name("N")
       ->default_str(options->days)
-      ->check(check_days, "");
+      ->check(check_days);
   command->add_flag("--renew", options->renew,
                     "Reissue existing certificates with the same keys and host names");
   command->set_help_flag("-h,--help", "Print this help");

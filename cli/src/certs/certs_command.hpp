@@ -1,12 +1,10 @@
 #pragma once
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
 // `piccolo certs`
-void add_certs_command(CLI::App& app, int& exit_code);
+void add_certs_command(args::Command& app, int& exit_code);
 
 }  // namespace piccolo::cli

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -24,7 +23,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/os/file_replacement.hpp"
-#include "piccolo/sim/detail/old_option.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/output_path.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
@@ -193,8 +192,8 @@ int run_backup_command(const BackupOptions& options) {
 
 }  // namespace
 
-void add_backup_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command = app.add_subcommand("backup", "Back up a running store to a file");
+void add_backup_command(args::Command& app, int& exit_code) {
+  args::Command* const command = app.add_subcommand("backup", "Back up a running store to a file");
   const auto options = std::make_shared<BackupOptions>();
   command->add_option("-o,--output", options->file, "Backup file; an earlier backup is replaced")
       ->type_name("FILE")
@@ -206,8 +205,8 @@ void add_backup_command(CLI::App& app, int& exit_code) {
                    "Read the directory of a stopped member instead; it may lack the latest writes")
       ->type_name("DIR")
       ->default_str("none")
-      ->excludes("NODE");
-  sim::add_old_option(*command, "--folder", "--directory");
+      ->excludes(command->get_option("NODE"));
+  command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_backup_command(*options); });
 }

@@ -2,12 +2,10 @@
 
 // `piccolo backup`: saves all data of a running store in a file.
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
-void add_backup_command(CLI::App& app, int& exit_code);
+void add_backup_command(args::Command& app, int& exit_code);
 
 }  // namespace piccolo::cli

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -10,6 +9,7 @@
 #include "cluster/member_change.hpp"
 #include "cluster/status_command.hpp"
 #include "cluster/store_access.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 
@@ -35,21 +35,21 @@ int run_member_command(MemberAction action, const MemberOptions& options) {
   return sim::exit_failed;
 }
 
-void add_action(CLI::App& member, int& exit_code, const char* name, MemberAction action,
+void add_action(args::Command& member, int& exit_code, const char* name, MemberAction action,
                 const char* what) {
-  CLI::App* const command = member.add_subcommand(name, what);
+  args::Command* const command = member.add_subcommand(name, what);
   const auto options = std::make_shared<MemberOptions>();
   command
       ->add_option("MEMBER", options->member,
                    "The member's peer address, as `piccolo status` shows it")
       ->type_name("HOST:PORT")
       ->required()
-      ->check(check_peer, "");
+      ->check(check_peer);
   add_store_options(*command, options->store);
   command->add_option("--timeout", options->timeout_s, "Seconds to wait for the change, 1..86400")
       ->type_name("SECONDS")
       ->default_str("60")
-      ->check(CLI::Range(1, 86400), "");
+      ->check_range(1, 86400);
   command->set_help_flag("-h,--help", "Print this help");
   command->callback(
       [action, options, &exit_code] { exit_code = run_member_command(action, *options); });
@@ -57,9 +57,10 @@ void add_action(CLI::App& member, int& exit_code, const char* name, MemberAction
 
 }  // namespace
 
-void add_member_command(CLI::App& app, int& exit_code) {
-  CLI::App* const member = app.add_subcommand("member", "Change the members of a running store");
-  member->require_subcommand(1);
+void add_member_command(args::Command& app, int& exit_code) {
+  args::Command* const member =
+      app.add_subcommand("member", "Change the members of a running store");
+  member->require_subcommand();
   member->set_help_flag("-h,--help", "Print this help");
   add_status_command(*member, exit_code, "list");
   add_action(*member, exit_code, "add", MemberAction::add,

@@ -2,12 +2,10 @@
 
 // `piccolo member`: changes the members of a running store, or their leader.
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
-void add_member_command(CLI::App& app, int& exit_code);
+void add_member_command(args::Command& app, int& exit_code);
 
 }  // namespace piccolo::cli

@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -20,7 +19,7 @@
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/store/server_files.hpp"
 #include "piccolo/os/file_descriptor.hpp"
-#include "piccolo/sim/detail/old_option.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 #include "settings/private_directory.hpp"
@@ -153,8 +152,8 @@ int run_restore_command(const RestoreOptions& options) {
 
 }  // namespace
 
-void add_restore_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command =
+void add_restore_command(args::Command& app, int& exit_code) {
+  args::Command* const command =
       app.add_subcommand("restore", "Create a single-member store from a backup");
   const auto options = std::make_shared<RestoreOptions>();
   const auto add = [&](const char* names, auto& value, const char* what, const char* type) {
@@ -167,16 +166,16 @@ void add_restore_command(CLI::App& app, int& exit_code) {
   add("--directory", options->node.folder, "Data directory, empty or new; overrides the file",
       "DIR")
       ->default_str("none")
-      ->check(check_folder, "");
+      ->check(check_folder);
   add("--bind-host", options->node.bind_host, "Peer address of the new member; overrides the file",
       "HOST")
       ->default_str("127.0.0.1")
-      ->check(check_host, "");
+      ->check(check_host);
   add("--bind-port", options->node.bind_port, "Peer port of the new member; overrides the file",
       "PORT")
       ->default_str("19919")
-      ->check(check_port, "");
-  sim::add_old_option(*command, "--folder", "--directory");
+      ->check(check_port);
+  command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_restore_command(*options); });
 }

@@ -2,12 +2,10 @@
 
 // `piccolo restore`: begins a new store with the data of a backup.
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
-void add_restore_command(CLI::App& app, int& exit_code);
+void add_restore_command(args::Command& app, int& exit_code);
 
 }  // namespace piccolo::cli

@@ -1,6 +1,5 @@
 #include "cluster/status_command.hpp"
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
 #include <memory>
@@ -9,6 +8,7 @@
 
 #include "cluster/cluster_status.hpp"
 #include "cluster/store_access.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 
 namespace piccolo::cli {
@@ -34,8 +34,8 @@ int run_status_command(const StatusOptions& options) {
 
 }  // namespace
 
-void add_status_command(CLI::App& app, int& exit_code, const char* name) {
-  CLI::App* const command = app.add_subcommand(
+void add_status_command(args::Command& app, int& exit_code, const char* name) {
+  args::Command* const command = app.add_subcommand(
       name, "Show the members of a store; exit with 0 if each votes and accepts a write");
   const auto options = std::make_shared<StatusOptions>();
   add_store_options(*command, options->store);

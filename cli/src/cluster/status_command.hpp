@@ -2,12 +2,10 @@
 
 // `piccolo status`: shows the members of a store.
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
-void add_status_command(CLI::App& app, int& exit_code, const char* name = "status");
+void add_status_command(args::Command& app, int& exit_code, const char* name = "status");
 
 }  // namespace piccolo::cli

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <cstdlib>
 
 #include "piccolo/config/text_input.hpp"
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 #include "settings/small_file.hpp"
@@ -93,13 +93,13 @@ void run_client(const std::function<Task<void>(Env&)>& program) {
   world.run();
 }
 
-void add_store_options(CLI::App& command, StoreOptions& options) {
+void add_store_options(args::Command& command, StoreOptions& options) {
   command
       .add_option("NODE", options.nodes,
                   "Client address of any member; the others are discovered from it")
       ->type_name("HOST:PORT")
       ->default_str("from the configuration file")
-      ->check(check_peer, "");
+      ->check(check_peer);
   command
       .add_option("-c,--config", options.config_file,
                   "Node configuration to take the client port, password and TLS files from")

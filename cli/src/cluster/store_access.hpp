@@ -11,10 +11,7 @@
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/node/config.hpp"
-
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
@@ -30,7 +27,7 @@ struct StoreOptions {
 };
 
 // `options` must live as long as the command.
-void add_store_options(CLI::App& command, StoreOptions& options);
+void add_store_options(args::Command& command, StoreOptions& options);
 
 // How to get into a node.
 struct Login {

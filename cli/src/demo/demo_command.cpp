@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <csignal>
 #include <cstdio>
 #include <memory>
@@ -10,7 +9,7 @@
 
 #include "demo/demo.hpp"
 #include "piccolo/net_real/real_world.hpp"
-#include "piccolo/sim/detail/old_option.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "settings/node_settings.hpp"
 
@@ -39,16 +38,17 @@ int run_demo_command(const std::string& path, const std::string& program) {
 
 }  // namespace
 
-void add_demo_command(CLI::App& app, int& exit_code, const std::string& program) {
-  CLI::App* const command = app.add_subcommand("demo", "Run a three-member store on this machine");
+void add_demo_command(args::Command& app, int& exit_code, const std::string& program) {
+  args::Command* const command =
+      app.add_subcommand("demo", "Run a three-member store on this machine");
   const auto folder = std::make_shared<std::string>();
   command
       ->add_option("--directory", *folder,
                    "Keep data, configuration and logs here, and resume from them next time")
       ->type_name("DIR")
       ->default_str("a temporary one")
-      ->check(check_folder, "");
-  sim::add_old_option(*command, "--folder", "--directory");
+      ->check(check_folder);
+  command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback(
       [folder, program, &exit_code] { exit_code = run_demo_command(*folder, program); });

@@ -4,13 +4,11 @@
 
 #include <string>
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
 // `program`: how the user has called this program.
-void add_demo_command(CLI::App& app, int& exit_code, const std::string& program);
+void add_demo_command(args::Command& app, int& exit_code, const std::string& program);
 
 }  // namespace piccolo::cli

@@ -48,8 +48,8 @@ constexpr auto help_table = std::to_array<piccolo::detail::CommandHelp>({
 
 }  // namespace
 
-void add_help(CLI::App& app, int& /*exit_code*/) {
-  piccolo::detail::describe_commands_later(app, "piccolo", help_table);
+void add_help(args::Command& app) {
+  piccolo::detail::describe_commands_later(app.cli11(), "piccolo", help_table);
 }
 
 }  // namespace piccolo::cli

@@ -1,8 +1,6 @@
 #pragma once
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
@@ -11,7 +9,7 @@ inline constexpr const char* program_description =
     "It runs your unmodified programs under crashes, power losses and network faults, and can\n"
     "replay and shrink each failure. It also includes a replicated store that is tested this way.";
 
-// Gives each command of `piccolo` its group and examples.
-void add_help(CLI::App& app, int& exit_code);
+// Gives each command of `piccolo` its group, examples and main options.
+void add_help(args::Command& app);
 
 }  // namespace piccolo::cli

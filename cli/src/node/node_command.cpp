@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -13,7 +12,7 @@
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/node/node.hpp"
-#include "piccolo/sim/detail/old_option.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "settings/node_settings.hpp"
 #include "settings/small_file.hpp"
 
@@ -81,8 +80,8 @@ int run_node_command(const NodeOptions& options) {
 
 }  // namespace
 
-void add_node_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command =
+void add_node_command(args::Command& app, int& exit_code) {
+  args::Command* const command =
       app.add_subcommand("node", "Run one node until SIGINT, SIGTERM or SIGHUP");
   const auto options = std::make_shared<NodeOptions>();
   const auto add = [&](const char* names, auto& value, const char* what, const char* type) {
@@ -92,33 +91,33 @@ void add_node_command(CLI::App& app, int& exit_code) {
       ->default_str(default_config_file);
   add("-t,--threads", options->threads, "Threads that accept connections, 1..256", "N")
       ->default_str("1")
-      ->check(check_threads, "");
+      ->check(check_threads);
   add("--bind-host", options->bind_host, "Address or host name to listen on; overrides the file",
       "HOST")
       ->default_str("127.0.0.1")
-      ->check(check_host, "");
+      ->check(check_host);
   add("--bind-port", options->bind_port,
       "Port for other nodes, or 0 for any free port; overrides the file", "PORT")
       ->default_str("19919")
-      ->check(check_port, "");
+      ->check(check_port);
   add("--peer", options->peers, "Node to connect to; repeatable; replaces the hosts in the file",
       "HOST:PORT")
       ->default_str("none")
       ->allow_extra_args(false)
-      ->check(check_peer, "");
+      ->check(check_peer);
   add("--directory", options->folder,
       "Run a store member with this data directory; overrides the file", "DIR")
       ->default_str("none")
-      ->check(check_folder, "");
+      ->check(check_folder);
   add("--client-port", options->client_port,
       "Client port of the store, or 0 for any free port; overrides the file", "PORT")
       ->default_str("6379")
-      ->check(check_port, "");
+      ->check(check_port);
   add("--log-level", options->log_level,
       "Lowest level to log: trace, debug, info, warn, error or off", "LEVEL")
       ->default_str("info")
-      ->check(check_log_level, "");
-  sim::add_old_option(*command, "--folder", "--directory");
+      ->check(check_log_level);
+  command->add_old_option("--folder", "--directory");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([options, &exit_code] { exit_code = run_node_command(*options); });
 }

@@ -2,12 +2,10 @@
 
 // `piccolo node`: runs one node on a real network.
 
-namespace CLI {
-class App;
-}
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::cli {
 
-void add_node_command(CLI::App& app, int& exit_code);
+void add_node_command(args::Command& app, int& exit_code);
 
 }  // namespace piccolo::cli

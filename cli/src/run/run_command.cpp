@@ -38,17 +38,17 @@ namespace {
 
 }  // namespace
 
-void add_run_command(CLI::App& app, std::span<char*> arguments) {
+void add_run_command(args::Command& app, std::span<char*> arguments) {
   app.add_subcommand("run", "Test existing programs, unmodified; starts `piccolo-run`")
       ->prefix_command()
-      ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments, "run"); });
+      ->preparse_callback([arguments] { start_piccolo_run(arguments, "run"); });
   app.add_subcommand("crash-test", "Test every crash point of a program; starts `piccolo-run`")
       ->prefix_command()
-      ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments, "crash-test"); });
+      ->preparse_callback([arguments] { start_piccolo_run(arguments, "crash-test"); });
   app.add_subcommand("stress",
                      "Run a test program under many thread schedules; starts `piccolo-run`")
       ->prefix_command()
-      ->preparse_callback([arguments](std::size_t) { start_piccolo_run(arguments, "stress"); });
+      ->preparse_callback([arguments] { start_piccolo_run(arguments, "stress"); });
 }
 
 }  // namespace piccolo::cli

@@ -161,12 +161,12 @@ std::string warnings_of(const Selected& selected) {
 
 class BundleExtension final : public programs::ProgramsExtension {
  public:
-  void add_commands(CLI::App& app, int& exit_code, const std::string& called) const override {
+  void add_commands(args::Command& app, int& exit_code, const std::string& called) const override {
     add_pull_command(app, exit_code, *this);
     ProgramsExtension::add_commands(app, exit_code, called);
   }
 
-  void add_flags(CLI::App& command, sim::ExtensionFlags& flags) const override {
+  void add_flags(args::Command& command, sim::ExtensionFlags& flags) const override {
     ProgramsExtension::add_flags(command, flags);
     const auto add = [&](const char* name, const char* type, const char* about) {
       command.add_option(name, flags[name], about)

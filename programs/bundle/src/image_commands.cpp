@@ -168,8 +168,9 @@ void expect_images_in(const BundleTree& bundle, sim::Programs programs) {
   }
 }
 
-void add_pull_command(CLI::App& app, int& exit_code, const programs::ProgramsExtension& extension) {
-  CLI::App* const command =
+void add_pull_command(args::Command& app, int& exit_code,
+                      const programs::ProgramsExtension& extension) {
+  args::Command* const command =
       app.add_subcommand("pull", "Get the images of piccolo.toml, and pin their digests");
   const auto flags = std::make_shared<sim::WorldFlags>();
   programs::add_program_flags(*command, flags->of_extensions, "");

@@ -21,6 +21,7 @@ void import_images(sim::Programs programs);
 void expect_images_in(const BundleTree& bundle, sim::Programs programs);
 
 // The extension must outlive the application.
-void add_pull_command(CLI::App& app, int& exit_code, const programs::ProgramsExtension& extension);
+void add_pull_command(args::Command& app, int& exit_code,
+                      const programs::ProgramsExtension& extension);
 
 }  // namespace piccolo::bundle

@@ -21,8 +21,8 @@ class FileExtension : public sim::WorldExtension {
   void write(const sim::Scenario& scenario, sim::TomlWriter& out) const override;
 
   // In program_flags.cpp:
-  void add_commands(CLI::App& app, int& exit_code, const std::string& called) const override;
-  void add_flags(CLI::App& command, sim::ExtensionFlags& flags) const override;
+  void add_commands(args::Command& app, int& exit_code, const std::string& called) const override;
+  void add_flags(args::Command& command, sim::ExtensionFlags& flags) const override;
   void apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& chosen) const override;
 
   // In program_changes.cpp:

@@ -194,9 +194,9 @@ void write_first_file(const ProgramFlags& flags, const std::string& called,
 
 }  // namespace
 
-void add_init_command(CLI::App& app, int& exit_code, const std::string& called,
+void add_init_command(args::Command& app, int& exit_code, const std::string& called,
                       const FileExtension& extension) {
-  CLI::App* const command =
+  args::Command* const command =
       app.add_subcommand("init", "Write a commented piccolo.toml to start from");
   const auto flags = std::make_shared<sim::ExtensionFlags>();
   add_program_flags(*command, *flags, "");

@@ -8,7 +8,7 @@
 namespace piccolo::programs {
 
 // `called`: how the program was started, as words for a shell.
-void add_init_command(CLI::App& app, int& exit_code, const std::string& called,
+void add_init_command(args::Command& app, int& exit_code, const std::string& called,
                       const FileExtension& extension);
 
 }  // namespace piccolo::programs

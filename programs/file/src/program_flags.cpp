@@ -165,9 +165,9 @@ void load_program_file(const std::string& file, bool has_scenario, sim::ChosenWo
 }
 
 // So that the same --node and --client can be given to each command.
-void ignore_program_flags(CLI::App& command, sim::ExtensionFlags& ignored) {
-  const auto below = command.get_subcommands([](CLI::App*) { return true; });
-  for (CLI::App* const each : below) ignore_program_flags(*each, ignored);
+void ignore_program_flags(args::Command& command, sim::ExtensionFlags& ignored) {
+  const auto below = command.subcommands();
+  for (args::Command* const each : below) ignore_program_flags(*each, ignored);
   if (below.empty() && command.get_option_no_throw("--node") == nullptr)
     add_program_flags(command, ignored, "");
 }
@@ -180,7 +180,8 @@ ProgramFlags::ProgramFlags(sim::ExtensionFlags typed)
   if (!typed["--file"].empty()) file = typed["--file"].front();
 }
 
-void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std::string& group) {
+void add_program_flags(args::Command& command, sim::ExtensionFlags& flags,
+                       const std::string& group) {
   const auto add = [&](const char* name, const char* type, const char* about) {
     command.add_option(name, flags[name], about)
         ->type_name(type)
@@ -190,8 +191,8 @@ void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std:
   };
   const auto set_file = [&flags](const std::string& file) { flags["--file"] = {file}; };
   command
-      .add_option_function<std::string>("-f,--file", set_file,
-                                        "File with the nodes and clients; `init` writes one")
+      .add_option_function("-f,--file", set_file,
+                           "File with the nodes and clients; `init` writes one")
       ->type_name("FILE")
       ->default_str(fmt::format("{}, unless --node is given", default_program_file))
       ->group(group);
@@ -204,16 +205,17 @@ void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std:
       "Test that runs alone, under many schedules; `stress -- COMMAND` is short for it");
 }
 
-void FileExtension::add_commands(CLI::App& app, int& exit_code, const std::string& called) const {
+void FileExtension::add_commands(args::Command& app, int& exit_code,
+                                 const std::string& called) const {
   static sim::ExtensionFlags ignored;
   add_init_command(app, exit_code, called, *this);
   ignore_program_flags(app, ignored);
 }
 
-void FileExtension::add_flags(CLI::App& command, sim::ExtensionFlags& flags) const {
+void FileExtension::add_flags(args::Command& command, sim::ExtensionFlags& flags) const {
   add_program_flags(command, flags, "Programs");
   const auto show_default = [&command](const char* name, const char* value) {
-    if (CLI::Option* const option = command.get_option_no_throw(name)) option->default_str(value);
+    if (args::Option* const option = command.get_option_no_throw(name)) option->default_str(value);
   };
   show_default("--recovery-timeout", "60s");
   show_default("--stop-timeout", "10s");

@@ -2,11 +2,11 @@
 
 // The options -f, --node, --client and --stress, for worlds that run existing programs.
 
-#include <CLI/CLI.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "piccolo/sim/detail/args.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::programs {
@@ -24,6 +24,7 @@ struct ProgramFlags {
 inline constexpr const char* default_program_file = "piccolo.toml";
 
 // `group`: the heading in the help; empty hides the options.
-void add_program_flags(CLI::App& command, sim::ExtensionFlags& flags, const std::string& group);
+void add_program_flags(args::Command& command, sim::ExtensionFlags& flags,
+                       const std::string& group);
 
 }  // namespace piccolo::programs

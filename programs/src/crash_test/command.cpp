@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -16,6 +15,7 @@
 #include "crash_test.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/quantities.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/junit.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -104,24 +104,24 @@ Options read_flags(const Flags& flags, std::span<char*> arguments) {
 }
 
 // The parser would take such words for the command, or for the hidden options of scenarios.
-void refuse_stray_words(const CLI::App& command, std::span<char*> arguments) {
+void refuse_stray_words(const args::Command& command, std::span<char*> arguments) {
   const auto name = std::ranges::find(arguments, std::string_view(command.get_name()));
   const auto dashes = std::find(name, arguments.end(), std::string_view("--"));
   if (dashes == arguments.end()) return;
   for (auto at = name + 1; at < dashes; ++at) {
     const std::string word = *at;
-    const CLI::Option* const option = command.get_option_no_throw(word.substr(0, word.find('=')));
-    const bool is_hidden = option != nullptr && option->get_group().empty();
+    const args::Option* const option = command.get_option_no_throw(word.substr(0, word.find('=')));
+    const bool is_hidden = option != nullptr && option->is_hidden();
     if (!word.starts_with('-') || is_hidden) {
       throw sim::UsageError(fmt::format(
           "unexpected `{}`; put the commands of `--setup` and `--check` in quotes", word));
     }
-    if (option == nullptr || option == command.get_help_ptr()) return;
-    if (!word.contains('=') && option->get_items_expected_max() > 0) ++at;
+    if (option == nullptr || command.is_help_flag(*option)) return;
+    if (!word.contains('=') && option->takes_value()) ++at;
   }
 }
 
-std::string without_state(const CLI::App& command, const char* program) {
+std::string without_state(const args::Command& command, const char* program) {
   std::string text = sim::shell_word(program) + " " + command.get_name();
   for (const char* const flag : {"--setup", "--check", "--file-system", "--seed", "--timeout"}) {
     for (const std::string& value : command.get_option(flag)->results())
@@ -132,8 +132,8 @@ std::string without_state(const CLI::App& command, const char* program) {
 
 }  // namespace
 
-void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
-  CLI::App* const command = app.add_subcommand(
+void add_command(args::Command& app, int& exit_code, std::span<char*> arguments) {
+  args::Command* const command = app.add_subcommand(
       "crash-test", "Crash a command at every step, and check the files that it leaves");
   const auto flags = std::make_shared<Flags>();
   const auto add = [command](const char* name, const char* type, std::string& value,
@@ -170,8 +170,7 @@ void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments) {
   command->footer(
       "Example:\n  piccolo crash-test --setup 'seq 3000 > f' \\\n"
       "    --check 'test \"$( (cat f || zcat f.gz) | wc -l)\" = 3000' -- gzip f");
-  command->preparse_callback(
-      [command, arguments](std::size_t) { refuse_stray_words(*command, arguments); });
+  command->preparse_callback([command, arguments] { refuse_stray_words(*command, arguments); });
   command->callback([&app, &exit_code, command, flags, arguments] {
     Options options = read_flags(*flags, arguments);
     options.called = app.get_name() + " " + command->get_name();

@@ -4,11 +4,11 @@
 
 #include <span>
 
-#include "piccolo/sim/run.hpp"
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::programs::crash_test {
 
 // `arguments` are those of `main`.
-void add_command(CLI::App& app, int& exit_code, std::span<char*> arguments);
+void add_command(args::Command& app, int& exit_code, std::span<char*> arguments);
 
 }  // namespace piccolo::programs::crash_test

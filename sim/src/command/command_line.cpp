@@ -22,19 +22,19 @@ namespace {
 thread_local std::string* captured_text = nullptr;
 
 // The name of the program and the chosen command: "piccolo", "piccolo node".
-std::string command_name(const CLI::App& app) {
-  const auto chosen = app.get_subcommands();
-  return chosen.empty() ? app.get_name() : app.get_name() + " " + chosen.front()->get_name();
+std::string command_name(const args::Command& app) {
+  const args::Command* const chosen = app.chosen_subcommand();
+  return chosen == nullptr ? app.get_name() : app.get_name() + " " + chosen->get_name();
 }
 
-int complain(const CLI::App& app, int code, std::string_view what) {
+int complain(const args::Command& app, int code, std::string_view what) {
   const std::string line = fmt::format("{}: {}\n", command_name(app), one_line(what));
   print_aside(line);
   return code;
 }
 
 // Detects output that could not be written, for example because the disk is full.
-int deliver(const CLI::App& app, int code) {
+int deliver(const args::Command& app, int code) {
   if (std::fflush(stdout) != 0) {
     const std::error_code why(errno, std::generic_category());
     return complain(app, exit_internal,
@@ -44,41 +44,45 @@ int deliver(const CLI::App& app, int code) {
   return complain(app, exit_internal, "not all output could be written to standard output");
 }
 
-std::vector<std::string_view> option_names(const CLI::App& app) {
-  std::vector<std::string_view> names;
-  for (const CLI::Option* const option : app.get_options()) {
-    if (option->get_group().empty()) continue;  // not in the help, such as an old name
-    for (const std::string& name : option->get_lnames()) names.emplace_back(name);
+// The long ones, without their dashes.
+std::vector<std::string> option_names(const args::Command& app) {
+  std::vector<std::string> names;
+  for (const args::Option* const option : app.get_options()) {
+    if (option->is_hidden()) continue;  // not in the help, such as an old name
+    for (const std::string& name : option->names()) {
+      if (name.starts_with("--")) names.push_back(name.substr(2));
+    }
   }
   return names;
 }
 
 // The message about a word that is neither an option nor an argument. It is probably misspelled.
-std::string explain_leftover(const CLI::App& app) {
-  const auto chosen = app.get_subcommands();
-  const CLI::App& command = chosen.empty() ? app : *chosen.front();
+std::string explain_leftover(const args::Command& app) {
+  const args::Command* const chosen = app.chosen_subcommand();
+  const args::Command& command = chosen == nullptr ? app : *chosen;
   const std::string word = app.remaining(true).front();
-  if (!chosen.empty() && !app.remaining(false).empty()) {
+  if (chosen != nullptr && !app.remaining(false).empty()) {
     return fmt::format("`{}` is not an option of `{}`; put options of `{}` after the command name",
                        word, app.get_name(), command.get_name());
   }
   const std::string help = fmt::format("see `{} --help`", command_name(app));
   if (!word.starts_with('-')) return fmt::format("unexpected argument `{}`; {}", word, help);
+  const std::vector<std::string> names = option_names(command);
+  const std::vector<std::string_view> known(names.begin(), names.end());
   std::optional<std::string_view> meant;
   if (word.starts_with("--")) {
-    meant =
-        closest_name(std::string_view(word).substr(2, word.find('=') - 2), option_names(command));
+    meant = closest_name(std::string_view(word).substr(2, word.find('=') - 2), known);
   }
   if (!meant) return fmt::format("unknown option `{}`; {}", word, help);
   return fmt::format("unknown option `{}`; did you mean `--{}`?", word, *meant);
 }
 
 // For `piccolo nodd`, CLI11 would only report "A subcommand is required".
-void refuse_unknown_command(const CLI::App& app, std::string_view word) {
+void refuse_unknown_command(const args::Command& app, std::string_view word) {
   std::vector<std::string_view> known;
-  const auto commands = app.get_subcommands([](const CLI::App*) { return true; });
+  const auto commands = app.subcommands();
   known.reserve(commands.size());
-  for (const CLI::App* const command : commands) known.emplace_back(command->get_name());
+  for (const args::Command* const command : commands) known.emplace_back(command->get_name());
   if (word.empty()) {
     throw UsageError(fmt::format("missing command: use `{}`; see `{} --help`",
                                  fmt::join(known, "` or `"), app.get_name()));
@@ -103,20 +107,16 @@ void print_aside(std::string_view text) {
   static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
 }
 
-int run_commands(CLI::App& app, std::vector<std::string> arguments,
+int run_commands(args::Command& app, std::vector<std::string> arguments,
                  const std::string& default_command, const int& exit_code) {
   try {
     if (arguments.empty()) arguments.push_back(app.get_name());
     if (!default_command.empty())
       arguments = with_command_first(app, std::move(arguments), default_command);
     refuse_unknown_command(app, arguments.size() > 1 ? arguments[1] : "");
-    app.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend() - 1));
-    return deliver(app, exit_code);
-  } catch (const CLI::Success& request) {  // help and version
-    return deliver(app, app.exit(request));
-  } catch (const CLI::ValidationError& error) {  // from our own checks, which name the fix
-    return complain(app, exit_usage, error.what());
-  } catch (const CLI::ParseError& error) {
+    const std::optional<int> early_exit = app.parse({arguments.begin() + 1, arguments.end()});
+    return deliver(app, early_exit.value_or(exit_code));
+  } catch (const args::SyntaxError& error) {
     if (!app.remaining(true).empty()) return complain(app, exit_usage, explain_leftover(app));
     return complain(app, exit_usage,
                     fmt::format("{}; see `{} --help`", error.what(), command_name(app)));

@@ -32,7 +32,7 @@ bool is_crash(int signal) {
 
 }  // namespace
 
-void add_no_fork_flag(CLI::App& command, bool& no_fork) {
+void add_no_fork_flag(args::Command& command, bool& no_fork) {
   command.add_flag("--no-fork", no_fork,
                    "Run in this process instead of forking workers, for debuggers");
 }

@@ -3,14 +3,13 @@
 // Commands that run one seed use a separate process, so that the calling process can report a
 // crash.
 
-#include <CLI/CLI.hpp>
-
 #include "campaign/worker_record.hpp"
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::sim {
 
 // `--no-fork`
-void add_no_fork_flag(CLI::App& command, bool& no_fork);
+void add_no_fork_flag(args::Command& command, bool& no_fork);
 
 class CrashGuard {
  public:

@@ -11,28 +11,19 @@
 namespace piccolo::sim {
 namespace {
 
-std::vector<const CLI::App*> commands_of(const CLI::App& app) {
-  return app.get_subcommands([](const CLI::App*) { return true; });
-}
-
-const CLI::App* command_named(const CLI::App& app, const std::string& name) {
-  const auto commands = commands_of(app);
-  const auto found = std::ranges::find(commands, name, &CLI::App::get_name);
-  return found == commands.end() ? nullptr : *found;
-}
-
 // An unknown option is taken to have a value, so that it is reported instead of the value.
-bool is_followed_by_value(const CLI::App& app, const std::string& option, const std::string& next) {
+bool is_followed_by_value(const args::Command& app, const std::string& option,
+                          const std::string& next) {
   if (option.contains('=')) return false;
-  for (const CLI::App* const command : commands_of(app)) {
-    if (const CLI::Option* const known = command->get_option_no_throw(option))
-      return known->get_items_expected_max() > 0;
+  for (const args::Command* const command : app.subcommands()) {
+    if (const args::Option* const known = command->get_option_no_throw(option))
+      return known->takes_value();
   }
-  return !next.starts_with("--") && command_named(app, next) == nullptr;
+  return !next.starts_with("--") && app.find_subcommand(next) == nullptr;
 }
 
 // The index of the first word from `from` on that is neither an option nor its value.
-std::size_t first_positional(const CLI::App& app, const std::vector<std::string>& arguments,
+std::size_t first_positional(const args::Command& app, const std::vector<std::string>& arguments,
                              std::size_t from) {
   while (from < arguments.size() && arguments[from].starts_with('-')) {
     const bool has_value = from + 1 < arguments.size() &&
@@ -42,7 +33,7 @@ std::size_t first_positional(const CLI::App& app, const std::vector<std::string>
   return from;
 }
 
-bool asks_for_version(const CLI::App& app, const std::vector<std::string>& arguments) {
+bool asks_for_version(const args::Command& app, const std::vector<std::string>& arguments) {
   for (std::size_t index = 1; index < arguments.size() && arguments[index] != "--"; ++index) {
     if (arguments[index] == "--version") return true;
     const bool has_value = arguments[index].starts_with('-') && index + 1 < arguments.size() &&
@@ -53,17 +44,18 @@ bool asks_for_version(const CLI::App& app, const std::vector<std::string>& argum
 }
 
 // An option of the program itself, such as `--help`, with nothing but its value.
-bool is_one_option_of(const CLI::App& app, const std::vector<std::string>& arguments) {
+bool is_one_option_of(const args::Command& app, const std::vector<std::string>& arguments) {
   if (arguments.size() < 2) return false;
-  const CLI::Option* const option =
+  const args::Option* const option =
       app.get_option_no_throw(arguments[1].substr(0, arguments[1].find('=')));
-  return option != nullptr && arguments.size() <= (option->get_items_expected_max() > 0 ? 3U : 2U);
+  return option != nullptr && arguments.size() <= (option->takes_value() ? 3U : 2U);
 }
 
 // Both would be reported as an unknown command or option, which does not help.
-void refuse_common_mistakes(const CLI::App& app, const std::vector<std::string>& arguments) {
+void refuse_common_mistakes(const args::Command& app, const std::vector<std::string>& arguments) {
   std::vector<std::string_view> names;
-  for (const CLI::App* const command : commands_of(app)) names.emplace_back(command->get_name());
+  for (const args::Command* const command : app.subcommands())
+    names.emplace_back(command->get_name());
   const auto looks_like_command = [&names](const std::string& word) {
     return std::ranges::count(names, word) > 0 || (word.size() > 3 && closest_name(word, names));
   };
@@ -84,7 +76,8 @@ void refuse_common_mistakes(const CLI::App& app, const std::vector<std::string>&
 
 }  // namespace
 
-std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std::string> arguments,
+std::vector<std::string> with_command_first(const args::Command& app,
+                                            std::vector<std::string> arguments,
                                             const std::string& by_default) {
   const auto at = [&arguments](std::size_t index) {
     return arguments.begin() + static_cast<std::ptrdiff_t>(index);
@@ -97,12 +90,12 @@ std::vector<std::string> with_command_first(const CLI::App& app, std::vector<std
     return arguments;
   }
   // `scenario check` is two words.
-  const CLI::App* parent = &app;
-  for (std::size_t place = 1; parent != nullptr && !commands_of(*parent).empty(); ++place) {
+  const args::Command* parent = &app;
+  for (std::size_t place = 1; parent != nullptr && !parent->subcommands().empty(); ++place) {
     const std::size_t found = first_positional(app, arguments, place);
     if (found == arguments.size()) break;
     std::rotate(at(place), at(found), at(found + 1));
-    parent = command_named(*parent, arguments[place]);
+    parent = parent->find_subcommand(arguments[place]);
   }
   return arguments;
 }

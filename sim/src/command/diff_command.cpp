@@ -161,8 +161,8 @@ int diff(const DiffFlags& flags, std::span<const WorldDescription> worlds) {
 
 }  // namespace
 
-void add_diff_command(CLI::App& app, int& exit_code, const Application& program) {
-  CLI::App* const command =
+void add_diff_command(args::Command& app, int& exit_code, const Application& program) {
+  args::Command* const command =
       app.add_subcommand("diff", "Compare two runs and show the first event that differs");
   const auto flags = std::make_shared<DiffFlags>();
   command

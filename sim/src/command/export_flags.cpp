@@ -122,7 +122,7 @@ void check_history(const ExportFlags& flags, const Recording& recording) {
 
 }  // namespace
 
-void add_export_flags(CLI::App& command, ExportFlags& flags) {
+void add_export_flags(args::Command& command, ExportFlags& flags) {
   for (const Format& format : formats) {
     command.add_option(format.option, flags.*format.file, format.about)
         ->type_name("FILE")

@@ -2,13 +2,13 @@
 
 // The options that export a run for other programs.
 
-#include <CLI/CLI.hpp>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
 
 #include "command/single_run.hpp"
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::sim {
 
@@ -23,7 +23,7 @@ struct ExportFlags {
   std::optional<std::string> key;  // no file: selects the operations of the histories
 };
 
-void add_export_flags(CLI::App& command, ExportFlags& flags);
+void add_export_flags(args::Command& command, ExportFlags& flags);
 bool wants_export(const ExportFlags& flags) noexcept;
 
 bool writes_to_output(const ExportFlags& flags) noexcept;

@@ -51,14 +51,15 @@ Duration time_of(const ListedFault& fault) {
 
 }  // namespace
 
-void add_fault_flags(CLI::App& command, WorldFlags& flags, const FaultSet& otherwise) {
-  CLI::Option* const drawn = command
-                                 .add_option("--faults", flags.faults,
-                                             "Random fault kinds: all, none, a list (loss,hup), or "
-                                             "exclusions (all,-hup). Kinds: " +
-                                                 FaultSet::known())
-                                 ->type_name("KINDS")
-                                 ->default_str(otherwise.to_string());
+void add_fault_flags(args::Command& command, WorldFlags& flags, const FaultSet& otherwise) {
+  args::Option* const drawn =
+      command
+          .add_option("--faults", flags.faults,
+                      "Random fault kinds: all, none, a list (loss,hup), or "
+                      "exclusions (all,-hup). Kinds: " +
+                          FaultSet::known())
+          ->type_name("KINDS")
+          ->default_str(otherwise.to_string());
   command
       .add_option("--fault", flags.fault_lines,
                   "Inject this fault instead of random ones, such as `2s isolate n1 for 3s`; "

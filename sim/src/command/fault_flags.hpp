@@ -7,7 +7,7 @@
 
 namespace piccolo::sim {
 
-void add_fault_flags(CLI::App& command, WorldFlags& flags, const FaultSet& otherwise);
+void add_fault_flags(args::Command& command, WorldFlags& flags, const FaultSet& otherwise);
 
 // Throws UsageError for a list that cannot be read.
 std::vector<ListedFault> listed_faults(const std::vector<std::string>& lines,

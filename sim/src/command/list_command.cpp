@@ -20,8 +20,8 @@ std::string tell(const WorldDescription& world) {
 
 }  // namespace
 
-void add_list_command(CLI::App& app, int& exit_code, const Application& program) {
-  CLI::App* const command = app.add_subcommand("list", "List the worlds and their parameters");
+void add_list_command(args::Command& app, int& exit_code, const Application& program) {
+  args::Command* const command = app.add_subcommand("list", "List the worlds and their parameters");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([&program, &exit_code] {
     for (const WorldDescription& world : program.worlds) print(tell(world));

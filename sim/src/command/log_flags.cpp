@@ -59,7 +59,7 @@ TimePoint time_in(std::string_view option, std::string_view text) {
       fmt::format("{}: `{}` is not a valid time; use one such as 12.3s or 1500ms", option, text));
 }
 
-void add_log_level_flag(CLI::App& command, LogFlags& flags) {
+void add_log_level_flag(args::Command& command, LogFlags& flags) {
   command
       .add_option(
           "--log-level", flags.log_level,
@@ -68,7 +68,7 @@ void add_log_level_flag(CLI::App& command, LogFlags& flags) {
       ->default_str(flags.log_level);
 }
 
-void add_log_selection_flags(CLI::App& command, LogFlags& flags) {
+void add_log_selection_flags(args::Command& command, LogFlags& flags) {
   add_log_level_flag(command, flags);
   command
       .add_option("--detail", flags.detail,
@@ -88,12 +88,12 @@ void add_log_selection_flags(CLI::App& command, LogFlags& flags) {
       ->default_str("none");
 }
 
-void add_log_flags(CLI::App& command, LogFlags& flags) {
+void add_log_flags(args::Command& command, LogFlags& flags) {
   add_log_selection_flags(command, flags);
   command.add_flag("--step", flags.step,
                    "Pause at each line and read a command; `?` lists all commands");
   command
-      .add_option_function<std::string>(
+      .add_option_function(
           "--break", [&flags](const std::string& text) { flags.break_at = break_in(text); },
           "Raise SIGTRAP for a debugger at this event number, or at the `failure`")
       ->type_name("EVENT")

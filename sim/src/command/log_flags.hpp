@@ -2,7 +2,6 @@
 
 // The options that select what `replay` and `sim --seed` print of a run's log.
 
-#include <CLI/CLI.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "command/world_flags.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 
 namespace piccolo::sim {
@@ -28,10 +28,10 @@ struct LogFlags {
   std::optional<BreakAt> break_at;
 };
 
-void add_log_level_flag(CLI::App& command, LogFlags& flags);
+void add_log_level_flag(args::Command& command, LogFlags& flags);
 // All but --step and --break.
-void add_log_selection_flags(CLI::App& command, LogFlags& flags);
-void add_log_flags(CLI::App& command, LogFlags& flags);
+void add_log_selection_flags(args::Command& command, LogFlags& flags);
+void add_log_flags(args::Command& command, LogFlags& flags);
 
 // Reads a time since the start of a run. Throws UsageError.
 TimePoint time_in(std::string_view option, std::string_view text);

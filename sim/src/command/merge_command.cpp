@@ -11,8 +11,8 @@
 
 namespace piccolo::sim {
 
-void add_merge_command(CLI::App& app, int& exit_code) {
-  CLI::App* const command = app.add_subcommand(
+void add_merge_command(args::Command& app, int& exit_code) {
+  args::Command* const command = app.add_subcommand(
       "merge", "Merge the logs of a campaign's shards and print the overall result");
   struct Flags {
     std::vector<std::string> logs;

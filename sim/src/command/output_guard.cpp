@@ -40,15 +40,15 @@ constexpr std::array shell_options{"--setup", "--check", "COMMAND"};
 
 thread_local OutputGuard* newest_guard = nullptr;
 
-std::vector<std::string> values_of(const CLI::App& command, const char* name) {
-  const CLI::Option* const option = command.get_option_no_throw(name);
+std::vector<std::string> values_of(const args::Command& command, const char* name) {
+  const args::Option* const option = command.get_option_no_throw(name);
   // A world may have a parameter with such a name.
   if (option == nullptr || option->get_group() == "World parameters") return {};
   return option->results();
 }
 
 // Without standard output, devices and pipes, which lose nothing.
-std::vector<OutputPath> outputs_of(const CLI::App& command) {
+std::vector<OutputPath> outputs_of(const args::Command& command) {
   std::vector<OutputPath> outputs;
   std::error_code ignored;
   for (const char* const option : output_options) {
@@ -72,7 +72,7 @@ bool is_scenario_path(std::string_view word) {
   return word.ends_with(".toml") || word.contains('/');
 }
 
-std::vector<std::string> inputs_of(const CLI::App& command) {
+std::vector<std::string> inputs_of(const args::Command& command) {
   std::vector<std::string> inputs;
   for (const char* const option : input_options) {
     for (const std::string& path : values_of(command, option)) inputs.push_back(path);
@@ -138,9 +138,9 @@ void check_outputs(std::span<const OutputPath> outputs, std::span<const std::str
 
 }  // namespace
 
-OutputGuard::OutputGuard(CLI::App& app) : outer_(std::exchange(newest_guard, this)) {
+OutputGuard::OutputGuard(args::Command& app) : outer_(std::exchange(newest_guard, this)) {
   app.parse_complete_callback([this, &app] {
-    for (const CLI::App* const command : app.get_subcommands()) {
+    if (const args::Command* const command = app.chosen_subcommand()) {
       if (std::ranges::count(writing_commands, command->get_name()) > 0) {
         outputs_ = outputs_of(*command);
         check_outputs(outputs_, inputs_of(*command));

@@ -3,10 +3,10 @@
 // Refuses a command whose output option names one of its inputs, or the file of another output
 // option. A new option that names a file needs an entry in the lists of output_guard.cpp.
 
-#include <CLI/CLI.hpp>
 #include <vector>
 
 #include "piccolo/os/base_tree.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/output_path.hpp"
 
 namespace piccolo::sim {
@@ -17,7 +17,7 @@ struct ChosenWorld;
 // and then freezes its inputs (own_outputs.hpp).
 class OutputGuard {
  public:
-  explicit OutputGuard(CLI::App& app);
+  explicit OutputGuard(args::Command& app);
   ~OutputGuard();
   OutputGuard(const OutputGuard&) = delete;
   OutputGuard& operator=(const OutputGuard&) = delete;

@@ -9,9 +9,9 @@
 
 namespace piccolo::sim {
 
-void add_replay_command(CLI::App& app, int& exit_code, const Application& program,
+void add_replay_command(args::Command& app, int& exit_code, const Application& program,
                         const std::string& called) {
-  CLI::App* const command =
+  args::Command* const command =
       app.add_subcommand("replay", "Rerun one seed deterministically and print its log");
   struct Flags : SingleRunFlags {
     std::string seed;

@@ -10,24 +10,23 @@
 
 namespace piccolo::sim {
 
-void add_report_flag(CLI::App& command, ReportFlags& flags) {
+void add_report_flag(args::Command& command, ReportFlags& flags) {
   command.add_option("--report", flags.report, "Write an HTML report of the run or the campaign")
       ->type_name("FILE")
       ->default_str("none");
 }
 
-void add_verbose_flag(CLI::App& command, bool& verbose) {
+void add_verbose_flag(args::Command& command, bool& verbose) {
   command.add_flag("--verbose", verbose,
                    "Also print counters, fault statistics, probes and expected errors");
 }
 
-void add_junit_flag(CLI::App& command, std::optional<std::string>& file) {
+void add_junit_flag(args::Command& command, std::optional<std::string>& file) {
   command.add_option("--junit", file, "Write the result as JUnit XML")
       ->type_name("FILE")
       ->default_str("none")
       ->each([&command](const std::string& path) {  // before any other option is refused
-        const CLI::Option* const help = command.get_help_ptr();
-        if (help == nullptr || help->empty()) invalidate_junit(path);
+        if (!command.is_help_requested()) invalidate_junit(path);
       });
 }
 

@@ -2,13 +2,13 @@
 
 // The options for reports: --report, --verbose and --junit.
 
-#include <CLI/CLI.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "command/report.hpp"
 #include "command/world_flags.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/report_page.hpp"
 #include "trace/follow/value_path.hpp"
 
@@ -18,9 +18,9 @@ struct ReportFlags {
   std::optional<std::string> report;  // a file
 };
 
-void add_report_flag(CLI::App& command, ReportFlags& flags);
-void add_verbose_flag(CLI::App& command, bool& verbose);
-void add_junit_flag(CLI::App& command, std::optional<std::string>& file);
+void add_report_flag(args::Command& command, ReportFlags& flags);
+void add_verbose_flag(args::Command& command, bool& verbose);
+void add_junit_flag(args::Command& command, std::optional<std::string>& file);
 
 // Checks before the run whether the page can be written. Throws UsageError.
 void check_report(const ReportFlags& flags);

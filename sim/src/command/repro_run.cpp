@@ -26,7 +26,7 @@ std::uint64_t nearby_number(const std::string& text) {
 
 }  // namespace
 
-void add_seed_or_repro(CLI::App& command, std::string& word, WorldFlags& flags) {
+void add_seed_or_repro(args::Command& command, std::string& word, WorldFlags& flags) {
   command
       .add_option("SEED", word, "Seed, with the options of its campaign; or a repro file or bundle")
       ->type_name("")

@@ -10,7 +10,7 @@
 namespace piccolo::sim {
 
 // Adds the argument SEED and the option --nearby. Call it after `add_world_flags`.
-void add_seed_or_repro(CLI::App& command, std::string& word, WorldFlags& flags);
+void add_seed_or_repro(args::Command& command, std::string& word, WorldFlags& flags);
 
 // Reads a seed. If `word` is a file name, returns the seed in its section `[repro]` and sets
 // `flags.scenario`. Throws UsageError if `word` is neither of them.

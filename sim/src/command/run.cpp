@@ -13,6 +13,7 @@
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/generate/generate_option.hpp"
+#include "command/generate/help_text.hpp"
 #include "command/output_guard.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
@@ -69,17 +70,17 @@ std::vector<std::string> with_joined_values(std::vector<std::string> words) {
 int run_program(int argc, char** argv, const Application& program) {
   const TrapScope traps(TrapScope::Of::command);
   int exit_code = exit_passed;
-  CLI::App app(program.about, program.name);
+  args::Command app(program.about, program.name);
   if (!program.version.empty()) {
     app.set_version_flag("--version", program.name + " " + program.version, "Print the version");
   }
   app.set_help_flag("-h,--help", "Print this help");
   add_generate_option(app, program);
-  app.require_subcommand(1);
+  app.require_subcommand();
   OutputGuard guard(app);
   const std::filesystem::path path = argc > 0 ? argv[0] : program.name;
   const std::string called = call_of(path, program);
-  for (const AddCommand& add : program.commands) add(app, exit_code);
+  for (const AddCommand& add : program.commands) add(app.cli11(), exit_code);
   add_sim_command(app, exit_code, program, called);
   add_replay_command(app, exit_code, program, called);
   add_debug_command(app, exit_code, program, called);
@@ -91,7 +92,10 @@ int run_program(int argc, char** argv, const Application& program) {
   add_merge_command(app, exit_code);
   for (const WorldExtension* const each : extensions_of(program.worlds))
     each->add_commands(app, exit_code, called);
-  piccolo::detail::describe_commands(app, call_of(path.filename(), program), simulator_help);
+  piccolo::detail::describe_commands(app.cli11(), call_of(path.filename(), program),
+                                     simulator_help);
+  app.help_layout().default_command = program.default_command;
+  add_help_all_flags(app);
   return run_commands(app, with_joined_values({argv, argv + argc}), program.default_command,
                       exit_code);
 }

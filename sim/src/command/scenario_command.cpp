@@ -54,28 +54,29 @@ void check(CheckFlags flags, std::span<const WorldDescription> worlds) {
   }
 }
 
-CLI::App* add_action(CLI::App& command, const char* name, const char* about) {
-  CLI::App* const action = command.add_subcommand(name, about);
+args::Command* add_action(args::Command& command, const char* name, const char* about) {
+  args::Command* const action = command.add_subcommand(name, about);
   action->set_help_flag("-h,--help", "Print this help");
   return action;
 }
 
 }  // namespace
 
-void add_scenario_command(CLI::App& app, int& exit_code, const Application& program) {
-  CLI::App* const command = app.add_subcommand("scenario", "List, print and check scenario files");
+void add_scenario_command(args::Command& app, int& exit_code, const Application& program) {
+  args::Command* const command =
+      app.add_subcommand("scenario", "List, print and check scenario files");
   command->set_help_flag("-h,--help", "Print this help");
-  command->require_subcommand(1);
+  command->require_subcommand();
   command->callback([&exit_code] { exit_code = exit_passed; });
   add_action(*command, "list", "List the built-in scenarios")->callback(&list);
   add_action(*command, "keys", "List the keys of a scenario file")->callback(&show_keys);
   const auto name = std::make_shared<std::string>();
-  CLI::App* const shown =
+  args::Command* const shown =
       add_action(*command, "show", "Print a built-in scenario, or a file as it is understood");
   shown->add_option("NAME", *name, "Name of the scenario, or a file")->type_name("")->required();
   shown->callback([name, &program] { show(*name, program.worlds); });
   const auto flags = std::make_shared<CheckFlags>();
-  CLI::App* const checked = add_action(*command, "check", "Check scenario files for errors");
+  args::Command* const checked = add_action(*command, "check", "Check scenario files for errors");
   checked->add_option("FILE", flags->files, "Files, or names printed by `scenario list`")
       ->type_name("")
       ->required();

@@ -127,9 +127,9 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
 
 }  // namespace
 
-void add_shrink_command(CLI::App& app, int& exit_code, const Application& program,
+void add_shrink_command(args::Command& app, int& exit_code, const Application& program,
                         const std::string& called) {
-  CLI::App* const command = app.add_subcommand(
+  args::Command* const command = app.add_subcommand(
       "shrink", "Reduce a failing seed to the faults that matter, and write a repro file");
   const auto flags = std::make_shared<ShrinkFlags>();
   command->add_option("-o,--output", flags->output, "File to write")

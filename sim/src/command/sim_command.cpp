@@ -25,7 +25,6 @@
 #include "command/verdict.hpp"
 #include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
-#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 #include "run/world_extension.hpp"
 
@@ -264,7 +263,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   return exit_code_of(report);
 }
 
-void add_seed_flags(CLI::App& command, SimFlags& flags) {
+void add_seed_flags(args::Command& command, SimFlags& flags) {
   auto* const seed =
       command.add_option("--seed", flags.seed, "Run this seed only, and print its log")
           ->type_name("N")
@@ -283,7 +282,7 @@ void add_seed_flags(CLI::App& command, SimFlags& flags) {
       ->excludes(seed);
 }
 
-void add_campaign_flags(CLI::App& command, SimFlags& flags) {
+void add_campaign_flags(args::Command& command, SimFlags& flags) {
   const auto add = [&command](const char* name, auto& value, const char* what, const char* type,
                               const std::string& otherwise) {
     return command.add_option(name, value, what)->type_name(type)->default_str(otherwise);
@@ -304,7 +303,7 @@ void add_campaign_flags(CLI::App& command, SimFlags& flags) {
       "CPU time after which a run is unfinished, or hung if it makes no progress; `none` for no "
       "limit",
       "TIME", flags.patience);
-  add_old_option(command, "--seed-patience", "--seed-timeout");
+  command.add_old_option("--seed-patience", "--seed-timeout");
   add("--check", flags.check,
       "Seeds to run twice as a determinism check: none, all, or a percentage, which includes the "
       "first ten",
@@ -335,9 +334,9 @@ std::optional<std::string> out_of_environment() {
   return value;
 }
 
-void add_command_with(SimFlags defaults, CLI::App& app, int& exit_code, const Application& program,
-                      const std::string& called) {
-  CLI::App* const command =
+void add_command_with(SimFlags defaults, args::Command& app, int& exit_code,
+                      const Application& program, const std::string& called) {
+  args::Command* const command =
       app.add_subcommand("sim", "Run many seeds (a campaign) or a single seed");
   const auto flags = std::make_shared<SimFlags>(std::move(defaults));
   add_seed_flags(*command, *flags);
@@ -354,12 +353,12 @@ void add_command_with(SimFlags defaults, CLI::App& app, int& exit_code, const Ap
 
 }  // namespace
 
-void add_sim_command(CLI::App& app, int& exit_code, const Application& program,
+void add_sim_command(args::Command& app, int& exit_code, const Application& program,
                      const std::string& called) {
   add_command_with({}, app, exit_code, program, called);
 }
 
-void add_test_campaign_command(CLI::App& app, int& exit_code, const Application& program,
+void add_test_campaign_command(args::Command& app, int& exit_code, const Application& program,
                                const std::string& called) {
   SimFlags defaults;
   defaults.is_in_test = true;

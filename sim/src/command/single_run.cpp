@@ -39,7 +39,7 @@ void print_at_once(std::string_view text) {
 
 }  // namespace
 
-void add_output_flags(CLI::App& command, SingleRunFlags& flags) {
+void add_output_flags(args::Command& command, SingleRunFlags& flags) {
   command.add_flag("--json", flags.json, "Print the result as JSON");
   add_verbose_flag(command, flags.verbose);
   add_report_flag(command, flags);

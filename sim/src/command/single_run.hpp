@@ -22,7 +22,7 @@ struct SingleRunFlags : WorldFlags, ReportFlags {
   std::optional<std::string> follow;  // a text, whose path is printed in place of the log
 };
 
-void add_output_flags(CLI::App& command, SingleRunFlags& flags);
+void add_output_flags(args::Command& command, SingleRunFlags& flags);
 
 CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const SeedRange& seeds,
                      bool strict);

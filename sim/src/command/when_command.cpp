@@ -123,7 +123,7 @@ int run_when(const std::string& called, WhenFlags flags, const Application& prog
   return exit_passed;
 }
 
-void add_flags(CLI::App& command, WhenFlags& flags) {
+void add_flags(args::Command& command, WhenFlags& flags) {
   const auto add = [&command](const char* name, std::string& value, const char* what,
                               const char* type) {
     command.add_option(name, value, what)->type_name(type)->default_str(value);
@@ -141,9 +141,10 @@ void add_flags(CLI::App& command, WhenFlags& flags) {
 
 }  // namespace
 
-void add_when_command(CLI::App& app, int& exit_code, const Application& program,
+void add_when_command(args::Command& app, int& exit_code, const Application& program,
                       const std::string& called) {
-  CLI::App* const command = app.add_subcommand("when", "Find the moment that decided a failure");
+  args::Command* const command =
+      app.add_subcommand("when", "Find the moment that decided a failure");
   const auto flags = std::make_shared<WhenFlags>();
   add_flags(*command, *flags);
   add_world_flags(*command, *flags, program.worlds);

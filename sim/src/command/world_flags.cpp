@@ -12,7 +12,6 @@
 #include "command/seed_flags.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
-#include "piccolo/sim/detail/old_option.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/scenario/words.hpp"
@@ -162,7 +161,7 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   return with_current_heal(text);
 }
 
-void add_parameter_flags(CLI::App& command, WorldFlags& flags,
+void add_parameter_flags(args::Command& command, WorldFlags& flags,
                          std::span<const WorldDescription> worlds) {
   for (const WorldDescription& world : worlds) {
     for (const Parameter& each : world.parameters) {
@@ -185,7 +184,7 @@ void add_parameter_flags(CLI::App& command, WorldFlags& flags,
 
 }  // namespace
 
-void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
+void add_world_choice_flags(args::Command& command, WorldFlags& flags,
                             std::span<const WorldDescription> worlds) {
   if (worlds.size() > 1) {
     command.add_option("--world", flags.world, "World to simulate; `list` shows all worlds")
@@ -196,7 +195,7 @@ void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
     each->add_flags(command, flags.of_extensions);
 }
 
-void add_world_flags(CLI::App& command, WorldFlags& flags,
+void add_world_flags(args::Command& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds) {
   const auto add = [&](const char* name, std::optional<std::string>& value, std::string what,
                        const char* type, const std::string& otherwise) {
@@ -235,7 +234,7 @@ void add_world_flags(CLI::App& command, WorldFlags& flags,
       "SWITCH", "on");
   add("--iterations-max", flags.events_max, "Event-loop iterations after which a run is unfinished",
       "N", "20000000");
-  add_old_option(command, "--events-max", "--iterations-max");
+  command.add_old_option("--events-max", "--iterations-max");
   add_world_choice_flags(command, flags, worlds);
   command.set_help_flag("-h,--help", "Print this help");
 }

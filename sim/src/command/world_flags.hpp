@@ -2,7 +2,6 @@
 
 // The options that select a world and a scenario, for `sim`, `replay` and other commands.
 
-#include <CLI/CLI.hpp>
 #include <map>
 #include <optional>
 #include <span>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "piccolo/core/logger.hpp"
+#include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "run/world_extension.hpp"
 
@@ -40,10 +40,10 @@ struct WorldFlags {
 };
 
 // Only --world, if there are several, and the options of their extensions.
-void add_world_choice_flags(CLI::App& command, WorldFlags& flags,
+void add_world_choice_flags(args::Command& command, WorldFlags& flags,
                             std::span<const WorldDescription> worlds);
 // All of them.
-void add_world_flags(CLI::App& command, WorldFlags& flags,
+void add_world_flags(args::Command& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds);
 
 struct ChosenWorld {

@@ -13,8 +13,8 @@
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/input_digests.hpp"
 
-namespace CLI {
-class App;
+namespace piccolo::args {
+class Command;
 }
 
 namespace piccolo {
@@ -75,9 +75,10 @@ class WorldExtension {
   // ---- the command line ----
 
   // Called after all other commands were added. `called` is how the program was started.
-  virtual void add_commands(CLI::App&, int& /*exit_code*/, const std::string& /*called*/) const {}
+  virtual void add_commands(args::Command&, int& /*exit_code*/,
+                            const std::string& /*called*/) const {}
   // Called for each command that selects a world, after its other options were added.
-  virtual void add_flags(CLI::App& /*command*/, sim::ExtensionFlags&) const {}
+  virtual void add_flags(args::Command& /*command*/, sim::ExtensionFlags&) const {}
   // Called before the other options are applied. Sets `flags` of the result to its own options.
   virtual void apply_flags(const sim::WorldFlags&, sim::ChosenWorld&) const {}
 

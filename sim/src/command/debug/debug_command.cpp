@@ -104,9 +104,9 @@ int debug(DebugFlags& flags, std::span<const WorldDescription> worlds, const std
 
 }  // namespace
 
-void add_debug_command(CLI::App& app, int& exit_code, const Application& program,
+void add_debug_command(args::Command& app, int& exit_code, const Application& program,
                        const std::string& called) {
-  CLI::App* const command = app.add_subcommand(
+  args::Command* const command = app.add_subcommand(
       "debug", "Run one seed in gdb, stopping at a time, a breakpoint or the failure");
   const auto flags = std::make_shared<DebugFlags>();
   command->add_option("--at", flags->at, "Stop at this virtual time")

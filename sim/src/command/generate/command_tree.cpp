@@ -8,7 +8,7 @@ namespace piccolo::sim {
 namespace {
 
 // From a footer that begins with "Example:" or "Examples:". A backslash continues a line.
-std::vector<std::string> examples_of(const CLI::App& command) {
+std::vector<std::string> examples_of(const args::Command& command) {
   std::vector<std::string> examples;
   std::istringstream lines(command.get_footer());
   std::string line;
@@ -24,7 +24,7 @@ std::vector<std::string> examples_of(const CLI::App& command) {
 }
 
 // That in "...; starts `PROGRAM`", or else PROGRAM-COMMAND.
-std::string external_program(const CLI::App& command, const std::string& path) {
+std::string external_program(const args::Command& command, const std::string& path) {
   constexpr std::string_view marker = "; starts `";
   const std::string about = command.get_description();
   const std::size_t at = about.rfind(marker);
@@ -33,51 +33,50 @@ std::string external_program(const CLI::App& command, const std::string& path) {
   return about.substr(at + marker.size(), about.size() - at - marker.size() - 1);
 }
 
-void add_command_specs(const CLI::App& app, const std::string& path,
+void add_command_specs(const args::Command& app, const std::string& path,
                        std::vector<CommandSpec>& tree) {
   CommandSpec spec;
   spec.path = path;
   spec.examples = examples_of(app);
   spec.about = app.get_description();
-  if (app.get_prefix_command() && app.get_parent() != nullptr)
+  if (app.is_prefix_command() && app.get_parent() != nullptr)
     spec.external = external_program(app, path);
-  for (const CLI::Option* const option : app.get_options()) {
-    if (option->get_group().empty()) continue;
-    (option->nonpositional() ? spec.options : spec.positionals).push_back(option_spec(*option));
+  for (const args::Option* const option : app.get_options()) {
+    if (option->is_hidden()) continue;
+    (option->names().empty() ? spec.positionals : spec.options).push_back(option_spec(*option));
   }
-  const auto below =
-      app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
-  for (const CLI::App* const each : below)
+  std::vector<args::Command*> below = app.subcommands();
+  std::erase_if(below, [](const args::Command* each) { return each->get_group().empty(); });
+  for (const args::Command* const each : below)
     spec.commands.push_back({{each->get_name()}, {}, {}, each->get_description()});
   tree.push_back(std::move(spec));
-  for (const CLI::App* const each : below)
+  for (const args::Command* const each : below)
     add_command_specs(*each, path + " " + each->get_name(), tree);
 }
 
 }  // namespace
 
-OptionSpec option_spec(const CLI::Option& option) {
+OptionSpec option_spec(const args::Option& option) {
   OptionSpec spec;
-  for (const std::string& name : option.get_snames()) spec.names.push_back("-" + name);
-  for (const std::string& name : option.get_lnames()) spec.names.push_back("--" + name);
+  spec.names = option.names();
   spec.about = option.get_description();
-  if (option.get_items_expected_max() == 0) return spec;
+  if (!option.takes_value()) return spec;
   // After a colon, CLI11 describes the validator.
   const std::string type = option.get_type_name();
   const bool has_validator = type.contains(' ');
   spec.value = has_validator ? type.substr(0, type.find(':')) : type;
   if (option.get_default_str() != "none") spec.default_value = option.get_default_str();
   if (spec.names.empty()) {
-    const bool repeats = option.get_items_expected_max() > 1;
-    const std::string name = option.get_name(true) + (repeats ? "..." : "");
-    spec.names.push_back(option.get_required() ? name : "[" + name + "]");
+    const bool repeats = option.takes_many_values();
+    const std::string name = option.positional_name() + (repeats ? "..." : "");
+    spec.names.push_back(option.is_required() ? name : "[" + name + "]");
   } else if (spec.value.empty()) {
     spec.value = "VALUE";
   }
   return spec;
 }
 
-std::vector<CommandSpec> command_tree(const CLI::App& app) {
+std::vector<CommandSpec> command_tree(const args::Command& app) {
   std::vector<CommandSpec> tree;
   add_command_specs(app, "", tree);
   return tree;

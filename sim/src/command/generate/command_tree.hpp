@@ -2,9 +2,10 @@
 
 // The commands and options of a program as plain data, for its man page and shell completions.
 
-#include <CLI/CLI.hpp>
 #include <string>
 #include <vector>
+
+#include "piccolo/sim/detail/args.hpp"
 
 namespace piccolo::sim {
 
@@ -26,10 +27,10 @@ struct CommandSpec {
   std::string external;
 };
 
-OptionSpec option_spec(const CLI::Option& option);
+OptionSpec option_spec(const args::Option& option);
 
-// `app` itself, then all commands below it in the order of `--help`. What `--help` hides is left
-// out.
-std::vector<CommandSpec> command_tree(const CLI::App& app);
+// `app` itself, then all commands below it in the order of `--help`. What `--help-all` hides is
+// left out.
+std::vector<CommandSpec> command_tree(const args::Command& app);
 
 }  // namespace piccolo::sim

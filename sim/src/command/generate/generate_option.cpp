@@ -14,7 +14,7 @@
 
 namespace piccolo::sim {
 
-void add_generate_option(CLI::App& app, const Application& program) {
+void add_generate_option(args::Command& app, const Application& program) {
   const auto generate = [&app, &program](const std::string& format) {
     constexpr std::array<std::string_view, 5> names = {"man", "bash", "zsh", "fish", "json"};
     constexpr std::array writers = {&man_page, &bash_completion, &zsh_completion, &fish_completion,
@@ -23,9 +23,9 @@ void add_generate_option(CLI::App& app, const Application& program) {
     if (!found)
       throw UsageError(fmt::format("--generate: unknown format `{}`; {}", format, found.error()));
     print(writers.at(*found)(program, command_tree(app)));
-    throw CLI::Success();
+    throw args::Finished();
   };
-  app.add_option_function<std::string>(
+  app.add_option_function(
          "--generate", generate,
          "Print the man page (man), a completion script (bash, zsh, fish) or all options (json)")
       ->type_name("FORMAT");

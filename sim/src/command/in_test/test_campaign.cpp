@@ -24,10 +24,10 @@ TestCampaign run_test_campaign(const std::string& path, const Application& progr
   for (const std::string& word : program.first_words) called += " " + shell_word(word);
   std::vector<std::string> words{path, "sim", "--seeds=" + (is_count ? "1.." + seeds : seeds)};
   words.insert(words.end(), options.begin(), options.end());
-  CLI::App app(program.about, program.name);
+  args::Command app(program.about, program.name);
   OutputGuard guard(app);
   app.set_help_flag();
-  app.require_subcommand(1);
+  app.require_subcommand();
   int exit_code = exit_internal;
   add_test_campaign_command(app, exit_code, program, called);
   CapturedOutput output;
