@@ -77,19 +77,18 @@ target_link_libraries(fidelity PRIVATE piccolo_options piccolo_netns fmt::fmt)
 if(NOT TARGET piccolo_zoo)
   add_subdirectory(${PROJECT_SOURCE_DIR}/examples/zoo ${CMAKE_CURRENT_BINARY_DIR}/examples)
 endif()
-find_package(CLI11 REQUIRED)
 add_executable(zoo_bench zoo/main.cpp zoo/search.cpp)
-target_link_libraries(zoo_bench PRIVATE piccolo_options piccolo::zoo CLI11::CLI11 fmt::fmt)
+target_link_libraries(zoo_bench PRIVATE piccolo_options piccolo::zoo fmt::fmt)
 
 # detection_bench measures the CPU time until a campaign with default settings finds a bug.
 add_executable(detection_bench detection/main.cpp zoo/search.cpp
   ../tests/sim/broken_discovery.cpp ../tests/sim/broken_nodes.cpp ../tests/sim/broken_timing.cpp)
 target_include_directories(detection_bench PRIVATE zoo)
-target_link_libraries(detection_bench PRIVATE piccolo_options piccolo::zoo piccolo::node_world CLI11::CLI11 fmt::fmt)
+target_link_libraries(detection_bench PRIVATE piccolo_options piccolo::zoo piccolo::node_world fmt::fmt)
 
 # shrink_bench measures how small the failing seeds of the zoo become.
 add_executable(shrink_bench shrink/main.cpp)
-target_link_libraries(shrink_bench PRIVATE piccolo_options piccolo::zoo CLI11::CLI11 fmt::fmt)
+target_link_libraries(shrink_bench PRIVATE piccolo_options piccolo::zoo fmt::fmt)
 
 # These tests need the programs above. tests/bench has those that do not.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

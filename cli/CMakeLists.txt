@@ -8,7 +8,7 @@ target_include_directories(piccolo PRIVATE src)
 target_compile_definitions(piccolo PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 target_link_libraries(piccolo PRIVATE
   piccolo_options piccolo::config piccolo::net_real piccolo::node_world piccolo::os piccolo::store
-  CLI11::CLI11 nlohmann_json::nlohmann_json)
+  nlohmann_json::nlohmann_json)
 piccolo_in_pieces(piccolo)
 # clang-tidy reports exceptions that leave main() if it sees where they come from.
 set_source_files_properties(src/main.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

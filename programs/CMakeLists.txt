@@ -1,7 +1,7 @@
 piccolo_component(programs
   DEPENDS piccolo::posix piccolo::sim
   PRIVATE_DEPENDS piccolo::os piccolo::program_file Threads::Threads
-  BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
+  BUILD_DEPENDS nlohmann_json::nlohmann_json)
 target_include_directories(piccolo_programs PRIVATE file/src ${PROJECT_SOURCE_DIR}/sim/src)
 target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 file(GLOB checks src/checks/*.cpp)

@@ -34,7 +34,8 @@ foreach(folder IN ITEMS faults run run/scenario check trace trace/export trace/t
 endforeach()
 # Only programs that call `check` may link the code that runs before `main`.
 piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/command/when_report.cpp src/trace/export/tcp_bytes.cpp
-  PIECE src/command/in_test/check.cpp src/command/in_test/restart.cpp)
+  PIECE src/command/in_test/check.cpp src/command/in_test/restart.cpp
+  PIECE src/command/args.cpp)  # CLI11, which an edit of a command need not compile again
 # Generated sources are long and only exist after a build. clang-tidy does not check them.
 set_source_files_properties(${built_in} ${report_pages} ${gdb_script} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 

@@ -1,6 +1,5 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_package(fmt REQUIRED)
-find_package(CLI11 REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
 foreach(name help old_names generate story replay when sweep fault_kinds listed_faults output errors input_files paste signals demo store member loading_member operation backup tls)
@@ -28,5 +27,5 @@ endif()
 piccolo_test(cli_tests
   SOURCES memory_limit_test.cpp merge_test.cpp report_test.cpp seed_flags_test.cpp shell_word_test.cpp
     ${PROJECT_SOURCE_DIR}/cli/src/settings/memory_limit.cpp
-  LIBRARIES piccolo::node piccolo::sim CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
+  LIBRARIES piccolo::node piccolo::sim fmt::fmt nlohmann_json::nlohmann_json)
 target_include_directories(cli_tests PRIVATE ${PROJECT_SOURCE_DIR}/cli/src)
