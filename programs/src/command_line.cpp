@@ -23,14 +23,9 @@ namespace {
 constexpr const char* tool_description =
     R"(Finds bugs in unmodified Linux programs, by running them on simulated hosts with faults.
 
-The file piccolo.toml, or that of -f FILE, describes the programs. Without a file:
-
-  --node NAME=COMMAND  a program under test, on a host with this name; repeatable
-  --client COMMAND     a program that must exit with 0 after the faults have ended,
-                       and fails the seed by printing `@fail NAME: text`; repeatable
-
-The default command is `sim`; `piccolo run sim --help` lists its options. Options can
-come before or after the command.)";
+The file piccolo.toml describes the programs; without a file, --node and --client do.
+A program fails the seed by printing `@fail NAME: text`.
+The default command is `sim`. Options can come before or after the command.)";
 
 // The simulator's commands keep their groups and examples.
 constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
@@ -43,7 +38,8 @@ constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
      "pull           # gets the pinned images, and pins new ones\n"
      "pull --update  # follows their tags"},
     {"sim", ""},
-    {"crash-test", "Find failures"},
+    {"crash-test", "Find failures", "",
+     "--setup --check --file-system --torn-writes --errors --state --out"},
     {"stress", "Find failures",
      "stress -- ./queue_test\nstress --out failures -- ./queue_test  # also shrinks the failures"},
     {"merge", ""},

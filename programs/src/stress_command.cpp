@@ -54,7 +54,8 @@ std::vector<std::string> expand_stress(std::vector<std::string> words) {
     words.insert(words.end(), {"--seeds", "1..1000"});
   }
   // A failing seed is run again in any case, and a pass does not depend on determinism.
-  if (!has_command && !has_any(words, {"--check"})) words.insert(words.end(), {"--check", "none"});
+  if (!has_command && !has_any(words, {"--check-determinism", "--check"}))
+    words.insert(words.end(), {"--check-determinism", "none"});
   words.insert(words.end(), {"--stress", command});
   return words;
 }

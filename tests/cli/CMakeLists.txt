@@ -25,7 +25,7 @@ if(TARGET piccolo-run)
 endif()
 
 piccolo_test(cli_tests
-  SOURCES memory_limit_test.cpp merge_test.cpp report_test.cpp seed_flags_test.cpp shell_word_test.cpp
+  SOURCES memory_limit_test.cpp merge_test.cpp parameter_names_test.cpp report_test.cpp seed_flags_test.cpp shell_word_test.cpp
     ${PROJECT_SOURCE_DIR}/cli/src/settings/memory_limit.cpp
   LIBRARIES piccolo::node piccolo::sim fmt::fmt nlohmann_json::nlohmann_json)
 target_include_directories(cli_tests PRIVATE ${PROJECT_SOURCE_DIR}/cli/src)

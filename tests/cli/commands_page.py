@@ -3,7 +3,7 @@
 
 commands_page.py [--update] PICCOLO    `piccolo-run` must be in the same directory
 
-Fails if the page is stale, or if the section of a command lacks an option of its --help.
+Fails if the page is stale, or if the section of a command lacks an option of its --help-all.
 """
 
 import argparse
@@ -15,6 +15,7 @@ import sys
 import textwrap
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 
@@ -26,7 +27,8 @@ HEAD = f"""# Commands
 
 <!-- Generated: {UPDATE} -->
 
-Use this page to look up a command with all its options. `--help` after any command prints the same facts.
+Use this page to look up a command with all its options. After any command, `--help` (or `-h`) prints the options that most
+people need, and `--help-all` prints all.
 
 The simulator's commands, such as `sim` and `replay`, exist in three places:
 
@@ -52,17 +54,18 @@ FORWARDED = ("run", "crash-test", "stress")
 TOP_LEVEL = "Without a command"
 # Groups of --help. The options that describe a run get a table of their own, because "Options" would have forty rows.
 ARGUMENTS, OPTIONS, PROGRAMS, PARAMETERS = "Arguments", "Options", "Programs", "World parameters"
-SIMULATION = "The simulated run"
+SIMULATION, CONNECTION, COMMON = "The simulated run", "Connecting to a store", "Common options"
+HELP_FLAGS = ("--help", "--help-all")
 # Of expand_stress() in programs/src/stress_command.cpp.
-STRESS_DEFAULTS = {"--seeds": "1..1000", "--time-budget": "1m, unless you choose the seeds", "--check": "none"}
+STRESS_DEFAULTS = {"--seeds": "1..1000", "--time-budget": "1m, unless you choose the seeds", "--check-determinism": "none"}
 
 NOTES = {
     "init": "See [the tutorial](../start/existing-server.md).",
     "pull": "See [Images](images.md).",
     "sim": "See [Campaigns](../guide/campaigns.md).",
     "crash-test": "See [Every crash point of a program](../guide/crash-test.md).",
-    "stress": "It is a short form of [`piccolo run sim`](#sim), and also takes that command's options for the simulated run and "
-              "for bundles. Put all options before the `--`. The commands `replay`, `shrink`, `when`, `debug` and `diff` can go "
+    "stress": "It is a short form of [`piccolo run sim`](#sim), and takes that command's options, with the defaults below. "
+              "Put all options before the `--`. The commands `replay`, `shrink`, `when`, `debug` and `diff` can go "
               "there too. See [Find the race in a flaky test](../guide/stress.md).",
     "merge": "See [Continuous integration](../guide/ci.md).",
     "replay": "See [Replaying a run](../guide/replay.md), and [Exports](exports.md) for the files that it can write.",
@@ -102,6 +105,15 @@ class Option:
         return f"`piccolo run`: {run}. C++ worlds: {own}" if own and run and own != run else own or run or ""
 
 
+class Row(NamedTuple):
+    group: str
+    note: str  # for the heading of the group
+    key: str
+    usage: str
+    meaning: str
+    default: str
+
+
 @dataclass
 class Command:
     name: str  # "member add"
@@ -127,38 +139,65 @@ class Command:
             return "only in a C++ program that has several worlds"
         return "only in `piccolo run`" if programs == {RUN} else "only in C++ worlds"
 
-    def table(self, group):
-        options = [option for option in self.options.values() if option.group == group]
-        if group == OPTIONS and sum(option.group != ARGUMENTS for option in self.options.values()) == 1:
-            return "\nIts only option is `--help`.\n"
-        restriction = self.restriction(options)
-        title = f"**{group}**" + (f" ({restriction})" if restriction else "")
-        if group == PARAMETERS:
-            title = f"**{group}** (only in the built-in worlds; your C++ world has its own, which `list` shows)"
-        text = f"\n{title}\n\n| {'argument' if group == ARGUMENTS else 'option'} | meaning | default |\n| --- | --- | --- |\n"
-        for option in sorted(options, key=lambda each: "--help" in each.names):
-            own = "" if restriction else self.restriction([option])
+    def rows(self):
+        """The row of each option, by its last name."""
+        rows = {}
+        for key, option in self.options.items():
+            group = [each for each in self.options.values() if each.group == option.group]
+            note = self.restriction(group)
+            own = "" if note else self.restriction([option])
+            if option.group == PARAMETERS:
+                note = "only in the built-in worlds; your C++ world has its own, which `list` shows"
             meaning = markdown(option.description) + (f" ({own})" if own else "")
-            cells = [f"`{option.usage()}`", meaning, markdown(option.default())]
-            text += "| " + " | ".join(cell.replace("|", "\\|") for cell in cells).rstrip() + " |\n"
-        return text
+            rows[key] = Row(option.group, note, key, option.usage(), meaning, markdown(option.default()))
+        return rows
 
-    def tables(self):
-        groups = {option.group: None for option in self.options.values()}
-        first = [group for group in (ARGUMENTS, OPTIONS, PROGRAMS, SIMULATION) if group in groups]
-        return "".join(map(self.table, first + sorted(set(groups) - set(first))))
-
-    def section(self):
+    def section(self, shared):
         synopses = "\n".join(self.synopses())
         examples = "\n".join(self.examples).replace(f"{RUN} ", "piccolo run ").replace("piccolo run stress", "piccolo stress")
         return (f"\n### {self.name}\n\n" + wrap(f"{self.description}. {NOTES.get(self.name, '')}")
                 + f"\n```text\n{synopses}\n```\n\nFor example:\n"
                 + f"\n```sh not-run=needs your files; tests/cli/examples_test.py runs it\n{examples}\n```\n"
-                + self.tables())
+                + tables(row for row in self.rows().values() if row not in shared) + self.links(shared))
+
+    def links(self, shared):
+        """Names the shared options of this command: a whole table, or some of its rows."""
+        items = []
+        own = [row for row in self.rows().values() if row in shared]
+        for heading in dict.fromkeys(shared.values()):
+            rows = [row for row in own if shared[row] == heading]
+            link = f"[{heading}](#{anchor(heading)})"
+            if rows and len(rows) == list(shared.values()).count(heading):
+                items.append(f"* {link}: all\n")
+            elif rows:
+                items.append(wrap(f"* {link}: " + ", ".join(f"`{row.key}`" for row in rows), indent="  "))
+        return "\n**Shared options**\n\n" + "".join(items) if items else ""
 
 
-def wrap(text):
-    return textwrap.fill(text, 130, break_long_words=False, break_on_hyphens=False) + "\n"
+def wrap(text, indent=""):
+    return textwrap.fill(text, 130, break_long_words=False, break_on_hyphens=False, subsequent_indent=indent) + "\n"
+
+
+def anchor(heading):
+    return heading.lower().replace(" ", "-")
+
+
+def table(head, lines):
+    return "".join("| " + " | ".join(cell.replace("|", "\\|") for cell in cells).rstrip() + " |\n"
+                   for cells in [head, ["---"] * len(head), *lines])
+
+
+def cells_of(row):
+    return [f"`{row.usage}`", row.meaning, row.default]
+
+
+def tables(rows):
+    groups = {}
+    for row in sorted(rows, key=lambda each: each.group != ARGUMENTS):
+        groups.setdefault((row.group, row.note), []).append(cells_of(row))
+    return "".join(f"\n**{group}**" + (f" ({note})" if note else "") + "\n\n"
+                   + table(["argument" if group == ARGUMENTS else "option", "meaning", "default"], lines)
+                   for (group, note), lines in groups.items())
 
 
 def markdown(text):
@@ -173,8 +212,8 @@ def output_of(*words):
 
 
 def rows_of_help(program, command):
-    """The heading, the first word and the text of each row of --help."""
-    text = output_of(program, *command.split(), "--help").partition("\nUsage: ")[2]
+    """The heading, the first word and the text of each row of --help-all."""
+    text = output_of(program, *command.split(), "--help-all").partition("\nUsage: ")[2]
     return [(heading, row.split()[0], " ".join(row.split()))
             for heading, rows in re.findall(r"(?m)^(\S.*):\n((?:  .*\n)+)", text) if not heading.startswith("Example")
             for row in re.findall(r"(?m)^  \S.*\n(?:   .*\n)*", rows)]
@@ -190,8 +229,10 @@ class Reference:
                 if program == RUN or name not in FORWARDED:
                     self.help[program, name] = rows_of_help(piccolo.with_name(program), name)
                     self.add(program, name, entry)
-        self.separate_simulation_options()
+        self.separate(SIMULATION, self.commands["diff"].options)  # it has no options of its own
+        self.separate(CONNECTION, {key: each for key, each in self.commands["status"].options.items() if key != "--json"})
         self.add_stress_options()
+        self.shared = self.shared_rows()
 
     def add(self, program, name, entry):
         command = self.commands.setdefault(name, Command(name))
@@ -200,26 +241,50 @@ class Reference:
         rows = {word.split(",")[-1]: (heading, text) for heading, word, text in self.help[program, name]}
         for each in entry["arguments"] + entry["options"]:
             key = each["names"][-1].strip("[].")
+            if key in HELP_FLAGS:
+                continue
             group, text = rows[key]
             option = command.options.setdefault(key, Option(each["names"], each["value"], each["description"], group))
             if (option.description, option.group) != (each["description"], group):
                 sys.exit(f"`{name} {key}` has another description or group in {OWN} than in {RUN}")
             option.defaults[program] = "(required)" if text.endswith("(required)") else each["default"]
 
-    def separate_simulation_options(self):
-        """`diff` has no options except those that describe a run."""
-        shared = {key for key, option in self.commands["diff"].options.items() if option.group == OPTIONS and key != "--help"}
+    def separate(self, group, options):
+        """Moves these options from "Options" to the group, in each command that has all of them."""
+        shared = {key for key, option in options.items() if option.group == OPTIONS}
         for command in self.commands.values():
             if shared <= set(command.options):
                 for key in shared:
-                    command.options[key].group = SIMULATION
+                    command.options[key].group = group
 
     def add_stress_options(self):
-        """It passes them on to `sim`, so its --help does not list them."""
-        for key, option in self.commands["sim"].options.items():
-            if option.group == OPTIONS:
-                default = STRESS_DEFAULTS.get(key, option.defaults[RUN])
-                self.commands["stress"].options[key] = replace(option, defaults={RUN: default})
+        """It passes all options on to `sim`. These have other defaults."""
+        for key, default in STRESS_DEFAULTS.items():
+            self.commands["stress"].options[key] = replace(self.commands["sim"].options[key], defaults={RUN: default})
+
+    def users_of(self, row):
+        return [command.name for command in self.commands.values() if command.rows().get(row.key) == row]
+
+    def shared_rows(self):
+        """Each row that several commands have, with the heading under which it is listed once."""
+        rows = {row: None for command in self.commands.values() for row in command.rows().values() if row.group != ARGUMENTS}
+        headings = {row: COMMON if row.group == OPTIONS else row.group for row in rows if len(self.users_of(row)) > 1}
+        return dict(sorted(headings.items(), key=lambda each: each[1] != COMMON))
+
+    def shared_chapter(self):
+        text = "\n## Shared options\n\nThe section of each command says which of these it has.\n"
+        for heading in dict.fromkeys(self.shared.values()):
+            rows = [row for row, each in self.shared.items() if each == heading]
+            note = rows[0].note if all(row.note == rows[0].note for row in rows) else ""
+            text += f"\n### {heading}\n\n" + (f"These exist {note}.\n\n" if note else "")
+            head = ["option", "meaning", "default"]
+            lines = [cells_of(row if row.note in (note, "") else row._replace(meaning=f"{row.meaning} ({row.note})"))
+                     for row in rows]
+            if heading == COMMON:
+                head.append("commands")
+                lines = [[*cells, ", ".join(f"`{name}`" for name in self.users_of(row))] for cells, row in zip(lines, rows)]
+            text += table(head, lines)
+        return text
 
     def leaves(self, name):
         return [command for other, command in self.commands.items() if other.startswith(name + " ")] or [self.commands[name]]
@@ -246,9 +311,9 @@ class Reference:
     def page(self):
         text = HEAD + self.index()
         for heading, commands in self.chapters().items():
-            text += f"\n## {heading}\n" + "".join(command.section() for command in commands)
-        text += f"\n## {TOP_LEVEL}\n\nA C++ world has these options too, except `--version`.\n" + self.commands[""].tables()
-        return text + OUTPUT_PATHS + renames()
+            text += f"\n## {heading}\n" + "".join(command.section(self.shared) for command in commands)
+        text += f"\n## {TOP_LEVEL}\n\nA C++ world has these options too, except `--version`.\n" + tables(self.commands[""].rows().values())
+        return text + self.shared_chapter() + OUTPUT_PATHS + renames()
 
     def missing_from(self, page):
         """Each option of a --help that the command's section does not list. This does not rely on the JSON."""
@@ -258,14 +323,21 @@ class Reference:
             if name and self.leaves(name) != [self.commands[name]]:
                 continue  # only has subcommands
             section = sections.get(name or TOP_LEVEL, "")
-            listed = " ".join(re.findall(r"(?m)^(?:\||Its only option is) `([^`]+)`", section)).replace(",", " ").split()
+            section += "".join(sections[heading] for heading in re.findall(r"(?m)^\* \[(.+)\]\(.*\): all$", section))
+            if not name and program == RUN:  # its help has those of the default command too
+                rows = [row for row in rows if row[0] == OPTIONS]
+            named = re.findall(r"(?m)^\| `([^`]+)`", section) + re.findall(r"(?m)^\* \[.*\n(?:  .*\n)*", section)
+            listed = {*re.findall(r"--[\w-]+", " ".join(named)), *HELP_FLAGS}
             flags = [word.split(",")[-1] for _, word, _ in rows if word.startswith("-")]
             missing += [f"{program} {name} {flag}" for flag in flags if flag not in listed]
         return missing
 
 
 def renames():
-    rows = [(old, new) for _, old, new in old_names.OPTIONS]
+    rows = []
+    for where, old, new in old_names.OPTIONS:
+        commands = [f"{each} " for each in where.split(", ")] if old in old_names.STILL_IN_USE else [""]
+        rows += [(command + old, command + new) for command in commands]
     keys = old_names.SCENARIO_KEYS + old_names.CONFIG_KEYS
     rows += [(f"{section}.{old}".lstrip("."), f"{section}.{new}".lstrip(".")) for section, old, new in keys]
     rows += dict.fromkeys((f'"{old}"', f'"{new}"') for _, old, new in old_names.VALUES)

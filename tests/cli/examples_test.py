@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shlex
 import subprocess
 from pathlib import Path
@@ -35,6 +36,21 @@ class Simulator(RunTest):
                 self.assertTrue(any(f" {command}" in each for each in examples), command)
                 self.assertRegex(self.succeed(*program, *command.split(), "--help"), r"\nExamples?:\n  piccolo ")
 
+    def test_each_short_help_is_short_and_leads_to_the_full_one(self) -> None:
+        for program in ([], ["run"]):
+            for command in examples_of(*program):
+                short, full = (self.succeed(*program, *command.split(), flag) for flag in ("--help", "--help-all"))
+                listed, every = (set(re.findall(r"(?m)^  (-\S+)", text)) - {"--help-all"} for text in (short, full))
+                self.assertLessEqual(listed, every, command)
+                self.assertLessEqual(len(listed), 15, command)
+                self.assertEqual("`--help-all`" in short.splitlines()[-1], listed != every, command)
+                self.assertEqual(len(re.findall(r"\nExamples?:\n  piccolo ", full)), 1, command)
+
+    def test_the_help_of_run_lists_the_options_of_a_campaign(self) -> None:
+        self.expect(0, ["run", "--help"], "  --seeds A..B", "  --out DIR", "  --faults KINDS", "  -f,--file FILE")
+        self.assertNotIn("--shard", self.succeed("run", "--help"))
+        self.expect(0, ["run", "--help-all"], "  --seeds A..B", "  --shard I/N", "  --no-bundle")
+
     def test_the_examples_work(self) -> None:
         for program in ([], ["run"]):
             for command, examples in examples_of(*program).items():
@@ -56,6 +72,7 @@ class Simulator(RunTest):
         self.assertEqual((done.code, json.loads(done.out)["seed"]), (0, 1))
         self.assertIn("`piccolo run`", done.err)
         self.succeed("sim", "--help")
+        self.succeed("sim", "--help-all")
 
     def test_printed_commands_begin_as_the_user_typed(self) -> None:
         self.write("piccolo.toml", FAILING)

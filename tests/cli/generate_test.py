@@ -45,7 +45,7 @@ def programs():
 
 def commands_of(program, *words):
     """For this command and each below it: its words, and the commands and options that its help lists."""
-    text = output_of(program, *words, "--help").stdout
+    text = output_of(program, *words, "--help-all").stdout
     text = text[text.index("Usage: "):]
     below = re.findall(r"(?m)^  ([a-z][-a-z]*) ", text.partition("\nOptions:")[0])
     options = {name for names in re.findall(r"(?m)^  (-[-\w,]+)", text) for name in names.split(",")}

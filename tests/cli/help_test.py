@@ -1,4 +1,6 @@
 import re
+import tempfile
+from pathlib import Path
 
 from support import CliTest, main, piccolo
 
@@ -11,9 +13,9 @@ LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none",
           "--targets": None, "--hosts-max": None, "--faults-max": "none",
           "--recovery-timeout": None, "--stop-timeout": None, "--file-system": None}
 CAMPAIGN = {"--seed": "none", "--seeds": "1..100", "--seed-from": "none", "--jobs": "0", "--shard": None,
-            "--time-budget": "none", "--max-failures": "10", "--check": "1%", "--seed-timeout": "60s", "--jsonl": "none",
-            "--junit": "none", "--out": "none", "--shrink-budget": "60s"}  # fmt: skip
-EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--jsonl": "none", "--mermaid": "none",
+            "--time-budget": "none", "--max-failures": "10", "--check-determinism": "1%", "--seed-timeout": "60s",
+            "--jsonl": "none", "--junit": "none", "--out": "none", "--shrink-budget": "60s"}  # fmt: skip
+EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--trace": "none", "--mermaid": "none",
            "--knossos": "none", "--elle": "none", "--key": "all"}
 OPTIONS = {
     "sim": WORLD | LISTED | CAMPAIGN,
@@ -23,10 +25,10 @@ OPTIONS = {
     | {"--detail": "streams", "--around": "none", "--until": "none", "--host": "none", "--break": "none", "--at": "none",
        "--nearby": "none"},
     "shrink": {option: value for option, value in WORLD.items() if option not in STORY} | LISTED
-    | {"--output": "standard output", "--out": "none", "--time-budget": "60s", "--jobs": "0", "--nearby": "none"},
+    | {"--output": "standard output", "--out": "none", "--cpu-budget": "60s", "--jobs": "0", "--nearby": "none"},
     "diff": {option: value for option, value in (WORLD | LISTED).items() if option not in STORY},
     "when": {option: default for option, default in (WORLD | LISTED).items() if option not in STORY}
-    | {"--points": "12", "--continuations": "50", "--jobs": "0", "--time-budget": "60s", "--nearby": "none"},
+    | {"--points": "12", "--continuations": "50", "--jobs": "0", "--cpu-budget": "60s", "--nearby": "none"},
     "node": {"--config": "config.toml", "--threads": "1", "--bind-host": "127.0.0.1", "--bind-port": "19919",
              "--peer": "none", "--directory": "none", "--client-port": "6379", "--log-level": None},
     "demo": {"--directory": None},
@@ -38,12 +40,21 @@ FLAGS = {"sim": ["--json", "--verbose", "--strict", "--keep-going", "--no-fork",
          "shrink": ["--emit-test", "--no-fork", "--help"], "when": ["--json", "--no-fork", "--help"], "diff": ["--help"], "node": ["--help"],
          "debug": ["--help"], "demo": ["--help"], "certs": ["--renew", "--help"],
          "status": ["--json", "--tls", "--help"]}  # fmt: skip
+MAIN_WORLD_OPTIONS = ("--world", "--nodes", "--scenario", "--duration", "--faults")
+MAIN_OPTIONS = {"sim": "--seed --seeds --jobs --time-budget --out",
+                "replay": "--log-level --detail --around --host --report --as-test",
+                "shrink": "--output --out --emit-test --cpu-budget --recovery-timeout",
+                "when": "--points --continuations --cpu-budget --recovery-timeout", "debug": "--at --break", "diff": ""}  # fmt: skip
+
+
+def options_in(text):
+    return set(re.findall(r"(?m)^  (?:-\w,)?(--[\w-]+)", text))
 
 
 class Help(CliTest):
     def test_each_option_is_listed_with_its_default(self):
         for command, options in OPTIONS.items():
-            text = self.succeed(command, "--help")
+            text = self.succeed(command, "--help-all")
             for option, default in options.items():
                 entry = " ".join(re.search(rf"(?m)^  (-\w,)?{option}(,--\S+)? [^\s=]+( .*)?(\n   .*)*", text)[0].split())
                 if default == "none":
@@ -55,8 +66,26 @@ class Help(CliTest):
 
     def test_these_tests_know_every_option(self):
         for command, options in OPTIONS.items():
-            listed = set(re.findall(r"(?m)^  (?:-\w,)?(--[\w-]+)", self.succeed(command, "--help")))
-            self.assertEqual(listed, set(options) | set(FLAGS[command]), command)
+            self.assertEqual(options_in(self.succeed(command, "--help-all")), {*options, *FLAGS[command], "--help-all"}, command)
+
+    def test_the_short_help_lists_the_main_options_and_counts_the_rest(self):
+        for command, options in MAIN_OPTIONS.items():
+            text = self.succeed(command, "--help")
+            self.assertEqual(options_in(text), {*options.split(), *MAIN_WORLD_OPTIONS, "--help"}, command)
+            rest = options_in(self.succeed(command, "--help-all")) - options_in(text) - {"--help-all"}
+            self.assertTrue(text.endswith(f"\n\n`--help-all` lists {len(rest)} more options.\n"), text)
+
+    def test_a_command_with_few_options_lists_all_of_them(self):
+        for command in OPTIONS.keys() - MAIN_OPTIONS.keys():
+            text = self.succeed(command, "--help")
+            self.assertEqual(options_in(text), {*OPTIONS[command], *FLAGS[command]}, command)
+            self.assertNotIn("--help-all", text)
+
+    def test_asking_for_help_leaves_the_junit_file_alone(self):
+        with tempfile.NamedTemporaryFile("w+") as file:
+            for flag in ("--help", "--help-all"):
+                self.succeed("sim", "--junit", file.name, flag)
+                self.assertEqual(Path(file.name).read_text(encoding="utf-8"), "", flag)
 
     def test_the_listed_defaults_are_in_use(self):
         usual = self.succeed("replay", "3", "--log-level", "off")
@@ -76,14 +105,16 @@ class Help(CliTest):
 
     def test_commands_are_grouped_by_task(self):
         text = self.succeed("--help")
-        self.assertRegex(text, r"(?s)\APiccolo finds bugs.*\nTest your programs:\n  run .*\nOperate a store:\n  status ")
+        self.assertRegex(text, r"(?s)\APiccolo is a .* framework.*\nTest your programs:\n  run .*\nOperate a store:\n  status ")
+        self.assertEqual(re.findall(r"(?m)^  ([a-z]+) ", text)[:4], ["node", "sim", "replay", "shrink"])
         self.assertNotIn("subcommands:", text.lower(), "a command has no group")
 
     def test_the_version_is_one_line(self):
         self.assertRegex(self.succeed("--version"), r"\Apiccolo \d+\.\d+\.\d+\n\Z")
 
     def test_help_overrides_errors_in_other_options(self):
-        self.assertEqual(self.succeed("sim", "--nodes", "0", "--help"), self.succeed("sim", "--help"))
+        for flag in ("--help", "--help-all"):
+            self.assertEqual(self.succeed("sim", "--nodes", "0", flag), self.succeed("sim", flag))
 
     def test_without_a_command_the_error_lists_the_commands(self):
         done = piccolo()

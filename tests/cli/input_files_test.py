@@ -73,9 +73,9 @@ class InputFiles(CliTest):
 
     def test_limits_of_json(self):
         deep = b'\n{"record":' + b"[" * 300_000 + b"]" * 300_000 + b',"format":2}\n'
-        for command in (["merge"], ["diff", "1"]):
-            self.refuse(self.words([*command, FILE], deep), f"{self.path}:2: ", "more than 32 levels", "--jsonl")
-            self.refuse([*command, "/dev/zero"], "/dev/zero:1: ", "longer than 16 MiB", "--jsonl")
+        for command, option in ((["merge"], "--jsonl"), (["diff", "1"], "--trace")):
+            self.refuse(self.words([*command, FILE], deep), f"{self.path}:2: ", "more than 32 levels", option)
+            self.refuse([*command, "/dev/zero"], "/dev/zero:1: ", "longer than 16 MiB", option)
 
     def test_an_object_with_many_keys(self):
         """In quadratic time, this would take many minutes."""

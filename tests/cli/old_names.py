@@ -13,7 +13,12 @@ OPTIONS = (
     Rename("sim", "--seed-patience", "--seed-timeout"),
     Rename("world options", "--events-max", "--iterations-max"),
     Rename("node, demo, backup, restore", "--folder", "--directory"),
+    Rename("sim", "--check", "--check-determinism"),
+    Rename("replay", "--jsonl", "--trace"),
+    Rename("shrink, when", "--time-budget", "--cpu-budget"),
 )
+# Other commands have these old names as options with another meaning.
+STILL_IN_USE = ("--check", "--jsonl", "--time-budget")
 # `where` is a key of scenario files. `heal` is an option too.
 VALUES = (
     Rename("heal", "drawn", "random"),

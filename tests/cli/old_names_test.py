@@ -4,7 +4,7 @@ import json
 import tempfile
 from pathlib import Path
 
-from old_names import CONFIG_KEYS, OPTIONS, SCENARIO_KEYS, VALUES
+from old_names import CONFIG_KEYS, OPTIONS, SCENARIO_KEYS, STILL_IN_USE, VALUES
 from support import CliTest, main, piccolo
 
 SMALL = ["--nodes", "3", "--duration", "1s"]
@@ -13,6 +13,9 @@ BAD_VALUES = {
     "--seed-timeout": [(["sim"], "soon")],
     "--iterations-max": [([command, "1"], "0") for command in ("replay", "shrink", "when")],
     "--directory": [(["node"], ""), (["demo"], ""), (["restore", "backup"], ""), (["backup", "-o", "b", "127.0.0.1:1"], "data")],
+    "--check-determinism": [(["sim"], "often")],
+    "--trace": [(["replay", "1"], "/")],
+    "--cpu-budget": [([command, "1"], "soon") for command in ("shrink", "when")],
 }
 SCENARIO_VALUES = {"description": '"mine"', "iterations_max": "9999999", "jitter": '"7ms"', "distribution": '"exponential"'}
 
@@ -46,10 +49,11 @@ class OldNames(CliTest):
                 with self.subTest(command=command, option=old):
                     self.refuse([*command, old, value], new)
                     self.assertEqual(piccolo(*command, old, value), piccolo(*command, new, value))
+                    self.refuse([*command, old], f"{old}: 1 required")
                     for both in ([old, "1", new, "1"], [new, "1", f"{old}=1"]):
                         self.refuse([*command, *both], f"{old} is the old name of {new}")
-                    self.assertIn(f"  {new} ", self.succeed(command[0], "--help"))
-                    self.assertNotIn(old, self.succeed(command[0], "--help"))
+                    self.assertIn(f"  {new} ", self.succeed(command[0], "--help-all"))
+                    self.assertNotRegex(self.succeed(command[0], "--help-all"), rf"{old}(?![\w-])")
                     self.assertNotIn(f"did you mean `{old}`", piccolo(*command, old[:-1], value).err)
 
     def test_an_old_option_takes_effect_and_is_printed_with_its_new_name(self):
@@ -63,7 +67,7 @@ class OldNames(CliTest):
             text = self.succeed("--generate", kind).replace("\\-", "-")
             for _, old, new in OPTIONS:
                 self.assertIn(new, text)
-                self.assertNotIn(old, text)
+                self.assertEqual(old in text, old in STILL_IN_USE, old)
 
     def test_values_are_read_with_both_names_and_written_with_the_old_one(self):
         for key, old, new in VALUES:

@@ -7,7 +7,7 @@ from pathlib import Path
 from support import main, piccolo
 from workspace import CALM, FEW, IDLE, RunTest
 
-EXPORTS = ("--report", "--pcapng", "--perfetto", "--jsonl", "--mermaid", "--knossos", "--elle")
+EXPORTS = ("--report", "--pcapng", "--perfetto", "--trace", "--jsonl", "--mermaid", "--knossos", "--elle")
 WRITERS = [*(["sim", *FEW, option] for option in ("--junit", "--jsonl", "--report", "--out")),
            *(["replay", "1", option] for option in EXPORTS),
            ["sim", "--seed", "1", "--junit"], ["shrink", "1", "-o"], ["shrink", "1", "--emit-test", "-o"]]

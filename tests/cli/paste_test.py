@@ -71,7 +71,7 @@ class Pasted(CliTest):
         self.paste(re.search(r"(?m)^  replay: (.*)$", done.stdout)[1])
 
     def test_printed_by_shrink(self):
-        shrink = ["shrink", "2", "--time-budget", "1s", *WORLD]
+        shrink = ["shrink", "2", "--cpu-budget", "1s", *WORLD]
         self.piccolo(*shrink, "-o", "it's `touch pwned`.toml")
         with open(os.path.join(self.folder, "it's `touch pwned`.toml"), encoding="utf-8") as file:
             self.paste(re.search(r"(?m)^# Run it: (.*)$", file.read())[1])

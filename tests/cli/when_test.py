@@ -18,7 +18,7 @@ class When(CliTest):
         for option, values, cure in (("--points", ["0", "1", "-3", "x", "1001"], "2..1000"),
                                      ("--continuations", ["0", "x", "1.5", "100001"], "1..100000"),
                                      ("--jobs", ["x", "-1", "1025"], "0..1024"),
-                                     ("--time-budget", ["0s", "5", "x"], "such as 10m")):  # fmt: skip
+                                     ("--cpu-budget", ["0s", "5", "x"], "such as 10m")):  # fmt: skip
             for value in values:
                 self.refuse(["when", "1", f"{option}={value}"], option, cure)
 

@@ -22,7 +22,7 @@ class Diff(CliTest):
 
     def trace(self, seed, *words):
         path = os.path.join(self.folder, f"{seed}.jsonl")
-        self.assertEqual(piccolo("replay", str(seed), *SMALL, *words, "--jsonl", path).code, 0)
+        self.assertEqual(piccolo("replay", str(seed), *SMALL, *words, "--trace", path).code, 0)
         return path
 
     def changed(self, path, change):
@@ -119,7 +119,7 @@ class Diff(CliTest):
         self.refuse(["diff"], "RUN")
         self.refuse(["diff", "1", "2", "3"], "one or two")
         self.refuse(["diff", trace], "another file")
-        self.refuse(["diff", "7", "no.jsonl"], "cannot read `no.jsonl`", "--jsonl")
+        self.refuse(["diff", "7", "no.jsonl"], "cannot read `no.jsonl`", "--trace")
         self.refuse(["diff", "7", self.folder], "cannot read")
         self.refuse(["diff", "99999999999999999999"], "not a seed")
         self.refuse(["diff", "7", "--nodes", "0"], "--nodes")

@@ -13,7 +13,7 @@ SMALL = ("--nodes", "3", "--duration", "5s")
 FORMATS = {
     "--pcapng": lambda data: data[:4] == b"\x0a\x0d\x0d\x0a",
     "--perfetto": lambda data: "traceEvents" in json.loads(data),
-    "--jsonl": lambda data: all(json.loads(line)["type"] for line in data.splitlines()),
+    "--trace": lambda data: all(json.loads(line)["type"] for line in data.splitlines()),
     "--mermaid": lambda data: data.startswith(b"sequenceDiagram\n"),
 }
 
@@ -48,7 +48,7 @@ class Files(CliTest):
 
     def test_files_do_not_change_other_output_options(self):
         for words in (["--log-level", "warn"], ["--json"]):
-            self.assertEqual(replay(*words, "--jsonl", self.path("file")).stdout, replay(*words).stdout)
+            self.assertEqual(replay(*words, "--trace", self.path("file")).stdout, replay(*words).stdout)
 
     def test_standard_output_can_receive_the_file_alone(self):
         for option in FORMATS:
@@ -70,21 +70,21 @@ class Files(CliTest):
         self.assertTrue(self.content("old").startswith(b"sequence"))
 
     def test_a_device_can_be_written_and_is_kept(self):
-        self.assertEqual(replay("--jsonl", "/dev/null").returncode, 0)
+        self.assertEqual(replay("--trace", "/dev/null").returncode, 0)
         self.assertTrue(stat.S_ISCHR(os.stat("/dev/null").st_mode))
 
     def test_a_write_error_is_one_line_and_leaves_no_files(self):
         words = ["replay", "7", *SMALL]
         missing = self.path("no/file")
         self.refuse([*words, "--pcapng", missing], "--pcapng", missing, "No such file")
-        self.refuse([*words, "--jsonl", self.folder], "--jsonl", "Is a directory")
+        self.refuse([*words, "--trace", self.folder], "--trace", "Is a directory")
         self.refuse([*words, "--mermaid", self.path("good"), "--perfetto", missing], "--perfetto")
-        self.refuse([*words, "--jsonl", "/dev/full"], "--jsonl", "No space left")
-        self.refuse([*words, "--mermaid", self.path("good"), "--jsonl", "/dev/full"], "--jsonl")
-        self.refuse([*words, "--jsonl", "-", "--mermaid", "-"], "--mermaid", "--jsonl")
-        self.refuse([*words, "--jsonl", "-", "--json"], "--json")
-        self.refuse([*words, "--jsonl", self.path("file"), "--log-level", "loud"], "--log-level")
-        self.refuse([*words, "--jsonl", self.path("file"), "--nodes", "0"], "--nodes")
+        self.refuse([*words, "--trace", "/dev/full"], "--trace", "No space left")
+        self.refuse([*words, "--mermaid", self.path("good"), "--trace", "/dev/full"], "--trace")
+        self.refuse([*words, "--trace", "-", "--mermaid", "-"], "--mermaid", "--trace")
+        self.refuse([*words, "--trace", "-", "--json"], "--json")
+        self.refuse([*words, "--trace", self.path("file"), "--log-level", "loud"], "--log-level")
+        self.refuse([*words, "--trace", self.path("file"), "--nodes", "0"], "--nodes")
         self.assertEqual(os.listdir(self.folder), [])
 
     def test_a_failed_run_keeps_its_exit_code(self):

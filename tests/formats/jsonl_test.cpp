@@ -107,7 +107,7 @@ TEST_CASE("an invalid trace file is refused with the line number") {
   CHECK(complaint_of("") == "run.jsonl:1: the file is empty");
   CHECK(complaint_of("\n") == "run.jsonl:1: the file is empty");
   CHECK(complaint_of("[1]\n") ==
-        "run.jsonl:1: this is not a JSON object; use a file written by `replay --jsonl`");
+        "run.jsonl:1: this is not a JSON object; use a file written by `replay --trace`");
   CHECK(complaint_of(lines[1] + "\n") == "run.jsonl:1: the first line must be of type `run`");
   CHECK(complaint_of(lines[0] + "\n" + text) == "run.jsonl:2: a second run begins here");
   CHECK(complaint_of(text + lines[1]) ==

@@ -166,7 +166,8 @@ def _contradicts_order(path, target, root, folders):
 
 
 def _includes(source):
-    findings = [(line, "cli11") for line, target in includes(source) if target.startswith("CLI/") and source.path not in _USES_CLI11]
+    findings = [(line, "cli11") for line, target in includes(source)
+                if target.startswith("CLI/") and source.path not in _USES_CLI11]
     room, name = room_of(source.path), source.path.split("/")[-1]
     if room not in _ROOMS:
         return findings

@@ -44,7 +44,7 @@ class Options(RunTest):
         self.assertRegex(self.succeed("--version"), r"\Apiccolo-run \d+\.\d+\.\d+\n\Z")
         self.assertRegex(self.succeed(*IDLE, "--version"), r"\Apiccolo-run \d")
         self.expect(0, ["--help"], "--node NAME=COMMAND", "@fail NAME: text", "replay")
-        self.expect(0, [*IDLE, "--help"], "--node", "--seeds", "--stop-timeout", "--recovery-timeout", "--file-system")
+        self.expect(0, [*IDLE, "--help-all"], "--node", "--seeds", "--stop-timeout", "--recovery-timeout", "--file-system")
 
     def test_the_printed_replay_command_works(self):
         output = self.expect(1, ["--client", "sh -c 'echo \"@fail it'\\''s: $HOME\"'", *IDLE, *FEW], "it's")

@@ -92,7 +92,7 @@ TEST(Passes, WrongArgumentsFail) {
   EXPECT_THAT(told(check(build, {5, 4})), HasSubstr("`5..4` is empty"));
   EXPECT_THAT(told(check(build, 1, {"--fautls", "none"})), HasSubstr("did you mean `--faults`"));
   EXPECT_THAT(told(check(Build(), 1)), HasSubstr("2: check: the world has no `build`"));
-  for (const char* const option : {"--help", "-h", "--seed=1", "list"})
+  for (const char* const option : {"--help", "--help-all", "-h", "--seed=1", "list"})
     EXPECT_EQ(check(build, 1, {option}).exit_code(), 2) << option;
 }
 

@@ -116,7 +116,7 @@ class Shrink(unittest.TestCase):
         self.refuse(["shrink", self.file + "x.toml"], "no such file")
         self.refuse(["shrink", self.file, "--scenario", "calm"], "--scenario", "omit one of the two")
         self.refuse(["shrink", self.seed, *WORLD, "-o", self.folder.name], "-o", "cannot write")
-        self.refuse(["shrink", self.seed, *WORLD, "--time-budget", "soon"], "--time-budget")
+        self.refuse(["shrink", self.seed, *WORLD, "--cpu-budget", "soon"], "--cpu-budget")
         self.refuse(["shrink", self.seed, *WORLD, "--jobs", "many"], "--jobs")
         scenario = os.path.join(self.folder.name, "scenario.toml")
         with open(scenario, "w", encoding="utf-8") as file:

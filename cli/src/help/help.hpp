@@ -5,9 +5,10 @@
 namespace piccolo::cli {
 
 inline constexpr const char* program_description =
-    "Piccolo finds bugs in distributed programs with a deterministic simulator.\n"
-    "It runs your unmodified programs under crashes, power losses and network faults, and can\n"
-    "replay and shrink each failure. It also includes a replicated store that is tested this way.";
+    "Piccolo is a C++ networking framework with a deterministic simulator.\n"
+    "The same code runs on a real network, or under simulated crashes, power losses and network\n"
+    "faults, where each failure can be replayed and shrunk. The simulator also tests unmodified\n"
+    "Linux programs. A replicated store is built with the framework, and tested this way.";
 
 // Gives each command of `piccolo` its group, examples and main options.
 void add_help(args::Command& app);

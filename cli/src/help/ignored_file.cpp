@@ -13,7 +13,9 @@ namespace piccolo::cli {
 IgnoredFileNotice ignored_file_notice(std::span<char*> arguments) {
   constexpr std::array<std::string_view, 6> commands{"sim",  "replay", "shrink",
                                                      "when", "debug",  "diff"};
-  const auto asks_for_help = [](std::string_view word) { return word == "-h" || word == "--help"; };
+  const auto asks_for_help = [](std::string_view word) {
+    return word == "-h" || word == "--help" || word == "--help-all";
+  };
   const std::string_view command = arguments.size() > 1 ? arguments[1] : "";
   std::error_code ignored;
   if (std::ranges::count(commands, command) == 0 || std::ranges::any_of(arguments, asks_for_help) ||

@@ -214,6 +214,8 @@ void FileExtension::add_commands(args::Command& app, int& exit_code,
 
 void FileExtension::add_flags(args::Command& command, sim::ExtensionFlags& flags) const {
   add_program_flags(command, flags, "Programs");
+  std::vector<std::string>& main_options = command.help_layout().main_options;
+  main_options.insert(main_options.end(), {"--file", "--node", "--client"});
   const auto show_default = [&command](const char* name, const char* value) {
     if (args::Option* const option = command.get_option_no_throw(name)) option->default_str(value);
   };

@@ -3,7 +3,7 @@
 #include "piccolo/sim/detail/args.hpp"
 
 #include <CLI/CLI.hpp>
-#include <map>
+#include <deque>
 #include <utility>
 
 #include "command/generate/help_text.hpp"
@@ -12,6 +12,9 @@
 
 namespace piccolo::args {
 namespace {
+
+// It hides an option as the empty group does, whose options have no name in the errors of CLI11.
+constexpr const char* old_names_group = "Old names";
 
 struct ProgramApp final : CLI::App {
   ProgramApp(const std::string& about, const std::string& name, Command& owner)
@@ -114,6 +117,7 @@ std::string Option::get_type_name() const { return option_->get_type_name(); }
 std::string Option::get_default_str() const { return option_->get_default_str(); }
 const std::string& Option::get_description() const { return option_->get_description(); }
 const std::string& Option::get_group() const { return option_->get_group(); }
+bool Option::is_hidden() const { return get_group().empty() || get_group() == old_names_group; }
 bool Option::is_required() const { return option_->get_required(); }
 bool Option::takes_value() const { return option_->get_items_expected_max() > 0; }
 bool Option::takes_many_values() const { return option_->get_items_expected_max() > 1; }
@@ -122,21 +126,27 @@ const std::vector<std::string>& Option::results() const { return option_->result
 // Wrappers are made on first use, because a `sim::AddCommand` adds to CLI11's objects directly.
 struct Command::Impl {
   Option* wrap(CLI::Option* option) {
-    return option == nullptr ? nullptr : &options.try_emplace(option, *option).first->second;
+    if (option == nullptr) return nullptr;
+    for (Option& each : options) {
+      if (each.option_ == option) return &each;
+    }
+    return &options.emplace_back(*option);
   }
 
   Command* wrap(CLI::App* subcommand) {
-    std::unique_ptr<Command>& wrapper = subcommands[subcommand];
-    if (!wrapper) wrapper.reset(new Command(*subcommand, *self));
-    return wrapper.get();
+    for (const std::unique_ptr<Command>& each : subcommands) {
+      if (each->impl_->app == subcommand) return each.get();
+    }
+    subcommands.push_back(std::unique_ptr<Command>(new Command(*subcommand, *self)));
+    return subcommands.back().get();
   }
 
   Command* self = nullptr;
   Command* parent = nullptr;
   std::unique_ptr<ProgramApp> program;  // only without a parent
   CLI::App* app = nullptr;
-  std::map<const CLI::Option*, Option> options;
-  std::map<const CLI::App*, std::unique_ptr<Command>> subcommands;
+  std::deque<Option> options;
+  std::vector<std::unique_ptr<Command>> subcommands;
   HelpLayout help_layout;
 };
 
@@ -202,7 +212,9 @@ Option* Command::add_flag_callback(const std::string& names, std::function<void(
 }
 
 void Command::add_old_option(const std::string& old_name, const std::string& name) {
+  if (old_name == name) return;
   sim::add_old_option(*impl_->app, old_name, name);
+  get_option(old_name)->group(old_names_group);
 }
 
 void Command::set_help_flag(const std::string& names, const std::string& about) {

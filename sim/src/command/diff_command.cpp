@@ -43,7 +43,7 @@ Recording read_trace(const std::string& path) {
   if (file) file.peek();  // a directory can be opened, but not read
   if (!file.is_open() || file.bad()) {
     throw UsageError(
-        fmt::format("cannot read `{}`; use a seed, or a file written by `replay --jsonl`", path));
+        fmt::format("cannot read `{}`; use a seed, or a file written by `replay --trace`", path));
   }
   auto recording = read_jsonl(file, path);
   if (!recording) throw UsageError(recording.error());
@@ -168,7 +168,7 @@ void add_diff_command(args::Command& app, int& exit_code, const Application& pro
   command
       ->add_option(
           "RUN", flags->runs,
-          "One or two seeds, or files written by `replay --jsonl`; a single seed is run twice")
+          "One or two seeds, or files written by `replay --trace`; a single seed is run twice")
       ->type_name("")
       ->required();
   add_world_flags(*command, *flags, program.worlds);

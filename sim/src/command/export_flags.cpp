@@ -48,7 +48,7 @@ constexpr std::array<Format, 6> formats{
       &ExportFlags::pcapng, &write_all<write_pcapng>},
      {"--perfetto", "Write a timeline for ui.perfetto.dev", &ExportFlags::perfetto,
       &write_all<write_perfetto>},
-     {"--jsonl", "Write the whole run as JSON Lines, for `diff` and scripts", &ExportFlags::jsonl,
+     {"--trace", "Write the whole run as JSON Lines, for `diff` and scripts", &ExportFlags::jsonl,
       &write_all<write_jsonl>},
      {"--mermaid", "Write a Mermaid sequence diagram", &ExportFlags::mermaid, &write_diagram},
      {"--knossos", "Write the `@call` history for Knossos: JSON, or EDN for FILE.edn",
@@ -122,11 +122,16 @@ void check_history(const ExportFlags& flags, const Recording& recording) {
 
 }  // namespace
 
-void add_export_flags(args::Command& command, ExportFlags& flags) {
+void add_export_flags(args::Command& command, ExportFlags& flags,
+                      std::span<const WorldDescription> worlds) {
   for (const Format& format : formats) {
-    command.add_option(format.option, flags.*format.file, format.about)
+    const bool is_trace = format.file == &ExportFlags::jsonl;
+    const std::string name =
+        is_trace ? unless_parameter(format.option, "--jsonl", worlds) : format.option;
+    command.add_option(name, flags.*format.file, format.about)
         ->type_name("FILE")
         ->default_str("none");
+    if (is_trace) command.add_old_option("--jsonl", name);
   }
   command.add_option("--key", flags.key, "Limit those histories to this key")
       ->type_name("KEY")

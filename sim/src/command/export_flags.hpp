@@ -23,7 +23,8 @@ struct ExportFlags {
   std::optional<std::string> key;  // no file: selects the operations of the histories
 };
 
-void add_export_flags(args::Command& command, ExportFlags& flags);
+void add_export_flags(args::Command& command, ExportFlags& flags,
+                      std::span<const WorldDescription> worlds);
 bool wants_export(const ExportFlags& flags) noexcept;
 
 bool writes_to_output(const ExportFlags& flags) noexcept;

@@ -40,6 +40,7 @@ std::string replay_output(const CampaignHead& head, std::uint64_t seed, Duration
 
 std::optional<Recording> record_in_new_process(const CampaignHead& head, std::uint64_t seed,
                                                Duration patience) {
+  // The old name of --trace, which a world may have as a parameter.
   std::istringstream text(replay_output(head, seed, patience, "--jsonl -"));
   auto recording = read_jsonl(text, "replay");
   if (!recording) return std::nullopt;

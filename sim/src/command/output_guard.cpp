@@ -32,8 +32,9 @@ namespace {
 using piccolo::detail::OutputPath;
 
 constexpr std::array writing_commands{"sim", "replay", "shrink", "merge", "crash-test"};
-constexpr std::array output_options{"--output", "--out",      "--junit",   "--jsonl",   "--report",
-                                    "--pcapng", "--perfetto", "--mermaid", "--knossos", "--elle"};
+constexpr std::array output_options{"--output",  "--out",    "--junit",    "--jsonl",
+                                    "--report",  "--pcapng", "--perfetto", "--mermaid",
+                                    "--knossos", "--elle",   "--trace"};
 constexpr std::array input_options{"--file", "--fault-list", "LOG", "COMMAND"};
 // Of `crash-test`. Any part of these can name a file.
 constexpr std::array shell_options{"--setup", "--check", "COMMAND"};
@@ -52,6 +53,8 @@ std::vector<OutputPath> outputs_of(const args::Command& command) {
   std::vector<OutputPath> outputs;
   std::error_code ignored;
   for (const char* const option : output_options) {
+    const args::Option* const found = command.get_option_no_throw(option);
+    if (found == nullptr || found->is_hidden()) continue;  // an old name passes its value on
     for (const std::string& path : values_of(command, option)) {
       if (!path.empty() && path != "-" && !std::filesystem::is_other(path, ignored))
         outputs.push_back({option, path});

@@ -22,7 +22,7 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   add_seed_or_repro(*command, flags->seed, *flags);
   add_log_flags(*command, flags->log);
   add_output_flags(*command, *flags);
-  add_export_flags(*command, flags->exports);
+  add_export_flags(*command, flags->exports, program.worlds);
   command->add_flag(
       "--as-test", flags->as_test,
       "Use the repro file as a regression test: exit with 0 only if nearby runs pass too, the "

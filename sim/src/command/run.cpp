@@ -32,17 +32,23 @@ constexpr std::string_view look_up_group = "See what can be simulated";
 constexpr auto simulator_help = std::to_array<piccolo::detail::CommandHelp>({
     {"sim", find_group,
      "sim --seeds 1..20 --faults crash,partition\n"
-     "sim --seeds 1..20 --out failures  # also shrinks the failures"},
+     "sim --seeds 1..20 --out failures  # also shrinks the failures",
+     "--seed --seeds --jobs --time-budget --out --world --scenario --duration --faults"},
     {"merge", find_group,
      "sim --seeds 1..20 --shard 1/2 --jsonl 1.jsonl\n"
      "sim --seeds 1..20 --shard 2/2 --jsonl 2.jsonl\n"
      "merge 1.jsonl 2.jsonl --junit junit.xml"},
-    {"replay", understand_group, "replay 7\nreplay 7 --report run.html"},
+    {"replay", understand_group, "replay 7\nreplay 7 --report run.html",
+     "--world --scenario --duration --faults --log-level --detail --around --host --report "
+     "--as-test"},
     {"shrink", understand_group,
-     "shrink 7 -o repro.toml  # if seed 7 has failed\nreplay repro.toml"},
-    {"when", understand_group, "when 7 --continuations 10  # if seed 7 has failed"},
-    {"debug", understand_group, "debug 7 --at 1s"},
-    {"diff", understand_group, "diff 7 8"},
+     "shrink 7 -o repro.toml  # if seed 7 has failed\nreplay repro.toml",
+     "--output --out --emit-test --cpu-budget --world --scenario --duration --faults"},
+    {"when", understand_group, "when 7 --continuations 10  # if seed 7 has failed",
+     "--points --continuations --cpu-budget --world --scenario --duration --faults"},
+    {"debug", understand_group, "debug 7 --at 1s",
+     "--at --break --world --scenario --duration --faults"},
+    {"diff", understand_group, "diff 7 8", "--world --scenario --duration --faults"},
     {"list", look_up_group, "list"},
     {"scenario", look_up_group, "scenario list"},
     {"scenario list", "Commands", "scenario list"},

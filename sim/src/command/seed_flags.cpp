@@ -106,8 +106,8 @@ std::uint32_t parse_check_share(std::string_view text) {
       return *percent * (ppm_always / 100);
     }
   }
-  throw UsageError(
-      fmt::format("--check: `{}` is not valid; use none, all, or a percentage such as 5%", text));
+  throw UsageError(fmt::format(
+      "--check-determinism: `{}` is not valid; use none, all, or a percentage such as 5%", text));
 }
 
 }  // namespace piccolo::sim

@@ -98,7 +98,7 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   ShrinkOptions options;
   options.jobs = parse_jobs(flags.jobs);
   options.fork = !flags.no_fork;
-  options.time_budget = parse_budget("--time-budget", flags.time_budget);
+  options.time_budget = parse_budget("--cpu-budget", flags.time_budget);
   const ChosenWorld chosen = choose_world(flags, worlds);
   if (flags.output) check_writable("-o", *flags.output);
   std::optional<OutDirectory> out;
@@ -135,11 +135,9 @@ void add_shrink_command(args::Command& app, int& exit_code, const Application& p
   command->add_option("-o,--output", flags->output, "File to write")
       ->type_name("FILE")
       ->default_str("standard output");
-  command
-      ->add_option("--time-budget", flags->time_budget,
-                   "CPU time per job after which to write the best result so far")
-      ->type_name("TIME")
-      ->default_str(flags->time_budget);
+  add_cpu_budget_flag(*command, flags->time_budget,
+                      "CPU time per job after which to write the best result so far",
+                      program.worlds);
   command->add_option("--jobs", flags->jobs, "Worker processes; 0 for one per CPU")
       ->type_name("N")
       ->default_str(flags->jobs);

@@ -282,9 +282,10 @@ void add_seed_flags(args::Command& command, SimFlags& flags) {
       ->excludes(seed);
 }
 
-void add_campaign_flags(args::Command& command, SimFlags& flags) {
-  const auto add = [&command](const char* name, auto& value, const char* what, const char* type,
-                              const std::string& otherwise) {
+void add_campaign_flags(args::Command& command, SimFlags& flags,
+                        std::span<const WorldDescription> worlds) {
+  const auto add = [&command](const std::string& name, auto& value, const char* what,
+                              const char* type, const std::string& otherwise) {
     return command.add_option(name, value, what)->type_name(type)->default_str(otherwise);
   };
   add("--jobs", flags.jobs, "Worker processes; 0 for one per CPU", "N", "0");
@@ -300,14 +301,16 @@ void add_campaign_flags(args::Command& command, SimFlags& flags) {
                 "Run all seeds, however many fail; the default for shards")
       ->excludes(most);
   add("--seed-timeout", flags.patience,
-      "CPU time after which a run is unfinished, or hung if it makes no progress; `none` for no "
-      "limit",
+      "CPU time, plus time blocked in real system calls, after which a run is unfinished, or hung "
+      "if it makes no progress; `none` for no limit",
       "TIME", flags.patience);
   command.add_old_option("--seed-patience", "--seed-timeout");
-  add("--check", flags.check,
+  const std::string check = unless_parameter("--check-determinism", "--check", worlds);
+  add(check, flags.check,
       "Seeds to run twice as a determinism check: none, all, or a percentage, which includes the "
       "first ten",
       "PERCENT", flags.check);
+  command.add_old_option("--check", check);
   add("--jsonl", flags.jsonl, "Write the campaign log as JSON Lines, for `merge` and scripts",
       "FILE", "none");
   add_junit_flag(command, flags.junit);
@@ -340,7 +343,7 @@ void add_command_with(SimFlags defaults, args::Command& app, int& exit_code,
       app.add_subcommand("sim", "Run many seeds (a campaign) or a single seed");
   const auto flags = std::make_shared<SimFlags>(std::move(defaults));
   add_seed_flags(*command, *flags);
-  add_campaign_flags(*command, *flags);
+  add_campaign_flags(*command, *flags, program.worlds);
   add_world_flags(*command, *flags, program.worlds);
   add_log_level_flag(*command, flags->log);
   add_output_flags(*command, *flags);

@@ -50,7 +50,7 @@ DecisionOptions options_of(const WhenFlags& flags) {
   options.jobs = parse_jobs(flags.jobs);
   options.fork = !flags.no_fork;
   if (flags.time_budget != "none") {
-    options.time_budget = parse_budget("--time-budget", flags.time_budget);
+    options.time_budget = parse_budget("--cpu-budget", flags.time_budget);
   }
   return options;
 }
@@ -123,7 +123,7 @@ int run_when(const std::string& called, WhenFlags flags, const Application& prog
   return exit_passed;
 }
 
-void add_flags(args::Command& command, WhenFlags& flags) {
+void add_flags(args::Command& command, WhenFlags& flags, std::span<const WorldDescription> worlds) {
   const auto add = [&command](const char* name, std::string& value, const char* what,
                               const char* type) {
     command.add_option(name, value, what)->type_name(type)->default_str(value);
@@ -133,8 +133,9 @@ void add_flags(args::Command& command, WhenFlags& flags) {
   add("--continuations", flags.continuations,
       "Runs that continue from each moment with new random choices", "N");
   add("--jobs", flags.jobs, "Worker processes; 0 for one per CPU", "N");
-  add("--time-budget", flags.time_budget,
-      "CPU time per job after which no new runs are started; `none` for no limit", "TIME");
+  add_cpu_budget_flag(command, flags.time_budget,
+                      "CPU time per job after which no new runs are started; `none` for no limit",
+                      worlds);
   command.add_flag("--json", flags.json, "Print the result as JSON");
   add_no_fork_flag(command, flags.no_fork);
 }
@@ -146,7 +147,7 @@ void add_when_command(args::Command& app, int& exit_code, const Application& pro
   args::Command* const command =
       app.add_subcommand("when", "Find the moment that decided a failure");
   const auto flags = std::make_shared<WhenFlags>();
-  add_flags(*command, *flags);
+  add_flags(*command, *flags, program.worlds);
   add_world_flags(*command, *flags, program.worlds);
   add_seed_or_repro(*command, flags->seed, *flags);
   command->callback(

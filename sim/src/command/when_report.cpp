@@ -93,7 +93,7 @@ std::string tell_step(const std::vector<PrintedLine>& log, const DecisionStep& s
 // Explains why there is no step.
 std::string tell_flat(const Decision& decision) {
   if (decision.points.size() < 2)
-    return "not enough time for a result; use a longer --time-budget\n";
+    return "not enough time for a result; use a longer --cpu-budget\n";
   const DecisionPoint& first = decision.points.front();
   const DecisionPoint& last = decision.points.back();
   if (!first.at && first.share_ppm() >= nearly_all_ppm) {
@@ -108,7 +108,7 @@ std::string tell_flat(const Decision& decision) {
 
 std::string tell_end(CampaignEnd end) {
   if (end == CampaignEnd::time_budget) {
-    return "note: stopped at the time budget; a longer --time-budget gives a more precise result\n";
+    return "note: stopped at the time budget; a longer --cpu-budget gives a more precise result\n";
   }
   if (end == CampaignEnd::interrupted) return "note: interrupted; the result is not complete\n";
   return {};

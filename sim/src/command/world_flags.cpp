@@ -167,6 +167,7 @@ void add_parameter_flags(args::Command& command, WorldFlags& flags,
     for (const Parameter& each : world.parameters) {
       if (flags.parameters.contains(each.name)) continue;
       auto& value = flags.parameters[each.name];
+      if (&world == &worlds.front()) command.help_layout().main_options.push_back("--" + each.name);
       Parameter low = each;
       Parameter high = each;
       low.value = each.min;
@@ -183,6 +184,21 @@ void add_parameter_flags(args::Command& command, WorldFlags& flags,
 }
 
 }  // namespace
+
+std::string unless_parameter(const std::string& name, const std::string& old_name,
+                             std::span<const WorldDescription> worlds) {
+  const auto has_it = [&name](const WorldDescription& world) {
+    return std::ranges::count(world.parameters, name.substr(2), &Parameter::name) > 0;
+  };
+  return std::ranges::any_of(worlds, has_it) ? old_name : name;
+}
+
+void add_cpu_budget_flag(args::Command& command, std::string& budget, const std::string& about,
+                         std::span<const WorldDescription> worlds) {
+  const std::string name = unless_parameter("--cpu-budget", "--time-budget", worlds);
+  command.add_option(name, budget, about)->type_name("TIME")->default_str(budget);
+  command.add_old_option("--time-budget", name);
+}
 
 void add_world_choice_flags(args::Command& command, WorldFlags& flags,
                             std::span<const WorldDescription> worlds) {

@@ -45,6 +45,11 @@ void add_world_choice_flags(args::Command& command, WorldFlags& flags,
 // All of them.
 void add_world_flags(args::Command& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds);
+// The name for a renamed option: `old_name` if one of the worlds has a parameter `name`.
+std::string unless_parameter(const std::string& name, const std::string& old_name,
+                             std::span<const WorldDescription> worlds);
+void add_cpu_budget_flag(args::Command& command, std::string& budget, const std::string& about,
+                         std::span<const WorldDescription> worlds);
 
 struct ChosenWorld {
   const WorldDescription* world;

@@ -37,7 +37,8 @@ void piccolo::detail::describe_commands(CLI::App& app, std::string_view program,
     command->use_help_layout();
     if (!each.group.empty()) command->group(std::string(each.group));
     if (!each.examples.empty()) {
-      const std::string notes = command->get_footer();
+      std::string notes = command->get_footer();
+      if (notes.starts_with("Example")) notes.clear();  // those of an earlier table
       command->footer(sim::example_footer(program, each.examples) +
                       (notes.empty() ? "" : "\n\n" + notes));
     }

@@ -229,7 +229,7 @@ const std::array<Reader::TypeReader, 8> Reader::readers{{{"run", &Reader::run},
 
 std::expected<Recording, std::string> read_jsonl(std::istream& from, std::string_view name) {
   Reader reader;
-  JsonLines lines(from, "use a file written by `replay --jsonl`");
+  JsonLines lines(from, "use a file written by `replay --trace`");
   try {
     for (Json json;; reader.take(json)) {
       const auto has_line = lines.next(json);

@@ -51,7 +51,7 @@ class Option {
   std::string get_default_str() const;
   const std::string& get_description() const;
   const std::string& get_group() const;
-  bool is_hidden() const { return get_group().empty(); }
+  bool is_hidden() const;
   bool is_required() const;
   bool takes_value() const;
   bool takes_many_values() const;
@@ -100,7 +100,7 @@ class Command {
   Option* add_flag(const std::string& names, std::string& value, const std::string& about);
   Option* add_flag_callback(const std::string& names, std::function<void()> callback,
                             const std::string& about = {});
-  // Keeps `old_name` working for the option `name`, as in old_option.hpp.
+  // Keeps `old_name` working for the option `name`, as in old_option.hpp, if they differ.
   void add_old_option(const std::string& old_name, const std::string& name);
   void set_help_flag(const std::string& names = {}, const std::string& about = {});
   void set_help_all_flag(const std::string& names, const std::string& about);
