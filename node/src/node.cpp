@@ -34,7 +34,7 @@ Result<Listener> bind_first_free(Env& env, Endpoint at) {
       env.log.error("Cannot bind {}: {}", at, in_words(listener.error()));
       return listener;
     }
-    env.log.error("Port [{}] taken, trying higher", at.port);
+    env.log.warn("Port [{}] taken, trying higher", at.port);
     ++at.port;
   }
 }

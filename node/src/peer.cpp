@@ -31,13 +31,14 @@ Task<Result<void>> exchange(Env& env, Stream& stream, std::span<const std::byte>
   if (!read) co_return read;
   if (!written) co_return written;
   if (std::memcmp(message.data(), echo.data(), message.size()) != 0) {
-    env.log.error("Echo from [{}] differs from the message", stream.remote_endpoint());
+    env.log.debug("Echo from [{}] differs from the message", stream.remote_endpoint());
     co_return failure(std::errc::bad_message);
   }
   co_return Result<void>();
 }
 
-Task<Result<void>> send_messages(Env& env, Stream& stream, const NodeConfig& config) {
+Task<Result<void>> send_messages(Env& env, Stream& stream, NodeState& node) {
+  const NodeConfig& config = node.config;
   Draws draws = env.random.stream("node.message", stream.local_endpoint().port);
   const ByteBuffer written(config.limits.message_bytes);
   const ByteBuffer read(config.limits.message_bytes);
@@ -48,6 +49,7 @@ Task<Result<void>> send_messages(Env& env, Stream& stream, const NodeConfig& con
     const auto done = co_await with_timeout(env.clock, config.timing.reply_timeout,
                                             exchange(env, stream, message, echo));
     if (!done) co_return done;
+    if (count == 0) node.peer_log.echoed(env.log, stream.remote_endpoint());
   }
   co_return Result<void>();
 }
@@ -59,7 +61,7 @@ Task<Result<void>> hold(Env& env, Stream& stream, Duration time) {
   if (!got && got.error() == std::errc::timed_out) co_return Result<void>();
   if (!got) co_return failure(got.error());
   if (*got == 0) co_return failure(Errc::end_of_stream);
-  env.log.warn("[{}] sent more data than the echo", stream.remote_endpoint());
+  env.log.debug("[{}] sent more data than the echo", stream.remote_endpoint());
   co_return failure(std::errc::bad_message);
 }
 
@@ -75,8 +77,9 @@ Task<Result<void>> shut_down(Env& env, Stream& stream, Duration timeout) {
   co_return Result<void>();
 }
 
-Task<Result<void>> converse(Env& env, Stream& stream, const NodeConfig& config) {
-  const auto sent = co_await send_messages(env, stream, config);
+Task<Result<void>> converse(Env& env, Stream& stream, NodeState& node) {
+  const NodeConfig& config = node.config;
+  const auto sent = co_await send_messages(env, stream, node);
   if (!sent) co_return sent;
   const auto held = co_await hold(env, stream, config.timing.hold);
   if (!held) co_return held;
@@ -87,7 +90,7 @@ Task<Result<void>> converse(Env& env, Stream& stream, const NodeConfig& config) 
 
 Task<void> talk_to_peer(Env& env, Stream stream, NodeState& node, Mailbox<PeerEnd>& report) {
   const Endpoint peer = stream.remote_endpoint();
-  const auto outcome = co_await converse(env, stream, node.config);
+  const auto outcome = co_await converse(env, stream, node);
   stream.close();
   PeerEnd end;
   if (!outcome) {

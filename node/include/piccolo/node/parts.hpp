@@ -10,6 +10,7 @@
 #include "piccolo/core/task.hpp"
 #include "piccolo/node/config.hpp"
 #include "piccolo/node/connection_table.hpp"
+#include "piccolo/node/detail/peer_log.hpp"
 #include "piccolo/node/peer_table.hpp"
 #include "piccolo/node/self.hpp"
 
@@ -47,6 +48,7 @@ struct NodeState {
   Self self;
   PeerTable peers;
   ConnectionTable connections;
+  piccolo::detail::PeerLog peer_log;
 };
 
 // `run_node`, with some parts replaced.
