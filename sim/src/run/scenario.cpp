@@ -18,6 +18,7 @@ bool draws_sizes(const Scenario& scenario) {
 Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t seed) {
   const Random random = Random(seed).child("size");
   const bool drawn = draws_sizes(scenario);
+  if (!scenario.config.empty()) scenario.parameters = Parameters();
   scenario.parameters.settle(drawn ? &random : nullptr);
   if (scenario.duration) return scenario;
   // Most bugs appear early, and short runs are faster. Some bugs need a long run.

@@ -101,6 +101,9 @@ struct Scenario {
   Programs programs;
   // Regular expressions. A failure that matches one is no violation; see `RunTotals::known`.
   std::vector<std::string> known;
+  // The configuration file of the nodes, for a world that has `read_config`. Unless it is empty, it
+  // replaces `parameters`: the run has none.
+  std::string config;
 
   bool operator==(const Scenario&) const = default;
 };

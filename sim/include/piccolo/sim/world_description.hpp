@@ -2,8 +2,10 @@
 
 // Describes a world to simulate. You write it, and `run` creates a command line from it.
 
+#include <expected>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "piccolo/core/time.hpp"
@@ -35,6 +37,11 @@ struct WorldDescription {
   bool runs_programs = false;
   // For Piccolo's own components: adds keys, flags and policies. It must outlive the world.
   const piccolo::detail::WorldExtension* extension = nullptr;
+  // If set, the command line has `--config FILE`, and scenarios have the key `config`. Gets the
+  // content and the name of the file. Returns the text for `Scenario::config`, which must be a
+  // valid content, too; or one line that says what is wrong.
+  std::expected<std::string, std::string> (*read_config)(std::string_view content,
+                                                         std::string_view file) = nullptr;
 };
 
 }  // namespace piccolo::sim

@@ -20,6 +20,7 @@ namespace {
 constexpr std::array<std::string_view, 8> sections{"parameters", "link",  "links", "disk",
                                                    "faults",     "repro", "node",  "client"};
 constexpr std::int64_t numbered_hosts_max = 64;
+constexpr std::string_view config_example = R"('discovery.hosts = ["a:19919", "b:19919"]')";
 
 void read_heal(const ConfigValue& value, Scenario& scenario) {
   if (const auto choice = one_of(value, heal_terms, heal_names))
@@ -75,6 +76,10 @@ constexpr std::array of_top{
     // Already read by `choose_world`.
     TopKey{"", "world", R"("piccolo")", [](const ConfigValue&, Scenario&) {}, "a name",
            "`--world`, or the first world", "world to simulate"},
+    // Read by `read_config`, which needs the world.
+    TopKey{"", "config", config_example, [](const ConfigValue&, Scenario&) {},
+           "the content of a configuration file", "",
+           "configuration of the nodes, as with `--config`; replaces `[parameters]`"},
     TopKey{"", "hosts", "5",
            [](const ConfigValue& value, Scenario& scenario) {
              value.integer(scenario.hosts, 1, numbered_hosts_max);
@@ -192,6 +197,28 @@ void set_nodes_to_hosts(const TomlValue& root, const WorldDescription& world, Sc
   static_cast<void>(scenario.parameters.set("nodes", std::to_string(count)));
 }
 
+void read_config(const TomlValue& root, const WorldDescription& world, Scenario& scenario,
+                 Problems& problems) {
+  const TomlValue* const entry = root.find("config");
+  if (entry == nullptr) return;
+  const ConfigValue value(*entry, "config", config_example, problems);
+  if (world.read_config == nullptr) {
+    return value.report(
+        fmt::format("the world `{}` has no configuration file; remove `config`", world.name));
+  }
+  const std::string* const content = value.string();
+  if (content == nullptr) return;
+  if (content->ends_with(".toml") && !content->contains('\n')) {
+    return value.report(
+        "`config` is the content of a file, not its path; paste the content, or use --config");
+  }
+  auto config = world.read_config(*content, "config");
+  if (!config) return value.report(config.error());
+  scenario.config = std::move(*config);
+  if (const TomlValue* const parameters = root.find("parameters"))
+    problems.report(parameters->key_at, "`config` replaces `[parameters]`; remove one of the two");
+}
+
 // ---- the whole file ----
 
 // Reports a problem and returns null if no valid world is named.
@@ -222,6 +249,8 @@ std::vector<KnownKey> known_keys(const WorldDescription* world) {
   known.insert(known.end(), disk_keys().begin(), disk_keys().end());
   for (const OldKey& key : old_keys) known.push_back(key.old);
   if (world == nullptr) return known;
+  if (world->read_config == nullptr)
+    std::erase_if(known, [](const KnownKey& key) { return key.name == "config"; });
   for (const ScenarioKey& key : extension_of(*world).keys())
     known.push_back({key.section, key.name});
   for (const Parameter& parameter : world->parameters) {
@@ -276,6 +305,7 @@ void read_root(const TomlValue& root, const WorldDescription* world, Scenario& s
   if (const auto* const link = root.find("link")) read_link(*link, scenario, reading);
   if (const auto* const links = root.find("links")) read_links(*links, scenario, reading);
   if (world != nullptr) set_nodes_to_hosts(root, *world, scenario);
+  if (world != nullptr) read_config(root, *world, scenario, reading.problems);
   // A repro file has all faults of its run. Its times are too tight for further ones.
   auto& preemptions = scenario.profile.of(FaultKind::preempt).count_max;
   if (scenario.repro && scenario.listed && !preemptions) preemptions = 0;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "faults/rules.hpp"
+#include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "run/scenario/aim_keys.hpp"
 #include "run/scenario/fault_keys.hpp"
@@ -20,6 +21,12 @@ void write_lines(TomlWriter& out, std::string_view key, const std::vector<Listed
   out.raw(fmt::format("{} = [\n", key));
   for (const ListedFault& each : lines) out.raw(fmt::format("  {},\n", toml_string(each.line)));
   out.raw("]\n");
+}
+
+// A string of several lines, without escapes if that is possible.
+std::string toml_lines(const std::string& text) {
+  const bool is_plain = !text.contains('\'') && printable_lines(text) == text;
+  return is_plain ? "'''\n" + text + "'''" : toml_string(text);
 }
 
 void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world) {
@@ -46,6 +53,7 @@ void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world
     out.raw("]\n");
   }
   out.line("iterations_max", std::to_string(scenario.events_max));
+  if (!scenario.config.empty()) out.line("config", toml_lines(scenario.config));
 }
 
 void write_parameters(TomlWriter& out, const Parameters& parameters) {
@@ -192,7 +200,7 @@ std::string to_toml(const Scenario& scenario, std::string_view world) {
   TomlWriter out;
   write_top(out, scenario, world);
   linked_extension().write(scenario, out);
-  write_parameters(out, scenario.parameters);
+  if (scenario.config.empty()) write_parameters(out, scenario.parameters);
   write_links(out, scenario);
   if (scenario.disk) write_disk(out, *scenario.disk);
   if (scenario.listed) {
