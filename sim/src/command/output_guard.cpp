@@ -35,7 +35,7 @@ constexpr std::array writing_commands{"sim", "replay", "shrink", "merge", "crash
 constexpr std::array output_options{"--output",  "--out",    "--junit",    "--jsonl",
                                     "--report",  "--pcapng", "--perfetto", "--mermaid",
                                     "--knossos", "--elle",   "--trace"};
-constexpr std::array input_options{"--file", "--fault-list", "LOG", "COMMAND"};
+constexpr std::array input_options{"--file", "--config", "--fault-list", "LOG", "COMMAND"};
 // Of `crash-test`. Any part of these can name a file.
 constexpr std::array shell_options{"--setup", "--check", "COMMAND"};
 

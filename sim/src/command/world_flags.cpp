@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "campaign/shell_word.hpp"
+#include "command/config_flag.hpp"
 #include "command/fault_flags.hpp"
 #include "command/heal_flag.hpp"
 #include "command/output_guard.hpp"
@@ -222,6 +223,11 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
   add("--scenario", flags.scenario, "Scenario file or built-in scenario; other options override it",
       "FILE", "none");
   add_parameter_flags(command, flags, worlds);
+  if (has_config_flag(worlds)) {
+    add("-c,--config", flags.config,
+        "Configuration file of real nodes; simulates their cluster, with its timing and limits",
+        "FILE", "none");
+  }
   add("--duration", flags.duration,
       fmt::format("Virtual duration of the fault phase; each seed chooses up to {}",
                   format_duration(worlds.front().duration)),
@@ -281,6 +287,7 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
                                       : ChosenWorld{&named, Scenario(named), {}};
   chosen.of_extensions = flags.of_extensions;
   extension_of(*chosen.world).apply_flags(flags, chosen);
+  apply_config_flag(flags, chosen);
   chosen.warnings += warnings_about_inputs(chosen);
   protect_inputs(chosen);
   set_parameters(flags, worlds, chosen);

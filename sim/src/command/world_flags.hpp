@@ -19,6 +19,7 @@ namespace piccolo::sim {
 struct WorldFlags {
   std::optional<std::string> world;
   std::optional<std::string> scenario;  // a name or a file
+  std::optional<std::string> config;    // a file's name
   std::map<std::string, std::optional<std::string>> parameters;
   std::optional<std::string> duration;
   std::optional<std::string> faults;
@@ -57,7 +58,7 @@ struct ChosenWorld {
   std::string flags;  // options that select the same world and scenario, quoted for a shell
   // For a repro file: a line that begins with "warning:" for each program that has changed.
   std::string warnings = {};
-  std::optional<std::string> file = {};  // that the extension has read, such as piccolo.toml
+  std::optional<std::string> file = {};  // that was read: piccolo.toml, or that of --config
   bool is_bundle = false;
   ExtensionFlags of_extensions = {};
 };
