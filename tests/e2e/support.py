@@ -125,10 +125,10 @@ class Node:
         self.folder.cleanup()
 
 
-def run(*arguments, cwd=None):
+def run(*arguments, cwd=None, timeout=PATIENCE):
     """Runs the program to its end. Returns (exit code, standard output, standard error)."""
     done = subprocess.run(
-        [PICCOLO, *arguments], cwd=cwd, capture_output=True, text=True, timeout=PATIENCE, stdin=subprocess.DEVNULL
+        [PICCOLO, *arguments], cwd=cwd, capture_output=True, text=True, timeout=timeout, stdin=subprocess.DEVNULL
     )
     return done.returncode, done.stdout, done.stderr
 

@@ -6,11 +6,13 @@
 #include <stdexcept>
 #include <utility>
 
+#include "cluster_file.hpp"
 #include "cluster_timing.hpp"
 #include "link_time.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/node/node.hpp"
 #include "piccolo/node/world/invariants.hpp"
+#include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "shape.hpp"
 #include "stream_rules.hpp"
@@ -20,14 +22,14 @@ namespace {
 
 constexpr std::uint16_t first_port = 19919;
 constexpr std::int64_t nodes_default = 5;  // if the scenario names hosts
-constexpr std::int64_t nodes_min = 2;
-constexpr std::int64_t nodes_max = 64;
 
 // The time after which a supervisor restarts a node that could not start.
 constexpr Duration restart_pause = std::chrono::milliseconds(500);
 
-// True for a temporary fault: the node has no free descriptors.
-bool is_temporary(const std::error_code& code) { return code == std::errc::too_many_files_open; }
+// True for a temporary fault: the node has no free descriptors, or the highest port is taken.
+bool is_temporary(const std::error_code& code) {
+  return code == std::errc::too_many_files_open || code == std::errc::address_in_use;
+}
 
 // A node and its supervisor.
 Task<void> node_program(Env& env, NodeConfig config, NodeParts parts) {
@@ -86,27 +88,59 @@ void add_nodes(Simulation& sim, const ClusterShape& shape, NodeConfig config,
   }
 }
 
+// What the checks need to know about a cluster.
+struct Cluster {
+  NodeConfig config;  // of all nodes, except for the bound address
+  std::size_t nodes = 0;
+  bool lists_addresses = false;  // each node is listed once, by its address
+};
+
 // The time limit for `reconnect`. It is twice the longest cycle, because a node may still be in a
 // step that could not succeed before the heal, and its next attempt may come while the peer is
 // starting. A node that could not start needs `restart_pause` more. If few connections are
 // accepted, all of them may belong to machines that are gone, until they reach the idle time-out.
-Duration reconnect_limit(const ClusterShape& shape) {
-  const NodeConfig& config = shape.node;
-  Duration time = 2 * longest_cycle(config) + restart_pause + std::chrono::seconds(1);
-  if (config.limits.connections_max <= shape.host_of.size()) time += 2 * config.timing.idle_timeout;
+Duration reconnect_limit(const Cluster& cluster) {
+  constexpr Duration cycle_max = std::chrono::years(10);  // so that no sum overflows
+  const NodeConfig& config = cluster.config;
+  const Duration cycle = std::min(longest_cycle(config), cycle_max);
+  Duration time = 2 * cycle + restart_pause + std::chrono::seconds(1);
+  if (config.limits.connections_max <= cluster.nodes) time += 2 * config.timing.idle_timeout;
   return time;
 }
 
+Duration shortest_timeout(const TimingConfig& timing) {
+  return std::min({timing.connect_timeout, timing.reply_timeout, timing.idle_timeout});
+}
+
 // On such links, nodes time out before an answer can arrive.
-void refuse_slow_links(Simulation& sim, const std::vector<LinkOptions>& links) {
-  const TimingConfig timing;
-  const Duration needed = round_trip(links);
-  const Duration timeout = std::min(timing.connect_timeout, timing.reply_timeout);
+void refuse_slow_links(Simulation& sim, const TimingConfig& timing) {
+  const Duration needed = round_trip(sim.links());
+  const Duration timeout = shortest_timeout(timing);
   if (needed < timeout) return;
   sim.refuse(
       fmt::format("link: a round trip takes {}, but nodes give up after {}; use a lower latency, "
-                  "or more bandwidth",
-                  format_duration(needed), format_duration(timeout)));
+                  "or more bandwidth{}",
+                  format_duration(needed), format_duration(timeout),
+                  sim.scenario().config.empty() ? "" : ", or longer timeouts in `[timing]`"));
+}
+
+bool is_fast_enough(const std::vector<LinkOptions>& links, const NodeConfig& config) {
+  const TimingConfig& timing = config.timing;
+  // An echo also stands for a lookup or a handshake.
+  return echo_time(links, config.limits.message_bytes) < timing.reply_timeout &&
+         echo_time(links, 1) < shortest_timeout(timing);
+}
+
+// The seed's links and kernels may be slower than the timeouts of a configuration allow. Such nodes
+// get a local network, unless the scenario sets the links. Returns whether they also need the
+// default kernel.
+bool fit_network(Simulation& sim, const NodeConfig& config) {
+  using std::chrono::microseconds;
+  if (is_fast_enough(sim.links(), config)) return false;
+  sim.options().link = LatencyModel{.base = microseconds(20)};
+  Duration& lookup = sim.options().resolve_latency;
+  lookup = std::min(lookup, config.timing.connect_timeout / 2);
+  return !is_fast_enough(sim.links(), config);
 }
 
 std::vector<ProcessId> core_nodes(Simulation& sim) {
@@ -131,20 +165,20 @@ void count(Simulation& sim, const ClusterInvariants& watch) {
   counter("stream operations failed under a node", &ClusterCounts::streams_failed);
 }
 
-void watch_timing(Simulation& sim, const ClusterShape& shape) {
-  const bool one_entry = shape.listing == ClusterShape::Listing::addresses;
-  auto& timing = sim.keep<ClusterTiming>(sim, shape.node.timing, one_entry);
+void watch_timing(Simulation& sim, const Cluster& cluster) {
+  const NodeConfig& config = cluster.config;
+  auto& timing = sim.keep<ClusterTiming>(sim, config.timing, cluster.lists_addresses);
   sim.world().add_observer(timing);
-  sim.world().add_observer(sim.keep<StreamRules>(sim, shape.node.timing, shape.node.limits));
+  sim.world().add_observer(sim.keep<StreamRules>(sim, config.timing, config.limits));
   sim.always(
       "retry_pace", [&timing] { return timing.early_retry().empty(); },
       [&timing] { return timing.early_retry(); });
 }
 
-void build(Simulation& sim, const MakeNode& make) {
+Cluster add_random_cluster(Simulation& sim, const MakeNode& make) {
   const auto nodes = static_cast<std::uint32_t>(sim.parameters().count("nodes"));
   const std::vector<LinkOptions> links = sim.links();
-  refuse_slow_links(sim, links);
+  refuse_slow_links(sim, TimingConfig());
   ClusterShape shape = draw_shape(nodes, sim.hosts_are_named(), links, sim.random().child("shape"));
   for (std::uint32_t host = 0; host < shape.hosts; ++host) {
     const bool alone = shape.hosts == nodes;
@@ -153,16 +187,56 @@ void build(Simulation& sim, const MakeNode& make) {
   if (sim.is_logging()) sim.note(describe(shape));
   shape.node.discovery.hosts = listed_hosts(sim.world(), shape);
   add_nodes(sim, shape, shape.node, make);
+  return {shape.node, nodes, shape.listing == ClusterShape::Listing::addresses};
+}
+
+// Each node has its own host, even if the file puts all on one machine: only then can the faults of
+// the network separate them. It keeps its port, and gets the name or address of that host.
+Cluster add_configured_cluster(Simulation& sim, const MakeNode& make) {
+  NodeConfig config = parse_config(sim.scenario().config, "config");
+  const std::vector<HostPort> entries = std::exchange(config.discovery.hosts, {});
+  const std::vector<HostId> host_of = nodes_of_entries(entries);
+  const bool needs_default_kernels = fit_network(sim, config);
+  refuse_slow_links(sim, config.timing);
+  std::vector<HostPort> bound;  // by node
+  for (std::size_t entry = 0; entry < entries.size(); ++entry) {
+    const HostId host = host_of[entry];
+    const bool is_new = host == bound.size();
+    if (is_new) sim.add_host(fmt::format("n{}", host + 1));
+    config.discovery.hosts.push_back(on_host(entries[entry], sim.world(), host));
+    if (is_new) bound.push_back(config.discovery.hosts.back());
+    if (!sim.is_logging()) continue;
+    sim.note(fmt::format("[{}] of the configuration is n{}, at [{}]", entries[entry], host + 1,
+                         config.discovery.hosts.back()));
+  }
+  if (sim.is_logging()) sim.note(describe(config));
+  if (needs_default_kernels) sim.note("this timing needs the default kernel on all hosts");
+  for (HostId host = 0; host < bound.size(); ++host) {
+    if (needs_default_kernels) sim.world().set_tcp(host, TcpOptions());
+    config.discovery.bind_host = bound[host].host;
+    config.discovery.bind_port = bound[host].port;
+    sim.add_node(host, sim.world().host_name(host), make(config));
+  }
+  const auto is_address = [](const HostPort& entry) {
+    return Address::parse(entry.host).has_value();
+  };
+  return {config, bound.size(),
+          bound.size() == entries.size() && std::ranges::all_of(entries, is_address)};
+}
+
+void build(Simulation& sim, const MakeNode& make) {
+  const Cluster cluster = sim.scenario().config.empty() ? add_random_cluster(sim, make)
+                                                        : add_configured_cluster(sim, make);
   // To the network, the nodes of one host are one machine. Two hosts are enough to communicate.
   sim.core_of(2);
-  auto& watch = sim.keep<ClusterInvariants>(sim.world(), shape.node.limits.message_bytes);
+  auto& watch = sim.keep<ClusterInvariants>(sim.world(), cluster.config.limits.message_bytes);
   sim.world().add_observer(watch);
   count(sim, watch);
-  if (nodes > 1) sim.progress([&watch] { return watch.counts().round_trips; });
-  watch_timing(sim, shape);
+  sim.progress([&watch] { return watch.counts().round_trips; });
+  watch_timing(sim, cluster);
   sim.at_heal([&watch, &sim] { watch.healed(core_nodes(sim)); });
   sim.eventually(
-      "reconnect", reconnect_limit(shape), [&watch] { return watch.all_connected(); },
+      "reconnect", reconnect_limit(cluster), [&watch] { return watch.all_connected(); },
       [&watch] { return watch.describe_unconnected(); });
 }
 
@@ -182,6 +256,7 @@ WorldDescription cluster_world_of(std::function<Program(const NodeConfig&)> node
       Parameter::count("nodes", "Nodes in the cluster", nodes_default, nodes_min, nodes_max)
           .drawn_from({3, 3, 3, 3, 3, 3, 2, 2, 4, 4, 5, 7})};
   world.build = [node = std::move(node)](Simulation& sim) { build(sim, node); };
+  world.read_config = &read_cluster_file;
   return world;
 }
 

@@ -89,22 +89,26 @@ ClusterShape draw_shape(std::uint32_t nodes, bool spread, std::span<const LinkOp
   return shape;
 }
 
+std::string describe(const NodeConfig& node) {
+  const LimitsConfig& limits = node.limits;
+  const TimingConfig& timing = node.timing;
+  return fmt::format(
+      "{} messages of {} bytes, echo buffer {}, {} connections at most, hold {}, retry {}..{} "
+      "minus up to {}%, timeouts: connect {}, reply {}, idle {}",
+      limits.messages, limits.message_bytes, limits.buffer_bytes, limits.connections_max,
+      format_duration(timing.hold), format_duration(timing.retry),
+      format_duration(timing.retry_max), timing.retry_jitter_percent,
+      format_duration(timing.connect_timeout), format_duration(timing.reply_timeout),
+      format_duration(timing.idle_timeout));
+}
+
 std::string describe(const ClusterShape& shape) {
   constexpr std::array binds{"their IPv4 address", "their IPv6 address", "their name", "0.0.0.0",
                              "::"};
   constexpr std::array listings{"address", "name", "address and name"};
-  const LimitsConfig& limits = shape.node.limits;
-  const TimingConfig& timing = shape.node.timing;
-  return fmt::format(
-      "{} nodes on {} hosts, bound to {}, listed by {}; {} messages of {} bytes, echo buffer {}, "
-      "{} connections at most, hold {}, retry {}..{} minus up to {}%, timeouts: connect {}, reply "
-      "{}, idle {}",
-      shape.host_of.size(), shape.hosts, binds[static_cast<std::size_t>(shape.bind)],
-      listings[static_cast<std::size_t>(shape.listing)], limits.messages, limits.message_bytes,
-      limits.buffer_bytes, limits.connections_max, format_duration(timing.hold),
-      format_duration(timing.retry), format_duration(timing.retry_max), timing.retry_jitter_percent,
-      format_duration(timing.connect_timeout), format_duration(timing.reply_timeout),
-      format_duration(timing.idle_timeout));
+  return fmt::format("{} nodes on {} hosts, bound to {}, listed by {}; {}", shape.host_of.size(),
+                     shape.hosts, binds[static_cast<std::size_t>(shape.bind)],
+                     listings[static_cast<std::size_t>(shape.listing)], describe(shape.node));
 }
 
 }  // namespace piccolo::sim

@@ -13,6 +13,9 @@
 
 namespace piccolo::sim {
 
+inline constexpr std::uint32_t nodes_min = 2;
+inline constexpr std::uint32_t nodes_max = 64;
+
 struct ClusterShape {
   NodeConfig node;                     // without addresses, which depend on the layout
   std::vector<std::uint32_t> host_of;  // by node; the nodes of one host use successive ports
@@ -29,6 +32,8 @@ struct ClusterShape {
 ClusterShape draw_shape(std::uint32_t nodes, bool spread, std::span<const LinkOptions> links,
                         const Random& random);
 
+// One line with the timing and the limits.
+std::string describe(const NodeConfig& node);
 // One line: "5 nodes on 5 hosts, bound to their name, …"
 std::string describe(const ClusterShape& shape);
 
