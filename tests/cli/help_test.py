@@ -9,7 +9,7 @@ WORLD = {"--world": "piccolo", "--clients": "random", "--administrators": "rando
          "--faults": "all", "--swarm": "off", "--order": "mixed", "--heal": "random", "--buggify": "on", "--iterations-max": "20000000", "--log-level": "debug", "--report": "none"}  # fmt: skip
 SIZES = ("--clients", "--administrators", "--audits", "--tls", "--nodes", "--duration")  # drawn by the seed, or of another world
 STORY = ("--log-level", "--report")  # options for the log of a single run
-LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none",
+LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none", "--config": "none",
           "--targets": None, "--hosts-max": None, "--faults-max": "none",
           "--recovery-timeout": None, "--stop-timeout": None, "--file-system": None}
 CAMPAIGN = {"--seed": "none", "--seeds": "1..100", "--seed-from": "none", "--jobs": "0", "--shard": None,
