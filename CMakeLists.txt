@@ -102,6 +102,8 @@ else()
 endif()
 if(PICCOLO_BUILD_EXAMPLES)
   add_subdirectory(examples)
+elseif(PROJECT_IS_TOP_LEVEL AND TARGET piccolo_echo_world)
+  add_subdirectory(examples/forgetful EXCLUDE_FROM_ALL)  # for `./dev run`
 endif()
 if(PICCOLO_BUILD_BENCH OR PICCOLO_BUILD_TESTS)
   enable_testing()

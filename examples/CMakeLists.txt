@@ -3,6 +3,7 @@ if(PICCOLO_SANITIZE)  # optimising them takes longer than their tests
 endif()
 
 add_subdirectory(counter)
+add_subdirectory(forgetful)
 add_subdirectory(hello)
 add_subdirectory(tickets)
 add_subdirectory(zoo)
