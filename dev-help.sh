@@ -12,8 +12,8 @@ Builds and tests Piccolo in build/. Each command installs the Debian packages th
 or with sudo. Commands marked (root) need root; those marked (conda) need micromamba.
 
 Every day:
-  run                      build piccolo-run, find a write that Redis loses, and shrink the failure;
-                           replaces build/demo
+  run                      show two real nodes, their simulation, the replay of a planted bug, and a
+                           write that Redis loses; replaces build/demo
   test [COMPONENT...]      build and run the tests of these components with g++. By default:
 $(word_list "$(components_except "${second_tier[@]}" | xargs)")
   test --rest | --all      the tests of the other components, or all tests. The others are:
