@@ -20,6 +20,7 @@ if(NOT CMAKE_RUNTIME_OUTPUT_DIRECTORY)
 endif()
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+  find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)  # Debian's, which has the packages that the tests import
   find_program(PICCOLO_CCACHE ccache)
   mark_as_advanced(PICCOLO_CCACHE)
   if(PICCOLO_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
