@@ -4,9 +4,7 @@ piccolo_component(programs
   BUILD_DEPENDS nlohmann_json::nlohmann_json)
 target_include_directories(piccolo_programs PRIVATE file/src ${PROJECT_SOURCE_DIR}/sim/src)
 target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
-file(GLOB checks src/checks/*.cpp)
-file(GLOB crash_test src/crash_test/*.cpp)
-piccolo_in_pieces(piccolo_programs PIECE ${checks} PIECE ${crash_test} src/command_line.cpp src/stress_command.cpp PIECE src/checks/linearize.cpp)
+piccolo_in_pieces(piccolo_programs PIECE src/checks/linearize.cpp)
 # All but the search for a linearization runs once for a process or a printed line.
 piccolo_optimise_less(piccolo_programs RELEASE -Og)
 piccolo_optimise_less(piccolo_programs RELEASE -O2 UNITS_OF src/checks/linearize.cpp)

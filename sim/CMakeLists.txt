@@ -26,10 +26,11 @@ piccolo_component(sim
 piccolo_use_boost(piccolo_sim)
 target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
-# A piece for each folder, whose sources include much the same headers.
+# The directories of each unit. Few units compile faster, as each instantiates the same templates.
 set(pieces)
-foreach(folder IN ITEMS faults run run/scenario check trace trace/export trace/traffic trace/follow campaign command)
-  file(GLOB_RECURSE sources src/${folder}/*.cpp)
+foreach(directories IN ITEMS "faults;campaign" run check trace trace/traffic "command;run/scenario")
+  list(TRANSFORM directories REPLACE ".+" "src/\\0/*.cpp")
+  file(GLOB_RECURSE sources ${directories})
   list(APPEND pieces PIECE ${sources})
 endforeach()
 # Only programs that call `check` may link the code that runs before `main`.
@@ -40,7 +41,7 @@ piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/comman
 set_source_files_properties(${built_in} ${report_pages} ${gdb_script} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # In a campaign, these run once for a seed or for a command, and not for each event.
-file(GLOB_RECURSE per_seed src/campaign/*.cpp src/trace/*.cpp)
+file(GLOB_RECURSE per_seed src/faults/*.cpp src/campaign/*.cpp src/trace/*.cpp)
 piccolo_optimise_less(piccolo_sim RELEASE -O1 UNITS_OF ${per_seed})
-file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/*.cpp src/run/scenario/*.cpp)
+file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/tcp_bytes.cpp src/run/scenario/*.cpp)
 piccolo_optimise_less(piccolo_sim RELEASE -Og UNITS_OF ${per_command})

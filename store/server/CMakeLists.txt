@@ -1,6 +1,11 @@
 piccolo_component(store DEPENDS piccolo::core piccolo::node piccolo::raft PRIVATE_DEPENDS piccolo::config OpenSSL::SSL piccolo_lua
   BUILD_DEPENDS piccolo_xxhash)
-file(GLOB tls_sources CONFIGURE_DEPENDS src/tls/*.cpp)
+# These spend their time in OpenSSL or the kernel, or run rarely.
+file(GLOB less_optimised CONFIGURE_DEPENDS src/files/*.cpp src/monitoring/*.cpp src/tls/*.cpp)
 file(GLOB_RECURSE script_sources CONFIGURE_DEPENDS src/scripts/*.cpp)
-piccolo_in_pieces(piccolo_store PIECE ${tls_sources} PIECE ${script_sources})
+piccolo_in_pieces(piccolo_store PIECE ${less_optimised} PIECE ${script_sources})
+if(NOT PICCOLO_SANITIZE)
+  piccolo_optimise_less(piccolo_store RELEASE -O2)
+  piccolo_optimise_less(piccolo_store RELEASE -O1 UNITS_OF ${less_optimised})
+endif()
 target_compile_definitions(piccolo_store PRIVATE PICCOLO_STORE_VERSION="${PROJECT_VERSION}")

@@ -3,5 +3,5 @@ piccolo_component(node_world DEPENDS piccolo::echo_world piccolo::store PRIVATE_
 target_include_directories(piccolo_node_world PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)
 piccolo_in_pieces(piccolo_node_world)
 if(NOT PICCOLO_SANITIZE)
-  piccolo_optimise_less(piccolo_node_world RELEASE -O2)
+  piccolo_optimise_less(piccolo_node_world RELEASE -O1)
 endif()
