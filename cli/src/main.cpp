@@ -7,6 +7,7 @@
 #include "cluster/restore_command.hpp"
 #include "cluster/status_command.hpp"
 #include "demo/demo_command.hpp"
+#include "example/example_command.hpp"
 #include "help/help.hpp"
 #include "help/ignored_file.hpp"
 #include "node/node_command.hpp"
@@ -25,6 +26,7 @@ int main(int argc, char** argv) {
   program.commands.emplace_back([argc, argv, called](CLI::App& parser, int& exit_code) {
     piccolo::args::Command& app = piccolo::args::Command::of(parser);
     piccolo::cli::add_run_command(app, {argv, argv + argc});
+    piccolo::cli::add_example_command(app, exit_code);
     piccolo::cli::add_node_command(app, exit_code);
     piccolo::cli::add_demo_command(app, exit_code, called);
     piccolo::cli::add_status_command(app, exit_code);

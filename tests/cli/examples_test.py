@@ -14,6 +14,7 @@ from workspace import RunTest
 
 FAILING = 'duration = "3s"\n[node.db]\nrun = "sleep 1000"\n[client.c]\nrun = "sleep 2; echo @fail x: y"\n'
 STORE = ("node", "demo", "status", "member", "backup", "restore")
+NEED_INSTALLATION = ("example",)  # see copy_example_test.py
 
 
 def examples_of(*program: str) -> dict[str, list[str]]:
@@ -54,7 +55,7 @@ class Simulator(RunTest):
     def test_the_examples_work(self) -> None:
         for program in ([], ["run"]):
             for command, examples in examples_of(*program).items():
-                for line in [] if command.startswith(STORE) else examples:
+                for line in [] if command.startswith((*STORE, *NEED_INSTALLATION)) else examples:
                     self.write("piccolo.toml", FAILING)
                     self.write("queue_test", "#!/bin/sh\n")
                     os.chmod("queue_test", 0o755)

@@ -35,6 +35,7 @@ constexpr auto help_table = std::to_array<piccolo::detail::CommandHelp>({
     {"crash-test", programs_group,
      "crash-test --setup 'echo a > f' --check 'test -s f' -- sed -i s/a/b/ f"},
     {"stress", programs_group, "stress -- ./queue_test"},
+    {"example", programs_group, "example ledger"},
     {"when", built_in_group, "when 7 --recovery-timeout 1ms --continuations 10",
      "--recovery-timeout"},
     {"debug", built_in_group},
