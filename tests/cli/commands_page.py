@@ -39,7 +39,7 @@ The simulator's commands, such as `sim` and `replay`, exist in three places:
 | `piccolo COMMAND` | the C++ worlds that are built into Piccolo. This ignores your `piccolo.toml` |
 
 An option works in all three, unless its row or the heading of its table says otherwise. A `TIME` is a number with a unit, such
-as `250ms`, `30s` or `2m`. See also the [exit codes](exit-codes.md).
+as `250ms`, `30s` or `2m`. See also the [exit codes](verdicts.md#exit-codes).
 """
 OUTPUT_PATHS = """
 ## Paths of outputs
@@ -72,7 +72,7 @@ NOTES = {
     "shrink": "See [Shrinking](../guide/shrinking.md).",
     "when": "See [the guide to `when`](../guide/when.md).",
     "debug": "See [Debugging](../guide/debugging.md).",
-    "scenario keys": "See [Scenario files](scenario-file.md).",
+    "scenario keys": "See [Scenario files](piccolo-toml.md#scenarios).",
     "demo": "See the [overview of the store](../store/overview.md).",
     "node": "See [the configuration file](configuration.md).",
     "certs": "See [Security](../store/security.md).",
