@@ -48,7 +48,7 @@ Packages and platforms:
                            test and test-install, then compare trace hashes with this Debian (root)
 
 Long tests of the simulator:
-  gallery [CASE...]        find the bugs of docs/guide/gallery.md, and run their controls; --replay
+  gallery [CASE...]        find the bugs of docs/results/bugs.md, and run their controls; --replay
                            only replays the repro files, and --update writes them again
   test-bundles [CASE...]   replay a bundle of each gallery case on an empty Debian 12 and 13 (root)
   test-cpython [MODULE...] run CPython's tests of system calls on the simulated kernel (root)

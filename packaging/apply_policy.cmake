@@ -11,7 +11,7 @@ foreach(component IN ITEMS programs development)
   file(CONFIGURE OUTPUT ${doc}/changelog @ONLY CONTENT [[
 piccolo (@CPACK_DEBIAN_PACKAGE_VERSION@) unstable; urgency=medium
 
-  * See /usr/share/doc/piccolo/docs/guide/upgrading.md.
+  * See /usr/share/doc/piccolo/docs/changelog.md.
 
  -- @CPACK_PACKAGE_CONTACT@  @date@
 ]])

@@ -1,5 +1,5 @@
 // Tests unchanged Boost.Asio programs in simulated worlds.
-// docs/guide/examples.md explains the failures, and the files in repros/.
+// README.md explains the failures, and the files in repros/.
 
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/run.hpp"

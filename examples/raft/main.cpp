@@ -1,5 +1,5 @@
 // Do three servers on libraft agree? Runs them unchanged in a simulated network.
-// docs/guide/examples.md explains the failures, and the files in repros/.
+// README.md explains the failures, and the files in repros/.
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // Sells the seats of a theatre, with a pool of threads. This program knows nothing of Piccolo.
-// Its bug: another thread can sell a seat between `is_free` and `sell` (docs/guide/examples.md).
+// Its bug: another thread can sell a seat between `is_free` and `sell` (README.md).
 
 #include <netinet/in.h>
 #include <sys/socket.h>

@@ -1,4 +1,4 @@
-# The promises of docs/guide/upgrading.md. Each directory that is named after a commit has programs, command lines and files of it.
+# The promises of docs/changelog.md. Each directory that is named after a commit has programs, command lines and files of it.
 
 function(compat_test name script)
   add_test(NAME "compat:${name}" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})

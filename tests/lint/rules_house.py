@@ -7,7 +7,7 @@ from pathlib import Path
 
 RULES = {
     "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
-    "deprecated-header": "a header of an earlier release: include its replacement (docs/guide/upgrading.md)",
+    "deprecated-header": "a header of an earlier release: include its replacement (docs/changelog.md)",
     "boost": "Boost only through boost_asio.hpp, boost_regex.hpp and boost_beast.hpp, or in an asio_interop header: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in sim/src/command/args.cpp, because it is slow to compile: use piccolo/sim/detail/args.hpp",

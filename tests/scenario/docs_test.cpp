@@ -19,7 +19,7 @@ using namespace piccolo::test;
 
 namespace {
 
-const std::string page = "docs/reference/scenario-file.md";
+const std::string page = "docs/reference/piccolo-toml.md";
 
 bool is_key_of_programs(const ScenarioKey& key) {
   return std::ranges::any_of(linked_extension().keys(), [&key](const ScenarioKey& each) {
@@ -55,7 +55,7 @@ std::string without_variants(std::string text) {
 
 std::string pages_about_faults() {
   return text_of_file("docs/reference/faults.md") + text_of_file("docs/reference/disks.md") +
-         text_of_file("docs/reference/fault-list.md");
+         text_of_file("docs/reference/piccolo-toml.md");
 }
 
 }  // namespace

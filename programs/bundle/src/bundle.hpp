@@ -1,6 +1,7 @@
 #pragma once
 
-// A failure with the files that its programs read. docs/reference/bundle.md describes the format.
+// A failure with the files that its programs read. docs/reference/repro-file.md describes the
+// format.
 
 #include <cstdint>
 #include <expected>

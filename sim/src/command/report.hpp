@@ -80,7 +80,7 @@ struct Shortfall {
 // not count. If one `fails`, the exit code is `exit_not_tested`.
 std::vector<Shortfall> shortfalls(const Report& report);
 
-// docs/reference/exit-codes.md lists the exit codes.
+// docs/reference/verdicts.md lists the exit codes.
 int exit_code_of(const Report& report);
 int exit_code_of_run(const CampaignHead& head, const RunResult& run);
 

@@ -28,8 +28,8 @@ namespace {
 // As in FoundationDB, a quarter of the sites are enabled in a run.
 constexpr std::uint32_t site_on_ppm = 250'000;
 
-// A mixture, because no single order finds all bugs soonest (measured in docs/guide/zoo.md), and
-// some bugs are only found by some orders.
+// A mixture, because no single order finds all bugs soonest (measured in
+// docs/results/benchmarks.md), and some bugs are only found by some orders.
 ReadyOrder draw_order(const Random& random) {
   Draws draws = random.stream("ready order");
   const std::uint64_t which = draws.below(4);

@@ -1,6 +1,6 @@
 #pragma once
 
-// What a base tree has answered, by path. docs/reference/bundle.md describes the text.
+// What a base tree has answered, by path. docs/reference/repro-file.md describes the text.
 
 #include <cstdint>
 #include <functional>

@@ -4,7 +4,7 @@
 
 namespace piccolo::programs {
 
-// Returns the exit code; docs/reference/exit-codes.md lists them. Call it once, from `main`.
+// Returns the exit code; docs/reference/verdicts.md lists them. Call it once, from `main`.
 int run(int argc, char** argv);
 
 }  // namespace piccolo::programs

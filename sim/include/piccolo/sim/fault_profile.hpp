@@ -59,7 +59,7 @@ struct KindProfile {
 struct FaultProfile {
   // True: each seed chooses some of the kinds, and a frequency and duration for each ("Swarm
   // testing", Groce and others, ISSTA 2012). Use it if faults hide each other's effects.
-  // False: see `steady`. Themes find planted bugs sooner (docs/guide/zoo.md).
+  // False: see `steady`. Themes find planted bugs sooner (docs/results/benchmarks.md).
   bool swarm = false;
   // Half of the crashes, power losses and pauses begin at a step of the program (see `Moment`), or
   // up to 8 ms later. Bugs between two adjacent steps are rarely found at random times.

@@ -40,7 +40,7 @@ struct Application {
   std::string default_command = {};
 };
 
-// Returns the exit code; docs/reference/exit-codes.md lists them. Prints results to standard
+// Returns the exit code; docs/reference/verdicts.md lists them. Prints results to standard
 // output, and errors and progress to standard error. Call it once, from `main`.
 int run(int argc, char** argv, const Application& program);
 int run(int argc, char** argv, const WorldDescription& world);

@@ -2,7 +2,7 @@
 
 // Everything that determines a run, besides the world's code and the seed: parameters, faults,
 // links, duration and recovery. A value; created from the command line or a file
-// (docs/reference/scenario-file.md).
+// (docs/reference/piccolo-toml.md).
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #pragma once
 
-// Scenarios as TOML files. docs/reference/scenario-file.md describes the format.
+// Scenarios as TOML files. docs/reference/piccolo-toml.md describes the format.
 //
 // Errors are one line with file name, line and column: `wan.toml:3:9: what is wrong; the fix`. Only
 // the first error of a file is reported. All functions accept any bytes.
