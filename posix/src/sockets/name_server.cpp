@@ -10,7 +10,7 @@
 namespace piccolo::posix {
 namespace {
 
-constexpr std::size_t header_bytes = 12;
+constexpr std::size_t dns_header_bytes = 12;
 constexpr std::size_t type_and_class_bytes = 4;
 constexpr unsigned type_a = 1;
 constexpr unsigned type_ptr = 12;
@@ -31,13 +31,14 @@ void put(std::vector<std::byte>& message, unsigned number) {
 std::vector<std::byte> answer_with(const NameQuestion& question, unsigned error,
                                    const std::vector<std::vector<std::byte>>& records) {
   constexpr unsigned answered = 0x8180;  // a response, with recursion
-  constexpr unsigned name_of_question = 0xc000U | header_bytes;
+  constexpr unsigned name_of_question = 0xc000U | dns_header_bytes;
   constexpr unsigned internet = 1;
   constexpr unsigned seconds_valid = 60;
   std::vector<std::byte> message(question.message.begin(), question.message.begin() + 2);
   for (const unsigned each : {answered | error, 1U, static_cast<unsigned>(records.size()), 0U, 0U})
     put(message, each);
-  message.insert(message.end(), question.message.begin() + header_bytes, question.message.end());
+  message.insert(message.end(), question.message.begin() + dns_header_bytes,
+                 question.message.end());
   for (const std::vector<std::byte>& record : records) {
     for (const unsigned each : {name_of_question, question.type, internet, 0U, seconds_valid})
       put(message, each);
@@ -66,7 +67,7 @@ Endpoint name_server(Env& env) {
 
 std::optional<NameQuestion> read_question(std::span<const std::byte> message) {
   NameQuestion question;
-  std::size_t at = header_bytes;
+  std::size_t at = dns_header_bytes;
   while (at < message.size() && message[at] != std::byte{0}) {
     const auto length = std::to_integer<std::size_t>(message[at]);
     if (length > 63 || at + 1 + length >= message.size()) return std::nullopt;
