@@ -8,23 +8,24 @@
 #include "piccolo/sim/campaign.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "sanitized.hpp"
 
 namespace piccolo::zoo {
 namespace {
 
 constexpr sim::SeedRange seeds{1, 300};
 
-sim::CampaignResult campaign(const sim::WorldDescription& world, std::uint64_t failures_max) {
+sim::CampaignResult campaign(const sim::WorldDescription& world) {
   sim::CampaignOptions options;
   options.seeds = seeds;
   options.jobs = 2;
-  options.failures_max = failures_max;
+  options.failures_max = 1;
   return sim::run_campaign(world, sim::Scenario(world), options);
 }
 
 void is_found_and_replayed(const Specimen& specimen) {
   INFO(specimen.broken.name);
-  const sim::CampaignResult found = campaign(specimen.broken, 1);
+  const sim::CampaignResult found = campaign(specimen.broken);
   REQUIRE(found.failed == 1);
   const sim::RunResult& first = found.groups.front().examples.front();
   CHECK(first.violation->invariant == specimen.invariant);
@@ -77,13 +78,13 @@ TEST_CASE("each incident is the only kind of fault that finds its bug") {
     sim::WorldDescription world = specimen.broken;
     world.faults = FaultSet::none();
     world.faults.add(kind);
-    CHECK(campaign(world, 1).failed == 1);
+    CHECK(campaign(world).failed == 1);
     world.faults = FaultSet::parse("all,dead-flow,new-address,suspend").value();
     sim::WorldDescription twin = specimen.correct;
     twin.faults = world.faults;
-    CHECK(campaign(twin, 1).failed == 0);
+    CHECK(campaign(twin).failed == 0);
     world.faults.remove(kind);
-    CHECK(campaign(world, 1).failed == 0);
+    CHECK(campaign(world).failed == 0);
   }
 }
 
@@ -109,24 +110,25 @@ TEST_CASE("a failure that needs a filter shrinks to the condition that matters")
   CHECK((file.contains("s drop udp packets") || file.contains("s drop size<999 packets")));
 }
 
-TEST_CASE("every fault and every sometimes condition of a twin occurs") {
+// zoo:twins checks in 300 seeds that each enabled fault has an effect, but not under sanitizers.
+TEST_CASE("a twin gets clock steps, and no fault that it has not enabled") {
+  sim::CampaignOptions options;
+  options.seeds = {1, test::sanitized ? seeds.last : 30};
+  options.jobs = 2;
   for (const Specimen& specimen : all_specimens()) {
     INFO(specimen.correct.name);
-    const sim::CampaignResult result = campaign(specimen.correct, 0);
+    const sim::Scenario scenario(specimen.correct);
+    const sim::CampaignResult result = sim::run_campaign(specimen.correct, scenario, options);
     CHECK(result.failed == 0);
-    const FaultSet enabled = sim::enabled_faults(sim::Scenario(specimen.correct));
+    const FaultSet enabled = sim::enabled_faults(scenario);
     for (std::size_t index = 0; index < fault_kinds; ++index) {
       const auto kind = static_cast<FaultKind>(index);
       INFO(fault_kind_name(kind));
       if (kind == FaultKind::clock_step) {  // most programs are immune to it
         CHECK(result.totals.faults[kind].injected > 0);
-      } else {
-        CHECK((result.totals.faults[kind].observed > 0) == enabled.has(kind));
+      } else if (!enabled.has(kind)) {
+        CHECK(result.totals.faults[kind].observed == 0);
       }
-    }
-    for (const sim::NamedCount& hoped : result.totals.sometimes) {
-      INFO(hoped.name);
-      CHECK(hoped.value > 0);
     }
   }
 }
