@@ -130,7 +130,7 @@ class Init(RunTest):
     def test_its_file_finds_a_lost_write_and_passes_with_the_safe_setting(self):
         self.expect(0, ["init"], "wrote piccolo.toml")
         lose = ["--seeds", "1..10", "--shard", "none", "--duration", "4s", "--fault", "2.5s power off db, back in 1s"]
-        self.expect(1, lose, "failed `writes`")
+        self.expect(1, [*lose, "--max-failures", "1"], "failed `writes`")
         safe = Path("piccolo.toml").read_text().replace("only yes", "only yes --appendfsync always")
         self.write("piccolo.toml", safe.replace("# known", "known"))
         self.expect(0, lose)

@@ -14,11 +14,14 @@ RunResult first_found(const Cluster& cluster, std::string_view invariant) {
   sim::CampaignOptions options;
   options.seeds = {1, 200};
   options.jobs = 2;
-  options.failures_max = 20;
-  const auto found = sim::run_campaign(cluster.world, cluster.scenario, options);
-  REQUIRE(found.failed > 0);
-  for (const sim::FailureGroup& group : found.groups) {
-    if (group.quickest.violation->invariant == invariant) return group.quickest;
+  sim::CampaignResult found;
+  for (const unsigned failures : {1U, 20U}) {  // usually the first failure is enough
+    options.failures_max = failures;
+    found = sim::run_campaign(cluster.world, cluster.scenario, options);
+    REQUIRE(found.failed > 0);
+    for (const sim::FailureGroup& group : found.groups) {
+      if (group.quickest.violation->invariant == invariant) return group.quickest;
+    }
   }
   FAIL("found only by " << found.groups.front().quickest.violation->invariant << ": "
                         << found.groups.front().quickest.violation->detail);

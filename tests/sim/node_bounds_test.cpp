@@ -20,8 +20,10 @@ Task<void> run_until_canceled(Env& env, NodeConfig config) {
   static_cast<void>(ended);
 }
 
+using ConfigChange = std::function<void(NodeConfig&)>;
+
 // The invariants that the first failing seeds violate.
-std::set<std::string> violated_by(const std::function<void(NodeConfig&)>& mistake) {
+std::set<std::string> violated_by(const ConfigChange& mistake, std::uint64_t failures_max) {
   const auto world = sim::cluster_world_of([mistake](NodeConfig config) -> Program {
     mistake(config);
     return [config](Env& env) { return run_until_canceled(env, config); };
@@ -31,7 +33,7 @@ std::set<std::string> violated_by(const std::function<void(NodeConfig&)>& mistak
   sim::CampaignOptions options;
   options.seeds = {.first = 1, .last = 300};
   options.jobs = 1;
-  options.failures_max = 20;
+  options.failures_max = failures_max;
   std::set<std::string> invariants;
   for (const sim::FailureGroup& group : sim::run_campaign(world, scenario, options).groups) {
     if (group.quickest.violation) invariants.insert(group.quickest.violation->invariant);
@@ -39,41 +41,47 @@ std::set<std::string> violated_by(const std::function<void(NodeConfig&)>& mistak
   return invariants;
 }
 
+// Whether one of the first 20 failing seeds violates the invariant. Usually the first one does.
+bool violates(const ConfigChange& mistake, const std::string& invariant) {
+  return violated_by(mistake, 1).contains(invariant) ||
+         violated_by(mistake, 20).contains(invariant);
+}
+
 }  // namespace
 
 TEST_CASE("a node that keeps to its configuration passes") {
-  CHECK(violated_by([](NodeConfig& /*config*/) {}).empty());
+  CHECK(violated_by([](NodeConfig& /*config*/) {}, 1).empty());
 }
 
 TEST_CASE("each time of a node is checked from both sides") {
   using Time = Duration TimingConfig::*;
   const auto scaled = [](Time time, int percent) {
-    return violated_by([=](NodeConfig& config) { (config.timing.*time *= percent) /= 100; });
+    return [=](NodeConfig& config) { (config.timing.*time *= percent) /= 100; };
   };
   for (const Time time :
        {&TimingConfig::hold, &TimingConfig::reply_timeout, &TimingConfig::idle_timeout}) {
-    CHECK(scaled(time, 70).contains("early_close"));
-    CHECK(scaled(time, 200).contains("idle_close"));
+    CHECK(violates(scaled(time, 70), "early_close"));
+    CHECK(violates(scaled(time, 200), "idle_close"));
   }
   for (const Time time :
        {&TimingConfig::retry, &TimingConfig::retry_max, &TimingConfig::connect_timeout}) {
-    CHECK(scaled(time, 40).contains("retry_pace"));
-    CHECK(scaled(time, 200).contains("retry_pace"));
+    CHECK(violates(scaled(time, 40), "retry_pace"));
+    CHECK(violates(scaled(time, 200), "retry_pace"));
   }
 }
 
 TEST_CASE("each limit of a node is checked from both sides") {
   using Limit = std::uint32_t LimitsConfig::*;
   const auto changed = [](Limit limit, int by) {
-    return violated_by([=](NodeConfig& config) {
+    return [=](NodeConfig& config) {
       std::uint32_t& value = config.limits.*limit;
       if (value > 1) value = static_cast<std::uint32_t>(static_cast<int>(value) + by);
-    });
+    };
   };
-  CHECK(changed(&LimitsConfig::messages, -1).contains("message_count"));
-  CHECK(changed(&LimitsConfig::messages, 1).contains("message_count"));
-  CHECK(changed(&LimitsConfig::connections_max, -1).contains("early_close"));
-  CHECK(changed(&LimitsConfig::connections_max, 1).contains("connection_limit"));
+  CHECK(violates(changed(&LimitsConfig::messages, -1), "message_count"));
+  CHECK(violates(changed(&LimitsConfig::messages, 1), "message_count"));
+  CHECK(violates(changed(&LimitsConfig::connections_max, -1), "early_close"));
+  CHECK(violates(changed(&LimitsConfig::connections_max, 1), "connection_limit"));
 }
 
 }  // namespace piccolo::test

@@ -2,8 +2,7 @@
 
 #include "piccolo/node/world/store_world.hpp"
 
-#include <set>
-#include <string>
+#include <cstdint>
 
 #include "broken_stores.hpp"
 #include "catch.hpp"
@@ -15,27 +14,22 @@ namespace piccolo::test {
 namespace {
 
 sim::CampaignResult campaign(const sim::WorldDescription& world, const sim::Scenario& scenario,
-                             std::uint64_t seeds, std::uint64_t failures_max) {
+                             std::uint64_t seeds) {
   sim::CampaignOptions options;
   options.seeds = {1, seeds};
   options.jobs = 2;
-  options.failures_max = failures_max;
+  options.failures_max = 1;
   options.check_ppm = 50'000;  // one seed in 20 runs twice, and must have the same trace
   return sim::run_campaign(world, scenario, options);
 }
 
-// The invariants that fail.
-std::set<std::string> found(const sim::WorldDescription& world, std::uint64_t seeds) {
-  std::set<std::string> invariants;
-  for (const sim::FailureGroup& group : campaign(world, sim::Scenario(world), seeds, 5).groups) {
-    invariants.insert(group.examples.front().violation->invariant);
-  }
-  return invariants;
+bool fails_within(const sim::WorldDescription& world, std::uint64_t seeds) {
+  return campaign(world, sim::Scenario(world), seeds).failed > 0;
 }
 
 sim::RunTotals check_survives(const sim::WorldDescription& world, const sim::Scenario& scenario,
                               std::uint64_t seeds) {
-  const sim::CampaignResult result = campaign(world, scenario, seeds, 1);
+  const sim::CampaignResult result = campaign(world, scenario, seeds);
   for (const sim::FailureGroup& group : result.groups) {
     const sim::RunResult& run = group.examples.front();
     FAIL_CHECK("seed " << run.seed << ": " << run.violation->invariant << ": "
@@ -89,19 +83,19 @@ TEST_CASE("members that get new addresses find each other, also with lost disks 
 }
 
 TEST_CASE("an upgrade that does not speak the old version is found") {
-  CHECK(found(upgraded_store({3, 3}), 20) != std::set<std::string>());
+  CHECK(fails_within(upgraded_store({3, 3}), 20));
 }
 
 TEST_CASE("a store that answers before data is durable is found") {
-  CHECK(found(store_that_never_syncs(), 100) != std::set<std::string>());
+  CHECK(fails_within(store_that_never_syncs(), 100));
 }
 
 TEST_CASE("nodes that do not replicate their data are found") {
-  CHECK(found(store_without_members(), 20) != std::set<std::string>());
+  CHECK(fails_within(store_without_members(), 20));
 }
 
 TEST_CASE("a store that says OK when it does not know the result is found") {
-  CHECK(found(store_that_always_says_ok(), 300) != std::set<std::string>());
+  CHECK(fails_within(store_that_always_says_ok(), 300));
 }
 
 }  // namespace piccolo::test
