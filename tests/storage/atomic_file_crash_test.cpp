@@ -1,6 +1,6 @@
 // `AtomicFile` under killed processes and power losses at random moments.
 
-#include <algorithm>
+#include <cstring>
 #include <stdexcept>
 #include <string>
 
@@ -25,6 +25,12 @@ std::string content_of(std::size_t version) {
   return std::string(version * 7919 % 10'000, 'x') + std::to_string(version);
 }
 
+// Without optimisation, std::ranges::equal would take most of the test's time.
+bool has_text(const std::vector<std::byte>& content, const std::string& text) {
+  return content.size() == text.size() &&
+         std::memcmp(content.data(), text.data(), text.size()) == 0;
+}
+
 Task<void> write(Env& env, AtomicFile* file, Versions* versions, Duration patience) {
   const std::size_t version = ++versions->begun;
   const std::string content = content_of(version);
@@ -40,8 +46,7 @@ Task<void> read(AtomicFile* file, Versions* versions) {
     throw std::system_error(content.error());
   for (std::size_t version = versions->durable; version <= versions->begun; ++version) {
     const std::string expected = content_of(version);
-    const bool is_it =
-        content ? std::ranges::equal(*content, std::as_bytes(std::span(expected))) : version == 0;
+    const bool is_it = content ? has_text(*content, expected) : version == 0;
     if (!is_it) continue;
     versions->durable = version;
     co_return;

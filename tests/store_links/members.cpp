@@ -19,18 +19,24 @@ using std::chrono::seconds;
 using store::ForwardResult;
 using Outcome = ForwardResult::Outcome;
 
-constexpr std::uint16_t members_port = 7000;
+constexpr std::uint16_t link_port = 7000;
 
-std::string encoded(const raft::Message& message) {
+std::string encoded_raft(const raft::Message& message) {
   std::string text;
   store::link::encode(text, message);
   return text;
 }
 
+// Returns a random part of one random text. New bytes for each message would take half of the time.
 std::shared_ptr<const std::string> some_data(Draws& draws) {
-  std::string data(draws.chance(1, 100) ? draws.below(50'000) : draws.below(100), '\0');
-  draws.fill(std::as_writable_bytes(std::span(data)));
-  return std::make_shared<const std::string>(std::move(data));
+  constexpr std::size_t size_max = 50'000;
+  static const std::string noise = [] {
+    std::string text(2 * size_max, '\0');
+    Draws(1).fill(std::as_writable_bytes(std::span(text)));
+    return text;
+  }();
+  const std::size_t size = draws.below(draws.chance(1, 100) ? size_max : 100);
+  return std::make_shared<const std::string>(noise, draws.below(size_max), size);
 }
 
 // A number in front of other text.
@@ -54,7 +60,7 @@ class Member final : public store::LinkHandler {
     std::vector<HostPort> hosts;
     for (std::size_t member = 0; member < members_count; ++member) {
       witness_.disconnected(self_, member);
-      hosts.emplace_back(fmt::format("n{}", member + 1), members_port);
+      hosts.emplace_back(fmt::format("n{}", member + 1), link_port);
     }
     links_.set_members(hosts);
     tasks.spawn(listen());
@@ -74,7 +80,7 @@ class Member final : public store::LinkHandler {
   std::size_t other() { return (self_ + 1 + draws_.below(members_count - 1)) % members_count; }
 
   Task<void> listen() {
-    const Endpoint all(Address::any(Address::Family::v4), members_port);
+    const Endpoint all(Address::any(Address::Family::v4), link_port);
     for (;;) {
       auto listener = env_.network.listen(all);
       if (listener) co_return co_await links_.run(std::move(*listener));
@@ -234,7 +240,7 @@ void Witness::received(const raft::Message& message) {
   Witness before;
   before.current_.at(message.from - 1).at(message.to - 1) = number;
   before.connections_[number].sent = expected - 1;
-  if (encoded(before.next(message.from - 1, message.to - 1)) != encoded(message)) {
+  if (encoded_raft(before.next(message.from - 1, message.to - 1)) != encoded_raft(message)) {
     report("a message has changed");
   }
 }
