@@ -38,7 +38,10 @@ add_library(piccolo::zoo ALIAS piccolo_zoo)
 target_compile_features(piccolo_zoo PUBLIC cxx_std_23)
 target_include_directories(piccolo_zoo PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(piccolo_zoo PUBLIC piccolo::sim PRIVATE piccolo_options fmt::fmt)
-target_precompile_headers(piccolo_zoo PRIVATE <fmt/format.h> twins.hpp)
+# These worlds have their own frames and messages; the others use rpc.hpp.
+file(GLOB own_protocols RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} echo/*.cpp gossip/*.cpp incidents/*.cpp)
+piccolo_in_pieces(piccolo_zoo PIECE ${own_protocols})
+piccolo_reuse_headers(piccolo_zoo)
 
 add_executable(zoo main.cpp)
 target_link_libraries(zoo PRIVATE piccolo_options piccolo::zoo)

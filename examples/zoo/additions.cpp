@@ -12,10 +12,10 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Duration patience = milliseconds(600);
-constexpr Duration retry_pause = milliseconds(100);
-constexpr Duration thinks_least = milliseconds(20);
-constexpr Duration thinks_most = milliseconds(200);
+constexpr Duration add_timeout = milliseconds(600);
+constexpr Duration add_retry_pause = milliseconds(100);
+constexpr Duration add_pause_min = milliseconds(20);
+constexpr Duration add_pause_max = milliseconds(200);
 constexpr Duration answered_within = seconds(10);
 
 // Runs until there is an answer or it is canceled.
@@ -24,9 +24,9 @@ Task<Result<void>> add_one(Env& env, Additions* additions, std::size_t client,
   ++*number;
   for (;;) {
     const auto reply =
-        co_await call(env, additions->server, patience, Message(add, client, *number));
+        co_await call(env, additions->server, add_timeout, Message(add, client, *number));
     if (reply) co_return Result<void>();
-    const auto slept = co_await env.clock.sleep_for(retry_pause);
+    const auto slept = co_await env.clock.sleep_for(add_retry_pause);
     if (!slept) co_return slept;
     env.probes.reached("an addition is attempted again");
     if (additions->renumbers) ++*number;
@@ -43,7 +43,7 @@ Task<void> adding_client(Env& env, Additions* additions, std::size_t client) {
     ++additions->answered;
     additions->last[client] = number;
     additions->served[client] = true;
-    const auto slept = co_await env.clock.sleep_for(draws.between(thinks_least, thinks_most));
+    const auto slept = co_await env.clock.sleep_for(draws.between(add_pause_min, add_pause_max));
     if (!slept) co_return;
   }
 }

@@ -14,7 +14,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, double_delivery };
+enum class DeliveryMistake : std::uint8_t { none, double_delivery };
 
 constexpr Duration order_pause = std::chrono::milliseconds(150);
 
@@ -30,14 +30,14 @@ struct Ledger {
   std::uint64_t booked_twice = 0;
 };
 
-Task<void> book_orders(Env& env, Stream stream, Ledger& ledger, Mistake mistake) {
+Task<void> book_orders(Env& env, Stream stream, Ledger& ledger, DeliveryMistake mistake) {
   for (;;) {
     const auto order = co_await with_timeout(env.clock, idle_patience, read_frame(stream));
     if (!order) co_return;
     const bool known = ledger.booked.contains(order->id);
     if (known) env.probes.reached("an order comes again");
     // Here it is: a repeated order is booked again.
-    if (mistake == Mistake::double_delivery || !known) ledger.book(order->id);
+    if (mistake == DeliveryMistake::double_delivery || !known) ledger.book(order->id);
     Frame receipt(order->id, {});
     const auto sent =
         co_await with_timeout(env.clock, answer_patience, write_frame(stream, std::move(receipt)));
@@ -56,7 +56,7 @@ Task<bool> order_until_booked(Env& env, Line& line, Frame order) {
   }
 }
 
-Task<void> client(Env& env, std::string server, Progress& progress, std::size_t number) {
+Task<void> ordering_client(Env& env, std::string server, Progress& progress, std::size_t number) {
   Draws ids = env.random.stream("order");
   Line line{std::move(server), Stream()};
   for (;;) {
@@ -69,7 +69,7 @@ Task<void> client(Env& env, std::string server, Progress& progress, std::size_t 
   }
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, DeliveryMistake mistake) {
   const EchoHosts hosts = add_echo_hosts(sim);
   auto& progress =
       Progress::expect(sim, "orders are booked", hosts.clients, std::chrono::seconds(30));
@@ -90,7 +90,7 @@ void build(sim::Simulation& sim, Mistake mistake) {
     const HostId server = hosts.servers[number % hosts.servers.size()];
     sim.add_node(hosts.clients[number], sim.world().host_name(hosts.clients[number]),
                  [name = sim.world().host_name(server), &progress, number](Env& env) {
-                   return client(env, name, progress, number);
+                   return ordering_client(env, name, progress, number);
                  });
   }
   sim.sometimes("an order comes again");
@@ -104,7 +104,8 @@ Specimen double_delivery() {
   world.about = "a server does not recognise an order that is sent twice, and books it twice";
   world.parameters = echo_parameters(1, 3);
   world.duration = std::chrono::seconds(20);
-  return twins(std::move(world), "no order is booked twice at s1", Mistake::double_delivery, build);
+  return twins(std::move(world), "no order is booked twice at s1", DeliveryMistake::double_delivery,
+               build);
 }
 
 }  // namespace piccolo::zoo

@@ -15,7 +15,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, full_buffers };
+enum class BufferMistake : std::uint8_t { none, full_buffers };
 
 constexpr Duration swap_patience = std::chrono::seconds(12);
 constexpr Duration swap_pause = std::chrono::seconds(4);
@@ -24,13 +24,14 @@ Task<void> send_snapshot(Stream& stream, Frame snapshot, Result<void>* outcome) 
   *outcome = co_await write_frame(stream, std::move(snapshot));
 }
 
-Task<Result<void>> swap_snapshots(Env& env, Stream& stream, std::size_t bytes, Mistake mistake) {
+Task<Result<void>> swap_snapshots(Env& env, Stream& stream, std::size_t bytes,
+                                  BufferMistake mistake) {
   Frame mine(0, std::vector<std::byte>(bytes));
   Result<void> sent;
   Scope writer(env.executor);
   writer.spawn(send_snapshot(stream, std::move(mine), &sent));
   // Here it is: everything is written before anything is read.
-  if (mistake == Mistake::full_buffers) co_await writer.join();
+  if (mistake == BufferMistake::full_buffers) co_await writer.join();
   const auto theirs = co_await read_frame(stream);
   if (!theirs) writer.cancel();
   co_await writer.join();
@@ -38,14 +39,14 @@ Task<Result<void>> swap_snapshots(Env& env, Stream& stream, std::size_t bytes, M
   co_return sent;
 }
 
-Task<void> answer_swap(Env& env, Stream stream, std::size_t bytes, Mistake mistake) {
+Task<void> answer_swap(Env& env, Stream stream, std::size_t bytes, BufferMistake mistake) {
   const auto swapped =
       co_await with_timeout(env.clock, swap_patience, swap_snapshots(env, stream, bytes, mistake));
   if (!swapped) env.log.debug("snapshots were not swapped: {}", in_words(swapped.error()));
 }
 
 Task<void> swap_for_ever(Env& env, std::string peer, std::size_t bytes, Progress& progress,
-                         std::size_t pair, Mistake mistake) {
+                         std::size_t pair, BufferMistake mistake) {
   Line line{std::move(peer), Stream()};
   for (;;) {
     Duration pause = retry_pause;
@@ -64,7 +65,7 @@ Task<void> swap_for_ever(Env& env, std::string peer, std::size_t bytes, Progress
 
 // `first_pair`: the number of this node's first pair with `peers`.
 Task<void> node(Env& env, std::vector<std::string> peers, std::size_t bytes, Progress& progress,
-                std::size_t first_pair, Mistake mistake) {
+                std::size_t first_pair, BufferMistake mistake) {
   Scope tasks(env.executor);
   tasks.spawn(serve(env, [bytes, mistake](Env& on, Stream stream) {
     return answer_swap(on, std::move(stream), bytes, mistake);
@@ -75,7 +76,7 @@ Task<void> node(Env& env, std::vector<std::string> peers, std::size_t bytes, Pro
   co_await tasks.join();
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, BufferMistake mistake) {
   const auto nodes = static_cast<std::size_t>(sim.parameters().count("nodes"));
   const auto bytes = static_cast<std::size_t>(sim.parameters().count("snapshot-bytes"));
   std::vector<HostId> hosts;
@@ -108,7 +109,7 @@ Specimen full_buffers() {
       sim::Parameter::count("nodes", "Nodes that swap snapshots", 4, 2, 16),
       sim::Parameter::count("snapshot-bytes", "Size of a snapshot", 40'000, 1, 64'000)};
   world.duration = std::chrono::seconds(15);
-  return twins(std::move(world), "snapshots are swapped", Mistake::full_buffers, build);
+  return twins(std::move(world), "snapshots are swapped", BufferMistake::full_buffers, build);
 }
 
 }  // namespace piccolo::zoo

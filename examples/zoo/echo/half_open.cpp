@@ -14,7 +14,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, half_open };
+enum class HalfOpenMistake : std::uint8_t { none, half_open };
 
 constexpr Duration beat_pause = std::chrono::seconds(1);
 
@@ -32,13 +32,13 @@ class Session {
   int& count_;
 };
 
-Task<Result<Frame>> next_beat(Env& env, Stream& stream, Mistake mistake) {
+Task<Result<Frame>> next_beat(Env& env, Stream& stream, HalfOpenMistake mistake) {
   // Here it is: the wait for a silent client has no time-out.
-  if (mistake == Mistake::half_open) co_return co_await read_frame(stream);
+  if (mistake == HalfOpenMistake::half_open) co_return co_await read_frame(stream);
   co_return co_await with_timeout(env.clock, idle_patience, read_frame(stream));
 }
 
-Task<void> answer_beats(Env& env, Stream stream, Sessions& sessions, Mistake mistake) {
+Task<void> answer_beats(Env& env, Stream stream, Sessions& sessions, HalfOpenMistake mistake) {
   const Session session(sessions, stream.remote_endpoint().address);
   for (;;) {
     auto beat = co_await next_beat(env, stream, mistake);
@@ -49,7 +49,7 @@ Task<void> answer_beats(Env& env, Stream stream, Sessions& sessions, Mistake mis
   }
 }
 
-Task<void> client(Env& env, std::string server) {
+Task<void> visiting_client(Env& env, std::string server) {
   Line line{std::move(server), Stream()};
   for (std::uint64_t id = 1;; ++id) {
     Frame beat(id, {});
@@ -71,7 +71,7 @@ std::string tell(sim::Simulation& sim, const std::vector<HostId>& clients, Sessi
   return text;
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, HalfOpenMistake mistake) {
   const EchoHosts hosts = add_echo_hosts(sim);
   auto& sessions = sim.keep<Sessions>();
   for (const HostId host : hosts.servers) {
@@ -83,8 +83,9 @@ void build(sim::Simulation& sim, Mistake mistake) {
   }
   for (std::size_t number = 0; number < hosts.clients.size(); ++number) {
     const HostId server = hosts.servers[number % hosts.servers.size()];
-    sim.add_node(hosts.clients[number], sim.world().host_name(hosts.clients[number]),
-                 [name = sim.world().host_name(server)](Env& env) { return client(env, name); });
+    sim.add_node(
+        hosts.clients[number], sim.world().host_name(hosts.clients[number]),
+        [name = sim.world().host_name(server)](Env& env) { return visiting_client(env, name); });
   }
   const auto state = [&sim, &sessions, clients = hosts.clients] {
     return tell(sim, clients, sessions);
@@ -102,7 +103,7 @@ Specimen half_open() {
   world.about = "a server without an idle timeout keeps streams of clients that lost power";
   world.parameters = echo_parameters(1, 3);
   world.duration = std::chrono::seconds(20);
-  return twins(std::move(world), "one session per client", Mistake::half_open, build);
+  return twins(std::move(world), "one session per client", HalfOpenMistake::half_open, build);
 }
 
 }  // namespace piccolo::zoo

@@ -16,7 +16,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, lost_wakeup };
+enum class WakeupMistake : std::uint8_t { none, lost_wakeup };
 
 constexpr Duration breath = std::chrono::milliseconds(20);
 constexpr Duration send_pause = std::chrono::milliseconds(100);
@@ -45,13 +45,13 @@ Task<Result<void>> wait_for(Signal& signal) {
   co_return Result<void>();
 }
 
-Task<Result<void>> until_up(Env& env, Link& link, Mistake mistake) {
+Task<Result<void>> until_up(Env& env, Link& link, WakeupMistake mistake) {
   while (!link.up) {
     // A short pause to spare a server that is just starting.
     const auto slept = co_await env.clock.sleep_for(breath);
     if (!slept) co_return slept;
     // Here it is: the state may have changed during the pause.
-    if (mistake != Mistake::lost_wakeup && link.up) break;
+    if (mistake != WakeupMistake::lost_wakeup && link.up) break;
     const auto told = co_await wait_for(link.came_up);
     if (!told) co_return told;
   }
@@ -86,7 +86,7 @@ Task<void> keep_up(Env& env, Link& link, std::vector<std::string> servers) {
 }
 
 Task<void> send_for_ever(Env& env, Link& link, Progress& progress, std::size_t client,
-                         Mistake mistake) {
+                         WakeupMistake mistake) {
   for (std::uint64_t id = 1;; ++id) {
     const auto ready = co_await until_up(env, link, mistake);
     if (!ready) co_return;
@@ -108,7 +108,7 @@ Task<void> send_for_ever(Env& env, Link& link, Progress& progress, std::size_t c
 }
 
 Task<void> client(Env& env, std::vector<std::string> servers, Progress& progress,
-                  std::size_t number, Mistake mistake) {
+                  std::size_t number, WakeupMistake mistake) {
   Link link;
   Scope halves(env.executor);
   halves.spawn(keep_up(env, link, std::move(servers)));
@@ -116,7 +116,7 @@ Task<void> client(Env& env, std::vector<std::string> servers, Progress& progress
   co_await halves.join();
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, WakeupMistake mistake) {
   const EchoHosts hosts = add_echo_hosts(sim);
   const std::vector<std::string> servers = names(sim, hosts.servers);
   // In the worst case, a client finds all servers dead except the last one, and waits for a
@@ -147,7 +147,7 @@ Specimen lost_wakeup() {
   world.about = "a client checks for news, pauses, and misses news that came during the pause";
   world.parameters = echo_parameters(2, 3);
   world.duration = std::chrono::seconds(20);
-  return twins(std::move(world), "clients are answered", Mistake::lost_wakeup, build);
+  return twins(std::move(world), "clients are answered", WakeupMistake::lost_wakeup, build);
 }
 
 }  // namespace piccolo::zoo

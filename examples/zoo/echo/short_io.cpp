@@ -17,7 +17,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, short_reads, short_writes };
+enum class ShortIoMistake : std::uint8_t { none, short_reads, short_writes };
 
 constexpr Duration batch_pause = std::chrono::seconds(1);
 constexpr std::size_t batch = 3;
@@ -50,19 +50,20 @@ Task<Result<void>> write_once(Stream& stream, Frame frame) {
   co_return Result<void>();
 }
 
-Task<Result<Frame>> next_frame(Stream& stream, Mistake mistake) {
-  if (mistake == Mistake::short_reads) co_return co_await read_once(stream);  // here is one bug
+Task<Result<Frame>> next_frame(Stream& stream, ShortIoMistake mistake) {
+  if (mistake == ShortIoMistake::short_reads)
+    co_return co_await read_once(stream);  // here is one bug
   co_return co_await read_frame(stream);
 }
 
-Task<Result<void>> echo_frame(Stream& stream, Frame frame, Mistake mistake) {
-  if (mistake == Mistake::short_writes) {  // and here the other
+Task<Result<void>> echo_frame(Stream& stream, Frame frame, ShortIoMistake mistake) {
+  if (mistake == ShortIoMistake::short_writes) {  // and here the other
     co_return co_await write_once(stream, std::move(frame));
   }
   co_return co_await write_frame(stream, std::move(frame));
 }
 
-Task<void> echo(Env& env, Stream stream, Mistake mistake) {
+Task<void> echo(Env& env, Stream stream, ShortIoMistake mistake) {
   for (;;) {
     auto frame = co_await with_timeout(env.clock, idle_patience, next_frame(stream, mistake));
     if (!frame) co_return;
@@ -135,7 +136,7 @@ Task<void> client(Env& env, std::string server, Progress& progress, std::size_t 
   }
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, ShortIoMistake mistake) {
   const EchoHosts hosts = add_echo_hosts(sim);
   const auto payload_max = static_cast<std::size_t>(sim.parameters().count("payload-bytes"));
   auto& progress =
@@ -160,7 +161,8 @@ void build(sim::Simulation& sim, Mistake mistake) {
       [&garbled] { return garbled.last; });
 }
 
-Specimen specimen(std::string name, std::string about, std::int64_t payload_max, Mistake mistake) {
+Specimen specimen(std::string name, std::string about, std::int64_t payload_max,
+                  ShortIoMistake mistake) {
   sim::WorldDescription world;
   world.name = std::move(name);
   world.about = std::move(about);
@@ -176,13 +178,13 @@ Specimen specimen(std::string name, std::string about, std::int64_t payload_max,
 // Each frame fits into one segment, so most reads return a whole frame.
 Specimen short_reads() {
   return specimen("echo.short-reads", "a server takes the result of one read for a whole payload",
-                  500, Mistake::short_reads);
+                  500, ShortIoMistake::short_reads);
 }
 
 // Some frames do not fit into the buffers of some kernels.
 Specimen short_writes() {
   return specimen("echo.short-writes", "a server assumes that one write sends a whole frame", 6000,
-                  Mistake::short_writes);
+                  ShortIoMistake::short_writes);
 }
 
 }  // namespace piccolo::zoo

@@ -15,7 +15,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, stream_leak };
+enum class LeakMistake : std::uint8_t { none, stream_leak };
 
 constexpr Duration question_pause = std::chrono::milliseconds(200);
 
@@ -33,7 +33,7 @@ Task<std::error_code> question_until_it_fails(Env& env, Stream& stream, Progress
 }
 
 Task<void> watch_server(Env& env, std::string server, std::list<Stream>& streams,
-                        Progress& progress, std::size_t number, Mistake mistake) {
+                        Progress& progress, std::size_t number, LeakMistake mistake) {
   for (;;) {
     auto stream = co_await with_timeout(env.clock, connect_patience, connect_by_name(env, server));
     std::error_code ended;
@@ -41,7 +41,7 @@ Task<void> watch_server(Env& env, std::string server, std::list<Stream>& streams
       const auto place = streams.insert(streams.end(), std::move(*stream));
       ended = co_await question_until_it_fails(env, *place, progress, number);
       // Here it is: an unusable stream stays open.
-      if (mistake != Mistake::stream_leak) streams.erase(place);
+      if (mistake != LeakMistake::stream_leak) streams.erase(place);
     } else {
       ended = stream.error();
     }
@@ -52,7 +52,7 @@ Task<void> watch_server(Env& env, std::string server, std::list<Stream>& streams
 }
 
 Task<void> gateway(Env& env, std::vector<std::string> servers, Progress& progress,
-                   Mistake mistake) {
+                   LeakMistake mistake) {
   std::list<Stream> streams;
   Scope watches(env.executor);
   for (std::size_t number = 0; number < servers.size(); ++number) {
@@ -61,7 +61,7 @@ Task<void> gateway(Env& env, std::vector<std::string> servers, Progress& progres
   co_await watches.join();
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, LeakMistake mistake) {
   const HostId gate = sim.add_host("g1");
   std::vector<HostId> servers;
   for (std::int64_t server = 1; server <= sim.parameters().count("servers"); ++server) {
@@ -88,7 +88,7 @@ Specimen stream_leak() {
   world.parameters = {
       sim::Parameter::count("servers", "Servers that the gateway watches", 3, 1, 16)};
   world.duration = std::chrono::seconds(20);
-  return twins(std::move(world), "sockets of g1", Mistake::stream_leak, build);
+  return twins(std::move(world), "sockets of g1", LeakMistake::stream_leak, build);
 }
 
 }  // namespace piccolo::zoo

@@ -18,7 +18,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, unbounded_queue };
+enum class QueueMistake : std::uint8_t { none, unbounded_queue };
 
 constexpr Duration publish_pause = std::chrono::milliseconds(100);
 constexpr Duration write_patience = std::chrono::seconds(8);
@@ -26,8 +26,8 @@ constexpr std::size_t message_bytes = 4096;
 constexpr std::size_t queue_bytes_max = 8 * message_bytes;
 
 // Here it is: the mailbox has a limit, but one without practical effect.
-std::size_t queue_messages_max(Mistake mistake) {
-  if (mistake == Mistake::unbounded_queue) return 1'000'000;
+std::size_t queue_messages_max(QueueMistake mistake) {
+  if (mistake == QueueMistake::unbounded_queue) return 1'000'000;
   return queue_bytes_max / message_bytes;
 }
 
@@ -56,7 +56,7 @@ class Queue {
   Queues::iterator place_;
 };
 
-Task<void> deliver(Env& env, Stream stream, Queues& queues, Mistake mistake) {
+Task<void> deliver(Env& env, Stream stream, Queues& queues, QueueMistake mistake) {
   Queue queue(queues, queue_messages_max(mistake));
   for (;;) {
     auto message = co_await queue.messages.receive();
@@ -83,7 +83,7 @@ Task<void> publish(Env& env, Queues& queues, Gauge& gauge) {
   }
 }
 
-Task<void> publisher(Env& env, Gauge& gauge, Mistake mistake) {
+Task<void> publisher(Env& env, Gauge& gauge, QueueMistake mistake) {
   Queues queues;
   Scope halves(env.executor);
   halves.spawn(publish(env, queues, gauge));
@@ -115,7 +115,7 @@ Task<void> subscriber(Env& env, std::string server, Progress& progress, std::siz
   }
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, QueueMistake mistake) {
   const EchoHosts hosts = add_echo_hosts(sim);
   auto& progress =
       Progress::expect(sim, "subscribers hear news", hosts.clients, std::chrono::seconds(30));
@@ -148,7 +148,7 @@ Specimen unbounded_queue() {
   world.about = "a server queues messages for a slow subscriber without limit";
   world.parameters = echo_parameters(1, 3);
   world.duration = std::chrono::seconds(20);
-  return twins(std::move(world), "queues are bounded", Mistake::unbounded_queue, build);
+  return twins(std::move(world), "queues are bounded", QueueMistake::unbounded_queue, build);
 }
 
 }  // namespace piccolo::zoo

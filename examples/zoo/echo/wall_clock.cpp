@@ -15,7 +15,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, wall_clock };
+enum class ClockMistake : std::uint8_t { none, wall_clock };
 
 constexpr Duration news_pause = std::chrono::seconds(1);
 constexpr Duration news_patience = std::chrono::seconds(4);
@@ -27,13 +27,13 @@ struct Haste {
   Duration waited{0};
 };
 
-Duration reading(const Clock& clock, Mistake mistake) {
+Duration reading(const Clock& clock, ClockMistake mistake) {
   // Here it is: the wall clock shows the time of day, and is wrong for measuring durations.
-  if (mistake == Mistake::wall_clock) return clock.wall_now().time_since_epoch();
+  if (mistake == ClockMistake::wall_clock) return clock.wall_now().time_since_epoch();
   return clock.now().time_since_epoch();
 }
 
-Task<Result<Frame>> give_up_after(Env& env, Duration patience, Mistake mistake) {
+Task<Result<Frame>> give_up_after(Env& env, Duration patience, ClockMistake mistake) {
   const Duration due = reading(env.clock, mistake) + patience;
   while (reading(env.clock, mistake) < due) {
     const auto slept = co_await env.clock.sleep_for(tick);
@@ -43,7 +43,7 @@ Task<Result<Frame>> give_up_after(Env& env, Duration patience, Mistake mistake) 
 }
 
 Task<Result<Frame>> ask_for_news(Env& env, Line& line, Frame question, Haste& haste,
-                                 Mistake mistake) {
+                                 ClockMistake mistake) {
   const auto opened = co_await open_line(env, line);
   if (!opened) co_return failure(opened.error());
   const TimePoint begun = env.clock.now();
@@ -59,8 +59,8 @@ Task<Result<Frame>> ask_for_news(Env& env, Line& line, Frame question, Haste& ha
   co_return std::move(given_up);
 }
 
-Task<void> client(Env& env, std::string server, Progress& progress, std::size_t number,
-                  Haste& haste, Mistake mistake) {
+Task<void> timing_client(Env& env, std::string server, Progress& progress, std::size_t number,
+                         Haste& haste, ClockMistake mistake) {
   Line line{std::move(server), Stream()};
   for (std::uint64_t id = 1;; ++id) {
     // A correct use of the time of day.
@@ -90,7 +90,7 @@ Task<void> tell_news(Env& env, Stream stream) {
   }
 }
 
-void build(sim::Simulation& sim, Mistake mistake) {
+void build(sim::Simulation& sim, ClockMistake mistake) {
   const EchoHosts hosts = add_echo_hosts(sim);
   auto& progress =
       Progress::expect(sim, "clients hear news", hosts.clients, std::chrono::seconds(30));
@@ -100,9 +100,11 @@ void build(sim::Simulation& sim, Mistake mistake) {
   }
   for (std::size_t number = 0; number < hosts.clients.size(); ++number) {
     const HostId server = hosts.servers[number % hosts.servers.size()];
-    sim.add_node(hosts.clients[number], sim.world().host_name(hosts.clients[number]),
-                 [name = sim.world().host_name(server), &progress, number, &haste, mistake](
-                     Env& env) { return client(env, name, progress, number, haste, mistake); });
+    sim.add_node(
+        hosts.clients[number], sim.world().host_name(hosts.clients[number]),
+        [name = sim.world().host_name(server), &progress, number, &haste, mistake](Env& env) {
+          return timing_client(env, name, progress, number, haste, mistake);
+        });
   }
   sim.always(
       "no time-out comes early", [&haste] { return haste.count == 0; },
@@ -120,7 +122,7 @@ Specimen wall_clock() {
   world.about = "a timeout is measured with the wall clock, which can jump";
   world.parameters = echo_parameters(1, 3);
   world.duration = std::chrono::seconds(20);
-  return twins(std::move(world), "no time-out comes early", Mistake::wall_clock, build);
+  return twins(std::move(world), "no time-out comes early", ClockMistake::wall_clock, build);
 }
 
 }  // namespace piccolo::zoo

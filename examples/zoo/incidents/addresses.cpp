@@ -12,7 +12,7 @@
 namespace piccolo::zoo {
 namespace {
 
-enum class Mistake : std::uint8_t { none, first_address, cached_address };
+enum class AddressMistake : std::uint8_t { none, first_address, cached_address };
 
 using Addresses = std::vector<Endpoint>;
 // The client reports the server as down. It knew these addresses, and has tried the first `tried`.
@@ -25,17 +25,17 @@ Task<Result<Frame>> ask_at(Env& env, Endpoint server) {
   co_return co_await ask(*stream, std::move(request));
 }
 
-Task<void> ask_by_name(Env& env, Progress& progress, GiveUp give_up, Mistake mistake) {
+Task<void> ask_by_name(Env& env, Progress& progress, GiveUp give_up, AddressMistake mistake) {
   Addresses known;
   for (;;) {
     // Here it is: the first answer of the name server is kept for good.
-    if (known.empty() || mistake != Mistake::cached_address) {
+    if (known.empty() || mistake != AddressMistake::cached_address) {
       auto found = co_await env.network.resolve("s1", echo_port);
       if (found) known = std::move(*found);
     }
     // And here: if the first address fails, the server counts as down.
     const std::size_t count =
-        std::min(known.size(), mistake == Mistake::first_address ? 1 : SIZE_MAX);
+        std::min(known.size(), mistake == AddressMistake::first_address ? 1 : SIZE_MAX);
     bool is_answered = false;
     for (std::size_t index = 0; index < count && !is_answered; ++index) {
       const auto answer =
@@ -52,7 +52,7 @@ Task<void> ask_by_name(Env& env, Progress& progress, GiveUp give_up, Mistake mis
   }
 }
 
-void build_lookups(sim::Simulation& sim, Mistake mistake) {
+void build_lookups(sim::Simulation& sim, AddressMistake mistake) {
   const HostId host = sim.add_host("s1");
   sim.add_node(host, "s1", [](Env& env) { return serve(env, echo_frames); });
   Progress& progress =
@@ -74,14 +74,15 @@ void build_lookups(sim::Simulation& sim, Mistake mistake) {
 Specimen first_address() {
   return twins(incident("first-address", "a client only tries the first address of a name",
                         "refuse,names,dead-address"),
-               "the server is reported down without a try", Mistake::first_address, build_lookups);
+               "the server is reported down without a try", AddressMistake::first_address,
+               build_lookups);
 }
 
 Specimen cached_address() {
   return twins(
       incident("cached-address", "a client never looks up a name again after the server has moved",
                "crash,names,new-address"),
-      "the client gets answers", Mistake::cached_address, build_lookups);
+      "the client gets answers", AddressMistake::cached_address, build_lookups);
 }
 
 }  // namespace piccolo::zoo

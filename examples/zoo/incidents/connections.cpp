@@ -13,13 +13,14 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-enum class Mistake : std::uint8_t { none, only_keepalive, endless_session };
+enum class ConnectionMistake : std::uint8_t { none, only_keepalive, endless_session };
 
 // ---- a client that keeps its connection between requests ----
 
-Task<Result<Frame>> ask_on_kept_stream(Env& env, Line& line, Mistake mistake) {
+Task<Result<Frame>> ask_on_kept_stream(Env& env, Line& line, ConnectionMistake mistake) {
   Frame request;
-  if (mistake != Mistake::only_keepalive) co_return co_await call(env, line, std::move(request));
+  if (mistake != ConnectionMistake::only_keepalive)
+    co_return co_await call(env, line, std::move(request));
   // Here it is: keepalive replaces the timeout, but it does not run while data is unacknowledged.
   const auto opened = co_await open_line(env, line);
   if (!opened) co_return failure(opened.error());
@@ -32,7 +33,7 @@ Task<Result<Frame>> ask_on_kept_stream(Env& env, Line& line, Mistake mistake) {
   co_return co_await ask(line.stream, std::move(request));
 }
 
-Task<void> ask_now_and_then(Env& env, Progress& progress, Mistake mistake) {
+Task<void> ask_now_and_then(Env& env, Progress& progress, ConnectionMistake mistake) {
   Line line{"s1", Stream()};
   for (;;) {
     const auto answer = co_await ask_on_kept_stream(env, line, mistake);
@@ -48,7 +49,7 @@ Task<void> ask_now_and_then(Env& env, Progress& progress, Mistake mistake) {
 
 // The server is on a host that never fails, because one that returns with a new address would
 // leave the same connection behind.
-void build_pool(sim::Simulation& sim, Mistake mistake) {
+void build_pool(sim::Simulation& sim, ConnectionMistake mistake) {
   const HostId host = sim.add_host("n1");
   Progress& progress =
       Progress::expect(sim, "the client gets answers", std::vector{host}, seconds(120));
@@ -64,13 +65,13 @@ struct Logins {
   int turned_away = 0;  // in a row
 };
 
-Task<void> keep_session(Env& env, Stream stream, Logins& logins, Mistake mistake) {
+Task<void> keep_session(Env& env, Stream stream, Logins& logins, ConnectionMistake mistake) {
   logins.turned_away = logins.has_session ? logins.turned_away + 1 : 0;
   if (logins.has_session) co_return;
   logins.has_session = true;
   // Here it is: only a FIN or a reset ends the session.
   const Duration timeout =
-      mistake == Mistake::endless_session ? Duration::max() : milliseconds(200);
+      mistake == ConnectionMistake::endless_session ? Duration::max() : milliseconds(200);
   for (;;) {
     const auto report = co_await with_timeout(env.clock, timeout, read_frame(stream));
     if (!report) break;
@@ -94,7 +95,7 @@ Task<void> report_regularly(Env& env, Endpoint server) {
   }
 }
 
-void build_sessions(sim::Simulation& sim, Mistake mistake) {
+void build_sessions(sim::Simulation& sim, ConnectionMistake mistake) {
   auto& logins = sim.keep<Logins>();
   const HostId host = sim.add_host("s1");
   sim.add_node(host, "s1", [&logins, mistake](Env& env) {
@@ -115,13 +116,13 @@ Specimen forgotten_flow() {
   return twins(incident("forgotten-flow",
                         "a request without a timeout hangs on a connection that a gateway forgot",
                         "dead-flow"),
-               "the client gets answers", Mistake::only_keepalive, build_pool);
+               "the client gets answers", ConnectionMistake::only_keepalive, build_pool);
 }
 
 Specimen one_sided_reset() {
   return twins(incident("one-sided-reset",
                         "the session of a client whose end was reset locks it out", "filter"),
-               "the client is locked out", Mistake::endless_session, build_sessions);
+               "the client is locked out", ConnectionMistake::endless_session, build_sessions);
 }
 
 }  // namespace piccolo::zoo

@@ -19,7 +19,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-enum class Mistake : std::uint8_t { none, only_pings, fixed_size, monotonic_lease };
+enum class DatagramMistake : std::uint8_t { none, only_pings, fixed_size, monotonic_lease };
 
 // Each datagram begins with a number, which the server sends back.
 using Number = std::uint64_t;
@@ -90,7 +90,7 @@ Task<void> ping(Env& env, Endpoint server, Detector& detector) {
   }
 }
 
-Task<void> use_and_watch(Env& env, Endpoint server, Detector& detector, Mistake mistake) {
+Task<void> use_and_watch(Env& env, Endpoint server, Detector& detector, DatagramMistake mistake) {
   Scope scope(env.executor);
   scope.spawn(ping(env, server, detector));
   Line line{server.address.to_string(), Stream()};
@@ -101,7 +101,7 @@ Task<void> use_and_watch(Env& env, Endpoint server, Detector& detector, Mistake 
       detector.answers.push_back(env.clock.now());
       if (detector.answers.size() > answers_of_a_live_server) detector.answers.pop_front();
       // Here it is: only a pong counts as a sign of life.
-      if (mistake != Mistake::only_pings) detector.missed = 0;
+      if (mistake != DatagramMistake::only_pings) detector.missed = 0;
     }
     const auto slept = co_await env.clock.sleep_for(ping_period);
     if (!slept) break;
@@ -116,7 +116,7 @@ Task<void> serve_both_protocols(Env& env) {
   co_await scope.join();
 }
 
-void build_detector(sim::Simulation& sim, Mistake mistake) {
+void build_detector(sim::Simulation& sim, DatagramMistake mistake) {
   auto& detector = sim.keep<Detector>();
   const HostId host = sim.add_host("s1");
   sim.add_node(host, "s1", serve_both_protocols);
@@ -133,11 +133,11 @@ void build_detector(sim::Simulation& sim, Mistake mistake) {
 constexpr Number chunk = 0;  // the heartbeats count from 1
 
 // `stalled` counts the heartbeats that were answered since the last chunk arrived.
-Task<void> upload(Env& env, Endpoint server, int& stalled, Mistake mistake) {
+Task<void> upload(Env& env, Endpoint server, int& stalled, DatagramMistake mistake) {
   auto socket = co_await bind_at_last(env, 0);
   for (Number beat = 1; socket; ++beat) {
     // Here it is: the size of the chunks never falls.
-    const bool tries_less = stalled >= 3 && mistake != Mistake::fixed_size;
+    const bool tries_less = stalled >= 3 && mistake != DatagramMistake::fixed_size;
     const std::size_t size = tries_less ? 32 : 600;
     co_await send_number(*socket, server, chunk, size);
     co_await send_number(*socket, server, beat, sizeof(Number));
@@ -154,7 +154,7 @@ Task<void> upload(Env& env, Endpoint server, int& stalled, Mistake mistake) {
   }
 }
 
-void build_upload(sim::Simulation& sim, Mistake mistake) {
+void build_upload(sim::Simulation& sim, DatagramMistake mistake) {
   auto& stalled = sim.keep<int>(0);
   const HostId host = sim.add_host("s1");
   sim.add_node(host, "s1", [](Env& env) { return send_back(env, nullptr); });
@@ -175,16 +175,16 @@ struct Lease {
   WallTime asked_on_wall;
 };
 
-bool is_valid(Env& env, const Lease& lease, Mistake mistake) {
+bool is_valid(Env& env, const Lease& lease, DatagramMistake mistake) {
   const Duration passed = env.clock.now() - lease.asked;
   if (passed >= lease_time_used) return false;
   // Here it is: the monotonic clock does not count the time in which the machine was suspended.
-  if (mistake == Mistake::monotonic_lease) return true;
+  if (mistake == DatagramMistake::monotonic_lease) return true;
   const Duration passed_on_wall = env.clock.wall_now() - lease.asked_on_wall;
   return std::chrono::abs(passed_on_wall - passed) < std::chrono::microseconds(10);
 }
 
-Task<void> hold_lease(Env& env, std::function<void()> use, Mistake mistake) {
+Task<void> hold_lease(Env& env, std::function<void()> use, DatagramMistake mistake) {
   auto socket = co_await bind_at_last(env, 0);
   Draws numbers = env.random.stream("requests");
   std::optional<Lease> lease;
@@ -202,7 +202,7 @@ Task<void> hold_lease(Env& env, std::function<void()> use, Mistake mistake) {
   }
 }
 
-void build_lease(sim::Simulation& sim, Mistake mistake) {
+void build_lease(sim::Simulation& sim, DatagramMistake mistake) {
   auto& expiry = sim.keep<TimePoint>();
   auto& was_late = sim.keep<bool>(false);
   const auto use = [&] { was_late = was_late || sim.world().now() >= expiry; };
@@ -219,19 +219,20 @@ Specimen blocked_udp() {
   return twins(
       incident("blocked-udp", "a failure detector ignores answers over TCP while UDP is blocked",
                "filter"),
-      "a server that answers is declared dead", Mistake::only_pings, build_detector);
+      "a server that answers is declared dead", DatagramMistake::only_pings, build_detector);
 }
 
 Specimen large_packets() {
   return twins(incident("large-packets",
                         "an upload never tries smaller packets while large ones vanish", "filter"),
-               "the upload advances while heartbeats pass", Mistake::fixed_size, build_upload);
+               "the upload advances while heartbeats pass", DatagramMistake::fixed_size,
+               build_upload);
 }
 
 Specimen suspended_lease() {
   return twins(incident("suspended-lease", "a lease on the monotonic clock outlives a suspension",
                         "crash,pause,clock-drift,suspend"),
-               "an expired lease is used", Mistake::monotonic_lease, build_lease);
+               "an expired lease is used", DatagramMistake::monotonic_lease, build_lease);
 }
 
 }  // namespace piccolo::zoo

@@ -17,7 +17,7 @@ using sim::Simulation;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr std::uint16_t port = 7000;
+constexpr std::uint16_t lock_port = 7000;
 constexpr std::int64_t renewals_many = 1000;
 constexpr std::int64_t drift_most =
     100'000;  // ppm: the maximum drift by faults, which workers allow for
@@ -49,8 +49,8 @@ void build(Simulation& sim, LockMistake mistake) {
   auto* const ledger = &sim.keep<LockLedger>(sim);
   const HostId locks = sim.add_host("locks");
   const HostId store = sim.add_host("store");
-  const Endpoint locks_at(sim.world().host_address(locks), port);
-  const Endpoint store_at(sim.world().host_address(store), port);
+  const Endpoint locks_at(sim.world().host_address(locks), lock_port);
+  const Endpoint store_at(sim.world().host_address(store), lock_port);
   const LockConfig lock_config{locks_at, sim.parameters().time("lease"), &sim.keep<LockDisk>(),
                                ledger, mistake};
   const StoreConfig store_config{store_at, &sim.keep<StoreDisk>(), ledger, mistake};
@@ -73,7 +73,7 @@ struct Terms {
   std::int64_t drift = 0;
 };
 
-sim::WorldDescription world(std::string name, std::string about, const Terms& terms) {
+sim::WorldDescription lock_world(std::string name, std::string about, const Terms& terms) {
   sim::WorldDescription world;
   world.name = std::move(name);
   world.about = std::move(about);
@@ -93,9 +93,10 @@ sim::WorldDescription world(std::string name, std::string about, const Terms& te
 Specimen specimen(std::string name, std::string about, LockMistake mistake, std::string invariant,
                   const Terms& terms = {}) {
   Specimen result;
-  result.broken = world("locks." + name, std::move(about), terms);
-  result.correct = world("locks." + name + ".fixed",
-                         "a lock with leases that end early for workers, and fenced writes", terms);
+  result.broken = lock_world("locks." + name, std::move(about), terms);
+  result.correct =
+      lock_world("locks." + name + ".fixed",
+                 "a lock with leases that end early for workers, and fenced writes", terms);
   result.broken.build = [mistake](Simulation& sim) { build(sim, mistake); };
   result.correct.build = [](Simulation& sim) { build(sim, LockMistake::none); };
   result.invariant = std::move(invariant);

@@ -9,7 +9,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr Duration patience = milliseconds(600);
+constexpr Duration worker_timeout = milliseconds(600);
 constexpr Duration write_pause_least = milliseconds(20);
 constexpr Duration write_pause_most = milliseconds(200);
 constexpr Duration poll_pause_least = milliseconds(20);
@@ -41,7 +41,7 @@ bool holds(const Env& env, const Lease& lease, LockMistake mistake) {
 // `request` is acquire or renew.
 Task<std::optional<Lease>> ask_for_lease(Env& env, const WorkerConfig* me, Message request) {
   const TimePoint asked = env.clock.now();
-  const auto reply = co_await call(env, me->locks, patience, request);
+  const auto reply = co_await call(env, me->locks, worker_timeout, request);
   if (!reply || reply->kind != grant) co_return std::nullopt;
   Lease lease;
   lease.token = reply->words[0];
@@ -73,7 +73,7 @@ Task<void> write_once(Env& env, const WorkerConfig* me, std::uint64_t token, Dur
     const auto slept = co_await env.clock.sleep_for(stall);
     if (!slept) co_return;
   }
-  co_await call(env, me->store, patience, Message(write, me->self, token));
+  co_await call(env, me->store, worker_timeout, Message(write, me->self, token));
 }
 
 Task<void> work(Env& env, const WorkerConfig* me, Lease lease, Draws* draws) {
@@ -106,7 +106,7 @@ Task<void> lock_worker(Env& env, WorkerConfig config) {
       co_await work(env, &config, *lease, &draws);
       env.log.info("Gives the lock back, token [{}]", lease->token);
       const Message request(release, config.self, lease->token);
-      co_await call(env, config.locks, patience, request);
+      co_await call(env, config.locks, worker_timeout, request);
       if (config.mistake == LockMistake::writes_late) {
         co_await write_once(env, &config, lease->token, Duration(0));
       }

@@ -12,7 +12,7 @@
 namespace piccolo::zoo {
 namespace {
 
-constexpr std::uint16_t port = 7000;
+constexpr std::uint16_t counter_port = 7000;
 
 // Survives the end of the process and a power loss: an assignment is a write to disk.
 struct CounterDisk {
@@ -20,7 +20,7 @@ struct CounterDisk {
   std::vector<std::uint64_t> last;  // last counted number of each client
 };
 
-struct Tally {
+struct CounterTally {
   CounterDisk disk;
   Additions additions;
 
@@ -39,7 +39,7 @@ Task<std::optional<Message>> count(CounterDisk* disk, Message request) {
   co_return Message(counted);
 }
 
-Task<void> counter_server(Env& env, Tally* tally) {
+Task<void> counter_server(Env& env, CounterTally* tally) {
   CounterDisk* const disk = &tally->disk;
   Service service = [disk](Message request) { return count(disk, request); };
   const Endpoint here = tally->additions.server;
@@ -49,9 +49,9 @@ Task<void> counter_server(Env& env, Tally* tally) {
 }  // namespace
 
 void build_counter(sim::Simulation& sim, CounterMistake mistake) {
-  auto* const tally = &sim.keep<Tally>();
+  auto* const tally = &sim.keep<CounterTally>();
   const HostId host = sim.add_host("counter");
-  tally->additions.server = Endpoint(sim.world().host_address(host), port);
+  tally->additions.server = Endpoint(sim.world().host_address(host), counter_port);
   tally->additions.renumbers = mistake == CounterMistake::numbers_attempts;
   tally->disk.last.assign(static_cast<std::size_t>(sim.parameters().count("clients")), 0);
   sim.add_node(host, "counter", [tally](Env& env) { return counter_server(env, tally); });

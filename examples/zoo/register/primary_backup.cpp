@@ -10,7 +10,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr Duration patience = milliseconds(700);
+constexpr Duration backup_timeout = milliseconds(700);
 
 enum ServerMessage : std::uint64_t {
   copy = views_own,  // number of the view, version, the values
@@ -51,7 +51,7 @@ Task<bool> replicate(Env& env, const Server* server) {
   const std::uint64_t backup = server->disk.view.backup;
   if (backup == nobody) co_return true;
   const Endpoint to = server->config.servers[backup - 1];
-  const auto reply = co_await call(env, to, patience, server->copy_of_all());
+  const auto reply = co_await call(env, to, backup_timeout, server->copy_of_all());
   if (reply && reply->kind == refused) env.probes.reached("a primary learns that it was deposed");
   co_return reply && reply->kind == copied;
 }
@@ -98,7 +98,7 @@ void adopt(Server& server, const Message& told) {
 Task<void> attend(Env& env, Server* server) {
   for (;;) {
     const Message request(ping, server->config.self, server->ready);
-    const auto told = co_await call(env, server->config.views, patience, request);
+    const auto told = co_await call(env, server->config.views, backup_timeout, request);
     if (told && told->kind == view) adopt(*server, *told);
     if (server->disk.view.primary == server->config.self) {
       const std::uint64_t number = server->disk.view.number;

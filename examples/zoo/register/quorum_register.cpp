@@ -11,7 +11,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr Duration patience = milliseconds(700);
+constexpr Duration replica_timeout = milliseconds(700);
 constexpr Duration slowness = milliseconds(400);  // an answer still arrives in time
 
 enum ReplicaMessage : std::uint64_t {
@@ -46,7 +46,7 @@ struct Votes {
 };
 
 Task<void> ask(Env& env, Endpoint replica, Message request, Votes* votes) {
-  const auto reply = co_await call(env, replica, patience, request);
+  const auto reply = co_await call(env, replica, replica_timeout, request);
   if (reply && reply->kind == known) votes->add(version_in(*reply, 0));
 }
 

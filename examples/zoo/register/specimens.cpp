@@ -20,7 +20,7 @@ using sim::Parameter;
 using sim::Simulation;
 using std::chrono::seconds;
 
-constexpr std::uint16_t port = 7000;
+constexpr std::uint16_t register_port = 7000;
 
 std::vector<HostId> add_hosts(Simulation& sim, std::size_t count) {
   std::vector<HostId> hosts;
@@ -32,7 +32,8 @@ std::vector<HostId> add_hosts(Simulation& sim, std::size_t count) {
 
 std::vector<Endpoint> endpoints(Simulation& sim, const std::vector<HostId>& hosts) {
   std::vector<Endpoint> result;
-  for (const HostId host : hosts) result.emplace_back(sim.world().host_address(host), port);
+  for (const HostId host : hosts)
+    result.emplace_back(sim.world().host_address(host), register_port);
   return result;
 }
 
@@ -59,7 +60,7 @@ void build_primary(Simulation& sim, PrimaryMistake mistake) {
   const auto servers = static_cast<std::uint64_t>(sim.parameters().count("servers"));
   const std::vector<HostId> hosts = add_hosts(sim, servers);
   const HostId views = sim.add_host("views");
-  const Endpoint views_at(sim.world().host_address(views), port);
+  const Endpoint views_at(sim.world().host_address(views), register_port);
   auto* const views_disk = &sim.keep<ViewDisk>();
   sim.add_node(views, "views", [views_at, servers, views_disk](Env& env) {
     return view_service(env, views_at, servers, views_disk);

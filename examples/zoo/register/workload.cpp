@@ -16,7 +16,7 @@ using Model = sim::MapModel<std::int64_t, std::int64_t>;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr Duration patience = seconds(2);
+constexpr Duration operation_timeout = seconds(2);
 constexpr Duration thinks_least = milliseconds(30);
 constexpr Duration thinks_most = milliseconds(300);
 // In the worst case, a client asks every other server before the right one, and a new primary must
@@ -51,7 +51,7 @@ Task<void> client(Env& env, MapClients* all, std::size_t number) {
   for (std::uint64_t count = 1;; ++count) {
     const Message request = draw_request(draws, (number + 1) * puts_most + count);
     const auto id = all->history.call(name, input(request), env.clock.now());
-    const auto reply = co_await call(env, all->servers[server], patience, request);
+    const auto reply = co_await call(env, all->servers[server], operation_timeout, request);
     if (reply && reply->kind == done) {
       all->history.returned(id, output(request, *reply), env.clock.now());
       all->served[number] = true;

@@ -8,8 +8,6 @@
 namespace piccolo::zoo {
 namespace {
 
-using Mistake = StorageMistake;
-
 template <class T>
 std::span<const std::byte> bytes_of(const T& value) noexcept {
   return std::as_bytes(std::span(&value, 1));
@@ -37,7 +35,7 @@ void CounterFiles::apply(const Addition& addition) noexcept {
 Task<Result<void>> CounterFiles::recover() {
   counts_ = Counts();
   Result<void> done = co_await read("snapshot", space_of(counts_));
-  if (done && mistake_ == Mistake::divides_snapshot)
+  if (done && mistake_ == StorageMistake::divides_snapshot)
     done = co_await read("total", space_of(counts_.total));
   if (!done) co_return done;
   Result<File> opened = co_await env_.storage.open("log", OpenMode::create);
@@ -67,11 +65,11 @@ void CounterFiles::replay(const Log& log, std::uint64_t bytes) {
   const std::size_t count = bytes / page - 1;
   // A crash can leave a new snapshot beside the old log.
   std::size_t index = counts_.total - std::min(log.total, counts_.total);
-  if (mistake_ == Mistake::replays_all) index = 0;
+  if (mistake_ == StorageMistake::replays_all) index = 0;
   for (; index < count; ++index) {
     const Addition& addition = log.additions[index];
     const bool is_right = addition.check == check_of(addition, log.total + index);
-    if (!is_right && mistake_ != Mistake::trusts_size) return;
+    if (!is_right && mistake_ != StorageMistake::trusts_size) return;
     apply(addition);
   }
 }
@@ -95,9 +93,9 @@ Task<Result<void>> CounterFiles::count(std::uint64_t client, std::uint64_t numbe
 
 Task<Result<void>> CounterFiles::log(const Addition* addition) {
   const Result<void> written = co_await log_.append(bytes_of(*addition));
-  if (!written || mistake_ == Mistake::answers_early) co_return written;
+  if (!written || mistake_ == StorageMistake::answers_early) co_return written;
   Result<void> synced = co_await log_.sync();
-  while (!synced && mistake_ == Mistake::syncs_again) {
+  while (!synced && mistake_ == StorageMistake::syncs_again) {
     const auto slept = co_await env_.clock.sleep_for(std::chrono::milliseconds(10));
     if (!slept) co_return slept;
     synced = co_await log_.sync();
@@ -110,10 +108,10 @@ Task<Result<void>> CounterFiles::log(const Addition* addition) {
 Task<Result<void>> CounterFiles::write_snapshot() {
   logged_ = additions_max;
   Result<void> done;
-  if (mistake_ == Mistake::removes_first) done = co_await env_.storage.remove("snapshot");
-  if (mistake_ == Mistake::divides_snapshot)
+  if (mistake_ == StorageMistake::removes_first) done = co_await env_.storage.remove("snapshot");
+  if (mistake_ == StorageMistake::divides_snapshot)
     done = co_await replace("total", bytes_of(counts_.total));
-  if (done || mistake_ == Mistake::removes_first)
+  if (done || mistake_ == StorageMistake::removes_first)
     done = co_await replace("snapshot", bytes_of(counts_));
   if (!done) co_return done;
   env_.probes.reached("a new snapshot");
@@ -130,9 +128,10 @@ Task<Result<void>> CounterFiles::replace(std::string path, std::span<const std::
   Result<File> file = co_await env_.storage.open(new_path, OpenMode::create);
   if (!file) co_return failure(file.error());
   Result<void> done = co_await file->write_at(0, content);
-  if (done && mistake_ != Mistake::renames_unsynced) done = co_await file->sync();
+  if (done && mistake_ != StorageMistake::renames_unsynced) done = co_await file->sync();
   if (done) done = co_await env_.storage.rename(new_path, path);
-  if (done && mistake_ != Mistake::forgets_folder) done = co_await env_.storage.sync_folder(".");
+  if (done && mistake_ != StorageMistake::forgets_folder)
+    done = co_await env_.storage.sync_folder(".");
   co_return done;
 }
 

@@ -18,7 +18,7 @@ using sim::Simulation;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr std::uint16_t port = 7000;
+constexpr std::uint16_t storage_port = 7000;
 constexpr Duration retry_pause = milliseconds(100);
 
 struct Tally {
@@ -76,7 +76,7 @@ Task<void> counter_server(Env& env, Tally* tally, StorageMistake mistake) {
 void build(Simulation& sim, StorageMistake mistake) {
   auto* const tally = &sim.keep<Tally>();
   const HostId host = sim.add_host("counter");
-  tally->additions.server = Endpoint(sim.world().host_address(host), port);
+  tally->additions.server = Endpoint(sim.world().host_address(host), storage_port);
   sim.add_node(host, "counter",
                [tally, mistake](Env& env) { return counter_server(env, tally, mistake); });
   add_clients(sim, &tally->additions);
