@@ -14,6 +14,7 @@ target_link_libraries(budget_work PRIVATE piccolo_options bench_work)
 add_subdirectory(planted)
 # The clients of store/measure.
 add_executable(store_load store/load.cpp store/protocols.cpp)
+piccolo_in_pieces(store_load)
 target_include_directories(store_load PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(store_load PRIVATE piccolo_options piccolo_os fmt::fmt OpenSSL::SSL)
 if(TARGET piccolo_zoo)

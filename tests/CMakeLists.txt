@@ -35,6 +35,14 @@ endif()
 piccolo_test_settings(optimised_tests -O1 -Wno-maybe-uninitialized
   "$<$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
 
+# lld links a test program in a sixth of the time of GNU ld. The product and the programs under test keep the default linker.
+add_library(fast_linker INTERFACE)
+find_program(PICCOLO_LLD ld.lld)
+mark_as_advanced(PICCOLO_LLD)
+if(PICCOLO_LLD AND NOT PICCOLO_SANITIZE)
+  target_link_options(fast_linker INTERFACE -fuse-ld=lld)
+endif()
+
 # ctest reports a test as skipped if its program ends with this exit code.
 set(skip_code 4)
 
@@ -86,6 +94,9 @@ function(piccolo_test target)
   endif()
   target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo::os piccolo_test_main)
   target_precompile_headers(${target} REUSE_FROM ${settings})
+  if(NOT folder MATCHES "^(campaign|guards|os)$")  # these test stack traces and replaced symbols, as users' programs have them
+    target_link_libraries(${target} PRIVATE fast_linker)
+  endif()
   set(properties LABELS ${arg_LABELS} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
   if(PICCOLO_SANITIZE)
     if(arg_COST)
@@ -139,10 +150,17 @@ piccolo_add_test_directories(${folders})
 set_property(DIRECTORY PROPERTY LABELS component:examples)  # the tests below
 
 # Helpers of the tests, which take longer to compile than to run.
-foreach(target IN ITEMS piccolo_netns storage_states storage_live store_files store_bare_server wires page_intruder)
+foreach(target IN ITEMS piccolo_netns storage_states storage_live store_files store_bare_server wires page_intruder
+    address_world crashing_world crash_states list_image raft_explore)
   if(TARGET ${target})
     piccolo_optimise_less(${target} RELEASE -Og)
     piccolo_reuse_headers(${target})
+  endif()
+endforeach()
+foreach(target IN ITEMS store_files store_bare_server wires page_intruder crash_states list_image store_real piccolo_no_sync
+    kernel_compare kernel_reference node_cluster checks_world)
+  if(TARGET ${target})
+    target_link_libraries(${target} PRIVATE fast_linker)
   endif()
 endforeach()
 
@@ -172,11 +190,11 @@ if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   function(redis_test sync)
     piccolo_command_test("examples:redis: ${sync}" COMMAND piccolo-run --client ${PROJECT_SOURCE_DIR}/examples/redis/count.sh
       --node "db=redis-server --protected-mode no --appendonly yes --appendfsync ${sync}" --faults power-loss --seeds 1..20
-      --shard none --check none --keep-going ${ARGN})
+      --shard none --check none ${ARGN})
   endfunction()
-  redis_test(everysec EXIT_CODE 1 OUTPUT "failed `lost write`")
+  redis_test(everysec --max-failures 3 EXIT_CODE 1 OUTPUT "failed `lost write`")
   # A power loss can leave zeros at the end of the file, and then Redis does not start.
-  redis_test(always EXIT_CODE 0 3 OUTPUT "all 20 seeds passed|[^0-9][1-6] of 20 seeds FAILED")
+  redis_test(always --keep-going EXIT_CODE 0 3 OUTPUT "all 20 seeds passed|[^0-9][1-6] of 20 seeds FAILED")
 
   function(sqlite_test pragma)
     piccolo_command_test("examples:sqlite: ${pragma}" COMMAND piccolo-run crash-test --max-states 1 --samples 200
@@ -198,7 +216,7 @@ endif()
 
 if(TARGET theatre AND NOT PICCOLO_SANITIZE)
   piccolo_command_test("examples:threads" COMMAND piccolo-run --node "theatre=$<TARGET_FILE:theatre>"
-    --client "/usr/bin/python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --shard none
+    --client "/usr/bin/python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --max-failures 2 --shard none
     EXIT_CODE 1 OUTPUT "aborted .SIGABRT. in Seats::sell")
 endif()
 

@@ -10,32 +10,32 @@
 namespace piccolo::sim {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 
 // The objects as text, and then the error.
 std::string read_all(const std::string& bytes) {
   std::istringstream stream(bytes);
   JsonLines lines(stream, "fix");
   std::string text;
-  for (Json object;; text += object.dump()) {
+  for (OrderedJson object;; text += object.dump()) {
     const auto has_line = lines.next(object);
     if (!has_line) return text + std::to_string(lines.line()) + ": " + has_line.error().what;
     if (!*has_line) return text;
   }
 }
 
-Json random_scalar(Draws& draws) {
-  const Json scalars = {draws.next(), -7, 0.5, "\"[{\\\r\n", "é", true, false, nullptr};
+OrderedJson random_scalar(Draws& draws) {
+  const OrderedJson scalars = {draws.next(), -7, 0.5, "\"[{\\\r\n", "é", true, false, nullptr};
   return scalars[draws.below(scalars.size())];
 }
 
 // An object at depth 0.
-Json random_value(Draws& draws, unsigned depth) {
+OrderedJson random_value(Draws& draws, unsigned depth) {
   if (draws.below(4) < depth) return random_scalar(draws);
   const bool is_object = depth == 0 || draws.below(2) == 0;
-  Json value = is_object ? Json::object() : Json::array();
+  OrderedJson value = is_object ? OrderedJson::object() : OrderedJson::array();
   for (auto left = draws.below(6); left > 0; --left) {
-    Json& place = is_object ? value[std::to_string(draws.below(100))] : value.emplace_back();
+    OrderedJson& place = is_object ? value[std::to_string(draws.below(100))] : value.emplace_back();
     place = random_value(draws, depth + 1);
   }
   return value;

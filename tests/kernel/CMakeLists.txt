@@ -1,6 +1,14 @@
 # The simulated kernel, compared with Linux: see case.hpp.
 file(GLOB cases CONFIGURE_DEPENDS cases/*.cpp)
 add_executable(kernel_cases case.cpp ${cases})
+# Each of these families has its own header of helpers, and their names overlap.
+set(pieces)
+foreach(family IN ITEMS "container|fs_" io_ memory_ net_ process_)
+  set(piece ${cases})
+  list(FILTER piece INCLUDE REGEX "/(${family})[^/]*$")
+  list(APPEND pieces PIECE ${piece})
+endforeach()
+piccolo_in_pieces(kernel_cases ${pieces})
 target_include_directories(kernel_cases PRIVATE .)
 target_link_libraries(kernel_cases PRIVATE piccolo_options Threads::Threads)
 # Cases pass invalid arguments on purpose.

@@ -54,13 +54,6 @@ piccolo_test(net_sim_tests
     window_test.cpp
     world_test.cpp
   LIBRARIES piccolo::core piccolo::net_sim
-  COST 20
-  PIECES
-    PIECE buggify_test.cpp destructor_test.cpp determinism_test.cpp faults/resources_test.cpp
-      faults/stale_handle_test.cpp lab.cpp latency_test.cpp misuse_test.cpp retransmission_test.cpp
-    PIECE faults/counting_test.cpp hystart_test.cpp
-    PIECE faults/every_kind_test.cpp
-    PIECE faults/partition_test.cpp reseed_test.cpp
-    PIECE stream_property_test.cpp)
+  COST 20)
 # For internal classes such as the ring buffer and the clock of a host.
 target_include_directories(net_sim_tests PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/../../net_sim/src)

@@ -155,7 +155,7 @@ TEST_CASE("after a pause longer than the RTO, acknowledgements are not delayed")
 }
 
 // The timestamp that the server echoes in acknowledgements without data.
-class Answers final : public PacketTap {
+class AckTap final : public PacketTap {
  public:
   void packet(const PacketView& packet) noexcept override {
     const bool bare = packet.payload_bytes == 0 && !packet.tcp.flags.syn && !packet.tcp.flags.fin;
@@ -167,7 +167,7 @@ class Answers final : public PacketTap {
 };
 
 TEST_CASE("a delayed acknowledgement echoes the timestamp of the first segment") {
-  Answers answers;
+  AckTap answers;
   Lab lab;
   lab.world.tap_packets(&answers);
   lab.run(lab.server, [](Env& env, Lab* in) -> Task<void> {

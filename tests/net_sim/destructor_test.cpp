@@ -135,7 +135,7 @@ TEST_CASE("a destructor in a killed process may wake another task, which never r
 }
 
 // An observer that notes the operations of the process.
-class Witness final : public Observer {
+class DestructorWitness final : public Observer {
  public:
   void process_ended(ProcessId, bool killed) override {
     events.push_back(killed ? "killed" : "ended");
@@ -150,7 +150,7 @@ class Witness final : public Observer {
 
 TEST_CASE("observers do not see pending operations of a killed process fail") {
   Lab lab;
-  Witness witness;
+  DestructorWitness witness;
   lab.run(lab.server, [](Env& env, Lab* in) -> Task<void> {
     Listener listener = listen_or_throw(env, in->at_server());
     Stream stream = co_await conformance::accept_or_throw(&listener);

@@ -202,10 +202,10 @@ Task<void> raises(bool* flag) {
   co_return;
 }
 
-Task<void> does_nothing() { co_return; }
+Task<void> ends_at_once() { co_return; }
 
 Task<void> polls(const bool* flag) {
-  while (!*flag) co_await does_nothing();
+  while (!*flag) co_await ends_at_once();
 }
 
 Task<void> polls_and_raises(Env& env, bool* flag) {

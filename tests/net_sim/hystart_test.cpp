@@ -3,13 +3,12 @@
 #include "tcp/hystart.hpp"
 
 #include "catch.hpp"
+#include "lab.hpp"
 
 namespace piccolo::test {
 namespace {
 
 using std::chrono::milliseconds;
-
-constexpr TimePoint at(Duration since_start) { return TimePoint(since_start); }
 
 // The acknowledgements of one round at intervals of `spacing`, until one of them ends slow start.
 Duration train_until_enough(Duration spacing, Duration round_trip) {

@@ -59,7 +59,7 @@ TEST_CASE("a latency without spread is constant, whatever its shape") {
   }
 }
 
-std::vector<Duration> nanoseconds(std::initializer_list<int> counts) {
+std::vector<Duration> in_nanoseconds(std::initializer_list<int> counts) {
   std::vector<Duration> all;
   for (const int count : counts) all.emplace_back(count);
   return all;
@@ -68,9 +68,9 @@ std::vector<Duration> nanoseconds(std::initializer_list<int> counts) {
 // These use only integers, so they are equal for every compiler.
 TEST_CASE("known seeds give known latencies") {
   const auto uniform = draws(model(LatencyModel::Shape::uniform), 42, 4);
-  CHECK(uniform == nanoseconds({767409, 243919, 350741, 409771}));
+  CHECK(uniform == in_nanoseconds({767409, 243919, 350741, 409771}));
   const auto tailed = draws(model(LatencyModel::Shape::long_tailed), 42, 4);
-  CHECK(tailed == nanoseconds({100009, 100022, 100006, 100016}));
+  CHECK(tailed == in_nanoseconds({100009, 100022, 100006, 100016}));
 }
 
 TEST_CASE("each direction of a link draws its own latencies") {

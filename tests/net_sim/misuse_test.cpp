@@ -49,8 +49,8 @@ void all_say(const std::vector<InstantFault>& faults, const std::string& expecte
 }
 
 // As numbered by the lab.
-constexpr HostId client = 0;
-constexpr HostId server = 1;
+constexpr HostId client_id = 0;
+constexpr HostId server_id = 1;
 
 constexpr const char* unknown_host = "no such host in this world";
 constexpr const char* unknown_link = "no such host in this world";
@@ -69,22 +69,23 @@ TEST_CASE("every call with an unknown host aborts with its number") {
           unknown_host);
   all_say(
       std::vector<InstantFault>{
-          ClockStep{no_host, seconds(1)}, Hup{client, no_host, HangUp::reset, 1},
-          Hup{no_host, client, HangUp::reset, 1}, RefuseConnect{no_host, client, 1},
-          RefuseConnect{client, no_host, 1}, Swizzle{{no_host}, seconds(1), 1}},
+          ClockStep{no_host, seconds(1)}, Hup{client_id, no_host, HangUp::reset, 1},
+          Hup{no_host, client_id, HangUp::reset, 1}, RefuseConnect{no_host, client_id, 1},
+          RefuseConnect{client_id, no_host, 1}, Swizzle{{no_host}, seconds(1), 1}},
       unknown_host);
   all_say(std::vector<LastingFault>{NameTrouble{
-              .host = client, .what = NameTrouble::What::moved, .moved_to = no_host}},
+              .host = client_id, .what = NameTrouble::What::moved, .moved_to = no_host}},
           "a host that exists");
   all_say(std::vector<LastingFault>{Split{{no_host}}}, "a split names a host that does not exist");
 }
 
 TEST_CASE("a link with an unknown host aborts with its number") {
-  all_say(std::vector<LastingFault>{Cut{client, no_host}, Partition{no_host, client},
-                                    Delay{no_host, client, seconds(1)}, Loss{client, no_host, 1},
-                                    Duplicate{client, no_host, 1},
-                                    Reorder{client, no_host, 1, seconds(1)}, Hold{client, no_host},
-                                    Throttle{client, no_host, 1000}, Clog{no_host}},
+  all_say(std::vector<LastingFault>{Cut{client_id, no_host}, Partition{no_host, client_id},
+                                    Delay{no_host, client_id, seconds(1)},
+                                    Loss{client_id, no_host, 1}, Duplicate{client_id, no_host, 1},
+                                    Reorder{client_id, no_host, 1, seconds(1)},
+                                    Hold{client_id, no_host}, Throttle{client_id, no_host, 1000},
+                                    Clog{no_host}},
           unknown_link);
   all_say(Misuses{[](Lab& in) { in.world.set_link(in.client, no_host, LinkOptions()); }},
           unknown_link);
@@ -104,9 +105,9 @@ TEST_CASE("an unknown process aborts with its number") {
 }
 
 TEST_CASE("a host cannot be cut off from itself, and a group must not be empty") {
-  all_say(std::vector<LastingFault>{Cut{client, client}, Partition{server, server}},
+  all_say(std::vector<LastingFault>{Cut{client_id, client_id}, Partition{server_id, server_id}},
           "a host cannot be cut off from itself");
-  all_say(std::vector<LastingFault>{Split{{client, server}}, Split{}},
+  all_say(std::vector<LastingFault>{Split{{client_id, server_id}}, Split{}},
           "a split needs hosts on both sides");
   all_say(std::vector<LastingFault>{OnlyRing()}, "a ring needs at least four hosts");
 }
@@ -131,28 +132,29 @@ TEST_CASE("a link fault that was never injected cannot be healed") {
 }
 
 TEST_CASE("invalid times and amounts abort with a message") {
-  all_say(std::vector<LastingFault>{Delay{client, server, -seconds(1)}},
+  all_say(std::vector<LastingFault>{Delay{client_id, server_id, -seconds(1)}},
           "a delay cannot be negative");
   all_say(Misuses{[](Lab& in) {
             in.world.inject(Delay{in.client, in.server, Duration::max()}).detach();
             in.world.inject(Delay{in.client, in.server, Duration::max()}).detach();
           }},
           "the sum of all delays is too large");
-  all_say(std::vector<LastingFault>{Reorder{client, server, 1, -seconds(1)}},
+  all_say(std::vector<LastingFault>{Reorder{client_id, server_id, 1, -seconds(1)}},
           "the delay of reordered packets is negative");
-  all_say(std::vector<InstantFault>{Swizzle{{client}, -seconds(1), 1}},
+  all_say(std::vector<InstantFault>{Swizzle{{client_id}, -seconds(1), 1}},
           "a swizzle cannot end before it begins");
-  all_say(std::vector<InstantFault>{RefuseConnect{client, server, 0}},
+  all_say(std::vector<InstantFault>{RefuseConnect{client_id, server_id, 0}},
           "connects are counted from 1");
-  all_say(std::vector<LastingFault>{NameTrouble{server, NameTrouble::What::late, -seconds(1)}},
+  all_say(std::vector<LastingFault>{NameTrouble{server_id, NameTrouble::What::late, -seconds(1)}},
           "before it is looked up");
   all_say(std::vector<LastingFault>{NameTrouble{
-              .host = server, .what = NameTrouble::What::moved, .moved_to = server}},
+              .host = server_id, .what = NameTrouble::What::moved, .moved_to = server_id}},
           "already leads to this host");
-  all_say(std::vector<LastingFault>{Throttle{client, server, 0}}, "cut it instead");
-  all_say(std::vector<LastingFault>{PortTaken{server, 0}}, "port 0 cannot be taken");
-  all_say(std::vector<LastingFault>{ClockDrift{client, 100'001}, ClockDrift{client, INT32_MIN}},
-          "drift by at most 100,000 ppm");
+  all_say(std::vector<LastingFault>{Throttle{client_id, server_id, 0}}, "cut it instead");
+  all_say(std::vector<LastingFault>{PortTaken{server_id, 0}}, "port 0 cannot be taken");
+  all_say(
+      std::vector<LastingFault>{ClockDrift{client_id, 100'001}, ClockDrift{client_id, INT32_MIN}},
+      "drift by at most 100,000 ppm");
 }
 
 TEST_CASE("missing programs and actions and duplicate host names abort with a message") {

@@ -13,9 +13,9 @@ using conformance::connect_or_throw;
 using conformance::read;
 using conformance::write;
 
-constexpr TimePoint moment{milliseconds(50)};
+constexpr TimePoint reseed_moment{milliseconds(50)};
 
-WorldOptions jittery() {
+WorldOptions jittery_links() {
   WorldOptions options;
   options.link.latency.shape = LatencyModel::Shape::uniform;
   options.link.latency.spread = microseconds(400);
@@ -23,22 +23,22 @@ WorldOptions jittery() {
   return options;
 }
 
-struct Story {
+struct ReseededStory {
   Lines before;
   Lines after;
   std::uint64_t hash_before = 0;
   std::uint64_t hash = 0;
-  bool operator==(const Story&) const = default;
+  bool operator==(const ReseededStory&) const = default;
 };
 
 using Programs = std::function<void(Lab&)>;
 
-Story tell(const Programs& programs, const WorldOptions& options,
-           std::optional<std::uint64_t> reseed, std::uint64_t seed = 1) {
+ReseededStory tell_reseeded(const Programs& programs, const WorldOptions& options,
+                            std::optional<std::uint64_t> reseed, std::uint64_t seed = 1) {
   Lab lab(options, seed);
   programs(lab);
-  Story story;
-  lab.world.run_until(moment - Duration(1));
+  ReseededStory story;
+  lab.world.run_until(reseed_moment - Duration(1));
   story.before = lab.diary.lines();
   story.hash_before = lab.world.trace().hash();
   if (reseed) lab.world.reseed(*reseed);
@@ -50,14 +50,14 @@ Story tell(const Programs& programs, const WorldOptions& options,
 }
 
 // Of 20 new seeds, how many change the run after the moment.
-int others(const Programs& programs, const WorldOptions& options = jittery()) {
-  const Story as_it_was = tell(programs, options, std::nullopt);
+int others(const Programs& programs, const WorldOptions& options = jittery_links()) {
+  const ReseededStory as_it_was = tell_reseeded(programs, options, std::nullopt);
   CHECK_FALSE(as_it_was.before.empty());
   CHECK_FALSE(as_it_was.after.empty());
   int different = 0;
   for (std::uint64_t seed = 100; seed < 120; ++seed) {
-    const Story story = tell(programs, options, seed);
-    CHECK(story == tell(programs, options, seed));
+    const ReseededStory story = tell_reseeded(programs, options, seed);
+    CHECK(story == tell_reseeded(programs, options, seed));
     CHECK(story.before == as_it_was.before);
     CHECK(story.hash_before == as_it_was.hash_before);
     if (story.after != as_it_was.after) ++different;
@@ -65,7 +65,7 @@ int others(const Programs& programs, const WorldOptions& options = jittery()) {
   return different;
 }
 
-Task<void> chats(Env& env, Lab* lab) {
+Task<void> chats_across_reseed(Env& env, Lab* lab) {
   Stream stream = co_await connect_or_throw(env, lab->at_server());
   for (int count = 0; count < 20; ++count) {
     co_await write(&stream, "chat");
@@ -78,7 +78,7 @@ Task<void> chats(Env& env, Lab* lab) {
 TEST_CASE("after a reseed, an open stream has other latencies") {
   CHECK(others([](Lab& lab) {
           lab.run(lab.server, [&lab](Env& env) { return echoes(env, &lab); });
-          lab.run(lab.client, [&lab](Env& env) { return chats(env, &lab); });
+          lab.run(lab.client, [&lab](Env& env) { return chats_across_reseed(env, &lab); });
         }) == 20);
 }
 
@@ -98,7 +98,7 @@ int others_by_kernel_of(HostId Lab::* host) {
         tcp.wake_delay_max = milliseconds(1);
         lab.world.set_tcp(lab.*host, tcp);
         lab.run(lab.server, [&lab](Env& env) { return echoes(env, &lab); });
-        lab.run(lab.client, [&lab](Env& env) { return chats(env, &lab); });
+        lab.run(lab.client, [&lab](Env& env) { return chats_across_reseed(env, &lab); });
       },
       WorldOptions());
 }
@@ -150,7 +150,7 @@ TEST_CASE("after a reseed, other ports are selected") {
         }) == 20);
 }
 
-Task<void> draws(Env& env, Lab* lab) {
+Task<void> draws_numbers(Env& env, Lab* lab) {
   Draws held = env.random.stream("held");
   const Random child = env.random.child("child");
   for (int count = 0; count < 10; ++count) {
@@ -163,10 +163,10 @@ Task<void> draws(Env& env, Lab* lab) {
 
 TEST_CASE("after a reseed, programs draw other numbers, even from existing sequences") {
   const Programs programs = [](Lab& lab) {
-    lab.run(lab.client, [&lab](Env& env) { return draws(env, &lab); });
+    lab.run(lab.client, [&lab](Env& env) { return draws_numbers(env, &lab); });
   };
-  const Story as_it_was = tell(programs, jittery(), std::nullopt);
-  const Story other = tell(programs, jittery(), 100);
+  const ReseededStory as_it_was = tell_reseeded(programs, jittery_links(), std::nullopt);
+  const ReseededStory other = tell_reseeded(programs, jittery_links(), 100);
   CHECK(other.before == as_it_was.before);
   REQUIRE(other.after.size() == as_it_was.after.size());
   for (std::size_t line = 0; line < other.after.size(); ++line) {
@@ -174,7 +174,7 @@ TEST_CASE("after a reseed, programs draw other numbers, even from existing seque
   }
 }
 
-Task<void> asks(Env& env, Lab* lab) {
+Task<void> asks_buggify(Env& env, Lab* lab) {
   for (int count = 0; count < 150; ++count) {
     lab->diary.note(env, env.probes.buggify("site") ? "yes" : "no");
     co_await env.clock.sleep_for(milliseconds(1));
@@ -183,35 +183,35 @@ Task<void> asks(Env& env, Lab* lab) {
 
 TEST_CASE("after a reseed, buggify fires at other times") {
   CHECK(others([](Lab& lab) {
-          lab.run(lab.client, [&lab](Env& env) { return asks(env, &lab); });
+          lab.run(lab.client, [&lab](Env& env) { return asks_buggify(env, &lab); });
         }) == 20);
 }
 
 TEST_CASE("a reseed does not change which buggify sites are enabled") {
-  WorldOptions options = jittery();
+  WorldOptions options = jittery_links();
   options.buggify_ppm = 250'000;
   const Programs programs = [](Lab& lab) {
-    lab.run(lab.client, [&lab](Env& env) { return asks(env, &lab); });
+    lab.run(lab.client, [&lab](Env& env) { return asks_buggify(env, &lab); });
   };
   const auto fires = [](const Lines& lines) {
     return std::any_of(lines.begin(), lines.end(),
                        [](const std::string& line) { return line.ends_with("yes"); });
   };
   for (std::uint64_t seed = 1; seed < 20; ++seed) {
-    const Story story = tell(programs, options, 100 + seed, seed);
+    const ReseededStory story = tell_reseeded(programs, options, 100 + seed, seed);
     CHECK(fires(story.before) == fires(story.after));
   }
 }
 
-Task<void> notes_number(Env& env, Lab* lab, int number) {
+Task<void> notes_own_number(Env& env, Lab* lab, int number) {
   lab->diary.note(env, std::to_string(number));
   co_return;
 }
 
-Task<void> spawns_many(Env& env, Lab* lab) {
+Task<void> spawns_many_tasks(Env& env, Lab* lab) {
   for (int count = 0; count < 10; ++count) {
     Scope scope(env.executor);
-    for (int number = 0; number < 6; ++number) scope.spawn(notes_number(env, lab, number));
+    for (int number = 0; number < 6; ++number) scope.spawn(notes_own_number(env, lab, number));
     co_await scope.join();
     co_await env.clock.sleep_for(milliseconds(11));
   }
@@ -219,7 +219,7 @@ Task<void> spawns_many(Env& env, Lab* lab) {
 
 TEST_CASE("after a reseed, ready tasks run in another order") {
   const Programs programs = [](Lab& lab) {
-    lab.run(lab.client, [&lab](Env& env) { return spawns_many(env, &lab); });
+    lab.run(lab.client, [&lab](Env& env) { return spawns_many_tasks(env, &lab); });
   };
   for (const ReadyOrder order : {ReadyOrder::random, ReadyOrder::pct(3)}) {
     WorldOptions options;
@@ -249,13 +249,14 @@ TEST_CASE("after a reseed, simultaneous timers fire in another order") {
 
 TEST_CASE("after a reseed, the run depends only on its state and the new seed") {
   const Programs programs = [](Lab& lab) {
-    lab.run(lab.client, [&lab](Env& env) { return draws(env, &lab); });
+    lab.run(lab.client, [&lab](Env& env) { return draws_numbers(env, &lab); });
   };
-  Lab lab(jittery());
+  Lab lab(jittery_links());
   CHECK(lab.world.seed() == 1);
   lab.world.reseed(7);
   CHECK(lab.world.seed() == 7);
-  CHECK(tell(programs, jittery(), 7).after != tell(programs, jittery(), 8).after);
+  CHECK(tell_reseeded(programs, jittery_links(), 7).after !=
+        tell_reseeded(programs, jittery_links(), 8).after);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 # The programs in the simulations. They have no sanitizer, or one of their own.
 add_executable(posix_subject subject.cpp subject_edges.cpp subject_files.cpp subject_instructions.cpp
   subject_interfaces.cpp subject_locks.cpp subject_options.cpp subject_processes.cpp subject_unix.cpp)
+# Tests look at the stack frames of the first of these two, and at the machine code of the second.
+piccolo_in_pieces(posix_subject PIECE subject.cpp PIECE subject_instructions.cpp)
 add_executable(posix_locks locks.cpp)
 add_executable(posix_sanitized_address sanitized_program.cpp)
 add_executable(posix_sanitized_thread sanitized_program.cpp)
@@ -46,6 +48,7 @@ if(NOT PICCOLO_SANITIZE)
 
   add_executable(node_cluster node_cluster.cpp node_process.cpp store_processes.cpp)
   target_link_libraries(node_cluster PRIVATE piccolo_options piccolo::node_world piccolo::posix)
+  piccolo_in_pieces(node_cluster)
   target_compile_options(node_cluster PRIVATE -O0)
   add_dependencies(node_cluster piccolo)
   foreach(world_and_seeds IN ITEMS "one-thread;15" "three-threads;15" "store;100")
@@ -64,6 +67,7 @@ if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   set(server "web=/usr/bin/python3 -m http.server 80")
   set(client "/usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/get.py")
   piccolo_command_test("posix:piccolo-run" COMMAND piccolo-run --node ${server} --client ${client} --seeds 1..2 --shard none
+    --duration 10s
     EXIT_CODE 0 OUTPUT "all 2 seeds passed")
   set(subject "$<TARGET_FILE:posix_subject>")
   piccolo_command_test("posix:two programs on a host"

@@ -136,7 +136,7 @@ void whole_messages() {
   show("length", messages[1].msg_len);
 }
 
-void copies() {
+void socket_copies() {
   const int file = open("f", O_RDWR | O_CREAT, 0600);
   write(file, "0123456789", 10);
   std::array<int, 2> ends{};
@@ -172,5 +172,5 @@ void socket_options() {
   shared_port();
   packet_info();
   whole_messages();
-  copies();
+  socket_copies();
 }

@@ -6,7 +6,7 @@ target_include_directories(raft_cluster PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 piccolo_in_pieces(raft_cluster)
 
 add_executable(raft_explore raft_explore.cpp)
-target_link_libraries(raft_explore PRIVATE piccolo_options raft_cluster)
+target_link_libraries(raft_explore PRIVATE piccolo_options raft_cluster fmt::fmt)
 
 piccolo_test(raft_tests
   SOURCES catch_up_test.cpp election_test.cpp explore_test.cpp random_test.cpp

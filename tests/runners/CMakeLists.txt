@@ -27,6 +27,7 @@ function(runner name source filter)
     COMMAND plain_runner ${shrink} --emit-test ${name} -o ${emitted}_from_program.cpp
     DEPENDS ${name}_emitter plain_runner VERBATIM)
   add_executable(${name}_emitter)
+  target_link_libraries(${name}_emitter PRIVATE fast_linker)  # no test runs it
   add_executable(${name}_runner ${emitted}_from_test.cpp ${emitted}_from_program.cpp)
   foreach(program IN ITEMS ${name}_runner ${name}_emitter)
     target_link_libraries(${program} PRIVATE ${name}_adapter ${name}_cases runner_world ${ARGN})

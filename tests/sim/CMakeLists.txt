@@ -42,14 +42,7 @@ piccolo_test(sim_tests
     themes_test.cpp
     transactions_test.cpp
   LIBRARIES piccolo::node_world fmt::fmt
-  COST 40
-  PIECES
-    PIECE eventually_test.cpp fault_plan_test.cpp fault_text_test.cpp leaks_test.cpp mistakes_test.cpp
-      reseed_test.cpp shard_test.cpp
-    PIECE core_test.cpp linearizability_docs_test.cpp
-    PIECE aimed_faults_test.cpp default_faults_test.cpp
-    PIECE fault_lines_test.cpp
-    PIECE parameters_test.cpp themes_test.cpp)
+  COST 40)
 # For the internal function that computes how long a link takes for a message.
 target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)
 target_compile_definitions(sim_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -12,8 +12,8 @@
 namespace piccolo::test {
 namespace {
 
-constexpr std::uint16_t port = 9;
-constexpr HostId hosts = 5;
+constexpr std::uint16_t core_port = 9;
+constexpr HostId core_hosts = 5;
 
 // Which hosts received data from each other since the heal.
 struct Heard {
@@ -25,7 +25,7 @@ struct Heard {
 
 Task<void> listens(Env& env, Heard* heard, HostId self) {
   DatagramSocket socket = std::move(
-      env.network.bind_datagram(Endpoint(Address::any(Address::Family::v4), port)).value());
+      env.network.bind_datagram(Endpoint(Address::any(Address::Family::v4), core_port)).value());
   std::array<std::byte, 1> buffer{};
   const std::span<std::byte> space(buffer);
   for (;;) {
@@ -50,11 +50,11 @@ Task<void> speaks(Env& env, HostId self, std::vector<Endpoint> others) {
 Heard& add_talkers(Simulation& sim) {
   sim.options().link = LinkOptions();
   auto& heard = sim.keep<Heard>();
-  for (HostId host = 0; host < hosts; ++host) sim.add_host(fmt::format("n{}", host + 1));
-  for (HostId host = 0; host < hosts; ++host) {
+  for (HostId host = 0; host < core_hosts; ++host) sim.add_host(fmt::format("n{}", host + 1));
+  for (HostId host = 0; host < core_hosts; ++host) {
     std::vector<Endpoint> others;
-    for (HostId other = 0; other < hosts; ++other) {
-      if (other != host) others.emplace_back(sim.world().host_address(other), port);
+    for (HostId other = 0; other < core_hosts; ++other) {
+      if (other != host) others.emplace_back(sim.world().host_address(other), core_port);
     }
     sim.add_node(host, fmt::format("in{}", host + 1),
                  [&heard, host](Env& env) { return listens(env, &heard, host); });
@@ -69,7 +69,7 @@ Heard& add_talkers(Simulation& sim) {
 }
 
 bool all_talk(const Simulation& sim, const Heard& heard, bool core_alone) {
-  for (HostId a = 0; a < hosts; ++a) {
+  for (HostId a = 0; a < core_hosts; ++a) {
     for (HostId b = 0; b < a; ++b) {
       const bool asked = !core_alone || (sim.in_core(a) && sim.in_core(b));
       if (asked && !heard.talk(a, b)) return false;
@@ -80,8 +80,8 @@ bool all_talk(const Simulation& sim, const Heard& heard, bool core_alone) {
 
 // Names a host outside of the core that still communicates with the core.
 std::string healed_nevertheless(const Simulation& sim, const Heard& heard) {
-  for (HostId a = 0; a < hosts; ++a) {
-    for (HostId b = 0; b < hosts; ++b) {
+  for (HostId a = 0; a < core_hosts; ++a) {
+    for (HostId b = 0; b < core_hosts; ++b) {
       if (sim.in_core(a) && !sim.in_core(b) && heard.talk(a, b)) return fmt::format("n{}", b + 1);
     }
   }
@@ -90,7 +90,7 @@ std::string healed_nevertheless(const Simulation& sim, const Heard& heard) {
 
 std::size_t core_size(const Simulation& sim) {
   std::size_t size = 0;
-  for (HostId host = 0; host < hosts; ++host) size += sim.in_core(host) ? 1U : 0U;
+  for (HostId host = 0; host < core_hosts; ++host) size += sim.in_core(host) ? 1U : 0U;
   return size;
 }
 
@@ -159,12 +159,12 @@ TEST_CASE("half of the runs heal only a core, if the world declares one") {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) cores += toy.verdict(seed) == "passed" ? 0 : 1;
   CHECK(cores > 35);
   CHECK(cores < 65);
-  for (const std::size_t hosts_min : {std::size_t{0}, std::size_t{hosts}}) {
+  for (const std::size_t hosts_min : {std::size_t{0}, std::size_t{core_hosts}}) {
     std::vector<std::size_t> sizes;
     Toy none = core_world(hosts_min, false, &sizes);
     none.scenario.heal = sim::Heal::core;
     CHECK(none.verdict() == "passed");
-    CHECK(sizes == std::vector<std::size_t>{hosts});
+    CHECK(sizes == std::vector<std::size_t>{core_hosts});
   }
 }
 
@@ -174,7 +174,7 @@ TEST_CASE("every host is inside the core in some runs and outside in others") {
     add_talkers(sim);
     sim.core_of(1);
     sim.at_heal([&] {
-      for (HostId host = 0; host < hosts; ++host) in_core[host] += sim.in_core(host) ? 1 : 0;
+      for (HostId host = 0; host < core_hosts; ++host) in_core[host] += sim.in_core(host) ? 1 : 0;
     });
   });
   toy.scenario.heal = sim::Heal::core;

@@ -18,10 +18,10 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr std::uint16_t port = 9;
-constexpr std::uint32_t hosts = 4;
+constexpr std::uint16_t line_port = 9;
+constexpr std::uint32_t line_hosts = 4;
 
-Endpoint any(std::uint16_t at) { return Endpoint(Address::any(Address::Family::v4), at); }
+Endpoint any_address(std::uint16_t at) { return Endpoint(Address::any(Address::Family::v4), at); }
 
 // Arrival times of all datagrams. Any effect of a link changes them.
 struct Postbox {
@@ -29,7 +29,7 @@ struct Postbox {
 };
 
 Task<void> collects(Env& env, Postbox* box, HostId self, std::uint8_t second) {
-  DatagramSocket socket = std::move(env.network.bind_datagram(any(port)).value());
+  DatagramSocket socket = std::move(env.network.bind_datagram(any_address(line_port)).value());
   std::array<std::byte, 2> buffer{};
   const std::span<std::byte> space(buffer);
   for (;;) {
@@ -42,8 +42,8 @@ Task<void> collects(Env& env, Postbox* box, HostId self, std::uint8_t second) {
 }
 
 // Sends to all other hosts once a second.
-Task<void> sends(Env& env, HostId self, std::vector<Endpoint> to) {
-  DatagramSocket socket = std::move(env.network.bind_datagram(any(0)).value());
+Task<void> sends_to_all(Env& env, HostId self, std::vector<Endpoint> to) {
+  DatagramSocket socket = std::move(env.network.bind_datagram(any_address(0)).value());
   for (std::uint8_t second = 1; second <= 6; ++second) {
     co_await env.clock.sleep_until(TimePoint(seconds(second)));
     const std::array<std::byte, 2> bytes{static_cast<std::byte>(self),
@@ -54,16 +54,16 @@ Task<void> sends(Env& env, HostId self, std::vector<Endpoint> to) {
 }
 
 void populate(World& world, Postbox& box, std::uint8_t second) {
-  for (HostId host = 0; host < hosts; ++host) world.add_host(fmt::format("n{}", host + 1));
-  for (HostId host = 0; host < hosts; ++host) {
+  for (HostId host = 0; host < line_hosts; ++host) world.add_host(fmt::format("n{}", host + 1));
+  for (HostId host = 0; host < line_hosts; ++host) {
     std::vector<Endpoint> others;
-    for (HostId other = 0; other < hosts; ++other) {
-      if (other != host) others.emplace_back(world.host_address(other), port);
+    for (HostId other = 0; other < line_hosts; ++other) {
+      if (other != host) others.emplace_back(world.host_address(other), line_port);
     }
     world.start(world.add_process(
         host, "in", [&box, host, second](Env& env) { return collects(env, &box, host, second); }));
-    world.start(world.add_process(host, "out",
-                                  [host, others](Env& env) { return sends(env, host, others); }));
+    world.start(world.add_process(
+        host, "out", [host, others](Env& env) { return sends_to_all(env, host, others); }));
   }
 }
 
@@ -99,7 +99,7 @@ struct Line {
 };
 
 // The fault lasts from 1.5 s to 3.5 s.
-constexpr std::array lines{
+constexpr std::array line_samples{
     Line{"1.5s cut n1 -> n2 for 2s", "12"},
     Line{"1.5s cut n2 -> n1 for 2s", "21"},
     Line{"1.5s partition n1 <-> n2 for 2s", "12 21"},
@@ -122,7 +122,7 @@ constexpr std::array lines{
 }  // namespace
 
 TEST_CASE("a line about a link affects only its directions and ends") {
-  for (const Line& each : lines) {
+  for (const Line& each : line_samples) {
     INFO(each.line);
     CHECK(directions(each.line, 1) == "");
     CHECK(directions(each.line, 3) == each.directions);
@@ -135,7 +135,7 @@ TEST_CASE("every line about a link is tested in both directions") {
        {FaultKind::partition, FaultKind::delay, FaultKind::loss, FaultKind::duplicate,
         FaultKind::reorder, FaultKind::hold, FaultKind::throttle}) {
     std::array<bool, 8> tried{};
-    for (const Line& each : lines) {
+    for (const Line& each : line_samples) {
       World world(1, WorldOptions());
       Postbox box;
       populate(world, box, 0);
@@ -157,7 +157,7 @@ TEST_CASE("a swizzle isolates each of its hosts, and ends in time") {
 namespace {
 
 // Looks up n2 after this number of seconds.
-Task<void> looks_up(Env& env, int second, std::string* found) {
+Task<void> looks_up_at(Env& env, int second, std::string* found) {
   co_await env.clock.sleep_until(TimePoint(seconds(second)));
   const auto answer = co_await env.network.resolve("n2", 80);
   const Duration took = env.clock.now() - TimePoint(seconds(second));
@@ -172,7 +172,7 @@ std::vector<std::string> lookups(const std::string& line) {
   for (int second = 1; second <= 5; ++second) {
     std::string* const into = &found[static_cast<std::size_t>(second - 1)];
     world.start(world.add_process(
-        0, "asks", [second, into](Env& env) { return looks_up(env, second, into); }));
+        0, "asks", [second, into](Env& env) { return looks_up_at(env, second, into); }));
   }
   const FaultScene scene = FaultScene::of(world, seconds(30));
   FaultSchedule schedule(world, {parse_fault(line, scene).value()}, scene, nullptr);
@@ -232,7 +232,7 @@ TEST_CASE("every listed form of a fault takes effect in a cluster that passes") 
 namespace {
 
 Task<void> holds_streams(Env& env) {
-  Listener listener = std::move(env.network.listen(any(80)).value());
+  Listener listener = std::move(env.network.listen(any_address(80)).value());
   std::vector<Stream> streams;
   for (;;) {
     auto stream = co_await listener.accept();
@@ -278,7 +278,7 @@ namespace {
 Task<void> listens_each_second(Env& env, std::vector<std::string>* outcomes) {
   for (int second = 1; second <= 5; ++second) {
     co_await env.clock.sleep_until(TimePoint(seconds(second)));
-    const auto listener = env.network.listen(any(80));
+    const auto listener = env.network.listen(any_address(80));
     outcomes->push_back(listener ? "ok" : error_name(listener.error()));
   }
 }

@@ -44,7 +44,7 @@ FaultScene scene_of(std::uint32_t nodes, Duration duration, std::uint32_t per_ho
   return scene;
 }
 
-FaultSet only(FaultKind kind) {
+FaultSet only_kind(FaultKind kind) {
   FaultSet set;
   set.add(kind);
   return set;
@@ -86,7 +86,7 @@ constexpr std::uint64_t seeds_alone = sanitized ? 12 : 60;
 
 FaultCount counted_alone(FaultKind kind, const NodeParts& parts) {
   Cluster cluster(parts);
-  cluster.scenario.faults = only(kind);
+  cluster.scenario.faults = only_kind(kind);
   // Healing only a core would add faults.
   cluster.scenario.heal = sim::Heal::all;
   const sim::CampaignResult result = cluster.run_all({1, seeds_alone});
@@ -212,7 +212,7 @@ TEST_CASE("the intensity of a kind of fault varies between seeds by a factor of 
     std::vector<std::size_t> counts;
     std::vector<Duration> longest;  // of seeds with ten or more faults
     for (std::uint64_t seed = 1; seed <= 600; ++seed) {
-      const FaultPlan plan = draw_fault_plan(scene, only(kind), seed, with_swarm());
+      const FaultPlan plan = draw_fault_plan(scene, only_kind(kind), seed, with_swarm());
       if (plan.empty()) continue;
       counts.push_back(plan.size());
       if (plan.size() < 10) continue;
@@ -268,7 +268,8 @@ TEST_CASE("faults begin within the time window of their kind") {
     KindProfile& window = profile.of(kind);
     window.from = milliseconds(*rc::gen::inRange(0, 40'000));
     window.until = window.from + Duration(*rc::gen::element(1, 1000, 2'000'000'000));
-    const FaultPlan plan = draw_fault_plan(scene_of(5, seconds(30)), only(kind), seed, profile);
+    const FaultPlan plan =
+        draw_fault_plan(scene_of(5, seconds(30)), only_kind(kind), seed, profile);
     for (const Fault& fault : plan) {
       RC_ASSERT(fault.at >= window.from);
       RC_ASSERT(fault.at < window.until);
@@ -290,7 +291,7 @@ TEST_CASE("a configured rate applies to every seed that has the kind of fault") 
     profile.of(kind).rate = FaultRate{count, per};
     profile.of(kind).from = seconds(*rc::gen::inRange(0, 30));
     profile.of(kind).until = seconds(*rc::gen::inRange(31, 60));
-    const auto drawn = draw_fault_plan(scene, only(kind), seed, profile).size();
+    const auto drawn = draw_fault_plan(scene, only_kind(kind), seed, profile).size();
     const auto length = profile.of(kind).until - profile.of(kind).from;
     const auto whole = static_cast<std::size_t>(count * length.count() / Duration(per).count());
     if (profile.swarm && drawn == 0) return;
@@ -307,7 +308,7 @@ TEST_CASE("a rate below one fault per run is correct on average") {
     profile.swarm = swarm;
     std::size_t faults = 0;
     for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
-      faults += draw_fault_plan(scene, only(FaultKind::crash), seed, profile).size();
+      faults += draw_fault_plan(scene, only_kind(FaultKind::crash), seed, profile).size();
     }
     // The expected value is 500. With swarm, only two fifths of the seeds have this kind.
     const std::size_t expected = swarm ? 200 : 500;

@@ -14,7 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-std::string wrong(const std::string& line, std::uint32_t nodes = 5) {
+std::string fault_error(const std::string& line, std::uint32_t nodes = 5) {
   const auto fault = parse_fault(line, listed_scene(nodes));
   return fault ? "" : fault.error();
 }
@@ -165,7 +165,7 @@ TEST_CASE("every combination of conditions on packets can be printed and parsed"
 
 TEST_CASE("a selector that no packet can meet is refused with its fix") {
   const auto of = [](const std::string& selector) {
-    return wrong("1s drop " + selector + " packets n1 -> n2 for 1s");
+    return fault_error("1s drop " + selector + " packets n1 -> n2 for 1s");
   };
   CHECK(says(of("sctp"), "`sctp` does not select packets; use `all`, or some of tcp, udp"));
   CHECK(says(of("udp,"), "does not select packets"));
@@ -176,9 +176,9 @@ TEST_CASE("a selector that no packet can meet is refused with its fix") {
   CHECK(says(of("size>100,size<101"), "no packet has a size within these limits"));
   CHECK(says(of("idle>5"), "`5` is not a time"));
   CHECK(says(of("icmp,port=1"), "ICMP has no ports"));
-  CHECK(says(wrong("1s reset the sender of udp packets n1 -> n2 for 1s"), "only TCP"));
-  CHECK(says(wrong("1s forget size>9 connections n1 <-> n2"), "a connection has no size"));
-  CHECK(says(wrong("1s drop udp n1 -> n2 for 1s"),
+  CHECK(says(fault_error("1s reset the sender of udp packets n1 -> n2 for 1s"), "only TCP"));
+  CHECK(says(fault_error("1s forget size>9 connections n1 <-> n2"), "a connection has no size"));
+  CHECK(says(fault_error("1s drop udp n1 -> n2 for 1s"),
              "use `drop SELECTOR packets HOST -> HOST for TIME`"));
 }
 
@@ -238,58 +238,61 @@ TEST_CASE("the name of a node can stand for its host") {
 }
 
 TEST_CASE("an invalid line suggests the most similar form") {
-  CHECK(says(wrong("2s isolat n2 for 3s"), "use `isolate HOST for TIME`"));
-  CHECK(says(wrong("2s isolate n2"), "use `isolate HOST for TIME`"));
-  CHECK(says(wrong("2s pauze n2 for 3s"), "use `pause NODE for TIME`"));
-  CHECK(says(wrong("2s hold n1 -> n2"), "use `hold HOST -> HOST for TIME`"));
-  CHECK(says(wrong("2s lose 20 n1 <-> n2 for 3s"), "use `lose N% HOST <-> HOST for TIME`"));
-  CHECK(says(wrong("2s xyzzy"), "is not a fault; use one such as"));
-  CHECK(says(wrong("2s"), "missing fault"));
-  CHECK(says(wrong(""), "missing fault"));
+  CHECK(says(fault_error("2s isolat n2 for 3s"), "use `isolate HOST for TIME`"));
+  CHECK(says(fault_error("2s isolate n2"), "use `isolate HOST for TIME`"));
+  CHECK(says(fault_error("2s pauze n2 for 3s"), "use `pause NODE for TIME`"));
+  CHECK(says(fault_error("2s hold n1 -> n2"), "use `hold HOST -> HOST for TIME`"));
+  CHECK(says(fault_error("2s lose 20 n1 <-> n2 for 3s"), "use `lose N% HOST <-> HOST for TIME`"));
+  CHECK(says(fault_error("2s xyzzy"), "is not a fault; use one such as"));
+  CHECK(says(fault_error("2s"), "missing fault"));
+  CHECK(says(fault_error(""), "missing fault"));
 }
 
 TEST_CASE("an unknown name suggests a similar one") {
-  CHECK(says(wrong("2s isolate n9 for 3s"), "there is no host `n9`; did you mean `n1`?"));
-  CHECK(says(wrong("2s pause m3 for 3s"), "there is no node `m3`"));
-  CHECK(says(wrong("2s split n1,,n2 from the others for 3s"), "there is no host ``"));
+  CHECK(says(fault_error("2s isolate n9 for 3s"), "there is no host `n9`; did you mean `n1`?"));
+  CHECK(says(fault_error("2s pause m3 for 3s"), "there is no node `m3`"));
+  CHECK(says(fault_error("2s split n1,,n2 from the others for 3s"), "there is no host ``"));
 }
 
 TEST_CASE("invalid times are refused") {
-  CHECK(says(wrong("-2s isolate n1 for 3s"), "`-2s` is negative"));
-  CHECK(says(wrong("2s isolate n1 for -3s"), "`-3s` is negative"));
-  CHECK(says(wrong("2s delay n1 -> n2 by -1s for 3s"), "`-1s` is negative"));
-  CHECK(says(wrong("x isolate n1 for 3s"), "must begin with its time: `x` is not a time"));
-  CHECK(says(wrong("2s isolate n1 for 9999999999h"), "292 years"));
-  CHECK(says(wrong("9999999999h isolate n1 for 1s"), "292 years"));
-  CHECK(says(wrong("2s isolate n1 for 0s"), "has no effect"));
-  CHECK(says(wrong("6s step the wall clock of n1 by 0s"), "has no effect"));
-  CHECK(says(wrong("6s step the wall clock of n1 by --3s"), "negative"));
+  CHECK(says(fault_error("-2s isolate n1 for 3s"), "`-2s` is negative"));
+  CHECK(says(fault_error("2s isolate n1 for -3s"), "`-3s` is negative"));
+  CHECK(says(fault_error("2s delay n1 -> n2 by -1s for 3s"), "`-1s` is negative"));
+  CHECK(says(fault_error("x isolate n1 for 3s"), "must begin with its time: `x` is not a time"));
+  CHECK(says(fault_error("2s isolate n1 for 9999999999h"), "292 years"));
+  CHECK(says(fault_error("9999999999h isolate n1 for 1s"), "292 years"));
+  CHECK(says(fault_error("2s isolate n1 for 0s"), "has no effect"));
+  CHECK(says(fault_error("6s step the wall clock of n1 by 0s"), "has no effect"));
+  CHECK(says(fault_error("6s step the wall clock of n1 by --3s"), "negative"));
 }
 
 TEST_CASE("a fault that ends after the run is refused") {
-  CHECK(says(wrong("29s isolate n1 for 2s"), "use at most 1s for a fault at 29s"));
-  CHECK(says(wrong("29s isolate n1 for 2562047h"), "use at most 1s for a fault at 29s"));
-  CHECK(says(wrong("30s isolate n1 for 1s"), "use a time before 30s"));
-  CHECK(says(wrong("2562047h step the wall clock of n1 by -3s"), "use a time before 30s"));
-  CHECK(wrong("29s isolate n1 for 1s") == "");
+  CHECK(says(fault_error("29s isolate n1 for 2s"), "use at most 1s for a fault at 29s"));
+  CHECK(says(fault_error("29s isolate n1 for 2562047h"), "use at most 1s for a fault at 29s"));
+  CHECK(says(fault_error("30s isolate n1 for 1s"), "use a time before 30s"));
+  CHECK(says(fault_error("2562047h step the wall clock of n1 by -3s"), "use a time before 30s"));
+  CHECK(fault_error("29s isolate n1 for 1s") == "");
 }
 
 TEST_CASE("amounts out of range are refused") {
-  CHECK(says(wrong("5s lose 0% n1 <-> n2 for 2s"), "such as 20%"));
-  CHECK(says(wrong("5s lose 100.0001% n1 <-> n2 for 2s"), "such as 20%"));
-  CHECK(says(wrong("5s lose 1.00001% n1 <-> n2 for 2s"), "such as 20%"));
-  CHECK(says(wrong("5s lose .5% n1 <-> n2 for 2s"), "such as 20%"));
-  CHECK(says(wrong("5s lose 1.% n1 <-> n2 for 2s"), "such as 20%"));
-  CHECK(says(wrong("5s lose -1% n1 <-> n2 for 2s"), "such as 20%"));
-  CHECK(says(wrong("6s drift the clock of n1 by 100001ppm for 4s"), "-100000ppm to 100000ppm"));
-  CHECK(says(wrong("6s drift the clock of n1 by -100001ppm for 4s"), "-100000ppm to 100000ppm"));
-  CHECK(says(wrong("6s drift the clock of n1 by 0ppm for 4s"), "has no effect"));
-  CHECK(says(wrong("6s drift the clock of n1 by 1e3ppm for 4s"), "such as 20000ppm"));
-  CHECK(says(wrong("7s take port 0 of n1 for 1s"), "1 to 65535"));
-  CHECK(says(wrong("7s take port 65536 of n1 for 1s"), "1 to 65535"));
-  CHECK(says(wrong("5s throttle n1 -> n2 to 0B/s for 2s"), "such as 5000B/s"));
-  CHECK(says(wrong("5s throttle n1 -> n2 to 99999999999999999999B/s for 2s"), "such as 5000B/s"));
-  CHECK(says(wrong("5s swizzle n1 for 2s #-1"), "an integer"));
+  CHECK(says(fault_error("5s lose 0% n1 <-> n2 for 2s"), "such as 20%"));
+  CHECK(says(fault_error("5s lose 100.0001% n1 <-> n2 for 2s"), "such as 20%"));
+  CHECK(says(fault_error("5s lose 1.00001% n1 <-> n2 for 2s"), "such as 20%"));
+  CHECK(says(fault_error("5s lose .5% n1 <-> n2 for 2s"), "such as 20%"));
+  CHECK(says(fault_error("5s lose 1.% n1 <-> n2 for 2s"), "such as 20%"));
+  CHECK(says(fault_error("5s lose -1% n1 <-> n2 for 2s"), "such as 20%"));
+  CHECK(
+      says(fault_error("6s drift the clock of n1 by 100001ppm for 4s"), "-100000ppm to 100000ppm"));
+  CHECK(says(fault_error("6s drift the clock of n1 by -100001ppm for 4s"),
+             "-100000ppm to 100000ppm"));
+  CHECK(says(fault_error("6s drift the clock of n1 by 0ppm for 4s"), "has no effect"));
+  CHECK(says(fault_error("6s drift the clock of n1 by 1e3ppm for 4s"), "such as 20000ppm"));
+  CHECK(says(fault_error("7s take port 0 of n1 for 1s"), "1 to 65535"));
+  CHECK(says(fault_error("7s take port 65536 of n1 for 1s"), "1 to 65535"));
+  CHECK(says(fault_error("5s throttle n1 -> n2 to 0B/s for 2s"), "such as 5000B/s"));
+  CHECK(says(fault_error("5s throttle n1 -> n2 to 99999999999999999999B/s for 2s"),
+             "such as 5000B/s"));
+  CHECK(says(fault_error("5s swizzle n1 for 2s #-1"), "an integer"));
 }
 
 TEST_CASE("delays must be positive and at most an hour") {
@@ -298,7 +301,7 @@ TEST_CASE("delays must be positive and at most an hour") {
         "5s reorder 10% n1 -> n2 by up to {} for 2s", "5s name n1 is answered {} late for 2s"}) {
     const auto with = [&](std::string_view time) {
       std::string text = line;
-      return wrong(text.replace(text.find("{}"), 2, time));
+      return fault_error(text.replace(text.find("{}"), 2, time));
     };
     CHECK(says(with("0s"), "has no effect"));
     CHECK(says(with("3600.000000001s"), "is more than 3600s"));
@@ -309,14 +312,14 @@ TEST_CASE("delays must be positive and at most an hour") {
 }
 
 TEST_CASE("impossible topologies are refused") {
-  CHECK(says(wrong("2s cut n1 -> n1 for 1s"), "names n1 twice"));
-  CHECK(says(wrong("2s hold n2 <-> n2 for 1s"), "names n2 twice"));
-  CHECK(says(wrong("2s name n2 leads to n2 for 1s"), "names n2 twice"));
-  CHECK(says(wrong("2s swizzle n1,n2,n1 for 1s #1"), "names n1 twice"));
-  CHECK(says(wrong("2s leave only a ring for 1s", 3), "a ring needs at least 4 hosts"));
-  CHECK(says(wrong("2s split n1,n2,n3 from the others for 1s", 3), "hosts on both sides"));
-  CHECK(says(wrong("2s split n1 from the others for 1s", 1), "needs 2 hosts"));
-  CHECK(wrong("2s leave only a ring for 1s", 4) == "");
+  CHECK(says(fault_error("2s cut n1 -> n1 for 1s"), "names n1 twice"));
+  CHECK(says(fault_error("2s hold n2 <-> n2 for 1s"), "names n2 twice"));
+  CHECK(says(fault_error("2s name n2 leads to n2 for 1s"), "names n2 twice"));
+  CHECK(says(fault_error("2s swizzle n1,n2,n1 for 1s #1"), "names n1 twice"));
+  CHECK(says(fault_error("2s leave only a ring for 1s", 3), "a ring needs at least 4 hosts"));
+  CHECK(says(fault_error("2s split n1,n2,n3 from the others for 1s", 3), "hosts on both sides"));
+  CHECK(says(fault_error("2s split n1 from the others for 1s", 1), "needs 2 hosts"));
+  CHECK(fault_error("2s leave only a ring for 1s", 4) == "");
 }
 
 TEST_CASE("contradictory faults are refused with both places") {

@@ -12,15 +12,15 @@ namespace {
 using sim::Reseed;
 
 // The part of the run before a moment.
-struct Seen {
+struct SeenDraws {
   std::uint64_t hash = 0;  // of the trace at that time
   std::vector<std::string> before;
   std::vector<std::string> after;
   std::uint64_t final_hash = 0;
 };
 
-Seen run_cluster(std::uint64_t seed, Duration moment, const std::optional<Reseed>& reseed) {
-  Seen seen;
+SeenDraws run_cluster(std::uint64_t seed, Duration moment, const std::optional<Reseed>& reseed) {
+  SeenDraws seen;
   sim::WorldDescription world = sim::cluster_world();
   world.build = [&seen, moment, build = world.build](Simulation& sim) {
     build(sim);
@@ -44,8 +44,8 @@ TEST_CASE("a reseed does not change the run before its moment") {
     // One moment during the faults, and one after them.
     for (const Duration moment :
          {Duration(milliseconds(1)), Duration(milliseconds(3700)), Duration(milliseconds(8050))}) {
-      const Seen as_it_was = run_cluster(seed, moment, std::nullopt);
-      const Seen other = run_cluster(seed, moment, Reseed{moment, 1000 + seed});
+      const SeenDraws as_it_was = run_cluster(seed, moment, std::nullopt);
+      const SeenDraws other = run_cluster(seed, moment, Reseed{moment, 1000 + seed});
       REQUIRE(as_it_was.hash != 0);
       CHECK(other.hash == as_it_was.hash);
       CHECK(other.before == as_it_was.before);
@@ -59,7 +59,7 @@ TEST_CASE("a reseed does not change the run before its moment") {
 
 TEST_CASE("a reseeded run is reproducible and depends on the new seed") {
   const Duration moment = seconds(2);
-  const Seen once = run_cluster(3, moment, Reseed{moment, 5});
+  const SeenDraws once = run_cluster(3, moment, Reseed{moment, 5});
   CHECK(run_cluster(3, moment, Reseed{moment, 5}).final_hash == once.final_hash);
   CHECK(run_cluster(3, moment, Reseed{moment, 6}).final_hash != once.final_hash);
 }

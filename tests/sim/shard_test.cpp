@@ -72,7 +72,7 @@ TEST_CASE("shards work with ranges at the limits of 64 bits") {
 namespace {
 
 // Most seeds pass, and the others fail in two ways.
-Toy fickle() {
+Toy fickle_toy() {
   return Toy([](Simulation& sim) {
     add_ticker(sim);
     const auto draw = sim.random().stream("fate").below(9);
@@ -96,7 +96,7 @@ std::string text_of(const sim::RunTotals& totals) {
 }  // namespace
 
 TEST_CASE("the totals of all shards add up to those of the whole campaign") {
-  const Toy toy = fickle();
+  const Toy toy = fickle_toy();
   sim::CampaignOptions options;
   options.seeds = {17, 96};
   const auto whole = sim::run_campaign(toy.world, toy.scenario, options);
@@ -117,7 +117,7 @@ TEST_CASE("the totals of all shards add up to those of the whole campaign") {
 }
 
 TEST_CASE("a fingerprint depends on the seeds and their results") {
-  const Toy toy = fickle();
+  const Toy toy = fickle_toy();
   std::set<std::uint64_t> fingerprints;
   for (const SeedRange range : {SeedRange{1, 10}, SeedRange{1, 9}, SeedRange{2, 10}}) {
     sim::CampaignOptions options;

@@ -1,5 +1,6 @@
 # Workloads, and the states that the simulated disk has after a power loss.
 add_library(storage_states STATIC simulated_states.cpp workload.cpp)
+piccolo_in_pieces(storage_states)
 target_compile_definitions(storage_states PUBLIC PICCOLO_TEST_FILES="${CMAKE_CURRENT_SOURCE_DIR}")
 target_include_directories(storage_states PUBLIC . PRIVATE ..)
 target_link_libraries(storage_states PUBLIC piccolo::core PRIVATE piccolo::net_sim piccolo_options)
@@ -17,12 +18,7 @@ piccolo_test(storage_tests
     record_log_damage_test.cpp
     record_log_progress_test.cpp
     record_log_test.cpp
-  LIBRARIES piccolo::core piccolo::net_real piccolo::net_sim storage_states
-  PIECES
-    PIECE file_system_test.cpp record_log_crash_test.cpp record_log_progress_test.cpp
-    PIECE disk_fault_test.cpp
-    PIECE record_log_test.cpp
-    PIECE atomic_file_crash_test.cpp atomic_file_test.cpp)
+  LIBRARIES piccolo::core piccolo::net_real piccolo::net_sim storage_states)
 
 if(NOT PICCOLO_SANITIZE)  # these tests take a minute, most of it in the kernel
   add_subdirectory(live)

@@ -12,7 +12,9 @@
 namespace piccolo {
 namespace {
 
-std::span<const std::byte> bytes(std::string_view text) { return std::as_bytes(std::span(text)); }
+std::span<const std::byte> bytes_of_text(std::string_view text) {
+  return std::as_bytes(std::span(text));
+}
 
 Task<std::string> content(AtomicFile* file) {
   const Result<std::vector<std::byte>> found = co_await file->read();
@@ -28,7 +30,7 @@ Task<void> replaces(Env& env) {
   std::string got = co_await content(&file);
   CHECK(got == "no_such_file_or_directory");
   for (const std::string text : {"first", "", "third"}) {
-    const Result<void> written = co_await file.write(bytes(text));
+    const Result<void> written = co_await file.write(bytes_of_text(text));
     CHECK(outcome(written) == "ok");
     got = co_await content(&file);
     CHECK(got == text);
@@ -38,7 +40,7 @@ Task<void> replaces(Env& env) {
 TEST_CASE("an atomic file has the content that was written last") { run_in_either_world(replaces); }
 
 Task<void> write_into(AtomicFile* file, std::string text, std::string* result) {
-  const Result<void> written = co_await file->write(bytes(text));
+  const Result<void> written = co_await file->write(bytes_of_text(text));
   *result = outcome(written);
 }
 
@@ -62,8 +64,8 @@ Task<void> cancels_writes(Env& env) {
   const std::string new_text(100'000, 'b');
   for (int i = 0; i < 20; ++i) {
     const Duration patience = std::chrono::microseconds(40 * i);
-    co_await with_timeout(env.clock, patience, file.write(bytes(old_text)));
-    const Result<void> written = co_await file.write(bytes(new_text));
+    co_await with_timeout(env.clock, patience, file.write(bytes_of_text(old_text)));
+    const Result<void> written = co_await file.write(bytes_of_text(new_text));
     CHECK(outcome(written) == "ok");
     const std::string got = co_await content(&file);
     CHECK((got == new_text));
@@ -77,11 +79,11 @@ TEST_CASE("a canceled write of an atomic file does not disturb the next one") {
 // Changes one byte of the file, or cuts it off there.
 Task<std::string> content_after_damage(Env& env, std::uint64_t offset, bool cut) {
   AtomicFile atomic(env.storage, "file");
-  co_await atomic.write(bytes("text"));
+  co_await atomic.write(bytes_of_text("text"));
   Result<File> file = co_await env.storage.open("file", OpenMode::write);
   Result<void> damaged;
   if (cut) damaged = co_await file->truncate(offset);
-  if (!cut) damaged = co_await file->write_at(offset, bytes("~"));
+  if (!cut) damaged = co_await file->write_at(offset, bytes_of_text("~"));
   co_return co_await content(&atomic);
 }
 

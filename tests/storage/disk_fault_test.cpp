@@ -16,7 +16,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-std::string outcome(const Result<void>& result) {
+std::string fault_outcome(const Result<void>& result) {
   return result ? "ok" : error_name(result.error());
 }
 
@@ -43,7 +43,7 @@ Task<void> program(Env& env, Diary* diary) {
     text.assign(8192, diary->letter++);
     const Result<void> written = co_await file->write_at(0, std::as_bytes(std::span(text)));
     const Result<void> synced = co_await file->sync();
-    diary->lines.push_back(outcome(written) + " " + outcome(synced));
+    diary->lines.push_back(fault_outcome(written) + " " + fault_outcome(synced));
   }
 }
 
@@ -131,7 +131,7 @@ Task<void> append_once(Env& env, std::string* result) {
   const std::string text = "more";
   const Result<void> written = co_await file->append(std::as_bytes(std::span(text)));
   const Result<File> other = co_await env.storage.open("other", OpenMode::create);
-  *result = outcome(written) + " " + (other ? "ok" : error_name(other.error()));
+  *result = fault_outcome(written) + " " + (other ? "ok" : error_name(other.error()));
 }
 
 TEST_CASE("a full disk takes no new files and no longer ones, but overwrites") {
@@ -161,7 +161,7 @@ Task<void> write_and_read(Env& env, std::string* result) {
   const Result<void> written = co_await file->append(std::as_bytes(std::span(text)));
   const auto buffer = std::as_writable_bytes(std::span(text));
   const Result<std::uint64_t> got = co_await file->read_at(0, buffer);
-  *result = outcome(written) + " " + (got ? "ok" : error_name(got.error()));
+  *result = fault_outcome(written) + " " + (got ? "ok" : error_name(got.error()));
 }
 
 TEST_CASE("a read error fails reads until it is healed, and no writes") {
@@ -219,7 +219,7 @@ Task<void> write_once(Env& env, Diary* diary) {
     text.assign(4096, letter);
     const Result<void> written = co_await file->write_at(0, std::as_bytes(std::span(text)));
     if (letter == 'a') co_await file->sync();
-    diary->lines.push_back(outcome(written));
+    diary->lines.push_back(fault_outcome(written));
   }
   co_await env.storage.sync_folder(".");
   co_await env.clock.sleep_for(seconds(10));

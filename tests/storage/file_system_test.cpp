@@ -18,7 +18,7 @@ namespace {
 using std::chrono::seconds;
 using Found = std::set<std::string>;
 
-constexpr std::uint64_t seeds = 400;
+constexpr std::uint64_t seeds_per_workload = 400;
 
 // As in workloads.txt, without spaces around the semicolons.
 Workload workload_of(const std::string& before, const std::string& steps) {
@@ -81,7 +81,7 @@ Outcome lose_power(const Workload& workload, const Setting& setting, std::uint64
 
 Found found(const Workload& workload, const Setting& setting) {
   Found all;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed)
+  for (std::uint64_t seed = 1; seed <= seeds_per_workload; ++seed)
     all.insert(lose_power(workload, setting, seed).files);
   return all;
 }

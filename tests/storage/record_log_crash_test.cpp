@@ -19,7 +19,9 @@ namespace {
 
 using std::chrono::microseconds;
 
-std::span<const std::byte> bytes(std::string_view text) { return std::as_bytes(std::span(text)); }
+std::span<const std::byte> record_of(std::string_view text) {
+  return std::as_bytes(std::span(text));
+}
 
 struct Change {
   std::uint64_t number = 0;
@@ -126,7 +128,7 @@ Task<void> append(Env& env, RecordLog* log, Expectation* expectation, Duration p
   const std::string record = expectation->add();
   const std::size_t changes = expectation->changes();
   const Result<std::uint64_t> added =
-      co_await with_timeout(env.clock, patience, log->append(bytes(record)));
+      co_await with_timeout(env.clock, patience, log->append(record_of(record)));
   if (!added) co_return;
   expectation->acknowledge(changes);
   if (*added != number) throw std::runtime_error("a record has another number");
@@ -143,7 +145,7 @@ Task<void> replace_end(RecordLog* log, Expectation* expectation, Draws draws) {
   }
   for (std::uint64_t count = draws.below(10); count > 0; --count) {
     const std::string record = expectation->add();
-    log->add(bytes(record));
+    log->add(record_of(record));
   }
   const std::size_t changes = expectation->changes();
   const Result<void> synced = co_await log->sync();
@@ -178,7 +180,7 @@ Task<void> work(Env& env, RecordLog* log, Expectation* expectation, std::uint64_
   }
 }
 
-Task<Content> content(RecordLog* log) {
+Task<Content> log_content(RecordLog* log) {
   Content found;
   found.end = log->end();
   for (std::uint64_t number = log->first(); number < log->end(); ++number) {
@@ -195,7 +197,7 @@ Task<void> program(Env& env, Expectation* expectation, std::uint64_t segment_byt
   RecordLog log(env, "log", segment_bytes, segment_bytes / 4);
   const Result<void> opened = co_await log.open();
   if (!opened) throw std::system_error(opened.error(), log.damage());
-  const Content found = co_await content(&log);
+  const Content found = co_await log_content(&log);
   expectation->found(found);
   if (is_last) co_return;
   Scope scope(env.executor);

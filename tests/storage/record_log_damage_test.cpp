@@ -13,7 +13,7 @@ namespace {
 
 using Files = std::map<std::string, std::string>;
 
-constexpr std::uint64_t records = 6;
+constexpr std::uint64_t record_count = 6;
 constexpr std::uint64_t format_bytes = 16;
 constexpr std::uint64_t entry_bytes = 32;  // without a record
 constexpr std::uint64_t first_record = format_bytes + entry_bytes;
@@ -48,7 +48,7 @@ Task<void> restore(Env& env, const Files* all) {
 Task<Files> written(Env& env) {
   RecordLog log(env, "log", 128);
   co_await log.open();
-  for (std::uint64_t number = 1; number <= records; ++number) {
+  for (std::uint64_t number = 1; number <= record_count; ++number) {
     const std::string record = record_of(number);
     const Result<std::uint64_t> added = co_await log.append(std::as_bytes(std::span(record)));
     CHECK(outcome(added) == "ok");

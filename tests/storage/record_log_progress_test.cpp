@@ -16,23 +16,23 @@ using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-void add(RecordLog& log, std::string_view text) {
+void add_record(RecordLog& log, std::string_view text) {
   for (const char& c : text) log.add(std::as_bytes(std::span(&c, 1)));
 }
 
 Task<void> follows_progress(Env& env) {
   RecordLog log(env, "log");
   Result<void> done = co_await log.open();
-  add(log, "abc");
+  add_record(log, "abc");
   co_await env.clock.sleep_for(microseconds(1));  // now they are being written
-  add(log, "de");
+  add_record(log, "de");
   done = co_await log.sync_beyond(0);
   CHECK(done.has_value());
   CHECK(log.durable_changes() == 3);
   CHECK(log.end() == 4);
   co_await env.clock.sleep_for(microseconds(1));
   log.drop_from(3);
-  add(log, "x");
+  add_record(log, "x");
   CHECK(log.settled_end() == 3);
   done = co_await log.sync_beyond(3);
   CHECK(log.end() == 6);
@@ -51,9 +51,9 @@ TEST_CASE("a program learns of each batch as soon as it is durable") {
 Task<void> reads_together(Env& env) {
   RecordLog log(env, "log", 200);
   Result<void> done = co_await log.open();
-  add(log, "abcdefghij");  // 40 bytes each
+  add_record(log, "abcdefghij");  // 40 bytes each
   done = co_await log.sync();
-  add(log, "k");
+  add_record(log, "k");
   done = co_await log.sync();
   auto records = co_await log.read_from(3, 100);
   CHECK(records->size() == 2);
@@ -69,7 +69,7 @@ Task<void> reads_together(Env& env) {
 TEST_CASE("records that are beside each other are read together") { run_simulated(reads_together); }
 
 constexpr std::uint64_t reserve = 10'000;
-constexpr std::uint64_t record_bytes = 1000;
+constexpr std::uint64_t large_record_bytes = 1000;
 
 struct Writer {
   std::uint64_t durable = 0;
@@ -82,7 +82,7 @@ Task<void> write_records(Env& env, std::uint64_t segment_bytes, Writer* writer) 
   writer->log = &log;
   const Result<void> opened = co_await log.open();
   if (!opened) writer->error = error_name(opened.error());
-  const std::string record(record_bytes, 'x');
+  const std::string record(large_record_bytes, 'x');
   while (writer->error.empty()) {
     const Result<std::uint64_t> number = co_await log.append(std::as_bytes(std::span(record)));
     if (!number) writer->error = error_name(number.error());
@@ -107,7 +107,7 @@ void fill_disk(std::uint64_t segment_bytes) {
   const std::uint64_t when_full = writer.durable;
   run_for(seconds(10));
   // The batch that found the disk full was the first to use the reserve.
-  CHECK(writer.durable - when_full >= reserve / (record_bytes + 32));
+  CHECK(writer.durable - when_full >= reserve / (large_record_bytes + 32));
   CHECK(writer.log->is_full());
   world.restart(process);
   run_for(seconds(1));

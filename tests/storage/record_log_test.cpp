@@ -18,7 +18,9 @@ using std::chrono::milliseconds;
 using std::chrono::nanoseconds;
 using Words = std::vector<std::string>;
 
-std::span<const std::byte> bytes(std::string_view text) { return std::as_bytes(std::span(text)); }
+std::span<const std::byte> as_record(std::string_view text) {
+  return std::as_bytes(std::span(text));
+}
 
 Task<void> open_log(RecordLog* log) {
   const Result<void> opened = co_await log->open();
@@ -26,7 +28,7 @@ Task<void> open_log(RecordLog* log) {
 }
 
 Task<std::string> append(RecordLog* log, std::string text) {
-  const Result<std::uint64_t> number = co_await log->append(bytes(text));
+  const Result<std::uint64_t> number = co_await log->append(as_record(text));
   co_return number ? std::to_string(*number) : error_name(number.error());
 }
 
@@ -120,7 +122,7 @@ TEST_CASE("records that wait at the same time are written together") {
 }
 
 void add(RecordLog& log, std::string_view text) {
-  for (const char& c : text) log.add(bytes({&c, 1}));
+  for (const char& c : text) log.add(as_record({&c, 1}));
 }
 
 Task<void> drops_the_end(Env& env) {
@@ -191,7 +193,7 @@ TEST_CASE("dropping records before a number removes whole segments") {
 
 Task<void> append_within(Env& env, RecordLog* log, Duration patience, std::string* got) {
   const Result<std::uint64_t> number =
-      co_await with_timeout(env.clock, patience, log->append(bytes("text")));
+      co_await with_timeout(env.clock, patience, log->append(as_record("text")));
   *got = outcome(number);
 }
 
@@ -250,7 +252,7 @@ Task<void> opens_again_at_once(Env& env) {
     {
       RecordLog log(env, "log", segment_bytes);
       co_await open_log(&log);
-      log.add(bytes(large));
+      log.add(as_record(large));
       add(log, "ab");
       co_await env.clock.sleep_for(std::chrono::microseconds(20 * i));
     }

@@ -3,6 +3,7 @@ piccolo_test(store_files_tests SOURCES log_end_test.cpp server_files_test.cpp
 target_include_directories(store_files_tests PRIVATE ../storage)
 
 add_executable(store_files main.cpp ledger.cpp)
+piccolo_in_pieces(store_files)
 target_link_libraries(store_files PRIVATE piccolo_options piccolo::sim piccolo::store)
 set(seeds 1000)
 if(PICCOLO_SANITIZE)

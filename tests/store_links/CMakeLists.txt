@@ -6,8 +6,6 @@ piccolo_test(store_links_tests
     members.cpp
     members_test.cpp
   LIBRARIES piccolo::store piccolo::sim
-  COST 10
-  PIECES
-    PIECE frame_test.cpp members.cpp)
+  COST 10)
 # For internal headers of the store.
 target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/store/server/src ../sim)

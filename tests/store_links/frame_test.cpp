@@ -16,7 +16,7 @@ using store::link::FrameReader;
 
 constexpr std::size_t content_max = std::size_t{1} << 20U;
 
-std::string framed(std::string_view content, FrameKind kind = FrameKind::raft) {
+std::string framed_text(std::string_view content, FrameKind kind = FrameKind::raft) {
   std::string bytes;
   const bool added =
       append_frame(bytes, kind, content_max, [&](std::string& to) { to.append(content); });
@@ -59,7 +59,7 @@ TEST_CASE("frames: messages arrive unchanged, however the stream is divided") {
   rc::prop("pieces", [](std::vector<std::string> messages) {
     messages.emplace_back(*rc::gen::inRange<std::size_t>(0, 200'000), 'x');
     std::string bytes;
-    for (const std::string& message : messages) bytes += framed(message);
+    for (const std::string& message : messages) bytes += framed_text(message);
     const Read read = read_in_pieces(bytes, *rc::gen::inRange<std::size_t>(1, 100'000));
     RC_ASSERT(read.contents == messages);
     RC_ASSERT(!read.damaged);
@@ -69,7 +69,7 @@ TEST_CASE("frames: messages arrive unchanged, however the stream is divided") {
 TEST_CASE("frames: a damaged message and everything behind it is refused") {
   rc::prop("one wrong bit", [](const std::vector<std::string>& messages) {
     std::string bytes;
-    for (const std::string& message : messages) bytes += framed(message);
+    for (const std::string& message : messages) bytes += framed_text(message);
     RC_PRE(!bytes.empty());
     const std::size_t at = *rc::gen::inRange<std::size_t>(0, bytes.size());
     bytes[at] = static_cast<char>(bytes[at] ^ (1 << *rc::gen::inRange(0, 8)));
@@ -92,7 +92,7 @@ TEST_CASE("frames: a message that is too large is neither sent nor awaited") {
 }
 
 TEST_CASE("frames: memory grows with what arrives, not with what is announced") {
-  const std::string announced = framed(std::string(content_max, 'x'));
+  const std::string announced = framed_text(std::string(content_max, 'x'));
   const Read begun = read_in_pieces(std::string_view(announced).substr(0, 1000), 10);
   CHECK_FALSE(begun.damaged);
   CHECK(begun.room_max == 65'536);

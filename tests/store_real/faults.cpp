@@ -29,10 +29,10 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr std::size_t nodes = 3;
-constexpr std::size_t client_machine = nodes;
+constexpr std::size_t fault_nodes = 3;
+constexpr std::size_t client_machine = fault_nodes;
 constexpr std::size_t client_count = 4;
-constexpr Duration patience = seconds(30);
+constexpr Duration recovery_timeout = seconds(30);
 constexpr unsigned attempts_max = 8;  // of each fault
 
 enum Fault : std::size_t { killed, paused, cut_off, deaf, disk_full, all_killed };
@@ -87,7 +87,7 @@ class Trial {
       co_await inject(env, static_cast<Fault>(count % faults.size()));
     }
     has_healed_ = true;
-    const TimePoint end = env.clock.now() + patience;
+    const TimePoint end = env.clock.now() + recovery_timeout;
     while (!clients_.all_finished() && env.clock.now() < end) {
       co_await pause(env, milliseconds(10), milliseconds(20));
     }
@@ -109,7 +109,7 @@ class Trial {
  private:
   std::vector<Machine> machines() const {
     std::vector<Machine> all;
-    for (std::size_t node = 0; node < nodes; ++node) {
+    for (std::size_t node = 0; node < fault_nodes; ++node) {
       all.push_back({Switch::address(node), disks_[node].path(), &net_.machine(node)});
     }
     return all;
@@ -130,9 +130,9 @@ class Trial {
 
   // Often the leader.
   Task<std::size_t> choose_node(Env& env) {
-    const std::size_t drawn = draws_.below(nodes);
+    const std::size_t drawn = draws_.below(fault_nodes);
     if (draws_.chance(1, 4)) co_return drawn;
-    for (std::size_t node = 0; node < nodes; ++node) {
+    for (std::size_t node = 0; node < fault_nodes; ++node) {
       const bool leads = co_await is_leader(env, clients_.service.nodes[node]);
       if (leads) co_return node;
     }
@@ -143,7 +143,7 @@ class Trial {
     dropped_before_ = net_.dropped();
     if (fault == killed) cluster_.kill(node);
     if (fault == paused) cluster_.pause(node);
-    for (std::size_t other = 0; other < nodes; ++other) {
+    for (std::size_t other = 0; other < fault_nodes; ++other) {
       if (fault == cut_off) net_.cut(node, other);
       if (fault == cut_off || fault == deaf) net_.cut(other, node);
       if (fault == all_killed) cluster_.kill(other);
@@ -188,7 +188,7 @@ class Trial {
 
   void heal() {
     net_.mend();
-    for (std::size_t node = 0; node < nodes; ++node) {
+    for (std::size_t node = 0; node < fault_nodes; ++node) {
       const std::string failure = cluster_.failure(node);
       if (!failure.empty()) complain(fmt::format("n{} has ended: {}", node + 1, failure));
       disks_[node].free();
@@ -205,7 +205,7 @@ class Trial {
       everything.push_back(sim::key_name(group, 1));
     }
     std::string first;
-    for (std::size_t node = 0; node < nodes; ++node) {
+    for (std::size_t node = 0; node < fault_nodes; ++node) {
       co_await make_leader(env, &cluster_, node);
       const auto reply = co_await ask(env, clients_.service.nodes[node], everything);
       std::string copy;
@@ -220,8 +220,8 @@ class Trial {
   const unsigned length_;
   const Random random_;
   Draws draws_;
-  Switch net_{nodes + 1};
-  std::array<Disk, nodes> disks_;
+  Switch net_{fault_nodes + 1};
+  std::array<Disk, fault_nodes> disks_;
   Cluster cluster_;
   sim::StoreClients clients_;
   std::uint64_t dropped_before_ = 0;  // packets, when the current fault began

@@ -23,7 +23,7 @@
 namespace piccolo::store_real {
 namespace {
 
-constexpr std::size_t nodes = 3;
+constexpr std::size_t power_cut_nodes = 3;
 constexpr std::size_t writer_count = 4;
 constexpr int writes = 50;  // of each writer
 constexpr unsigned cuts = 12;
@@ -44,7 +44,7 @@ void run(const RealWorld::Program& program) {
 // Three nodes on one file system.
 std::vector<Machine> machines_on(const crash::FileDescriptor& disk) {
   std::vector<Machine> all;
-  for (std::uint8_t node = 1; node <= nodes; ++node) {
+  for (std::uint8_t node = 1; node <= power_cut_nodes; ++node) {
     all.push_back({Address::v4(127, 0, 0, node),
                    fmt::format("/proc/{}/fd/{}/n{}", ::getpid(), disk.get(), node)});
   }
@@ -56,7 +56,7 @@ Numbers write_numbers(const std::vector<Endpoint>& places, const crash::Recordin
   std::mutex mutex;
   Numbers acknowledged{};
   const auto write = [&](std::size_t writer) {
-    const RedisClient send = hiredis(places[writer % nodes]);
+    const RedisClient send = hiredis(places[writer % power_cut_nodes]);
     for (int number = 1; number <= writes; ++number) {
       if (send(fmt::format("SET {} {}", key_of(writer), number)).text != "OK") return;
       const std::lock_guard lock(mutex);
@@ -91,13 +91,13 @@ Task<void> read_numbers(Env& env, Cluster* cluster, Numbers* found, std::string*
   std::vector<std::string> command{"MGET"};
   for (std::size_t writer = 0; writer < writer_count; ++writer) command.push_back(key_of(writer));
   for (std::size_t attempt = 0; attempt < 20; ++attempt) {
-    const auto reply = co_await ask(env, places[attempt % nodes], command);
+    const auto reply = co_await ask(env, places[attempt % power_cut_nodes], command);
     for (std::size_t writer = 0; writer < reply.items.size(); ++writer) {
       const std::string& text = reply.items[writer].text;
       std::from_chars(text.data(), text.data() + text.size(), (*found)[writer]);
     }
     if (reply.items.size() == writer_count) co_return;
-    for (std::size_t node = 0; node < nodes; ++node) *complaint += cluster->failure(node);
+    for (std::size_t node = 0; node < power_cut_nodes; ++node) *complaint += cluster->failure(node);
     if (!complaint->empty()) co_return;
     const auto slept = co_await env.clock.sleep_for(std::chrono::milliseconds(50));
     if (!slept) co_return;

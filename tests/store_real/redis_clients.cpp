@@ -19,7 +19,7 @@ using store::ReplyValue;
 using Type = ReplyValue::Type;
 
 // Longer than the time-out of the nodes.
-constexpr timeval patience{request_timeout / std::chrono::seconds(1) + 1, 0};
+constexpr timeval socket_timeout{request_timeout / std::chrono::seconds(1) + 1, 0};
 
 ReplyValue reply_of(Type type, std::string_view text, std::int64_t integer = 0) {
   ReplyValue reply;
@@ -43,9 +43,10 @@ ReplyValue exchange(redisContext* connection, const std::string& command) {
 // Null if it failed.
 std::shared_ptr<redisContext> log_in(Endpoint node) {
   std::shared_ptr<redisContext> connection(
-      redisConnectWithTimeout(node.address.to_string().c_str(), node.port, patience), &redisFree);
+      redisConnectWithTimeout(node.address.to_string().c_str(), node.port, socket_timeout),
+      &redisFree);
   const bool is_open = connection && connection->err == 0 &&
-                       redisSetTimeout(connection.get(), patience) == REDIS_OK &&
+                       redisSetTimeout(connection.get(), socket_timeout) == REDIS_OK &&
                        exchange(connection.get(), fmt::format("AUTH {}", password)).text == "OK";
   return is_open ? connection : nullptr;
 }
@@ -78,7 +79,7 @@ RedisClient redis_cli(Endpoint node) {
   return [node](const std::string& command) {
     const std::string line =
         fmt::format("REDISCLI_AUTH={} timeout -s KILL {} redis-cli --no-raw -h {} -p {} {} 2>&1",
-                    password, patience.tv_sec, node.address.to_string(), node.port, command);
+                    password, socket_timeout.tv_sec, node.address.to_string(), node.port, command);
     std::string text = os::run({.arguments = {"/bin/sh", "-c", line}}).output;
     if (text.ends_with('\n')) text.pop_back();
     return parse_output(text);

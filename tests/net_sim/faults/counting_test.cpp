@@ -10,19 +10,19 @@ namespace {
 using conformance::connect_or_throw;
 using conformance::write;
 
-constexpr std::uint32_t all = ppm_always;
+constexpr std::uint32_t every_packet = ppm_always;
 constexpr Duration by = milliseconds(1);
 constexpr std::uint64_t rate = 1'000'000;
 
 using FaultOfLink = std::function<LastingFault(HostId from, HostId to)>;
 
-std::map<FaultKind, FaultOfLink> faults_of_links() {
+std::map<FaultKind, FaultOfLink> counted_faults_of_links() {
   using enum FaultKind;
   return {{delay, [](HostId from, HostId to) { return Delay{from, to, by}; }},
           {partition, [](HostId from, HostId to) { return Cut{from, to}; }},
-          {loss, [](HostId from, HostId to) { return Loss{from, to, all}; }},
-          {duplicate, [](HostId from, HostId to) { return Duplicate{from, to, all}; }},
-          {reorder, [](HostId from, HostId to) { return Reorder{from, to, all, by}; }},
+          {loss, [](HostId from, HostId to) { return Loss{from, to, every_packet}; }},
+          {duplicate, [](HostId from, HostId to) { return Duplicate{from, to, every_packet}; }},
+          {reorder, [](HostId from, HostId to) { return Reorder{from, to, every_packet, by}; }},
           {hold, [](HostId from, HostId to) { return Hold{from, to}; }},
           {throttle, [](HostId from, HostId to) { return Throttle{from, to, rate}; }},
           {swizzle, [](HostId from, HostId) { return Clog{from}; }},
@@ -42,7 +42,7 @@ FaultCounts counted(const FaultOfLink& fault, bool the_other_way = false) {
 }
 
 TEST_CASE("a link fault is observed once for each affected packet") {
-  for (const auto& [kind, fault] : faults_of_links()) {
+  for (const auto& [kind, fault] : counted_faults_of_links()) {
     const FaultCounts counts = counted(fault);
     INFO(fault_kind_name(kind));
     CHECK(counts[kind].injected == 1);
@@ -51,7 +51,7 @@ TEST_CASE("a link fault is observed once for each affected packet") {
 }
 
 TEST_CASE("a fault of the opposite direction is not observed") {
-  for (const auto& [kind, fault] : faults_of_links()) {
+  for (const auto& [kind, fault] : counted_faults_of_links()) {
     // These affect hosts, and so both directions.
     if (kind == FaultKind::swizzle || kind == FaultKind::power_loss) continue;
     const FaultCounts counts = counted(fault, true);

@@ -73,8 +73,8 @@ auto instant(const InstantFault& fault) {
 }
 
 // As numbered by the lab and started by `live_through`.
-constexpr HostId client = 0;
-constexpr HostId server = 1;
+constexpr HostId client_host = 0;
+constexpr HostId server_host = 1;
 constexpr ProcessId server_process = 0;
 constexpr ProcessId client_process = 1;
 
@@ -82,29 +82,30 @@ std::map<FaultKind, Injection> faults_of_machines() {
   return {{FaultKind::refuse,
            [](Cast& in) {
              in.world.restart(in.server);
-             in.world.inject(Refuse{server}).detach();
+             in.world.inject(Refuse{server_host}).detach();
            }},
-          {FaultKind::hup, instant(Hup{client, server, HangUp::reset, 1})},
+          {FaultKind::hup, instant(Hup{client_host, server_host, HangUp::reset, 1})},
           {FaultKind::crash, lasting(Crash{server_process})},
-          {FaultKind::power_loss, lasting(PowerLoss{server})},
+          {FaultKind::power_loss, lasting(PowerLoss{server_host})},
           {FaultKind::pause, lasting(Pause{server_process})},
-          {FaultKind::clock_step, instant(ClockStep{client, -seconds(3)})},
-          {FaultKind::clock_drift, lasting(ClockDrift{client, 50'000})},
-          {FaultKind::port_taken, lasting(PortTaken{client, 81})},
+          {FaultKind::clock_step, instant(ClockStep{client_host, -seconds(3)})},
+          {FaultKind::clock_drift, lasting(ClockDrift{client_host, 50'000})},
+          {FaultKind::port_taken, lasting(PortTaken{client_host, 81})},
           {FaultKind::no_descriptors, lasting(NoDescriptors{client_process})},
-          {FaultKind::short_io, lasting(ShortIo{client})},
-          {FaultKind::names, lasting(NameTrouble{server, NameTrouble::What::unknown})}};
+          {FaultKind::short_io, lasting(ShortIo{client_host})},
+          {FaultKind::names, lasting(NameTrouble{server_host, NameTrouble::What::unknown})}};
 }
 
 std::map<FaultKind, Injection> faults_of_links() {
-  return {{FaultKind::delay, lasting(Delay{client, server, milliseconds(300)})},
-          {FaultKind::partition, lasting(Partition{client, server})},
-          {FaultKind::loss, lasting(Loss{client, server, ppm_always / 2})},
-          {FaultKind::duplicate, lasting(Duplicate{client, server, ppm_always})},
-          {FaultKind::reorder, lasting(Reorder{client, server, ppm_always, milliseconds(10)})},
-          {FaultKind::hold, lasting(Hold{client, server})},
-          {FaultKind::throttle, lasting(Throttle{client, server, 1000})},
-          {FaultKind::swizzle, instant(Swizzle{{client}, seconds(5), 1})}};
+  return {{FaultKind::delay, lasting(Delay{client_host, server_host, milliseconds(300)})},
+          {FaultKind::partition, lasting(Partition{client_host, server_host})},
+          {FaultKind::loss, lasting(Loss{client_host, server_host, ppm_always / 2})},
+          {FaultKind::duplicate, lasting(Duplicate{client_host, server_host, ppm_always})},
+          {FaultKind::reorder,
+           lasting(Reorder{client_host, server_host, ppm_always, milliseconds(10)})},
+          {FaultKind::hold, lasting(Hold{client_host, server_host})},
+          {FaultKind::throttle, lasting(Throttle{client_host, server_host, 1000})},
+          {FaultKind::swizzle, instant(Swizzle{{client_host}, seconds(5), 1})}};
 }
 
 std::map<FaultKind, Injection> all_faults() {

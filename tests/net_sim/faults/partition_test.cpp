@@ -8,12 +8,12 @@
 namespace piccolo::test {
 namespace {
 
-constexpr std::uint16_t port = 80;
+constexpr std::uint16_t partition_port = 80;
 constexpr Duration patience = milliseconds(5);
 
 Task<void> accepts(Env& env) {
-  Listener listener =
-      conformance::listen_or_throw(env, Endpoint(Address::any(Address::Family::v4), port));
+  Listener listener = conformance::listen_or_throw(
+      env, Endpoint(Address::any(Address::Family::v4), partition_port));
   for (;;) {
     const auto stream = co_await listener.accept();
     if (!stream) co_return;
@@ -47,7 +47,7 @@ struct Hosts {
   }
 
   void try_once(HostId from, HostId to) {
-    const Endpoint target(world.host_address(to), port);
+    const Endpoint target(world.host_address(to), partition_port);
     char* const result = &rows[from][to];
     world.start(world.add_process(
         from, "client", [target, result](Env& env) { return tries(env, target, result); }));

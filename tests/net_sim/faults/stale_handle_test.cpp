@@ -5,8 +5,8 @@
 namespace piccolo::test {
 namespace {
 
-struct Served : Lab {
-  Served() : process(run(server, [this](Env& env) { return keeps(env, this); })) {}
+struct ServedLab : Lab {
+  ServedLab() : process(run(server, [this](Env& env) { return keeps(env, this); })) {}
   const ProcessId process;
 };
 
@@ -18,7 +18,7 @@ bool is_in_place(Lab& lab, FaultKind kind, const LastingFault& fault) {
 }
 
 TEST_CASE("a handle does not end a later fault of a process that was restarted") {
-  Served lab;
+  ServedLab lab;
   const auto outlasts = [&](FaultKind kind, const LastingFault& fault) {
     InjectedFault old = lab.world.inject(fault);
     lab.world.restart(lab.process);
@@ -32,14 +32,14 @@ TEST_CASE("a handle does not end a later fault of a process that was restarted")
 }
 
 TEST_CASE("the handle of a crash without a target does not end an earlier crash") {
-  Served lab;
+  ServedLab lab;
   const InjectedFault crash = lab.world.inject(Crash{lab.process});
   lab.world.inject(Crash{lab.process}).heal();
   CHECK_FALSE(lab.world.running(lab.process));
 }
 
 TEST_CASE("a handle does not end a later power loss") {
-  Served lab;
+  ServedLab lab;
   InjectedFault old = lab.world.inject(PowerLoss{lab.server});
   lab.world.power_on(lab.server);
   const InjectedFault later = lab.world.inject(PowerLoss{lab.server});
@@ -48,7 +48,7 @@ TEST_CASE("a handle does not end a later power loss") {
 }
 
 TEST_CASE("a handle does not end an equal fault that replaced its own") {
-  Served lab;
+  ServedLab lab;
   InjectedFault old_drift = lab.world.inject(ClockDrift{lab.client, 100'000});
   const InjectedFault drift = lab.world.inject(ClockDrift{lab.client, 100'000});
   InjectedFault old_trouble = lab.world.inject(NameTrouble{lab.server, NameTrouble::What::unknown});
@@ -69,7 +69,7 @@ TEST_CASE("a handle does not end an equal fault that replaced its own") {
 }
 
 TEST_CASE("a handle restores only the links that its fault cut, even if a host was added") {
-  Served lab;
+  ServedLab lab;
   InjectedFault split = lab.world.inject(Split{{lab.server}});
   InjectedFault clog = lab.world.inject(Clog{lab.server});
   lab.world.add_host("later");

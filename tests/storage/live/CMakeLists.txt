@@ -6,11 +6,12 @@ if(fuse_headers AND fuse_library)
   find_package(CLI11 REQUIRED)
   # Also for tests/store_real.
   add_library(storage_live STATIC crash_images.cpp mounting.cpp recording.cpp recording_disk.cpp)
+  piccolo_in_pieces(storage_live)
   target_include_directories(storage_live PUBLIC . ${PROJECT_SOURCE_DIR}/net_real/src)
   target_link_libraries(storage_live PUBLIC storage_states piccolo::net_real piccolo::os PRIVATE piccolo_options ${fuse_library})
   add_executable(crash_states comparison.cpp main.cpp random_workload.cpp recorded_states.cpp)
   target_link_libraries(crash_states PRIVATE piccolo_options storage_live CLI11::CLI11 fmt::fmt)
-  set_source_files_properties(main.cpp PROPERTIES COMPILE_OPTIONS -O0)  # only parses the command line
+  piccolo_in_pieces(crash_states)
   set(command crash_states)
 else()
   set(command sh -c "echo 'skipped: libfuse3-dev was not found when this was built' && exit 4")
