@@ -165,6 +165,10 @@ Symbolizer::Symbolizer(std::string maps, OpenFile open)
 }
 
 Location Symbolizer::locate(std::uint64_t address) const {
+  return locate(address, [](std::string_view /*file*/) { return true; });
+}
+
+Location Symbolizer::locate(std::uint64_t address, bool (*needs_frames)(std::string_view)) const {
   Dwfl_Module* const module = dwfl_addrmodule(session(), address);
   if (module == nullptr) return {};
   Location location;
@@ -178,7 +182,8 @@ Location Symbolizer::locate(std::uint64_t address) const {
   // A name of C may look like a mangled type: `m` is `unsigned long`.
   const bool is_cxx = name.starts_with("_Z");
   location.symbol = is_cxx ? short_function_name(name) : name;
-  location.frames = frames_at(module, address, location.symbol, is_cxx);
+  if (needs_frames(location.file))
+    location.frames = frames_at(module, address, location.symbol, is_cxx);
   return location;
 }
 

@@ -88,7 +88,8 @@ class StackReader {
 
   // Returns whether there is room for more.
   bool add(Dwarf_Addr address) {
-    const os::Location location = symbolizer_.locate(address);
+    const os::Location location =
+        symbolizer_.locate(address, [](std::string_view file) { return !is_of_system(file); });
     const bool of_system = is_of_system(location.file);
     if (location.file.empty()) {
       add_function(fmt::format("{:#x}", address), false);

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 struct Dwfl;
@@ -42,6 +43,9 @@ class Symbolizer {
 
   // For a return address, pass the one before it: the next instruction may be in another function.
   Location locate(std::uint64_t address) const;
+  // Leaves `frames` empty unless `needs_frames` accepts the file. Reading the compressed debug
+  // information of the C library takes most of a second.
+  Location locate(std::uint64_t address, bool (*needs_frames)(std::string_view file)) const;
 
   // For unwinding a stack.
   Dwfl* session() const noexcept { return session_.get(); }
