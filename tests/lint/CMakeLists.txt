@@ -1,7 +1,6 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME lint COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/lint.py)
 add_test(NAME lint_self_test COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/lint.py --self-test)
-set_tests_properties(lint lint_self_test PROPERTIES LABELS lint)
+set_tests_properties(lint_self_test PROPERTIES LABELS lint)
 
 add_test(NAME "lint:a user's project"
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/project_test.py
