@@ -1,10 +1,9 @@
 // A world's parameter keeps its name when Piccolo gives that name to an option.
 
-#include <gtest/gtest.h>
-
 #include <string>
 #include <vector>
 
+#include "catch.hpp"
 #include "piccolo/sim/run.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -28,16 +27,17 @@ int run_with_parameter(const std::string& name, std::vector<std::string> words) 
   return run(static_cast<int>(pointers.size()), pointers.data(), world);
 }
 
-TEST(ParameterNames, AParameterComesBeforeTheNewNameOfAnOption) {
+TEST_CASE("parameter names: a parameter comes before the new name of an option") {
   for (const std::string name : {"trace", "cpu-budget", "check-determinism", "help-all"}) {
-    EXPECT_EQ(run_with_parameter(name, {"replay", "1", "--" + name, "7"}), exit_passed) << name;
-    EXPECT_EQ(run_with_parameter(name, {"replay", "1", "--" + name, "6"}), exit_usage) << name;
+    INFO(name);
+    CHECK(run_with_parameter(name, {"replay", "1", "--" + name, "7"}) == exit_passed);
+    CHECK(run_with_parameter(name, {"replay", "1", "--" + name, "6"}) == exit_usage);
   }
 }
 
-TEST(ParameterNames, TheOptionThenHasItsOldName) {
-  EXPECT_EQ(run_with_parameter("trace", {"replay", "1", "--trace", "7", "--jsonl", "/dev/null"}),
-            exit_passed);
+TEST_CASE("parameter names: the option then has its old name") {
+  CHECK(run_with_parameter("trace", {"replay", "1", "--trace", "7", "--jsonl", "/dev/null"}) ==
+        exit_passed);
 }
 
 }  // namespace
