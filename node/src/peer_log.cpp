@@ -51,17 +51,11 @@ void PeerLog::set_down(Logger& log, Peer& peer, std::string_view why,
            in_words(error));
 }
 
-void PeerLog::attempt_failed(Logger& log, Peer& peer, std::string_view why,
-                             const std::error_code& error) {
-  peer.broke_connection = false;
-  set_down(log, peer, why, error);
-}
-
 void PeerLog::lookup_failed(Logger& log, const HostPort& host, const std::error_code& error) {
   if (!log.enabled(LogLevel::warn) || is_canceled(error)) return;
   Peer& peer = peer_of(host);
   peer.addresses.clear();  // another entry may still reach them
-  attempt_failed(log, peer, "the lookup failed", error);
+  set_down(log, peer, "the lookup failed", error);
 }
 
 void PeerLog::resolved(const Logger& log, const HostPort& host,
@@ -78,7 +72,7 @@ void PeerLog::resolved(const Logger& log, const HostPort& host,
 
 void PeerLog::connect_failed(Logger& log, const HostPort& host, const std::error_code& error) {
   if (!log.enabled(LogLevel::warn) || is_canceled(error)) return;
-  attempt_failed(log, peer_of(host), "connecting failed", error);
+  set_down(log, peer_of(host), "connecting failed", error);
 }
 
 void PeerLog::echoed(Logger& log, const Endpoint& address) {
@@ -94,13 +88,9 @@ void PeerLog::ended(Logger& log, const Endpoint& address, const std::error_code&
   if (peer == nullptr || is_canceled(error)) return;
   const bool has_echoed = std::exchange(peer->has_echoed, false);
   if (!error || (has_echoed && was_idle)) {
-    peer->broke_connection = false;
     set_up(log, *peer);  // a replacement of `talk_to_peer` reports no echo
-  } else if (!has_echoed) {
-    attempt_failed(log, *peer, "no correct echo", error);
-  } else if (!std::exchange(peer->broke_connection, true)) {
-    // A peer that breaks every connection after its echo stays up until an attempt fails.
-    set_down(log, *peer, "the connection broke", error);
+  } else {
+    set_down(log, *peer, has_echoed ? "the connection broke" : "no correct echo", error);
   }
 }
 

@@ -109,11 +109,11 @@ class PeerLog(unittest.TestCase):
         node.wait_for(ATTEMPT, times=4)
         self.assertEqual(changes(node), [f"Cannot reach peer [{self.peer}]: no correct echo (bad_message)"])
 
-    def test_a_peer_that_hangs_up_after_each_echo_is_lost_only_once(self):
+    def test_a_peer_that_is_back_before_the_next_attempt_is_lost_each_time(self):
         self.fake_peer(echo)
         node = self.watch()
         node.wait_for(ATTEMPT, times=6)
-        self.assertEqual([line.split()[0] for line in changes(node)], ["Connected", "Lost", "Reconnected"])
+        self.assertEqual([line.split()[0] for line in changes(node)][:7], ["Connected", *["Lost", "Reconnected"] * 3])
 
 
 if __name__ == "__main__":

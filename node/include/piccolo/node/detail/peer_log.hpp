@@ -36,8 +36,6 @@ class PeerLog {
     std::vector<Endpoint> addresses;  // canonical; from the last lookup
     State state = State::unknown;
     bool has_echoed = false;  // on the current connection
-    // The last attempt had an echo, and then its connection broke.
-    bool broke_connection = false;
   };
 
   Peer& peer_of(const HostPort& host);
@@ -45,7 +43,6 @@ class PeerLog {
   void share_state(const Peer& from);
   void set_up(Logger& log, Peer& peer);
   void set_down(Logger& log, Peer& peer, std::string_view why, const std::error_code& error);
-  void attempt_failed(Logger& log, Peer& peer, std::string_view why, const std::error_code& error);
 
   std::vector<Peer> peers_;  // one for each distinct entry
 };
