@@ -135,6 +135,12 @@ class SimConfig(unittest.TestCase):
             with self.subTest(reason):
                 self.assertIn(reason, self.simulate(2, text, "sim", *words))
 
+    def test_a_warning_says_if_the_file_replaces_the_cluster_of_a_scenario(self):
+        for text, warns in (("[parameters]\nnodes = 7\n", True), (f"config = '''{cluster(hold='1s')}'''\n", True), ("", False)):
+            (self.directory / "scenario.toml").write_text('duration = "1s"\n' + text, encoding="utf-8")
+            output = self.simulate(0, cluster(), "replay", "1", "--scenario", "scenario.toml", "--faults", "none")
+            self.assertEqual("warning: --config my nodes.toml replaces" in output, warns, text)
+
     def test_errors_in_the_key_of_a_scenario(self):
         valid = f"config = '''\n{cluster()}'''\n"
         for text, reason in (

@@ -75,11 +75,11 @@ class RealCalls(Case):
     def test_shards_keep_the_call_for_merge_and_junit(self):
         self.campaign(0, "socket", "--strict --only 3 --shard 1/2 --jsonl 1.jsonl")
         self.campaign(6, "socket", "--strict --only 3 --shard 2/2 --jsonl 2.jsonl")
-        self.expect(6, ["merge", "--junit", "all.xml", "1.jsonl", "2.jsonl"], SOCKET, "first in seed 3")
+        self.expect(6, ["merge", "--junit", "all.xml", "1.jsonl", "2.jsonl"], SOCKET, "first in seed 3", "\n  stack of socket:\n")
         self.assertIn("wayward::open_socket", ET.parse(self.root / "all.xml").find(".//failure").text)
 
     def test_printing_reading_and_code_outside_of_nodes_are_no_alarm(self):
-        for world in ("harmless", "outside"):
+        for world in ("harmless", "sigsuspend", "ppoll", "outside"):
             self.assertNotIn("real", self.campaign(0, world, "--strict"))
             self.assertNotIn("real", self.expect(0, ["replay", "1", "--world", world, "--pcapng", "run.pcapng"]))
 
@@ -123,6 +123,7 @@ class Exceptions(Case):
             ("progress", "the function of `progress`"),
             ("require", "the requirement `x`"),
             ("set-up", "the condition of `set_up`"),
+            ("set-up-state", "the state of `set_up`"),
             ("destructor", "the destructor of an object of `keep`"),
             ("observer", "the observer `wayward::Watcher`"),
             ("role", "the role `x`", "--fault", "100ms kill x, restart in 1ms"),

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <netdb.h>
+#include <poll.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -74,6 +75,20 @@ void use_signals() {
   sigset_t pending;
   pthread_sigmask(SIG_BLOCK, &action.sa_mask, &before);
   require(raise(SIGUSR1) == 0 && sigpending(&pending) == 0 && sigismember(&pending, SIGUSR1) == 1);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+}
+
+// While it waits, every other signal is blocked, including SIGSYS.
+void wait_for_signal(const std::function<int(const sigset_t*)>& wait) {
+  struct sigaction action{};
+  action.sa_handler = [](int) { getppid(); };
+  sigset_t mask;
+  sigset_t before;
+  sigfillset(&mask);
+  pthread_sigmask(SIG_BLOCK, &mask, &before);
+  sigdelset(&mask, SIGUSR1);
+  require(sigaction(SIGUSR1, &action, nullptr) == 0 && raise(SIGUSR1) == 0);
+  require(wait(&mask) == -1 && errno == EINTR);
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 
@@ -197,6 +212,10 @@ void add_real_calls(Worlds& all) {
     write_stream();
   });
   all.add_deed("harmless", &do_harmless_things);
+  all.add_deed("sigsuspend", [] { wait_for_signal(&sigsuspend); });
+  all.add_deed("ppoll", [] {
+    wait_for_signal([](const sigset_t* mask) { return ppoll(nullptr, 0, nullptr, mask); });
+  });
   all.add("outside", [](Simulation& sim) {
     start_thread();
     add_node(sim);
@@ -240,6 +259,9 @@ void add_throwers(Worlds& all) {
                   [](Simulation& sim, Throws throws) { sim.require_in_some_run("x", throws); });
   all.add_thrower("set-up",
                   [](Simulation& sim, Throws throws) { sim.set_up(1s, [] {}, throws, nullptr); });
+  all.add_thrower("set-up-state", [=](Simulation& sim, Throws throws) {
+    sim.set_up(1s, [] {}, [&sim] { return !misbehaves(sim); }, text(throws));
+  });
   all.add_thrower("destructor", [](Simulation& sim, Throws throws) { sim.keep<AtExit>(throws); });
   all.add_thrower("observer", [](Simulation& sim, Throws throws) {
     sim.world().add_observer(sim.keep<Watcher>(throws));

@@ -54,6 +54,15 @@ void load_config_file(const std::string& path, ChosenWorld& chosen) {
   }
   auto config = chosen.world->read_config(content_of_config(path), path);
   if (!config) throw UsageError(one_line(config.error()));
+  const bool has_own_cluster =
+      chosen.scenario.config.empty()
+          ? chosen.scenario.parameters != Scenario(*chosen.world).parameters
+          : chosen.scenario.config != *config;
+  if (has_own_cluster) {
+    chosen.warnings += fmt::format(
+        "warning: --config {} replaces the `config` or `[parameters]` of the scenario\n",
+        one_line(path));
+  }
   chosen.scenario.config = std::move(*config);
   chosen.file = path;
   chosen.flags += fmt::format("{}--config {}", chosen.flags.empty() ? "" : " ",

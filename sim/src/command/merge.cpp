@@ -139,7 +139,8 @@ class ShardLog {
   void read_summary(const Json& json) {
     read([&] {
       summary_.totals = totals_in(format_ == 1 ? upgraded_summary(json) : json);
-      for (RunWarning& each : summary_.totals.warnings) each.text = one_line(each.text);
+      for (RunWarning& each : summary_.totals.warnings)
+        each.text = each.is_refusal ? printable_lines(each.text) : one_line(each.text);
       // `all` of an earlier release did not include the kinds that it did not count.
       for (std::size_t index = 0; index < fault_kinds; ++index) {
         const auto kind = static_cast<FaultKind>(index);

@@ -84,7 +84,11 @@ class Run {
     sim_.note("setup begins; time stays at 0 until it finishes");
     world_.at(TimePoint(), phase.begin);
     const Duration took = world_.run_set_up(phase.within);
-    if (!world_.failure() && !phase.is_done()) sim_.reject(Simulation::Impl::tell(phase.state));
+    if (!world_.failure() && !phase.is_done()) {
+      const std::string state =
+          phase.state ? sim_.attempt("the state of `set_up`", {}, phase.state) : std::string();
+      if (!world_.failure()) sim_.reject(state);
+    }
     if (world_.failure()) {
       if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
       return false;

@@ -92,6 +92,7 @@ constexpr long pr_set_syscall_user_dispatch = 59;
 constexpr int sys_user_dispatch = 2;
 constexpr unsigned audit_arch_x86_64 = 0xc000'003e;
 constexpr long sys_clone3 = 435;
+constexpr long sys_epoll_pwait2 = 441;
 
 constexpr greg_t stub_bytes = 8;
 constexpr greg_t syscall_bytes = 2;
@@ -180,6 +181,23 @@ long emulate_sigaction(const TrappedCall& call) noexcept {
   return 0;
 }
 
+// A signal handler that runs during such a call has the call's mask, which may block SIGSYS.
+bool waits_with_own_mask(long number, const greg_t* registers) noexcept {
+  switch (number) {
+    case SYS_rt_sigsuspend:
+      return true;
+    case SYS_ppoll:
+      return registers[REG_R10] != 0;
+    case SYS_epoll_pwait:
+    case sys_epoll_pwait2:
+      return registers[REG_R8] != 0;
+    case SYS_pselect6:
+      return registers[REG_R9] != 0;
+    default:
+      return false;
+  }
+}
+
 // ---- the handler ----
 
 // The address of the stub that returns to this place, or 0 if all stubs are taken.
@@ -198,7 +216,9 @@ greg_t stub_for(greg_t place) noexcept {
   *active_trap.selector = 0;
   // Handlers may have changed since the first trap. This is too slow for runs that make no call.
   if (!std::exchange(active_trap.has_trapped, true)) unblock_in_all_handlers();
-  const greg_t stub = info.si_arch == audit_arch_x86_64 ? stub_for(registers[REG_RIP]) : 0;
+  const bool can_watch =
+      info.si_arch == audit_arch_x86_64 && !waits_with_own_mask(info.si_syscall, registers);
+  const greg_t stub = can_watch ? stub_for(registers[REG_RIP]) : 0;
   if (stub == 0) {  // repeats the call in place; the trap is off until the selector is set again
     registers[REG_RIP] -= syscall_bytes;
     return;
