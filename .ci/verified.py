@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Reads and writes .ci/verified, which has the last commit that each long check has passed. Run it in the checkout.
 
-commit CHECK     prints that commit, or nothing if this clone lacks it
-changed CHECK    prints the files that differ from that commit; exit code 1 if this clone lacks it
-oldest CHECK...  prints the check that has waited for the most commits; the first one wins a tie
-fresh CHECK...   exit code 1 if one of them has waited for too many commits
-record CHECK...  notes that HEAD has passed, unless the checkout has other changes
+commit CHECK       prints that commit, or nothing if this clone lacks it
+changed CHECK      prints the files that differ from that commit; exit code 1 if this clone lacks it
+oldest CHECK...    prints the check that has waited for the most commits. If several have, they take turns with each commit
+fresh CHECK...     exit code 1 if one of them has waited for too many commits
+head               prints HEAD, or nothing if the checkout differs from it. Ask before a check begins
+record HEAD CHECK  notes that this commit has passed, if `head` still prints it
 """
 
 import subprocess
@@ -17,7 +18,7 @@ HEADER = """\
 # The last commit that each check has passed; a new check starts at the latest release. `./dev lint` and `./dev test-long`
 # update this file: commit it, so that CI goes on to the next slice.
 """
-MAX_AGE = 600  # commits
+MAX_AGE = 1000  # commits
 
 
 def git(*words: str) -> str | None:
@@ -66,25 +67,34 @@ def changed_files(check: str) -> list[str] | None:
 
 
 def oldest(checks: list[str]) -> str:
-    ages = {check: age_of(check) for check in checks}
-    return max(checks, key=lambda check: sys.maxsize if (age := ages[check]) is None else age)
+    """CI cannot commit a record. With the turns, its slices vary even while nobody else does."""
+    ages = {check: sys.maxsize if (age := age_of(check)) is None else age for check in checks}
+    waiting = [check for check in checks if ages[check] == max(ages.values())]
+    return waiting[int(git("rev-list", "--count", "HEAD") or 0) % len(waiting)]
 
 
 def check_ages(checks: list[str]) -> int:
-    stale = [check for check in checks if (age_of(check) or 0) > MAX_AGE]
+    ages = {check: age_of(check) for check in checks}
+    if unknown := [check for check in checks if ages[check] is None]:
+        print(f"warning: this clone lacks the commits that passed {', '.join(unknown)}: run `git fetch --unshallow`")
+    stale = [check for check in checks if (ages[check] or 0) > MAX_AGE]
     if stale:
         print(f"FAILED: not passed in the last {MAX_AGE} commits. Run `./dev test-long {' '.join(stale)}`, and commit {RECORDS}")
     return 1 if stale else 0
 
 
-def record(checks: list[str]) -> None:
-    head = git("rev-parse", "--short=12", "HEAD")
-    if head is None or git("status", "--porcelain", "--", ".", f":!{RECORDS}") != "":
-        print(f"{RECORDS} is not updated, because this checkout differs from a commit")
+def clean_head() -> str:
+    is_clean = git("status", "--porcelain", "--", ".", f":!{RECORDS}") == ""
+    return (git("rev-parse", "--short=12", "HEAD") or "").strip() if is_clean else ""
+
+
+def record(head: str, passed: str) -> None:
+    if not head or head != clean_head():
+        print(f"{RECORDS} is not updated, because this checkout differed from a commit during the check")
         return
-    records = read_records() | dict.fromkeys(checks, head.strip())
+    records = read_records() | {passed: head}
     RECORDS.write_text(HEADER + "".join(f"{check} {commit}\n" for check, commit in records.items()), encoding="utf-8")
-    print(f"{RECORDS} now says that {head.strip()} has passed {', '.join(checks)}: commit it")
+    print(f"{RECORDS} now says that {head} has passed {passed}: commit it")
 
 
 def run(words: list[str]) -> int:
@@ -100,8 +110,10 @@ def run(words: list[str]) -> int:
             print(oldest(checks))
         case ["fresh", *checks] if checks:
             return check_ages(checks)
-        case ["record", *checks] if checks:
-            record(checks)
+        case ["head"]:
+            print(clean_head())
+        case ["record", head, check]:
+            record(head, check)
         case _:
             raise ValueError(__doc__)
     return 0

@@ -66,7 +66,7 @@ long_upgrade() {
 }
 
 long_services() {
-    test_compose
+    (test_compose) # it changes the directory
     test_services
 }
 
@@ -100,7 +100,7 @@ run_long_checks() {
 
 # test_long [--next | NAME...]
 test_long() {
-    local name names=("${slices[@]}" "${beyond_ci[@]}")
+    local name head names=("${slices[@]}" "${beyond_ci[@]}")
     if [[ $* == --next ]]; then
         name=$(.ci/verified.py oldest "${slices[@]}")
         test_long "$name"
@@ -115,6 +115,7 @@ test_long() {
         return
     fi
     echo "dev: running the long check $1"
+    head=$(.ci/verified.py head)
     "long_${1//-/_}"
-    [[ " ${slices[*]} " != *" $1 "* ]] || .ci/verified.py record "$1"
+    [[ " ${slices[*]} " != *" $1 "* ]] || .ci/verified.py record "$head" "$1"
 }

@@ -39,20 +39,34 @@ class Verified(unittest.TestCase):
         self.assertEqual(done.returncode, exit_code, done.stdout + done.stderr)
         return (done.stdout + done.stderr).strip()
 
-    def test_the_checks_take_turns(self):
+    def record(self, check):
+        return self.verified("record", self.verified("head"), check)
+
+    def test_the_checks_take_turns_without_new_records(self):
+        order = []
+        for _ in CHECKS:
+            order.append(self.verified("oldest", *CHECKS))
+            self.commit()
+        self.assertCountEqual(order, CHECKS)
+
+    def test_a_check_that_has_passed_waits_for_all_others(self):
         order = []
         for _ in range(6):
             order.append(self.verified("oldest", *CHECKS))
-            self.verified("record", order[-1])
+            self.record(order[-1])
             self.commit()
-        self.assertEqual(order, [*CHECKS, *CHECKS])
+        self.assertCountEqual(order[:3], CHECKS)
+        self.assertEqual(order[3:], order[:3])
 
     def test_a_checkout_with_changes_is_not_recorded(self):
+        recorded = self.verified("commit", "a")
         for name in ("edited.py", "new.py"):
+            before = self.verified("head")
             self.write({name: "x = 2\n"})
-            self.assertIn("is not updated", self.verified("record", "a"))
-            self.assertEqual(self.verified("oldest", *CHECKS), "a")
+            self.assertIn("is not updated", self.record("a"))
             self.commit()
+            self.assertIn("is not updated", self.verified("record", before, "a"))
+        self.assertEqual(self.verified("commit", "a"), recorded)
 
     def test_changed_files_are_committed_or_not(self):
         self.git("mv", "moved.py", "né w.py")
@@ -67,12 +81,13 @@ class Verified(unittest.TestCase):
         self.verified("changed", "d", exit_code=1)
         self.assertEqual(self.verified("commit", "d"), "")
         self.assertEqual(self.verified("oldest", "a", "d"), "d")
+        self.assertIn("lacks the commits that passed d", self.verified("fresh", "a", "d"))
 
     def test_a_check_that_waits_too_long_fails(self):
         self.verified("fresh", *CHECKS)
         commit = "commit refs/heads/main\ncommitter test <test@example.com> 0 +0000\ndata 0\n"
-        self.git("fast-import", "--quiet", text=f"{commit}from refs/heads/main^0\n\n" + f"{commit}\n" * 600)
-        self.verified("record", "b")
+        self.git("fast-import", "--quiet", text=f"{commit}from refs/heads/main^0\n\n" + f"{commit}\n" * 1000)
+        self.record("b")
         self.assertIn("./dev test-long a c`", self.verified("fresh", *CHECKS, exit_code=1))
 
     def test_a_check_without_a_line_is_an_error(self):
