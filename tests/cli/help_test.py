@@ -40,10 +40,10 @@ FLAGS = {"sim": ["--json", "--verbose", "--strict", "--keep-going", "--no-fork",
          "shrink": ["--emit-test", "--no-fork", "--help"], "when": ["--json", "--no-fork", "--help"], "diff": ["--help"], "node": ["--help"],
          "debug": ["--help"], "demo": ["--help"], "certs": ["--renew", "--help"],
          "status": ["--json", "--tls", "--help"]}  # fmt: skip
-MAIN_WORLD_OPTIONS = ("--world", "--nodes", "--config", "--scenario", "--duration", "--faults")
-MAIN_OPTIONS = {"sim": "--seed --seeds --jobs --time-budget --out",
-                "replay": "--log-level --detail --around --host --report --as-test",
-                "shrink": "--output --out --emit-test --cpu-budget --recovery-timeout",
+MAIN_WORLD_OPTIONS = ("--world", "--nodes", "--scenario", "--duration", "--faults")
+MAIN_OPTIONS = {"sim": "--config --seed --seeds --jobs --time-budget --out",
+                "replay": "--config --log-level --detail --around --host --report --as-test",
+                "shrink": "--config --output --out --emit-test --cpu-budget --recovery-timeout",
                 "when": "--points --continuations --cpu-budget --recovery-timeout", "debug": "--at --break", "diff": ""}  # fmt: skip
 
 

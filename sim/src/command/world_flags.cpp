@@ -214,11 +214,9 @@ void add_world_choice_flags(args::Command& command, WorldFlags& flags,
 
 void add_world_flags(args::Command& command, WorldFlags& flags,
                      std::span<const WorldDescription> worlds) {
-  const auto add = [&](const char* name, std::optional<std::string>& value, std::string what,
+  const auto add = [&](const char* name, std::optional<std::string>& value, const std::string& what,
                        const char* type, const std::string& otherwise) {
-    return command.add_option(name, value, std::move(what))
-        ->type_name(type)
-        ->default_str(otherwise);
+    return command.add_option(name, value, what)->type_name(type)->default_str(otherwise);
   };
   add("--scenario", flags.scenario, "Scenario file or built-in scenario; other options override it",
       "FILE", "none");
