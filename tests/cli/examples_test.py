@@ -56,6 +56,8 @@ class Simulator(RunTest):
         for program in ([], ["run"]):
             for command, examples in examples_of(*program).items():
                 for line in [] if command.startswith((*STORE, *NEED_INSTALLATION)) else examples:
+                    if line.startswith("piccolo node"):  # it never ends: see Store
+                        continue
                     self.write("piccolo.toml", FAILING)
                     self.write("queue_test", "#!/bin/sh\n")
                     os.chmod("queue_test", 0o755)
@@ -96,7 +98,7 @@ class Store(StoreTest):
 
     def test_the_examples_that_never_end_have_valid_options(self) -> None:
         examples = examples_of()
-        for line in examples["node"] + examples["demo"]:
+        for line in examples["node"] + examples["demo"] + [each for each in examples[""] if each.startswith("piccolo node")]:
             self.refuse([*shlex.split(line, comments=True)[1:], "--the-end"], "unknown option `--the-end`")
 
 
