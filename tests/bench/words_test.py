@@ -1,4 +1,4 @@
-"""Invalid words for `./dev bench`, `budget` and `test` give exit code 2 and one line before anything is installed or built."""
+"""Invalid words for `./dev bench`, `budget`, `test` and `test-long` give exit code 2 and one line before anything is installed or built."""
 
 import unittest
 
@@ -21,7 +21,12 @@ class Words(unittest.TestCase):
     def test_an_unknown_component(self):
         for name in ("kore", "", "*", "core config"):
             self.refuse(["test", name], f"unknown component '{name}'", " core ", " programs ")
-        self.refuse(["test", "core", "os"], "at most one")
+        self.refuse(["test", "core", "oss"], "unknown component 'oss'")
+        self.refuse(["test", "--all", "core"], "unknown component '--all'")
+
+    def test_an_unknown_long_check(self):
+        for words in (["thread"], [""], ["threads fuzz"], ["threads", "--next"]):
+            self.refuse(["test-long", *words], f"unknown long check '{words[-1]}'", " threads ")
 
     def test_json_without_a_file(self):
         for words in (["--json"], ["--json", ""], ["echo", "--json"], ["--json", "--benchmark_repetitions=2"]):
