@@ -27,8 +27,9 @@ void piccolo_call_stubs();
 [[gnu::visibility("hidden")]] extern std::array<greg_t, 512> piccolo_stub_returns;
 
 // NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): of the sanitizers
-[[gnu::weak]] void __tsan_init();
-[[gnu::weak]] void __msan_init();
+// Not `__tsan_init`, by which tools and the simulated kernel recognise a sanitized program.
+[[gnu::weak]] void __tsan_acquire(void*);
+[[gnu::weak]] void __msan_unpoison(const volatile void*, std::size_t);
 // NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming)
 }
 
@@ -287,8 +288,8 @@ bool runs_on_valgrind() noexcept {
 
 std::string_view obstacle_in_process() noexcept {
   if (runs_on_valgrind()) return "under valgrind";
-  if (__tsan_init != nullptr) return "with ThreadSanitizer";
-  if (__msan_init != nullptr) return "with MemorySanitizer";
+  if (__tsan_acquire != nullptr) return "with ThreadSanitizer";
+  if (__msan_unpoison != nullptr) return "with MemorySanitizer";
   const long file = untrapped_call(SYS_open, word_of("/proc/self/status"), O_RDONLY | O_CLOEXEC);
   if (file < 0) return {};
   std::array<char, 8192> buffer{};
