@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 
 namespace piccolo {
@@ -95,7 +96,10 @@ bool Address::is_loopback() const noexcept {
   return is_v4() ? bytes_[0] == 127 : *this == loopback(Family::v6);
 }
 
-bool Address::is_unspecified() const noexcept { return *this == any(family_); }
+bool Address::is_unspecified() const noexcept {
+  const auto halves = std::bit_cast<std::array<std::uint64_t, 2>>(bytes_);
+  return (halves[0] | halves[1]) == 0;
+}
 
 Address Address::canonical() const noexcept {
   constexpr std::array<std::uint8_t, 12> mapped{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};

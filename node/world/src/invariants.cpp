@@ -32,11 +32,15 @@ void PendingBytes::clear() noexcept {
 }
 
 ClusterInvariants::Watched& ClusterInvariants::watched(ConnectionId id) {
+  if (latest_ && latest_->first == id) return streams_[latest_->second];
   const auto [place, is_new] = entry_of_.try_emplace(id, streams_.size());
-  if (!is_new) return streams_[place->second];
-  if (unused_.empty()) return streams_.emplace_back();
-  place->second = unused_.back();
-  unused_.pop_back();
+  if (is_new && unused_.empty()) {
+    streams_.emplace_back();
+  } else if (is_new) {
+    place->second = unused_.back();
+    unused_.pop_back();
+  }
+  latest_ = *place;
   return streams_[place->second];
 }
 
@@ -52,6 +56,7 @@ void ClusterInvariants::forget(ConnectionId id) {
   old = std::move(next);
   unused_.push_back(place->second);
   entry_of_.erase(place);
+  latest_.reset();
 }
 
 void ClusterInvariants::violated(std::string_view invariant, std::string detail) {

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -122,6 +123,8 @@ class ClusterInvariants final : public Observer {
   std::unordered_map<ConnectionId, std::size_t, std::hash<ConnectionId>, std::equal_to<>,
                      block_pool::Allocator<std::pair<const ConnectionId, std::size_t>>>
       entry_of_;
+  // The entry that was looked up last. Most events concern the same stream as the one before.
+  std::optional<std::pair<ConnectionId, std::size_t>> latest_;
   std::map<std::pair<ProcessId, ProcessId>, int> open_between_;
   std::set<std::pair<ProcessId, ProcessId>> missing_;
   std::set<ProcessId> killed_;
