@@ -312,7 +312,8 @@ class Reference:
         text = HEAD + self.index()
         for heading, commands in self.chapters().items():
             text += f"\n## {heading}\n" + "".join(command.section(self.shared) for command in commands)
-        text += f"\n## {TOP_LEVEL}\n\nA C++ world has these options too, except `--version`.\n" + tables(self.commands[""].rows().values())
+        text += f"\n## {TOP_LEVEL}\n\nA C++ world has these options too, except `--version`.\n"
+        text += tables(self.commands[""].rows().values())
         return text + self.shared_chapter() + OUTPUT_PATHS + renames()
 
     def missing_from(self, page):
