@@ -41,7 +41,9 @@ target_link_libraries(piccolo_zoo PUBLIC piccolo::sim PRIVATE piccolo_options fm
 # These worlds have their own frames and messages; the others use rpc.hpp.
 file(GLOB own_protocols RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} echo/*.cpp gossip/*.cpp incidents/*.cpp)
 piccolo_in_pieces(piccolo_zoo PIECE ${own_protocols})
-piccolo_reuse_headers(piccolo_zoo)
+if(NOT PICCOLO_SANITIZE)  # there, the examples are not optimised, but the precompiled header is
+  piccolo_reuse_headers(piccolo_zoo)
+endif()
 
 add_executable(zoo main.cpp)
 target_link_libraries(zoo PRIVATE piccolo_options piccolo::zoo)
