@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # the lists of packages are those of dev
 # `./dev test-long`: the checks that take too long for each change. `dev` reads this file, and provides the commands that they use.
 
-# CI runs one slice each time: the one that has waited longest (.ci/verified). Keep each below 15 CPU minutes with an empty cache.
+# CI runs one slice each time: the one that has waited longest (.ci/verified). Aim at 15 CPU minutes with an empty cache.
 slices=(sanitize-sim threads sanitize-core packages sanitize-store lint-all sanitize-programs campaigns fuzz linux upgrade services)
 # These are too long for a slice. Only `./dev test-long` without a name runs them.
 beyond_ci=(debug-build clang sanitize-campaigns)
