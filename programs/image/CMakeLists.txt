@@ -4,4 +4,4 @@ piccolo_component(image
   BUILD_DEPENDS nlohmann_json::nlohmann_json)
 piccolo_in_pieces(piccolo_image)
 # An import spends its time in the libraries.
-piccolo_optimise_less(piccolo_image RELEASE -O1)
+piccolo_optimise_less(piccolo_image RELEASE -Og)
