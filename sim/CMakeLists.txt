@@ -28,20 +28,20 @@ target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSIO
 
 # The directories of each unit. Few units compile faster, as each instantiates the same templates.
 set(pieces)
-foreach(directories IN ITEMS "faults;campaign" run check trace trace/traffic "command;run/scenario")
+foreach(directories IN ITEMS "faults;workers;search" run check trace trace/traffic "scenario;results;command")
   list(TRANSFORM directories REPLACE ".+" "src/\\0/*.cpp")
   file(GLOB_RECURSE sources ${directories})
   list(APPEND pieces PIECE ${sources})
 endforeach()
 # Only programs that call `check` may link the code that runs before `main`.
-piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/command/when_report.cpp src/trace/export/tcp_bytes.cpp
+piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/results/when_report.cpp src/trace/export/tcp_bytes.cpp
   PIECE src/command/in_test/check.cpp src/command/in_test/restart.cpp
   PIECE src/command/args.cpp)  # CLI11, which an edit of a command need not compile again
 # Generated sources are long and only exist after a build. clang-tidy does not check them.
 set_source_files_properties(${built_in} ${report_pages} ${gdb_script} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # In a campaign, these run once for a seed or for a command, and not for each event.
-file(GLOB_RECURSE per_seed src/faults/*.cpp src/campaign/*.cpp src/trace/*.cpp)
+file(GLOB_RECURSE per_seed src/faults/*.cpp src/workers/*.cpp src/search/*.cpp src/trace/*.cpp)
 piccolo_optimise_less(piccolo_sim RELEASE -O1 UNITS_OF ${per_seed})
-file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/tcp_bytes.cpp src/run/scenario/*.cpp)
+file(GLOB_RECURSE per_command src/command/*.cpp src/trace/export/tcp_bytes.cpp src/scenario/*.cpp src/results/*.cpp)
 piccolo_optimise_less(piccolo_sim RELEASE -Og UNITS_OF ${per_command})

@@ -1,7 +1,7 @@
 # cmake -D "SCENARIOS=file;..." -D OUTPUT=file.cpp -P embed_scenarios.cmake
 # writes a source file with the names (without `.toml`) and contents of the files.
 
-set(source "#include \"run/scenario/built_in.hpp\"\n\nnamespace piccolo::sim {\n\n")
+set(source "#include \"scenario/built_in.hpp\"\n\nnamespace piccolo::sim {\n\n")
 string(APPEND source "std::span<const EmbeddedFile> embedded_scenarios() {\n")
 string(APPEND source "  static constexpr EmbeddedFile files[] = {\n")
 foreach(file IN LISTS SCENARIOS)

@@ -1,11 +1,11 @@
 #include <algorithm>
 
-#include "campaign/checked_run.hpp"
 #include "catch.hpp"
 #include "mischief.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "summary.hpp"
+#include "workers/checked_run.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

@@ -1,4 +1,4 @@
-#include "campaign/crash_report.hpp"
+#include "workers/crash_report.hpp"
 
 #include <csignal>
 

@@ -2,12 +2,12 @@
 #include <new>
 #include <vector>
 
-#include "campaign/checked_run.hpp"
-#include "campaign/run_seeds.hpp"
-#include "campaign/run_timer.hpp"
 #include "catch.hpp"
 #include "child.hpp"
 #include "mischief.hpp"
+#include "search/run_seeds.hpp"
+#include "workers/checked_run.hpp"
+#include "workers/run_timer.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

@@ -1,6 +1,6 @@
-#include "campaign/seed_ledger.hpp"
 #include "catch.hpp"
 #include "mischief.hpp"
+#include "search/seed_ledger.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

@@ -1,6 +1,6 @@
-#include "campaign/worker_messages.hpp"
 #include "property.hpp"
 #include "summary.hpp"
+#include "workers/worker_messages.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

@@ -6,13 +6,13 @@
 #include <cstdio>
 #include <utility>
 
-#include "campaign/worker_record.hpp"
 #include "catch.hpp"
 #include "child.hpp"
 #include "mischief.hpp"
 #include "piccolo/node/world/cluster.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "summary.hpp"
+#include "workers/worker_record.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

@@ -1,6 +1,6 @@
 // Merging the logs of shards gives the same result for any number of shards, and finds all errors.
 
-#include "command/merge.hpp"
+#include "results/merge.hpp"
 
 #include <unistd.h>
 
@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "catch.hpp"
-#include "command/campaign_log.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/campaign_log.hpp"
 
 namespace piccolo::sim {
 namespace {

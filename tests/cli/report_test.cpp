@@ -1,6 +1,6 @@
 // Reports of violations, which Piccolo's own node does not have.
 
-#include "command/report.hpp"
+#include "results/report.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 // A shell turns each quoted word back into the original text and runs nothing.
 
-#include "campaign/shell_word.hpp"
+#include "results/shell_word.hpp"
 
 #include <string>
 #include <vector>

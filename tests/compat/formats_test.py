@@ -11,7 +11,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 BINARY = r"piccolo (\w+) +(\d{3})"  # the first 16 bytes of a file
 BUNDLE_READER = "programs/bundle/src/bundle.cpp"
-JSON_WRITERS = {"campaign": "sim/src/command/campaign_log.cpp", "run": "sim/src/trace/export/jsonl_write.cpp"}
+JSON_WRITERS = {"campaign": "sim/src/results/campaign_log.cpp", "run": "sim/src/trace/export/jsonl_write.cpp"}
 
 
 def formats_in_source():

@@ -7,8 +7,8 @@
 #include <atomic>
 #include <set>
 
-#include "campaign/seed_ledger.hpp"
 #include "property.hpp"
+#include "search/seed_ledger.hpp"
 #include "toy.hpp"
 #include "unit/death.hpp"
 

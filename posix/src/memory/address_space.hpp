@@ -16,11 +16,11 @@
 
 #include "machine/hidden_faults.hpp"
 #include "machine/patch.hpp"
-#include "memory/address_range.hpp"
 #include "memory/areas.hpp"
 #include "memory/file_version.hpp"
 #include "memory/layout.hpp"
 #include "memory/map.hpp"
+#include "memory/turns/address_range.hpp"
 
 namespace piccolo::posix {
 

@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-#include "memory/address_range.hpp"
+#include "memory/turns/address_range.hpp"
 #include "piccolo/core/assert.hpp"
 
 namespace piccolo::posix {

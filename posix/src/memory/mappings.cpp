@@ -15,7 +15,7 @@
 #include "machine/guard.hpp"
 #include "memory/address_space.hpp"
 #include "memory/machine_limits.hpp"
-#include "memory/parking.hpp"
+#include "memory/turns/parking.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::posix {

@@ -13,7 +13,6 @@
 
 #include "archive_file.hpp"
 #include "bundle_tree.hpp"
-#include "command/whole_file.hpp"
 #include "command/world_flags.hpp"
 #include "image_commands.hpp"
 #include "overlay_flags.hpp"
@@ -24,6 +23,7 @@
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "project_paths.hpp"
+#include "results/whole_file.hpp"
 #include "run/file_digest.hpp"
 #include "run_with.hpp"
 #include "selection.hpp"

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "command/command_line.hpp"
-#include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/image/error.hpp"
 #include "piccolo/image/image_tree.hpp"
@@ -17,6 +16,7 @@
 #include "piccolo/os/image_paths.hpp"
 #include "piccolo/os/machine_tree.hpp"
 #include "program_flags.hpp"
+#include "results/whole_file.hpp"
 
 namespace piccolo::bundle {
 namespace {

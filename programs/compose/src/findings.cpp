@@ -10,7 +10,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/suggest.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "run/scenario/toml_writer.hpp"
+#include "scenario/toml_writer.hpp"
 
 namespace piccolo::compose {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "run/scenario/keys.hpp"
+#include "scenario/keys.hpp"
 
 namespace piccolo::programs {
 namespace {

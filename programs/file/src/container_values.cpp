@@ -12,8 +12,8 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/endpoint.hpp"
 #include "program_names.hpp"
-#include "run/scenario/keys.hpp"
-#include "run/scenario/toml_writer.hpp"
+#include "scenario/keys.hpp"
+#include "scenario/toml_writer.hpp"
 
 namespace piccolo::programs {
 namespace {

@@ -12,12 +12,12 @@
 #include <ranges>
 
 #include "command/command_line.hpp"
-#include "command/whole_file.hpp"
 #include "compose_keys.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "program_flags.hpp"
-#include "run/scenario/toml_writer.hpp"
+#include "results/whole_file.hpp"
+#include "scenario/toml_writer.hpp"
 
 namespace piccolo::programs {
 namespace {

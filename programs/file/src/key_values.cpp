@@ -7,8 +7,8 @@
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/sim/isolation.hpp"
 #include "program_names.hpp"
-#include "run/scenario/keys.hpp"
-#include "run/scenario/toml_writer.hpp"
+#include "scenario/keys.hpp"
+#include "scenario/toml_writer.hpp"
 
 namespace piccolo::programs {
 namespace {

@@ -13,8 +13,8 @@
 #include "program_keys.hpp"
 #include "program_names.hpp"
 #include "project_paths.hpp"
-#include "run/scenario/keys.hpp"
-#include "run/scenario/toml_writer.hpp"
+#include "scenario/keys.hpp"
+#include "scenario/toml_writer.hpp"
 #include "section_rules.hpp"
 
 namespace piccolo::programs {

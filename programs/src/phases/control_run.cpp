@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "campaign/run_seeds.hpp"
 #include "data_loss.hpp"
+#include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
 namespace {

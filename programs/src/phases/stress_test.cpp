@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "campaign/run_seeds.hpp"
 #include "piccolo/posix/detail/thread_list.hpp"
 #include "run/run_preemptions.hpp"
+#include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
 namespace {

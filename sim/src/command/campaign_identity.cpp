@@ -7,7 +7,6 @@
 #include <system_error>
 #include <utility>
 
-#include "campaign/run_seeds.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/os/base_tree.hpp"
@@ -15,6 +14,7 @@
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/file_digest.hpp"
 #include "run/world_extension.hpp"
+#include "search/run_seeds.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "campaign/simulator_limits.hpp"
 #include "command/default_command.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
+#include "results/simulator_limits.hpp"
 
 namespace piccolo::sim {
 namespace {

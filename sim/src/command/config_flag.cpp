@@ -8,11 +8,11 @@
 #include <system_error>
 #include <utility>
 
-#include "campaign/shell_word.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/shell_word.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -8,10 +8,10 @@
 #include <cstdlib>
 #include <optional>
 
-#include "campaign/simulator_limits.hpp"
-#include "campaign/worker_process.hpp"
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/child_process.hpp"
+#include "results/simulator_limits.hpp"
+#include "workers/worker_process.hpp"
 
 namespace piccolo::sim {
 namespace {

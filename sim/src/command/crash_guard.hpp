@@ -3,8 +3,8 @@
 // Commands that run one seed use a separate process, so that the calling process can report a
 // crash.
 
-#include "campaign/worker_record.hpp"
 #include "piccolo/sim/detail/args.hpp"
+#include "workers/worker_record.hpp"
 
 namespace piccolo::sim {
 

@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "command/command_line.hpp"
-#include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/export.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/whole_file.hpp"
 
 namespace piccolo::sim {
 namespace {

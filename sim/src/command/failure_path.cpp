@@ -1,7 +1,7 @@
 #include "command/failure_path.hpp"
 
-#include "campaign/worker_pool.hpp"
 #include "trace/follow/value_path.hpp"
+#include "workers/worker_pool.hpp"
 
 namespace piccolo::sim {
 

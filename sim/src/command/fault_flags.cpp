@@ -9,7 +9,7 @@
 #include "faults/stable_sort.hpp"
 #include "piccolo/config/text_input.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "run/scenario/aim_keys.hpp"
+#include "scenario/aim_keys.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
-#include "command/merge.hpp"
 #include "command/report_flags.hpp"
-#include "command/whole_file.hpp"
+#include "results/merge.hpp"
+#include "results/whole_file.hpp"
 
 namespace piccolo::sim {
 

@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "command/report.hpp"
 #include "piccolo/sim/detail/recording.hpp"
+#include "results/report.hpp"
 
 namespace piccolo::sim {
 

@@ -7,8 +7,8 @@
 #include <cstdio>
 #include <string_view>
 
-#include "command/report.hpp"
 #include "command/terminal.hpp"
+#include "results/report.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "command/whole_file.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/whole_file.hpp"
 #include "trace/page/run_page.hpp"
 
 namespace piccolo::sim {

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "command/report.hpp"
 #include "command/world_flags.hpp"
 #include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/detail/report_page.hpp"
+#include "results/report.hpp"
 #include "trace/follow/value_path.hpp"
 
 namespace piccolo::sim {

@@ -3,10 +3,10 @@
 #include <memory>
 #include <string>
 
-#include "campaign/worker_pool.hpp"
 #include "piccolo/os/frozen_tree.hpp"
 #include "run/input_digests.hpp"
 #include "run/world_extension.hpp"
+#include "workers/worker_pool.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "campaign/shell_word.hpp"
-#include "campaign/shrink/nearby.hpp"
 #include "command/seed_flags.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/shell_word.hpp"
 #include "run/input_digests.hpp"
+#include "search/shrink/nearby.hpp"
 
 namespace piccolo::sim {
 namespace {

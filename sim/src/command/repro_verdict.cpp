@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "campaign/simulator_limits.hpp"
 #include "command/repro_run.hpp"
 #include "command/single_run.hpp"
 #include "faults/rules.hpp"
@@ -14,6 +13,7 @@
 #include "piccolo/sim/repro_test.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/simulator_limits.hpp"
 #include "run/input_digests.hpp"
 
 namespace piccolo::sim {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "campaign/shrink/nearby_search.hpp"
-#include "command/report.hpp"
 #include "command/world_flags.hpp"
+#include "results/report.hpp"
+#include "search/shrink/nearby_search.hpp"
 
 namespace piccolo::sim {
 

@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "campaign/shell_word.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/generate/generate_option.hpp"
@@ -18,6 +17,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/sim/detail/command_help.hpp"
+#include "results/shell_word.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/frameworks/test_framework.hpp"
 #include "run/world_extension.hpp"

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <memory>
 
-#include "campaign/shrink/regression_test.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
@@ -18,11 +17,12 @@
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/unusual_faults.hpp"
-#include "command/whole_file.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
+#include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
+#include "search/shrink/regression_test.hpp"
 
 namespace piccolo::sim {
 namespace {

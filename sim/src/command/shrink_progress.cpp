@@ -5,7 +5,7 @@
 #include <cstdio>
 
 #include "command/progress.hpp"
-#include "command/report.hpp"
+#include "results/report.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::sim {

@@ -10,9 +10,7 @@
 #include <optional>
 #include <utility>
 
-#include "campaign/run_seeds.hpp"
 #include "command/campaign_identity.hpp"
-#include "command/campaign_log.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/failure_path.hpp"
@@ -22,11 +20,13 @@
 #include "command/progress.hpp"
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
-#include "command/verdict.hpp"
-#include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/recording.hpp"
+#include "results/campaign_log.hpp"
+#include "results/verdict.hpp"
+#include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
+#include "search/run_seeds.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -7,9 +7,6 @@
 #include <optional>
 #include <utility>
 
-#include "campaign/control_runs.hpp"
-#include "campaign/simulator_limits.hpp"
-#include "campaign/worker_pool.hpp"
 #include "command/breakpoint.hpp"
 #include "command/campaign_identity.hpp"
 #include "command/command_line.hpp"
@@ -20,7 +17,10 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "results/simulator_limits.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "workers/control_runs.hpp"
+#include "workers/worker_pool.hpp"
 
 namespace piccolo::sim {
 

@@ -5,9 +5,9 @@
 #include <functional>
 
 #include "command/log_flags.hpp"
-#include "command/report.hpp"
 #include "command/report_flags.hpp"
 #include "command/world_flags.hpp"
+#include "results/report.hpp"
 
 namespace piccolo::sim {
 

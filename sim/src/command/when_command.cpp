@@ -4,8 +4,6 @@
 
 #include <memory>
 
-#include "campaign/simulator_limits.hpp"
-#include "campaign/worker_process.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
@@ -14,11 +12,13 @@
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
-#include "command/when_report.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/sim/detail/decision.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "results/simulator_limits.hpp"
+#include "results/when_report.hpp"
+#include "workers/worker_process.hpp"
 
 namespace piccolo::sim {
 namespace {

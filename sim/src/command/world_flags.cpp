@@ -4,10 +4,8 @@
 
 #include <algorithm>
 
-#include "campaign/shell_word.hpp"
 #include "command/config_flag.hpp"
 #include "command/fault_flags.hpp"
-#include "command/heal_flag.hpp"
 #include "command/output_guard.hpp"
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
@@ -15,7 +13,9 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "run/scenario/words.hpp"
+#include "results/heal_flag.hpp"
+#include "results/shell_word.hpp"
+#include "scenario/words.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -19,12 +19,12 @@
 #include "command/in_test/request.hpp"
 #include "command/in_test/restart.hpp"
 #include "command/in_test/test_campaign.hpp"
-#include "command/whole_file.hpp"
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 #include "piccolo/sim/run.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/whole_file.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/frameworks/test_framework.hpp"
 

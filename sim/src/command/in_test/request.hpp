@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "campaign/shrink/regression_test.hpp"
+#include "search/shrink/regression_test.hpp"
 
 namespace piccolo::sim {
 

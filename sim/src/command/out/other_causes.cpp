@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "campaign/run_seeds.hpp"
+#include "search/run_seeds.hpp"
 
 namespace piccolo::sim {
 namespace {

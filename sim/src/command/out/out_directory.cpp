@@ -10,16 +10,16 @@
 #include <utility>
 
 #include "command/command_line.hpp"
-#include "command/out/evidence.hpp"
-#include "command/out/new_directory.hpp"
 #include "command/out/other_causes.hpp"
 #include "command/repro_record.hpp"
 #include "command/repro_run.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/single_run.hpp"
 #include "command/unusual_faults.hpp"
-#include "command/whole_file.hpp"
 #include "piccolo/config/printable.hpp"
+#include "results/out/evidence.hpp"
+#include "results/out/new_directory.hpp"
+#include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::sim {

@@ -1,0 +1,310 @@
+// Reports as text.
+
+#include "results/report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "faults/rules.hpp"
+#include "piccolo/config/printable.hpp"
+#include "piccolo/sim/usage.hpp"
+#include "results/shell_word.hpp"
+#include "results/verdict.hpp"
+#include "results/wording.hpp"
+#include "run/error_lines.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+constexpr std::size_t groups_max = 20;
+constexpr std::size_t checks_shown = 20;
+constexpr std::size_t examples_max = 3;
+
+std::string indented(std::string_view text, std::string_view with) {
+  std::string lines;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find('\n'), text.size());
+    lines += fmt::format("{}{}\n", with, text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
+
+std::string program_words(const CampaignHead& head) {
+  // A file of another campaign may contain anything.
+  return are_shell_words(head.program) ? head.program : shell_word(head.program);
+}
+
+std::string command_with(const CampaignHead& head, std::string_view words) {
+  return fmt::format("{} {}{}{}", program_words(head), words, head.flags.empty() ? "" : " ",
+                     head.flags);
+}
+
+bool can_shrink(const Violation& violation) {
+  return violation.invariant != "deterministic" && violation.invariant != "hang";
+}
+
+std::string shrink_command(const CampaignHead& head, std::uint64_t seed) {
+  return command_with(head, fmt::format("shrink {}", seed)) + " --out piccolo-out";
+}
+
+// Of the lines that repeat the first one with other values, only the last is kept.
+std::string_view without_repetitions(const Violation& violation, std::string_view lines) {
+  auto repeats = [first = wording(violation), other = violation](std::string_view text) mutable {
+    other.detail = text.substr(0, text.find('\n'));
+    return !first.empty() && (other.detail == "…" || wording(other) == first);
+  };
+  while (lines.contains('\n') && repeats(lines) && repeats(lines.substr(lines.find('\n') + 1)))
+    lines.remove_prefix(lines.find('\n') + 1);
+  return lines;
+}
+
+std::string tell_violation(const CampaignHead& head, const RunResult& run, bool in_full) {
+  const Violation& violation = *run.violation;
+  const std::size_t line = violation.detail.find('\n');
+  std::string text = fmt::format("seed {} failed `{}` at {} s{}{}\n", run.seed, violation.invariant,
+                                 format_seconds(violation.at), violation.detail.empty() ? "" : ": ",
+                                 std::string_view(violation.detail).substr(0, line));
+  if (line != std::string::npos && in_full) {
+    const std::string_view rest = std::string_view(violation.detail).substr(line + 1);
+    text += indented(head.verbose ? rest : without_repetitions(violation, rest), "  | ");
+  }
+  if (in_full) text += indented(run.value_path, "  | ");
+  if (violation.event && head.verbose)
+    text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
+                        *violation.event);
+  if (!run.theme.empty()) text += fmt::format("  theme: {}\n", run.theme);
+  text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
+  if (!head.is_in_test || !can_shrink(violation)) return text;
+  return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));
+}
+
+std::string tell_other_wordings(const FailureGroup& group) {
+  std::set<std::string> told{wording(*group.examples.front().violation)};
+  std::string text;
+  for (const RunResult& run : group.examples) {
+    if (!told.insert(wording(*run.violation)).second) continue;
+    const std::string_view detail = run.violation->detail;
+    text += fmt::format("  with another message, seed {}: {}\n", run.seed,
+                        detail.substr(0, detail.find('\n')));
+  }
+  return text;
+}
+
+std::string tell_group(const CampaignHead& head, const FailureGroup& group, bool in_full) {
+  std::string text = tell_violation(head, group.examples.front(), in_full);
+  if (group.seeds == 1) return text;
+  text += fmt::format("  same failure in {} more:", grouped(group.seeds - 1));
+  for (std::size_t at = 1; at < std::min(group.examples.size(), examples_max + 1); ++at) {
+    text += fmt::format(" {}", group.examples[at].seed);
+  }
+  if (group.seeds > std::min(group.examples.size(), examples_max + 1)) text += " …";
+  text += fmt::format("; shortest run: seed {} ({} events)\n", group.quickest.seed,
+                      grouped(group.quickest.totals.events));
+  return text + tell_other_wordings(group);
+}
+
+std::string tell_groups(const Report& report) {
+  std::string text;
+  const auto& groups = report.result.groups;
+  for (std::size_t at = 0; at < std::min(groups.size(), groups_max); ++at) {
+    text += tell_group(report.head, groups[at], at < groups_in_full || report.head.verbose);
+  }
+  if (groups.size() > groups_max) {
+    text += fmt::format("and {} more kinds of failure\n", groups.size() - groups_max);
+  }
+  return text;
+}
+
+std::string tell_known(const CampaignHead& head, const RunTotals& totals) {
+  std::string text;
+  for (const KnownCount& each : totals.known) {
+    if (each.runs > 0) text += known_text(head, each, totals.runs);
+  }
+  return text;
+}
+
+std::string tell_counts(const RunTotals& totals) {
+  std::string text;
+  for (const NamedCount& count : totals.counters) {
+    text += fmt::format("  {:>15} {}\n", grouped(count.value), count.name);
+  }
+  const auto seconds = static_cast<std::uint64_t>(totals.virtual_time.count()) / 1'000'000'000;
+  return text + fmt::format("  {:>15} events in {} s of virtual time\n", grouped(totals.events),
+                            grouped(seconds));
+}
+
+std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
+  if (head.faults.empty() && totals.faults[FaultKind::preempt].injected == 0)
+    return "  no faults\n";
+  std::string text =
+      fmt::format("  {:<14} {:>14} {:>16}\n", "fault", "times injected", "effects observed");
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const FaultCount& count = totals.faults[kind];
+    const bool can_be_added = is_always_enabled(kind) || kind == FaultKind::torn_write ||
+                              rules_of(kind).is_usual_for_programs;
+    const bool is_added = can_be_added && count.injected > 0;
+    if (!head.faults.has(kind) && !is_added) continue;
+    std::string_view remark;
+    if (count.injected == 0)
+      remark = "  not injected";  // no seed chose it, or there was nothing to affect
+    if (count.injected > 0 && count.observed == 0) remark = "  no effect";
+    text += fmt::format("  {:<14} {:>14} {:>16}{}\n", fault_kind_name(kind),
+                        grouped(count.injected), grouped(count.observed), remark);
+  }
+  return text;
+}
+
+std::string tell_progress(const Depth& depth) {
+  if (depth.runs_with_faults == 0 || depth.progress == 0) return {};
+  return fmt::format("  progress during the faults: in {} of {} runs, {} of {} operations\n",
+                     grouped(depth.runs_with_progress), grouped(depth.runs_with_faults),
+                     grouped(depth.progress_during), grouped(depth.progress));
+}
+
+std::string tell_phases(const Depth& depth, const std::string& name) {
+  const auto probe = std::ranges::find(depth.probes, name, &ProbeDepth::name);
+  if (depth.runs_with_faults == 0 || probe == depth.probes.end()) return {};
+  return fmt::format("; {} during the faults, {} before, {} after", grouped(probe->during),
+                     grouped(probe->before), grouped(probe->after));
+}
+
+std::string tell_probes(const RunTotals& totals) {
+  std::string text = tell_progress(totals.depth);
+  for (const NamedCount& each : totals.sometimes) {
+    text += fmt::format(
+        "  sometimes `{}`: {}{}\n", each.name,
+        each.value == 0 ? "never seen" : fmt::format("seen in {} runs", grouped(each.value)),
+        tell_phases(totals.depth, each.name));
+  }
+  for (const SiteCount& site : totals.sites) {
+    text += fmt::format("  buggify `{}`: reached {} times, fired {} times\n", site.site,
+                        grouped(site.passed), grouped(site.fired));
+  }
+  return text;
+}
+
+std::string tell_shortfalls(const Report& report) {
+  std::string text;
+  for (const Shortfall& each : shortfalls(report)) {
+    // Beside a failed seed, a shortfall does not decide the result.
+    const char* const label = each.fails && report.result.failed == 0 ? "FAILED" : "warning";
+    text += fmt::format("{}: {}\n", each.is_limit ? "simulator limit" : label, each.text);
+  }
+  return text;
+}
+
+std::string tell_statistics(const CampaignHead& head, const RunTotals& totals) {
+  if (!head.verbose) return {};
+  std::string text = fmt::format("statistics:\n  world: {}\n", head.flags) + tell_counts(totals) +
+                     tell_faults(head, totals) + tell_probes(totals);
+  for (const RunWarning& each : totals.relevant_warnings()) {
+    if (each.is_expected) text += fmt::format("  expected: {}\n", warning_text(each, totals.runs));
+  }
+  return text;
+}
+
+std::string tell_checks(const CampaignHead& head, std::vector<RunTotals::Check> checks) {
+  // By name, because the order in which they first came depends on the shards.
+  std::ranges::sort(checks, {}, &RunTotals::Check::name);
+  const std::size_t shown = head.verbose ? checks.size() : std::min(checks.size(), checks_shown);
+  std::string text;
+  for (std::size_t at = 0; at < shown; ++at) {
+    const RunTotals::Check& check = checks[at];
+    text += fmt::format("check `{}`: evaluated {} time{}, {} during the faults{}\n",
+                        one_line(check.name), grouped(check.evaluations),
+                        check.evaluations == 1 ? "" : "s", grouped(check.during_faults),
+                        check.detects_loss ? "; it fails if the data is destroyed" : "");
+  }
+  if (shown == checks.size()) return text;
+  return text + fmt::format("and {} more checks; --verbose lists them\n", checks.size() - shown);
+}
+
+std::string tell_rare_errors(const Report& report) {
+  std::string text;
+  if (report.result.failed > 0) return text;
+  for (const RunTotals::ErrorLine& line : rare_error_lines(report.result.totals)) {
+    text += fmt::format("  seed {}{}: {}\n", line.seed,
+                        line.runs == 1 ? "" : fmt::format(" and {} more", grouped(line.runs - 1)),
+                        line.example);
+  }
+  return text.empty() ? text : "rare error lines of nodes, which no check has judged:\n" + text;
+}
+
+// Ten times as many seeds, after those that have passed.
+std::string more_seeds_command(const CampaignHead& head, std::uint64_t passed) {
+  const std::uint64_t count = std::min<std::uint64_t>(passed, UINT32_MAX / 10) * 10;
+  const std::uint64_t last = head.seeds.last > UINT64_MAX - count ? 0 : head.seeds.last;
+  return command_with(head, fmt::format("sim --seeds {}..{}", last + 1, last + count)) +
+         (head.strict ? " --strict" : "");
+}
+
+std::string next_command(const Report& report) {
+  const CampaignHead& head = report.head;
+  const CampaignResult& result = report.result;
+  if (result.planned == 0 || result.end == CampaignEnd::wrong_setup) return {};
+  if (!result.groups.empty()) {
+    // Safety violations take precedence.
+    const RunResult& run =
+        std::ranges::min_element(result.groups, {}, [](const FailureGroup& each) {
+          return std::pair(!can_shrink(*each.quickest.violation),
+                           each.quickest.violation->liveness);
+        })->quickest;
+    return (can_shrink(*run.violation) ? shrink_command : replay_command)(head, run.seed);
+  }
+  if (result.unfinished.seeds > 0) return replay_command(head, result.unfinished.first_seed);
+  const int exit_code = exit_code_of(report);
+  if (exit_code == exit_not_tested) return replay_command(head, head.shard.seed_at(head.seeds, 0));
+  if (exit_code != exit_passed || head.shard.count > 1) return {};
+  return more_seeds_command(head, result.totals.runs);
+}
+
+}  // namespace
+
+std::string grouped(std::uint64_t number) {
+  std::string digits = std::to_string(number);
+  for (std::size_t at = digits.size(); at > 3; at -= 3) digits.insert(at - 3, ",");
+  return digits;
+}
+
+std::string replay_command(const CampaignHead& head, std::uint64_t seed) {
+  return command_with(head, fmt::format("replay {}", seed));
+}
+
+std::string known_text(const CampaignHead& head, const KnownCount& known, std::uint64_t runs) {
+  return fmt::format("known failure `{}` in {} of {} seed{}; seed {}: {}\n  replay: {}\n",
+                     known.pattern, grouped(known.runs), grouped(runs), runs == 1 ? "" : "s",
+                     known.seed, known.example, replay_command(head, known.seed));
+}
+
+std::string text_of_findings(const Report& report) {
+  const CampaignHead& head = report.head;
+  const RunTotals& totals = report.result.totals;
+  std::string text = tell_groups(report) + tell_known(head, totals);
+  if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
+  return printable_lines(text + tell_rare_errors(report) + head.warnings + tell_shortfalls(report));
+}
+
+std::string next_command_line(const Report& report) {
+  const std::string command = report.head.is_in_test ? "" : next_command(report);
+  return command.empty() ? "" : fmt::format("next: {}\n", command);
+}
+
+std::string text_report(const Report& report) {
+  return text_of_findings(report) + verdict(report) + next_command_line(report);
+}
+
+std::string text_of_run(const CampaignHead& head, const RunResult& run) {
+  const Report report = report_of(head, run);
+  // A failure has the path among its details.
+  const std::string path = report.result.groups.empty() ? indented(run.value_path, "") : "";
+  const std::string text = path + text_of_findings(report) + verdict_of_run(report, run.seed);
+  // A run that crashed has no trace hash.
+  return run.trace_hash == 0 ? text : text + fmt::format("trace hash: {:016x}\n", run.trace_hash);
+}
+
+}  // namespace piccolo::sim

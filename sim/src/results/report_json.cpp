@@ -1,0 +1,426 @@
+#include "results/report_json.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <stdexcept>
+
+#include "command/repro_verdict.hpp"
+#include "piccolo/config/printable.hpp"
+#include "results/heal_flag.hpp"
+#include "trace/json_text.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr std::array end_names{"all_seeds",   "failures_max", "time_budget",
+                               "interrupted", "wrong_setup",  "hang"};
+
+Json counts_by_name(const std::vector<NamedCount>& counts) {
+  Json object = Json::object();
+  for (const NamedCount& count : counts) object[count.name] = count.value;
+  return object;
+}
+
+std::vector<NamedCount> named_counts(const Json& object) {
+  std::vector<NamedCount> counts;
+  for (const auto& [name, value] : object.items()) {
+    counts.push_back({name, value.get<std::uint64_t>()});
+  }
+  return counts;
+}
+
+std::string hex(std::uint64_t number) { return fmt::format("{:016x}", number); }
+
+std::uint64_t unhex(const Json& text) { return std::stoull(text.get<std::string>(), nullptr, 16); }
+
+Json json_of_faults(const FaultCounts& faults) {
+  Json object = Json::object();
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    object[std::string(fault_kind_name(kind))] = {{"injected", faults[kind].injected},
+                                                  {"observed", faults[kind].observed}};
+  }
+  return object;
+}
+
+FaultCounts faults_in(const Json& object) {
+  FaultCounts faults;
+  for (const auto& [name, count] : object.items()) {
+    const auto kind = parse_fault_kind(name);
+    if (!kind) throw std::invalid_argument("`" + name + "` is not a kind of fault");
+    faults[*kind].injected = count.at("injected").get<std::uint64_t>();
+    faults[*kind].observed = count.at("observed").get<std::uint64_t>();
+  }
+  return faults;
+}
+
+}  // namespace
+
+const char* name_of(CampaignEnd end) noexcept { return end_names[static_cast<std::size_t>(end)]; }
+
+CampaignEnd end_in(const Json& json) {
+  const auto name = json.get<std::string>();
+  for (std::size_t index = 0; index < end_names.size(); ++index) {
+    if (name == end_names[index]) return static_cast<CampaignEnd>(index);
+  }
+  throw std::invalid_argument("`" + name + "` is not a valid reason for a campaign to end");
+}
+
+Json json_of_unfinished(const CampaignResult::Unfinished& unfinished) {
+  if (unfinished.seeds == 0) return {{"seeds", 0}};
+  return {{"seeds", unfinished.seeds},
+          {"first_seed", unfinished.first_seed},
+          {"reason", unfinished.reason}};
+}
+
+CampaignResult::Unfinished unfinished_in(const Json& json) {
+  return {json.at("seeds").get<std::uint64_t>(), json.value("first_seed", std::uint64_t{0}),
+          one_line(json.value("reason", ""))};
+}
+
+Json json_of_head(const CampaignHead& head) {
+  return {{"program", head.program},
+          {"world", head.world},
+          {"flags", with_stored_heal(head.flags)},
+          {"kinds_of_faults", head.faults.to_string()},
+          {"demanded_faults", head.demanded.to_string()},
+          {"first_seed", head.seeds.first},
+          {"last_seed", head.seeds.last},
+          {"shard", head.shard.index + 1},
+          {"shards", head.shard.count},
+          {"strict", head.strict}};
+}
+
+namespace {
+
+FaultSet fault_set_in(const Json& json) {
+  const auto faults = FaultSet::parse(json.get<std::string>());
+  if (!faults) throw std::invalid_argument(faults.error());
+  return *faults;
+}
+
+Json json_of_warnings(const std::vector<RunWarning>& warnings) {
+  Json list = Json::array();
+  for (const RunWarning& each : warnings) {
+    list.push_back(
+        {{"text", each.text}, {"seeds", each.runs}, {"only_if_always", each.only_if_always}});
+    if (each.is_refusal) list.back()["not_simulated"] = true;
+    if (each.is_expected) list.back()["expected"] = true;
+    if (each.seed) list.back()["first_seed"] = *each.seed;
+    if (each.exits == 0) continue;
+    list.back()["exits"] = each.exits;
+    Json& lines = list.back()["last_lines"] = Json::array();
+    for (const LastLine& line : each.last_lines)
+      lines.push_back({{"seed", line.seed}, {"text", line.text}});
+  }
+  return list;
+}
+
+Json json_of_requirements(const std::vector<Requirement>& requirements) {
+  Json list = Json::array();
+  for (const Requirement& each : requirements) {
+    list.push_back({{"complaint", each.complaint},
+                    {"seeds", each.runs},
+                    {"met", each.met},
+                    {"first_seed", each.seed},
+                    {"advisory", each.is_advisory}});
+  }
+  return list;
+}
+
+std::vector<Requirement> requirements_in(const Json& list) {
+  std::vector<Requirement> requirements;
+  for (const Json& each : list) {
+    requirements.push_back(
+        {one_line(each.at("complaint").get<std::string>()), each.at("seeds").get<std::uint64_t>(),
+         each.at("met").get<std::uint64_t>(), each.at("first_seed").get<std::uint64_t>(),
+         each.value("advisory", false)});
+  }
+  return requirements;
+}
+
+std::vector<RunWarning> warnings_in(const Json& list) {
+  std::vector<RunWarning> warnings;
+  for (const Json& each : list) {
+    warnings.push_back({each.at("text").get<std::string>(), each.at("seeds").get<std::uint64_t>(),
+                        each.at("only_if_always").get<bool>()});
+    warnings.back().is_refusal = each.value("not_simulated", false);
+    warnings.back().is_expected = each.value("expected", false);
+    if (each.contains("first_seed"))
+      warnings.back().seed = each.at("first_seed").get<std::uint64_t>();
+    if (!each.contains("exits")) continue;
+    each.at("exits").get_to(warnings.back().exits);
+    for (const Json& line : each.at("last_lines")) {
+      warnings.back().last_lines.push_back(
+          {line.at("seed").get<std::uint64_t>(), one_line(line.at("text").get<std::string>())});
+    }
+  }
+  return warnings;
+}
+
+Json json_of_checks(std::vector<RunTotals::Check> checks) {
+  std::ranges::sort(checks, {}, &RunTotals::Check::name);  // as the probes below
+  Json list = Json::array();
+  for (const RunTotals::Check& each : checks) {
+    list.push_back({{"name", each.name},
+                    {"evaluations", each.evaluations},
+                    {"during_faults", each.during_faults},
+                    {"detects_loss", each.detects_loss}});
+  }
+  return list;
+}
+
+std::vector<RunTotals::Check> checks_in(const Json& list) {
+  std::vector<RunTotals::Check> checks;
+  for (const Json& each : list) {
+    checks.push_back(
+        {each.at("name").get<std::string>(), each.at("evaluations").get<std::uint64_t>(),
+         each.at("during_faults").get<std::uint64_t>(), each.at("detects_loss").get<bool>()});
+  }
+  return checks;
+}
+
+Json json_of_error_lines(const std::vector<RunTotals::ErrorLine>& lines) {
+  Json list = Json::array();
+  for (const RunTotals::ErrorLine& each : lines) {
+    list.push_back({{"words", each.words},
+                    {"seeds", each.runs},
+                    {"seed", each.seed},
+                    {"example", each.example}});
+  }
+  return list;
+}
+
+std::vector<RunTotals::ErrorLine> error_lines_in(const Json& list) {
+  std::vector<RunTotals::ErrorLine> lines;
+  for (const Json& each : list) {
+    lines.push_back({each.at("words").get<std::string>(), each.at("seeds").get<std::uint64_t>(),
+                     each.at("seed").get<std::uint64_t>(),
+                     one_line(each.at("example").get<std::string>())});
+  }
+  return lines;
+}
+
+Json json_of_known(const RunTotals& totals) {
+  Json patterns = Json::array();
+  for (const KnownCount& each : totals.known) {
+    patterns.push_back({{"pattern", each.pattern}, {"seeds", each.runs}});
+    if (each.runs > 0) patterns.back().update({{"seed", each.seed}, {"example", each.example}});
+  }
+  return {{"seeds", totals.runs_with_known},
+          {"seeds_ended", totals.runs_ended_by_known},
+          {"patterns", patterns}};
+}
+
+Json json_of_depth(const Depth& depth) {
+  // By name, because the order in which probes first came depends on the shards.
+  std::vector<ProbeDepth> sorted = depth.probes;
+  std::ranges::sort(sorted, {}, &ProbeDepth::name);
+  Json probes = Json::object();
+  for (const ProbeDepth& each : sorted)
+    probes[each.name] = {{"before", each.before}, {"during", each.during}, {"after", each.after}};
+  return {{"seeds_with_faults", depth.runs_with_faults},
+          {"seeds_with_progress", depth.runs_with_progress},
+          {"progress", depth.progress},
+          {"progress_during", depth.progress_during},
+          {"probes", probes}};
+}
+
+Depth depth_in(const Json& json) {
+  Depth depth;
+  json.at("seeds_with_faults").get_to(depth.runs_with_faults);
+  json.at("seeds_with_progress").get_to(depth.runs_with_progress);
+  json.at("progress").get_to(depth.progress);
+  json.at("progress_during").get_to(depth.progress_during);
+  for (const auto& [name, runs] : json.at("probes").items()) {
+    depth.probes.push_back({one_line(name), runs.at("before").get<std::uint64_t>(),
+                            runs.at("during").get<std::uint64_t>(),
+                            runs.at("after").get<std::uint64_t>()});
+  }
+  return depth;
+}
+
+void read_known_counts(const Json& json, RunTotals& totals) {
+  json.at("seeds").get_to(totals.runs_with_known);
+  json.at("seeds_ended").get_to(totals.runs_ended_by_known);
+  for (const Json& each : json.at("patterns")) {
+    totals.known.push_back(
+        {one_line(each.at("pattern").get<std::string>()), each.at("seeds").get<std::uint64_t>(),
+         each.value("seed", std::uint64_t{0}), one_line(each.value("example", ""))});
+  }
+}
+
+}  // namespace
+
+CampaignHead head_in(const Json& json) {
+  CampaignHead head;
+  json.at("program").get_to(head.program);
+  json.at("world").get_to(head.world);
+  head.flags = with_current_heal(json.at("flags").get<std::string>());
+  head.faults = fault_set_in(json.at("kinds_of_faults"));
+  head.demanded = fault_set_in(json.at("demanded_faults"));
+  json.at("first_seed").get_to(head.seeds.first);
+  json.at("last_seed").get_to(head.seeds.last);
+  json.at("shards").get_to(head.shard.count);
+  const auto shard = json.at("shard").get<std::uint32_t>();
+  if (shard == 0 || shard > head.shard.count) throw std::invalid_argument("no such shard");
+  head.shard.index = shard - 1;
+  head.subject = json.value("subject", "");
+  json.at("strict").get_to(head.strict);
+  return head;
+}
+
+Json json_of_totals(const RunTotals& totals) {
+  Json sites = Json::object();
+  for (const SiteCount& site : totals.sites) {
+    sites[site.site] = {{"passed", site.passed}, {"fired", site.fired}};
+  }
+  return {{"seeds", totals.runs},
+          {"events", totals.events},
+          {"virtual_ns", totals.virtual_time.count()},
+          {"counters", counts_by_name(totals.counters)},
+          {"sometimes", counts_by_name(totals.sometimes)},
+          {"depth", json_of_depth(totals.depth)},
+          {"checks", json_of_checks(totals.checks)},
+          {"requirements", json_of_requirements(totals.requirements)},
+          {"buggify", sites},
+          {"faults", json_of_faults(totals.faults)},
+          {"warnings", json_of_warnings(totals.warnings)},
+          {"error_lines", json_of_error_lines(totals.error_lines)},
+          {"known", json_of_known(totals)},
+          {"fingerprint", hex(totals.fingerprint)}};
+}
+
+RunTotals totals_in(const Json& json) {
+  RunTotals totals;
+  json.at("seeds").get_to(totals.runs);
+  json.at("events").get_to(totals.events);
+  totals.virtual_time = Duration(json.at("virtual_ns").get<std::int64_t>());
+  totals.counters = named_counts(json.at("counters"));
+  totals.sometimes = named_counts(json.at("sometimes"));
+  totals.checks = checks_in(json.value("checks", Json::array()));
+  totals.requirements = requirements_in(json.value("requirements", Json::array()));
+  for (const auto& [site, count] : json.at("buggify").items()) {
+    totals.sites.push_back(
+        {site, count.at("passed").get<std::uint64_t>(), count.at("fired").get<std::uint64_t>()});
+  }
+  totals.faults = faults_in(json.at("faults"));
+  totals.warnings = warnings_in(json.at("warnings"));
+  totals.error_lines = error_lines_in(json.value("error_lines", Json::array()));
+  totals.fingerprint = unhex(json.at("fingerprint"));
+  if (json.contains("known")) read_known_counts(json.at("known"), totals);
+  if (json.contains("depth")) totals.depth = depth_in(json.at("depth"));
+  return totals;
+}
+
+Json json_of_failure(const CampaignHead& head, const RunResult& run) {
+  return {{"seed", run.seed},
+          {"invariant", run.violation->invariant},
+          {"detail", clipped(run.violation->detail)},
+          {"cause", run.violation->cause},
+          {"signature", signature(*run.violation)},
+          {"liveness", run.violation->liveness},
+          {"theme", run.theme},
+          {"virtual_time_ns", run.violation->at.count()},
+          {"event", run.violation->event ? Json(*run.violation->event) : Json()},
+          {"events", run.totals.events},
+          {"trace_hash", hex(run.trace_hash)},
+          {"replay", replay_command(head, run.seed)}};
+}
+
+RunResult failure_in(const Json& json) {
+  RunResult run;
+  json.at("seed").get_to(run.seed);
+  run.trace_hash = unhex(json.at("trace_hash"));
+  json.at("events").get_to(run.totals.events);
+  Violation violation;
+  json.at("invariant").get_to(violation.invariant);
+  json.at("detail").get_to(violation.detail);
+  json.at("liveness").get_to(violation.liveness);
+  violation.at = Duration(json.at("virtual_time_ns").get<std::int64_t>());
+  violation.cause = one_line(json.value("cause", ""));
+  if (const Json event = json.value("event", Json()); !event.is_null())
+    violation.event = event.get<std::uint64_t>();
+  run.violation = std::move(violation);
+  run.theme = one_line(json.value("theme", ""));
+  return run;
+}
+
+namespace {
+
+Json json_of_group(const CampaignHead& head, const FailureGroup& group) {
+  Json examples = Json::array();
+  for (const RunResult& run : group.examples) examples.push_back(json_of_failure(head, run));
+  return {{"signature", group.signature},
+          {"seeds", group.seeds},
+          {"quickest", group.quickest.seed},
+          {"examples", examples}};
+}
+
+Json json_of_idle_faults(const CampaignHead& head, const RunTotals& totals) {
+  Json names = Json::array();
+  for (const FaultKind kind : without_effect(head, totals)) names.push_back(fault_kind_name(kind));
+  return names;
+}
+
+// The reasons for exit code 6.
+Json json_of_not_tested(const Report& report) {
+  Json texts = Json::array();
+  for (const Shortfall& each : shortfalls(report)) {
+    if (each.fails) texts.push_back(each.text);
+  }
+  return texts;
+}
+
+}  // namespace
+
+std::string json_report(const Report& report) {
+  const CampaignResult& result = report.result;
+  Json json = json_of_head(report.head);
+  json["seeds_planned"] = result.planned;
+  json["failed"] = result.failed;
+  json["unfinished"] = json_of_unfinished(result.unfinished);
+  json["end"] = name_of(result.end);
+  json["wall_ns"] = result.wall_time.count();
+  json.update(json_of_totals(result.totals));
+  json["without_effect"] = json_of_idle_faults(report.head, result.totals);
+  json["never_bit"] = json.value("without_effect", Json());  // deprecated
+  json["never_seen"] = never_seen(result.totals);
+  json["not_tested"] = json_of_not_tested(report);
+  Json failures = Json::array();
+  for (const FailureGroup& group : result.groups) {
+    failures.push_back(json_of_group(report.head, group));
+  }
+  json["failures"] = failures;
+  return json_text(json, 2) + "\n";
+}
+
+std::string json_of_run(const CampaignHead& head, const RunResult& run, const ReproVerdict* repro) {
+  Json json = json_of_head(head);
+  json["seed"] = run.seed;
+  const Report report = report_of(head, run);
+  json["failed"] = report.result.failed;
+  json["unfinished"] = json_of_unfinished(report.result.unfinished);
+  json.update(json_of_totals(run.totals));
+  json["without_effect"] = json_of_idle_faults(head, run.totals);
+  json["never_bit"] = json.value("without_effect", Json());  // deprecated
+  json["not_tested"] = json_of_not_tested(report);
+  json["violation"] = report.result.failed > 0 ? json_of_failure(head, run) : Json();
+  json["trace_hash"] = hex(run.trace_hash);
+  if (!run.value_path.empty()) json["path"] = run.value_path;
+  if (repro != nullptr) {
+    json["repro"] = {
+        {"result", repro->result.empty() ? Json() : Json(repro->result)},
+        {"changes", repro->changes},
+        {"nearby_runs", repro->nearby_runs},
+        {"failing_nearby", repro->failing_nearby ? Json(*repro->failing_nearby) : Json()}};
+  }
+  return json_text(json, 2) + "\n";
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <string>
+
+#include "results/report.hpp"
+
+namespace piccolo::sim {
+
+// Why seeds are missing, if any are, and then one line that agrees with the exit code.
+std::string verdict(const Report& report);
+// That line for the report of a single run.
+std::string verdict_of_run(const Report& report, std::uint64_t seed);
+
+// One line: the warning, and how often it came in this many runs.
+std::string warning_text(const RunWarning& warning, std::uint64_t runs);
+
+}  // namespace piccolo::sim

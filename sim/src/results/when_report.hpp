@@ -1,0 +1,28 @@
+#pragma once
+
+// The result of `when`, as text and as JSON.
+
+#include <string>
+#include <vector>
+
+#include "piccolo/sim/detail/decision.hpp"
+#include "results/report.hpp"
+#include "workers/worker_messages.hpp"
+
+namespace piccolo::sim {
+
+struct WhenReport {
+  CampaignHead head;
+  Decision decision;
+  std::vector<PrintedLine> log;  // of the whole run
+};
+
+std::string text_of_when(const WhenReport& report);
+std::string json_of_when(const WhenReport& report);
+
+// The log lines between the two moments of the step: from the first on, before the second. For a
+// step from other seeds, the lines at time 0.
+std::vector<PrintedLine> lines_within(const std::vector<PrintedLine>& log,
+                                      const DecisionStep& step);
+
+}  // namespace piccolo::sim

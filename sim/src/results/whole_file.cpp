@@ -1,0 +1,48 @@
+#include "results/whole_file.hpp"
+
+#include <fmt/format.h>
+
+#include <system_error>
+#include <utility>
+
+#include "command/command_line.hpp"
+#include "piccolo/sim/usage.hpp"
+
+namespace piccolo::sim {
+
+template <class Action>
+void WholeFile::attempt(Action action) {
+  try {
+    action();
+  } catch (const std::system_error& error) {
+    throw UsageError(fmt::format("{}: cannot write `{}`: {}; use a file in an existing directory",
+                                 option_, path_, error.code().message()));
+  }
+}
+
+WholeFile::WholeFile(std::string option, std::string path)
+    : option_(std::move(option)), path_(std::move(path)) {
+  if (path_ != "-") attempt([&] { file_.emplace(path_); });
+}
+
+void WholeFile::write(std::string_view bytes) {
+  attempt([&] { file_ ? file_->write(bytes) : print(bytes); });
+}
+
+void WholeFile::commit() {
+  attempt([&] {
+    if (file_) file_->commit();
+  });
+}
+
+void check_writable(std::string option, std::string path) {
+  const WholeFile file(std::move(option), std::move(path));
+}
+
+void write_whole_file(std::string option, std::string path, std::string_view text) {
+  WholeFile file(std::move(option), std::move(path));
+  file.write(text);
+  file.commit();
+}
+
+}  // namespace piccolo::sim

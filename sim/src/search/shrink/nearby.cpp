@@ -1,0 +1,264 @@
+#include "search/shrink/nearby.hpp"
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include "faults/rules.hpp"
+#include "faults/subjects.hpp"
+#include "piccolo/core/random.hpp"
+#include "run/run_preemptions.hpp"
+#include "run/world_extension.hpp"
+#include "search/shrink/preemption_cases.hpp"
+#include "search/shrink/rounding.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+// How far a run is from that of the file. Consecutive runs take these in turn.
+enum class Distance : std::uint8_t { other_seed, near, far, repeated };
+
+// Each power of two is equally likely.
+Duration any_magnitude(Draws& draws, Duration low, Duration high) {
+  if (high <= low) return high;
+  const auto bits = [](Duration time) {
+    return static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(time.count())));
+  };
+  const Duration top(std::int64_t{1} << draws.between(bits(low), bits(high)));
+  return draws.between(std::max(low, top / 2), std::min(high, top));
+}
+
+Duration percent_of(Duration time, std::uint64_t percent) {
+  return time / 100 * static_cast<std::int64_t>(percent);
+}
+
+// "log: became leader", "sync: *.wal"
+bool is_automatic_probe(const Moment& moment) { return moment.name.contains(": "); }
+
+bool is_required_probe(const Fault& fault) {
+  return fault.moment && fault.moment->is_probe && !fault.moment->name.empty() &&
+         !is_automatic_probe(*fault.moment);
+}
+
+bool is_preemption(const Fault& fault) { return fault.kind == FaultKind::preempt; }
+
+std::string_view without_number(std::string_view name) {
+  return name.substr(0, name.find_last_not_of("0123456789") + 1);
+}
+
+// Exchanges n1, n2 and n3, or the hosts of any other group: another one may be the leader now.
+std::vector<std::uint32_t> rotated_within_groups(const std::vector<std::string>& names,
+                                                 std::uint64_t by) {
+  std::vector<std::uint32_t> ids(names.size());
+  for (std::uint32_t id = 0; id < names.size(); ++id) {
+    std::vector<std::uint32_t> group;
+    for (std::uint32_t other = 0; other < names.size(); ++other) {
+      if (without_number(names[other]) == without_number(names[id])) group.push_back(other);
+    }
+    const auto position = static_cast<std::size_t>(std::ranges::find(group, id) - group.begin());
+    ids[id] = group[(position + by) % group.size()];
+  }
+  return ids;
+}
+
+class Variation {
+ public:
+  Variation(FailingCase own, const Repro& repro, std::uint64_t number)
+      : case_(std::move(own)),
+        repro_(repro),
+        distance_(static_cast<Distance>((number - 1) % 4)),
+        draws_(Random(repro.seed).stream("nearby", number).next()) {}
+
+  FailingCase make(bool has_programs, bool is_race) && {
+    vary_schedule(has_programs, is_race);
+    FaultPlan preemptions;
+    for (const Fault& each : case_.plan) {
+      if (is_preemption(each)) preemptions.push_back(each);
+    }
+    std::erase_if(case_.plan, is_preemption);
+    for (Fault& each : case_.plan) vary_loss(each);
+    if (distance_ != Distance::other_seed && !(is_race && case_.plan.empty())) vary_faults();
+    case_.plan.insert(case_.plan.end(), preemptions.begin(), preemptions.end());
+    return std::move(case_);
+  }
+
+ private:
+  // A listed preemption names an address, which a new build moves.
+  void vary_schedule(bool has_programs, bool is_race) {
+    Scenario& scenario = case_.scenario;
+    if (is_race && (distance_ != Distance::other_seed || draws_.chance(1, 2))) {
+      std::erase_if(case_.plan, is_preemption);
+      scenario.profile.of(FaultKind::preempt).count_max.reset();
+      limit_random_preemptions(scenario, true);
+    }
+    if (draws_.chance(1, 2)) scenario.order.reset();
+    if (distance_ == Distance::other_seed || draws_.chance(1, 2)) return;
+    if (scenario.link && scenario.link->latency.spread.count() == 0) {
+      LatencyModel& latency = scenario.link->latency;
+      latency.shape = LatencyModel::Shape::uniform;
+      latency.spread = percent_of(latency.base, draws_.between(10, has_programs ? 100 : 400));
+    }
+  }
+
+  void vary_loss(Fault& fault) {
+    using Form = PowerLossForm;
+    if (fault.kind != FaultKind::power_loss || fault.form == Form::undoing_nothing) return;
+    if (draws_.chance(1, 2)) fault.files.clear();  // the file can have another name now
+    if (!has_value(fault, "{undo}") && draws_.chance(1, 2)) return;
+    constexpr std::array<std::uint8_t, 4> forms{Form::undoing_any, Form::undoing_any,
+                                                Form::undoing_all, Form::undoing_pages};
+    const std::uint8_t whole = forms[draws_.below(forms.size())];
+    fault.form = Form::tears(fault.form) ? std::uint8_t{Form::tearing_any} : whole;
+    fault.pick = 0;
+  }
+
+  void vary_faults() {
+    using std::chrono::seconds;
+    const FaultPlan own = std::exchange(case_.plan, {});
+    const Duration duration = case_.scene.duration;
+    std::size_t rounds = distance_ == Distance::repeated ? 3 : 1;
+    if (repro_.faults_max > 0 && !own.empty())
+      rounds = std::clamp<std::size_t>(repro_.faults_max / own.size(), 1, rounds);
+    FaultPlan varied;
+    Duration end{0};
+    for (std::size_t round = 0; round < rounds; ++round) {
+      const Duration start = end + next_offset(duration);
+      const std::uint64_t pace = distance_ == Distance::near ? 100 : draws_.between(60, 200);
+      const std::uint64_t rotation = draws_.chance(1, 2) ? 0 : draws_.below(60);
+      end = start + percent_of(duration, pace);
+      for (Fault fault : own) {
+        fault.at = start + percent_of(fault.at, pace);
+        fault.lasting = percent_of(fault.lasting, pace);
+        vary_fault(fault, rotation);
+        end = std::max(end, fault.at + fault.lasting);
+        varied.push_back(std::move(fault));
+      }
+    }
+    case_.scenario.duration = case_.scene.duration = rounded_up(end, seconds(1));
+    for (Fault& fault : varied) add_if_valid(std::move(fault));
+  }
+
+  Duration next_offset(Duration duration) {
+    using namespace std::chrono_literals;
+    if (distance_ == Distance::near)
+      return draws_.chance(1, 4) ? 0s : any_magnitude(draws_, 20us, 300ms);
+    return draws_.between(Duration(0), std::clamp<Duration>(duration, 1s, 3s));
+  }
+
+  void vary_fault(Fault& fault, std::uint64_t rotation) {
+    using namespace std::chrono_literals;
+    const bool is_far = distance_ != Distance::near;
+    const Duration jitter = any_magnitude(draws_, 10us, std::max<Duration>(fault.at / 8, 2ms));
+    if (draws_.chance(1, 2)) fault.at += draws_.chance(1, 2) ? jitter : -std::min(jitter, fault.at);
+    if (has_value(fault, "{for}")) {
+      // Shrinking has left the shortest time that works, which has no margin.
+      const Duration own = fault.lasting;
+      const Duration most = is_far ? std::max<Duration>(3 * own, 500ms) : 2 * own;
+      if (draws_.chance(2, 3)) fault.lasting = any_magnitude(draws_, own * 3 / 4 + 1ns, most);
+      if (repro_.lasts_max.count() > 0) fault.lasting = std::min(fault.lasting, repro_.lasts_max);
+      fault.lasting = std::max<Duration>(fault.lasting, 1us);
+    }
+    if (has_value(fault, "{pick}") && draws_.chance(1, 2)) fault.pick = draws_.below(64);
+    if (has_value(fault, "{nth}") && draws_.chance(1, 2))
+      fault.amount = static_cast<std::int64_t>(
+          draws_.between(1, 2 * static_cast<std::uint64_t>(fault.amount) + 2));
+    if (is_far && fault.kind != FaultKind::power_loss && draws_.chance(1, 4)) fault.files.clear();
+    vary_moment(fault);
+    if (is_far && case_.broken.empty()) exchange_subjects(fault, rotation);
+  }
+
+  void vary_moment(Fault& fault) {
+    using namespace std::chrono_literals;
+    const bool ends_process = fault.kind == FaultKind::crash || fault.kind == FaultKind::power_loss;
+    // Otherwise, a time only hits the first of several requests that follow each other closely.
+    const std::uint64_t more_steps = distance_ == Distance::near ? 2 : 6;
+    if (!fault.moment && fault.kind == FaultKind::hup && draws_.chance(1, 2)) {
+      fault.moment = {.name = std::string(steps::request), .of = "anyone"};
+      fault.moment->nth = draws_.between(1, 1 + more_steps);
+    } else if (!fault.moment) {
+      if (!ends_process || draws_.chance(1, 2)) return;
+      fault.moment.emplace();  // any step that the program has made
+      if (draws_.chance(1, 2)) fault.moment->name = steps::acknowledgement;
+    } else if (!is_required_probe(fault) && draws_.chance(1, 3)) {
+      // The step may no longer exist, also because of a fix.
+      fault.moment.reset();
+      return vary_moment(fault);
+    } else if (draws_.chance(1, 2)) {
+      fault.moment->nth = draws_.between(1, fault.moment->nth + more_steps);
+    }
+    Duration& after = fault.moment->after;
+    if (draws_.chance(1, 3))
+      after = any_magnitude(draws_, 10us, std::max<Duration>(2 * after, 4ms));
+  }
+
+  void exchange_subjects(Fault& fault, std::uint64_t rotation) const {
+    const FaultScene& scene = case_.scene;
+    const std::vector<std::uint32_t> ids =
+        rotated_within_groups(names_processes(fault) ? scene.processes : scene.hosts, rotation);
+    for (std::uint32_t& subject : fault.subjects) {
+      if (subject < ids.size()) subject = ids[subject];
+    }
+    if (!fault.moment) return;
+    const auto stepper = std::ranges::find(scene.processes, fault.moment->of);
+    if (stepper == scene.processes.end()) return;
+    const auto index = static_cast<std::size_t>(stepper - scene.processes.begin());
+    fault.moment->of = scene.processes[rotated_within_groups(scene.processes, rotation)[index]];
+  }
+
+  void add_if_valid(Fault fault) {
+    const auto contradicts = [&](const Fault& other) {
+      return contradict(other, fault, case_.scene);
+    };
+    if (complaint_about(fault, case_.scene).empty() &&
+        std::ranges::none_of(case_.plan, contradicts))
+      case_.plan.push_back(std::move(fault));
+  }
+
+  FailingCase case_;
+  const Repro& repro_;
+  const Distance distance_;
+  Draws draws_;
+};
+
+}  // namespace
+
+NearbyRuns::NearbyRuns(const WorldDescription& world, const Scenario& scenario)
+    : scenario_(scenario),
+      repro_(scenario.repro.value_or(Repro())),
+      own_(case_of(world, scenario, repro_.seed, true)),
+      has_programs_(extension_of(world).policy().has_opaque_programs),
+      is_race_(std::ranges::any_of(own_.plan, is_preemption) ||
+               (has_programs_ && has_random_preemptions(scenario))) {}
+
+Scenario NearbyRuns::run(std::uint64_t number) const {
+  Scenario varied = scenario_;  // with random faults, another seed is all that it takes
+  if (scenario_.listed)
+    varied = Variation(own_, repro_, number).make(has_programs_, is_race_).whole();
+  varied.repro = repro_;
+  varied.repro->seed = nearby_seed(repro_.seed, number);
+  varied.repro->trace_hash.reset();
+  varied.repro->digests.clear();
+  return varied;
+}
+
+bool NearbyRuns::is_only_race() const {
+  return is_race_ && std::ranges::all_of(own_.plan, is_preemption);
+}
+
+std::vector<std::string> NearbyRuns::required_probes() const {
+  std::vector<std::string> probes;
+  for (const Fault& each : own_.plan) {
+    if (scenario_.listed && each.moment && is_required_probe(each))
+      probes.push_back(each.moment->name);
+  }
+  return probes;
+}
+
+std::uint64_t nearby_seed(std::uint64_t seed, std::uint64_t number) noexcept {
+  return seed + number;
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,39 @@
+#pragma once
+
+// Runs near that of a repro file. A change of the program moves the moment at which its bug shows,
+// so the file's own run can pass although nothing was fixed. A nearby run has the same kinds of
+// faults on the same kinds of hosts, with other moments, lengths, losses and schedules.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "search/shrink/failing_case.hpp"
+
+namespace piccolo::sim {
+
+class NearbyRuns {
+ public:
+  // The scenario has a `repro`, and is valid for the world. Both must outlive this.
+  NearbyRuns(const WorldDescription& world, const Scenario& scenario);
+
+  // Numbers begin at 1. A run only depends on its number and the scenario. Its seed is in `repro`.
+  Scenario run(std::uint64_t number) const;
+
+  // The probes of the program at which its faults begin. No nearby run does without them.
+  std::vector<std::string> required_probes() const;
+  // Whether the failure needs preemptions of threads, and no other fault.
+  bool is_only_race() const;
+
+ private:
+  const Scenario& scenario_;
+  Repro repro_;
+  FailingCase own_;
+  bool has_programs_;
+  bool is_race_;
+};
+
+// The seed of that run.
+std::uint64_t nearby_seed(std::uint64_t seed, std::uint64_t number) noexcept;
+
+}  // namespace piccolo::sim

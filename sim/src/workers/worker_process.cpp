@@ -1,0 +1,138 @@
+#include "workers/worker_process.hpp"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <system_error>
+
+#include "workers/worker_signals.hpp"
+
+#if __has_include(<execinfo.h>)
+#include <execinfo.h>
+#include <unistd.h>
+
+#include <optional>
+#include <utility>
+
+#include "piccolo/os/descriptor_io.hpp"
+#endif
+
+namespace piccolo::sim {
+namespace {
+
+constexpr off_t errors_kept = off_t{64} * 1024;
+constexpr off_t errors_max = off_t{64} * 1024 * 1024;
+
+[[noreturn]] void no_worker(const char* what) {
+  throw std::system_error(errno, std::generic_category(),
+                          std::string("cannot start a worker process: ") + what);
+}
+
+off_t size_of(int file) noexcept {
+  struct stat status{};
+  return fstat(file, &status) == 0 ? status.st_size : 0;
+}
+
+std::string end_of(int file) {
+  const off_t size = size_of(file);
+  std::string text(static_cast<std::size_t>(std::min(size, errors_kept)), '\0');
+  if (text.empty()) return text;
+  const ssize_t got = pread(file, text.data(), text.size(), std::max(size - errors_kept, off_t{0}));
+  text.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+  return text;
+}
+
+// A file in memory. O_APPEND: forked children also append to it.
+os::FileDescriptor errors_file() {
+  os::FileDescriptor file(memfd_create("standard error of a worker", MFD_CLOEXEC));
+  if (!file.valid() || fcntl(file.get(), F_SETFL, O_APPEND) == -1) no_worker("memfd_create");
+  return file;
+}
+
+}  // namespace
+
+bool send_all(int socket, std::string_view bytes) noexcept {
+  while (!bytes.empty()) {
+    const ssize_t sent = os::again_if_interrupted(
+        [&] { return send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL); });
+    if (sent <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(sent));
+  }
+  return true;
+}
+
+ChildSignal::ChildSignal() {
+  struct sigaction action{};
+  action.sa_handler = SIG_DFL;
+  sigemptyset(&action.sa_mask);
+  sigaction(SIGCHLD, &action, &before_);
+}
+
+WorkerProcess::WorkerProcess(const Work& work) : errors_(errors_file()), process_(start(work)) {}
+
+os::ChildProcess WorkerProcess::start(const Work& work) {
+#if __has_include(<execinfo.h>)
+  // The first call of `backtrace` loads a library, which a signal handler must not do. It also has
+  // to be at the same address in both processes.
+  void* frame = nullptr;
+  backtrace(&frame, 1);
+#endif
+  std::array<int, 2> ends{};
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == -1) {
+    no_worker("socketpair");
+  }
+  socket_ = os::FileDescriptor(ends[0]);
+  const os::FileDescriptor its_socket(ends[1]);
+  std::optional<os::ChildProcess> child = os::ChildProcess::fork();
+  if (!child) be_the_worker(work, its_socket.get());
+  return std::move(*child);
+}
+
+void WorkerProcess::be_the_worker(const Work& work, int socket) {
+  os::again_if_interrupted([&] { return dup2(errors_.get(), STDERR_FILENO); });
+  socket_ = {};
+  RunWatch watch(*record_);
+  install_worker_signals(*record_, watch);
+  work(socket, *record_, watch);
+  _exit(0);
+}
+
+void WorkerProcess::receive(std::string& to) {
+  std::array<char, std::size_t{32} * 1024> buffer{};
+  while (!hung_up_) {
+    const ssize_t got = os::again_if_interrupted(
+        [&] { return recv(socket_.get(), buffer.data(), buffer.size(), MSG_DONTWAIT); });
+    if (got == -1 && (errno == EAGAIN || errno == EWOULDBLOCK)) return;
+    hung_up_ = got <= 0;
+    if (got > 0) to.append(buffer.data(), static_cast<std::size_t>(got));
+    if (got < static_cast<ssize_t>(buffer.size())) return;
+  }
+}
+
+void WorkerProcess::receive_all(std::string& to) {
+  to += os::read_to_end(socket_.get());
+  process_.wait();
+}
+
+std::string WorkerProcess::errors() const { return end_of(errors_.get()); }
+
+void WorkerProcess::trim_errors() const {
+  const off_t size = size_of(errors_.get());
+  if (size < errors_max) return;
+  fallocate(errors_.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size - errors_kept);
+}
+
+std::string take_errors() {
+  if (size_of(STDERR_FILENO) == 0) return {};
+  std::string text = end_of(STDERR_FILENO);
+  static_cast<void>(!ftruncate(STDERR_FILENO, 0));
+  return text;
+}
+
+}  // namespace piccolo::sim

@@ -1,0 +1,86 @@
+#pragma once
+
+// The parent's side of a forked worker process: a socket for messages, the worker's record, and its
+// standard error.
+
+#include <csignal>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "piccolo/os/child_process.hpp"
+#include "piccolo/os/file_descriptor.hpp"
+#include "workers/worker_record.hpp"
+
+namespace piccolo::sim {
+
+// Returns false if the other end is closed.
+bool send_all(int socket, std::string_view bytes) noexcept;
+
+// While this object exists, `waitpid` returns the status of child processes, even if the program
+// ignores SIGCHLD.
+class ChildSignal {
+ public:
+  ChildSignal();
+  ~ChildSignal() { sigaction(SIGCHLD, &before_, nullptr); }
+  ChildSignal(const ChildSignal&) = delete;
+  ChildSignal& operator=(const ChildSignal&) = delete;
+
+ private:
+  struct sigaction before_{};
+};
+
+class WorkerProcess {
+ public:
+  // Forks. The new process calls `work` with its end of the socket, and ends when `work` returns or
+  // when the thread that created it ends. Throws `std::system_error`.
+  using Work = std::function<void(int socket, WorkerRecord& record, RunWatch& watch)>;
+  explicit WorkerProcess(const Work& work);
+  // Kills the process if it still runs.
+  ~WorkerProcess() = default;
+  WorkerProcess(const WorkerProcess&) = delete;
+  WorkerProcess& operator=(const WorkerProcess&) = delete;
+
+  const WorkerRecord& record() const noexcept { return *record_; }
+  pid_t id() const noexcept { return process_.id(); }
+  // For `poll`.
+  int socket() const noexcept { return socket_.get(); }
+  // Whether `receive` has seen that the process closed its socket. It may still run.
+  bool hung_up() const noexcept { return hung_up_; }
+  void send(std::string_view bytes) const { send_all(socket_.get(), bytes); }
+  // Appends the available data, without waiting.
+  void receive(std::string& to);
+  // Appends all data until the process ends.
+  void receive_all(std::string& to);
+
+  // The end of its standard error since its last call of `take_errors`.
+  std::string errors() const;
+  // Frees the memory of older output.
+  void trim_errors() const;
+
+  // For another worker, which has inherited them and needs the numbers for its own files.
+  void close_descriptors() noexcept {
+    socket_ = {};
+    errors_ = {};
+  }
+
+  // Whether it has ended. `status` is that of `waitpid`.
+  bool dead() noexcept { return process_.has_ended(); }
+  int status() const noexcept { return process_.status(); }
+  void signal(int number) const noexcept { process_.signal(number); }
+
+ private:
+  os::ChildProcess start(const Work& work);
+  [[noreturn]] void be_the_worker(const Work& work, int socket);
+
+  SharedRecord record_;
+  os::FileDescriptor socket_;
+  os::FileDescriptor errors_;  // a file in memory
+  bool hung_up_ = false;
+  os::ChildProcess process_;  // last, because the child uses the members above
+};
+
+// Called in a worker: returns its standard error and clears it.
+std::string take_errors();
+
+}  // namespace piccolo::sim
