@@ -19,9 +19,9 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr std::size_t groups_max = 20;
+constexpr std::size_t groups_shown = 20;
 constexpr std::size_t checks_shown = 20;
-constexpr std::size_t examples_max = 3;
+constexpr std::size_t examples_shown = 3;
 
 std::string indented(std::string_view text, std::string_view with) {
   std::string lines;
@@ -98,10 +98,10 @@ std::string tell_group(const CampaignHead& head, const FailureGroup& group, bool
   std::string text = tell_violation(head, group.examples.front(), in_full);
   if (group.seeds == 1) return text;
   text += fmt::format("  same failure in {} more:", grouped(group.seeds - 1));
-  for (std::size_t at = 1; at < std::min(group.examples.size(), examples_max + 1); ++at) {
+  for (std::size_t at = 1; at < std::min(group.examples.size(), examples_shown + 1); ++at) {
     text += fmt::format(" {}", group.examples[at].seed);
   }
-  if (group.seeds > std::min(group.examples.size(), examples_max + 1)) text += " …";
+  if (group.seeds > std::min(group.examples.size(), examples_shown + 1)) text += " …";
   text += fmt::format("; shortest run: seed {} ({} events)\n", group.quickest.seed,
                       grouped(group.quickest.totals.events));
   return text + tell_other_wordings(group);
@@ -110,11 +110,11 @@ std::string tell_group(const CampaignHead& head, const FailureGroup& group, bool
 std::string tell_groups(const Report& report) {
   std::string text;
   const auto& groups = report.result.groups;
-  for (std::size_t at = 0; at < std::min(groups.size(), groups_max); ++at) {
+  for (std::size_t at = 0; at < std::min(groups.size(), groups_shown); ++at) {
     text += tell_group(report.head, groups[at], at < groups_in_full || report.head.verbose);
   }
-  if (groups.size() > groups_max) {
-    text += fmt::format("and {} more kinds of failure\n", groups.size() - groups_max);
+  if (groups.size() > groups_shown) {
+    text += fmt::format("and {} more kinds of failure\n", groups.size() - groups_shown);
   }
   return text;
 }
