@@ -122,8 +122,8 @@ std::int64_t PageCache::resize(Env& env, std::uint64_t new_size) {
 std::int64_t PageCache::punch_hole(Env& env, Extent extent) {
   collect_stores(extent);
   const std::int64_t punched = store_.disk.punch_hole(env, node_, extent);
-  if (punched == 0 && memfd_.valid()) {
-    ::fallocate(memfd_.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+  if (punched == 0 && memfd_) {
+    ::fallocate(memfd(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
                 static_cast<off_t>(extent.begin), static_cast<off_t>(extent.end - extent.begin));
   }
   return punched;
@@ -132,10 +132,10 @@ std::int64_t PageCache::punch_hole(Env& env, Extent extent) {
 // ---- mappings ----
 
 void PageCache::update_memfd(std::uint64_t size_before, Extent changed) {
-  if (!memfd_.valid()) return;
+  if (!memfd_) return;
   const std::uint64_t end = size();
-  if (end > size_before && !may_have_file_size(end)) memfd_ = os::FileDescriptor();
-  if (end != size_before && ::ftruncate(memfd_.get(), static_cast<off_t>(end)) != 0) return;
+  if (end > size_before && !may_have_file_size(end)) return memfd_.reset();
+  if (end != size_before && !memfd_->resize(end)) return;
   // A program may have stored something after the old end, which is no part of the file.
   if (end > size_before) update_memfd(end, {size_before, round_up_to_page(size_before)});
   changed.end = std::min(changed.end, end);
@@ -145,7 +145,7 @@ void PageCache::update_memfd(std::uint64_t size_before, Extent changed) {
     const auto part =
         std::span(chunk).first(std::min<std::uint64_t>(chunk.size(), changed.end - at));
     HostDisk::peek(node_, at, part);
-    if (::pwrite(memfd_.get(), part.data(), part.size(), static_cast<off_t>(at)) < 0) return;
+    if (::pwrite(memfd(), part.data(), part.size(), static_cast<off_t>(at)) < 0) return;
   }
 }
 
@@ -154,10 +154,10 @@ std::int64_t PageCache::host_descriptor() {
     const std::int64_t opened = open_original();
     return opened < 0 ? opened : original_.get();
   }
-  if (memfd_.valid()) return memfd_.get();
-  memfd_ = os::FileDescriptor(::memfd_create("page cache", MFD_CLOEXEC));
-  if (!memfd_.valid()) {
+  if (memfd_) return memfd();
+  if (!memfd_.emplace("page cache").valid()) {
     note_if_out_of_descriptors();
+    memfd_.reset();
     return -ENOMEM;
   }
   update_memfd(0, {0, 0});
@@ -166,7 +166,7 @@ std::int64_t PageCache::host_descriptor() {
     update_memfd(size(), {at, hole});
     at = HostDisk::next_data(node_, hole);
   }
-  return memfd_.get();
+  return memfd();
 }
 
 void PageCache::begin_stores() {
@@ -199,8 +199,8 @@ void PageCache::collect_stores(Extent extent) {
   if (extent.end <= extent.begin + chunk_bytes) return collect_all_of(extent);
   // The holes of the memfd were never touched.
   while (extent.begin < extent.end) {
-    const off_t data = ::lseek(memfd_.get(), static_cast<off_t>(extent.begin), SEEK_DATA);
-    const off_t hole = data < 0 ? data : ::lseek(memfd_.get(), data, SEEK_HOLE);
+    const off_t data = ::lseek(memfd(), static_cast<off_t>(extent.begin), SEEK_DATA);
+    const off_t hole = data < 0 ? data : ::lseek(memfd(), data, SEEK_HOLE);
     if (hole < 0) return;
     extent.begin = std::min(static_cast<std::uint64_t>(hole), extent.end);
     collect_all_of({static_cast<std::uint64_t>(data), extent.begin});
@@ -213,7 +213,7 @@ void PageCache::collect_all_of(Extent extent) {
   for (std::uint64_t at = extent.begin; at < extent.end; at += chunk.size()) {
     const auto part =
         std::span(chunk).first(std::min<std::uint64_t>(chunk.size(), extent.end - at));
-    if (read_real(memfd_.get(), at, part) != static_cast<std::int64_t>(part.size())) return;
+    if (read_real(memfd(), at, part) != static_cast<std::int64_t>(part.size())) return;
     const bool differs = store_.disk.write_changes(node_, at, part, since_.value_or(TimePoint()));
     if (differs && is_earlier(metadata_.modified, wall_since_))
       metadata_.modified = metadata_.changed = wall_since_;

@@ -21,6 +21,7 @@
 #include "fs/metadata.hpp"
 #include "fs/store.hpp"
 #include "piccolo/os/file_descriptor.hpp"
+#include "piccolo/os/shared_pages.hpp"
 
 namespace piccolo::posix {
 
@@ -67,6 +68,7 @@ class PageCache {
   void before_stores(Env& env);
 
  private:
+  int memfd() const noexcept { return memfd_ ? memfd_->descriptor() : -1; }
   void collect_all_of(Extent extent);
   void update_memfd(std::uint64_t size_before, Extent changed);
 
@@ -75,7 +77,7 @@ class PageCache {
   Metadata& metadata_;
   os::FileDescriptor original_;
   std::string original_file_;
-  os::FileDescriptor memfd_;
+  std::optional<os::SharedPages> memfd_;
   int writable_mappings_ = 0;
   bool may_have_stores_ = false;
   // The stores that are not collected were made from `since_` on, and before `next_comparison_`.

@@ -127,16 +127,6 @@ std::vector<Extent> used_pages(std::uint64_t address, std::uint64_t size) {
   return used;
 }
 
-std::uint64_t written_bytes(Extent pages) {
-  // Pages that were only read are the kernel's one page of zeros, or those of the file.
-  constexpr std::uint64_t exclusive_or_swapped = std::uint64_t{1} << 56U | std::uint64_t{1} << 62U;
-  std::uint64_t bytes = 0;
-  for_each_page(pages.begin, pages.size(), [&bytes](std::uint64_t /*page*/, std::uint64_t state) {
-    if ((state & exclusive_or_swapped) != 0 && (state & page_of_file) == 0) bytes += page_bytes;
-  });
-  return bytes;
-}
-
 std::uint64_t shared_bytes(Extent pages) noexcept {
   std::array<unsigned char, 4096> states{};
   std::uint64_t bytes = 0;

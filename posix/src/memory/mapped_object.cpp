@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -34,6 +35,7 @@ std::shared_ptr<const MappedObject> MappedObject::shared_file(Name name, int des
 std::shared_ptr<const MappedObject> MappedObject::private_file(Name name, int descriptor,
                                                                std::string host_path) {
   auto object = std::make_shared<MappedObject>(Kind::file, std::move(name));
+  os::SharedPages::note_private_mapping(descriptor);
   struct stat status{};
   if (::fstat(descriptor, &status) == 0 && status.st_nlink == 0) {
     object->own_descriptor_ = os::FileDescriptor(::fcntl(descriptor, F_DUPFD_CLOEXEC, 0));
@@ -45,12 +47,27 @@ std::shared_ptr<const MappedObject> MappedObject::private_file(Name name, int de
   return object;
 }
 
+// A checkpoint can only save pages that are in a file. But files take descriptors, and count
+// against `ulimit -f`.
+void MappedObject::create_memory(std::uint64_t size) {
+  constexpr std::size_t files_max = 64;
+  rlimit file_size{};
+  const bool has_file = os::SharedPages::count() < files_max &&
+                        ::getrlimit(RLIMIT_FSIZE, &file_size) == 0 &&
+                        file_size.rlim_cur == RLIM_INFINITY;
+  if (!has_file || !memory_.emplace("shared memory").resize(size)) memory_.emplace();
+}
+
 std::shared_ptr<const MappedObject> MappedObject::anonymous() {
-  return std::make_shared<MappedObject>(Kind::anonymous, Name{"/dev/zero (deleted)", 1, 1});
+  auto object = std::make_shared<MappedObject>(Kind::anonymous, Name{"/dev/zero (deleted)", 1, 1});
+  object->create_memory(0);
+  return object;
 }
 
 std::shared_ptr<const MappedObject> MappedObject::segment(Name name, std::uint64_t size) {
   auto object = std::make_shared<MappedObject>(Kind::segment, std::move(name));
+  object->create_memory(size);
+  if (object->memory_->valid()) return object;
   void* const mapped =
       ::mmap(nullptr, size, PROT_NONE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
   if (mapped == MAP_FAILED) {
@@ -76,6 +93,10 @@ std::string MappedObject::host_path() const {
 
 std::int64_t MappedObject::map(std::uint64_t address, std::uint64_t size, int protection, int flags,
                                std::uint64_t offset) const noexcept {
+  if (memory_ && memory_->valid()) {
+    if (memory_->size() < offset + size && !memory_->resize(offset + size)) return -ENOMEM;
+    return map_pages(address, size, protection, flags, memory_->descriptor(), offset);
+  }
   if (kind == Kind::anonymous) return map_pages(address, size, protection, flags | MAP_ANONYMOUS);
   if (kind == Kind::segment) {
     const std::int64_t shared = share_pages(segment_address_ + offset, size, address);

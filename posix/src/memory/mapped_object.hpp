@@ -4,9 +4,11 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "piccolo/os/file_descriptor.hpp"
+#include "piccolo/os/shared_pages.hpp"
 
 namespace piccolo::posix {
 
@@ -55,10 +57,14 @@ class MappedObject {
   const Name name;
 
  private:
+  void create_memory(std::uint64_t size);
+
   std::shared_ptr<void> pages_;
   std::string host_path_;
   os::FileDescriptor own_descriptor_;
   int descriptor_ = -1;  // its own, or that of `pages_`
+  // Of anonymous memory or a segment. If it is not valid, the pages are in no file.
+  std::optional<os::SharedPages> memory_;
   std::uint64_t segment_address_ = 0;
   std::uint64_t segment_bytes_ = 0;
 };
