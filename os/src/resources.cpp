@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <ctime>
 #include <fstream>
+#include <sstream>
 #include <thread>
 #include <vector>
 
@@ -114,10 +115,25 @@ std::optional<std::chrono::nanoseconds> cpu_time_of(pid_t process) noexcept {
   return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
 }
 
-bool is_sleeping(pid_t process) {
+namespace {
+
+// " S 1 ...": the state, the parent and so on. Empty if there is no such process.
+std::string status_after_name(pid_t process) {
   std::string status;  // "17 (any name) S 1 ..."
   std::getline(std::ifstream("/proc/" + std::to_string(process) + "/stat"), status, '\0');
-  return std::string_view(status).substr(status.rfind(')') + 1).starts_with(" S");
+  return status.substr(status.rfind(')') + 1);
+}
+
+}  // namespace
+
+bool is_sleeping(pid_t process) { return status_after_name(process).starts_with(" S"); }
+
+bool descends_from(pid_t process, pid_t ancestor) {
+  while (process > 1 && process != ancestor) {
+    char state = 0;
+    if (!(std::istringstream(status_after_name(process)) >> state >> process)) return false;
+  }
+  return process == ancestor;
 }
 
 }  // namespace piccolo::os

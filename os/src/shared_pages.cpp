@@ -80,6 +80,16 @@ bool SavedPages::can_save() noexcept {
   return std::ranges::all_of(all_shared_pages(), &SharedPages::valid);
 }
 
+std::uint64_t SavedPages::bytes() noexcept {
+  std::uint64_t blocks = 0;
+  for (const SharedPages* const each : all_shared_pages()) {
+    struct stat status{};
+    if (::fstat(each->descriptor(), &status) == 0)
+      blocks += static_cast<std::uint64_t>(status.st_blocks);
+  }
+  return blocks * S_BLKSIZE;
+}
+
 SavedPages::SavedPages() : earlier_(latest_saved_pages) {
   for (const SharedPages* const pages : all_shared_pages()) {
     File& file = files_.emplace_back(File{pages, pages->size()});

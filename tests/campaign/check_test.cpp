@@ -5,7 +5,7 @@
 #include "piccolo/sim/detail/recording.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "summary.hpp"
-#include "workers/checked_run.hpp"
+#include "workers/determinism_check.hpp"
 
 namespace piccolo::campaign_test {
 namespace {

@@ -6,7 +6,7 @@
 #include "child.hpp"
 #include "mischief.hpp"
 #include "search/run_seeds.hpp"
-#include "workers/checked_run.hpp"
+#include "workers/determinism_check.hpp"
 #include "workers/run_timer.hpp"
 
 namespace piccolo::campaign_test {

@@ -4,7 +4,7 @@
 #include "cluster.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/scenario_file.hpp"
-#include "run/planned_faults.hpp"
+#include "run/run_phases.hpp"
 #include "zoo.hpp"
 
 namespace piccolo::test {

@@ -5,7 +5,19 @@
 #include <string>
 
 piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
-  return {.has_costly_runs = true, .has_independent_checks = true, .has_opaque_programs = true};
+  return {.guards = 2,
+          .other_seeds = 4,
+          .guesses = 3,
+          .polishing_runs = 8,
+          .nearby_runs_max = 40,
+          .nearby_jitter_percent_max = 100,
+          .preempts_at_random = true,
+          .runs_per_setup = 10,
+          .checkpoint_events = 100,
+          .can_keep_state = false,
+          .can_read_faults = false,
+          .has_independent_checks = true,
+          .has_opaque_programs = true};
 }
 
 bool piccolo::programs::FileExtension::waits_until_ready(const sim::Scenario& scenario) const {

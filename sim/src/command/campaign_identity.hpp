@@ -6,6 +6,7 @@
 #include <string>
 
 #include "piccolo/sim/campaign.hpp"
+#include "results/report.hpp"
 
 namespace piccolo::sim {
 
@@ -13,10 +14,6 @@ struct ChosenWorld;
 
 // For `CampaignHead::subject`: its file, scenario or nodes. Equal in all checkouts of a repository.
 std::string subject_of(const ChosenWorld& chosen);
-
-// Digests by name. Two shards have tested the same system if they agree on all names that both
-// have.
-using InputDigests = std::map<std::string, std::string>;
 
 // The simulator's executable, the scenario, and the files that it names. Call it before the
 // campaign.

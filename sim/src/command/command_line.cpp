@@ -19,8 +19,6 @@
 namespace piccolo::sim {
 namespace {
 
-thread_local std::string* captured_text = nullptr;
-
 // The name of the program and the chosen command: "piccolo", "piccolo node".
 std::string command_name(const args::Command& app) {
   const args::Command* const chosen = app.chosen_subcommand();
@@ -93,19 +91,6 @@ void refuse_unknown_command(const args::Command& app, std::string_view word) {
 }
 
 }  // namespace
-
-CapturedOutput::CapturedOutput() noexcept : outer_(std::exchange(captured_text, &text_)) {}
-CapturedOutput::~CapturedOutput() { captured_text = outer_; }
-
-void print(std::string_view text) {
-  if (captured_text != nullptr) return static_cast<void>(captured_text->append(text));
-  static_cast<void>(std::fwrite(text.data(), 1, text.size(), stdout));
-}
-
-void print_aside(std::string_view text) {
-  if (captured_text != nullptr) return static_cast<void>(captured_text->append(text));
-  static_cast<void>(std::fwrite(text.data(), 1, text.size(), stderr));
-}
 
 int run_commands(args::Command& app, std::vector<std::string> arguments,
                  const std::string& default_command, const int& exit_code) {

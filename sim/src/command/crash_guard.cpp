@@ -22,14 +22,6 @@ bool is_crash(int signal) {
   return std::ranges::find(crashes, signal) != crashes.end();
 }
 
-[[noreturn]] void end_likewise(int status) {
-  os::use_tree(nullptr);  // removes its temporary files
-  if (!WIFSIGNALED(status)) std::_Exit(WEXITSTATUS(status));
-  static_cast<void>(std::signal(WTERMSIG(status), SIG_DFL));
-  static_cast<void>(std::raise(WTERMSIG(status)));
-  std::_Exit(128 + WTERMSIG(status));
-}
-
 }  // namespace
 
 void add_no_fork_flag(args::Command& command, bool& no_fork) {
@@ -47,7 +39,9 @@ CrashGuard::CrashGuard(bool fork) {
   crashed_ = WIFSIGNALED(status_)
                  ? is_crash(WTERMSIG(status_)) || limit_behind_status(status_).has_value()
                  : record_->run == 0;
-  if (!crashed_) end_likewise(status_);
+  if (crashed_) return;
+  os::use_tree(nullptr);  // removes its temporary files
+  end_with_status(status_);
 }
 
 CrashGuard::~CrashGuard() { record_->run = WorkerRecord::none; }

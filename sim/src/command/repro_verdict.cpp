@@ -186,7 +186,7 @@ ReproVerdict judge_repro(const CampaignHead& head, const ChosenWorld& chosen, co
   verdict.result = result_of(repro, run);
   if (repro.trace_hash && repro.trace_hash != run.trace_hash)
     verdict.changes = changes_since(repro, chosen);
-  verdict.text = tell_result(verdict, head, extension.policy().has_opaque_programs);
+  verdict.text = tell_result(verdict, head, !chosen.scenario.programs.nodes.empty());
   bool breaks = run.violation && run.violation->invariant == repro.invariant;
   if (!run.violation && search) breaks = search_for_bug(head, chosen, run, *search, verdict);
   if (verdict.result != "same run") {

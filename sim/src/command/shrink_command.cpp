@@ -8,11 +8,9 @@
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/crash_guard.hpp"
-#include "command/failure_path.hpp"
 #include "command/in_test/request.hpp"
 #include "command/interruption.hpp"
 #include "command/out/out_directory.hpp"
-#include "command/repro_record.hpp"
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/shrink_progress.hpp"
@@ -20,8 +18,10 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
+#include "results/failure_text.hpp"
 #include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
+#include "search/shrink/last_run.hpp"
 #include "search/shrink/regression_test.hpp"
 
 namespace piccolo::sim {
@@ -109,17 +109,15 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   auto result = shrink_with_progress(*chosen.world, chosen.scenario, seed, options);
   if (!result) throw UsageError(one_line(result.error()));
   print_aside(shrink_summary(*result));
-  record_own_run(*chosen.world, *result, options.fork);
-  print_aside(extension_of(*chosen.world).missing_inputs().warnings);
-  if (flags.output || !out) write_repro(called, flags, chosen, *result);
   if (out) {
     out->save(*result, options);
-    return exit_passed;
+  } else {
+    record_last_run(*chosen.world, *result, options.fork);
   }
-  const std::string path =
-      path_of_failure(*chosen.world, result->scenario, result->scenario.repro->seed,
-                      result->violation, options.fork);
-  if (!path.empty()) print_aside(path + "\n");
+  print_aside(extension_of(*chosen.world).missing_inputs().warnings);
+  if (flags.output || !out) write_repro(called, flags, chosen, *result);
+  if (out) return exit_passed;
+  if (const auto& path = result->violation.failure.path) print_aside(path_text(*path) + "\n");
   for (const std::string& each : unusual_faults(*chosen.world, chosen.scenario, result->scenario))
     print_aside(fmt::format("note: {}\n", each));
   return exit_passed;

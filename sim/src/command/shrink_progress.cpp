@@ -7,6 +7,7 @@
 #include "command/progress.hpp"
 #include "results/report.hpp"
 #include "run/world_extension.hpp"
+#include "search/shrink/last_run.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -15,6 +16,7 @@ constexpr Duration pause_between_lines = std::chrono::seconds(5);
 constexpr Duration between_redraws = std::chrono::milliseconds(100);
 
 std::string state_of(const ShrinkProgress& progress) {
+  if (progress.before == ShrinkSize()) return fmt::format("shrinking {}", progress.step);
   return fmt::format("shrinking {}: {} of {} faults, {} of {} hosts, {} of {}", progress.step,
                      progress.now.faults, progress.before.faults, progress.now.hosts,
                      progress.before.hosts, format_duration(progress.now.duration),
@@ -66,9 +68,9 @@ std::expected<ShrinkResult, std::string> shrink_with_progress(const WorldDescrip
                                                               ShrinkOptions options,
                                                               bool logs_steps) {
   ShrinkProgressLine line((logs_steps || is_interactive()) &&
-                          extension_of(world).policy().has_costly_runs);
+                          extension_of(world).policy().guesses > 0);
   options.progress = [&line](const ShrinkProgress& progress) { line.show(progress); };
-  return shrink(world, scenario, seed, options);
+  return reduce(world, scenario, seed, options);
 }
 
 std::string shrink_summary(const ShrinkResult& result) {

@@ -26,7 +26,7 @@ class ShrinkProgressLine {
   Duration next_{0};
 };
 
-// `shrink`, with such a line.
+// `reduce`, with such a line.
 // Without `logs_steps`, a log file only gets a line now and then, even if runs are slow.
 std::expected<ShrinkResult, std::string> shrink_with_progress(const WorldDescription& world,
                                                               const Scenario& scenario,

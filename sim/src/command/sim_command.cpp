@@ -13,7 +13,6 @@
 #include "command/campaign_identity.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
-#include "command/failure_path.hpp"
 #include "command/interruption.hpp"
 #include "command/new_process.hpp"
 #include "command/out/out_directory.hpp"
@@ -42,7 +41,7 @@ struct SimFlags : SingleRunFlags {
   std::optional<std::string> time_budget;
   std::optional<std::string> failures_max;
   bool keep_going = false;
-  std::string check = "1%";
+  std::optional<std::string> check;
   std::string patience = "60s";
   bool strict = false;
   std::optional<std::string> jsonl;
@@ -76,7 +75,7 @@ CampaignOptions campaign_of(const SimFlags& flags) {
   options.jobs = parse_jobs(flags.jobs);
   options.failures_max = failures_max_of(flags, options.shard);
   if (flags.time_budget) options.time_budget = parse_budget("--time-budget", *flags.time_budget);
-  options.check_ppm = parse_check_share(flags.check);
+  options.check_ppm = parse_check_share(flags.check.value_or("1%"));
   options.fork = !flags.no_fork;
   if (flags.patience != "none") {
     options.seed_patience = parse_budget("--seed-timeout", flags.patience);
@@ -196,18 +195,6 @@ CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
   return head;
 }
 
-// Each costs one more run, so only the failures that are told in full get a path.
-void add_paths(const SimFlags& flags, const ChosenWorld& chosen, const Interruption& interruption,
-               CampaignResult& result) {
-  if (flags.json) return;
-  for (std::size_t at = 0; at < std::min(result.groups.size(), groups_in_full); ++at) {
-    if (interruption.flag()) return;
-    RunResult& run = result.groups[at].examples.front();
-    run.value_path =
-        path_of_failure(*chosen.world, chosen.scenario, run.seed, *run.violation, !flags.no_fork);
-  }
-}
-
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
   const ChosenWorld chosen = choose_world(flags, program.worlds);
   CampaignOptions options = campaign_of(flags);
@@ -236,7 +223,8 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       if (log) log->failed(run);
       if (run.is_wrong_setup) wrong_setup = run;
     };
-    CampaignResult& result = report.result = run_seeds(*chosen.world, chosen.scenario, options);
+    CampaignResult& result = report.result =
+        run_seeds(*chosen.world, chosen.scenario, options, {groups_in_full, !flags.check});
     if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
       extension_of(*chosen.world)
           .test_checks(*chosen.world, chosen.scenario, options, result.totals);
@@ -244,7 +232,6 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
         result.end != CampaignEnd::interrupted)
       report.head.warnings +=
           extension_of(*chosen.world).explain_failures(*chosen.world, chosen.scenario, options);
-    add_paths(flags, chosen, interruption, result);
     if (is_merged) inputs.merge(observed_inputs(chosen, options, result));
   }
   if (log) log->finished(report.result, inputs);
@@ -309,7 +296,7 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
   add(check, flags.check,
       "Seeds to run twice as a determinism check: none, all, or a percentage, which includes the "
       "first ten",
-      "PERCENT", flags.check);
+      "PERCENT", "the first seed, then 1%");
   command.add_old_option("--check", check);
   add("--jsonl", flags.jsonl, "Write the campaign log as JSON Lines, for `merge` and scripts",
       "FILE", "none");

@@ -17,10 +17,10 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "workers/control_runs.hpp"
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 
@@ -139,6 +139,10 @@ void check_follow(const SingleRunFlags& flags) {
     throw UsageError("--follow prints a path in place of the log; omit --step and --break");
 }
 
+RunResult run_here(const ChosenWorld& chosen, RunRequest request) {
+  return Runner({*chosen.world, chosen.scenario}, {.fork = false}).run(std::move(request)).result;
+}
+
 // The path is that of --follow, or else of the value that the failure names.
 std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFlags& flags,
                                                               const ChosenWorld& chosen,
@@ -152,8 +156,11 @@ std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFla
                       ? run_world(*chosen.world, chosen.scenario, seed)
                       : run_with_log(chosen, seed, options, flags.log.break_at);
   if (!run.violation || flags.quiet || flags.log.break_at) return {std::move(run), std::nullopt};
-  auto path = follow_failure(*chosen.world, chosen.scenario, seed, run.violation->value);
-  return {std::move(run), std::move(path)};
+  const std::string& value = run.violation->value;
+  if (value.empty()) return {std::move(run), std::nullopt};
+  const std::optional<Violation> again =
+      run_here(chosen, {.seed = seed, .wants = {.value = value}}).violation;
+  return {std::move(run), again ? again->failure.path : std::nullopt};
 }
 
 }  // namespace
@@ -174,9 +181,6 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   // If the run crashes, its log must already be printed, even to a pipe.
   if (!silent) static_cast<void>(std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ));
   if (flags.log.step) return step_through(head, chosen, seed, options);
-  const Rerun without_log = [&](const Scenario& scenario) {
-    return run_world(*chosen.world, scenario, seed);
-  };
   auto [run, path] = run_and_follow(flags, chosen, seed, options);
   if (path) run.value_path = path_text(*path);
   const auto& repro = chosen.scenario.repro;
@@ -187,7 +191,7 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   fail_test_for(run);
   if (flags.quiet && is_unfinished(run)) print_aside(text_of_run(head, run));
   if (flags.quiet) return finish_run(flags, chosen, head, run);
-  note_posix_only(run, chosen.scenario, without_log);
+  try_real_file_systems(run, {*chosen.world, chosen.scenario}, nullptr);
   const int exit_code = finish_run(flags, chosen, head, run);
   write_run_page(flags, head, chosen, seed, options.level, path);
   return exit_code;
@@ -198,12 +202,13 @@ namespace {
 // Repeats the run in a worker process, as in a campaign, to get all details of the crash.
 RunResult crash_of(const ChosenWorld& chosen, std::uint64_t seed, int status) {
   if (auto limit = limit_behind_status(status)) return unfinished_run(seed, std::move(*limit));
-  WorkerPool pool(runs_of(*chosen.world, chosen.scenario),
-                  {.patience = Duration(0), .known = chosen.scenario.known});
-  RunResult run = pool.run_alone({.seed = seed});
+  Runner runner({*chosen.world, chosen.scenario}, {.patience = Duration(0)});
+  RunResult run = runner.run({.seed = seed, .wants = {.explanation = true}}).result;
   if (run.violation || run.totals.runs_ended_by_known > 0) return run;
-  run.violation = Violation{
-      "crash", cause_of_death(status) + ", but not when the seed was run again", Duration(0)};
+  run.violation =
+      violation_of(Failure::Origin::worker_crash, "crash",
+                   cause_of_death(status) + ", but not when the seed was run again", Duration(0));
+  describe_failure(run);
   return run;
 }
 

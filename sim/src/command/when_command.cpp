@@ -14,11 +14,10 @@
 #include "command/single_run.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/sim/detail/decision.hpp"
-#include "piccolo/sim/detail/log_printer.hpp"
-#include "piccolo/sim/run_world.hpp"
 #include "results/simulator_limits.hpp"
 #include "results/when_report.hpp"
-#include "workers/worker_process.hpp"
+#include "run/failure.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -55,36 +54,6 @@ DecisionOptions options_of(const WhenFlags& flags) {
   return options;
 }
 
-void run_with_log(const ChosenWorld& chosen, std::uint64_t seed,
-                  const std::function<void(PrintedLine line)>& add) {
-  LogPrinter printer(
-      [&](std::string_view line) { add({printer.now().time_since_epoch(), std::string(line)}); },
-      LogLevel::debug);
-  run_world(*chosen.world, chosen.scenario, seed, &printer);
-}
-
-// The run has its own process, so that the log of a run that crashes is available up to the crash.
-std::vector<PrintedLine> log_of(const ChosenWorld& chosen, std::uint64_t seed, bool fork) {
-  std::vector<PrintedLine> log;
-  if (!fork) {
-    run_with_log(chosen, seed, [&log](PrintedLine line) { log.push_back(std::move(line)); });
-    return log;
-  }
-  const ChildSignal child_signal;
-  WorkerProcess worker([&](int socket, WorkerRecord&, RunWatch&) {
-    run_with_log(chosen, seed, [socket](const PrintedLine& line) {
-      std::string message;
-      append(line, message);
-      send_all(socket, message);
-    });
-  });
-  std::string received;
-  worker.receive_all(received);
-  std::string_view rest = received;
-  while (auto line = take_line(rest)) log.push_back(std::move(*line));
-  return log;
-}
-
 Decision decide(const ChosenWorld& chosen, std::uint64_t seed, DecisionOptions options) {
   const Interruption interruption;
   Progress progress;
@@ -117,8 +86,10 @@ int run_when(const std::string& called, WhenFlags flags, const Application& prog
                     called, chosen.flags));
   }
   // A run that hangs would never return its log.
-  const bool ends = report.decision.run.violation->invariant != "hang";
-  if (ends) report.log = log_of(chosen, seed, !flags.no_fork);
+  if (!is_from(*run.violation, Failure::Origin::worker_hang)) {
+    Runner runner({*chosen.world, chosen.scenario}, {.fork = options.fork});
+    report.log = runner.run({.seed = seed, .wants = {.log = true}}).log;
+  }
   print(flags.json ? json_of_when(report) : text_of_when(report));
   return exit_passed;
 }

@@ -54,6 +54,7 @@ void FaultSchedule::choose_moment(Entry& entry) {
   const KnownStep& chosen = *possible[mix(at, possible.size()) % possible.size()];
   entry.fault.moment->name = chosen.name;
   entry.fault.moment->is_probe = chosen.is_probe;
+  horizon_ = std::max(horizon_, world_.now() + patience + entry.fault.lasting);
   const TimePoint latest = phase_end_ - entry.fault.lasting;
   world_.at(std::min(world_.now() + patience, latest),
             [this, &entry] { begin_without_moment(entry); });
@@ -205,8 +206,9 @@ bool FaultSchedule::concerns(const Entry& entry, ProcessId process, bool is_prob
 }
 
 void FaultSchedule::begin_now(Entry& entry) {
-  if (world_.now() >= phase_end_) return;
   const Duration lasting = entry.fault.lasting;
+  horizon_ = std::max(horizon_, world_.now() + lasting);
+  if (world_.now() >= phase_end_) return;
   const TimePoint until = std::min(world_.now() + lasting, phase_end_);
   if (const auto& moment = entry.fault.moment; moment && entry.can_miss && moment->is_probe)
     met_.insert(moment->name);

@@ -2,6 +2,7 @@
 
 // Injects the faults of a plan into a world, at their times or at steps of its programs.
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <set>
@@ -39,6 +40,11 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void add(Fault fault);
   // The faults that were added so far do not begin any more.
   void cancel() noexcept;
+  // Whether all would have been the same so far if the fault phase ended at this time.
+  bool allows_phase_end(Duration end) const noexcept {
+    return TimePoint(end) == phase_end_ || horizon_ <= std::min(TimePoint(end), phase_end_);
+  }
+  void set_phase_end(Duration end) noexcept { phase_end_ = TimePoint(scene_.duration = end); }
   // Those whose `Moment` has not come, or came after the fault phase.
   FaultPlan missed() const;
   // The probes that faults have named, and that came in time.
@@ -102,8 +108,9 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void end(Entry& entry);
 
   World& world_;
-  const FaultScene scene_;
-  const TimePoint phase_end_;
+  FaultScene scene_;
+  TimePoint phase_end_;
+  TimePoint horizon_;  // the latest time that was limited by `phase_end_`, or could have been
   Listener* const listener_;
   FaultResolver* const resolver_;
   std::deque<Entry> entries_;     // actions refer to its elements

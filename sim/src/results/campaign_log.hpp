@@ -8,7 +8,6 @@
 #include <string>
 #include <string_view>
 
-#include "command/campaign_identity.hpp"
 #include "results/report.hpp"
 
 namespace piccolo::sim {

@@ -13,7 +13,6 @@
 #include <sstream>
 #include <utility>
 
-#include "command/campaign_identity.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "results/report_json.hpp"

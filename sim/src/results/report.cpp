@@ -15,6 +15,7 @@
 #include "results/verdict.hpp"
 #include "results/wording.hpp"
 #include "run/error_lines.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -44,7 +45,8 @@ std::string command_with(const CampaignHead& head, std::string_view words) {
 }
 
 bool can_shrink(const Violation& violation) {
-  return violation.invariant != "deterministic" && violation.invariant != "hang";
+  return !is_from(violation, Failure::Origin::determinism_check) &&
+         !is_from(violation, Failure::Origin::worker_hang);
 }
 
 std::string shrink_command(const CampaignHead& head, std::uint64_t seed) {

@@ -3,6 +3,8 @@
 // The result of a run, a campaign or several merged shards, as text, JSON and JUnit XML.
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,7 +12,19 @@
 
 namespace piccolo::sim {
 
-struct ReproVerdict;
+// What the replay of a repro file says about its bug.
+struct ReproVerdict {
+  std::string result;                // "same run" and so on; empty if the file has no trace hash
+  std::vector<std::string> changes;  // why the run differs: "`client.sh` has changed"
+  std::uint64_t nearby_runs = 0;
+  std::optional<std::uint64_t> failing_nearby = {};  // its number
+  std::string text;                                  // whole lines
+  int exit_code = 0;
+};
+
+// Digests by name. Two shards have tested the same system if they agree on all names that both
+// have.
+using InputDigests = std::map<std::string, std::string>;
 
 // The settings of a campaign. All shards have equal settings, except `shard` and `program`.
 struct CampaignHead {

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
-#include "command/repro_verdict.hpp"
 #include "piccolo/config/printable.hpp"
 #include "results/heal_flag.hpp"
+#include "run/failure.hpp"
 #include "trace/json_text.hpp"
 
 namespace piccolo::sim {
@@ -321,6 +321,7 @@ RunTotals totals_in(const Json& json) {
 Json json_of_failure(const CampaignHead& head, const RunResult& run) {
   return {{"seed", run.seed},
           {"invariant", run.violation->invariant},
+          {"origin", origin_name(*run.violation)},
           {"detail", clipped(run.violation->detail)},
           {"cause", run.violation->cause},
           {"signature", signature(*run.violation)},
@@ -346,6 +347,7 @@ RunResult failure_in(const Json& json) {
   violation.cause = one_line(json.value("cause", ""));
   if (const Json event = json.value("event", Json()); !event.is_null())
     violation.event = event.get<std::uint64_t>();
+  read_origin(json.value("origin", ""), violation);
   run.violation = std::move(violation);
   run.theme = one_line(json.value("theme", ""));
   return run;

@@ -11,6 +11,7 @@
 
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
 #include "piccolo/os/resources.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -38,12 +39,14 @@ std::string out_of_memory() {
 }
 
 std::optional<std::string> limit_in(const Violation& violation) {
-  const std::string line = violation.detail.substr(0, violation.detail.find('\n'));
-  if (violation.invariant == "endless" && line.starts_with("the run did not end after"))
+  const std::string line =
+      violation.failure.message.substr(0, violation.failure.message.find('\n'));
+  if (is_from(violation, Failure::Origin::iteration_limit) &&
+      line.starts_with("the run did not end after"))
     return line + ", the simulator's limit; raise --iterations-max, or use a shorter --duration";
   // The crash of a simulated executable has a cause, and the memory limit of its host.
-  const bool is_of_this_process = violation.cause.empty() && (violation.invariant == "exception" ||
-                                                              violation.invariant == "crash");
+  const bool is_of_this_process = is_from(violation, Failure::Origin::exception) ||
+                                  is_from(violation, Failure::Origin::worker_crash);
   const bool is_of_memory =
       line.contains("std::bad_alloc") || line.contains("Cannot allocate memory");
   // Without a ulimit, Linux only refuses absurd sizes, and asking for one is a bug.
@@ -51,24 +54,31 @@ std::optional<std::string> limit_in(const Violation& violation) {
   return std::nullopt;
 }
 
+Violation violation_at_limit(std::string limit, Duration at) {
+  Violation violation = violation_of(Failure::Origin::unfinished,
+                                     std::string(piccolo::detail::simulator_limit), limit, at);
+  violation.detail = std::move(limit);
+  return violation;
+}
+
 }  // namespace
 
+bool has_memory_ulimit() noexcept { return memory_ulimit().has_value(); }
+
 bool is_unfinished(const RunResult& run) noexcept {
-  return run.violation && run.violation->invariant == piccolo::detail::simulator_limit;
+  return run.violation && is_from(*run.violation, Failure::Origin::unfinished);
 }
 
 RunResult unfinished_run(std::uint64_t seed, std::string limit) {
   RunResult run;
   run.seed = seed;
-  run.violation = Violation{std::string(piccolo::detail::simulator_limit), std::move(limit)};
+  run.violation = violation_at_limit(std::move(limit), Duration(0));
   return run;
 }
 
 RunResult with_limits_recognised(RunResult run) {
-  if (auto limit = run.violation ? limit_in(*run.violation) : std::nullopt) {
-    run.violation->invariant = piccolo::detail::simulator_limit;
-    run.violation->detail = std::move(*limit);
-  }
+  if (auto limit = run.violation ? limit_in(*run.violation) : std::nullopt)
+    run.violation = violation_at_limit(std::move(*limit), run.violation->at);
   return run;
 }
 

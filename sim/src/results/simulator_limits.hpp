@@ -17,6 +17,7 @@ RunResult unfinished_run(std::uint64_t seed, std::string limit);
 // The same run, but unfinished if its violation only says that it was out of iterations or memory.
 RunResult with_limits_recognised(RunResult run);
 
+bool has_memory_ulimit() noexcept;
 // The limit that has caused an exception of the simulator, if any.
 std::optional<std::string> limit_behind(const std::exception& error);
 // The limit that has ended a process with this status of `waitpid`, if any.

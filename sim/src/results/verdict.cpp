@@ -10,6 +10,7 @@
 
 #include "faults/rules.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/failure.hpp"
 #include "run/real_calls/real_call_guard.hpp"
 
 namespace piccolo::sim {
@@ -47,7 +48,7 @@ std::string why_not_all(const CampaignResult& result) {
 }
 
 bool is_of_determinism(const FailureGroup& group) {
-  return group.quickest.violation->invariant == "deterministic";
+  return is_from(*group.quickest.violation, Failure::Origin::determinism_check);
 }
 
 bool is_of_liveness(const FailureGroup& group) { return group.quickest.violation->liveness; }

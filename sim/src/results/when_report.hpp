@@ -7,9 +7,14 @@
 
 #include "piccolo/sim/detail/decision.hpp"
 #include "results/report.hpp"
-#include "workers/worker_messages.hpp"
 
 namespace piccolo::sim {
+
+// A line of a run's log, as `LogPrinter` prints it.
+struct PrintedLine {
+  Duration at{0};  // virtual time
+  std::string text;
+};
 
 struct WhenReport {
   CampaignHead head;

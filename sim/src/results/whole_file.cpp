@@ -5,8 +5,8 @@
 #include <system_error>
 #include <utility>
 
-#include "command/command_line.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/console.hpp"
 
 namespace piccolo::sim {
 

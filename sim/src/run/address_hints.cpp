@@ -39,20 +39,23 @@ void AddressHints::connect_failed(const Endpoint& remote) {
     listener->second.was_missed = true;
 }
 
-std::string AddressHints::text(const World& world) const {
-  std::string hints;
+Failure::Section AddressHints::hints(const World& world) const {
+  Failure::Section found;
   for (const auto& [name, process] : unknown_names_) {
-    hints += fmt::format("\n{} looked up `{}`, which is not a host; the hosts are {}",
-                         world.process_name(process), printable(name), first_host_names(world));
+    found.lines.push_back(
+        {{},
+         fmt::format("{} looked up `{}`, which is not a host; the hosts are {}",
+                     world.process_name(process), printable(name), first_host_names(world))});
   }
   for (const auto& [port, listener] : loopback_ports_) {
     if (!listener.was_missed || public_ports_.contains(port)) continue;
-    hints += fmt::format(
-        "\n{} listens on port {} only on the loopback, which other hosts cannot reach; "
-        "make it listen on all addresses",
-        world.process_name(listener.process), port);
+    found.lines.push_back(
+        {{},
+         fmt::format("{} listens on port {} only on the loopback, which other hosts cannot reach; "
+                     "make it listen on all addresses",
+                     world.process_name(listener.process), port)});
   }
-  return hints;
+  return found;
 }
 
 }  // namespace piccolo::sim

@@ -12,6 +12,7 @@
 
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/net_sim/world.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 
@@ -22,8 +23,7 @@ class AddressHints {
   void listening(ProcessId process, const Endpoint& local);
   void connect_failed(const Endpoint& remote);
 
-  // For the detail of a violation: each hint after a newline.
-  std::string text(const World& world) const;
+  Failure::Section hints(const World& world) const;
 
  private:
   struct LoopbackListener {

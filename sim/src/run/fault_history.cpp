@@ -74,9 +74,9 @@ std::string FaultHistory::describe_outside_volumes(std::vector<std::string> file
                      more == 0 ? "" : fmt::format(", and {} more", more));
 }
 
-std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
-                                            const FaultScene& scene,
-                                            const FaultCounts& counts) const {
+FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
+                                          const FaultScene& scene,
+                                          const FaultCounts& counts) const {
   std::vector<std::size_t> before;  // the nearest first
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
@@ -86,17 +86,19 @@ std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
   }
   std::ranges::reverse(before);
   std::set<std::size_t> chosen;
+  std::vector<Failure::Suspect> likely;
   const auto choose = [&](const std::vector<std::size_t>& from, int most, const auto& is_wanted) {
     for (const std::size_t index : from) {
-      if (is_wanted(faults_[index]) && most-- > 0) chosen.insert(index);
+      if (is_wanted(faults_[index]) && most-- > 0 && chosen.insert(index).second)
+        likely.push_back({faults_[index].fault.kind, faults_[index].fault.at});
     }
   };
   const std::vector<std::size_t>& suspects = looks_ahead && !after.empty() ? after : before;
+  choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
   choose(before, 2, [cause](const Begun& each) { return each.until >= cause; });
   choose(suspects, 2, [](const Begun&) { return true; });
   choose(suspects, 1, [](const Begun& each) { return destroys_state(each.fault.kind); });
   choose(before, 1, [](const Begun& each) { return never_heals(each.fault.kind); });
-  choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
   choose(suspects, 1, [](const Begun& each) {
     return each.fault.kind == FaultKind::recreate && !each.outside_volumes.empty();
   });
@@ -110,7 +112,7 @@ std::vector<TimedLine> FaultHistory::around(TimePoint cause, bool looks_ahead,
     lines.push_back({each.at, "  " + each.first_loss});
     if (each.losses > 1) lines.back().text += fmt::format(", and {} more", each.losses - 1);
   }
-  return lines;
+  return {std::move(lines), std::move(likely)};
 }
 
 }  // namespace piccolo::sim

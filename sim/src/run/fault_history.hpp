@@ -25,8 +25,12 @@ class FaultHistory {
 
   // A few of the faults up to `cause`, and with `looks_ahead`, of those after it. A write is lost
   // by a later fault, but an error is caused by an earlier one.
-  std::vector<TimedLine> around(TimePoint cause, bool looks_ahead, const FaultScene& scene,
-                                const FaultCounts& counts) const;
+  struct Around {
+    std::vector<TimedLine> lines;
+    std::vector<Failure::Suspect> suspects;
+  };
+  Around around(TimePoint cause, bool looks_ahead, const FaultScene& scene,
+                const FaultCounts& counts) const;
 
  private:
   struct Begun {

@@ -30,13 +30,8 @@ std::string shown_line(std::string text) {
 
 }  // namespace
 
-std::string timeline(std::string_view heading, std::vector<TimedLine> lines) {
-  if (lines.empty()) return {};
-  lines = stably_sorted(std::move(lines), &TimedLine::at);
-  std::string text = fmt::format("\n{}:", heading);
-  for (const TimedLine& line : lines)
-    text += fmt::format("\n{:>12}  {}", format_seconds(line.at.time_since_epoch()), line.text);
-  return text;
+Failure::Section timeline(std::string heading, std::vector<TimedLine> lines) {
+  return {std::move(heading), stably_sorted(std::move(lines), &TimedLine::at)};
 }
 
 void ProgramOutput::started(ProcessId process) {
@@ -123,23 +118,25 @@ std::string ProgramOutput::last_words(ProcessId process) const {
   return text;
 }
 
-std::string ProgramOutput::refusals(const World& world, ProcessId subject) const {
-  std::string text;
+Failure::Section ProgramOutput::refusals(const World& world, ProcessId subject) const {
+  Failure::Section section;
   for (const auto& [process, program] : programs_) {
     for (const std::string& limit : program.limits)
-      text += fmt::format("\n{}: {}", world.process_name(process), limit);
+      section.lines.push_back({{}, fmt::format("{}: {}", world.process_name(process), limit)});
     auto calls = program.refused;
     if (process == subject || program.failing_since)
       calls.insert(program.probed.begin(), program.probed.end());
     if (calls.empty()) continue;
-    text += fmt::format("\n{} used an unsimulated feature, which may be the cause: {}",
-                        world.process_name(process), fmt::join(calls, "; "));
+    section.lines.push_back(
+        {{},
+         fmt::format("{} used an unsimulated feature, which may be the cause: {}",
+                     world.process_name(process), fmt::join(calls, "; "))});
   }
-  return text;
+  return section;
 }
 
-std::string ProgramOutput::describe(const std::string& name, const Program& program,
-                                    std::size_t lines_max) {
+Failure::Section ProgramOutput::describe(const std::string& name, const Program& program,
+                                         std::size_t lines_max) {
   std::string exit;
   const bool has_printed_since = program.last_exit && !program.lines.empty() &&
                                  program.lines.back().at > program.last_exit->at;
@@ -147,8 +144,8 @@ std::string ProgramOutput::describe(const std::string& name, const Program& prog
     exit = fmt::format(" (exit code {} at {} s)", program.last_exit->code,
                        format_seconds(program.last_exit->at.time_since_epoch()));
   }
-  if (program.lines.empty())
-    return exit.empty() ? "" : fmt::format("\n{} printed nothing{}", name, exit);
+  if (program.lines.empty() && !exit.empty())
+    return {{}, {{{}, fmt::format("{} printed nothing{}", name, exit)}}};
   std::vector<TimedLine> shown;
   const std::size_t size = program.lines.size();
   for (std::size_t at = size - std::min(size, lines_max); at < size; ++at) {
@@ -172,13 +169,14 @@ ProcessId ProgramOutput::subject_of(const WorldFailure& failure, const World& wo
 
 // A node that exits with an error says why itself. Otherwise a helper such as `ready`, or another
 // node, may know more.
-std::string ProgramOutput::last_lines(const World& world, ProcessId subject) const {
+std::vector<Failure::Section> ProgramOutput::last_lines(const World& world,
+                                                        ProcessId subject) const {
   constexpr std::size_t subject_lines = 6;
   constexpr std::size_t other_lines = 2;
   constexpr std::size_t others_max = 3;
-  std::string text = describe(world.process_name(subject), programs_.at(subject), subject_lines);
+  std::vector sections{describe(world.process_name(subject), programs_.at(subject), subject_lines)};
   const bool is_node = !clients_.contains(subject) && !helpers_.contains(subject);
-  if (is_node && failing_since(subject) && !programs_.at(subject).lines.empty()) return text;
+  if (is_node && failing_since(subject) && !programs_.at(subject).lines.empty()) return sections;
   std::vector<std::tuple<bool, Duration, ProcessId>> order;
   for (const auto& [process, program] : programs_) {
     if (process != subject)
@@ -187,11 +185,11 @@ std::string ProgramOutput::last_lines(const World& world, ProcessId subject) con
   std::ranges::sort(order);
   std::size_t shown = 0;
   for (const auto& [is_client, idle, process] : order) {
-    const std::string part =
+    Failure::Section part =
         describe(world.process_name(process), programs_.at(process), other_lines);
-    if (!part.empty() && ++shown <= others_max) text += part;
+    if (!part.lines.empty() && ++shown <= others_max) sections.push_back(std::move(part));
   }
-  return text;
+  return sections;
 }
 
 std::vector<TimedLine> ProgramOutput::lines_around(TimePoint cause, const World& world) const {
@@ -209,7 +207,7 @@ std::vector<TimedLine> ProgramOutput::lines_around(TimePoint cause, const World&
     }
   }
   near = stably_sorted(std::move(near), &TimedLine::at);
-  const auto later = std::ranges::upper_bound(near, cause, {}, &TimedLine::at);
+  const auto later = std::ranges::upper_bound(near, std::optional(cause), {}, &TimedLine::at);
   return {later - std::min(each_side, later - near.begin()),
           later + std::min(each_side, near.end() - later)};
 }

@@ -11,17 +11,14 @@
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
-#include "piccolo/sim/run_result.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 
-struct TimedLine {
-  TimePoint at;
-  std::string text;  // safe to print
-};
+using TimedLine = Failure::Line;
 
-// The heading and the lines in the order of their times, each after a newline; or nothing.
-std::string timeline(std::string_view heading, std::vector<TimedLine> lines);
+// With the lines in the order of their times.
+Failure::Section timeline(std::string heading, std::vector<TimedLine> lines);
 
 class ProgramOutput {
  public:
@@ -50,15 +47,15 @@ class ProgramOutput {
     return programs_.at(process).failing_since;
   }
   // For the detail of a violation: the last lines of its subject, and fewer of the programs that
-  // may explain them, each after a newline.
-  std::string last_lines(const World& world, ProcessId subject) const;
+  // may explain them.
+  std::vector<Failure::Section> last_lines(const World& world, ProcessId subject) const;
   // A few lines that the programs printed just before and after that time.
   std::vector<TimedLine> lines_around(TimePoint cause, const World& world) const;
   // The last lines of one program since its start, as it printed them, each after a newline.
   std::string last_words(ProcessId process) const;
   // As `last_lines`, for the calls that the simulated kernel has refused and the limits of hosts
   // that were reached, as they may be the cause. Probes only matter for programs that fail.
-  std::string refusals(const World& world, ProcessId subject) const;
+  Failure::Section refusals(const World& world, ProcessId subject) const;
   // One for each program and exit code other than 0, and for each call that it was refused.
   std::vector<RunWarning> warnings(const World& world, std::uint64_t seed) const;
   std::vector<std::string> files() const { return {files_.begin(), files_.end()}; }
@@ -88,8 +85,8 @@ class ProgramOutput {
     std::set<std::string, std::less<>> limits;
   };
 
-  static std::string describe(const std::string& name, const Program& program,
-                              std::size_t lines_max);
+  static Failure::Section describe(const std::string& name, const Program& program,
+                                   std::size_t lines_max);
 
   std::map<ProcessId, Program> programs_;
   std::set<ProcessId> clients_;

@@ -5,16 +5,15 @@
 
 #include <string>
 
-#include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 
 // The name that the file has, or would have, for the invariant of this violation.
 inline std::string invariant_in(const Repro& repro, const Violation& violation) {
-  const bool is_crash_of_executable = violation.invariant == "crash" && !violation.cause.empty();
-  return is_crash_of_executable && repro.invariant == "exception" ? repro.invariant
-                                                                  : violation.invariant;
+  const bool is_crash = is_from(violation, Failure::Origin::program_crash);
+  return is_crash && repro.invariant == "exception" ? repro.invariant : violation.invariant;
 }
 
 }  // namespace piccolo::sim

@@ -4,7 +4,7 @@
 
 namespace piccolo::sim {
 
-// In their order. Only run_world.cpp advances the phase.
+// In their order. Only run_phases.cpp advances the phase.
 enum class RunPhase : std::uint8_t {
   build,
   setup,    // only with `Simulation::set_up`; time stays at 0

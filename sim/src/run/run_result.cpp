@@ -127,7 +127,7 @@ std::string signature(const Violation& violation) {
 
 bool is_same_failure(const Violation& one, const Violation& other) noexcept {
   return one.invariant == other.invariant && one.liveness == other.liveness &&
-         one.cause == other.cause;
+         one.cause == other.cause && one.failure.origin == other.failure.origin;
 }
 
 void RunWarning::add(const RunWarning& other) {

@@ -4,6 +4,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
+#include "run/frameworks/assertion_trap.hpp"
 
 namespace piccolo::sim {
 
@@ -13,6 +14,17 @@ void RunVerdict::fail(World& world, Kind kind, std::string_view invariant, std::
   kind_ = kind;
   cause_at_ = cause_at;
   world.report_failure(invariant, std::move(detail));
+}
+
+// Only the rules that Piccolo itself has named say where they come from.
+Failure::Origin RunVerdict::origin_of(const WorldFailure& failure) const {
+  using enum Failure::Origin;
+  if (kind_ != Kind::of_world && kind_ != Kind::built_in) return check;
+  if (failure.rule == piccolo::detail::simulator_limit) return unfinished;
+  if (failure.rule == "exception") return exception;
+  if (failure.rule == assertion_invariant) return assertion;
+  if (failure.rule == "endless") return iteration_limit;
+  return failure.rule == "crash" && !failure.cause.empty() ? program_crash : check;
 }
 
 // A known failure has not ended the run, and another one may have ended it before.
@@ -46,7 +58,8 @@ bool RunVerdict::excuses(const World& world, std::string_view invariant, const s
 // But what a client or `final` has found does not explain why a node does not run.
 bool RunVerdict::conclude(const World& world) {
   const auto& failure = world.failure();
-  if (!failure || kind_ == Kind::rejected || failure->rule == piccolo::detail::simulator_limit)
+  if (!failure || kind_ == Kind::rejected ||
+      origin_of(*failure) == Failure::Origin::unfinished)
     return false;
   const bool follows_known =
       is_precondition(failure->rule) ? has_known_of_node_ : has_known_in_recovery_;
@@ -59,8 +72,11 @@ void RunVerdict::add_to(RunResult& result, const World& world) const {
   known_.add_to(result.totals, is_ended_by_known_);
   const auto& failure = world.failure();
   if (!failure || is_ended_by_known_) return;
-  Violation violation{failure->rule, failure->detail, failure->at.time_since_epoch(),
-                      kind_ == Kind::liveness, one_line(failure->cause)};
+  Violation violation = violation_of(origin_of(*failure), failure->rule, failure->detail,
+                                     failure->at.time_since_epoch());
+  violation.liveness = kind_ == Kind::liveness;
+  violation.cause = one_line(failure->cause);
+  violation.failure.is_after_recovery = phase_ == RunPhase::shutdown;
   if (failure->cause.empty() && grouped_by_name_.contains(failure->rule))
     violation.cause = failure->rule;
   if (events_before_failure_ > 0) violation.event = events_before_failure_ - 1;

@@ -11,6 +11,7 @@
 
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/run_result.hpp"
+#include "run/failure.hpp"
 #include "run/known_failures.hpp"
 #include "run/program_output.hpp"
 #include "run/run_phase.hpp"
@@ -21,6 +22,7 @@ class RunVerdict {
  public:
   enum class Kind : std::uint8_t {
     of_world,  // the world found it by itself, such as a crash
+    built_in,  // the run found it, such as an exception
     safety,
     liveness,
     rejected,  // a mistake of the user
@@ -56,6 +58,7 @@ class RunVerdict {
   void add_to(RunResult& result, const World& world) const;
 
  private:
+  Failure::Origin origin_of(const WorldFailure& failure) const;
   bool recognise(const World& world, std::string_view invariant, const std::string& detail,
                  TimePoint at);
 

@@ -22,9 +22,15 @@ std::function<Value()> caught(Simulation::Impl& simulation, std::string source,
 
 }  // namespace
 
-const Scenario& Simulation::scenario() const noexcept { return impl_.scenario; }
+const Scenario& Simulation::scenario() const noexcept {
+  impl_.has_shown_faults = impl_.policy.can_read_faults;
+  return impl_.scenario;
+}
 const Parameters& Simulation::parameters() const noexcept { return impl_.scenario.parameters; }
-Duration Simulation::duration() const noexcept { return *impl_.scenario.duration; }
+Duration Simulation::duration() const noexcept {
+  impl_.has_shown_duration = true;
+  return *impl_.scenario.duration;
+}
 const Random& Simulation::random() const noexcept { return impl_.random; }
 bool Simulation::hosts_are_named() const noexcept {
   const Scenario& scenario = impl_.scenario;

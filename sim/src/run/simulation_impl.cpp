@@ -255,8 +255,8 @@ void Simulation::Impl::fail_assertion() {
   const std::string text = (*trap.first)->text();
   if (is_logging()) note("an assertion failed: " + text.substr(0, text.find('\n')));
   const auto process = the_world->current_process();
-  fail(assertion_invariant, process ? the_world->process_name(*process) + ": " + text : text,
-       false);
+  verdict.fail(*the_world, RunVerdict::Kind::built_in, assertion_invariant,
+               process ? the_world->process_name(*process) + ": " + text : text);
 }
 
 void Simulation::Impl::fail_or_rethrow(std::string_view source, std::string_view name) {
@@ -268,11 +268,11 @@ void Simulation::Impl::fail_or_rethrow(std::string_view source, std::string_view
   } catch (const UsageError& error) {
     reject(error.what());
   } catch (const RuleFailed& error) {
-    fail(error.rule, error.what(), false);
+    verdict.fail(*the_world, RunVerdict::Kind::built_in, error.rule, error.what());
   } catch (...) {
-    fail("exception",
-         exception_text(name.empty() ? std::string(source) : fmt::format("{} `{}`", source, name)),
-         false);
+    verdict.fail(
+        *the_world, RunVerdict::Kind::built_in, "exception",
+        exception_text(name.empty() ? std::string(source) : fmt::format("{} `{}`", source, name)));
   }
 }
 
@@ -425,13 +425,18 @@ bool Simulation::Impl::is_awaiting_programs() const {
   return std::ranges::any_of(awaited, [this](ProcessId id) { return the_world->running(id); });
 }
 
+void Simulation::Impl::interrupt() {
+  is_interrupted = true;
+  the_world->interrupt();
+}
+
 void Simulation::Impl::settled() {
   if (phase == RunPhase::shutdown) {
-    if (!stopped_at && !is_awaiting_programs()) the_world->interrupt();
+    if (!stopped_at && !is_awaiting_programs()) interrupt();
     return;
   }
   check_invariants();
-  if (phase == RunPhase::setup && set_up->is_done()) the_world->interrupt();
+  if (phase == RunPhase::setup && set_up->is_done()) interrupt();
   for (Sometimes& possibility : possibilities) {
     if (possibility.seen || !possibility.condition ||
         !attempt("the `sometimes` condition", possibility.name, possibility.condition))
@@ -440,7 +445,7 @@ void Simulation::Impl::settled() {
     depth.mark(possibility.phases);
   }
   if (failover_meter) failover_meter->sample(the_world->now(), depth.progress());
-  if (phase == RunPhase::warm_up && is_working()) the_world->interrupt();
+  if (phase == RunPhase::warm_up && is_working()) interrupt();
   if (phase == RunPhase::recovery) check_eventuals();
 }
 
@@ -466,7 +471,7 @@ void Simulation::Impl::check_eventuals() {
     any_new = true;
     if (is_logging()) note(fmt::format("condition `{}` met", each.name));
   }
-  if (any_new && all_met()) the_world->interrupt();
+  if (any_new && all_met()) interrupt();
 }
 
 }  // namespace piccolo::sim

@@ -235,6 +235,11 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::optional<TimePoint> stopped_at;    // when the last program had ended
   std::vector<ProcessId> awaited;  // in the shutdown: interrupt the world when these have ended
   RunPhase phase = RunPhase::build;
+  bool is_interrupted = false;  // by `interrupt`
+  // The code of the world has asked for the scenario, or its duration, so its past can depend on
+  // them.
+  bool has_shown_faults = false;
+  bool has_shown_duration = false;
   ProgramOutput output;
   RunDepth depth;
   RunEvidence evidence;
@@ -242,6 +247,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
 
  private:
   void call_build();
+  void interrupt();
   void fail_assertion();
   bool continues_after(std::string_view invariant, const std::string& detail);
   bool has_holder() const;

@@ -6,8 +6,8 @@
 #include <iterator>
 #include <utility>
 
-#include "run/planned_faults.hpp"
 #include "run/repro_invariant.hpp"
+#include "run/run_phases.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
 
@@ -91,31 +91,33 @@ void Simulation::Impl::count_invariants(RunTotals& totals) const {
 // Adds the faults and the output around its cause.
 void Simulation::Impl::explain(Violation& violation) const {
   const World& ended = *the_world;
-  if (violation.invariant == assertion_invariant && *trap.first)
-    violation.cause = (*trap.first)->cause();
+  if (is_assertion(violation) && *trap.first) violation.cause = (*trap.first)->cause();
   if (scenario.repro) violation.invariant = invariant_in(*scenario.repro, violation);
-  if (violation.liveness) violation.detail += addresses_.text(ended);
+  std::vector<Failure::Section>& sections = violation.failure.sections;
+  if (violation.liveness) sections.push_back(addresses_.hints(ended));
   if (!output.has_programs()) return;
   const ProcessId subject = output.subject_of(*ended.failure(), ended);
-  violation.detail += output.refusals(ended, subject);
-  violation.detail += timeline("preemptions", explain_preemptions(ended, scene()));
-  if (const auto cause = verdict.cause_at()) {
-    std::vector<TimedLine> lines = output.lines_around(*cause, ended);
-    std::ranges::move(begun_faults_.around(*cause, true, scene(), ended.fault_counts()),
-                      std::back_inserter(lines));
-    violation.detail += timeline(
-        fmt::format("around {} s", format_seconds(cause->time_since_epoch())), std::move(lines));
-    return;
-  }
+  sections.push_back(output.refusals(ended, subject));
+  sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
+  const std::optional<TimePoint> cause = verdict.cause_at();
   const auto since =
       violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
-  const std::string heading =
+  auto [faults, suspects] = begun_faults_.around(cause.value_or(since.value_or(ended.now())),
+                                                 cause.has_value(), scene(), ended.fault_counts());
+  violation.failure.suspects = std::move(suspects);
+  if (cause) {
+    std::vector<TimedLine> lines = output.lines_around(*cause, ended);
+    std::ranges::move(faults, std::back_inserter(lines));
+    sections.push_back(timeline(
+        fmt::format("around {} s", format_seconds(cause->time_since_epoch())), std::move(lines)));
+    return;
+  }
+  sections.push_back(timeline(
       since ? fmt::format("faults before {} began to fail, at {} s", ended.process_name(subject),
                           format_seconds(since->time_since_epoch()))
-            : "last faults";
-  violation.detail += timeline(heading, begun_faults_.around(since.value_or(ended.now()), false,
-                                                             scene(), ended.fault_counts()));
-  violation.detail += output.last_lines(ended, subject);
+            : "last faults",
+      std::move(faults)));
+  std::ranges::move(output.last_lines(ended, subject), std::back_inserter(sections));
 }
 
 }  // namespace piccolo::sim

@@ -34,8 +34,22 @@ struct WorldFlags;
 using ExtensionFlags = std::map<std::string, std::vector<std::string>>;
 
 struct RunPolicy {
-  // A run takes long, so shrinking makes few of them.
-  bool has_costly_runs = false;
+  // ---- how many runs a search can afford ----
+  unsigned guards = 8;        // other seeds with which a simpler case must fail, too
+  unsigned other_seeds = 20;  // that tell how reliably a repro file fails
+  // Shrinking first tries this many guesses, and drops faults without asking the guards.
+  unsigned guesses = 0;
+  // Polishing ends after this many runs, unless it has removed a fault meanwhile.
+  std::uint64_t polishing_runs = UINT64_MAX;
+  std::uint64_t nearby_runs_max = 400;
+  std::uint64_t nearby_jitter_percent_max = 400;  // of the latency of links
+  bool preempts_at_random = false;                // unless the scenario forbids it
+  // So many other seeds and nearby runs share one setup, and branch off after it.
+  std::uint64_t runs_per_setup = 1;
+  std::uint64_t checkpoint_events = 30'000;  // a checkpoint pays if it saves so many
+  // The code of the world can keep state between runs, and can read the faults of its scenario.
+  bool can_keep_state = true;
+  bool can_read_faults = true;
   // No check depends on another one, so a run can continue after a known failure.
   bool has_independent_checks = false;
   // The programs do not know the simulator: only clients have probes, they need not report their

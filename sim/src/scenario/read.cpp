@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/old_keys.hpp"
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/config/quantities.hpp"
 #include "run/world_extension.hpp"
 #include "scenario/disk_keys.hpp"
 #include "scenario/fault_keys.hpp"
@@ -62,6 +64,35 @@ void read_known(const ConfigValue& value, Scenario& scenario) {
     if (const auto pattern = Pattern::parse(*text); !pattern)
       return value.problems().report(entry.at, pattern.error());
     scenario.known.push_back(*text);
+  }
+}
+
+// "1.5s seed 77"
+std::optional<Scenario::Branch> parse_branch(std::string_view text) {
+  constexpr std::string_view between = " seed ";
+  const std::size_t end = text.find(between);
+  const auto at = parse_duration(text.substr(0, end));
+  if (end == std::string_view::npos || !at || *at > std::chrono::hours(48)) return std::nullopt;
+  Scenario::Branch branch{*at};
+  text.remove_prefix(end + between.size());
+  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), branch.seed);
+  if (error != std::errc() || stop != text.data() + text.size()) return std::nullopt;
+  return branch;
+}
+
+void read_branches(const ConfigValue& value, Scenario& scenario) {
+  if (value.value().type != TomlValue::Type::list) return value.wrong_type("a list of strings");
+  for (const TomlValue& entry : value.value().items) {
+    const std::string* const text = plain_text(entry, value);
+    if (text == nullptr) continue;
+    const std::optional<Scenario::Branch> branch = parse_branch(*text);
+    if (!branch) {
+      return value.problems().report(
+          entry.at, fmt::format("`{}` is not a branch point; write a time up to 48h and a seed, {}",
+                                printable(*text), value.for_example()));
+    }
+    auto& all = scenario.branches;
+    all.insert(std::ranges::upper_bound(all, branch->at, {}, &Scenario::Branch::at), *branch);
   }
 }
 
@@ -123,6 +154,8 @@ constexpr std::array of_top{
     TopKey{"", "buggify", "true",
            [](const ConfigValue& value, Scenario& scenario) { value.boolean(scenario.buggify); },
            "true or false", "true", "enables the `buggify` probes in the programs under test"},
+    TopKey{"", "branches", R"(["1.5s seed 77"])", read_branches, "a list of times and seeds", "",
+           "from each of these times on, the run has the random choices of another seed"},
     TopKey{"", "known", R"(["lost write"])", read_known, "a list of regular expressions", "",
            "failures that are counted, but do not fail a campaign"},
     TopKey{"", "iterations_max", "20000000", read_iterations_max, "a count, 0 for no limit",

@@ -47,6 +47,11 @@ void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world
   if (scenario.usual_kernels) out.line("kernels", toml_string(kernel_names[1]));
   out.line("order", toml_string(scenario.order ? ready_order_name(*scenario.order) : mixed_order));
   out.line("buggify", scenario.buggify ? "true" : "false");
+  std::vector<ListedFault> branches;
+  branches.reserve(scenario.branches.size());
+  for (const Scenario::Branch& each : scenario.branches)
+    branches.push_back({{}, fmt::format("{} seed {}", format_duration(each.at), each.seed)});
+  if (!branches.empty()) write_lines(out, "branches", branches);
   if (!scenario.known.empty()) {
     out.raw("known = [\n");
     for (const std::string& each : scenario.known) out.raw("  " + toml_string(each) + ",\n");

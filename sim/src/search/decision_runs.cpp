@@ -1,5 +1,7 @@
 #include "search/decision_runs.hpp"
 
+#include <algorithm>
+
 #include "piccolo/core/random.hpp"
 #include "results/simulator_limits.hpp"
 
@@ -10,24 +12,20 @@ DecisionRuns::DecisionRuns(const WorldDescription& world, const Scenario& scenar
     : seed_(seed),
       options_(options),
       limit_(options.time_budget, options.interrupted),
-      pool_(runs_of(world, scenario),
-            {.jobs = options.jobs, .fork = options.fork, .known = scenario.known}) {}
+      runner_({world, scenario}, {.jobs = options.jobs, .fork = options.fork}) {}
 
 RunRequest DecisionRuns::request(const DecisionPoint& point, std::uint64_t number) const {
   const std::uint64_t other = Random(seed_).stream("continuation", number).next();
-  RunRequest request{.seed = other, .explained = false};
-  if (!point.at) return request;
-  request.seed = seed_;
-  request.reseed = Reseed{*point.at, other};
-  return request;
+  if (!point.at) return {.seed = other};
+  return {.seed = seed_, .branches = {{*point.at, other}}, .checkpoints = {*point.at}};
 }
 
 bool DecisionRuns::out_of_time() {
-  if (const auto why = limit_.reached(pool_.time_used())) end_ = *why;
+  if (const auto why = limit_.reached(runner_.time_used())) end_ = *why;
   return end_ != CampaignEnd::all_seeds;
 }
 
-void DecisionRuns::count(const FinishedRun& run, const Violation& failure, DecisionPoint& point) {
+void DecisionRuns::count(const RunReply& run, const Violation& failure, DecisionPoint& point) {
   if (run.error) std::rethrow_exception(run.error);
   ++done_;
   if (is_unfinished(run.result)) return;
@@ -40,25 +38,32 @@ void DecisionRuns::count(const FinishedRun& run, const Violation& failure, Decis
 
 void DecisionRuns::report() {
   if (!options_.progress || limit_.elapsed() < next_report_) return;
-  next_report_ = limit_.elapsed() + WorkerPool::tick;
-  options_.progress({done_, planned_, broke_, pool_.time_used(), options_.time_budget});
+  next_report_ = limit_.elapsed() + Runner::tick;
+  options_.progress({done_, planned_, broke_, runner_.time_used(), options_.time_budget});
 }
 
-// Each point gets its first run before any gets its second, so that all points have results if the
-// time runs out.
+// Each point gets its first few runs before any gets more, so that all points have results if the
+// time runs out. The points are sorted, so each continues from the checkpoint of the previous one.
 void DecisionRuns::measure(std::vector<DecisionPoint>& points, const Violation& failure) {
-  const std::uint64_t runs = points.size() * options_.continuations;
-  planned_ += runs;
-  std::uint64_t next = 0;
-  while (!out_of_time() && (next < runs || !pool_.idle())) {
-    for (std::size_t wanted = pool_.wanted(); wanted > 0 && next < runs; --wanted, ++next) {
-      pool_.add(next, request(points[next % points.size()], next / points.size()));
-    }
-    for (const FinishedRun& run : pool_.wait()) {
-      count(run, failure, points[run.number % points.size()]);
-    }
+  planned_ += points.size() * options_.continuations;
+  const auto wait = [this] {
+    runner_.wait();
     report();
+  };
+  // Rounds grow, because each repeats the past once.
+  for (std::uint64_t first = 0; first < options_.continuations; first += first / 2 + 1) {
+    const auto end = std::min<std::uint64_t>(first + first / 2 + 1, options_.continuations);
+    for (DecisionPoint& point : points) {
+      for (std::uint64_t number = first; number < end; ++number) {
+        while (!out_of_time() && runner_.wanted() == 0) wait();
+        if (out_of_time()) return runner_.stop();
+        runner_.add(request(point, number),
+                    [this, &failure, &point](const RunReply& run) { count(run, failure, point); });
+      }
+    }
   }
+  while (!runner_.idle() && !out_of_time()) wait();
+  if (!runner_.idle()) runner_.stop();
 }
 
 }  // namespace piccolo::sim

@@ -8,7 +8,7 @@
 
 #include "piccolo/sim/detail/decision.hpp"
 #include "search/time_limit.hpp"
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 
@@ -18,7 +18,9 @@ class DecisionRuns {
   DecisionRuns(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                const DecisionOptions& options);
 
-  RunResult original() { return pool_.run_alone({.seed = seed_}); }
+  RunResult original() {
+    return runner_.run({.seed = seed_, .wants = {.explanation = true}}).result;
+  }
   // Runs the continuations of all points, as far as there is time, and counts their results.
   // `invariant`: the one that the original run failed.
   void measure(std::vector<DecisionPoint>& points, const Violation& failure);
@@ -28,13 +30,13 @@ class DecisionRuns {
  private:
   RunRequest request(const DecisionPoint& point, std::uint64_t number) const;
   bool out_of_time();
-  void count(const FinishedRun& run, const Violation& failure, DecisionPoint& point);
+  void count(const RunReply& run, const Violation& failure, DecisionPoint& point);
   void report();
 
   const std::uint64_t seed_;
   const DecisionOptions& options_;
   const TimeLimit limit_;
-  WorkerPool pool_;
+  Runner runner_;
   CampaignEnd end_ = CampaignEnd::all_seeds;
   std::uint64_t planned_ = 0;
   std::uint64_t done_ = 0;

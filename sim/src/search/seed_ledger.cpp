@@ -24,7 +24,6 @@ void SeedLedger::hand_in(std::uint64_t position, RunResult run) {
   PICCOLO_ASSERT(position >= settled_ && position < next_,
                  "campaign: the result of a seed that was not taken");
   waiting_[position - settled_] = std::move(run);
-  settle();
 }
 
 void SeedLedger::end(CampaignEnd why) noexcept {
@@ -33,12 +32,13 @@ void SeedLedger::end(CampaignEnd why) noexcept {
   result_.end = why;
 }
 
-void SeedLedger::close() {
-  for (const auto& run : waiting_) {
-    if (run && !closed_) account(*run);
+void SeedLedger::close(const Examiner& examine) {
+  ended_ = true;
+  for (auto& run : waiting_) {
+    if (run && !closed_) account(std::move(*run), examine);
   }
   waiting_.clear();
-  ended_ = closed_ = true;
+  closed_ = true;
 }
 
 CampaignResult SeedLedger::take_result() {
@@ -49,16 +49,17 @@ CampaignResult SeedLedger::take_result() {
   return std::move(result_);
 }
 
-void SeedLedger::settle() {
+void SeedLedger::settle(const Examiner& examine) {
   while (!waiting_.empty() && waiting_.front()) {
-    const RunResult run = std::move(*waiting_.front());
+    RunResult run = std::move(*waiting_.front());
     waiting_.pop_front();
     ++settled_;
-    if (!closed_) account(run);
+    if (!closed_) account(std::move(run), examine);
   }
 }
 
-void SeedLedger::account(const RunResult& run) {
+void SeedLedger::account(RunResult run, const Examiner& examine) {
+  if (run.violation && examine && !is_unfinished(run)) examine(run);
   result_.add(run);
   if (!run.violation) return;
   if (options_.failed && !is_unfinished(run)) options_.failed(run);

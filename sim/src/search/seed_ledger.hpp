@@ -4,6 +4,7 @@
 // counted in the order of seeds. Not thread-safe.
 
 #include <deque>
+#include <functional>
 #include <optional>
 
 #include "piccolo/sim/campaign.hpp"
@@ -28,10 +29,15 @@ class SeedLedger {
   // Whether there are more seeds to take, now or later.
   bool more() const noexcept { return !ended_ && next_ < planned_; }
   void hand_in(std::uint64_t position, RunResult run);
+  // It gets each failure just before that is counted, and may change it. It may call `take` and
+  // `hand_in`.
+  using Examiner = std::function<void(RunResult&)>;
+  // Counts the results that no longer wait for a lower seed.
+  void settle(const Examiner& examine = nullptr);
   // Stops the campaign: there are no more seeds to take, but running seeds still count.
   void end(CampaignEnd why) noexcept;
   // Counts the results that wait for a lower seed. No results may arrive later.
-  void close();
+  void close(const Examiner& examine = nullptr);
   bool closed() const noexcept { return closed_; }  // no more results count
 
   std::uint64_t planned() const noexcept { return planned_; }
@@ -41,8 +47,7 @@ class SeedLedger {
   CampaignResult take_result();
 
  private:
-  void settle();
-  void account(const RunResult& run);
+  void account(RunResult run, const Examiner& examine);
 
   const CampaignOptions& options_;
   std::uint64_t window_;

@@ -11,6 +11,8 @@
 
 namespace piccolo::sim {
 
+Recording empty_recording(const WorldDescription& world, const Scenario& scenario, LogLevel level);
+
 class Recorder final : public LogObserver, public TraceSink, public PacketTap {
  public:
   // `recording` must outlive the recorder.

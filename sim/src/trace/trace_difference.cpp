@@ -10,9 +10,6 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr RecordLimits for_comparison{
-    .events = 500'000, .packets = 0, .lines = 100'000, .payload_bytes = 0, .wakes = 500'000};
-
 bool same_event(const TraceEvent& one, const TraceEvent& other) {
   return one.at == other.at && one.kind == other.kind && one.subject == other.subject &&
          one.a == other.a && one.b == other.b && one.c == other.c;
@@ -125,11 +122,6 @@ TraceComparison compare_traces(const Recording& one, const Recording& other) {
   found.beyond = is_truncated && one.result.trace_hash != other.result.trace_hash;
   if (found.equal()) found.lines = first_lines_to_differ(one, other);
   return found;
-}
-
-Recording record_for_comparison(const WorldDescription& world, const Scenario& scenario,
-                                std::uint64_t seed) {
-  return record_world(world, scenario, seed, LogLevel::debug, for_comparison);
 }
 
 std::string tell_difference(const Recording& one, const Recording& other) {

@@ -31,11 +31,6 @@ struct TraceComparison {
 // Compares log lines from the higher of the two log levels.
 TraceComparison compare_traces(const Recording& one, const Recording& other);
 
-// Records as much of a run as a comparison needs: the first 500,000 events (about 50 MB), and no
-// packets.
-Recording record_for_comparison(const WorldDescription& world, const Scenario& scenario,
-                                std::uint64_t seed);
-
 // A few lines: the first event that differs, as it is in each run, with process and task, and the
 // last log line before it. If the two runs are equal, the text says so.
 std::string tell_difference(const Recording& one, const Recording& other);

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
+#include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/stack_text.hpp"
 
@@ -61,17 +62,16 @@ std::string headline(const Lines& lines) {
 }
 
 // The last lines, as many as fit.
-std::string section(std::string_view title, const Lines& lines, std::size_t lines_max) {
+Failure::Section section(std::string title, const Lines& lines, std::size_t lines_max) {
   std::size_t first = lines.size();
   std::size_t bytes = 0;
   while (first > 0 && lines.size() - first < lines_max &&
          bytes + lines[first - 1].size() + 1 <= detail_max) {
     bytes += lines[--first].size() + 1;
   }
-  if (first == lines.size()) return {};
-  std::string text = fmt::format("\n{}:", title);
-  for (; first < lines.size(); ++first) text.append("\n  ").append(lines[first]);
-  return text;
+  Failure::Section found{std::move(title), {}};
+  for (; first < lines.size(); ++first) found.lines.push_back({{}, std::string(lines[first])});
+  return found;
 }
 
 // Finding the functions takes time, and the same bug often has the same stack, so they are cached.
@@ -82,29 +82,29 @@ const std::vector<std::string>& functions_of(const std::vector<void*>& frames) {
   return found->second;
 }
 
-// The position of the run, the last log lines, standard error and the stack.
-std::string details(const WorkerDeath& death, const Lines& errors,
-                    const std::vector<std::string>& stack) {
-  std::string text;
-  if (death.events > 0) {
-    text = fmt::format("\nin {} at {}, after event {}",
-                       death.place.empty() ? "no process" : death.place,
-                       format_duration(death.virtual_time), death.events - 1);
-  }
-  text += section("last log lines", lines_of(death.log), log_lines);
-  if (errors.size() > 1) text += section("standard error", errors, errors.size());
-  return text + section("stack", Lines(stack.begin(), stack.end()), stack.size());
-}
-
-// The result of a run that crashed or hung.
-RunResult aborted_run(std::uint64_t seed, const WorkerDeath& death, Violation violation) {
+// With the position of the run, the last log lines, standard error and the stack.
+RunResult aborted_run(std::uint64_t seed, const WorkerDeath& death, Failure::Origin origin,
+                      std::string message) {
   RunResult run;
   run.seed = seed;
   run.totals.runs = 1;
   run.totals.events = death.events;
   run.totals.virtual_time = death.virtual_time;
-  violation.at = death.virtual_time;
-  run.violation = std::move(violation);
+  run.violation = violation_of(origin, origin == Failure::Origin::worker_hang ? "hang" : "crash",
+                               std::move(message), death.virtual_time);
+  std::vector<Failure::Section>& sections = run.violation->failure.sections;
+  if (death.events > 0) {
+    const std::string position =
+        fmt::format("in {} at {}, after event {}", death.place.empty() ? "no process" : death.place,
+                    format_duration(death.virtual_time), death.events - 1);
+    sections.push_back(section("", {position}, 1));
+  }
+  sections.push_back(section("last log lines", lines_of(death.log), log_lines));
+  if (const Lines errors = lines_of(death.errors); errors.size() > 1)
+    sections.push_back(section("standard error", errors, errors.size()));
+  const std::vector<std::string>& stack = functions_of(death.frames);
+  sections.push_back(section("stack", Lines(stack.begin(), stack.end()), stack.size()));
+  describe_failure(run);
   return run;
 }
 
@@ -166,8 +166,7 @@ RunResult crashed_run(std::uint64_t seed, const WorkerDeath& death) {
   } else if (!stack.empty()) {
     detail += " in " + stack.front();
   }
-  detail += details(death, errors, stack);
-  return aborted_run(seed, death, Violation{"crash", std::move(detail), Duration(0), false});
+  return aborted_run(seed, death, Failure::Origin::worker_crash, std::move(detail));
 }
 
 RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration patience) {
@@ -177,10 +176,8 @@ RunResult hanging_run(std::uint64_t seed, const WorkerDeath& death, Duration pat
     return unfinished_run(
         seed, death.errors.substr(begin, death.errors.find_last_not_of('\n') + 1 - begin));
   }
-  std::string detail =
-      fmt::format("did not end within {} of real time", format_duration(patience)) +
-      details(death, lines_of(death.errors), functions_of(death.frames));
-  return aborted_run(seed, death, Violation{"hang", std::move(detail), Duration(0), true});
+  return aborted_run(seed, death, Failure::Origin::worker_hang,
+                     fmt::format("did not end within {} of real time", format_duration(patience)));
 }
 
 RunResult slow_run(std::uint64_t seed, const WorkerDeath& death, Duration patience) {

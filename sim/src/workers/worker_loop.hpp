@@ -1,18 +1,20 @@
 #pragma once
 
-// The main loop of a worker process: receives requests, runs them and sends the results.
+// The main loop of a worker process: receives requests, runs them and sends the replies.
 
-#include <functional>
+#include <cstdint>
 
-#include "workers/worker_messages.hpp"
-#include "workers/worker_record.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 
-// Executes a request. Must call `watch.begin()` before each run, and pass `watch` to it.
-using RunWork = std::function<RunResult(const RunRequest& request, RunWatch& watch)>;
+struct CheckpointLimits {
+  std::uint64_t bytes = 0;   // of a worker with all its checkpoints; 0 for none
+  std::uint64_t events = 0;  // that a checkpoint must save
+};
 
 // Returns when the other end of the socket is closed.
-void worker_loop(const RunWork& work, int socket, WorkerRecord& record, RunWatch& watch);
+void worker_loop(const RunSubject& subject, const CheckpointLimits& limits, int socket,
+                 WorkerRecord& record, RunWatch& watch);
 
 }  // namespace piccolo::sim

@@ -16,6 +16,7 @@ class Writer {
     bytes_ += static_cast<char>(number);
   }
   void operator()(Duration time) { (*this)(static_cast<std::uint64_t>(time.count())); }
+  void operator()(TimePoint time) { (*this)(time.time_since_epoch()); }
   void operator()(bool yes) { bytes_ += yes ? '\1' : '\0'; }
   void operator()(const std::string& text) {
     (*this)(std::uint64_t{text.size()});
@@ -47,6 +48,11 @@ class Reader {
     std::uint64_t count = 0;
     (*this)(count);
     time = Duration(static_cast<std::int64_t>(count));
+  }
+  void operator()(TimePoint& time) {
+    Duration since{0};
+    (*this)(since);
+    time = TimePoint(since);
   }
   void operator()(bool& yes) { yes = take() != '\0'; }
   void operator()(std::string& text) {
@@ -185,60 +191,132 @@ void pass_totals(auto& way, auto& totals) {
   pass_depth(way, totals.depth);
 }
 
+// For an enum or a narrower number.
+void pass_as_number(Writer& way, auto value) { way(static_cast<std::uint64_t>(value)); }
+
+template <class Value>
+void pass_as_number(Reader& way, Value& value) {
+  std::uint64_t number = 0;
+  way(number);
+  value = static_cast<Value>(number);
+}
+
+void pass_texts(auto& way, auto& texts) {
+  size_of(way, texts);
+  for (auto& text : texts) way(text);
+}
+
+void pass_path(auto& way, auto& path) {
+  way(path.value);
+  way(path.obstacle);
+  way(path.omitted);
+  size_of(way, path.steps);
+  for (auto& step : path.steps) {
+    pass_as_number(way, step.kind);
+    way(step.at);
+    way(step.event);
+    for (auto* const text : {&step.from, &step.to, &step.text, &step.reply, &step.remark})
+      way(*text);
+    way(step.is_unread);
+  }
+}
+
+void pass_failure(auto& way, auto& failure) {
+  pass_as_number(way, failure.origin);
+  way(failure.message);
+  size_of(way, failure.sections);
+  for (auto& section : failure.sections) {
+    way(section.heading);
+    size_of(way, section.lines);
+    for (auto& line : section.lines) {
+      if (has_value(way, line.at)) way(*line.at);
+      way(line.text);
+    }
+  }
+  size_of(way, failure.suspects);
+  for (auto& suspect : failure.suspects) {
+    pass_as_number(way, suspect.kind);
+    way(suspect.planned_at);
+  }
+  if (has_value(way, failure.path)) pass_path(way, *failure.path);
+  way(failure.is_after_recovery);
+  way(failure.needs_strict_posix);
+}
+
+void pass_violation(auto& way, auto& violation) {
+  for (auto* const text :
+       {&violation.invariant, &violation.detail, &violation.cause, &violation.value})
+    way(*text);
+  way(violation.at);
+  way(violation.liveness);
+  if (has_value(way, violation.event)) way(*violation.event);
+  pass_failure(way, violation.failure);
+}
+
 void pass_run(auto& way, auto& run) {
   way(run.seed);
   way(run.trace_hash);
   pass_totals(way, run.totals);
   for (auto* const texts : {&run.posix_only_losses, &run.program_files, &run.preemptions,
-                            &run.fault_probes, &run.lost_files, &run.fault_moments}) {
-    size_of(way, *texts);
-    for (auto& text : *texts) way(text);
-  }
+                            &run.fault_probes, &run.lost_files, &run.fault_moments})
+    pass_texts(way, *texts);
   way(run.value_path);
   if (!has_value(way, run.violation)) return;
-  way(run.violation->invariant);
-  way(run.violation->detail);
-  way(run.violation->at);
-  way(run.violation->liveness);
-  way(run.violation->cause);
-  way(run.violation->value);
-  if (has_value(way, run.violation->event)) way(*run.violation->event);
+  pass_violation(way, *run.violation);
   way(run.theme);
   way(run.is_precondition);
   way(run.is_wrong_setup);
 }
 
 void pass(auto& way, auto& message)
-  requires requires { message.result; }
+  requires requires { message.reply; }
 {
   way(message.run);
   way(message.took);
   way(message.errors);
-  way(message.threw);
-  way(message.bad_argument);
-  way(message.bad_usage);
+  for (auto* const flag :
+       {&message.is_log_line, &message.threw, &message.bad_argument, &message.bad_usage})
+    way(*flag);
   way(message.exception);
-  pass_run(way, message.result);
+  auto& reply = message.reply;
+  pass_run(way, reply.result);
+  pass_texts(way, reply.plan);
+  pass_texts(way, reply.remarks);
+  size_of(way, reply.log);
+  for (auto& line : reply.log) {
+    way(line.at);
+    way(line.text);
+  }
+  if (has_value(way, reply.resumed_at)) way(*reply.resumed_at);
 }
 
 void pass(auto& way, auto& message)
   requires requires { message.request; }
 {
+  auto& request = message.request;
   way(message.run);
-  way(message.keep_log);
-  way(message.request.seed);
-  way(message.request.scenario);
-  way(message.request.explained);
-  if (!has_value(way, message.request.reseed)) return;
-  way(message.request.reseed->at);
-  way(message.request.reseed->seed);
-}
-
-void pass(auto& way, auto& line)
-  requires requires { line.text; }
-{
-  way(line.at);
-  way(line.text);
+  way(request.seed);
+  way(request.scenario);
+  size_of(way, request.branches);
+  for (auto& branch : request.branches) {
+    way(branch.at);
+    way(branch.seed);
+  }
+  pass_as_number(way, request.until);
+  auto& wants = request.wants;
+  for (auto* const flag :
+       {&message.keep_log, &request.is_without_faults, &wants.explanation, &wants.moments,
+        &wants.plan, &wants.log, &request.check.in_same_process, &request.check.in_new_process})
+    way(*flag);
+  way(wants.value);
+  if (has_value(way, wants.evidence)) {
+    way(wants.evidence->directory);
+    way(wants.evidence->replay);
+    pass_violation(way, wants.evidence->violation);
+  }
+  if (has_value(way, request.check.earlier_hash)) way(*request.check.earlier_hash);
+  size_of(way, request.checkpoints);
+  for (auto& moment : request.checkpoints) way(moment);
 }
 
 using Length = std::uint32_t;
@@ -274,16 +352,12 @@ std::optional<Message> take_any(std::string_view& bytes) {
 
 void append(const RequestMessage& message, std::string& to) { append_any(message, to); }
 void append(const ReplyMessage& message, std::string& to) { append_any(message, to); }
-void append(const PrintedLine& message, std::string& to) { append_any(message, to); }
 
 std::optional<RequestMessage> take_request(std::string_view& bytes) {
   return take_any<RequestMessage>(bytes);
 }
 std::optional<ReplyMessage> take_reply(std::string_view& bytes) {
   return take_any<ReplyMessage>(bytes);
-}
-std::optional<PrintedLine> take_line(std::string_view& bytes) {
-  return take_any<PrintedLine>(bytes);
 }
 
 }  // namespace piccolo::sim

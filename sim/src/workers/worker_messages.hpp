@@ -1,6 +1,6 @@
 #pragma once
 
-// The messages between a pool and its worker processes, in binary form. Both run the same program
+// The messages between a runner and its worker processes, in binary form. Both run the same program
 // on the same machine, so the format can change at any time. Files use the JSON of report_json.hpp.
 
 #include <cstdint>
@@ -8,20 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "piccolo/sim/run_result.hpp"
-#include "piccolo/sim/run_world.hpp"
+#include "workers/run_request.hpp"
 
 namespace piccolo::sim {
-
-// A run for a worker.
-struct RunRequest {
-  std::uint64_t seed = 0;
-  std::optional<Reseed> reseed{};
-  std::string scenario{};  // as TOML; empty: the scenario of the pool
-  // Run a failing seed again if that explains it: for the last log lines before a crash, or on
-  // another file system.
-  bool explained = true;
-};
 
 struct RequestMessage {
   std::uint64_t run = 0;  // number of the run
@@ -31,30 +20,23 @@ struct RequestMessage {
 
 struct ReplyMessage {
   std::uint64_t run = 0;
-  Duration took{0};    // real time
-  std::string errors;  // standard error of the run
-  RunResult result;    // empty if the run threw an exception
+  Duration took{0};          // real time
+  std::string errors;        // standard error of the run
+  RunReply reply;            // empty if the run threw an exception
+  bool is_log_line = false;  // the run goes on
   bool threw = false;
   bool bad_argument = false;  // the exception was a `std::invalid_argument`
   bool bad_usage = false;     // it was a `UsageError`
   std::string exception;      // text of the exception
 };
 
-// A line of a run's log, as `LogPrinter` prints it.
-struct PrintedLine {
-  Duration at{0};  // virtual time
-  std::string text;
-};
-
 // Append a message, preceded by its length.
 void append(const RequestMessage& message, std::string& to);
 void append(const ReplyMessage& message, std::string& to);
-void append(const PrintedLine& message, std::string& to);
 
 // Removes the first message from the bytes. Returns nothing if it is not complete yet. Throws
 // `std::runtime_error` if the bytes are not a message.
 std::optional<RequestMessage> take_request(std::string_view& bytes);
 std::optional<ReplyMessage> take_reply(std::string_view& bytes);
-std::optional<PrintedLine> take_line(std::string_view& bytes);
 
 }  // namespace piccolo::sim

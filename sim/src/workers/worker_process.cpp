@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <array>
@@ -17,10 +18,12 @@
 #include <execinfo.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <optional>
 #include <utility>
 
 #include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/resources.hpp"
 #endif
 
 namespace piccolo::sim {
@@ -115,9 +118,33 @@ void WorkerProcess::receive(std::string& to) {
   }
 }
 
-void WorkerProcess::receive_all(std::string& to) {
-  to += os::read_to_end(socket_.get());
-  process_.wait();
+// Each checkpoint waits for its child, so that no process is left when the worker has ended.
+WorkerProcess::~WorkerProcess() {
+  if (running() == process_.id() || dead()) return;
+  shutdown(socket_.get(), SHUT_RDWR);
+  signal(SIGKILL);
+  process_.ends_within(std::chrono::seconds(2));
+}
+
+pid_t WorkerProcess::running() const noexcept {
+  const pid_t id = record_->running.load().process;
+  return id > 0 ? id : process_.id();
+}
+
+std::optional<Duration> WorkerProcess::cpu_time() const noexcept {
+  const WorkerRecord::Running now = record_->running;
+  const auto own = os::cpu_time_of(now.process > 0 ? now.process : process_.id());
+  if (!own) return std::nullopt;
+  return *own + std::chrono::milliseconds(now.milliseconds);
+}
+
+bool WorkerProcess::is_sleeping() const { return os::is_sleeping(running()); }
+
+// The id is in memory that a run can overwrite, so it must be that of a descendant.
+void WorkerProcess::signal(int number) const {
+  const pid_t id = running();
+  if (id == process_.id() || !os::descends_from(id, process_.id())) return process_.signal(number);
+  ::kill(id, number);
 }
 
 std::string WorkerProcess::errors() const { return end_of(errors_.get()); }
@@ -126,6 +153,15 @@ void WorkerProcess::trim_errors() const {
   const off_t size = size_of(errors_.get());
   if (size < errors_max) return;
   fallocate(errors_.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size - errors_kept);
+}
+
+std::string peek_errors() { return end_of(STDERR_FILENO); }
+
+void end_with_status(int status) noexcept {
+  if (!WIFSIGNALED(status)) std::_Exit(WEXITSTATUS(status));
+  static_cast<void>(std::signal(WTERMSIG(status), SIG_DFL));
+  static_cast<void>(std::raise(WTERMSIG(status)));
+  std::_Exit(128 + WTERMSIG(status));
 }
 
 std::string take_errors() {

@@ -36,13 +36,15 @@ class WorkerProcess {
   // when the thread that created it ends. Throws `std::system_error`.
   using Work = std::function<void(int socket, WorkerRecord& record, RunWatch& watch)>;
   explicit WorkerProcess(const Work& work);
-  // Kills the process if it still runs.
-  ~WorkerProcess() = default;
+  // Kills the process if it still runs, with all its checkpoints.
+  ~WorkerProcess();
   WorkerProcess(const WorkerProcess&) = delete;
   WorkerProcess& operator=(const WorkerProcess&) = delete;
 
   const WorkerRecord& record() const noexcept { return *record_; }
-  pid_t id() const noexcept { return process_.id(); }
+  // Of all its processes. Nothing if the one that runs has just ended.
+  std::optional<Duration> cpu_time() const noexcept;
+  bool is_sleeping() const;
   // For `poll`.
   int socket() const noexcept { return socket_.get(); }
   // Whether `receive` has seen that the process closed its socket. It may still run.
@@ -50,8 +52,6 @@ class WorkerProcess {
   void send(std::string_view bytes) const { send_all(socket_.get(), bytes); }
   // Appends the available data, without waiting.
   void receive(std::string& to);
-  // Appends all data until the process ends.
-  void receive_all(std::string& to);
 
   // The end of its standard error since its last call of `take_errors`.
   std::string errors() const;
@@ -67,9 +67,12 @@ class WorkerProcess {
   // Whether it has ended. `status` is that of `waitpid`.
   bool dead() noexcept { return process_.has_ended(); }
   int status() const noexcept { return process_.status(); }
-  void signal(int number) const noexcept { process_.signal(number); }
+  // For the process that executes the runs. If it ends, all others follow.
+  void signal(int number) const;
+  void kill() const noexcept { process_.signal(SIGKILL); }
 
  private:
+  pid_t running() const noexcept;
   os::ChildProcess start(const Work& work);
   [[noreturn]] void be_the_worker(const Work& work, int socket);
 
@@ -82,5 +85,9 @@ class WorkerProcess {
 
 // Called in a worker: returns its standard error and clears it.
 std::string take_errors();
+std::string peek_errors();  // does not clear it
+
+// Ends this process as another one has ended. `status` is that of `waitpid`.
+[[noreturn]] void end_with_status(int status) noexcept;
 
 }  // namespace piccolo::sim

@@ -23,6 +23,10 @@ void RunWatch::begin(PrintedLines* output) noexcept {
   output_ = output;
   seen_ = nullptr;
   record_.log_bytes = 0;
+  resume();
+}
+
+void RunWatch::resume() noexcept {
   record_.since = Duration(std::chrono::steady_clock::now().time_since_epoch()).count();
   record_.is_watched = true;
 }

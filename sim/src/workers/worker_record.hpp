@@ -17,6 +17,16 @@ namespace piccolo::sim {
 struct WorkerRecord {
   static constexpr std::uint64_t none = ~std::uint64_t{0};
 
+  // The process that executes the runs: the worker, or one that a checkpoint has forked.
+  struct alignas(std::uint64_t) Running {
+    Running(int id, Duration of_others) noexcept
+        : process(id), milliseconds(static_cast<std::uint32_t>(of_others.count() / 1'000'000)) {}
+
+    int process;                 // 0 until the first checkpoint
+    std::uint32_t milliseconds;  // of CPU time, of all other processes of the worker
+  };
+
+  std::atomic<Running> running{Running(0, Duration(0))};
   std::atomic<std::uint64_t> run{none};      // number of the current run
   std::atomic<std::int64_t> since{0};        // its start time: steady clock, nanoseconds
   std::atomic<std::uint64_t> heartbeats{0};  // rises with each event
@@ -52,6 +62,8 @@ class RunWatch final : public LogPrinter {
   // Call it before each run. Restarts the time after which a run counts as hung.
   // `output`, unless it is null, gets what the programs of that run print.
   void begin(PrintedLines* output = nullptr) noexcept;
+  // The same for a run that continues from a checkpoint.
+  void resume() noexcept;
   // The same for a run that this does not observe, because it is recorded or in another process.
   void begin_unwatched() noexcept;
   // Writes the position of the run into the record. For signal handlers.

@@ -35,5 +35,6 @@ std::optional<std::chrono::nanoseconds> cpu_time_of(pid_t process) noexcept;
 // Whether its main thread waits in a system call: not for a CPU or a disk, and not because it was
 // stopped.
 bool is_sleeping(pid_t process);
+bool descends_from(pid_t process, pid_t ancestor);
 
 }  // namespace piccolo::os

@@ -47,6 +47,7 @@ class SharedPages {
 class SavedPages {
  public:
   static bool can_save() noexcept;
+  static std::uint64_t bytes() noexcept;  // that it would save
   SavedPages();
   ~SavedPages();
   SavedPages(const SavedPages&) = delete;

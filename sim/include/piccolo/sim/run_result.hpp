@@ -12,6 +12,7 @@
 
 #include "piccolo/core/time.hpp"
 #include "piccolo/net_sim/faults.hpp"
+#include "piccolo/sim/detail/failure.hpp"
 
 namespace piccolo::sim {
 
@@ -25,6 +26,7 @@ struct Violation {
   std::string cause = {};
   std::optional<std::uint64_t> event = {};  // number of the last event before the failure
   std::string value = {};                   // see `Simulation::name_value`; mostly empty
+  piccolo::detail::Failure failure = {};    // for Piccolo's own components
 };
 
 // The text by which failures are grouped: the invariant and the cause. Without a cause, it has the

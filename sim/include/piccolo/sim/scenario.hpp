@@ -60,6 +60,14 @@ struct Repro {
 };
 
 struct Scenario {
+  // From `at` on, the run has the random choices of `seed`, as with `Reseed`.
+  struct Branch {
+    Duration at{0};
+    std::uint64_t seed = 0;
+
+    bool operator==(const Branch&) const = default;
+  };
+
   // The defaults of the world.
   explicit Scenario(const WorldDescription& world)
       : parameters(world.parameters), faults(world.faults), storage(world.storage) {}
@@ -104,6 +112,7 @@ struct Scenario {
   // The configuration file of the nodes, for a world that has `read_config`. Unless it is empty, it
   // replaces `parameters`: the run has none.
   std::string config;
+  std::vector<Branch> branches;  // sorted by time
 
   bool operator==(const Scenario&) const = default;
 };

@@ -11,16 +11,16 @@
 
 #include "command/command_line.hpp"
 #include "command/out/other_causes.hpp"
-#include "command/repro_record.hpp"
 #include "command/repro_run.hpp"
 #include "command/shrink_progress.hpp"
 #include "command/single_run.hpp"
 #include "command/unusual_faults.hpp"
 #include "piccolo/config/printable.hpp"
-#include "results/out/evidence.hpp"
+#include "results/failure_text.hpp"
 #include "results/out/new_directory.hpp"
 #include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
+#include "search/shrink/last_run.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -65,8 +65,9 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
                                           const ShrinkOptions& options) const {
   const RunResult& run = group.quickest;
   const Violation& violation = *run.violation;
-  if (violation.invariant == "deterministic") return save_unshrunk(run, "its runs differ");
-  if (violation.invariant == "hang" && violation.liveness)
+  if (is_from(violation, Failure::Origin::determinism_check))
+    return save_unshrunk(run, "its runs differ");
+  if (is_from(violation, Failure::Origin::worker_hang))
     return save_unshrunk(run, "each attempt would wait for the timeout");
   Scenario scenario = chosen_.scenario;
   scenario.repro.reset();  // it is about another seed
@@ -76,7 +77,6 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
   auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options, false);
   if (!shrunk) return save_unshrunk(run, "it does not fail again: " + one_line(shrunk.error()));
   shrunk->scenario.known = chosen_.scenario.known;
-  record_own_run(*chosen_.world, *shrunk, options.fork);
   std::string replay = save(*shrunk, options);
   if (separates_causes && shrunk->end == ShrinkEnd::smallest)
     save_other_causes(group, std::move(scenario), shrunk->scenario, options);
@@ -99,7 +99,6 @@ void OutDirectory::save_other_causes(const FailureGroup& group, Scenario scenari
     auto shrunk = shrink_with_progress(world, scenario, *seed, options, false);
     if (!shrunk) return;
     shrunk->scenario.known = chosen_.scenario.known;
-    record_own_run(world, *shrunk, options.fork);
     save(*shrunk, options);
     if (shrunk->end != ShrinkEnd::smallest) return;
     found = std::move(shrunk->scenario);
@@ -118,7 +117,7 @@ std::string OutDirectory::save_unshrunk(const RunResult& run, std::string_view w
   return replay;
 }
 
-std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options) const {
+std::string OutDirectory::save(ShrinkResult& shrunk, const ShrinkOptions& options) const {
   const std::uint64_t seed = shrunk.scenario.repro->seed;
   const Violation& violation = shrunk.violation;
   const std::filesystem::path directory = new_directory(seed, violation.invariant);
@@ -126,19 +125,22 @@ std::string OutDirectory::save(ShrinkResult shrunk, const ShrinkOptions& options
   std::string replay = fmt::format("{} replay {}", called_, file_word(repro));
   std::string remarks;
   const WorldExtension& extension = extension_of(*chosen_.world);
-  const ShrinkResult as_run = shrunk;
-  const Scenario& scenario = as_run.scenario;
-  if (!extension.prepare_repro(shrunk.scenario, canonical(directory)))
-    remarks = "  warning: a command is not UTF-8, so the repro needs --node and --client\n";
-  write_whole_file("--out", repro, repro_toml(shrunk, chosen_.world->name, called_, repro));
-  const SavedEvidence evidence =
-      save_evidence({*chosen_.world, scenario, violation, replay, directory}, options.fork);
-  const std::string path = evidence.value_path.empty() ? "" : evidence.value_path + "\n";
+  const Scenario& scenario = shrunk.scenario;
+  const auto write_repro = [&] {
+    ShrinkResult in_file = shrunk;
+    if (!extension.prepare_repro(in_file.scenario, canonical(directory)))
+      remarks = "  warning: a command is not UTF-8, so the repro needs --node and --client\n";
+    write_whole_file("--out", repro, repro_toml(in_file, chosen_.world->name, called_, repro));
+  };
+  write_repro();  // in case the rest cannot be written
+  const std::vector<std::string> lacking =
+      record_last_run(*chosen_.world, shrunk, options.fork, EvidencePlace{directory, replay});
+  write_repro();
+  const std::string path = violation.failure.path ? path_text(*violation.failure.path) + "\n" : "";
   write_whole_file("--out", directory / "failure.txt",
                    failure_text(seed, violation) + path + "faults:\n" + fault_list(scenario));
-  for (const std::string& each : evidence.remarks)
-    remarks += fmt::format("  warning: {}\n", one_line(each));
-  const std::string bundle = extension.save_bundle(chosen_, as_run, directory, called_);
+  for (const std::string& each : lacking) remarks += fmt::format("  warning: {}\n", one_line(each));
+  const std::string bundle = extension.save_bundle(chosen_, shrunk, directory, called_);
   for (const std::string& each : unusual_faults(*chosen_.world, chosen_.scenario, scenario))
     remarks += fmt::format("  note: {}\n", each);
   if (shrunk.end != ShrinkEnd::smallest) {

@@ -27,8 +27,8 @@ class OutDirectory {
   // Both return the command that replays what they saved.
   std::string shrink_and_save(const FailureGroup& group, std::span<const FailureGroup> groups,
                               const ShrinkOptions& options) const;
-  // After `record_own_run`.
-  std::string save(ShrinkResult shrunk, const ShrinkOptions& options) const;
+  // Calls `record_last_run`.
+  std::string save(ShrinkResult& shrunk, const ShrinkOptions& options) const;
 
  private:
   void save_other_causes(const FailureGroup& group, Scenario scenario, Scenario found,

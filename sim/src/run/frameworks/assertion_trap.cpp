@@ -101,8 +101,7 @@ void AssertionTrap::skip(std::string_view reason) {
 }
 
 bool is_assertion(const Violation& violation) noexcept {
-  return violation.invariant == assertion_invariant && !violation.cause.empty() &&
-         violation.cause != assertion_invariant;
+  return violation.failure.origin == piccolo::detail::Failure::Origin::assertion;
 }
 
 void fail_test_for(const RunResult& run) {

@@ -49,6 +49,18 @@ void RealCallGuard::start(const World& world) noexcept {
   obstacle_ = trap_.emplace(code.is_running, static_cast<Listener&>(*this)).obstacle();
 }
 
+bool RealCallGuard::without_real_calls(const std::function<bool()>& action) {
+  const auto has_value = [](const std::optional<Noticed>& each) { return each.has_value(); };
+  if (!obstacle_.empty() || std::ranges::count(allowed_, true) > 0 ||
+      std::ranges::any_of(noticed_, has_value))
+    return true;
+  // A forked process does not inherit the trap.
+  stop();
+  const bool result = action();
+  if (code_ != nullptr) trap_.emplace(code_->is_running, static_cast<Listener&>(*this));
+  return result;
+}
+
 void RealCallGuard::trapped(const TrappedCall& call) noexcept {
   const std::optional<RealCall> real = real_call_in(call);
   if (!real) return;

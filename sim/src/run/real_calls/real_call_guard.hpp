@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,10 @@ class RealCallGuard final : private CallTrap::Listener {
   void start(const World& world) noexcept;
   void stop() noexcept { trap_.reset(); }
 
+  // Calls `action`, which may fork, and returns its result; or true, if programs may have used the
+  // real machine. A fork would then share their files and sockets, and lack their threads.
+  bool without_real_calls(const std::function<bool()>& action);
+
   // Adds a warning with the stack for the first call of each kind, or says why the guard was off.
   void add_warnings(const World& world, std::uint64_t seed, std::vector<RunWarning>& to) const;
 
@@ -39,7 +44,7 @@ class RealCallGuard final : private CallTrap::Listener {
 
   std::array<bool, RealCall::kinds> allowed_{};
   std::array<std::optional<Noticed>, RealCall::kinds> noticed_;
-  const piccolo::detail::ProgramCode* code_ = nullptr;
+  piccolo::detail::ProgramCode* code_ = nullptr;
   std::string_view obstacle_;
   std::optional<CallTrap> trap_;
 };

@@ -6,9 +6,8 @@
 
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
-#include "run/planned_faults.hpp"
 #include "run/simulation_impl.hpp"
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -122,35 +121,31 @@ class Move {
 };
 
 // Runs the seed until its faults are known. If it crashes or hangs before them, it needs none.
-std::vector<ListedFault> run_for_plan(const WorldDescription& world, const Scenario& scenario,
+std::vector<std::string> run_for_plan(const WorldDescription& world, const Scenario& scenario,
                                       std::uint64_t seed, bool fork) {
-  std::vector<ListedFault> listed;
-  for (const Planning until : {Planning::final_plan, Planning::first_draft}) {
-    const auto work = [&](const RunRequest& /*request*/, RunWatch& watch) {
-      watch.begin();
-      RunResult result;  // a worker can return nothing else
-      result.preemptions = planned_faults(world, scenario, seed, until, &watch);
-      return result;
-    };
-    RunResult result =
-        WorkerPool(work, {.fork = fork}).run_alone({.seed = seed, .explained = false});
-    if (result.violation) continue;
-    for (std::string& line : result.preemptions) listed.push_back({"random", std::move(line)});
-    break;
+  Runner runner({world, scenario}, {.fork = fork});
+  for (const RunEnd until : {RunEnd::final_plan, RunEnd::first_draft}) {
+    RunReply reply = runner.run({.seed = seed, .until = until, .wants = {.plan = true}});
+    if (reply.result.trace_hash != 0) return std::move(reply.plan);
   }
-  return listed;
+  return {};
 }
 
 FaultPlan plan_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                  bool fork) {
+                  bool fork, const std::vector<std::string>* lines) {
   FaultScene scene;
   {  // a thread can only have one world at a time
     Simulation::Impl simulation(world, scenario, seed, nullptr);
     if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
     scene = simulation.scene();
-    if (!simulation.faults_wait()) return simulation.plan(seed, scene);
+    const bool is_redrawn = !scenario.listed && !scenario.branches.empty();
+    if (!simulation.faults_wait() && !is_redrawn) return simulation.plan(seed, scene);
   }
-  auto plan = parse_fault_plan(run_for_plan(world, scenario, seed, fork), scene);
+  std::vector<ListedFault> listed;
+  for (std::string& line :
+       lines != nullptr ? std::vector(*lines) : run_for_plan(world, scenario, seed, fork))
+    listed.push_back({"random", std::move(line)});
+  auto plan = parse_fault_plan(listed, scene);
   if (!plan) throw std::invalid_argument(plan.error());
   return std::move(*plan);
 }
@@ -173,11 +168,11 @@ ShrinkSize FailingCase::size() const {
 }
 
 FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                    bool fork) {
-  FaultPlan plan = plan_of(world, scenario, seed, fork);
+                    bool fork, const std::vector<std::string>* plan) {
+  FaultPlan faults = plan_of(world, scenario, seed, fork, plan);
   Simulation::Impl simulation(world, scenario, seed, nullptr);
   if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
-  FailingCase made{simulation.scenario, simulation.scene(), std::move(plan),
+  FailingCase made{simulation.scenario, simulation.scene(), std::move(faults),
                    CoreLiveness(simulation).choose()};
   made.scenario.layout_drawn = !simulation.face.hosts_are_named();
   made.scenario.listed.emplace();

@@ -26,10 +26,11 @@ struct FailingCase {
 using FailingCases = std::vector<FailingCase>;
 
 // The run of a seed, with everything that the seed chooses. If its faults wait until the system
-// works, this runs the seed until then: in a worker process, if `fork`. Throws the exceptions of
+// works, this runs the seed until then: in a worker process, if `fork`, and unless `plan` has
+// `RunReply::plan` already. Throws the exceptions of
 // `build`.
 FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                    bool fork);
+                    bool fork, const std::vector<std::string>* plan = nullptr);
 
 // Moves the faults to another scenario of the same world, which can have other hosts. Faults of
 // missing hosts are removed or, if `renamed`, moved to hosts without faults. Returns nothing if the

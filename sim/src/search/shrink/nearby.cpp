@@ -66,14 +66,18 @@ std::vector<std::uint32_t> rotated_within_groups(const std::vector<std::string>&
 
 class Variation {
  public:
-  Variation(FailingCase own, const Repro& repro, std::uint64_t number)
+  Variation(FailingCase own, const Repro& repro, std::string_view part, std::uint64_t number)
       : case_(std::move(own)),
         repro_(repro),
         distance_(static_cast<Distance>((number - 1) % 4)),
-        draws_(Random(repro.seed).stream("nearby", number).next()) {}
+        draws_(Random(repro.seed).stream(part, number).next()) {}
 
-  FailingCase make(bool has_programs, bool is_race) && {
-    vary_schedule(has_programs, is_race);
+  FailingCase with_other_schedule(std::uint64_t jitter_percent_max, bool is_race) && {
+    vary_schedule(jitter_percent_max, is_race);
+    return std::move(case_);
+  }
+
+  FailingCase with_other_faults(bool is_race) && {
     FaultPlan preemptions;
     for (const Fault& each : case_.plan) {
       if (is_preemption(each)) preemptions.push_back(each);
@@ -87,7 +91,7 @@ class Variation {
 
  private:
   // A listed preemption names an address, which a new build moves.
-  void vary_schedule(bool has_programs, bool is_race) {
+  void vary_schedule(std::uint64_t jitter_percent_max, bool is_race) {
     Scenario& scenario = case_.scenario;
     if (is_race && (distance_ != Distance::other_seed || draws_.chance(1, 2))) {
       std::erase_if(case_.plan, is_preemption);
@@ -99,7 +103,7 @@ class Variation {
     if (scenario.link && scenario.link->latency.spread.count() == 0) {
       LatencyModel& latency = scenario.link->latency;
       latency.shape = LatencyModel::Shape::uniform;
-      latency.spread = percent_of(latency.base, draws_.between(10, has_programs ? 100 : 400));
+      latency.spread = percent_of(latency.base, draws_.between(10, jitter_percent_max));
     }
   }
 
@@ -223,22 +227,55 @@ class Variation {
   Draws draws_;
 };
 
+bool is_race(const WorldDescription& world, const Scenario& scenario) {
+  const auto is_listed = [](const ListedFault& each) {
+    return fault_kind_of(each.line) == FaultKind::preempt;
+  };
+  return (scenario.listed && std::ranges::any_of(*scenario.listed, is_listed)) ||
+         (extension_of(world).policy().preempts_at_random && has_random_preemptions(scenario));
+}
+
+// The seed of the setup decides how threads are preempted, and which faults are random.
+std::uint64_t runs_per_setup_of(const WorldDescription& world, const Scenario& scenario) {
+  if (!scenario.listed || is_race(world, scenario)) return 1;
+  return extension_of(world).policy().runs_per_setup;
+}
+
 }  // namespace
 
 NearbyRuns::NearbyRuns(const WorldDescription& world, const Scenario& scenario)
     : scenario_(scenario),
       repro_(scenario.repro.value_or(Repro())),
       own_(case_of(world, scenario, repro_.seed, true)),
-      has_programs_(extension_of(world).policy().has_opaque_programs),
-      is_race_(std::ranges::any_of(own_.plan, is_preemption) ||
-               (has_programs_ && has_random_preemptions(scenario))) {}
+      is_race_(is_race(world, scenario)),
+      jitter_percent_max_(extension_of(world).policy().nearby_jitter_percent_max),
+      runs_per_setup_(runs_per_setup_of(world, scenario)) {}
+
+std::vector<Duration> NearbyRuns::checkpoints(const Scenario& run) {
+  const Duration branch = run.branches.front().at;
+  return branch.count() == 0 ? std::vector{branch} : std::vector{Duration(0), branch};
+}
 
 Scenario NearbyRuns::run(std::uint64_t number) const {
+  const std::uint64_t setup = 1 + (number - 1) / runs_per_setup_;
   Scenario varied = scenario_;  // with random faults, another seed is all that it takes
-  if (scenario_.listed)
-    varied = Variation(own_, repro_, number).make(has_programs_, is_race_).whole();
+  if (scenario_.listed) {
+    FailingCase next = Variation(own_, repro_, "nearby schedule", setup)
+                           .with_other_schedule(jitter_percent_max_, is_race_);
+    next = Variation(std::move(next), repro_, "nearby", number).with_other_faults(is_race_);
+    // Clients take a while to start, which most runs can share, too.
+    constexpr Duration started = std::chrono::milliseconds(250);
+    const bool is_late =
+        std::ranges::all_of(next.plan, [started](const Fault& each) { return each.at >= started; });
+    next.scenario.branches.clear();
+    if (runs_per_setup_ > 1)
+      next.scenario.branches.push_back(
+          {is_late ? started : Duration(0),
+           Random(repro_.seed).stream("nearby branch", number).next() >> 32U});
+    varied = next.whole();
+  }
   varied.repro = repro_;
-  varied.repro->seed = nearby_seed(repro_.seed, number);
+  varied.repro->seed = repro_.seed + setup;
   varied.repro->trace_hash.reset();
   varied.repro->digests.clear();
   return varied;
@@ -257,8 +294,10 @@ std::vector<std::string> NearbyRuns::required_probes() const {
   return probes;
 }
 
-std::uint64_t nearby_seed(std::uint64_t seed, std::uint64_t number) noexcept {
-  return seed + number;
+std::uint64_t nearby_seed(const WorldDescription& world, const Scenario& scenario,
+                          std::uint64_t number) {
+  return scenario.repro.value_or(Repro()).seed + 1 +
+         (number - 1) / runs_per_setup_of(world, scenario);
 }
 
 }  // namespace piccolo::sim

@@ -20,6 +20,10 @@ class NearbyRuns {
   // Numbers begin at 1. A run only depends on its number and the scenario. Its seed is in `repro`.
   Scenario run(std::uint64_t number) const;
 
+  // So many consecutive runs have the same seed and setup, and branch off before their faults.
+  std::uint64_t runs_per_setup() const noexcept { return runs_per_setup_; }
+  // The moments up to which such a run shares its past with others.
+  static std::vector<Duration> checkpoints(const Scenario& run);
   // The probes of the program at which its faults begin. No nearby run does without them.
   std::vector<std::string> required_probes() const;
   // Whether the failure needs preemptions of threads, and no other fault.
@@ -29,11 +33,13 @@ class NearbyRuns {
   const Scenario& scenario_;
   Repro repro_;
   FailingCase own_;
-  bool has_programs_;
   bool is_race_;
+  std::uint64_t jitter_percent_max_;
+  std::uint64_t runs_per_setup_;
 };
 
 // The seed of that run.
-std::uint64_t nearby_seed(std::uint64_t seed, std::uint64_t number) noexcept;
+std::uint64_t nearby_seed(const WorldDescription& world, const Scenario& scenario,
+                          std::uint64_t number);
 
 }  // namespace piccolo::sim

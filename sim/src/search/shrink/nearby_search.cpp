@@ -9,7 +9,7 @@
 #include "run/repro_invariant.hpp"
 #include "run/world_extension.hpp"
 #include "search/shrink/nearby.hpp"
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -19,21 +19,20 @@ std::uint64_t default_runs(const WorldDescription& world, const NearbyRuns& near
                            const RunResult& own) {
   constexpr std::uint64_t few = 40;
   constexpr std::uint64_t of_races = 200;
-  constexpr std::uint64_t many = 400;
   constexpr std::uint64_t events_of_all = 4'000'000;
   if (nearby.is_only_race()) return of_races;
-  if (extension_of(world).policy().has_costly_runs) return few;
-  return std::clamp(events_of_all / (own.totals.events + 1), few, many);
+  return std::clamp(events_of_all / (own.totals.events + 1), few,
+                    extension_of(world).policy().nearby_runs_max);
 }
 
 // A run that throws does not count: its scenario is not valid with its seed.
-void add_nearby(FinishedRun finished, const Repro& repro, NearbyResult& result) {
+void add_nearby(RunReply finished, const Repro& repro, NearbyResult& result) {
   ++result.runs;
   RunResult& run = finished.result;
   if (finished.error || run.is_wrong_setup || is_unfinished(run)) return;
   if (!run.violation) return result.passed.add(run);
   auto& first = invariant_in(repro, *run.violation) == repro.invariant ? result.same : result.other;
-  if (!first) first = NearbyResult::Failure{finished.number, std::move(run)};
+  if (!first) first = NearbyResult::Failure{result.runs, std::move(run)};
 }
 
 }  // namespace
@@ -47,21 +46,25 @@ NearbyResult search_nearby(const WorldDescription& world, const Scenario& scenar
   NearbyResult result;
   result.passed.add(own);
   result.required_probes = nearby.required_probes();
-  WorkerPool pool(
-      runs_of(world, scenario),
-      {.jobs = options.jobs, .fork = options.fork, .ahead = false, .known = scenario.known});
-  std::map<std::uint64_t, FinishedRun> finished;
-  for (std::uint64_t started = 0; result.runs < runs && !result.same;) {
-    for (std::size_t wanted = pool.wanted(); wanted > 0 && started < runs; --wanted) {
+  std::map<std::uint64_t, RunReply> finished;
+  Runner runner({world, scenario}, {.jobs = options.jobs, .fork = options.fork, .ahead = false});
+  // So many wait that each worker finds runs with its own setup.
+  const std::uint64_t window = 2 * nearby.runs_per_setup() * std::max(options.jobs, 1U);
+  for (std::uint64_t started = 0;; runner.wait()) {
+    while (started < runs && started - result.runs - finished.size() < window) {
       Scenario next = nearby.run(++started);
       next.programs = {};  // the workers have them
-      pool.add(started, {.seed = nearby_seed(repro.seed, started),
-                         .scenario = to_toml(next, world.name),
-                         .explained = false});
+      const bool shares_setup = nearby.runs_per_setup() > 1;
+      runner.add(
+          {.seed = next.repro->seed,
+           .scenario = to_toml(next, world.name),
+           .checkpoints = shares_setup ? NearbyRuns::checkpoints(next) : std::vector<Duration>()},
+          [&finished, started](RunReply reply) { finished.emplace(started, std::move(reply)); },
+          shares_setup ? next.repro->seed : 0);
     }
-    for (FinishedRun& each : pool.wait()) finished.emplace(each.number, std::move(each));
     while (!result.same && finished.contains(result.runs + 1))
       add_nearby(std::move(finished.extract(result.runs + 1).mapped()), repro, result);
+    if (result.runs == runs || result.same) break;
   }
   result.passed.planned = result.passed.totals.runs;
   return result;

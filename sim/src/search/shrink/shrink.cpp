@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "faults/stable_sort.hpp"
@@ -11,6 +12,7 @@
 #include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/world_extension.hpp"
+#include "search/shrink/last_run.hpp"
 #include "search/shrink/preemption_cases.hpp"
 #include "search/shrink/simpler_faults.hpp"
 #include "search/shrink/simpler_worlds.hpp"
@@ -30,62 +32,92 @@ class Shrinker {
         violation_(*original.violation),
         run_(original),
         was_preempted_(original.totals.faults[FaultKind::preempt].injected > 0),
-        has_costly_runs_(extension_of(world).policy().has_costly_runs),
+        policy_(extension_of(world).policy()),
         before_(now_.size()) {
     before_.events = original.totals.events;
     trials_.report_to([this] { report(); });
   }
 
-  ShrinkResult shrink() {
-    if (has_costly_runs_) {
-      shrink_with_few_runs();
-    } else {
-      shrink_thoroughly();
+  // Nothing if the case does not fail as its seed did.
+  std::optional<ShrinkResult> shrink() {
+    expect_changes();
+    for (const Pass& pass : passes()) {
+      const bool is_wanted =
+          pass.stage == Stage::first || (pass.stage == Stage::guess && policy_.guesses > 0);
+      if (is_wanted) run(pass);
     }
-    name_events();
+    if (!has_run_case_ && !take({now_}) && !trials_.over()) return std::nullopt;
+    polish();
+    run({"events", &Shrinker::name_events});
     return result();
   }
 
  private:
-  // Limited, because two steps could undo each other's changes.
-  static constexpr int rounds_max = 10;
+  enum class Stage : std::uint8_t {
+    guess,      // once, if runs are so costly that most of them must count
+    first,      // once
+    polishing,  // until nothing changes, and only with cases that fail as reliably
+  };
+  struct Pass {
+    std::string_view step;
+    bool (Shrinker::*shrink)();  // returns whether the case has changed
+    Stage stage = Stage::first;
+  };
 
-  void shrink_thoroughly() {
-    drop_what_came_later();
-    drop_random_preemptions();
-    plainer_world();
-    // From now on, candidates must fail with about as many other seeds as the current case.
+  // Those that make runs cheaper and remove most come first.
+  static std::span<const Pass> passes() {
+    static constexpr std::array<Pass, 17> all{{
+        {"faults", &Shrinker::try_lone_outages, Stage::guess},
+        {"faults", &Shrinker::try_suspects, Stage::guess},
+        {"duration", &Shrinker::halve_duration, Stage::guess},
+        {"later faults", &Shrinker::drop_what_came_later},
+        {"branch points", &Shrinker::drop_branches},
+        {"preemptions", &Shrinker::drop_random_preemptions},
+        {"faults", &Shrinker::keep_likely_kinds, Stage::guess},
+        {"faults", &Shrinker::drop_chunks, Stage::guess},
+        {"preemptions", &Shrinker::list_preemptions, Stage::guess},
+        {"world", &Shrinker::plainer_world},
+        {"faults", &Shrinker::fewer_faults, Stage::polishing},
+        {"branch points", &Shrinker::drop_branches, Stage::polishing},
+        {"preemptions", &Shrinker::fewer_preemptions, Stage::polishing},
+        {"parameters", &Shrinker::smaller_parameters, Stage::polishing},
+        {"duration", &Shrinker::shorter_run, Stage::polishing},
+        {"world", &Shrinker::plainer_world, Stage::polishing},
+        {"each fault", &Shrinker::simpler_faults, Stage::polishing},
+    }};
+    return all;
+  }
+
+  bool run(const Pass& pass) {
+    step_ = pass.step;
+    return (this->*pass.shrink)();
+  }
+
+  void polish() {
+    constexpr int rounds_max = 10;  // two passes could undo each other's changes
     guards_min_ = trials_.guards_broken(now_.whole());
     bool changed = true;
     for (int round = 0; changed && round < rounds_max && !trials_.over(); ++round) {
-      changed = fewer_faults();
-      changed = fewer_preemptions() || changed;
-      changed = smaller_parameters() || changed;
-      changed = shorter_run() || changed;
-      changed = plainer_world() || changed;
-      changed = simpler_faults() || changed;
+      changed = false;
+      for (const Pass& pass : passes()) {
+        if (pass.stage == Stage::polishing) changed = run(pass) || changed;
+      }
     }
   }
 
-  // A run of a cluster takes seconds, so there is time for some dozens. The steps that make runs
-  // cheaper and remove most come first, and only the later ones run with other seeds.
-  void shrink_with_few_runs() {
-    try_lone_outages();
-    halve_duration();
-    drop_random_preemptions();
-    keep_likely_kinds();
-    drop_chunks();
-    if (!drop_random_preemptions() && is_preempted_at_random()) halve_duration();
-    fewer_preemptions();
-    guards_min_ = trials_.guards_broken(now_.whole());
-    bool changed = true;
-    for (int round = 0; changed && round < rounds_max && !trials_.over(); ++round) {
-      changed = drop_chunks();
-      changed = fewer_preemptions() || changed;
-      changed = shorter_run() || changed;
-      changed = plainer_world() || changed;
-      changed = simpler_faults() || changed;
+  // Candidates change the world, or else the faults from one of them on.
+  void expect_changes() {
+    constexpr std::size_t checkpoints_max = 3;
+    std::set<Duration> times;
+    for (const Fault& each : now_.plan) {
+      if (each.kind != FaultKind::preempt && each.at <= violation_.at) times.insert(each.at);
     }
+    std::vector<Duration> moments{Duration(0)};
+    const std::size_t stride = times.size() / checkpoints_max + 1;
+    for (std::size_t index = 0; const Duration time : times) {
+      if (index++ % stride == 0 && time.count() > 0) moments.push_back(time);
+    }
+    trials_.expect_changes_at(std::move(moments));
   }
 
   bool take(FailingCases candidates) { return take_index(std::move(candidates)).has_value(); }
@@ -100,15 +132,27 @@ class Shrinker {
     now_ = std::move(candidates[hit->index]);
     run_ = hit->run;
     violation_ = run_.violation.value_or(violation_);
+    has_run_case_ = true;
+    expect_changes();
     trials_.report();
     return hit->index;
   }
 
-  void drop_what_came_later() {
-    step_ = "later faults";
+  bool drop_what_came_later() {
     FailingCase early = now_;
     std::erase_if(early.plan, [this](const Fault& fault) { return fault.at > violation_.at; });
-    if (early.plan.size() < now_.plan.size()) take({early});
+    return early.plan.size() < now_.plan.size() && take({early});
+  }
+
+  bool drop_branches() {
+    const std::size_t had = now_.scenario.branches.size();
+    for (std::size_t index = had; index-- > 0;) {
+      FailingCase fewer = now_;
+      fewer.scenario.branches.erase(fewer.scenario.branches.begin() +
+                                    static_cast<std::ptrdiff_t>(index));
+      take({fewer});
+    }
+    return now_.scenario.branches.size() < had;
   }
 
   // ---- fewer faults: ddmin ----
@@ -135,7 +179,6 @@ class Shrinker {
   }
 
   bool fewer_faults() {
-    step_ = "faults";
     const std::size_t had = now_.plan.size();
     if (had == 0 || take({with_faults(0, had, false)})) return had > 0;
     for (std::size_t parts = 2; now_.plan.size() > 1 && !trials_.over();) {
@@ -154,17 +197,17 @@ class Shrinker {
   }
 
   // The most common failure of a server needs nothing else, and these runs are the shortest.
-  void try_lone_outages() {
-    step_ = "faults";
-    if (now_.plan.size() > 1) take(lone_outages(origin_, now_, !run_.lost_files.empty()));
+  bool try_lone_outages() {
+    return now_.plan.size() > 1 && take(lone_outages(origin_, now_, !run_.lost_files.empty()));
   }
+
+  bool try_suspects() { return false; }
 
   // Most failures of servers need only these kinds. One run then saves the dozen that would drop
   // the others chunk by chunk, and a wrong guess costs little, because it has few faults.
-  void keep_likely_kinds() {
-    step_ = "faults";
+  bool keep_likely_kinds() {
     constexpr std::size_t few = 8;
-    if (now_.plan.size() <= few) return;
+    if (now_.plan.size() <= few) return false;
     using enum FaultKind;
     const std::vector<std::vector<FaultKind>> guesses{
         {crash, power_loss},
@@ -180,13 +223,12 @@ class Shrinker {
       if (!part.plan.empty() && 2 * part.plan.size() <= now_.plan.size())
         cases.push_back(std::move(part));
     }
-    take(std::move(cases));
+    return take(std::move(cases));
   }
 
   // Tries each chunk once, the latest first, and then chunks of half the size. Unlike ddmin, it
   // does not begin again after a success.
   bool drop_chunks() {
-    step_ = "faults";
     const std::size_t had = now_.plan.size();
     for (std::size_t chunk = had; chunk > 0 && !trials_.over();) {
       for (std::size_t end = now_.plan.size(); end > 0;) {
@@ -208,8 +250,12 @@ class Shrinker {
   }
 
   bool drop_random_preemptions() {
-    step_ = "preemptions";
     return is_preempted_at_random() && take({with_listed_preemptions(now_, {})});
+  }
+
+  bool list_preemptions() {
+    if (!drop_random_preemptions() && is_preempted_at_random()) halve_duration();
+    return fewer_preemptions();
   }
 
   // Lists those of the current run. From then on, they shrink like other faults.
@@ -232,7 +278,6 @@ class Shrinker {
   // ---- everything else ----
 
   bool smaller_parameters() {
-    step_ = "parameters";
     bool changed = false;
     for (std::size_t index = 0; index < now_.scenario.parameters.all().size(); ++index) {
       changed = take(smaller_parameter(origin_, now_, index)) || changed;
@@ -241,16 +286,16 @@ class Shrinker {
   }
 
   // Up to its new end, each of these runs is the same as the current one.
-  void halve_duration() {
-    step_ = "duration";
+  bool halve_duration() {
+    const Duration had = now_.scene.duration;
     take(ending_after(now_, violation_.at));
     while (now_.scene.duration <= violation_.at &&
            take(ending_after(now_, now_.scene.duration / 2 - Duration(1))))
       continue;
+    return now_.scene.duration < had;
   }
 
   bool shorter_run() {
-    step_ = "duration";
     bool changed = false;
     while (take(shorter(now_, violation_.at))) changed = true;
     while (take(earlier(now_))) changed = true;
@@ -258,14 +303,12 @@ class Shrinker {
   }
 
   bool plainer_world() {
-    step_ = "world";
     bool changed = false;
     while (take(plainer(origin_, now_))) changed = true;
     return changed;
   }
 
   bool simpler_faults() {
-    step_ = "each fault";
     bool changed = false;
     for (std::size_t index = 0; index < now_.plan.size(); ++index) {
       changed =
@@ -286,9 +329,8 @@ class Shrinker {
 
   // A time only fits this version of the program. Of the cases that differ in how they name the
   // moment of a fault, takes the one that fails with the most seeds; in a tie, an event.
-  void name_events() {
+  bool name_events() {
     constexpr std::size_t faults_max = 4;
-    step_ = "events";
     const auto is_timed = [](const Fault& each) {
       return !each.moment || each.moment->name.empty();
     };
@@ -297,8 +339,9 @@ class Shrinker {
     };
     if (trials_.over() || hangs() || now_.plan.size() > faults_max ||
         std::ranges::none_of(now_.plan, is_late))
-      return;
-    const std::vector<std::string> moments = trials_.explain(now_.whole()).fault_moments;
+      return false;
+    bool changed = false;
+    const std::vector<std::string> moments = run_.fault_moments;
     for (std::size_t index = 0; index < now_.plan.size(); ++index) {
       std::optional<FailingCase> best;
       unsigned most = 0;
@@ -309,20 +352,20 @@ class Shrinker {
         if (best && failing <= most) continue;
         best = std::move(each);
         most = failing;
-        if (most == others_tried()) break;
+        if (most == policy_.other_seeds) break;
       }
-      if (best && (most == others_tried() || most >= seeds_failing(now_))) {
+      if (best && (most == policy_.other_seeds || most >= seeds_failing(now_))) {
         guards_min_.reset();
-        take({*best});
+        changed = take({*best}) || changed;
       }
     }
+    return changed;
   }
 
-  unsigned others_tried() const { return has_costly_runs_ ? 4 : 20; }
   unsigned seeds_failing(const FailingCase& candidate) {
-    return trials_.try_others(candidate.whole(), others_tried()).broken;
+    return trials_.try_others(candidate.whole(), policy_.other_seeds).broken;
   }
-  bool hangs() const { return violation_.invariant == "hang" && violation_.liveness; }
+  bool hangs() const { return is_from(violation_, Failure::Origin::worker_hang); }
 
   FailingCases instead_of(std::size_t index, const std::vector<Fault>& others) const {
     FailingCases cases;
@@ -352,14 +395,9 @@ class Shrinker {
     now_.plan = stably_sorted(std::move(now_.plan), &Fault::at);
     limit_random_preemptions(now_.scenario, was_preempted_);
     step_ = "done, trying other seeds";
-    const Trials::Others others = trials_.try_others(now_.whole(), others_tried());
+    const Trials::Others others = trials_.try_others(now_.whole(), policy_.other_seeds);
     ShrinkResult result{now_.whole(), violation_, before_, size_now()};
     result.program_files = run_.program_files;
-    if (!hangs() && trials_.end() != ShrinkEnd::interrupted) {  // neither can wait for another run
-      RunResult last = trials_.explain(result.scenario);
-      if (last.violation && !is_unfinished(last)) result.violation = std::move(*last.violation);
-      result.program_files = std::move(last.program_files);
-    }
     result.runs = trials_.runs();
     result.end = trials_.end();
     result.others = others.tried;
@@ -376,10 +414,12 @@ class Shrinker {
   Violation violation_;
   RunResult run_;  // of `now_`
   const bool was_preempted_;
-  const bool has_costly_runs_;
+  const RunPolicy policy_;
   ShrinkSize before_;
   std::optional<unsigned> guards_min_;
   std::string_view step_;
+  bool has_run_case_ = false;  // and not only the seed from which it was spelled out
+  bool has_skipped_polishing_ = false;
 };
 
 // A system can be correct within the limits of its campaign, and fail beyond them.
@@ -406,19 +446,19 @@ void keep_limits(const Scenario& campaign, Repro& repro) {
 
 }  // namespace
 
-std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
+std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
                                                 const Scenario& scenario, std::uint64_t seed,
                                                 const ShrinkOptions& options) {
   const TrapScope traps;
   Scenario wanted = scenario;
   const auto from = std::exchange(wanted.repro, std::nullopt);
-  FailingCase start = case_of(world, wanted, seed, options.fork);
   Trials trials(world, wanted, seed, options);
-  trials.report_to([&options, &trials, size = start.size()] {
+  trials.report_to([&options, &trials] {
     if (options.progress)
-      options.progress({"first run", 0, size, size, trials.elapsed(), options.time_budget});
+      options.progress({"first run", 0, {}, {}, trials.elapsed(), options.time_budget});
   });
-  const RunResult original = trials.run_original(start.whole());
+  const RunReply& first = trials.run_original();
+  const RunResult& original = first.result;
   if (!original.violation && original.totals.runs_with_known > 0) {
     return std::unexpected(fmt::format(
         "seed {} has only known failures; to shrink one, remove its pattern from `known`", seed));
@@ -437,9 +477,18 @@ std::expected<ShrinkResult, std::string> shrink(const WorldDescription& world,
         fmt::format("the run no longer fails `{}`, but `{}`; change the name in the file",
                     from->invariant, original.violation->invariant));
   }
-  ShrinkResult result = Shrinker(world, std::move(start), seed, original, options, trials).shrink();
-  if (result.scenario.repro) keep_limits(scenario, *result.scenario.repro);
-  return result;
+  // A run that has ended its worker has no trace hash, and has not told its plan.
+  FailingCase start =
+      case_of(world, wanted, seed, options.fork, original.trace_hash != 0 ? &first.plan : nullptr);
+  std::optional<ShrinkResult> result =
+      Shrinker(world, std::move(start), seed, original, options, trials).shrink();
+  if (!result) {
+    return std::unexpected(fmt::format(
+        "seed {} fails, but not when it runs again; `sim --seeds {}..{} --check all` tells why",
+        seed, seed, seed));
+  }
+  if (result->scenario.repro) keep_limits(scenario, *result->scenario.repro);
+  return std::move(*result);
 }
 
 }  // namespace piccolo::sim

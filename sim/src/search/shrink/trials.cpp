@@ -33,34 +33,36 @@ Trials::Trials(const WorldDescription& world, const Scenario& scenario, std::uin
                const ShrinkOptions& options)
     : world_(world.name),
       seed_(seed),
-      guards_(extension_of(world).policy().has_costly_runs ? 2 : 8),
+      guards_(extension_of(world).policy().guards),
+      others_share_setup_(extension_of(world).policy().runs_per_setup > 1),
       options_(options),
       limit_(budget_of(options), options.interrupted),
-      pool_(runs_of(world, scenario),
-            {.jobs = options.jobs, .fork = options.fork, .ahead = false, .known = scenario.known}) {
-}
+      runner_({world, scenario}, {.jobs = options.jobs, .fork = options.fork, .ahead = false}) {}
 
-const RunResult& Trials::run_original(const Scenario& scenario) {
-  original_ =
-      run_alone({.seed = seed_, .scenario = request_text(scenario, world_), .explained = false});
-  if (original_.violation) events_max_ = most_events(original_);
+const RunReply& Trials::run_original() {
+  original_ = run_alone({.seed = seed_, .wants = {.moments = true, .plan = true}});
+  if (original_.result.violation) events_max_ = most_events(original_.result);
   return original_;
 }
 
 RunResult Trials::explain(const Scenario& scenario) {
-  pool_.stop();
-  running_.clear();
-  for (auto& [text, outcome] : known_) outcome.under_way = false;
-  return run_alone({.seed = seed_, .scenario = text_of(scenario)});
+  return run_alone({.seed = seed_, .scenario = text_of(scenario), .wants = {.explanation = true}})
+      .result;
 }
 
 void Trials::report() const {
   if (report_ && why_it_must_end() != ShrinkEnd::interrupted) report_();
 }
 
-RunResult Trials::run_alone(RunRequest request) {
+RunReply Trials::run_alone(RunRequest request) {
   report();
-  return pool_.run_alone(std::move(request), [this] { report(); });
+  return runner_
+      .run_while(std::move(request),
+                 [this] {
+                   report();
+                   return true;
+                 })
+      .value();
 }
 
 std::string Trials::text_of(const Scenario& scenario) const {
@@ -72,10 +74,10 @@ std::string Trials::text_of(const Scenario& scenario) const {
 }
 
 // A run that throws does not count: the scenario is not valid with this seed.
-bool Trials::breaks(const FinishedRun& run) const {
+bool Trials::breaks(const RunReply& run) const {
   const auto& violation = run.result.violation;
   return !run.error && violation && !run.result.is_wrong_setup &&
-         is_same_failure(*violation, *original_.violation);
+         is_same_failure(*violation, *original_.result.violation);
 }
 
 Trials::Verdict Trials::judge(const Outcome& outcome, std::optional<unsigned> guards_min) const {
@@ -93,17 +95,28 @@ Trials::Verdict Trials::judge(const Outcome& outcome, std::optional<unsigned> gu
   return result;
 }
 
-void Trials::start(const std::string& scenario, std::uint64_t seed, Callback on_result) {
-  running_[started_] = std::move(on_result);
-  pool_.add(started_++, {.seed = seed, .scenario = scenario, .explained = false});
+// A run need not go further than the original one did.
+void Trials::start(const std::string& scenario, std::uint64_t other, Runner::Receiver receiver) {
+  const Failure& failure = original_.result.violation->failure;
+  const bool may_be_late = failure.is_after_recovery || original_.result.trace_hash == 0;
+  RunRequest request{.seed = seed_,
+                     .scenario = scenario,
+                     .until = may_be_late ? RunEnd::shutdown : RunEnd::recovery,
+                     .wants = {.moments = true}};
+  if (other == 0) {
+    request.checkpoints = checkpoints_;
+  } else if (others_share_setup_) {
+    request.branches = {{Duration(0), seed_ + other}};
+    request.checkpoints = {Duration(0)};
+  } else {
+    request.seed += other;
+    request.wants.moments = false;
+  }
+  runner_.add(std::move(request), std::move(receiver));
 }
 
 void Trials::handle_results() {
-  const std::vector<FinishedRun> finished = pool_.wait();
-  for (const FinishedRun& run : finished) {
-    const auto found = running_.extract(run.number);
-    if (found) found.mapped()(run);
-  }
+  runner_.wait();
   report();
 }
 
@@ -112,12 +125,12 @@ void Trials::start_next(const std::string& key, Outcome& outcome) {
   outcome.under_way = true;
   if (outcome.known) {
     const std::size_t index = outcome.guards.size();
-    return start(key, seed_ + index + 1, [this, &outcome, index](const FinishedRun& run) {
+    return start(key, index + 1, [this, &outcome, index](const RunReply& run) {
       outcome.under_way = false;
       if (outcome.guards.size() == index) outcome.guards.push_back(breaks(run));
     });
   }
-  start(key, seed_, [this, &outcome](const FinishedRun& run) {
+  start(key, 0, [this, &outcome](const RunReply& run) {
     outcome.under_way = false;
     outcome.known = true;
     outcome.breaks = breaks(run);
@@ -140,7 +153,7 @@ void Trials::decide(const std::vector<std::string>& keys, std::size_t size,
       if (now.clear) continue;
       decided = false;
       if (why_it_must_end() != ShrinkEnd::smallest) return;
-      if (pool_.wanted() == 0) break;
+      if (runner_.wanted() == 0) break;
       if (!outcomes[index]->under_way) start_next(keys[index], *outcomes[index]);
     }
     if (decided) return;
@@ -149,7 +162,7 @@ void Trials::decide(const std::vector<std::string>& keys, std::size_t size,
 }
 
 ShrinkEnd Trials::why_it_must_end() const {
-  const auto why = limit_.reached(pool_.time_used());
+  const auto why = limit_.reached(runner_.time_used());
   if (!why) return ShrinkEnd::smallest;
   return *why == CampaignEnd::interrupted ? ShrinkEnd::interrupted : ShrinkEnd::time_budget;
 }
@@ -205,10 +218,10 @@ Trials::Others Trials::try_seeds(const Scenario& scenario, unsigned count,
   // By the position among the other seeds; results arrive in any order.
   const auto results = std::make_shared<std::map<std::size_t, bool>>();
   for (std::size_t started = known.size(); known.size() < count && !must_end();) {
-    for (std::size_t wanted = pool_.wanted(); wanted > 0 && started < count; --wanted, ++started) {
-      start(text, seed_ + started + 1, [this, results, started](const FinishedRun& run) {
-        (*results)[started] = breaks(run);
-      });
+    for (std::size_t wanted = runner_.wanted(); wanted > 0 && started < count;
+         --wanted, ++started) {
+      start(text, started + 1,
+            [this, results, started](const RunReply& run) { (*results)[started] = breaks(run); });
     }
     handle_results();
     while (results->contains(known.size())) known.push_back(results->at(known.size()));
@@ -227,7 +240,7 @@ Trials::Others Trials::try_others(const Scenario& scenario, unsigned count) {
   const Duration late = options_.time_budget + options_.time_budget / 4;
   return try_seeds(scenario, count, [this, late] {
     return why_it_must_end() == ShrinkEnd::interrupted ||
-           (late.count() > 0 && pool_.time_used() >= late);
+           (late.count() > 0 && runner_.time_used() >= late);
   });
 }
 

@@ -11,7 +11,7 @@
 
 #include "piccolo/sim/detail/shrink.hpp"
 #include "search/time_limit.hpp"
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 
@@ -20,10 +20,12 @@ class Trials {
   Trials(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
          const ShrinkOptions& options);
 
-  // Runs the original case. Call it first.
-  const RunResult& run_original(const Scenario& scenario);
-  // Runs the scenario again to get all details of a crash.
+  // Runs the seed in the scenario of the constructor, with its plan. Call it first.
+  const RunReply& run_original();
+  // Runs the scenario again, for `RunResult::preemptions`.
   RunResult explain(const Scenario& scenario);
+  // The next candidates probably share their past up to these moments, which are sorted.
+  void expect_changes_at(std::vector<Duration> moments) { checkpoints_ = std::move(moments); }
 
   struct Hit {
     std::size_t index = 0;
@@ -67,11 +69,11 @@ class Trials {
   Verdict judge(const Outcome& outcome, std::optional<unsigned> guards_min) const;
 
   std::string text_of(const Scenario& scenario) const;
-  bool breaks(const FinishedRun& run) const;
-  using Callback = std::function<void(const FinishedRun& run)>;
-  void start(const std::string& scenario, std::uint64_t seed, Callback on_result);
+  bool breaks(const RunReply& run) const;
+  // `other` is 0 for the original seed, and counts the others.
+  void start(const std::string& scenario, std::uint64_t other, Runner::Receiver receiver);
   void handle_results();
-  RunResult run_alone(RunRequest request);
+  RunReply run_alone(RunRequest request);
   void start_next(const std::string& key, Outcome& outcome);
   void decide(const std::vector<std::string>& keys, std::size_t size,
               std::optional<unsigned> guards_min);
@@ -84,18 +86,18 @@ class Trials {
   const std::string world_;
   const std::uint64_t seed_;
   // Candidates also run with this many other seeds, the guards: a simpler case must not fail less
-  // reliably than the current one. Runs of existing programs are too slow for many.
+  // reliably than the current one.
   const unsigned guards_;
+  const bool others_share_setup_;
   const ShrinkOptions& options_;
   const TimeLimit limit_;
-  WorkerPool pool_;
-  RunResult original_;
+  Runner runner_;
+  RunReply original_;
+  std::vector<Duration> checkpoints_;
   std::uint64_t events_max_ = 0;
   std::function<void()> report_;
-  std::uint64_t started_ = 0;
-  std::map<std::uint64_t, Callback> running_;  // by the number of the run
-  std::map<std::string, Outcome> known_;       // by scenario
-  std::map<std::string, unsigned> charged_;    // number of guards counted in `runs_`, by scenario
+  std::map<std::string, Outcome> known_;     // by scenario
+  std::map<std::string, unsigned> charged_;  // number of guards counted in `runs_`, by scenario
   std::uint64_t runs_ = 0;
   ShrinkEnd end_ = ShrinkEnd::smallest;
 };

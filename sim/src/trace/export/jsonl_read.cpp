@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "piccolo/sim/detail/export.hpp"
+#include "run/failure.hpp"
 #include "trace/json_lines.hpp"
 
 namespace piccolo::sim {
@@ -191,6 +192,8 @@ class Reader {
     const Fields violation(fields.at("violation"));
     result.violation = Violation{violation.text("invariant"), violation.text("detail"),
                                  violation.duration("at_ns"), violation.flag("liveness")};
+    result.violation->failure.message = result.violation->detail;
+    read_origin(violation.has("origin") ? violation.text("origin") : "", *result.violation);
   }
 
   static void in_order(const Fields& fields, const char* name, std::size_t expected) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "piccolo/sim/detail/export.hpp"
+#include "run/failure.hpp"
 #include "trace/json_text.hpp"
 
 namespace piccolo::sim {
@@ -148,7 +149,8 @@ Json result_line(const Recording& recording) {
     violation = {{"invariant", result.violation->invariant},
                  {"detail", clipped(result.violation->detail)},
                  {"at_ns", result.violation->at.count()},
-                 {"liveness", result.violation->liveness}};
+                 {"liveness", result.violation->liveness},
+                 {"origin", origin_name(*result.violation)}};
   }
   return {{"type", "result"},
           {"trace_hash", fmt::format("{:016x}", result.trace_hash)},

@@ -8,7 +8,6 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/sim/detail/message_texts.hpp"
-#include "piccolo/sim/run_world.hpp"
 #include "trace/follow/chosen_steps.hpp"
 #include "trace/follow/followed_files.hpp"
 #include "trace/follow/followed_messages.hpp"
@@ -22,14 +21,13 @@ constexpr std::size_t steps_of_failure = 14;
 constexpr std::size_t steps_on_request = 60;
 
 // Passes the events of one run to the parts that log steps.
-class Follower final : public RunObserver, public TraceSink {
+class Follower final : public ValueFollower {
  public:
   explicit Follower(std::string value) : value_(std::move(value)) {}
 
-  // After the run.
-  ValuePath path(const RunResult& run, std::size_t steps_max) {
+  ValuePath path(const RunResult& run, bool is_brief) override {
     if (!log_) return {value_, "the run ended before it began"};
-    return choose_steps(*log_, run.totals.faults, steps_max);
+    return choose_steps(*log_, run.totals.faults, is_brief ? steps_of_failure : steps_on_request);
   }
 
   LogLevel level() const noexcept override { return LogLevel::debug; }
@@ -176,31 +174,10 @@ void Follower::process_ended(ProcessId process, bool killed) {
   }
 }
 
-FollowedRun follow_in_run(const WorldDescription& world, const Scenario& scenario,
-                          std::uint64_t seed, const std::string& value, std::size_t steps_max) {
-  Follower follower(value);
-  RunResult result = run_world(world, scenario, seed, &follower);
-  ValuePath path = follower.path(result, steps_max);
-  return {std::move(result), std::move(path)};
-}
-
 }  // namespace
 
-FollowedRun follow_text(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                        const std::string& text) {
-  return follow_in_run(world, scenario, seed, text, steps_on_request);
-}
-
-std::optional<ValuePath> follow_failure(const WorldDescription& world, const Scenario& scenario,
-                                        std::uint64_t seed, const std::string& expected) {
-  std::string value = expected;
-  for (int attempt = 0; attempt < 2 && !value.empty(); ++attempt) {
-    FollowedRun run = follow_in_run(world, scenario, seed, value, steps_of_failure);
-    if (!run.result.violation) break;
-    if (run.result.violation->value == value) return std::move(run.path);
-    value = run.result.violation->value;
-  }
-  return std::nullopt;
+std::unique_ptr<ValueFollower> follower_of(std::string value) {
+  return std::make_unique<Follower>(std::move(value));
 }
 
 }  // namespace piccolo::sim

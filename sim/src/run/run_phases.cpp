@@ -1,4 +1,4 @@
-#include "piccolo/sim/run_world.hpp"
+#include "run/run_phases.hpp"
 
 #include <fmt/format.h>
 
@@ -13,8 +13,9 @@
 #include "faults/themes.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "run/core_liveness.hpp"
+#include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "run/planned_faults.hpp"
+#include "run/run_moments.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
 #include "run/skipped_faults.hpp"
@@ -23,51 +24,24 @@ namespace piccolo::sim {
 namespace {
 
 // The phases of a run. Each returns true if nothing failed.
-class Run {
+class Run final : PausedRun {
  public:
-  Run(Simulation::Impl& simulation, const std::optional<Reseed>& reseed)
+  Run(Simulation::Impl& simulation, const Scenario& given, const RunControl& control)
       : sim_(simulation),
         world_(simulation.world()),
+        given_(given),
+        control_(control),
         core_(simulation),
-        reseed_(reseed),
+        moments_(simulation.scenario, control.pauses),
         seed_(simulation.seed),
         scene_(simulation.scene()) {}
 
   bool all_phases() {
-    return begin() && settle_plan() && inject_faults(*sim_.scenario.duration) &&
-           run_until(TimePoint(*sim_.scenario.duration)) && recover() && stop() && check_end() &&
-           check_leaks();
-  }
-
-  // The phases before the faults. Afterwards, the run has the first draft of its plan.
-  bool begin() {
-    if (sim_.has_build_thrown) {
-      if (sim_.is_logging()) sim_.watcher->started(scene_);
-      return false;
-    }
-    piccolo::detail::Preemptions::of(world_).explains =
-        sim_.watcher == nullptr || sim_.watcher->wants_explanation();
-    plan_preemptions(world_, sim_.scenario, sim_.listed, scene_,
-                     sim_.is_logging() ? sim_.watcher : nullptr);
-    if (!enabled_faults(sim_.scenario).empty()) sim_.activity.watch(world_, scene_);
-    if (sim_.set_up && !set_up()) return false;
-    sim_.phase = RunPhase::faults;
-    for (const ProcessId process : sim_.processes) world_.start(process);
-    if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
-    sim_.activity.report_to(
-        sim_.schedule.emplace(world_, FaultPlan(), scene_, &sim_, &sim_.resolver));
-    if (sim_.scenario.listed && piccolo::detail::Preemptions::of(world_).explains)
-      sim_.schedule->note_moments();
-    if (!wait_for_work()) return false;
-    plan_ = sim_.plan(seed_, scene_);
-    std::erase_if(plan_, [](const Fault& each) { return each.kind == FaultKind::preempt; });
-    return true;
-  }
-
-  bool settle_plan() {
-    const bool has_passed = !measures_failover() || measure_failover();
-    if (sim_.is_logging()) sim_.watcher->planned(plan_, sim_.scene());
-    return has_passed;
+    const auto continues_after = [this](RunEnd end) { return control_.until > end; };
+    return begin() && continues_after(RunEnd::first_draft) && settle_plan() &&
+           continues_after(RunEnd::final_plan) && inject_faults(scene_.duration) &&
+           run_until(TimePoint(scene_.duration)) && recover() &&
+           continues_after(RunEnd::recovery) && stop() && check_end() && check_leaks();
   }
 
   std::vector<std::string> plan_as_lines() const {
@@ -78,6 +52,43 @@ class Run {
   }
 
  private:
+  // The phases before the faults. Afterwards, the run has the first draft of its plan.
+  bool begin() {
+    if (sim_.has_build_thrown) {
+      if (sim_.is_logging()) sim_.watcher->started(scene_);
+      return false;
+    }
+    piccolo::detail::Preemptions::of(world_).explains =
+        sim_.watcher == nullptr || sim_.watcher->wants_explanation();
+    plan_preemptions(world_, sim_.scenario, sim_.listed, scene_,
+                     sim_.is_logging() ? sim_.watcher : nullptr);
+    if (control_.on_pause || !enabled_faults(sim_.scenario).empty())
+      sim_.activity.watch(world_, scene_);
+    if (sim_.set_up && !set_up()) return false;
+    sim_.phase = RunPhase::faults;
+    for (const ProcessId process : sim_.processes) world_.start(process);
+    if (sim_.is_logging()) sim_.watcher->started(sim_.scene());
+    sim_.activity.report_to(
+        sim_.schedule.emplace(world_, FaultPlan(), scene_, &sim_, &sim_.resolver));
+    if (sim_.scenario.listed &&
+        (control_.notes_moments || piccolo::detail::Preemptions::of(world_).explains))
+      sim_.schedule->note_moments();
+    if (!wait_for_work()) return false;
+    draft_plan();
+    return true;
+  }
+
+  void draft_plan() {
+    plan_ = sim_.plan(seed_, scene_);
+    std::erase_if(plan_, [](const Fault& each) { return each.kind == FaultKind::preempt; });
+  }
+
+  bool settle_plan() {
+    const bool has_passed = !measures_failover() || measure_failover();
+    if (sim_.is_logging()) sim_.watcher->planned(plan_, sim_.scene());
+    return has_passed;
+  }
+
   bool set_up() {
     const Simulation::Impl::SetUp& phase = *sim_.set_up;
     sim_.phase = RunPhase::setup;
@@ -135,12 +146,12 @@ class Run {
 
   // Schedules the faults before `end`. The trace has the order in which actions were scheduled, so
   // each is scheduled just before its time. Then a list of the faults gives the same trace.
-  bool inject_faults(Duration end) {
+  // A pause can change the plan and the end.
+  bool inject_faults(const Duration& end) {
     while (true) {
       const Duration next = armed_ < plan_.size() ? std::min(plan_[armed_].at, end) : end;
-      if (reseed_ && reseed_->at <= next && reseed_->at < end) {
-        if (!run_until_just_before(reseed_->at)) return false;
-        change_seed();
+      if (const Duration moment = moments_.next(); moment <= next && moment < end) {
+        if (!run_until_just_before(moment) || !pass_moment()) return false;
         continue;
       }
       if (next == end) return true;
@@ -162,25 +173,83 @@ class Run {
     std::ranges::move(late, std::back_inserter(plan_));
   }
 
-  // Like `World::run_until`, but changes the seed at the requested time.
+  // Like `World::run_until`, but passes the branch points and pauses.
   bool run_until(TimePoint until) {
-    if (!reseed_ || TimePoint(reseed_->at) > until) return world_.run_until(until);
-    const TimePoint before = TimePoint(reseed_->at) - Duration(1);
-    if (world_.now() < before) {
-      // `interrupt` can stop the world earlier.
-      if (!world_.run_until(before) || world_.now() < before) return !world_.failure();
+    while (TimePoint(moments_.next()) <= until) {
+      const TimePoint before = TimePoint(moments_.next()) - Duration(1);
+      sim_.is_interrupted = false;
+      if (world_.now() < before &&
+          (!world_.run_until(before) || sim_.is_interrupted || world_.now() < before))
+        return !world_.failure();
+      if (!pass_moment()) return false;
     }
-    change_seed();
     return world_.run_until(until);
   }
 
   bool run_until_idle() {
-    if (reseed_ && !run_until(TimePoint(reseed_->at))) return false;
+    while (moments_.next_branch() != Duration::max()) {
+      if (!run_until(TimePoint(moments_.next_branch()))) return false;
+    }
     return world_.run_until_idle();
   }
 
-  void change_seed() {
-    const Reseed to = *std::exchange(reseed_, std::nullopt);
+  bool pass_moment() {
+    if (!moments_.is_pause_next()) {
+      change_seed(moments_.take_branch());
+      return true;
+    }
+    paused_at_ = moments_.next();
+    moments_.take_pause();
+    return sim_.guard.without_real_calls([this] { return control_.on_pause(*this); });
+  }
+
+  Duration moment() const override { return paused_at_; }
+  std::uint64_t events() const override { return world_.trace().count(); }
+
+  bool shares_past_with(const Scenario& other) const override {
+    Scenario same = other;
+    same.branches = given_.branches;
+    if (given_.listed && other.listed && given_.duration && other.duration && given_.hosts == 0) {
+      same.listed = given_.listed;
+      same.duration = given_.duration;
+      if (!shares_past_faults(*other.listed, *other.duration)) return false;
+    }
+    return same == given_ && moments_.shares_past_with(other.branches, paused_at_);
+  }
+
+  bool shares_past_faults(const std::vector<ListedFault>& lines, Duration duration) const {
+    if (duration == scene_.duration && lines == sim_.scenario.listed) return true;
+    const bool has_other_duration = duration != scene_.duration;
+    if (paused_at_ >= std::min(duration, scene_.duration) || sim_.has_shown_faults ||
+        (has_other_duration && sim_.has_shown_duration) ||
+        !sim_.schedule->allows_phase_end(duration))
+      return false;
+    FaultScene scene = scene_;
+    scene.duration = duration;
+    const auto plan = parse_fault_plan(lines, scene);
+    // The kernel has known all preemptions from the start.
+    const auto past_of = [this](FaultPlan faults) {
+      std::erase_if(faults, [this](const Fault& each) {
+        return each.at >= paused_at_ && each.kind != FaultKind::preempt;
+      });
+      return faults;
+    };
+    return plan && past_of(*plan) == past_of(sim_.listed);
+  }
+
+  void continue_as(const Scenario& other, std::span<const Duration> pauses) override {
+    Scenario& scenario = sim_.scenario;
+    scenario.branches = other.branches;
+    moments_.pause_after(paused_at_, pauses);
+    if (!other.listed || !other.duration || given_.hosts > 0) return;
+    scenario.listed = other.listed;
+    scenario.duration = scene_.duration = *other.duration;
+    sim_.schedule->set_phase_end(scene_.duration);
+    sim_.listed = parse_fault_plan(*other.listed, scene_).value();
+    draft_plan();
+  }
+
+  void change_seed(Scenario::Branch to) {
     world_.reseed(to.seed);
     sim_.note(fmt::format("continuing with the random choices of seed {}", to.seed));
     seed_ = to.seed;
@@ -324,30 +393,36 @@ class Run {
 
   Simulation::Impl& sim_;
   World& world_;
+  // As it was before the seed settled it. After `continue_as`, it is only valid for all but the
+  // branch points, the listed faults and the duration.
+  const Scenario& given_;
+  const RunControl& control_;
   CoreLiveness core_;
-  std::optional<Reseed> reseed_;  // empty after it was applied
-  std::uint64_t seed_;            // of the faults
-  FaultScene scene_;              // with what the run has shown
+  RunMoments moments_;
+  Duration paused_at_{0};
+  std::uint64_t seed_;  // of the faults
+  FaultScene scene_;    // with what the run has shown
   FaultPlan plan_;
   std::size_t armed_ = 0;  // the first faults of the plan, which the schedule has
 };
 
-RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
-                     const std::optional<Reseed>& reseed) {
-  if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
+RunResult run_built(Simulation::Impl& simulation, const Scenario& given,
+                    const RunControl& control) {
   if (!simulation.is_own_world()) simulation.guard.start(simulation.world());
+  Run run(simulation, given, control);
   try {
-    Run(simulation, reseed).all_phases();
+    run.all_phases();
   } catch (...) {
     simulation.fail_or_rethrow("an invariant or a callback");
   }
+  if (control.plan != nullptr) *control.plan = run.plan_as_lines();
   simulation.guard.stop();
   report_skipped_faults(simulation);
   RunTotals measured = simulation.measure();
   if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging())
     simulation.note(failure_note(*failure));
-  if (watcher != nullptr && simulation.operations != nullptr)
-    watcher->performed(*simulation.operations);
+  if (control.watcher != nullptr && simulation.operations != nullptr)
+    control.watcher->performed(*simulation.operations);
   if (simulation.verdict.conclude(simulation.world()))
     simulation.note("this counts as a known failure; it ends the run");
   return simulation.result(std::move(measured));
@@ -355,49 +430,41 @@ RunResult run_phases(Simulation::Impl& simulation, RunObserver* watcher,
 
 }  // namespace
 
-std::vector<std::string> planned_faults(const WorldDescription& world, const Scenario& scenario,
-                                        std::uint64_t seed, Planning until, RunObserver* watcher) {
-  Simulation::Impl simulation(world, scenario, seed, watcher);
-  if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
-  Run run(simulation, std::nullopt);
-  try {
-    if (run.begin() && until == Planning::final_plan) run.settle_plan();
-  } catch (...) {
-    simulation.fail_or_rethrow("an invariant or a callback");
-  }
-  return run.plan_as_lines();
-}
-
 std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
   const FaultSet kinds = enabled_faults(scenario);
   if (scenario.listed || kinds.empty()) return {};
   return std::string(theme_of(seed, kinds, scenario.profile).name);
 }
 
-RunResult run_world(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                    RunObserver* watcher, const std::optional<Reseed>& reseed) {
+RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                     const RunControl& control) {
   const std::int64_t before = frame_pool::live_blocks();
   RunResult result;
   std::shared_ptr<std::optional<FailedAssertion>> assertion;
   std::shared_ptr<std::string> exception;
   {
-    Simulation::Impl simulation(world, scenario, seed, watcher);
+    Simulation::Impl simulation(world, scenario, seed, control.watcher);
     assertion = simulation.trap.first;
     exception = simulation.late_exception;
-    result = run_phases(simulation, watcher, reseed);
+    if (const auto complaint = simulation.build()) throw std::invalid_argument(*complaint);
+    result = run_built(simulation, scenario, control);
   }
-  // A mock checks its expectations when it is destroyed.
-  if (*assertion && !result.violation && result.totals.runs_ended_by_known == 0) {
-    result.violation = Violation{std::string(assertion_invariant), (*assertion)->text(),
-                                 result.totals.virtual_time, false, (*assertion)->cause()};
-  }
-  if (!exception->empty() && !result.violation && result.totals.runs_ended_by_known == 0)
-    result.violation = Violation{"exception", *exception, result.totals.virtual_time, false};
-  const std::int64_t left = frame_pool::live_blocks() - before;
-  if (left != 0 && !result.violation && result.totals.runs_ended_by_known == 0) {
+  if (result.violation || result.totals.runs_ended_by_known > 0 ||
+      control.until != RunEnd::shutdown)
+    return result;
+  const auto fail = [&result](Failure::Origin origin, std::string_view name, std::string message) {
     result.violation =
-        Violation{"no_leak", fmt::format("{} coroutine frames outlived the world", left),
-                  result.totals.virtual_time, false};
+        violation_of(origin, std::string(name), std::move(message), result.totals.virtual_time);
+    result.violation->failure.is_after_recovery = true;
+  };
+  if (*assertion) {  // a mock checks its expectations when it is destroyed
+    fail(Failure::Origin::assertion, assertion_invariant, (*assertion)->text());
+    result.violation->cause = (*assertion)->cause();
+  } else if (!exception->empty()) {
+    fail(Failure::Origin::exception, "exception", *exception);
+  } else if (const std::int64_t left = frame_pool::live_blocks() - before; left != 0) {
+    fail(Failure::Origin::check, "no_leak",
+         fmt::format("{} coroutine frames outlived the world", left));
   }
   return result;
 }

@@ -1,21 +1,21 @@
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 #include <poll.h>
 
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
+#include <memory>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "piccolo/os/resources.hpp"
-#include "piccolo/sim/run_world.hpp"
-#include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/known_failures.hpp"
-#include "workers/control_runs.hpp"
+#include "run/world_extension.hpp"
 #include "workers/worker_signals.hpp"
 
 namespace piccolo::sim {
@@ -23,10 +23,10 @@ namespace {
 
 // Time for a worker that hangs to write its record, before it is killed.
 constexpr std::chrono::seconds record_time{3};
-// A worker without a socket cannot wake the pool when it ends. It is not killed, because the result
-// of its run would then depend on timing.
+// A worker without a socket cannot wake the runner when it ends. It is not killed, because the
+// result of its run would then depend on timing.
 constexpr std::chrono::milliseconds exit_poll_interval{1};
-// If this many workers in a row end before they start a run, the pool gives up.
+// If this many workers in a row end before they start a run, the runner gives up.
 constexpr unsigned early_exits_max = 10;
 // A limit can end a worker because of its earlier runs or of other workers, so its run is repeated.
 constexpr unsigned kills_max = 3;
@@ -45,39 +45,16 @@ std::exception_ptr exception_in(const ReplyMessage& reply) {
 
 Duration own_cpu_time() noexcept { return os::cpu_time_of(0).value_or(Duration(0)); }
 
-RunWork within_limits(RunWork work) {
-  return [work = std::move(work)](const RunRequest& request, RunWatch& watch) {
-    try {
-      return with_limits_recognised(work(request, watch));
-    } catch (const std::exception& error) {
-      auto limit = limit_behind(error);
-      if (!limit) throw;
-      return unfinished_run(request.seed, std::move(*limit));
-    }
-  };
+// All workers together leave half of the machine's memory.
+CheckpointLimits checkpoint_limits(const WorldDescription& world, const RunnerOptions& options) {
+  if (options.checkpoints) return *options.checkpoints;
+  if (const char* value = std::getenv("PICCOLO_CACHES"); value && std::string_view(value) == "off")
+    return {};
+  return {.bytes = os::shared_memory_limit().bytes / 2 / std::max(options.jobs, 1U),
+          .events = extension_of(world).policy().checkpoint_events};
 }
 
 }  // namespace
-
-RunWork runs_of(const WorldDescription& world, const Scenario& scenario) {
-  return [&world, &scenario](const RunRequest& request, RunWatch& watch) {
-    const Rerun run = [&](const Scenario& chosen) {
-      watch.explain(request.explained);
-      watch.begin();
-      return run_world(world, chosen, request.seed, &watch, request.reseed);
-    };
-    const auto run_and_explain = [&](const Scenario& chosen) {
-      RunResult result = run(chosen);
-      if (request.explained) note_posix_only(result, chosen, run);
-      return result;
-    };
-    if (request.scenario.empty()) return run_and_explain(scenario);
-    auto loaded = parse_scenario(request.scenario, "scenario", {&world, 1});
-    if (!loaded) throw std::invalid_argument(loaded.error());
-    loaded->scenario.programs = scenario.programs;
-    return run_and_explain(loaded->scenario);
-  };
-}
 
 std::size_t RunsAhead::wanted(std::size_t has) const noexcept {
   constexpr Duration batch_time = std::chrono::milliseconds(2);
@@ -88,111 +65,121 @@ std::size_t RunsAhead::wanted(std::size_t has) const noexcept {
   return 2 * has <= most && has < most ? most - has : 0;
 }
 
-WorkerPool::WorkerPool(RunWork work, const PoolOptions& options)
-    : work_(within_limits(std::move(work))),
+Runner::Runner(const RunSubject& subject, const RunnerOptions& options)
+    : subject_(subject),
+      checkpoints_(checkpoint_limits(subject.world, options)),
       options_(options),
       cpu_time_at_start_(own_cpu_time()),
       workers_(std::max(options.jobs, 1U)) {
   if (!traps_.traps_all()) options_.fork = false;
 }
 
-std::size_t WorkerPool::wanted() const {
+std::size_t Runner::wanted() const {
   if (!options_.fork) return waiting_.empty() ? 1 : 0;
   std::size_t wanted = 0;
   for (const Worker& worker : workers_) wanted += wanted_by(worker);
   return wanted - std::min(wanted, waiting_.size());
 }
 
-void WorkerPool::add(std::uint64_t number, RunRequest request) {
-  waiting_.push_back({number, std::move(request), std::nullopt});
+void Runner::add(RunRequest request, Receiver receiver, std::uint64_t family) {
+  waiting_.push_back({added_++, std::move(request), std::move(receiver), family});
 }
 
-std::vector<FinishedRun> WorkerPool::wait() {
-  if (!options_.fork) {
+void Runner::wait() {
+  if (options_.fork) {
+    assign_runs();
+    poll_workers();
+    for (Worker& worker : workers_) {
+      if (worker.process) serve(worker);
+    }
+  } else {
     run_here();
-    return std::exchange(finished_, {});
   }
-  assign_runs();
-  poll_workers();
-  for (Worker& worker : workers_) {
-    if (worker.process) serve(worker);
-  }
-  return std::exchange(finished_, {});
+  call_receivers();
 }
 
-bool WorkerPool::idle() const noexcept {
+void Runner::call_receivers() {
+  while (!finished_.empty()) {
+    Run run = std::move(finished_.front());
+    finished_.pop_front();
+    run.receiver(std::move(run.reply));
+  }
+}
+
+bool Runner::idle() const noexcept {
   return waiting_.empty() && finished_.empty() &&
          std::ranges::all_of(workers_, [](const Worker& worker) { return worker.runs.empty(); });
 }
 
-Duration WorkerPool::time_used() const noexcept {
+Duration Runner::time_used() const noexcept {
   Duration most{0};
   for (const Worker& worker : workers_)
     most = std::max(most, worker.earlier_time + worker.timer.total());
   return most + own_cpu_time() - cpu_time_at_start_;
 }
 
-void WorkerPool::drop_waiting() {
+void Runner::drop_waiting() {
   std::erase_if(waiting_, [](const Run& run) { return !run.crash; });
 }
 
-std::vector<FinishedRun> WorkerPool::stop() {
+void Runner::stop() {
   for (Worker& worker : workers_) {
     std::ranges::move(worker.runs, std::back_inserter(waiting_));
     worker.reset();
   }
-  for (const Run& run : waiting_) {
-    if (run.crash) finish_aborted(run, crashed_run(run.request.seed, *run.crash));
+  for (Run& run : waiting_) {
+    if (run.crash) finish_crashed(run);
   }
   waiting_.clear();
-  return std::exchange(finished_, {});
+  call_receivers();
 }
 
-RunResult WorkerPool::run_alone(RunRequest request, const std::function<void()>& on_tick) {
-  add(0, std::move(request));
-  for (;;) {
-    for (FinishedRun& run : wait()) {
-      if (run.error) std::rethrow_exception(run.error);
-      return std::move(run.result);
-    }
-    if (on_tick) on_tick();
+std::optional<RunReply> Runner::run_while(RunRequest request,
+                                          const std::function<bool()>& goes_on) {
+  const auto reply = std::make_shared<std::optional<RunReply>>();
+  waiting_.push_front(
+      {added_++, std::move(request), [reply](RunReply own) { *reply = std::move(own); }});
+  for (wait(); !*reply; wait()) {
+    if (!goes_on()) return std::nullopt;
   }
+  if ((*reply)->error) std::rethrow_exception((*reply)->error);
+  return std::move(*reply);
 }
 
-void WorkerPool::run_here() {
+void Runner::run_here() {
   if (waiting_.empty()) return;
-  const Run run = std::move(waiting_.front());
+  Run& run = finished_.emplace_back(std::move(waiting_.front()));
   waiting_.pop_front();
   WorkerRecord record;
   RunWatch watch(record);
   try {
-    finish(run, work_(run.request, watch));
+    run.reply = perform(run.request, subject_, {watch});
   } catch (...) {
-    finished_.push_back({run.number, {}, std::current_exception()});
+    run.reply.error = std::current_exception();
   }
 }
 
 // ---- sending runs to workers ----
 
-std::size_t WorkerPool::wanted_by(const Worker& worker) const {
+std::size_t Runner::wanted_by(const Worker& worker) const {
   if (worker.is_retired) return 0;
   const std::size_t has = worker.runs.size();
   return options_.ahead ? ahead_.wanted(has) : (has == 0 ? 1 : 0);
 }
 
 // The last one stays.
-bool WorkerPool::retire(Worker& worker) {
+bool Runner::retire(Worker& worker) {
   worker.is_retired = std::ranges::count(workers_, false, &Worker::is_retired) > 1;
   return worker.is_retired;
 }
 
-bool WorkerPool::start(Worker& worker) {
+bool Runner::start(Worker& worker) {
   try {
     worker.process.emplace([this](int socket, WorkerRecord& record, RunWatch& watch) {
       for (Worker& other : workers_) {
         if (other.process) other.process->close_descriptors();
       }
-      worker_loop(work_, socket, record, watch);
+      worker_loop(subject_, checkpoints_, socket, record, watch);
     });
     return true;
   } catch (const std::system_error&) {
@@ -201,7 +188,7 @@ bool WorkerPool::start(Worker& worker) {
   }
 }
 
-void WorkerPool::assign_runs() {
+void Runner::assign_runs() {
   for (Worker& worker : workers_) {
     if (waiting_.empty()) return;
     if (worker.given_up) continue;
@@ -210,11 +197,25 @@ void WorkerPool::assign_runs() {
   }
 }
 
-void WorkerPool::give(Worker& worker, std::size_t count) {
+// One of its own family, or else of a family that no other worker has.
+std::deque<Runner::Run>::iterator Runner::next_for(const Worker& worker) {
+  if (waiting_.front().family == 0) return waiting_.begin();
+  auto found = std::ranges::find(waiting_, worker.family, &Run::family);
+  if (found != waiting_.end()) return found;
+  found = std::ranges::find_if(waiting_, [this](const Run& run) {
+    return std::ranges::count(workers_, run.family, &Worker::family) == 0;
+  });
+  return found != waiting_.end() ? found : waiting_.begin();
+}
+
+void Runner::give(Worker& worker, std::size_t count) {
   std::string messages;
   for (; count > 0 && !waiting_.empty(); --count) {
-    const Run& run = worker.runs.emplace_back(std::move(waiting_.front()));
-    waiting_.pop_front();
+    const auto next = next_for(worker);
+    Run& run = worker.runs.emplace_back(std::move(*next));
+    waiting_.erase(next);
+    run.reply = {};
+    worker.family = run.family;
     append(RequestMessage{run.number, run.crash.has_value(), run.request}, messages);
   }
   worker.process->send(messages);
@@ -222,7 +223,7 @@ void WorkerPool::give(Worker& worker, std::size_t count) {
 
 // ---- receiving results ----
 
-void WorkerPool::poll_workers() const {
+void Runner::poll_workers() const {
   std::vector<pollfd> descriptors;
   std::chrono::milliseconds timeout = tick;
   for (const Worker& worker : workers_) {
@@ -238,14 +239,14 @@ void WorkerPool::poll_workers() const {
       poll(descriptors.data(), descriptors.size(), static_cast<int>(timeout.count())));
 }
 
-void WorkerPool::Worker::measure() {
+void Runner::Worker::measure() {
   const auto now = std::chrono::steady_clock::now();
   if (now - timer.sampled_at() < sample_interval) return;
-  if (const auto cpu_time = os::cpu_time_of(process->id()))
-    timer.add({now, *cpu_time, os::is_sleeping(process->id())}, process->record());
+  if (const auto cpu_time = process->cpu_time())
+    timer.add({now, *cpu_time, process->is_sleeping()}, process->record());
 }
 
-void WorkerPool::serve(Worker& worker) {
+void Runner::serve(Worker& worker) {
   worker.measure();
   // Checked before receiving, so that all messages of a dead process are received.
   const bool dead = worker.process->dead();
@@ -258,22 +259,28 @@ void WorkerPool::serve(Worker& worker) {
   stop_if_hung(worker);
 }
 
-void WorkerPool::take(Worker& worker, ReplyMessage reply) {
-  if (worker.runs.empty() || worker.runs.front().number != reply.run) {
+void Runner::take(Worker& worker, ReplyMessage message) {
+  if (worker.runs.empty() || worker.runs.front().number != message.run) {
     throw std::runtime_error("a worker process sent the result of an unknown run");
   }
-  const Run run = std::move(worker.runs.front());
+  std::vector<PrintedLine>& log = worker.runs.front().reply.log;
+  std::ranges::move(message.reply.log, std::back_inserter(log));
+  if (message.is_log_line) return;
+  message.reply.log = std::move(log);
+  Run run = std::move(worker.runs.front());
   worker.runs.pop_front();
-  ahead_.learn(reply.took);
+  ahead_.learn(message.took);
   early_exits_ = 0;
-  forward_errors(reply.errors);
-  if (run.crash) return finish_aborted(run, crashed_run(run.request.seed, *run.crash));
-  finished_.push_back({run.number, std::move(reply.result), exception_in(reply)});
+  forward_errors(message.errors);
+  if (run.crash) return finish_crashed(run);
+  run.reply = std::move(message.reply);
+  run.reply.error = exception_in(message);
+  finished_.push_back(std::move(run));
 }
 
 // ---- workers that ended ----
 
-void WorkerPool::Worker::reset() {
+void Runner::Worker::reset() {
   process.reset();
   received.clear();
   runs.clear();
@@ -281,13 +288,16 @@ void WorkerPool::Worker::reset() {
   earlier_time += std::exchange(timer, {}).total();
 }
 
-void WorkerPool::finish_aborted(const Run& run, RunResult result) {
+void Runner::finish(Run& run, RunResult result) {
   result = with_limits_recognised(std::move(result));
-  if (!is_unfinished(result)) excuse_if_known(result, options_.known);
-  finish(run, std::move(result));
+  if (!is_unfinished(result)) excuse_if_known(result, subject_.scenario.known);
+  run.reply.result = std::move(result);
+  finished_.push_back(std::move(run));
 }
 
-void WorkerPool::handle_exit(Worker& worker) {
+void Runner::finish_crashed(Run& run) { finish(run, crashed_run(run.request.seed, *run.crash)); }
+
+void Runner::handle_exit(Worker& worker) {
   const auto current =
       std::ranges::find(worker.runs, worker.process->record().run.load(), &Run::number);
   if (current == worker.runs.end()) {
@@ -304,37 +314,42 @@ void WorkerPool::handle_exit(Worker& worker) {
   worker.reset();
 }
 
-void WorkerPool::handle_crash(Worker& worker, Run run) {
+void Runner::handle_crash(Worker& worker, Run run) {
   WorkerDeath death(*worker.process);
-  if (!run.request.explained) death.frames.clear();
+  if (!run.request.wants.explanation) death.frames.clear();
   if (worker.given_up) {
     const bool has_finished = *worker.given_up != worker.process->record().since;
     if (run.crash) {
-      finish_aborted(run, crashed_run(run.request.seed, *run.crash));
+      finish_crashed(run);
     } else if (has_finished) {  // just before the signal, which ended the next run
       waiting_.push_front(std::move(run));
     } else if (worker.is_slow) {
       finish(run, slow_run(run.request.seed, death, options_.patience));
     } else {
-      finish_aborted(run, hanging_run(run.request.seed, death, options_.patience));
+      finish(run, hanging_run(run.request.seed, death, options_.patience));
     }
     return;
   }
   if (auto limit = limit_behind_status(death.status)) {
-    if (run.crash) return finish_aborted(run, crashed_run(run.request.seed, *run.crash));
+    if (run.crash) return finish_crashed(run);
+    // Checkpoints are the first to go.
+    if (is_oom_kill(death.status) && !run.request.checkpoints.empty() && checkpoints_.bytes > 0) {
+      checkpoints_ = {};
+      return waiting_.push_front(std::move(run));
+    }
     if (is_oom_kill(death.status)) retire(worker);
     if (++run.kills < kills_max) return waiting_.push_front(std::move(run));
     return finish(run, unfinished_run(run.request.seed, std::move(*limit)));
   }
-  if (run.request.explained && !run.crash) {
+  if (run.request.wants.explanation && !run.crash) {
     run.crash = std::move(death);
     waiting_.push_front(std::move(run));
     return;
   }
-  finish_aborted(run, crashed_run(run.request.seed, death));
+  finish(run, crashed_run(run.request.seed, death));
 }
 
-void WorkerPool::handle_early_exit(const Worker& worker) {
+void Runner::handle_early_exit(const Worker& worker) {
   if (++early_exits_ < early_exits_max) return;
   const RunResult last = crashed_run(0, WorkerDeath(*worker.process));
   throw std::runtime_error(
@@ -342,10 +357,10 @@ void WorkerPool::handle_early_exit(const Worker& worker) {
       limit_behind_status(worker.process->status()).value_or(last.violation->detail));
 }
 
-void WorkerPool::stop_if_hung(Worker& worker) const {
+void Runner::stop_if_hung(Worker& worker) const {
   const auto now = std::chrono::steady_clock::now();
   if (worker.given_up) {
-    if (now - worker.given_up_at > record_time) worker.process->signal(SIGKILL);
+    if (now - worker.given_up_at > record_time) worker.process->kill();
     return;
   }
   if (options_.patience <= Duration(0)) return;

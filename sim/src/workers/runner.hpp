@@ -1,7 +1,7 @@
 #pragma once
 
-// Runs seeds in worker processes, for campaigns, `shrink` and `when`. Every run has a result, even
-// if it crashes or hangs.
+// Executes the requests of one world in worker processes. Every run has a result, even if it
+// crashes or hangs.
 
 #include <chrono>
 #include <deque>
@@ -15,11 +15,12 @@
 #include "workers/crash_report.hpp"
 #include "workers/run_timer.hpp"
 #include "workers/worker_loop.hpp"
+#include "workers/worker_messages.hpp"
 #include "workers/worker_process.hpp"
 
 namespace piccolo::sim {
 
-struct PoolOptions {
+struct RunnerOptions {
   unsigned jobs = 1;  // worker processes; 0 is 1
   // False: runs one by one in the calling process, which ends if a run crashes.
   bool fork = true;
@@ -27,14 +28,9 @@ struct PoolOptions {
   Duration patience = std::chrono::seconds(60);
   // True: workers get several short runs at a time, so that they do not wait for requests.
   bool ahead = true;
-  std::vector<std::string> known = {};  // of the scenario, for runs that crash or hang
-  bool ends_slow_runs = false;          // a run that still advances after `patience` is unfinished
-};
-
-struct FinishedRun {
-  std::uint64_t number = 0;
-  RunResult result;
-  std::exception_ptr error;  // thrown by the run; then there is no result
+  bool ends_slow_runs = false;  // a run that still advances after `patience` is unfinished
+  // If not set, the policy of the world and the memory of the machine decide.
+  std::optional<CheckpointLimits> checkpoints = {};
 };
 
 // Computes how many runs a worker gets at a time: one if runs are long, otherwise as many as take
@@ -51,47 +47,54 @@ class RunsAhead {
   Duration average_ = 2 * long_run;
 };
 
-// Runs one world, in this scenario unless a request contains another one; that gets its programs.
-// Both must outlive the result.
-RunWork runs_of(const WorldDescription& world, const Scenario& scenario);
-
-class WorkerPool {
+class Runner {
  public:
+  using Receiver = std::function<void(RunReply)>;
+
   // The longest time that `wait` waits.
   static constexpr std::chrono::milliseconds tick{100};
 
   // Forks processes when there are runs for them. The calling process should have no other threads.
-  WorkerPool(RunWork work, const PoolOptions& options);
+  // All that `subject` refers to must outlive this.
+  Runner(const RunSubject& subject, const RunnerOptions& options);
 
   // The number of additional runs that keep all workers busy.
   std::size_t wanted() const;
-  // `number` identifies the run in its result. Numbers must be unique.
-  void add(std::uint64_t number, RunRequest request);
-  // Returns the runs that have ended, in any order. If there are none, waits for one, at most for a
-  // tick. Forwards the standard error of the runs.
-  std::vector<FinishedRun> wait();
-  // Whether all runs have ended and were returned.
-  bool idle() const noexcept;
+  // Requests of one `family` other than 0 share a checkpoint, so they go to one worker if possible.
+  void add(RunRequest request, Receiver receiver, std::uint64_t family = 0);
 
+  // Calls the receivers of the runs that have ended, in any order. If there are none, waits for
+  // one, at most for a tick. Forwards the standard error of the runs.
+  void wait();
+  // Whether all receivers were called.
+  bool idle() const noexcept;
   // The time of the busiest job (run_timer.hpp), plus the CPU time of this process. On an idle
   // machine, that is about the real time.
   Duration time_used() const noexcept;
 
   // Drops the runs that no worker has yet.
   void drop_waiting();
-  // Kills all workers and their runs. Returns the runs that had crashed and were being repeated.
-  std::vector<FinishedRun> stop();
+  // Kills all workers and their runs. Calls the receivers of the runs that had crashed and were
+  // being repeated.
+  void stop();
 
-  // Waits for a single run. There must be no others. Throws the exceptions of the run. Calls
-  // `on_tick`, unless it is empty, while it waits.
-  RunResult run_alone(RunRequest request, const std::function<void()>& on_tick = nullptr);
+  // Puts the run before all that wait, and waits for it. Throws its exceptions. Meanwhile, it calls
+  // `goes_on`, and returns nothing if that returns false.
+  std::optional<RunReply> run_while(RunRequest request, const std::function<bool()>& goes_on);
+  RunReply run(RunRequest request) {
+    return *run_while(std::move(request), [] { return true; });
+  }
 
  private:
   struct Run {
     std::uint64_t number = 0;
     RunRequest request;
-    std::optional<WorkerDeath> crash;  // set if the run crashed and is repeated to keep its log
-    unsigned kills = 0;                // how often a limit has ended its worker
+    Receiver receiver;
+    std::uint64_t family = 0;
+    RunReply reply = {};  // so far
+    std::optional<WorkerDeath> crash =
+        {};              // set if the run crashed and is repeated to keep its log
+    unsigned kills = 0;  // how often a limit has ended its worker
   };
   struct Worker {
     std::optional<WorkerProcess> process;
@@ -104,6 +107,7 @@ class WorkerPool {
     bool is_slow = false;  // the run that was given up
     RunTimer timer;
     Duration earlier_time{0};  // of its earlier processes
+    std::uint64_t family = 0;  // of its latest run
     bool is_retired = false;   // it gets no more runs, because the machine cannot afford it
 
     void measure();
@@ -115,27 +119,29 @@ class WorkerPool {
   bool start(Worker& worker);
   bool retire(Worker& worker);
   void assign_runs();
+  std::deque<Run>::iterator next_for(const Worker& worker);
   void give(Worker& worker, std::size_t count);
   void poll_workers() const;
   void serve(Worker& worker);
-  void take(Worker& worker, ReplyMessage reply);
+  void take(Worker& worker, ReplyMessage message);
   void handle_exit(Worker& worker);
   void handle_crash(Worker& worker, Run run);
   void handle_early_exit(const Worker& worker);
   void stop_if_hung(Worker& worker) const;
-  void finish(const Run& run, RunResult result) {
-    finished_.push_back({run.number, std::move(result), {}});
-  }
-  void finish_aborted(const Run& run, RunResult result);
+  void finish(Run& run, RunResult result);
+  void finish_crashed(Run& run);
+  void call_receivers();
 
   const TrapScope traps_;
-  const RunWork work_;
-  PoolOptions options_;
+  const RunSubject subject_;
+  CheckpointLimits checkpoints_;
+  RunnerOptions options_;
   const Duration cpu_time_at_start_;
   ChildSignal child_signal_;
   std::deque<Run> waiting_;
   std::deque<Worker> workers_;
-  std::vector<FinishedRun> finished_;
+  std::deque<Run> finished_;
+  std::uint64_t added_ = 0;
   RunsAhead ahead_;
   unsigned early_exits_ = 0;
 };

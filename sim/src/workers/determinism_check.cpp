@@ -1,24 +1,21 @@
-#include "workers/checked_run.hpp"
+#include "workers/determinism_check.hpp"
 
 #include <fmt/format.h>
 
-#include "piccolo/core/random.hpp"
 #include "piccolo/sim/detail/recording.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "trace/trace_difference.hpp"
-#include "workers/control_runs.hpp"
 #include "workers/printed_lines.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-constexpr std::uint64_t million = 1'000'000;
-// The first seeds are always checked, so that small campaigns are checked as well.
-constexpr std::uint64_t checked_at_first = 10;
-// Starting a process takes longer than most runs, so fewer seeds are run in a new process.
-constexpr std::uint64_t checked_elsewhere_at_first = 2;
-constexpr std::uint64_t checked_per_elsewhere = 64;
+// The first 500,000 events (about 50 MB), and no packets.
+constexpr RecordLimits for_comparison{
+    .events = 500'000, .packets = 0, .lines = 100'000, .payload_bytes = 0, .wakes = 500'000};
 
 std::string tell(const std::optional<Violation>& violation) {
   if (!violation) return "no violation";
@@ -30,6 +27,10 @@ std::string tell(const std::optional<Violation>& violation) {
 
 std::string differ(std::string_view in_what, const auto& one, const auto& other) {
   return fmt::format("{}: {} in one, {} in the other", in_what, one, other);
+}
+
+std::string hashes_differ(std::uint64_t one, std::uint64_t other) {
+  return differ("trace hash", fmt::format("{:016x}", one), fmt::format("{:016x}", other));
 }
 
 std::optional<std::string> faults_differ(const FaultCounts& one, const FaultCounts& other) {
@@ -72,22 +73,9 @@ std::string site_text(const SiteCount& site) {
 
 }  // namespace
 
-bool is_checked(std::uint64_t seed, const CampaignOptions& options) noexcept {
-  if (options.check_ppm == 0) return false;
-  const bool is_early = seed - options.seeds.first < checked_at_first;
-  return is_early || scale_to(mix(seed, site_hash("campaign.check")), million) < options.check_ppm;
-}
-
-bool is_checked_elsewhere(std::uint64_t seed, const CampaignOptions& options) noexcept {
-  if (!options.record_elsewhere || !is_checked(seed, options)) return false;
-  const bool is_early = seed - options.seeds.first < checked_elsewhere_at_first;
-  return is_early || mix(seed, site_hash("campaign.check elsewhere")) % checked_per_elsewhere == 0;
-}
-
 std::optional<std::string> first_difference(const RunResult& one, const RunResult& other) {
   if (one.trace_hash != other.trace_hash) {
-    return differ("trace hash", fmt::format("{:016x}", one.trace_hash),
-                  fmt::format("{:016x}", other.trace_hash));
+    return hashes_differ(one.trace_hash, other.trace_hash);
   }
   const RunTotals& a = one.totals;
   const RunTotals& b = other.totals;
@@ -113,7 +101,10 @@ constexpr std::string_view usual_causes =
 void add_violation(RunResult& run, std::string detail) {
   if (run.violation) detail += "\nthe first run ended with " + tell(run.violation);
   detail += fmt::format("\n{}", usual_causes);
-  run.violation = Violation{"deterministic", std::move(detail), run.totals.virtual_time, false};
+  run.violation = violation_of(Failure::Origin::determinism_check, "deterministic",
+                               std::move(detail), run.totals.virtual_time);
+  run.value_path.clear();
+  describe_failure(run);
   run.is_precondition = false;
   run.is_wrong_setup = false;
   run.posix_only_losses.clear();
@@ -130,59 +121,49 @@ std::string explain(const std::optional<std::string>& line, const Recording& one
   return found.events_differ && !is_of_output ? *line + "\n" + tell_difference(one, other) : *line;
 }
 
-RunResult compared_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                       const CampaignOptions& options, RunWatch& watch) {
-  const auto run_once = [&](PrintedLines* output) {
-    watch.begin(output);
-    return with_limits_recognised(run_world(world, scenario, seed, &watch));
-  };
+}  // namespace
+
+void check_determinism(RunResult& run, const PrintedLines& output, const DeterminismCheck& check,
+                       const RunSubject& subject, RunWatch& watch) {
   const auto record = [&] {
     watch.begin_unwatched();
-    return record_for_comparison(world, scenario, seed);
+    return record_world(subject.world, subject.scenario, run.seed, LogLevel::debug, for_comparison);
   };
-  if (!is_checked(seed, options)) return run_once(nullptr);
-  PrintedLines output;
-  PrintedLines second_output;
-  RunResult run = run_once(&output);
-  if (is_unfinished(run)) return run;
-  const RunResult second = run_once(&second_output);
-  if (is_unfinished(second)) {
-    run.totals.warnings.push_back(
-        {"the second run of the seed reached a limit of the simulator", 1});
-    return run;
-  }
-  if (const auto difference = first_difference(run, second)) {
+  const auto add_difference = [&](const std::string& what, const std::optional<std::string>& line) {
     const Recording one = record();
-    add_violation(run, fmt::format("two runs of the seed differ in their {}\n{}", *difference,
-                                   explain(output.first_difference(second_output), one, record())));
-    return run;
+    add_violation(run, fmt::format("two runs of the seed differ in their {}\n{}", what,
+                                   explain(line, one, record())));
+  };
+  const auto is_same_in_new_process = [&] {
+    watch.begin_unwatched();
+    const auto& hash_elsewhere = subject.campaign->hash_elsewhere;
+    return hash_elsewhere && hash_elsewhere(run.seed) == run.trace_hash;
+  };
+  if (check.earlier_hash) {
+    if (check.earlier_hash == run.trace_hash) return;
+    return add_difference(hashes_differ(*check.earlier_hash, run.trace_hash), std::nullopt);
   }
-  if (!is_checked_elsewhere(seed, options)) return run;
+  // If they differ, a run in this process tells whether the new one is to blame.
+  if (!check.in_same_process && is_same_in_new_process()) return;
+  PrintedLines second_output;
+  watch.begin(&second_output);
+  const RunResult second =
+      with_limits_recognised(run_world(subject.world, subject.scenario, run.seed, &watch));
+  if (is_unfinished(second)) {
+    return run.totals.warnings.push_back(
+        {"the second run of the seed reached a limit of the simulator", 1});
+  }
+  if (const auto difference = first_difference(run, second))
+    return add_difference(*difference, output.first_difference(second_output));
+  if (!check.in_new_process || (check.in_same_process && is_same_in_new_process())) return;
   watch.begin_unwatched();
-  if (options.hash_elsewhere && options.hash_elsewhere(seed) == run.trace_hash) return run;
-  const auto elsewhere = options.record_elsewhere(seed);
+  const auto elsewhere = subject.campaign->record_elsewhere(run.seed);
   if (!elsewhere || is_unfinished(with_limits_recognised(elsewhere->result))) {
     run.totals.warnings.push_back({"the seed could not be replayed in a new process", 1, false});
   } else if (elsewhere->result.trace_hash != run.trace_hash) {
     add_violation(run, fmt::format("the seed runs differently in a newly started process\n{}",
                                    tell_difference(record(), *elsewhere)));
   }
-  return run;
-}
-
-}  // namespace
-
-RunResult checked_run(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                      const CampaignOptions& options, RunWatch& watch) {
-  RunResult run = compared_run(world, scenario, seed, options, watch);
-  if (!run.violation || is_unfinished(run)) return run;
-  const Rerun rerun = [&](const Scenario& other) {
-    watch.begin();
-    return run_world(world, other, seed, &watch);
-  };
-  check_setup(run, world, scenario, rerun);
-  note_posix_only(run, scenario, rerun);
-  return run;
 }
 
 }  // namespace piccolo::sim

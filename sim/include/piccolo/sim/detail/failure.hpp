@@ -1,0 +1,86 @@
+#pragma once
+
+// What a run knows about its failure, as data. `Violation::detail` is the text of it.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "piccolo/core/time.hpp"
+#include "piccolo/net_sim/faults.hpp"
+
+namespace piccolo::detail {
+
+// All texts are printable lines, with secrets masked.
+struct PathStep {
+  enum class Kind : std::uint8_t { message, reply, file, output, loss, fault };
+
+  Kind kind = Kind::message;
+  TimePoint at = {};
+  std::uint64_t event = 0;  // number of the last trace event before it
+  std::string from = {};    // a process; empty for a fault
+  std::string to = {};      // only for a message or a reply
+  std::string text = {};
+  std::string reply = {};   // unless that is a step of its own
+  std::string remark = {};  // "retry", "not synced"
+  bool is_unread = false;   // the receiver never read it
+};
+
+// The messages and files that contained a value, and the faults that hit them.
+struct ValuePath {
+  std::string value;
+  std::string obstacle = {};  // why there are no steps
+  std::vector<PathStep> steps = {};
+  std::size_t omitted = 0;  // less important steps
+};
+
+struct Failure {
+  // What has found it. The name of an invariant does not tell: a user can choose any.
+  enum class Origin : std::uint8_t {
+    check,  // of the user, of the world or of the simulated kernel
+    exception,
+    assertion,        // of a test framework
+    program_crash,    // of an executable
+    iteration_limit,  // `Scenario::events_max`
+    unfinished,  // a limit of the simulator: the run has neither passed nor failed
+    worker_crash,     // the run has ended the process of the simulator
+    worker_hang,
+    determinism_check,
+  };
+
+  struct Line {
+    std::optional<TimePoint> at;  // of all lines of a section, or of none
+    std::string text;             // safe to print
+  };
+
+  // Evidence, such as the last lines of a program.
+  struct Section {
+    std::string heading;  // can be empty
+    std::vector<Line> lines;
+  };
+
+  // A fault that began near the cause.
+  struct Suspect {
+    FaultKind kind = FaultKind::refuse;
+    Duration planned_at{0};  // `Fault::at`
+  };
+
+  // How the same seed has failed in a control run.
+  struct Control {
+    std::string invariant;
+    std::string message;
+  };
+
+  Origin origin = Origin::check;
+  std::string message = {};  // of the check; one or more lines
+  std::vector<Section> sections = {};
+  std::vector<Suspect> suspects = {};  // the most likely first
+  std::optional<ValuePath> path = {};  // of `Violation::value`, if the run has followed it
+  bool is_after_recovery = false;
+  bool needs_strict_posix = false;  // it does not occur on ext4 and XFS
+  std::optional<Control> without_faults = {};
+};
+
+}  // namespace piccolo::detail

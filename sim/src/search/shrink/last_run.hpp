@@ -1,0 +1,31 @@
+#pragma once
+
+// The one run that follows a shrink. It explains the failure, and tells the repro file what a
+// replay will do and read.
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "piccolo/sim/detail/shrink.hpp"
+
+namespace piccolo::sim {
+
+// `shrink` without that run: the violation is not explained yet.
+std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
+                                                const Scenario& scenario, std::uint64_t seed,
+                                                const ShrinkOptions& options);
+
+struct EvidencePlace {
+  std::string directory;  // a new one
+  std::string replay;     // the command, for the page
+};
+
+// Runs the shrunk scenario as a replay will. Sets its violation, with the path of its value, and
+// adds to its `repro` the trace hash, the version, the failed check and the digests of all inputs.
+// Returns a line for each part of the evidence that is missing or incomplete. `fork` is as in
+// `CampaignOptions`. Throws UsageError if it cannot write.
+std::vector<std::string> record_last_run(const WorldDescription& world, ShrinkResult& shrunk,
+                                         bool fork, const std::optional<EvidencePlace>& place = {});
+
+}  // namespace piccolo::sim

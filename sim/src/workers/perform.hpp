@@ -1,0 +1,47 @@
+#pragma once
+
+// Executes a request in this process.
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "piccolo/sim/campaign.hpp"
+#include "trace/follow/value_path.hpp"
+#include "workers/run_request.hpp"
+#include "workers/worker_record.hpp"
+
+namespace piccolo::sim {
+
+// What all requests of a runner have in common.
+struct RunSubject {
+  const WorldDescription& world;
+  const Scenario& scenario;
+  const CampaignOptions* campaign = nullptr;  // it knows how to run a seed in a new process
+};
+
+struct RunHooks {
+  RunWatch& watch;
+  std::function<void(PrintedLine)> log = nullptr;      // in place of `RunReply::log`
+  std::function<bool(PausedRun&)> on_pause = nullptr;  // at `RunRequest::checkpoints`
+};
+
+// Nothing if it is that of the subject. Throws `std::invalid_argument`.
+std::optional<Scenario> scenario_of(const RunRequest& request, const RunSubject& subject);
+
+// Throws the exceptions of `run_world`. A run that reaches a limit of the machine is unfinished.
+RunReply perform(const RunRequest& request, const RunSubject& subject, const RunHooks& hooks);
+
+// The control run of a failure after a power loss that only POSIX allows. `watch` may be null.
+void try_real_file_systems(RunResult& run, const RunSubject& subject, RunWatch* watch);
+
+struct FollowedRun {
+  RunResult result;
+  ValuePath path;
+};
+
+// As `run_world`, with the path of any text that is not empty.
+FollowedRun follow_text(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                        const std::string& text);
+
+}  // namespace piccolo::sim
