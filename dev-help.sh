@@ -80,8 +80,9 @@ Benchmarks of speed:
   bench posix              CPU time of etcd and Redis in the simulator and on Linux
   bench servers            the same for PostgreSQL and RabbitMQ, and the cost of preemptions; run
                            test-programs first
-  bench service PROGRAM    CPU time of a seed of a web service, compared with the piccolo-run
-                           PROGRAM of another release
+  bench compare BIN [WORKLOAD...]
+                           CPU time of campaigns, shrinking and regression tests, compared with the
+                           release whose programs are in the directory BIN; --help has the options
   bench images             cost of importing an image, and of seeds that use it
   bench store              compare the store with etcd and Redis, and measure its longest pause
 

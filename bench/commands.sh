@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind crashes detection edits fidelity flame headers images memory planted posix races servers service shrink store zoo"
+bench_words="blind compare crashes detection edits fidelity flame headers images memory planted posix races servers shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -117,11 +117,20 @@ bench_servers() {
     bench/posix/servers build/release/bin/piccolo-run "$@"
 }
 
-bench_service() {
-    need "${build_packages[@]}" curl gunicorn python3-flask python3-psycopg2 python3-requests
-    need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
-    build release --target piccolo-run
-    bench/posix/service build/release/bin/piccolo-run "$@"
+# The script gets the packages of npm itself. Its paths are relative to the caller's directory.
+bench_compare() {
+    local measure=$PWD/bench/compare/measure
+    (($#)) || die "'bench compare' takes the directory with the programs of another release: ./dev bench compare --help"
+    if [[ " $* " != *" --help "* && " $* " != *" -h "* ]]; then
+        need python3 gcc curl etcd-client umoci gunicorn python3-{flask,psycopg2,requests,redis,pytest}
+        need_server redis-server redis-server redis-server
+        need_server etcd-server /usr/bin/etcd etcd
+        need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
+        command -v npm >/dev/null || need nodejs npm
+        [[ " $*" == *" --candidate"* || " $*" == *" --baseline-only"* ]] || build_product piccolo-run
+    fi
+    cd "$caller_directory" || exit
+    python3 -B "$measure" "$@"
 }
 
 # Compilers are looked for by program, because Go, Rust and Java often come from elsewhere.

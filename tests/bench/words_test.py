@@ -36,6 +36,7 @@ class Words(unittest.TestCase):
         self.refuse(["budget", "--upd"], "--update")
         self.refuse(["budget", "--update", "now"], "--update")
         self.refuse(["bench", "flame", "echo"], "no arguments")
+        self.refuse(["bench", "compare"], "another release")
 
 
 if __name__ == "__main__":
