@@ -1,5 +1,7 @@
 #include "piccolo/net_sim/detail/preemptions.hpp"
 
+#include <array>
+
 #include "process_instance.hpp"
 
 namespace piccolo::detail {
@@ -10,6 +12,21 @@ ProcessInstance& holder_of(Env& env) noexcept {
 }
 
 }  // namespace
+
+// In turn and not at random, so that a few consecutive seeds try each depth.
+PreemptionDepths PreemptionDepths::of_seed(std::uint64_t seed) noexcept {
+  using enum PreemptionDepth;
+  constexpr std::array of_campaigns{nothing, atomics, accesses, calls,
+                                    atomics, calls,   accesses, atomics};
+  constexpr std::array of_stress_tests{calls, atomics, accesses, accesses,
+                                       wakes, atomics, accesses, accesses};
+  return {of_campaigns[seed % of_campaigns.size()], of_stress_tests[seed % of_stress_tests.size()]};
+}
+
+PreemptionDepth Preemptions::depth(std::uint64_t seed) const noexcept {
+  const PreemptionDepths chosen = depths.value_or(PreemptionDepths::of_seed(seed));
+  return is_stress_test ? chosen.in_stress_test : chosen.in_campaign;
+}
 
 Preemptions& Preemptions::of(const World& world) noexcept { return world.impl_->preemptions; }
 Preemptions& Preemptions::of(Env& env) noexcept { return holder_of(env).world.preemptions; }

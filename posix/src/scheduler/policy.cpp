@@ -6,18 +6,6 @@
 namespace piccolo::posix {
 namespace {
 
-enum class Depth : std::uint8_t { nothing, wakes, calls, atomics, accesses };
-
-// In turn and not at random, so that a few consecutive seeds try each depth.
-Depth depth_of(std::uint64_t seed, bool is_stress_test) noexcept {
-  using enum Depth;
-  constexpr std::array of_campaigns{nothing, atomics, accesses, calls,
-                                    atomics, calls,   accesses, atomics};
-  constexpr std::array of_stress_tests{calls, atomics, accesses, accesses,
-                                       wakes, atomics, accesses, accesses};
-  return (is_stress_test ? of_stress_tests : of_campaigns)[seed % of_campaigns.size()];
-}
-
 std::uint32_t power_of_two(Draws& random, std::uint64_t least, std::uint64_t most) noexcept {
   return 1U << random.between(least, most);
 }
@@ -31,9 +19,12 @@ Duration with_two_digits(Duration time) noexcept {
 
 }  // namespace
 
-SchedulingPolicy::SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noexcept {
+SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
+                                   const piccolo::detail::Preemptions& plan) noexcept {
+  using Depth = piccolo::detail::PreemptionDepth;
   Draws random = Random(seed).stream("scheduling policy");
-  const Depth depth = depth_of(seed, is_stress_test);
+  const Depth depth = plan.depth(seed);
+  const bool is_stress_test = plan.is_stress_test;
   // Fewer kinds of points make it likelier that no other preemption undoes the one that matters.
   const auto rarity = [&](Depth of, std::uint64_t rarest) {
     const bool is_used = depth == of || (depth > of && random.chance(1, 2));

@@ -7,6 +7,7 @@
 
 #include "piccolo/core/random.hpp"
 #include "piccolo/core/time.hpp"
+#include "piccolo/net_sim/detail/preemptions.hpp"
 
 namespace piccolo::posix {
 
@@ -22,7 +23,7 @@ struct PreemptionRate {
 };
 
 struct SchedulingPolicy {
-  SchedulingPolicy(std::uint64_t seed, bool is_stress_test) noexcept;
+  SchedulingPolicy(std::uint64_t seed, const piccolo::detail::Preemptions& plan) noexcept;
 
   // Below a microsecond, the thread only gets a lower priority than all others.
   // That is pointless unless one of them can run.

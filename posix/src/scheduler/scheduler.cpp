@@ -42,7 +42,7 @@ Scheduler& Scheduler::of(Env& env) {
 
 Scheduler::Scheduler(Env& env)
     : plan(Preemptions::of(env)),
-      policy(Preemptions::seed_of(env), plan.is_stress_test),
+      policy(Preemptions::seed_of(env), plan),
       listed(plan.listed),
       seed_(Preemptions::seed_of(env)),
       most_credit_(policy.passes * policy.calls_per_pass),

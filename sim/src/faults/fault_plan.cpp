@@ -7,16 +7,19 @@
 #include "faults/fault_limits.hpp"
 #include "faults/fault_strength.hpp"
 #include "faults/fault_targets.hpp"
-#include "faults/incidents.hpp"
 #include "faults/rules.hpp"
+#include "faults/seed_choices.hpp"
 #include "faults/stable_sort.hpp"
 #include "faults/subjects.hpp"
 #include "faults/themes.hpp"
+#include "faults/tuning.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo {
 namespace {
+
+using tuning::random_faults;
 
 // The time span in which faults of a kind can begin; both ends are included.
 struct Window {
@@ -63,11 +66,12 @@ std::optional<Fault> draw_fault(const FaultScene& scene, const KindChoice& choic
     fault.at = draws.between(choice.window.first, choice.window.last);
     fault.lasting = draw_lasting(choice.strength, scene.duration - fault.at, draws);
     if (rules_of(choice.kind).lasts_long) {
-      const Duration most = std::min((scene.duration - fault.at) / 2, longest_usual_fault);
+      const Duration most = std::min((scene.duration - fault.at) / random_faults.long_fault_divisor,
+                                     longest_usual_fault);
       fault.lasting = std::max(fault.lasting, draws.between(most / 2, most));
     }
     if (choice.kind == FaultKind::recreate) {  // as in an upgrade, the node has time to stop
-      fault.lasting = draws.between(std::chrono::seconds(1), std::chrono::seconds(3));
+      fault.lasting = draws.between(random_faults.stop_min, random_faults.stop_max);
       if (fault.lasting > scene.duration - fault.at) continue;
     }
     if (const KindProfile& profile = *choice.profile; profile.longest.count() > 0)
@@ -88,43 +92,40 @@ bool can_begin_at_steps(FaultKind kind) noexcept {
   return kind == FaultKind::crash || kind == FaultKind::power_loss || kind == FaultKind::pause;
 }
 
-// Half of these faults begin at a step of the program, or soon after it: between a write and its
+// Some of these faults begin at a step of the program, or soon after it: between a write and its
 // sync, for example, which random times rarely hit.
 std::optional<Moment> draw_moment(const FaultScene& scene, Draws draws) {
-  if (draws.below(2) == 0) return std::nullopt;
+  if (happens(random_faults.skips_step, draws)) return std::nullopt;
   Moment moment;
   moment.after = draw_delay(scene, draws);
   return moment;
 }
 
-// Half of the faults wait for their own target, the others for any process.
 Moment draw_moment_at(const std::string& probe, const Fault& fault, const FaultScene& scene,
                       Draws draws) {
   Moment moment{.name = probe, .is_probe = true, .after = draw_delay(scene, draws)};
-  if (fault.subjects.empty() || draws.chance(1, 2)) moment.of = anyone_word;
+  if (fault.subjects.empty() || happens(random_faults.waits_for_anyone, draws))
+    moment.of = anyone_word;
   return moment;
 }
 
 // Omits faults that contradict an earlier one. They still use their random numbers, so the others
 // do not depend on them.
-void draw_kind(const FaultScene& scene, FaultKind kind, bool is_named, const FaultProfile& profile,
+void draw_kind(const FaultScene& scene, const RandomKind& chosen, const FaultProfile& profile,
                const Random& random, std::vector<Fault>& faults) {
+  const FaultKind kind = chosen.kind;
   const KindProfile& of_kind = profile.of(kind);
   PICCOLO_ASSERT(complaint_about(of_kind).empty(), "fault plan: invalid profile");
   const auto first = std::ssize(faults);
   const auto window = window_of(of_kind, scene);
   if (!window) return;
-  const auto index = static_cast<std::uint64_t>(kind);
-  Draws draws = random.stream("count", index);
-  const Strength strength = draw_strength(of_kind, profile.swarm, draws);
-  const std::uint64_t weight = is_named && !of_kind.rate ? rules_of(kind).weight : 1;
-  const std::uint64_t count = weight * draw_count(strength, window->length(), draws);
-  const Random subject = random.child("kind", index);
+  const std::uint64_t count = count_in(window->length(), chosen.strength);
+  const Random subject = random.child("kind", static_cast<std::uint64_t>(kind));
   const FaultAim aim = aim_of(kind, profile);
   const KindChoice choice{kind,
                           &of_kind,
                           *window,
-                          strength,
+                          chosen.strength,
                           aim,
                           FaultTargets(kind, aim.targets, scene),
                           wanted_forms(kind, of_kind.form)};
@@ -146,23 +147,23 @@ void draw_kind(const FaultScene& scene, FaultKind kind, bool is_named, const Fau
   }
 }
 
-// One node after the other, in a random order. Half of the seeds upgrade all nodes, and the others
-// a random number of them, so that versions can also stay mixed.
+// Upgrades all nodes or some of them, one after the other, in a random order.
 std::vector<Fault> draw_upgrades(const FaultScene& scene, const KindProfile& profile, Draws draws) {
-  using std::chrono::seconds;
   std::vector<Fault> faults;
   const auto window = window_of(profile, scene);
   std::vector<ProcessId> left = scene.upgradable;
   if (!window || left.empty()) return faults;
-  const std::uint64_t count = draws.chance(1, 2) ? left.size() : draws.between(1, left.size());
+  const std::uint64_t count =
+      happens(random_faults.upgrades_all, draws) ? left.size() : draws.between(1, left.size());
   const Duration slot = window->length() / static_cast<std::int64_t>(count);
-  for (Duration from = window->first; slot.count() >= 2 && faults.size() < count; from += slot) {
+  for (Duration from = window->first;
+       slot.count() >= random_faults.upgrade_divisor && faults.size() < count; from += slot) {
     Fault& fault = faults.emplace_back();
     fault.kind = FaultKind::upgrade;
     const Duration wanted = profile.longest.count() > 0
                                 ? draws.between(profile.shortest, profile.longest)
-                                : draws.between(seconds(1), seconds(3));
-    fault.lasting = std::min(wanted, slot / 2);
+                                : draws.between(random_faults.stop_min, random_faults.stop_max);
+    fault.lasting = std::min(wanted, slot / random_faults.upgrade_divisor);
     fault.at = from + draws.between(Duration(0), slot - fault.lasting);
     const auto node = left.begin() + static_cast<std::ptrdiff_t>(draws.below(left.size()));
     fault.subjects = {*node};
@@ -173,12 +174,11 @@ std::vector<Fault> draw_upgrades(const FaultScene& scene, const KindProfile& pro
   return faults;
 }
 
-// The other half shows what a program does with whole pages.
-void tear_in_half(std::vector<Fault>& faults) {
+void tear_some_power_losses(std::vector<Fault>& faults) {
   for (Fault& fault : faults) {
     if (fault.kind != FaultKind::power_loss) continue;
     const std::uint64_t key = mix(static_cast<std::uint64_t>(fault.at.count()), site_hash("tear"));
-    if (key % 2 == 0) fault.form = PowerLossForm::tearing_any;
+    if (key % random_faults.tears_one_in == 0) fault.form = PowerLossForm::tearing_any;
   }
 }
 
@@ -186,26 +186,22 @@ void tear_in_half(std::vector<Fault>& faults) {
 
 FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::uint64_t seed,
                           const FaultProfile& profile) {
+  return draw_fault_plan(scene, SeedChoices(seed, kinds, profile, false), profile);
+}
+
+FaultPlan draw_fault_plan(const FaultScene& scene, const SeedChoices& choices,
+                          const FaultProfile& profile) {
   std::vector<Fault> faults;
   if (scene.duration < 2 * shortest_fault || scene.processes.empty()) return faults;
-  const Random random = Random(seed).child("fault plan");
-  faults.reserve(128);  // most plans fit, and a fault is expensive to move
-  const Theme& theme = theme_of(seed, kinds, profile);
-  const bool tears = !profile.steady && !profile.swarm && kinds.has(FaultKind::power_loss) &&
-                     kinds.has(FaultKind::torn_write) &&
-                     profile.of(FaultKind::torn_write) == KindProfile();
-  for (std::size_t index = 0; index < fault_kinds; ++index) {
-    const auto kind = static_cast<FaultKind>(index);
-    if (is_always_enabled(kind) || (kind == FaultKind::torn_write && tears)) continue;
-    if (!kinds.has(kind) || scene.hosts.size() < rules_of(kind).hosts_min) continue;
-    if (comes_at_random_times(kind, theme, kinds, profile, random))
-      draw_kind(scene, kind, kinds.by_name(), profile, random, faults);
+  const Random& random = choices.random;
+  constexpr std::size_t usual_faults_max = 128;
+  faults.reserve(usual_faults_max);  // a fault is expensive to move
+  for (const RandomKind& each : choices.random_kinds) {
+    if (each.is_possible_in(scene)) draw_kind(scene, each, profile, random, faults);
   }
-  if (adds_recreations(theme, scene, kinds, random))
-    draw_kind(scene, FaultKind::recreate, false, profile, random, faults);
-  add_incidents(theme, scene, kinds, profile, random, faults);
-  if (tears) tear_in_half(faults);
-  if (!kinds.empty()) {
+  add_incidents(choices, scene, profile, faults);
+  if (choices.tears_pages) tear_some_power_losses(faults);
+  if (!choices.enabled.empty()) {
     for (Fault& fault :
          draw_upgrades(scene, profile.of(FaultKind::upgrade), random.stream("upgrades")))
       faults.push_back(std::move(fault));

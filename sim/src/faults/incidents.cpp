@@ -9,15 +9,26 @@
 #include "faults/rules.hpp"
 #include "faults/steps.hpp"
 #include "faults/subjects.hpp"
+#include "faults/tuning.hpp"
 
 namespace piccolo {
 namespace {
 
-// Guessed times are fractions of the fault phase, but do not grow beyond those of this length.
-constexpr Duration round_max = std::chrono::seconds(30);
+using tuning::Blow;
+using tuning::one_of;
 
 Duration round_of(const FaultScene& scene) noexcept {
-  return std::clamp(scene.duration - scene.earliest, 16 * shortest_fault, round_max);
+  return std::clamp(scene.duration - scene.earliest, tuning::rounds.shortest,
+                    tuning::rounds.longest);
+}
+
+Duration draw_part_of(Duration round, tuning::OfRound range, Draws& draws) {
+  return draw_magnitude(round / range.least, round / range.most, draws);
+}
+
+// Whether themes pause clients and step their clocks. In a C++ world, they never do.
+bool can_disturb_clients(const FaultScene& scene) noexcept {
+  return scene.runs_programs && scene.clients > 0;
 }
 
 Duration in_microseconds(Duration time) noexcept {
@@ -26,72 +37,81 @@ Duration in_microseconds(Duration time) noexcept {
 
 }  // namespace
 
-Duration end_of_first_outage(const FaultScene& scene) noexcept {
-  return scene.earliest + round_of(scene) / 4;
+Duration guessed_tempo(const FaultScene& scene, Magnitude tempo) noexcept {
+  const auto [least, most] = tuning::rounds.tempo;
+  return tempo.between(round_of(scene) / least, round_of(scene) / most);
 }
 
-Incidents::Incidents(const FaultScene& scene, Draws draws)
+Duration end_of_first_outage(const FaultScene& scene) noexcept {
+  return scene.earliest + round_of(scene) / tuning::failovers.first_ends_divisor;
+}
+
+Incidents::Incidents(const FaultScene& scene, Magnitude tempo, Draws draws)
     : scene_(scene),
       draws_(draws),
       round_(round_of(scene)),
-      tempo_(draw_magnitude(round_ / 32, round_ / 6, draws_)),
+      tempo_(guessed_tempo(scene, tempo)),
       now_(scene.earliest) {}
 
 // ---- themes ----
 
 void Incidents::failovers() {
+  const auto& tuned = tuning::failovers;
   const Duration end = end_of_first_outage(scene_);
-  now_ += draws_.between(round_ / 64, round_ / 16);
-  if (draws_.chance(1, 2)) {
+  now_ += draws_.between(round_ / tuned.first_begins.least, round_ / tuned.first_begins.most);
+  if (happens(tuned.first_isolates)) {
     add(FaultKind::partition, {leader()}, end - now_).form = PartitionForm::isolate;
   } else {
     const std::uint32_t subject = leader();
-    add(draws_.chance(1, 2) ? FaultKind::pause : FaultKind::crash, {subject}, end - now_);
+    add(happens(tuned.first_pauses) ? FaultKind::pause : FaultKind::crash, {subject}, end - now_);
   }
-  if (scene_.failover.count() > 0) tempo_ = std::max(scene_.failover, round_ / 48);
-  // In a hasty seed, the next leader often falls before its predecessor has returned.
-  const bool is_hasty = draws_.chance(1, 2);
-  const std::uint64_t strikes_in_4 = draws_.below(4);
-  for (now_ = end + tempos(0, 50); now_ < scene_.duration;) {
-    const Duration lasting = draws_.chance(1, 8) ? tempos(20, 500) : tempos(90, 220);
-    if (draws_.chance(1, 4)) {  // a follower lags, and may be elected all the same
-      const Duration lag = tempos(20, 100);
+  if (scene_.failover.count() > 0)
+    tempo_ = std::max(scene_.failover, round_ / tuned.fastest_tempo_divisor);
+  const bool is_hasty = happens(tuned.is_hasty);
+  const tuning::Chance strikes{draws_.below(tuned.strike_levels), tuned.strike_levels};
+  for (now_ = end + tempos(tuned.first_gap); now_ < scene_.duration;) {
+    const Duration lasting =
+        tempos(happens(tuned.has_odd_length) ? tuned.odd_length : tuned.length);
+    if (happens(tuned.follower_lags)) {
+      const Duration lag = tempos(tuned.lag);
       cut_off(draw_host(scene_, draws_), lag);
-      now_ += tempos(10, 60);
+      now_ += tempos(tuned.lag_lead);
     }
     depose_leader(lasting);
-    if (draws_.chance(strikes_in_4, 4)) strike_at_rare_step();
-    now_ += is_hasty ? tempos(70, 160) : lasting + tempos(0, 100);
+    if (happens(strikes)) strike_at_rare_step();
+    now_ += is_hasty ? tempos(tuned.hasty_period) : lasting + tempos(tuned.gap);
   }
 }
 
-void Incidents::blackouts() { repeat(&Incidents::blackout, 100, 300); }
+void Incidents::blackouts() { repeat(&Incidents::blackout, tuning::blackouts.period); }
 
 void Incidents::broken_connections() {
-  tempo_ /= 2;
-  repeat(&Incidents::break_connection, 30, 200);
-  if (!scene_.runs_programs || !draws_.chance(1, 2)) return;
+  tempo_ /= tuning::connections.tempo_divisor;
+  repeat(&Incidents::break_connection, tuning::connections.period);
+  if (!gets_unhealed_faults(scene_) || !happens(tuning::connections.loses_some)) return;
   now_ = draws_.between(scene_.earliest, scene_.duration);
   lose_connections();
 }
 
-void Incidents::disk_errors() { repeat(&Incidents::disk_trouble, 50, 250); }
+void Incidents::disk_errors() { repeat(&Incidents::disk_trouble, tuning::disks.period); }
 
-void Incidents::restarts() { repeat(&Incidents::strike_at_rare_step, 50, 200); }
+void Incidents::restarts() { repeat(&Incidents::strike_at_rare_step, tuning::restarts.period); }
 
-void Incidents::clocks() { repeat(&Incidents::step_clock, 100, 300); }
+void Incidents::clocks() { repeat(&Incidents::step_clock, tuning::clocks.period); }
 
 void Incidents::mixed() {
+  using enum tuning::Incident;
+  const auto& tuned = tuning::mixed;
   const auto rounds = static_cast<std::uint64_t>((scene_.duration - scene_.earliest) / round_);
-  for (std::uint64_t left = std::max<std::uint64_t>(rounds, 1) * draws_.between(2, 6); left > 0;
-       --left) {
+  const std::uint64_t per_round = draws_.between(tuned.per_round_min, tuned.per_round_max);
+  for (std::uint64_t left = std::max<std::uint64_t>(rounds, 1) * per_round; left > 0; --left) {
     now_ = draws_.between(scene_.earliest, scene_.duration);
-    const std::uint64_t which = draws_.below(10);
-    if (which < 3) depose_leader(tempos(50, 300));
-    if (which >= 2 && which < 6) strike_at_rare_step();
-    if (which == 6 || which == 7) disk_trouble();
-    if (which == 8) blackout();
-    if (which == 9) break_connection();
+    const tuning::Incident which = one_of(tuned.incidents, draws_);
+    if (which == depose || which == depose_and_strike) depose_leader(tempos(tuned.leader_outage));
+    if (which == strike || which == depose_and_strike) strike_at_rare_step();
+    if (which == disk) disk_trouble();
+    if (which == power) blackout();
+    if (which == stream) break_connection();
   }
 }
 
@@ -99,76 +119,76 @@ void Incidents::mixed() {
 
 void Incidents::depose_leader(Duration lasting) {
   const std::uint32_t subject = leader();
-  const std::uint64_t which = draws_.below(10);
-  if (which < 5) return cut_off(subject, lasting);
-  if (which < 7) {
-    add(FaultKind::pause, {subject}, lasting);
-    return;
-  }
-  Fault& fault = add_outage(subject);
+  const Blow blow = one_of(tuning::leaders.blows, draws_);
+  if (blow == Blow::cut_off) return cut_off(subject, lasting);
+  Fault& fault = blow == Blow::kill ? add_outage(subject) : add(FaultKind::pause, {subject}, {});
   fault.lasting = lasting;
-  if (draws_.chance(1, 2)) fault.moment = at_exposed_step();
+  if (blow == Blow::kill && happens(tuning::leaders.dies_at_step)) fault.moment = at_exposed_step();
 }
 
 // Replicas hide and repair the loss of one node, so all must lose their data at once. They return
 // at different times, so that those with the least data can form a majority.
 void Incidents::blackout() {
-  if (draws_.chance(3, 4)) {  // widens the window between a write and its sync
+  const auto& tuned = tuning::blackouts;
+  if (happens(tuned.slows_disk)) {
     const std::array subjects{all_nodes, leader(), leader(), draw_host(scene_, draws_)};
-    const Duration by = in_microseconds(draw_magnitude(round_ / 512, round_ / 32, draws_));
-    const Duration lasting = tempos(100, 200);
+    const Duration by = in_microseconds(draw_part_of(round_, tuned.disk_delay, draws_));
+    const Duration lasting = tempos(tuned.slow_disk);
     add(FaultKind::slow_disk, {subjects[draws_.below(subjects.size())]}, lasting).by = by;
   }
   const auto hosts = static_cast<HostId>(scene_.node_hosts());
   const HostId last = draw_host(scene_, draws_);
-  if (hosts > 2 && draws_.chance(3, 4)) {  // it misses the last writes, and returns early
+  if (hosts > 2 && happens(tuned.has_laggard)) {
     const auto laggard = static_cast<HostId>((last + draws_.between(1, hosts - 1)) % hosts);
-    add(FaultKind::hold, {all_nodes, laggard}, tempos(60, 120));
+    add(FaultKind::hold, {all_nodes, laggard}, tempos(tuned.lag));
   }
-  now_ += tempos(5, 40);
+  now_ += tempos(tuned.lead);
   std::optional<Moment> moment;
-  if (draws_.chance(7, 8)) moment = at_exposed_step();
-  if (hosts == 1 || draws_.chance(1, 4)) {
+  if (happens(tuned.at_step)) moment = at_exposed_step();
+  if (hosts == 1 || happens(tuned.is_one_outage)) {
     Fault& fault = add_outage(all_nodes);
     fault.moment = moment;
-    if (draws_.chance(1, 4)) strike_recovery(Fault(fault));
+    if (happens(tuning::outages.strikes_recovery)) strike_recovery(Fault(fault));
     return;
   }
   if (moment) moment->of = anyone_word;
-  if (moment && moment->name.empty()) moment = at_step(steps::unsynced_send, 8);
+  if (moment && moment->name.empty())
+    moment = at_step(steps::unsynced_send, tuning::moments.nth_max);
   for (HostId host = 0; host < hosts; ++host) {
-    const Duration lasting = host == last ? tempos(120, 250) : tempos(1, 20);
+    const Duration lasting = tempos(host == last ? tuned.last_outage : tuned.outage);
     add(FaultKind::power_loss, {host}, lasting).moment = moment;
   }
-  now_ += tempos(50, 100);
+  now_ += tempos(tuned.recovery);
 }
 
 // Between a request and its reply, the caller cannot know what has happened.
 void Incidents::break_connection() {
   if (scene_.hosts.size() < 2) return;
+  const auto& tuned = tuning::connections;
   const auto [from, to] = link();
-  const std::uint64_t which = draws_.below(12);
-  if (which < 3) {
-    Fault& fault = add(FaultKind::hup, {to, from}, tempos(100, 400));
-    if (draws_.chance(1, 3)) std::swap(fault.subjects[0], fault.subjects[1]);
-    fault.form = draws_.chance(1, 2) ? HupForm::reset_inside : HupForm::end_inside;
-    fault.pick = draws_.below(1'000'000);
+  const tuning::Break which = one_of(tuned.breaks, draws_);
+  if (which == tuning::Break::inside_message) {
+    Fault& fault = add(FaultKind::hup, {to, from}, tempos(tuned.cutting));
+    if (happens(tuned.cuts_request)) std::swap(fault.subjects[0], fault.subjects[1]);
+    fault.form = happens(tuned.resets_inside) ? HupForm::reset_inside : HupForm::end_inside;
+    fault.pick = draws_.below(tuned.picks);
     return;
   }
-  if (which < 8) {
+  if (which == tuning::Break::between_messages) {
     Fault& fault = add(FaultKind::hup, {from, to}, Duration(0));
-    fault.form = draws_.chance(2, 3) ? HupForm::reset_between : HupForm::end_between;
-    fault.pick = draws_.below(1'000'000);
-  } else if (which < 10) {
-    const bool hits_caller = from < scene_.node_hosts() && draws_.chance(2, 3);
-    const Duration lasting = tempos(1, 50);
+    fault.form = happens(tuned.resets_between) ? HupForm::reset_between : HupForm::end_between;
+    fault.pick = draws_.below(tuned.picks);
+  } else if (which == tuning::Break::kill) {
+    const bool hits_caller = from < scene_.node_hosts() && happens(tuned.kills_caller);
+    const Duration lasting = tempos(tuned.outage);
     add(FaultKind::crash, {process_on(hits_caller ? from : to)}, lasting);
   } else {  // the reply comes after the caller's timeout
-    const Duration lasting = tempos(100, 600);
-    add(draws_.chance(1, 2) ? FaultKind::hold : FaultKind::partition, {to, from}, lasting);
+    const Duration lasting = tempos(tuned.lateness);
+    add(happens(tuned.holds_reply) ? FaultKind::hold : FaultKind::partition, {to, from}, lasting);
   }
-  Moment moment = at_step(draws_.chance(7, 8) ? steps::request : steps::reconnection, 12);
-  moment.of = scene_.hosts[moment.name == steps::request ? to : from];
+  const bool at_request = happens(tuned.at_request);
+  Moment moment = at_step(at_request ? steps::request : steps::reconnection, tuned.nth_max);
+  moment.of = scene_.hosts[at_request ? to : from];
   faults_.back().moment = std::move(moment);
 }
 
@@ -181,73 +201,69 @@ void Incidents::lose_connections() {
   if (from >= scene_.node_hosts()) {
     add(FaultKind::dead_flow, {from, to}, Duration(0));
   } else if (!scene_.used_links.empty() && std::ranges::none_of(scene_.used_links, is_called)) {
-    add(FaultKind::new_address, {from}, tempos(10, 200));
+    add(FaultKind::new_address, {from}, tempos(tuning::connections.move));
   }
 }
 
 void Incidents::disk_trouble() {
-  constexpr std::array kinds{FaultKind::disk_error, FaultKind::disk_error, FaultKind::full_disk,
-                             FaultKind::slow_disk};
-  const Duration lasting = tempos(10, 200);
+  const auto& tuned = tuning::disks;
+  const Duration lasting = tempos(tuned.length);
   const std::uint32_t subject = leader();
-  Fault& fault = add(kinds[draws_.below(kinds.size())], {subject}, lasting);
-  fault.form = draws_.chance(2, 3) ? 1 : 0;  // syncs fail, some pages are free, or the disk stalls
-  if (fault.kind == FaultKind::full_disk && fault.form == 1) fault.pick = draw_free_pages(draws_);
+  Fault& fault = add(one_of(tuned.kinds, draws_), {subject}, lasting);
+  if (fault.kind != FaultKind::full_disk) {
+    fault.form = happens(tuned.fails_syncs) ? DiskErrorForm::syncs : DiskErrorForm::writes;
+  } else if (happens(tuned.leaves_pages)) {
+    fault.form = FullDiskForm::some_pages;
+    fault.pick = draw_free_pages(draws_);
+  }
   if (fault.kind == FaultKind::slow_disk) {
-    fault.form = 1;
-    fault.lasting = draw_magnitude(round_ / 32, round_ / 2, draws_);
-  } else if (!scene_.used_files.empty() && draws_.chance(2, 3)) {
+    fault.form = SlowDiskForm::stalled;
+    fault.lasting = draw_part_of(round_, tuned.stall, draws_);
+  } else if (!scene_.used_files.empty() && happens(tuned.hits_used_disk)) {
     const auto& [host, files] = scene_.used_files[draws_.below(scene_.used_files.size())];
-    fault.subjects = {draws_.chance(1, 4) ? all_nodes : host};
-    if (rules_of(fault.kind).takes_files && draws_.chance(1, 2)) fault.files = files;
+    fault.subjects = {happens(tuned.hits_all_disks) ? all_nodes : host};
+    if (rules_of(fault.kind).takes_files && happens(tuned.hits_used_files)) fault.files = files;
   }
   const Fault trouble = fault;
-  if (draws_.chance(1, 4)) {  // so that it writes what it seldom writes
-    depose_leader(tempos(90, 220));
-  }
+  if (happens(tuned.deposes_leader)) depose_leader(tempos(tuning::failovers.length));
   // Shows whether the program has relied on what its disk did not store.
   now_ += trouble.lasting + (trouble.kind == FaultKind::slow_disk ? Duration(-1) : soon());
-  if (draws_.chance(1, 3)) return;
-  add_outage(draws_.chance(1, 2) ? all_nodes : trouble.subjects.front());
+  if (happens(tuned.skips_restart)) return;
+  add_outage(happens(tuned.restarts_all) ? all_nodes : trouble.subjects.front());
 }
 
 void Incidents::strike_at_rare_step() {
-  const std::uint64_t which = draws_.below(8);
-  if (which == 0) {
-    add(FaultKind::pause, {any_node}, tempos(50, 220));
-  } else if (which < 3) {
-    cut_off(any_node, tempos(50, 220));
-  } else {
-    add_outage(any_node);
-  }
-  Fault& fault = faults_.back();
-  fault.moment = Moment{.name = {}, .is_probe = draws_.chance(5, 6)};
+  const Blow blow = one_of(tuning::restarts.blows, draws_);
+  if (blow == Blow::pause) add(FaultKind::pause, {any_node}, tempos(tuning::restarts.length));
+  if (blow == Blow::cut_off) cut_off(any_node, tempos(tuning::restarts.length));
+  Fault& fault = blow == Blow::kill ? add_outage(any_node) : faults_.back();
+  fault.moment = Moment{.name = {}, .is_probe = happens(tuning::restarts.at_probe)};
   fault.moment->after = draw_delay(scene_, draws_);
   fault.moment->of = anyone_word;
-  if (which >= 3 && draws_.chance(1, 4)) strike_recovery(Fault(fault));
+  if (blow == Blow::kill && happens(tuning::outages.strikes_recovery))
+    strike_recovery(Fault(fault));
 }
 
 void Incidents::strike_recovery(const Fault& restart) {
   Fault& fault = add_outage(any_node);
   fault.at = restart.at + restart.lasting - Duration(1);
-  fault.moment = draws_.chance(1, 2) ? at_step(steps::recovery, 6)
-                                     : Moment{.name = std::string(start_step), .after = soon()};
+  fault.moment = happens(tuning::outages.at_recovery_step)
+                     ? at_step(steps::recovery, tuning::outages.recovery_nth_max)
+                     : Moment{.name = std::string(start_step), .after = soon()};
 }
 
 // A pause is a step of all clocks, as the process sees it.
 void Incidents::step_clock() {
-  const bool is_client = scene_.runs_programs && scene_.clients > 0 && draws_.chance(1, 2);
+  const auto& tuned = tuning::clocks;
+  const bool is_client = can_disturb_clients(scene_) && happens(tuned.hits_client);
   const std::uint32_t subject = is_client ? any_client : leader();
-  const std::uint64_t which = draws_.below(is_client ? 4 : 5);
-  if (which < 2) {
-    Fault& fault = add(FaultKind::clock_step, {}, Duration(0));
-    rules_of(fault.kind).draw(fault, scene_, draws_);
-    fault.subjects = {subject};
-  } else if (which < 4) {
-    add(FaultKind::pause, {subject}, tempos(50, 400));
-  } else {
-    add_outage(subject);
-  }
+  const Blow blow = is_client ? one_of(tuned.of_clients, draws_) : one_of(tuned.of_nodes, draws_);
+  if (blow == Blow::pause) add(FaultKind::pause, {subject}, tempos(tuned.pause_length));
+  if (blow == Blow::kill) add_outage(subject);
+  if (blow != Blow::clock_step) return;
+  Fault& fault = add(FaultKind::clock_step, {}, Duration(0));
+  rules_of(fault.kind).draw(fault, scene_, draws_);
+  fault.subjects = {subject};
 }
 
 // ---- their parts ----
@@ -261,29 +277,30 @@ Fault& Incidents::add(FaultKind kind, std::vector<std::uint32_t> subjects, Durat
   return fault;
 }
 
-// Many are over before anybody has noticed.
 Fault& Incidents::add_outage(std::uint32_t subject) {
   // The id of a host is not that of a process.
-  const bool is_crash = !is_id(subject) && draws_.chance(1, 4);
+  const bool is_crash = !is_id(subject) && happens(tuning::outages.is_crash);
   return add(is_crash ? FaultKind::crash : FaultKind::power_loss, {subject},
-             draw_magnitude(tempo_ / 64, tempo_, draws_));
+             draw_magnitude(tempo_ / tuning::outages.shortest_divisor, tempo_, draws_));
 }
 
 // A node that is cut off from its peers does most harm while clients still reach it.
 void Incidents::cut_off(std::uint32_t subject, Duration lasting) {
-  const std::uint64_t which = scene_.node_hosts() < 2 ? 0 : draws_.below(8);
+  using enum tuning::Cut;
+  const auto cut = scene_.node_hosts() < 2 ? from_all : one_of(tuning::outages.cuts, draws_);
   Fault& fault = add(FaultKind::partition, {subject, all_nodes}, lasting);
-  fault.form = which < 5 ? PartitionForm::pair : PartitionForm::cut;
-  if (which == 0) {
+  fault.form = cut == from_peers ? PartitionForm::pair : PartitionForm::cut;
+  if (cut == from_all) {
     fault.form = PartitionForm::isolate;
     fault.subjects = {subject};
   }
-  if (which == 7) fault.kind = FaultKind::hold;  // its messages arrive when they are out of date
-  if (which > 5 && draws_.chance(1, 2)) std::swap(fault.subjects[0], fault.subjects[1]);
+  if (cut == hold) fault.kind = FaultKind::hold;  // its messages arrive when they are out of date
+  if ((cut == one_way || cut == hold) && happens(tuning::outages.cuts_incoming))
+    std::swap(fault.subjects[0], fault.subjects[1]);
 }
 
 std::uint32_t Incidents::leader() {
-  if (scene_.roles.empty()) return draws_.chance(7, 8) ? busiest_node : any_node;
+  if (scene_.roles.empty()) return happens(tuning::leaders.is_busiest) ? busiest_node : any_node;
   return first_role + static_cast<std::uint32_t>(draws_.below(scene_.roles.size()));
 }
 
@@ -308,33 +325,39 @@ Moment Incidents::at_step(std::string_view name, std::uint64_t nth_max) {
   if (needs_files && !scene_.used_links.empty() && scene_.used_files.empty()) name = steps::reply;
   return {.name = std::string(name),
           .nth = draws_.between(1, nth_max),
-          .after = draws_.chance(2, 3) ? Duration(0) : draw_delay(scene_, draws_),
+          .after = happens(tuning::moments.is_at_once) ? Duration(0) : draw_delay(scene_, draws_),
           .of = std::string(anyone_word)};
 }
 
 // Of the fault's own target, unless that is all nodes.
 Moment Incidents::at_exposed_step() {
-  const std::uint64_t which = draws_.below(8);
-  const std::string_view with_client =
-      which < 1 ? steps::acknowledgement : steps::unsynced_acknowledgement;
-  Moment moment = at_step(which < 5 && scene_.clients > 0 ? with_client : steps::unsynced_send, 8);
-  if (which >= 6) moment = {.name = {}, .is_probe = which == 6, .after = moment.after};
+  using enum tuning::Exposed;
+  const tuning::Exposed step = one_of(tuning::moments.exposed, draws_);
+  std::string_view name = steps::unsynced_send;
+  if (scene_.clients > 0 && step == ack) name = steps::acknowledgement;
+  if (scene_.clients > 0 && step == unsynced_ack) name = steps::unsynced_acknowledgement;
+  Moment moment = at_step(name, tuning::moments.nth_max);
   moment.of.clear();
-  return moment;
+  if (step != probe && step != file) return moment;
+  return {.name = {}, .is_probe = step == probe, .after = moment.after};
 }
 
-Duration Incidents::tempos(std::int64_t least_percent, std::int64_t most_percent) {
-  return in_microseconds(draws_.between(tempo_ * least_percent / 100, tempo_ * most_percent / 100) +
-                         Duration(1));
+bool Incidents::happens(const tuning::Chance& chance) { return tuning::happens(chance, draws_); }
+
+Duration Incidents::tempos(const tuning::Tempos& range) {
+  constexpr std::int64_t percent = 100;
+  return in_microseconds(
+      draws_.between(tempo_ * range.least / percent, tempo_ * range.most / percent) + Duration(1));
 }
 
 Duration Incidents::soon() {
-  return in_microseconds(draw_magnitude(std::chrono::microseconds(16), round_ / 16, draws_));
+  return in_microseconds(
+      draw_magnitude(tuning::rounds.soon_min, round_ / tuning::rounds.soon_divisor, draws_));
 }
 
-void Incidents::repeat(void (Incidents::*incident)(), std::int64_t least_percent,
-                       std::int64_t most_percent) {
-  for (now_ += tempos(0, 100); now_ < scene_.duration; now_ += tempos(least_percent, most_percent))
+void Incidents::repeat(void (Incidents::*incident)(), const tuning::Tempos& period) {
+  for (now_ += tempos(tuning::rounds.first_incident); now_ < scene_.duration;
+       now_ += tempos(period))
     (this->*incident)();
 }
 

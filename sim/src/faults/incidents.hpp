@@ -8,10 +8,23 @@
 #include <utility>
 #include <vector>
 
+#include "faults/fault_strength.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/sim/fault_plan.hpp"
 
 namespace piccolo {
+
+namespace tuning {
+struct Chance;
+struct Tempos;
+}  // namespace tuning
+
+// Whether the defaults include connections that die silently, and new addresses. A C++ world has
+// to name those.
+inline bool gets_unhealed_faults(const FaultScene& scene) noexcept { return scene.runs_programs; }
+
+// About the time of a failover, as the seed guesses it. It is the unit of the times of incidents.
+Duration guessed_tempo(const FaultScene& scene, Magnitude tempo) noexcept;
 
 // The theme `failovers` begins with one long outage of the leader, which is over at this time.
 // Only its later faults depend on `FaultScene::failover`, so a run can measure that meanwhile.
@@ -22,7 +35,7 @@ Duration end_of_first_outage(const FaultScene& scene) noexcept;
 class Incidents {
  public:
   // `scene` must outlive this.
-  Incidents(const FaultScene& scene, Draws draws);
+  Incidents(const FaultScene& scene, Magnitude tempo, Draws draws);
 
   void failovers();
   void blackouts();
@@ -54,10 +67,11 @@ class Incidents {
   std::uint32_t process_on(HostId host);
   Moment at_step(std::string_view name, std::uint64_t nth_max);
   Moment at_exposed_step();
-  Duration tempos(std::int64_t least_percent, std::int64_t most_percent);
+  bool happens(const tuning::Chance& chance);
+  Duration tempos(const tuning::Tempos& range);
   Duration soon();
   // Calls `incident` until the fault phase ends, with a pause in this range after each.
-  void repeat(void (Incidents::*incident)(), std::int64_t least_percent, std::int64_t most_percent);
+  void repeat(void (Incidents::*incident)(), const tuning::Tempos& period);
 
   const FaultScene& scene_;
   Draws draws_;  // at most one argument of a call may draw: compilers differ in their order

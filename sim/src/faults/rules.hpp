@@ -108,6 +108,9 @@ std::string complaint_about_files(FaultKind kind);
 
 // ---- forms that code refers to, in the order of the lines ----
 
+struct DiskErrorForm {
+  enum : std::uint8_t { writes, syncs };
+};
 struct FilterForm {  // each one-way form is followed by that for both ways
   enum : std::uint8_t {
     drop = 0,
@@ -117,6 +120,9 @@ struct FilterForm {  // each one-way form is followed by that for both ways
     reset_now = 8,
     reset_both_ends_now
   };
+};
+struct FullDiskForm {
+  enum : std::uint8_t { no_pages, some_pages };
 };
 struct HupForm {
   enum : std::uint8_t { reset_between, end_between, reset_any, end_any, reset_inside, end_inside };
@@ -146,6 +152,9 @@ struct PreemptForm {
 };
 struct RefuseForm {
   enum : std::uint8_t { all, one };
+};
+struct SlowDiskForm {
+  enum : std::uint8_t { slow, stalled };
 };
 
 // ---- random choices that several kinds share ----

@@ -6,7 +6,7 @@
 
 #include "faults/fault_strength.hpp"
 #include "faults/fault_targets.hpp"
-#include "faults/rules.hpp"
+#include "faults/seed_choices.hpp"
 #include "faults/subjects.hpp"
 #include "piccolo/core/random.hpp"
 
@@ -31,6 +31,7 @@ constexpr std::array streams{hup,       filter,         refuse,       short_io, 
                              duplicate, no_descriptors, port_taken};
 constexpr std::array clocks{clock_step, clock_drift};
 
+// name, percent, needs, incidents, background, background_one_in
 constexpr Theme some_kinds{"some kinds", 8, every_kind, &Incidents::mixed, every_kind, 4};
 constexpr Theme everything{"everything", 6, every_kind, &Incidents::mixed, every_kind};
 // docs/reference/random-faults.md has the same table. With this order, seeds 1 to 4 have the four
@@ -46,14 +47,31 @@ constexpr std::array themes{
     everything,
     Theme{"disk errors", 11, disks, &Incidents::disk_errors},
 };
-constexpr Theme steady{"steady", 0, every_kind, nullptr, every_kind};
-constexpr Theme swarm{"swarm", 0, every_kind, nullptr, every_kind};
+constexpr Theme steady{.name = "steady",
+                       .needs = every_kind,
+                       .background = every_kind,
+                       .adapts = false,
+                       .tears_pages = false};
+constexpr Theme swarm{.name = "swarm",
+                      .needs = every_kind,
+                      .background = every_kind,
+                      .tears_pages = false,
+                      .varies_strength = true};
+constexpr Theme steady_swarm = [](Theme theme) {
+  theme.adapts = steady.adapts;
+  return theme;
+}(swarm);
+
+constexpr std::uint64_t all_percent = 100;
+constexpr std::uint64_t percent_of_seed_1 = 10;
+constexpr std::uint64_t aimed_everything_one_in = 3;  // of the seeds, if the user aims all kinds
 
 }  // namespace table
 
 // Multiples of the golden ratio spread evenly, also for every Nth seed, as in a shard.
 const Theme& theme_at(std::uint64_t seed) {
-  std::uint64_t percent = (scale_to((seed - 1) * golden_gamma, 100) + 10) % 100;
+  const std::uint64_t step = scale_to((seed - 1) * golden_gamma, table::all_percent);
+  std::uint64_t percent = (table::percent_of_seed_1 + step) % table::all_percent;
   for (const Theme& theme : table::themes) {
     if (percent < theme.percent) return theme;
     percent -= theme.percent;
@@ -78,12 +96,13 @@ bool has_line(const Fault& fault, const FaultScene& scene) {
 }  // namespace
 
 const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile) {
-  if (profile.swarm) return table::swarm;
+  if (profile.swarm) return profile.steady ? table::steady_swarm : table::swarm;
   if (profile.steady) return table::steady;
   const Theme& theme = theme_at(seed);
   // Incidents would not follow the user's aim.
   if (profile.aim != FaultAim()) {
-    const bool uses_all = kinds.by_name() || !profile.aim.probe.empty() || seed % 3 == 0;
+    const bool uses_all =
+        kinds.by_name() || !profile.aim.probe.empty() || seed % table::aimed_everything_one_in == 0;
     return uses_all ? table::everything : table::some_kinds;
   }
   if (kinds.by_name() && (theme.needs.empty() || theme.name == table::some_kinds.name))
@@ -93,31 +112,16 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
                                                                              : table::everything;
 }
 
-bool comes_at_random_times(FaultKind kind, const Theme& theme, const FaultSet& kinds,
-                           const FaultProfile& profile, const Random& random) {
-  if (kinds.by_name() || profile.of(kind) != KindProfile()) return true;
-  // Those that `all` does not include were added by name.
-  if (rules_of(kind).usual == Usual::by_name) return !theme.needs.empty();
-  return std::ranges::count(theme.background, kind) > 0 &&
-         random.stream("kind", static_cast<std::uint64_t>(kind)).chance(1, theme.background_one_in);
-}
-
-bool adds_recreations(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
-                      const Random& random) {
-  constexpr FaultKind kind = FaultKind::recreate;
-  return !scene.recreatable.empty() && !kinds.has(kind) && kinds.implies_for_programs(kind) &&
-         std::ranges::count(theme.needs, FaultKind::crash) > 0 &&
-         random.stream("kind", static_cast<std::uint64_t>(kind)).chance(1, 2);
-}
-
-void add_incidents(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
-                   const FaultProfile& profile, const Random& random, std::vector<Fault>& faults) {
-  if (theme.incidents == nullptr || scene.duration - 2 * shortest_fault < scene.earliest) return;
-  Incidents incidents(scene, random.stream("incidents"));
-  (incidents.*theme.incidents)();
+void add_incidents(const SeedChoices& choices, const FaultScene& scene, const FaultProfile& profile,
+                   std::vector<Fault>& faults) {
+  const auto add_all = choices.theme->incidents;
+  if (add_all == nullptr || scene.duration - 2 * shortest_fault < scene.earliest) return;
+  Incidents incidents(scene, choices.tempo, choices.of_incidents);
+  (incidents.*add_all)();
   for (Fault& fault : incidents.take()) {
     const bool is_enabled =
-        kinds.has(fault.kind) || (scene.runs_programs && kinds.implies_for_programs(fault.kind));
+        choices.enabled.has(fault.kind) ||
+        (gets_unhealed_faults(scene) && choices.enabled.implies_for_programs(fault.kind));
     if (!is_enabled || !is_left_to_incidents(fault.kind, profile)) continue;
     if (fault.at > scene.duration - shortest_fault) continue;
     fault.lasting = std::min(fault.lasting, scene.duration - fault.at);

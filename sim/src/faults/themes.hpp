@@ -24,24 +24,21 @@ struct Theme {
   // The kinds that come at random times. Each seed uses one in `background_one_in` of them.
   std::span<const FaultKind> background = {};
   std::uint32_t background_one_in = 1;
+  // Faults can wait until the system works, and follow their steps as slowly as it responds.
+  bool adapts = true;
+  bool tears_pages = true;       // in some power losses, and not by faults of their own
+  bool varies_strength = false;  // each seed has some of the kinds, at its own rates and lengths
 };
+
+struct SeedChoices;
 
 // Depends on nothing that a run or a world decides, so the theme of a crashed run is known, too.
 // Any range of seeds has the themes in about their proportions.
 const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile);
 
-// Whether this seed has faults of an enabled kind at its rate. `random` is that of the plan.
-bool comes_at_random_times(FaultKind kind, const Theme& theme, const FaultSet& kinds,
-                           const FaultProfile& profile, const Random& random);
-
-// Whether this seed recreates hosts although the user has not named that kind: half of the seeds
-// whose theme has crashes do.
-bool adds_recreations(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
-                      const Random& random);
-
 // Adds those of the theme's aimed faults that are enabled, and whose kind the user has not aimed or
 // timed.
-void add_incidents(const Theme& theme, const FaultScene& scene, const FaultSet& kinds,
-                   const FaultProfile& profile, const Random& random, std::vector<Fault>& faults);
+void add_incidents(const SeedChoices& choices, const FaultScene& scene, const FaultProfile& profile,
+                   std::vector<Fault>& faults);
 
 }  // namespace piccolo

@@ -96,7 +96,7 @@ bool CoreLiveness::wanted() const {
       std::ranges::any_of(profile.kinds, is_limited))
     return false;
   const bool drawn = !sim_.scenario.listed && !ways_to_choose().empty();
-  return drawn && Random(sim_.world().seed()).stream("heal").chance(1, 2);
+  return drawn && sim_.choices.heals_subset;
 }
 
 std::vector<BrokenHost> CoreLiveness::draw() const {

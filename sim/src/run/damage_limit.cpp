@@ -6,27 +6,34 @@
 
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
-#include "piccolo/core/random.hpp"
 
 namespace piccolo::sim {
+namespace {
+
+bool is_limited_damage(FaultKind kind, const WorldDescription& world, const FaultProfile& profile) {
+  return world.faults.has(kind) && rules_of(kind).leaves_damage && profile.hosts_max == 0 &&
+         profile.aim.targets.empty() && profile.of(kind).aim.targets.empty();
+}
+
+}  // namespace
+
+bool is_spared_damage(FaultKind kind, const WorldDescription& world, const Scenario& scenario,
+                      const SeedChoices& choices) {
+  return !choices.allows_damage && is_limited_damage(kind, world, scenario.profile) &&
+         scenario.faults == world.faults && scenario.profile.of(kind) == KindProfile();
+}
 
 void limit_damage(FaultPlan& plan, const FaultScene& scene, const WorldDescription& world,
-                  const Scenario& scenario, std::uint64_t seed) {
-  const FaultProfile& profile = scenario.profile;
-  const auto is_claimed = [&world](const Fault& fault) {
-    return world.faults.has(fault.kind) && rules_of(fault.kind).leaves_damage;
+                  const Scenario& scenario, const SeedChoices& choices) {
+  const auto is_limited = [&](const Fault& fault) {
+    return is_limited_damage(fault.kind, world, scenario.profile);
   };
-  if (profile.hosts_max > 0 || !profile.aim.targets.empty()) return;
-  if (std::ranges::none_of(plan, is_claimed)) return;
-  // Damage excuses a node that forgets, and so hides bugs. By default, most runs have none.
-  const bool is_spared =
-      scenario.faults == world.faults && !Random(seed).stream("lasting damage").chance(1, 3);
+  if (std::ranges::none_of(plan, is_limited)) return;
   std::set<std::uint32_t> damaged;
   FaultPlan kept;
   for (const Fault& fault : plan) {
-    const KindProfile& kind = profile.of(fault.kind);
-    if (is_claimed(fault) && kind.aim.targets.empty()) {
-      if (is_aimed(fault) || (is_spared && kind == KindProfile())) continue;
+    if (is_limited(fault)) {
+      if (is_aimed(fault) || is_spared_damage(fault.kind, world, scenario, choices)) continue;
       const std::uint32_t host = host_of_subject(fault.subjects[0], fault, scene);
       if (2 * (damaged.size() + 1) < scene.node_hosts()) damaged.insert(host);
       if (!damaged.contains(host)) continue;

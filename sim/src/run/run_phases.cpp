@@ -33,7 +33,6 @@ class Run final : PausedRun {
         control_(control),
         core_(simulation),
         moments_(simulation.scenario, control.pauses),
-        seed_(simulation.seed),
         scene_(simulation.scene()) {}
 
   bool all_phases() {
@@ -79,7 +78,7 @@ class Run final : PausedRun {
   }
 
   void draft_plan() {
-    plan_ = sim_.plan(seed_, scene_);
+    plan_ = sim_.plan(scene_);
     std::erase_if(plan_, [](const Fault& each) { return each.kind == FaultKind::preempt; });
   }
 
@@ -127,11 +126,9 @@ class Run final : PausedRun {
   }
 
   bool measures_failover() const {
-    const Scenario& scenario = sim_.scenario;
     return scene_.earliest.count() > 0 && sim_.depth.progress() > 0 &&
            end_of_first_outage(scene_) < scene_.duration &&
-           theme_of(seed_, enabled_faults(scenario), scenario.profile).incidents ==
-               &Incidents::failovers;
+           sim_.choices.theme->incidents == &Incidents::failovers;
   }
 
   bool measure_failover() {
@@ -168,7 +165,7 @@ class Run final : PausedRun {
   // Replaces the faults from this time on.
   void plan_again(Duration from) {
     plan_.resize(armed_);
-    FaultPlan late = late_faults(sim_.plan(seed_, scene_), from, plan_, scene_);
+    FaultPlan late = late_faults(sim_.plan(scene_), from, plan_, scene_);
     limit_counts(late, sim_.scenario.profile, plan_);
     std::ranges::move(late, std::back_inserter(plan_));
   }
@@ -250,9 +247,8 @@ class Run final : PausedRun {
   }
 
   void change_seed(Scenario::Branch to) {
-    world_.reseed(to.seed);
+    sim_.reseed(to.seed);
     sim_.note(fmt::format("continuing with the random choices of seed {}", to.seed));
-    seed_ = to.seed;
     if (sim_.scenario.listed || sim_.phase != RunPhase::faults) return;
     sim_.schedule->cancel();
     plan_again(to.at);
@@ -400,7 +396,6 @@ class Run final : PausedRun {
   CoreLiveness core_;
   RunMoments moments_;
   Duration paused_at_{0};
-  std::uint64_t seed_;  // of the faults
   FaultScene scene_;    // with what the run has shown
   FaultPlan plan_;
   std::size_t armed_ = 0;  // the first faults of the plan, which the schedule has
@@ -431,9 +426,8 @@ RunResult run_built(Simulation::Impl& simulation, const Scenario& given,
 }  // namespace
 
 std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
-  const FaultSet kinds = enabled_faults(scenario);
-  if (scenario.listed || kinds.empty()) return {};
-  return std::string(theme_of(seed, kinds, scenario.profile).name);
+  const SeedChoices choices = choices_of(scenario, seed);
+  return std::string(choices.enabled.empty() ? "" : choices.theme->name);
 }
 
 RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,

@@ -28,17 +28,12 @@ namespace {
 // As in FoundationDB, a quarter of the sites are enabled in a run.
 constexpr std::uint32_t site_on_ppm = 250'000;
 
-// A mixture, because no single order finds all bugs soonest (measured in
-// docs/results/benchmarks.md), and some bugs are only found by some orders.
-ReadyOrder draw_order(const Random& random) {
-  Draws draws = random.stream("ready order");
-  const std::uint64_t which = draws.below(4);
-  if (which == 0) return ReadyOrder::fifo;
-  if (which == 1) return ReadyOrder::random;
-  return ReadyOrder::pct(static_cast<std::uint8_t>(draws.between(2, 4)));
-}
-
 }  // namespace
+
+SeedChoices choices_of(const Scenario& scenario, std::uint64_t seed) {
+  const FaultSet kinds = scenario.listed ? FaultSet::none() : enabled_faults(scenario);
+  return {seed, kinds, scenario.profile, scenario.storage};
+}
 
 std::string exception_text(std::string_view source) {
   try {
@@ -58,8 +53,8 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
       watcher(by),
       random(Random(with).child("world")),
       frames_before(frame_pool::live_blocks()) {
-  options.link = draw_link(Random(with).child("network"));
-  options.ready_order = draw_order(Random(with));
+  options.link = choices.link;
+  options.ready_order = choices.order;
 }
 
 Simulation::Impl::~Impl() {
@@ -154,31 +149,32 @@ FaultScene Simulation::Impl::scene() const {
   return scene;
 }
 
-FaultPlan Simulation::Impl::plan(std::uint64_t by_seed, FaultScene known) const {
+FaultPlan Simulation::Impl::plan(FaultScene known) const {
   if (scenario.listed || has_build_thrown) return listed;
   const LatencyModel& latency = options.link.latency;
   const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
   known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
-  if (scenario.profile.steady) known.exchange = Duration(0);
-  FaultSet kinds = enabled_faults(scenario);
-  if (scenario.storage && kinds.tears() && !scenario.profile.steady && !scenario.profile.swarm)
-    kinds.add(FaultKind::torn_write);
-  FaultPlan drawn = draw_fault_plan(known, kinds, by_seed, scenario.profile);
-  limit_damage(drawn, known, description, scenario, by_seed);
+  if (!choices.theme->adapts) known.exchange = Duration(0);
+  FaultPlan drawn = draw_fault_plan(known, choices, scenario.profile);
+  limit_damage(drawn, known, description, scenario, choices);
   return drawn;
 }
 
-// A window or a probe says when the user wants its faults. The start has bugs, too, so some seeds
-// do not wait.
-bool Simulation::Impl::faults_wait() const {
+void Simulation::Impl::reseed(std::uint64_t to) {
+  the_world->reseed(to);
+  choices = choices_of(scenario, to);
+  piccolo::detail::Preemptions::of(*the_world).depths = choices.preemption;
+}
+
+// A window or a probe says when the user wants its faults.
+bool Simulation::Impl::can_faults_wait() const {
   const auto has_time = [](const KindProfile& kind) {
     return kind.from.count() > 0 || kind.until != Duration::max() || !kind.aim.probe.empty();
   };
   return (depth.has_measure() || !cast.roles.empty()) && !scenario.listed && !has_build_thrown &&
-         !scenario.faults.empty() && !scenario.profile.steady &&
+         !scenario.faults.empty() && choices.theme->adapts &&
          std::ranges::none_of(scenario.profile.kinds, has_time) &&
-         scenario.profile.aim.probe.empty() &&
-         !Random(seed).stream("faults from the start").chance(1, 8);
+         scenario.profile.aim.probe.empty();
 }
 
 // The clients of existing programs may never report an operation, so other signs count as well.
@@ -208,6 +204,7 @@ World& Simulation::Impl::world() {
   options.buggify_ppm = scenario.buggify ? site_on_ppm : 0;
   if (is_logging()) options.log_level = watcher->level();
   the_world.emplace(seed, options);
+  piccolo::detail::Preemptions::of(*the_world).depths = choices.preemption;
   the_world->add_observer(*this);
   if (watcher != nullptr) watcher->follow(*the_world);
   if (is_logging()) the_world->add_observer(*watcher);

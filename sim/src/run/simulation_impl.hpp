@@ -12,6 +12,7 @@
 
 #include "faults/cast.hpp"
 #include "faults/fault_schedule.hpp"
+#include "faults/seed_choices.hpp"
 #include "piccolo/sim/run_observer.hpp"
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/scenario.hpp"
@@ -47,6 +48,9 @@ struct PauseSpan {
 // "`source` threw: …", for the exception that is being handled.
 std::string exception_text(std::string_view source);
 
+// With listed faults, no kind is enabled.
+SeedChoices choices_of(const Scenario& scenario, std::uint64_t seed);
+
 class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
  public:
   Impl(const WorldDescription& description, const Scenario& scenario, std::uint64_t seed,
@@ -60,10 +64,13 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   // anything.
   std::optional<std::string> build();
   FaultScene scene() const;
-  // Listed faults, or random ones of this seed. `known` is `scene()`, with what the run has shown.
-  FaultPlan plan(std::uint64_t by_seed, FaultScene known) const;
+  // Listed faults, or random ones of `choices`. `known` is `scene()`, with what the run has shown.
+  FaultPlan plan(FaultScene known) const;
+  // Continues with the random numbers and the choices of this seed. Links and task order stay.
+  void reseed(std::uint64_t to);
   // Whether the faults of this run wait until the system works, and whether it does now.
-  bool faults_wait() const;
+  bool faults_wait() const { return choices.faults_wait && can_faults_wait(); }
+  bool can_faults_wait() const;
   bool is_working() const;
 
   // Whether it is the world of `piccolo run`, which has no C++ code of the user.
@@ -190,6 +197,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   const RunPolicy policy = extension_of(description).policy();
   Scenario scenario;  // `settled`: with parameters and duration
   const std::uint64_t seed;
+  SeedChoices choices = choices_of(scenario, seed);
   RunObserver* const watcher;
   const Random random;
   WorldOptions options;

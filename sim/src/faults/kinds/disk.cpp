@@ -14,25 +14,27 @@ void draw_form(Fault& fault, const FaultScene& scene, Draws& draws) {
 
 void draw_slow_disk(Fault& fault, const FaultScene& scene, Draws& draws) {
   draw_form<2>(fault, scene, draws);
-  if (fault.form == 0) {
+  if (fault.form == SlowDiskForm::slow) {
     fault.by = draws.between(std::chrono::milliseconds(1), std::chrono::milliseconds(500));
   }
 }
 
 Injected inject_slow_disk(World& world, const Fault& fault) {
   const HostId host = fault.subjects[0];
-  if (fault.form == 0) return {world.inject(SlowDisk{host, fault.by, fault.files})};
+  if (fault.form == SlowDiskForm::slow)
+    return {world.inject(SlowDisk{host, fault.by, fault.files})};
   return {world.inject(StalledDisk{host, fault.files})};
 }
 
 Injected inject_disk_error(World& world, const Fault& fault) {
-  const auto of = fault.form == 0 ? DiskError::Of::writes : DiskError::Of::syncs;
+  const auto of =
+      fault.form == DiskErrorForm::writes ? DiskError::Of::writes : DiskError::Of::syncs;
   return {world.inject(DiskError{fault.subjects[0], of, fault.files})};
 }
 
 void draw_full_disk(Fault& fault, const FaultScene& scene, Draws& draws) {
   draw_form<2>(fault, scene, draws);
-  if (fault.form == 1) fault.pick = draw_free_pages(draws);
+  if (fault.form == FullDiskForm::some_pages) fault.pick = draw_free_pages(draws);
 }
 
 Injected inject_full_disk(World& world, const Fault& fault) {

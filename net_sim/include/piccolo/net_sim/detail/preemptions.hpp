@@ -27,6 +27,16 @@ struct Preemption {
   Duration length{0};
 };
 
+// The finest kind of point at which a run preempts threads. See docs/internals/scheduler.md.
+enum class PreemptionDepth : std::uint8_t { nothing, wakes, calls, atomics, accesses };
+
+struct PreemptionDepths {
+  static PreemptionDepths of_seed(std::uint64_t seed) noexcept;
+
+  PreemptionDepth in_campaign = PreemptionDepth::nothing;
+  PreemptionDepth in_stress_test = PreemptionDepth::nothing;
+};
+
 struct Preemptions {
   struct Made {
     Preemption what;
@@ -39,6 +49,7 @@ struct Preemptions {
 
   // ---- set before the programs start ----
   std::uint64_t random_max = UINT64_MAX;
+  std::optional<PreemptionDepths> depths;
   std::vector<Preemption> listed;
   std::set<ProcessId> spared;
   // One program runs alone, and only its schedules are tested.
@@ -50,6 +61,9 @@ struct Preemptions {
 
   std::vector<Made> made;
   std::shared_ptr<void> scheduler;  // the kernel's state
+
+  // One of `depths`, or of those of the seed if they are not set.
+  PreemptionDepth depth(std::uint64_t seed) const noexcept;
 
   static Preemptions& of(const World& world) noexcept;
   // For these, `env` must be that of a simulated process.

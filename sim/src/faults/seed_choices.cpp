@@ -1,0 +1,88 @@
+#include "faults/seed_choices.hpp"
+
+#include <algorithm>
+
+#include "faults/rules.hpp"
+#include "faults/tuning.hpp"
+#include "piccolo/sim/detail/network_shape.hpp"
+
+namespace piccolo {
+namespace {
+
+ReadyOrder draw_order(Draws draws) {
+  const auto& numbers = tuning::seeds;
+  const ReadyOrder::Policy policy = tuning::one_of(numbers.orders, draws);
+  if (policy != ReadyOrder::Policy::pct) return {policy, 0};
+  const std::uint64_t depth = draws.between(numbers.pct_depth_min, numbers.pct_depth_max);
+  return ReadyOrder::pct(static_cast<std::uint8_t>(depth));
+}
+
+bool comes_at_random_times(FaultKind kind, const SeedChoices& choices, const KindProfile& profile) {
+  const Theme& theme = *choices.theme;
+  if (!choices.enabled.has(kind) || is_always_enabled(kind)) return false;
+  if (kind == FaultKind::torn_write && choices.tears_pages) return false;
+  if (choices.enabled.by_name() || profile != KindProfile()) return true;
+  // Those that `all` does not include were added by name.
+  if (rules_of(kind).usual == Usual::by_name) return !theme.needs.empty();
+  return std::ranges::count(theme.background, kind) > 0 &&
+         choices.random.stream("kind", static_cast<std::uint64_t>(kind))
+             .chance(1, theme.background_one_in);
+}
+
+// Whether the seed recreates hosts although the user has not named that kind.
+bool adds_recreations(const SeedChoices& choices) {
+  constexpr FaultKind kind = FaultKind::recreate;
+  return !choices.enabled.has(kind) && choices.enabled.implies_for_programs(kind) &&
+         std::ranges::count(choices.theme->needs, FaultKind::crash) > 0 &&
+         happens(tuning::seeds.recreates_hosts,
+                 choices.random.stream("kind", static_cast<std::uint64_t>(kind)));
+}
+
+std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const FaultProfile& profile) {
+  std::vector<RandomKind> kinds;
+  const auto add = [&](FaultKind kind) {
+    const Draws draws = choices.random.stream("count", static_cast<std::uint64_t>(kind));
+    auto strength = draw_strength(profile.of(kind), choices.theme->varies_strength, draws);
+    if (!strength) return;
+    if (choices.enabled.by_name() && !profile.of(kind).rate)
+      strength->weight = rules_of(kind).weight;
+    kinds.push_back({kind, *strength});
+  };
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    if (comes_at_random_times(kind, choices, profile.of(kind))) add(kind);
+  }
+  if (adds_recreations(choices)) add(FaultKind::recreate);
+  return kinds;
+}
+
+}  // namespace
+
+bool RandomKind::is_possible_in(const FaultScene& scene) const noexcept {
+  return scene.hosts.size() >= rules_of(kind).hosts_min &&
+         (kind != FaultKind::recreate || !scene.recreatable.empty());
+}
+
+SeedChoices::SeedChoices(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
+                         bool has_disks)
+    : link(sim::draw_link(Random(seed).child("network"))),
+      order(draw_order(Random(seed).stream("ready order"))),
+      preemption(detail::PreemptionDepths::of_seed(seed)),
+      enabled(kinds),
+      theme(&theme_of(seed, kinds, profile)),
+      faults_wait(
+          !happens(tuning::seeds.faults_from_start, Random(seed).stream("faults from the start"))),
+      allows_damage(happens(tuning::seeds.allows_damage, Random(seed).stream("lasting damage"))),
+      heals_subset(happens(tuning::seeds.heals_subset, Random(seed).stream("heal"))),
+      random(Random(seed).child("fault plan")),
+      of_incidents(random.stream("incidents")),
+      tempo(Magnitude::draw(of_incidents)) {
+  if (theme->tears_pages && kinds.has(FaultKind::power_loss)) {
+    if (has_disks && kinds.tears()) enabled.add(FaultKind::torn_write);
+    tears_pages =
+        enabled.has(FaultKind::torn_write) && profile.of(FaultKind::torn_write) == KindProfile();
+  }
+  random_kinds = draw_random_kinds(*this, profile);
+}
+
+}  // namespace piccolo
