@@ -17,8 +17,9 @@ void add_report_flag(args::Command& command, ReportFlags& flags) {
 }
 
 void add_verbose_flag(args::Command& command, bool& verbose) {
-  command.add_flag("--verbose", verbose,
-                   "Also print counters, fault statistics, probes and expected errors");
+  command.add_flag(
+      "--verbose", verbose,
+      "Also print a seed's choices, counters, fault statistics, probes and expected errors");
 }
 
 void add_junit_flag(args::Command& command, std::optional<std::string>& file) {

@@ -24,8 +24,10 @@
 #include "results/campaign_log.hpp"
 #include "results/verdict.hpp"
 #include "results/whole_file.hpp"
+#include "run/choice_lines.hpp"
 #include "run/world_extension.hpp"
 #include "search/run_seeds.hpp"
+#include "workers/worker_pool.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -181,6 +183,17 @@ void compare_with_new_processes(const CampaignHead& head, CampaignOptions& optio
   };
 }
 
+// Builds the world in a worker, because that may be where the seed has crashed.
+std::string choices_in_worker(const ChosenWorld& chosen, std::uint64_t seed, bool fork) {
+  const auto work = [&](const RunRequest& /*request*/, RunWatch& watch) {
+    watch.begin_unwatched();
+    RunResult result;  // a worker can return nothing else
+    result.value_path = choice_lines(*chosen.world, chosen.scenario, seed);
+    return result;
+  };
+  return WorkerPool(work, {.fork = fork}).run_alone({.explained = false}).value_path;
+}
+
 CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
                            const ChosenWorld& chosen, const CampaignOptions& options) {
   CampaignHead head = head_of(called, chosen, options.seeds, flags.strict);
@@ -190,6 +203,11 @@ CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
     head.demanded = FaultSet::none();
   head.is_in_test = flags.is_in_test;
   head.verbose = flags.verbose;
+  if (flags.verbose && !flags.json) {
+    head.choices_of = [&chosen, fork = options.fork](std::uint64_t seed) {
+      return choices_in_worker(chosen, seed, fork);
+    };
+  }
   head.warnings = chosen.warnings + note_on_single_seed(flags);
   head.stands_alone = !flags.shard && !flags.jsonl;
   return head;

@@ -19,6 +19,7 @@
 #include "piccolo/sim/run_world.hpp"
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
+#include "run/choice_lines.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "workers/runner.hpp"
 
@@ -180,6 +181,8 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   static_cast<void>(search_of(flags));  // a wrong option is an error before the run
   // If the run crashes, its log must already be printed, even to a pipe.
   if (!silent) static_cast<void>(std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ));
+  if (flags.verbose && !silent)
+    print(choices_text(choice_lines(*chosen.world, chosen.scenario, seed)));
   if (flags.log.step) return step_through(head, chosen, seed, options);
   auto [run, path] = run_and_follow(flags, chosen, seed, options);
   if (path) run.value_path = path_text(*path);

@@ -78,7 +78,9 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
   if (violation.event && head.verbose)
     text += fmt::format("  after event {}; `debug` in place of `replay` stops there\n",
                         *violation.event);
-  if (!run.theme.empty()) text += fmt::format("  theme: {}\n", run.theme);
+  const std::string choices = head.choices_of ? head.choices_of(run.seed) : "";
+  text += choices_text(choices, "  ");
+  if (choices.empty() && !run.theme.empty()) text += fmt::format("  theme: {}\n", run.theme);
   text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
   if (!head.is_in_test || !can_shrink(violation)) return text;
   return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));
@@ -271,6 +273,10 @@ std::string grouped(std::uint64_t number) {
   std::string digits = std::to_string(number);
   for (std::size_t at = digits.size(); at > 3; at -= 3) digits.insert(at - 3, ",");
   return digits;
+}
+
+std::string choices_text(std::string_view lines, std::string_view indent) {
+  return lines.empty() ? "" : indented("choices:\n" + indented(lines, "  "), indent);
 }
 
 std::string replay_command(const CampaignHead& head, std::uint64_t seed) {

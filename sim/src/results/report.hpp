@@ -3,6 +3,7 @@
 // The result of a run, a campaign or several merged shards, as text, JSON and JUnit XML.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -44,6 +45,8 @@ struct CampaignHead {
   bool is_in_test = false;    // each failure has its `shrink` command, and there is no next command
   bool verbose = false;       // with statistics, expected errors, and lists at full length
   std::string warnings = {};  // about the command line; whole lines
+  // The `choice_lines` of a failing seed, which are shown in place of its theme. Can be null.
+  std::function<std::string(std::uint64_t)> choices_of = {};
 };
 
 // So many failures are told with their details, unless the report is verbose.
@@ -73,6 +76,9 @@ void invalidate_junit(const std::string& path);
 std::string text_of_run(const CampaignHead& head, const RunResult& run);
 std::string json_of_run(const CampaignHead& head, const RunResult& run,
                         const ReproVerdict* repro = nullptr);
+
+// The result of `choice_lines` under a heading; empty without lines.
+std::string choices_text(std::string_view lines, std::string_view indent = {});
 
 std::string replay_command(const CampaignHead& head, std::uint64_t seed);
 // Two lines about a pattern that has matched in some of the `runs`.
