@@ -63,6 +63,26 @@ class Faults(ScheduleTest):
         injected, observed = re.search(r"(?m)^  preempt +(\d+) +(\d+)$", result.out).groups()
         self.assertTrue(0 < int(observed) <= int(injected), result.out)
 
+    def test_they_are_as_deep_as_the_seed_says(self):
+        program = f"{subject()} plain fixed"
+        worlds = {"stress": ["--stress", program], "run": ["--node", "a=sleep 1000", "--client", program, *CALM]}
+        depths = {"stress": set(), "run": set()}
+        for name, world in worlds.items():
+            for seed in range(1, 9):
+                log = self.expect(0, ["replay", str(seed), "--verbose", "--log-level", "trace", "--detail", "faults", *world])
+                depth = re.search(r"(?m)^  preemptions: (.*)$", log)[1]
+                points = re.findall(r"fault: preempt .* (?:before|after) (\S+)", log)
+                in_code = [point for point in points if "+0x" in point]
+                if depth == "none":
+                    self.assertEqual(points, [])
+                if depth in ("after wake-ups", "at system calls"):
+                    self.assertEqual(in_code, [])
+                depths[name].add((depth, bool(in_code)))
+        self.assertLessEqual({("after wake-ups", False), ("at memory accesses", True)}, depths["stress"])
+        self.assertLessEqual({("none", False), ("at system calls", False), ("at memory accesses", True)}, depths["run"])
+        without = self.expect(0, ["replay", "1", "--verbose", "--faults-max", "preempt=0", *worlds["stress"]])
+        self.assertNotIn("preemptions:", without)
+
     def test_a_race_shrinks_to_one_and_is_explained_by_two_lines(self):
         faults = self.shrunk(subject(), "plain")
         self.assertNotIn("preempt", faults)
