@@ -24,10 +24,9 @@
 #include "results/campaign_log.hpp"
 #include "results/verdict.hpp"
 #include "results/whole_file.hpp"
-#include "run/choice_lines.hpp"
 #include "run/world_extension.hpp"
 #include "search/run_seeds.hpp"
-#include "workers/worker_pool.hpp"
+#include "workers/runner.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -183,17 +182,6 @@ void compare_with_new_processes(const CampaignHead& head, CampaignOptions& optio
   };
 }
 
-// Builds the world in a worker, because that may be where the seed has crashed.
-std::string choices_in_worker(const ChosenWorld& chosen, std::uint64_t seed, bool fork) {
-  const auto work = [&](const RunRequest& /*request*/, RunWatch& watch) {
-    watch.begin_unwatched();
-    RunResult result;  // a worker can return nothing else
-    result.value_path = choice_lines(*chosen.world, chosen.scenario, seed);
-    return result;
-  };
-  return WorkerPool(work, {.fork = fork}).run_alone({.explained = false}).value_path;
-}
-
 CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
                            const ChosenWorld& chosen, const CampaignOptions& options) {
   CampaignHead head = head_of(called, chosen, options.seeds, flags.strict);
@@ -205,7 +193,9 @@ CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
   head.verbose = flags.verbose;
   if (flags.verbose && !flags.json) {
     head.choices_of = [&chosen, fork = options.fork](std::uint64_t seed) {
-      return choices_in_worker(chosen, seed, fork);
+      return Runner({*chosen.world, chosen.scenario}, {.fork = fork})
+          .run({.seed = seed, .wants = {.choices = true}})
+          .choices;
     };
   }
   head.warnings = chosen.warnings + note_on_single_seed(flags);

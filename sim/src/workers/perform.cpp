@@ -9,6 +9,7 @@
 #include "piccolo/sim/scenario_file.hpp"
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
+#include "run/choice_lines.hpp"
 #include "run/run_preemptions.hpp"
 #include "trace/observers.hpp"
 #include "trace/recorder.hpp"
@@ -33,6 +34,7 @@ class Performance {
 
   RunReply run() && {
     const Observations& wants = request_.wants;
+    if (wants.choices) return {.choices = choice_lines(subject_.world, scenario_, request_.seed)};
     hooks_.watch.explain(wants.explanation);
     PrintedLines output;
     const bool is_compared = request_.check.in_same_process || request_.check.in_new_process;

@@ -20,6 +20,7 @@ struct Observations {
   // crashes is repeated, for its last log lines.
   bool explanation = false;
   bool moments = false;    // `RunResult::fault_moments`; also part of the explanation
+  bool choices = false;    // `RunReply::choices`; the world is only built, and does not run
   bool plan = false;       // `RunReply::plan`
   bool log = false;        // `RunReply::log`
   std::string value = {};  // `Failure::path`: the value that the failure is expected to name
@@ -47,8 +48,8 @@ struct RunRequest {
 
   // Observers and checks need the whole run.
   bool can_use_checkpoints() const noexcept {
-    return !checkpoints.empty() && !wants.explanation && !wants.plan && !wants.log &&
-           wants.value.empty() && !wants.evidence && !check.in_same_process &&
+    return !checkpoints.empty() && !wants.explanation && !wants.choices && !wants.plan &&
+           !wants.log && wants.value.empty() && !wants.evidence && !check.in_same_process &&
            !check.in_new_process && !check.earlier_hash;
   }
 };
@@ -56,6 +57,7 @@ struct RunRequest {
 struct RunReply {
   RunResult result = {};
   std::exception_ptr error = nullptr;     // thrown by the run; then there is no result
+  std::string choices = {};               // see `choice_lines`
   std::vector<std::string> plan = {};     // the lines of its faults, unless it has ended its worker
   std::vector<PrintedLine> log = {};      // also up to a crash
   std::vector<std::string> remarks = {};  // about evidence that is missing or incomplete

@@ -280,6 +280,7 @@ void pass(auto& way, auto& message)
   way(message.exception);
   auto& reply = message.reply;
   pass_run(way, reply.result);
+  way(reply.choices);
   pass_texts(way, reply.plan);
   pass_texts(way, reply.remarks);
   size_of(way, reply.log);
@@ -304,9 +305,9 @@ void pass(auto& way, auto& message)
   }
   pass_as_number(way, request.until);
   auto& wants = request.wants;
-  for (auto* const flag :
-       {&message.keep_log, &request.is_without_faults, &wants.explanation, &wants.moments,
-        &wants.plan, &wants.log, &request.check.in_same_process, &request.check.in_new_process})
+  for (auto* const flag : {&message.keep_log, &request.is_without_faults, &wants.explanation,
+                           &wants.moments, &wants.choices, &wants.plan, &wants.log,
+                           &request.check.in_same_process, &request.check.in_new_process})
     way(*flag);
   way(wants.value);
   if (has_value(way, wants.evidence)) {
