@@ -1,6 +1,6 @@
 #pragma once
 
-#include "phases/programs_world.hpp"
+#include "programs_world.hpp"
 
 namespace piccolo::programs {
 

@@ -50,7 +50,7 @@ _SIM_FOLDERS = ("faults", "scenario", "run", "check", "trace", "results", "worke
 # The same for posix/src.
 _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets", "process", "scheduler", "terminal", "proc", "calls", "debug")
 # The same for programs/src.
-_PROGRAMS_FOLDERS = ("launch", "checks", "phases", "crash_test")
+_PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "phases", "antithesis", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent
 _DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "store/", "compat/")
 # (files, rules, reason why this is safe)

@@ -1,4 +1,4 @@
-#include "phases/panic_scanner.hpp"
+#include "output/panic_scanner.hpp"
 
 #include <optional>
 #include <sstream>

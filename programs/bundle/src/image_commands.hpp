@@ -6,7 +6,7 @@
 
 #include "bundle_tree.hpp"
 #include "command/world_flags.hpp"
-#include "phases/programs_world.hpp"
+#include "programs_world.hpp"
 
 namespace piccolo::bundle {
 

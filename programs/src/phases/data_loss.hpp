@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "checks/checks.hpp"
+#include "health/processes.hpp"
 #include "piccolo/net_sim/disk_image.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "processes.hpp"
 
 namespace piccolo::programs {
 

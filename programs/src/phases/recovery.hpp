@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "checks/checks.hpp"
+#include "health/processes.hpp"
+#include "health/program_states.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "processes.hpp"
-#include "program_states.hpp"
 
 namespace piccolo::programs {
 

@@ -5,9 +5,9 @@
 #include <functional>
 #include <optional>
 
+#include "health/program_states.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "program_states.hpp"
 
 namespace piccolo::programs {
 

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "health/processes.hpp"
+#include "health/program_states.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "processes.hpp"
-#include "program_states.hpp"
 
 namespace piccolo::programs {
 

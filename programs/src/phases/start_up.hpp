@@ -6,9 +6,9 @@
 
 #include <map>
 
+#include "health/processes.hpp"
+#include "health/program_states.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "processes.hpp"
-#include "program_states.hpp"
 
 namespace piccolo::programs {
 

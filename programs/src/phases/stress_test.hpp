@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "health/program_states.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/campaign.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "program_states.hpp"
 
 namespace piccolo::programs {
 

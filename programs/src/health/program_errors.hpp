@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "panic_scanner.hpp"
+#include "output/panic_scanner.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "processes.hpp"
 #include "program_states.hpp"

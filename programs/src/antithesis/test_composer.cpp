@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "health/program_errors.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/program_events.hpp"
-#include "program_errors.hpp"
 
 namespace piccolo::programs {
 

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "health/program_states.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "program_states.hpp"
 #include "test_commands.hpp"
 
 namespace piccolo::programs {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "commands.hpp"
+#include "phases/commands.hpp"
 
 namespace piccolo::programs {
 
