@@ -18,8 +18,11 @@ add_custom_command(OUTPUT ${gdb_script}
   COMMAND ${CMAKE_COMMAND} -D "MODULES=${gdb_modules}" -D "OUTPUT=${gdb_script}" -P ${embed_gdb}
   DEPENDS ${gdb_modules} ${embed_gdb} VERBATIM)
 
+# Part of this library, because the programs that need them may link no other.
+file(GLOB fallbacks ${PROJECT_SOURCE_DIR}/compat/frameworks/*.cpp)
+
 piccolo_component(sim
-  SOURCES ${built_in} ${report_pages} ${gdb_script}
+  SOURCES ${built_in} ${report_pages} ${gdb_script} ${fallbacks}
   DEPENDS piccolo::config piccolo::net_sim
   PRIVATE_DEPENDS piccolo::os Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
@@ -32,6 +35,9 @@ foreach(directories IN ITEMS "faults;workers;search" run check trace trace/traff
   list(TRANSFORM directories REPLACE ".+" "src/\\0/*.cpp")
   file(GLOB_RECURSE sources ${directories})
   list(APPEND pieces PIECE ${sources})
+  if(directories STREQUAL "src/run/*.cpp")
+    list(APPEND pieces ${fallbacks})
+  endif()
 endforeach()
 # Only programs that call `check` may link the code that runs before `main`.
 piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/results/when_report.cpp src/trace/export/tcp_bytes.cpp

@@ -67,6 +67,7 @@ _ALLOWED = [
     ("sim/src/results/*", {"det-clock", "det-process", "det-static", "det-thread-local"}, "tells the results of runs that have ended"),
     ("sim/include/piccolo/sim/adapters/*", {"det-static", "det-process"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
+    ("compat/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run, and does not change them"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),

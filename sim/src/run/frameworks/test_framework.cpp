@@ -1,6 +1,6 @@
 #include "run/frameworks/test_framework.hpp"
 
-#include "run/frameworks/fallback/fallback.hpp"
+#include "run/frameworks/fallback.hpp"
 #include "run/frameworks/test_filter.hpp"
 
 // Public names of the frameworks. Their addresses are null in a program that lacks them.

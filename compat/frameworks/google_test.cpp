@@ -8,8 +8,8 @@
 #include <string>
 
 #include "piccolo/core/assert.hpp"
-#include "run/frameworks/fallback/fallback.hpp"
-#include "run/frameworks/fallback/vtable_copy.hpp"
+#include "run/frameworks/fallback.hpp"
+#include "vtable_copy.hpp"
 
 namespace piccolo::sim::google_test {
 

@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "run/frameworks/fallback/catch2_abi.hpp"
-#include "run/frameworks/fallback/fallback.hpp"
-#include "run/frameworks/fallback/vtable_copy.hpp"
+#include "catch2_abi.hpp"
+#include "run/frameworks/fallback.hpp"
+#include "vtable_copy.hpp"
 
 namespace piccolo::sim::catch2 {
 namespace {
