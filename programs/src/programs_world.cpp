@@ -397,6 +397,17 @@ void build(sim::Simulation& sim, bool is_control) {
 
 }  // namespace
 
+sim::RunPolicy ProgramsExtension::policy() const {
+  sim::RunPolicy own = FileExtension::policy();
+  own.guards_user_code = false;
+  return own;
+}
+
+void ProgramsExtension::fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const {
+  FileExtension::fit_policy(scenario, to);
+  to.warns_of_idle_programs = !is_stress_test(scenario);
+}
+
 void ProgramsExtension::test_checks(const sim::WorldDescription& world,
                                     const sim::Scenario& scenario,
                                     const sim::CampaignOptions& options,

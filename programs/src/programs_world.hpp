@@ -11,6 +11,8 @@ namespace piccolo::programs {
 
 class ProgramsExtension : public FileExtension {
  public:
+  sim::RunPolicy policy() const override;
+  void fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const override;
   void test_checks(const sim::WorldDescription& world, const sim::Scenario& scenario,
                    const sim::CampaignOptions& options, sim::RunTotals& totals) const override;
   std::string explain_failures(const sim::WorldDescription& world, const sim::Scenario& scenario,

@@ -10,7 +10,7 @@
 #include "catch.hpp"
 #include "piccolo/sim/fault.hpp"
 #include "piccolo/sim/run_world.hpp"
-#include "run/world_extension.hpp"
+#include "scenario/file_format.hpp"
 #include "worlds.hpp"
 
 using namespace piccolo;
@@ -22,7 +22,7 @@ namespace {
 const std::string page = "docs/reference/piccolo-toml.md";
 
 bool is_key_of_programs(const ScenarioKey& key) {
-  return std::ranges::any_of(linked_extension().keys(), [&key](const ScenarioKey& each) {
+  return std::ranges::any_of(linked_format().keys(), [&key](const ScenarioKey& each) {
     return each.section == key.section && each.name == key.name;
   });
 }

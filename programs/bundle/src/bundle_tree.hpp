@@ -9,7 +9,7 @@
 #include "bundle.hpp"
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/scratch_directory.hpp"
-#include "run/world_extension.hpp"
+#include "run/world_inputs.hpp"
 
 namespace piccolo::bundle {
 

@@ -1,30 +1,31 @@
 #include "file_extension.hpp"
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 
 piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
-  return {.has_costly_runs = true, .has_independent_checks = true, .has_opaque_programs = true};
+  return {.has_costly_runs = true,
+          .has_independent_checks = true,
+          .has_opaque_programs = true,
+          .replies_until_working = 10,   // the first ones are often handshakes or errors
+          .shares_client_probes = true,  // nodes have none
+          .keeps_fault_history = true,
+          .requires_progress = false,  // clients need not report their operations
+          .lists_end_checks = false,
+          .rejects_unread_checks = false,
+          .debugger_hides_simulator = true};
 }
 
-bool piccolo::programs::FileExtension::waits_until_ready(const sim::Scenario& scenario) const {
-  return std::ranges::any_of(scenario.programs.nodes, [](const auto& node) {
-    return node.ready && node.ready.text != "none";
-  });
-}
-
-bool piccolo::programs::FileExtension::is_trusted(const sim::Scenario& scenario,
-                                                  std::string_view node) const {
-  for (const sim::ProgramSection& section : scenario.programs.nodes) {
-    if (!section.trusted) continue;
-    const std::uint32_t count = scenario.programs.count_of(section);
-    if (count == 0 && node == section.name) return true;
-    for (std::uint32_t index = 1; index <= count; ++index) {
-      if (node == section.name + std::to_string(index)) return true;
-    }
+void piccolo::programs::FileExtension::fit_policy(const sim::Scenario& scenario,
+                                                  sim::RunPolicy& to) const {
+  for (const sim::ProgramSection& node : scenario.programs.nodes) {
+    to.works_after_setup |= node.ready && node.ready.text != "none";
+    if (!node.trusted) continue;
+    const std::uint32_t count = scenario.programs.count_of(node);
+    if (count == 0) to.trusted_nodes.push_back(node.name);
+    for (std::uint32_t index = 1; index <= count; ++index)
+      to.trusted_nodes.push_back(node.name + std::to_string(index));
   }
-  return false;
 }
 
 const piccolo::detail::WorldExtension* piccolo_program_file_extension() {

@@ -5,12 +5,13 @@
 
 #include <optional>
 
+#include "command/command_extension.hpp"
 #include "compose_request.hpp"
 #include "run/world_extension.hpp"
 
 namespace piccolo::programs {
 
-class FileExtension : public sim::WorldExtension {
+class FileExtension : public sim::WorldExtension, public sim::CommandExtension {
  public:
   // In sections.cpp:
   std::span<const sim::ScenarioKey> keys() const override;
@@ -20,6 +21,7 @@ class FileExtension : public sim::WorldExtension {
                       sim::Reading& reading) const override;
   void write(const sim::Scenario& scenario, sim::TomlWriter& out) const override;
 
+  const sim::CommandExtension* commands() const override { return this; }
   // In program_flags.cpp:
   void add_commands(args::Command& app, int& exit_code, const std::string& called) const override;
   void add_flags(args::Command& command, sim::ExtensionFlags& flags) const override;
@@ -39,8 +41,7 @@ class FileExtension : public sim::WorldExtension {
   }
 
   sim::RunPolicy policy() const override;
-  bool waits_until_ready(const sim::Scenario& scenario) const override;
-  bool is_trusted(const sim::Scenario& scenario, std::string_view node) const override;
+  void fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const override;
 };
 
 }  // namespace piccolo::programs

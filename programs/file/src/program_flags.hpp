@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "command/command_extension.hpp"
 #include "piccolo/sim/detail/args.hpp"
-#include "run/world_extension.hpp"
 
 namespace piccolo::programs {
 

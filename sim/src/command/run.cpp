@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "command/command_extension.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/generate/generate_option.hpp"
@@ -20,7 +21,6 @@
 #include "results/shell_word.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/frameworks/test_framework.hpp"
-#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -96,7 +96,7 @@ int run_program(int argc, char** argv, const Application& program) {
   add_list_command(app, exit_code, program);
   add_scenario_command(app, exit_code, program);
   add_merge_command(app, exit_code);
-  for (const WorldExtension* const each : extensions_of(program.worlds))
+  for (const CommandExtension* const each : commands_of(program.worlds))
     each->add_commands(app, exit_code, called);
   piccolo::detail::describe_commands(app.cli11(), call_of(path.filename(), program),
                                      simulator_help);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "command/campaign_identity.hpp"
+#include "command/command_extension.hpp"
 #include "command/command_line.hpp"
 #include "command/commands.hpp"
 #include "command/failure_path.hpp"
@@ -25,7 +26,6 @@
 #include "results/campaign_log.hpp"
 #include "results/verdict.hpp"
 #include "results/whole_file.hpp"
-#include "run/world_extension.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::sim {
@@ -238,12 +238,12 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
     };
     CampaignResult& result = report.result = run_seeds(*chosen.world, chosen.scenario, options);
     if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
-      extension_of(*chosen.world)
+      commands_of(*chosen.world)
           .test_checks(*chosen.world, chosen.scenario, options, result.totals);
     if (result.failed > 0 && result.failed == result.totals.runs && !wrong_setup &&
         result.end != CampaignEnd::interrupted)
       report.head.warnings +=
-          extension_of(*chosen.world).explain_failures(*chosen.world, chosen.scenario, options);
+          commands_of(*chosen.world).explain_failures(*chosen.world, chosen.scenario, options);
     add_paths(flags, chosen, interruption, result);
     if (is_merged) inputs.merge(observed_inputs(chosen, options, result));
   }

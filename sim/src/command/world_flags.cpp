@@ -208,7 +208,7 @@ void add_world_choice_flags(args::Command& command, WorldFlags& flags,
         ->type_name("NAME")
         ->default_str(worlds.front().name);
   }
-  for (const WorldExtension* const each : extensions_of(worlds))
+  for (const CommandExtension* const each : commands_of(worlds))
     each->add_flags(command, flags.of_extensions);
 }
 
@@ -263,7 +263,7 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
 ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescription> worlds,
                         const std::string& prefix) {
   const WorldDescription& named = world_named(flags.world, worlds);
-  if (auto bundle = extension_of(named).open_bundle(flags, worlds))
+  if (auto bundle = commands_of(named).open_bundle(flags, worlds))
     return {.world = bundle->world,
             .scenario = std::move(bundle->scenario),
             .flags = {},
@@ -284,7 +284,7 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   ChosenWorld chosen = flags.scenario ? load_chosen(flags, worlds, scenario_prefix)
                                       : ChosenWorld{&named, Scenario(named), {}};
   chosen.of_extensions = flags.of_extensions;
-  extension_of(*chosen.world).apply_flags(flags, chosen);
+  commands_of(*chosen.world).apply_flags(flags, chosen);
   apply_config_flag(flags, chosen);
   chosen.warnings += warnings_about_inputs(chosen);
   protect_inputs(chosen);

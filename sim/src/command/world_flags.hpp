@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "command/command_extension.hpp"
 #include "piccolo/core/logger.hpp"
 #include "piccolo/sim/detail/args.hpp"
 #include "piccolo/sim/scenario.hpp"

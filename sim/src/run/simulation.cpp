@@ -142,8 +142,7 @@ void Simulation::progress(std::function<std::uint64_t()> count) {
   PICCOLO_ASSERT(count != nullptr, "progress needs a function that returns its count");
   PICCOLO_ASSERT(!impl_.depth.has_measure(), "a world has only one measure of progress");
   count = caught(impl_, "the function of `progress`", std::move(count));
-  // Existing programs need not report their operations.
-  if (!impl_.policy.has_opaque_programs) {
+  if (impl_.policy.requires_progress) {
     require_in_some_run(
         "the system never made progress; `replay` shows why, or check `Simulation::progress`",
         [count] { return count() > 0; });

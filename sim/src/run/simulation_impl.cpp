@@ -9,7 +9,6 @@
 #include "faults/fault_targets.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
-#include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -91,7 +90,7 @@ std::optional<std::string> Simulation::Impl::build() {
   world();
   if (&piccolo_check_executables != nullptr) piccolo_check_executables(face, nodes);
   for (std::size_t node = 0; node < nodes; ++node) {
-    if (extension_of(description).is_trusted(scenario, the_world->process_name(processes[node])))
+    if (std::ranges::count(policy.trusted_nodes, the_world->process_name(processes[node])) > 0)
       cast.trusted.push_back(processes[node]);
   }
   trap.on_first = [this] { fail_assertion(); };
@@ -150,7 +149,7 @@ FaultScene Simulation::Impl::scene() const {
   const std::uint32_t most = scenario.profile.hosts_max;
   if (most == FaultProfile::minority && !hosts.empty()) scene.hosts_max = (hosts.size() - 1) / 2;
   if (most > 0 && most < hosts.size()) scene.hosts_max = most;
-  scene.runs_programs = policy.has_opaque_programs;
+  scene.runs_programs = policy.shares_client_probes;
   return scene;
 }
 
@@ -181,16 +180,13 @@ bool Simulation::Impl::faults_wait() const {
          !Random(seed).stream("faults from the start").chance(1, 8);
 }
 
-// The clients of existing programs may never report an operation, so other signs count as well.
 bool Simulation::Impl::is_working() const {
   if (depth.progress() > progress_of_setup) return true;
-  if (depth.has_measure() && !policy.has_opaque_programs) return false;
-  constexpr std::uint64_t replies_min = 10;  // the first ones are often handshakes or errors
-  if (policy.has_opaque_programs && processes.size() > nodes)
-    return has_client_succeeded_ || activity.replies_to_clients() >= replies_min;
-  return has_client_succeeded_ ||
-         (cast.roles.empty() ? extension_of(description).waits_until_ready(scenario)
-                             : has_holder());
+  const std::optional<std::uint64_t>& replies_min = policy.replies_until_working;
+  if (depth.has_measure() && !replies_min) return false;
+  if (has_client_succeeded_) return true;
+  if (replies_min && processes.size() > nodes) return activity.replies_to_clients() >= *replies_min;
+  return cast.roles.empty() ? policy.works_after_setup : has_holder();
 }
 
 bool Simulation::Impl::has_holder() const {
@@ -350,7 +346,7 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   stopping.erase(process);
   if (killed) return output.killed(process);
   if (the_world->now() == TimePoint() && phase != RunPhase::setup &&
-      !piccolo::detail::Preemptions::of(*the_world).is_stress_test) {
+      policy.warns_of_idle_programs) {
     warn(fmt::format("{} ended as soon as it started", the_world->process_name(process)), true);
   }
   if (const std::size_t open = the_world->open_sockets(process); open > 0) {
@@ -373,7 +369,7 @@ void Simulation::Impl::reached(ProcessId process, std::string_view name) {
 
 void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
   depth.fault_began();
-  if (policy.has_opaque_programs || output.has_programs())
+  if (policy.keeps_fault_history || output.has_programs())
     begun_faults_.began(fault, the_world->now(), until);
   if (fault.kind == FaultKind::pause)
     pauses.push_back({fault.subjects.front(), the_world->now(), until});
@@ -402,7 +398,7 @@ void Simulation::Impl::program_printed(ProcessId process, std::string_view line)
   if (process < nodes && !output.is_client(process) && phase < RunPhase::shutdown)
     error_lines_.printed(the_world->process_name(process), line);
   if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
-  if (&piccolo_check_executables != nullptr || policy.has_opaque_programs || process < nodes)
+  if (&piccolo_check_executables != nullptr || !policy.rejects_unread_checks || process < nodes)
     return;
   for (const std::string_view check :
        {"@fail ", "@acked ", "@rises ", "@enter ", "@call ", "@once ", "@same ", "@begin "}) {

@@ -26,8 +26,8 @@
 #include "run/run_depth.hpp"
 #include "run/run_evidence.hpp"
 #include "run/run_phase.hpp"
+#include "run/run_policy.hpp"
 #include "run/run_verdict.hpp"
-#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 
@@ -67,9 +67,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool is_working() const;
 
   // Whether it is the world of `piccolo run`, which has no C++ code of the user.
-  bool is_own_world() const noexcept {
-    return description.extension != nullptr && policy.has_opaque_programs;
-  }
+  bool is_own_world() const noexcept { return !policy.guards_user_code; }
 
   World& world();
   void fail(std::string_view invariant, std::string detail, bool liveness);
@@ -187,8 +185,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   AssertionTrap trap;      // first, so that it outlives all mocks
   Simulation face{*this};  // the interface for `build` and the code of the world
   const WorldDescription& description;
-  const RunPolicy policy = extension_of(description).policy();
   Scenario scenario;  // `settled`: with parameters and duration
+  const RunPolicy policy = policy_of(description, scenario);
   const std::uint64_t seed;
   RunObserver* const watcher;
   const Random random;

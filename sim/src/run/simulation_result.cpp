@@ -52,7 +52,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
          1, false});
   }
   const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
-  if (!used_network_ && !used_storage_ && !preemptions.is_stress_test)
+  if (!used_network_ && !used_storage_ && policy.warns_of_idle_programs)
     totals.warnings.push_back({"no program sent a packet", 1, true});
   result.program_files = output.files();
   verdict.add_to(result, *the_world);

@@ -7,9 +7,9 @@
 #include "piccolo/config/old_keys.hpp"
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/config/printable.hpp"
-#include "run/world_extension.hpp"
 #include "scenario/disk_keys.hpp"
 #include "scenario/fault_keys.hpp"
+#include "scenario/file_format.hpp"
 #include "scenario/link_keys.hpp"
 #include "scenario/repro_keys.hpp"
 #include "scenario/words.hpp"
@@ -251,8 +251,7 @@ std::vector<KnownKey> known_keys(const WorldDescription* world) {
   if (world == nullptr) return known;
   if (world->read_config == nullptr)
     std::erase_if(known, [](const KnownKey& key) { return key.name == "config"; });
-  for (const ScenarioKey& key : extension_of(*world).keys())
-    known.push_back({key.section, key.name});
+  for (const ScenarioKey& key : format_of(*world).keys()) known.push_back({key.section, key.name});
   for (const Parameter& parameter : world->parameters) {
     known.push_back({"parameters", parameter.name});
   }
@@ -278,19 +277,19 @@ void read_entry(const TomlValue& entry, const TomlValue& root, const WorldDescri
   }
   if (entry.key == "repro") return read_repro(entry, scenario, reading);
   if (entry.key == "disk") return read_disk(entry, scenario, reading);
-  if (world != nullptr && extension_of(*world).read_entry(entry, scenario, reading)) return;
+  if (world != nullptr && format_of(*world).read_entry(entry, scenario, reading)) return;
   if (read_key(entry, top_keys(), scenario, reading.problems)) return;
   FaultTarget into{scenario, reading};
   if (read_key(entry, std::span(&broken_key, 1), into, reading.problems)) return;
   const bool has_programs = root.find("node") != nullptr || root.find("client") != nullptr;
   if (has_programs && world == nullptr) return;
-  if (has_programs && extension_of(*world).keys().empty())
+  if (has_programs && format_of(*world).keys().empty())
     return report_foreign_file(entry, *world, reading.problems);
   std::vector<std::string_view> names;
   if (!entry.is_section()) names = names_of(top_keys());
   if (!entry.is_section()) names.push_back(broken_key.name);
   if (!entry.is_section() && world != nullptr) {
-    for (const ScenarioKey& key : extension_of(*world).keys()) {
+    for (const ScenarioKey& key : format_of(*world).keys()) {
       if (key.section.empty()) names.emplace_back(key.name);
     }
   }
@@ -335,7 +334,7 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   Scenario scenario(world != nullptr ? *world : worlds.front());
   scenario.name = name_of(source_name);
   read_root(*root, world, scenario, reading);
-  if (world != nullptr) extension_of(*world).finish_reading(*root, source_name, scenario, reading);
+  if (world != nullptr) format_of(*world).finish_reading(*root, source_name, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));
   return LoadedScenario{world, std::move(scenario)};
 }
@@ -347,7 +346,7 @@ std::vector<ScenarioKey> scenario_keys() {
   };
   add(top_keys());
   keys.push_back(broken_key.for_help());
-  std::ranges::copy(linked_extension().keys(), std::back_inserter(keys));
+  std::ranges::copy(linked_format().keys(), std::back_inserter(keys));
   add(link_keys());
   add(link_end_keys());
   add(disk_keys());

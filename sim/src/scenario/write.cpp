@@ -7,9 +7,9 @@
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
-#include "run/world_extension.hpp"
 #include "scenario/aim_keys.hpp"
 #include "scenario/fault_keys.hpp"
+#include "scenario/file_format.hpp"
 #include "scenario/link_keys.hpp"
 #include "scenario/toml_writer.hpp"
 #include "scenario/words.hpp"
@@ -199,7 +199,7 @@ void write_drawn(TomlWriter& out, const Scenario& scenario) {
 std::string to_toml(const Scenario& scenario, std::string_view world) {
   TomlWriter out;
   write_top(out, scenario, world);
-  linked_extension().write(scenario, out);
+  linked_format().write(scenario, out);
   if (scenario.config.empty()) write_parameters(out, scenario.parameters);
   write_links(out, scenario);
   if (scenario.disk) write_disk(out, *scenario.disk);

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "faults/fault_targets.hpp"
 #include "faults/rules.hpp"
-#include "run/simulation_impl.hpp"
+#include "piccolo/core/random.hpp"
 
 namespace piccolo::sim {
 
@@ -25,23 +24,6 @@ Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t
   const bool is_short = drawn && random.stream("duration").chance(3, 4);
   scenario.duration = is_short ? world.duration / 2 : world.duration;
   return scenario;
-}
-
-std::optional<std::string> complaint_about(const WorldDescription& world,
-                                           const Scenario& scenario) {
-  constexpr std::uint64_t any_seed = 1;
-  const std::uint64_t seed = scenario.repro ? scenario.repro->seed : any_seed;
-  if (auto complaint = Simulation::Impl(world, scenario, seed, nullptr).build()) return complaint;
-  if (scenario.listed || scenario.profile == FaultProfile()) return std::nullopt;
-  // With the default sizes and names of the world. In a seed that lacks a target, nothing hits it.
-  Scenario named = scenario;
-  named.listed.emplace();
-  Simulation::Impl simulation(world, named, seed, nullptr);
-  if (simulation.build() || simulation.has_build_thrown) return std::nullopt;
-  std::string complaint =
-      complaint_about_aims(scenario.profile, enabled_faults(scenario), simulation.scene());
-  if (complaint.empty()) return std::nullopt;
-  return complaint;
 }
 
 namespace {

@@ -1,0 +1,60 @@
+#pragma once
+
+// How `sim` treats the runs of a kind of world. The defaults are those of a world written in C++.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace piccolo::sim {
+
+struct Scenario;
+struct WorldDescription;
+
+struct RunPolicy {
+  // A run takes long, so shrinking makes few of them.
+  bool has_costly_runs = false;
+  // No check depends on another one, so a run can continue after a known failure.
+  bool has_independent_checks = false;
+  // The programs do not know the simulator. Only shrinking and the verdict of a repro file ask.
+  bool has_opaque_programs = false;
+
+  // ---- faults ----
+
+  // If set, the system also works without reported progress: once a client has succeeded, or the
+  // clients have got so many replies.
+  std::optional<std::uint64_t> replies_until_working = {};
+  // The probes of clients also trigger faults on nodes.
+  bool shares_client_probes = false;
+  // Records faults for the text of a failure even before any executable has started.
+  bool keeps_fault_history = false;
+
+  // ---- verdicts and reports ----
+
+  // A campaign does not pass if the count of `Simulation::progress` stays 0.
+  bool requires_progress = true;
+  // Summaries list the checks of `Simulation::at_end`.
+  bool lists_end_checks = true;
+  // Rejects a run in which a client prints a check that nothing reads.
+  bool rejects_unread_checks = true;
+  // Watches for real system calls, and turns exceptions into failures. Otherwise an exception is a
+  // bug of Piccolo.
+  bool guards_user_code = true;
+  bool debugger_hides_simulator = false;
+
+  // ---- these depend on the scenario ----
+
+  // The system works when its setup ends, unless it has roles or clients that say otherwise.
+  bool works_after_setup = false;
+  // Warns of a program that ends at once, and of a run without packets and files.
+  bool warns_of_idle_programs = true;
+  // The names of the nodes that are spared the faults that can lose their data.
+  std::vector<std::string> trusted_nodes = {};
+};
+
+// What depends on the scenario has its default.
+RunPolicy policy_of(const WorldDescription& world);
+RunPolicy policy_of(const WorldDescription& world, const Scenario& scenario);
+
+}  // namespace piccolo::sim
