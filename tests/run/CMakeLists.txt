@@ -40,12 +40,14 @@ target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src 
 
 # ./dev fuzz
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
-  set(parsers programs/src/checks/assertion_line programs/src/checks/check_line programs/src/checks/fail_line posix/src/files/line_buffer
-    posix/src/process/accounts posix/src/fs/credentials)
+  set(parsers posix/src/files/line_buffer posix/src/process/accounts posix/src/fs/credentials)
   list(TRANSFORM parsers REPLACE ".+" "${PROJECT_SOURCE_DIR}/\\0.cpp")
-  add_executable(lines_fuzzer EXCLUDE_FROM_ALL lines_fuzzer.cpp ${parsers})
+  # The table of checks refers to all their classes. `Checks` would also need the kernel.
+  file(GLOB checks CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/programs/src/checks/*.cpp)
+  list(FILTER checks EXCLUDE REGEX "checks\\.cpp$")
+  add_executable(lines_fuzzer EXCLUDE_FROM_ALL lines_fuzzer.cpp ${parsers} ${checks})
   target_include_directories(lines_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/posix/src)
-  target_link_libraries(lines_fuzzer PRIVATE piccolo_options piccolo::config piccolo::net_sim nlohmann_json::nlohmann_json)
+  target_link_libraries(lines_fuzzer PRIVATE piccolo_options piccolo::sim nlohmann_json::nlohmann_json)
 
   set(compose ${PROJECT_SOURCE_DIR}/programs/compose)
   file(GLOB sources CONFIGURE_DEPENDS ${compose}/src/*.cpp)

@@ -13,6 +13,7 @@
 #include "checks/judge.hpp"
 #include "checks/linearize.hpp"
 #include "checks/ordinary_lines.hpp"
+#include "checks/rising_numbers.hpp"
 #include "checks/transaction_line.hpp"
 #include "files/line_buffer.hpp"
 #include "piccolo/config/printable.hpp"

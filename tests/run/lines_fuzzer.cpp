@@ -8,6 +8,7 @@
 #include "checks/assertion_line.hpp"
 #include "checks/check_line.hpp"
 #include "checks/fail_line.hpp"
+#include "checks/rising_numbers.hpp"
 #include "files/line_buffer.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
@@ -32,7 +33,7 @@ void parse_as_check(std::string_view line) {
   if (!check) return expect_printable(check.error());
   const std::string& name = check->fields.at(0);
   PICCOLO_ASSERT(!name.empty() && name.size() <= check_name_bytes_max, "not a name");
-  if (check->kind != CheckLine::Kind::rises) return;
+  if (check->row->keyword != "@rises") return;
   const std::string& number = check->fields.at(1);
   PICCOLO_ASSERT(compare_numbers(number, number) == 0, "a number differs from itself");
 }

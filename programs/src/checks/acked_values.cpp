@@ -9,11 +9,13 @@
 
 #include "fail_line.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/scenario.hpp"
 
 namespace piccolo::programs {
 
-void AckedValues::acked(const LineOrigin& origin, const std::string& name,
-                        const std::string& value) {
+void AckedValues::acked(const LineOrigin& origin, CheckFields fields) {
+  const std::string& name = fields[0];
+  const std::string& value = fields[1];
   judge_.count_name(name);
   Set& set = sets_[name];
   const bool is_first = set.values.empty();
@@ -39,7 +41,7 @@ void AckedValues::acked(const LineOrigin& origin, const std::string& name,
   }
 }
 
-void AckedValues::begin_attempt() noexcept {
+void AckedValues::begin_attempt() {
   ++attempt_;
   duplicates_ = unacknowledged_ = 0;
   values_before_attempt_ = values_;
@@ -49,7 +51,8 @@ void AckedValues::begin_attempt() noexcept {
   }
 }
 
-void AckedValues::has(const std::string& name, std::span<const std::string> values) {
+void AckedValues::has(const LineOrigin& /*origin*/, CheckFields fields) {
+  const std::string& name = fields[0];
   judge_.count_name(name);
   Set& set = sets_[name];
   if (std::exchange(set.listed_by, attempt_) == 0) {
@@ -58,7 +61,7 @@ void AckedValues::has(const std::string& name, std::span<const std::string> valu
                     one_line(name)),
         [&set] { return !set.values.empty(); });
   }
-  for (const std::string& value : values) {
+  for (const std::string& value : fields.subspan(1)) {
     const auto found = set.values.find(value);
     if (found == set.values.end()) {
       ++unacknowledged_;
@@ -103,7 +106,7 @@ void AckedValues::attempt_succeeded(ProcessId reader) {
                               [this] { return unacknowledged_; });
   }
   for (auto& [name, set] : sets_) count_checked(name, set);
-  for (const CheckFailure& each : losses(reader))
+  for (const CheckFailure& each : failures_of_attempt(reader))
     judge_.fail(each.name, each.detail, each.cause_at, each.value);
 }
 
@@ -119,7 +122,9 @@ void AckedValues::count_checked(const std::string& name, Set& set) const {
   judge_.simulation.evaluated("@acked " + one_line(name), due, during_faults);
 }
 
-std::vector<CheckFailure> AckedValues::losses(ProcessId reader) const {
+bool AckedValues::may_converge() const { return judge_.simulation.scenario().programs.has_waits; }
+
+std::vector<CheckFailure> AckedValues::failures_of_attempt(ProcessId reader) const {
   std::vector<CheckFailure> failures;
   for (const auto& [name, set] : sets_) {
     if (auto failure = loss(judge_.who(reader), name, set)) failures.push_back(std::move(*failure));

@@ -6,30 +6,31 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
-#include "judge.hpp"
+#include "check.hpp"
 
 namespace piccolo::programs {
 
-class AckedValues {
+class AckedValues final : public Check {
  public:
   explicit AckedValues(Judge& judge) noexcept : judge_(judge) {}
 
-  void acked(const LineOrigin& origin, const std::string& name, const std::string& value);
-  void begin_attempt() noexcept;
-  void has(const std::string& name, std::span<const std::string> values);
+  void acked(const LineOrigin& origin, CheckFields fields);
+  void has(const LineOrigin& origin, CheckFields fields);
   // A line of `final` that is no check.
   void printed(std::string_view line);
   // The longest word of the text that is an acknowledged value; empty if there is none.
   std::string value_in(std::string_view text) const;
-  // One for each name of which this attempt of `reader` lacks a value.
-  std::vector<CheckFailure> losses(ProcessId reader) const;
-  void attempt_succeeded(ProcessId reader);
+
+  void begin_attempt() override;
+  // One for each name of which this attempt lacks a value.
+  std::vector<CheckFailure> failures_of_attempt(ProcessId reader) const override;
+  bool may_converge() const override;
+  void attempt_succeeded(ProcessId reader) override;
 
  private:
   struct Value {

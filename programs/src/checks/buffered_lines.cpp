@@ -29,25 +29,20 @@ std::vector<std::string> check_texts_in(std::string_view lines) {
 bool has_check_line(std::string_view lines) {
   for (const std::string& text : check_texts_in(lines)) {
     const auto line = parse_check_line(text);
-    if (line ? line->kind != CheckLine::Kind::reached : parse_fail_line(text).has_value())
-      return true;
+    if (line ? line->row->warns_if_lost : parse_fail_line(text).has_value()) return true;
   }
   return false;
 }
 
 bool has_delayed_check(std::string_view lines) {
-  using enum CheckLine::Kind;
   const bool is_full_buffer = !lines.ends_with('\n');
-  std::set<std::pair<CheckLine::Kind, std::string>> seen;
+  std::set<std::pair<std::string_view, std::string>> seen;  // keywords, with the NAME or ID
   for (const std::string& text : check_texts_in(lines)) {
     const auto line = parse_check_line(text);
-    if (!line || line->kind == has || line->kind == once || line->kind == same) continue;
-    const auto follows = [&](CheckLine::Kind earlier, CheckLine::Kind later) {
-      return line->kind == later && seen.contains({earlier, line->fields.front()});
-    };
-    if (is_full_buffer || follows(call, returned) || follows(enter, leave) || follows(rises, rises))
+    if (!line || !line->row->warns_if_buffered) continue;
+    if (is_full_buffer || seen.contains({line->row->is_due_after, line->fields.front()}))
       return true;
-    seen.emplace(line->kind, line->fields.front());
+    seen.emplace(line->row->keyword, line->fields.front());
   }
   return false;
 }

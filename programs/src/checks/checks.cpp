@@ -1,11 +1,11 @@
 #include "checks.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <optional>
-#include <span>
 #include <utility>
 
 #include "assertion_line.hpp"
@@ -13,8 +13,8 @@
 #include "fail_line.hpp"
 #include "ordinary_lines.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/core/assert.hpp"
 #include "piccolo/posix/check_files.hpp"
-#include "piccolo/sim/scenario.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -29,9 +29,45 @@ void refuse_sdk_banner(std::string_view text) {
       "run that command with `env -u ANTITHESIS_SDK_LOCAL_OUTPUT`");
 }
 
+// "`@acked`, `@rises` or `@enter`"
+std::string keywords_of_progress() {
+  std::vector<std::string_view> words;
+  for (const CheckRow& row : check_rows()) {
+    if (row.requires_progress && row.shows == CheckRow::Shows::progress)
+      words.push_back(row.keyword);
+  }
+  return fmt::format("`{}` or `{}`", fmt::join(words.begin(), words.end() - 1, "`, `"),
+                     words.back());
+}
+
 }  // namespace
 
-Checks::Checks(sim::Simulation& simulation, Mode mode) : simulation_(simulation), mode_(mode) {
+std::vector<Checks::Instance> Checks::create_checks(Judge& judge) {
+  std::vector<Instance> checks;
+  for (const CheckRow& row : check_rows()) {
+    const auto is_same = [&row](const Instance& each) { return each.create == row.handler.create; };
+    if (std::ranges::none_of(checks, is_same))
+      checks.push_back({row.handler.create, row.handler.create(judge)});
+  }
+  return checks;
+}
+
+template <class Class>
+Class& Checks::instance_of() const {
+  Class* found = nullptr;
+  for (const Instance& each : checks_) {
+    if (found == nullptr) found = dynamic_cast<Class*>(each.check.get());
+  }
+  PICCOLO_ASSERT(found != nullptr, "no row of the table has this class");
+  return *found;
+}
+
+Checks::Checks(sim::Simulation& simulation, Mode mode)
+    : simulation_(simulation),
+      mode_(mode),
+      acked_(instance_of<AckedValues>()),
+      calls_(instance_of<CallHistories>()),
+      requests_(instance_of<OpenRequests>()) {
   simulation_.world().add_observer(*this);
   newest_checks = this;
 }
@@ -54,8 +90,8 @@ void Checks::prepare(posix::Executable& program) {
 }
 
 void Checks::add(ProcessId process, Source source) {
-  printers_.try_emplace(process, Printer{source});
-  if (mode_ == Mode::programs && source == Source::client && !std::exchange(has_clients_, true))
+  if (!printers_.try_emplace(process, Printer{source}).second || source != Source::client) return;
+  if (++judge_.clients == 1 && mode_ == Mode::programs)
     simulation_.progress([this] { return acknowledged_; });
 }
 
@@ -64,28 +100,26 @@ void Checks::program_started(ProcessId process) {
   if (found == printers_.end()) return;
   found->second = {.source = found->second.source};
   if (found->second.source != Source::final) return;
-  acked_.begin_attempt();
-  unique_.begin_attempt();
-  equal_.begin_attempt();
+  for (const Instance& each : checks_) each.check->begin_attempt();
 }
 
 void Checks::finish_attempt(ProcessId final) {
-  const std::vector<CheckFailure> differences = equal_.differences();
-  if (!differences.empty() || simulation_.scenario().programs.has_waits)
-    postponed_ = acked_.losses(final);
-  postponed_.insert(postponed_.end(), differences.begin(), differences.end());
+  bool may_converge = false;
+  for (const Instance& each : checks_) {
+    const std::vector<CheckFailure> failures = each.check->failures_of_attempt(final);
+    may_converge |= !failures.empty() && each.check->may_converge();
+    postponed_.insert(postponed_.end(), failures.begin(), failures.end());
+  }
+  if (!may_converge) postponed_.clear();
   if (must_repeat_final()) {
     return simulation_.note(fmt::format("`{}` does not hold yet; {} will run again",
                                         one_line(postponed_.front().name), judge_.who(final)));
   }
-  acked_.attempt_succeeded(final);
-  unique_.attempt_succeeded();
-  equal_.attempt_succeeded();
+  for (const Instance& each : checks_) each.check->attempt_succeeded(final);
 }
 
 void Checks::recovery_timed_out() {
-  calls_.check();
-  transactions_.check();
+  for (const Instance& each : checks_) each.check->recovery_timed_out();
   for (const CheckFailure& each : std::exchange(postponed_, {}))
     judge_.fail(each.name, each.detail + "\nfinal was repeated until the recovery timed out",
                 each.cause_at, each.value);
@@ -132,12 +166,11 @@ void Checks::count_output(ProcessId process, const ProgramLine& line) {
                   judge_.who(process), output.lines > lines_max ? "3,000,000 lines" : "256 MiB"));
 }
 
-// SIGTERM can end the process that holds a lock, or make it release the lock without a word.
 void Checks::process_asked_to_stop(ProcessId process) {
   const auto found = printers_.find(process);
   if (found == printers_.end()) return;
   found->second.is_stopping = true;
-  holders_.leave_all(process);
+  for (const Instance& each : checks_) each.check->asked_to_stop(process);
 }
 
 // Only a success shows that a line without a newline is complete, and not `12` of `123`.
@@ -160,10 +193,7 @@ void Checks::process_ended(ProcessId process, bool /*killed*/) {
 
 void Checks::end(ProcessId process, Printer& printer) {
   printer.unfinished.clear();
-  holders_.leave_all(process);
-  calls_.forget_ids(process);
-  transactions_.forget_ids(process);
-  requests_.forget(process);
+  for (const Instance& each : checks_) each.check->program_ended(process);
 }
 
 void Checks::take_assertion(ProcessId process, const ProgramLine& line) {
@@ -218,7 +248,7 @@ std::optional<std::string> Checks::check_in(ProcessId process, const ProgramLine
   }
   Output& output = outputs_[process];
   const bool is_indented = without_colours(line.text).find_first_of(" \t") == 0;
-  const LineIntent intent = intent_of(*text, {is_indented, output.has_called});
+  const LineIntent intent = intent_of(*text, {is_indented, calls_.has_called(process)});
   if (intent == LineIntent::check) return text;
   if (intent == LineIntent::unclear && !std::exchange(output.has_unclear_line, true)) {
     simulation_.warn(fmt::format("{} printed {}, which is not a check and is ignored",
@@ -254,99 +284,44 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
 }
 
 void Checks::take_check(ProcessId process, const Printer& printer, std::string_view text) {
-  const LineOrigin origin = origin_of(process);
+  LineOrigin origin = origin_of(process);
+  origin.is_final = printer.source == Source::final;
+  origin.is_stopping = printer.is_stopping;
   try {
-    if (!text.starts_with("@has")) refuse_sdk_banner(text);
+    const CheckRow* const row = find_check_row(text);
+    if (row == nullptr || !row->lists_final_state) refuse_sdk_banner(text);
     const auto line = parse_check_line(text);
     if (!line) throw BadLine(line.error());
-    apply(origin, printer, *line);
-    note_progress(origin, printer.source, line->kind);
+    apply(origin, *line);
+    note_progress(origin, printer.source, *line->row);
   } catch (const BadLine& error) {
     reject(process, "printed", text, error.what());
   }
 }
 
-void Checks::apply(const LineOrigin& origin, const Printer& printer, const CheckLine& line) {
-  const std::string& name = line.fields.front();
-  switch (line.kind) {
-    case CheckLine::Kind::acked:
-      return acked_.acked(origin, name, line.fields[1]);
-    case CheckLine::Kind::has:
-      if (printer.source != Source::final) {
-        throw BadLine(fmt::format(
-            "only `final` can report the final state; {}",
-            mode_ == Mode::programs ? "print `@has` there" : "add it with `programs::add_final`"));
-      }
-      return acked_.has(name, std::span(line.fields).subspan(1));
-    case CheckLine::Kind::rises:
-      return numbers_.rises(origin, name, line.fields[1]);
-    case CheckLine::Kind::enter:
-      return enter(origin, printer, name);
-    case CheckLine::Kind::leave:
-      return holders_.leave(origin.process, name);
-    case CheckLine::Kind::call:
-    case CheckLine::Kind::returned:
-    case CheckLine::Kind::failed:
-      return apply_call(origin, line);
-    case CheckLine::Kind::once:
-      if (printer.source == Source::final)
-        return unique_.once_in_attempt(origin, name, std::span(line.fields).subspan(1));
-      return unique_.once(origin, name, std::span(line.fields).subspan(1));
-    case CheckLine::Kind::same:
-      if (printer.source == Source::final)
-        return equal_.same_in_attempt(origin, name, line.fields[1]);
-      return equal_.same(origin, name, line.fields[1]);
-    case CheckLine::Kind::begin:
-      return requests_.begin(origin, name, line.fields[1]);
-    case CheckLine::Kind::end:
-      return requests_.end(origin, name, line.fields[1]);
-    case CheckLine::Kind::reached:
-      judge_.count_name(name);
-      return simulation_.world().reached(origin.process, one_line(name));
+void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
+  const CheckRow& row = *line.row;
+  if (row.lists_final_state && !origin.is_final) {
+    throw BadLine("only `final` can report the final state; " +
+                  (mode_ == Mode::programs ? fmt::format("print `{}` there", row.keyword)
+                                           : "add it with `programs::add_final`"));
   }
+  const auto instance = std::ranges::find(checks_, row.handler.create, &Instance::create);
+  row.handler.take(*instance->check, origin, line.fields);
 }
 
-// Calls of registers and transactions share the IDs of a program.
-void Checks::apply_call(const LineOrigin& origin, const CheckLine& line) {
-  const std::string& id = line.fields.front();
-  if (line.kind == CheckLine::Kind::call) {
-    outputs_[origin.process].has_called = true;
-    calls_.forget_id(origin.process, id);
-    transactions_.forget_id(origin.process, id);
-    if (line.fields[1] == "txn") return transactions_.call(origin, line.fields);
-    return calls_.call(origin, line.fields);
-  }
-  const bool is_transaction = transactions_.is_open(origin.process, id);
-  if (line.kind == CheckLine::Kind::failed)
-    return is_transaction ? transactions_.failed(origin, id) : calls_.failed(origin, id);
-  if (is_transaction) return transactions_.returned(origin, line.fields);
-  calls_.returned(origin, line.fields);
-}
-
-void Checks::enter(const LineOrigin& origin, const Printer& printer, const std::string& name) {
-  const auto is_client = [](const auto& each) { return each.second.source == Source::client; };
-  if (std::ranges::count_if(printers_, is_client) == 1)
-    simulation_.warn("there is only one client, so `@enter` cannot fail; set `count = 2`");
-  holders_.enter(origin, name);
-  if (printer.is_stopping) holders_.leave_all(origin.process);
-}
-
-void Checks::note_progress(const LineOrigin& origin, Source source, CheckLine::Kind kind) {
-  using enum CheckLine::Kind;
-  if (kind != call && kind != failed && kind != begin) reporters_.insert(origin.process);
-  if (kind == reached || kind == failed || kind == begin) return;
-  // Such a `final` can check the work of clients that print nothing.
-  if (source != Source::client && (kind == once || kind == same)) return;
-  const bool is_progress = kind != has && kind != leave && kind != call;
+void Checks::note_progress(const LineOrigin& origin, Source source, const CheckRow& row) {
+  using enum CheckRow::Shows;
+  if (row.shows != nothing) reporters_.insert(origin.process);
+  const bool is_progress =
+      row.shows == progress || (row.shows == progress_of_client && source == Source::client);
   has_progress_ |= is_progress && origin.phase == CheckPhase::faults;
   if (is_progress && origin.phase != CheckPhase::set_up) ++acknowledged_;
-  // These have their own requirements, and a client may print its digest only when it stops.
-  if (kind == once || kind == same || kind == end) return;
-  if (std::exchange(needs_progress_, true)) return;
-  judge_.require(
-      "nothing was acknowledged during the faults: no client printed `@acked`, `@rises`, `@enter` "
-      "or `@return` then; `replay` shows what the clients did",
-      [this] { return has_progress_; });
+  if (!row.requires_progress || std::exchange(needs_progress_, true)) return;
+  judge_.require(fmt::format("nothing was acknowledged during the faults: no client printed {} "
+                             "then; `replay` shows what the clients did",
+                             keywords_of_progress()),
+                 [this] { return has_progress_; });
 }
 
 void Checks::reject(ProcessId process, std::string_view verb, std::string_view line,

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,17 +15,12 @@
 
 #include "acked_values.hpp"
 #include "assertions.hpp"
-#include "calls.hpp"
+#include "call_histories.hpp"
 #include "check_line.hpp"
-#include "equal_values.hpp"
-#include "holders.hpp"
 #include "judge.hpp"
 #include "open_requests.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "rising_numbers.hpp"
-#include "transaction_calls.hpp"
-#include "unique_values.hpp"
 
 namespace piccolo::programs {
 
@@ -72,9 +68,16 @@ class Checks final : public Observer {
     std::size_t lines = 0;
     std::size_t bytes = 0;
     bool has_lost_checks = false;
-    bool has_called = false;
     bool has_unclear_line = false;
   };
+  struct Instance {
+    decltype(CheckRow::Handler::create) create = nullptr;
+    std::unique_ptr<Check> check;
+  };
+
+  static std::vector<Instance> create_checks(Judge& judge);
+  template <class Class>
+  Class& instance_of() const;
 
   void program_started(ProcessId process) override;
   void program_wrote(ProcessId process, const ProgramLine& line) override;
@@ -90,11 +93,9 @@ class Checks final : public Observer {
   std::optional<std::string> check_in(ProcessId process, const ProgramLine& line);
   void take_printed(ProcessId process, Printer& printer, const ProgramLine& line);
   void take_check(ProcessId process, const Printer& printer, std::string_view text);
-  void apply(const LineOrigin& origin, const Printer& printer, const CheckLine& line);
-  void apply_call(const LineOrigin& origin, const CheckLine& line);
+  void apply(const LineOrigin& origin, const CheckLine& line);
   void finish_attempt(ProcessId final);
-  void enter(const LineOrigin& origin, const Printer& printer, const std::string& name);
-  void note_progress(const LineOrigin& origin, Source source, CheckLine::Kind kind);
+  void note_progress(const LineOrigin& origin, Source source, const CheckRow& row);
   void end(ProcessId process, Printer& printer);
   void reject(ProcessId process, std::string_view verb, std::string_view line,
               std::string_view why);
@@ -102,14 +103,10 @@ class Checks final : public Observer {
   sim::Simulation& simulation_;
   const Mode mode_;
   Judge judge_{simulation_, mode_ == Mode::implicit};
-  AckedValues acked_{judge_};
-  RisingNumbers numbers_{judge_};
-  Holders holders_{judge_};
-  Calls calls_{judge_};
-  TransactionCalls transactions_{judge_};
-  UniqueValues unique_{judge_};
-  EqualValues equal_{judge_};
-  OpenRequests requests_{judge_};
+  const std::vector<Instance> checks_ = create_checks(judge_);  // in the order of the table
+  AckedValues& acked_;
+  CallHistories& calls_;
+  OpenRequests& requests_;
   Assertions assertions_{judge_};
   std::vector<CheckFailure> postponed_;  // of the last attempt of `final`
   std::map<ProcessId, Printer> printers_;
@@ -117,7 +114,6 @@ class Checks final : public Observer {
   std::set<ProcessId> reporters_;
   std::uint64_t acknowledged_ = 0;  // operations, after the set-up
   bool has_bad_line_ = false;
-  bool has_clients_ = false;
   bool needs_progress_ = false;
   bool has_progress_ = false;  // something was acknowledged during the faults
 };

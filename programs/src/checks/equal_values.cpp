@@ -27,9 +27,11 @@ std::string EqualValues::describe(const Value& one, const Value& other) const {
                      Judge::when(other.origin));
 }
 
-void EqualValues::same(const LineOrigin& origin, const std::string& name,
-                       const std::string& value) {
+void EqualValues::same(const LineOrigin& origin, CheckFields fields) {
+  const std::string& name = fields[0];
+  const std::string& value = fields[1];
   Name& state = named(name);
+  if (origin.is_final) return state.attempt.push_back({origin, value});
   judge_.evaluated("@same " + name, origin, state.first.has_value());
   if (!state.first) {
     judge_.count_stored(value.size());
@@ -41,16 +43,11 @@ void EqualValues::same(const LineOrigin& origin, const std::string& name,
     judge_.fail(name, describe(*state.first, {origin, value}), state.first->origin.at);
 }
 
-void EqualValues::same_in_attempt(const LineOrigin& origin, const std::string& name,
-                                  const std::string& value) {
-  named(name).attempt.push_back({origin, value});
-}
-
-void EqualValues::begin_attempt() noexcept {
+void EqualValues::begin_attempt() {
   for (auto& [name, state] : names_) state.attempt.clear();
 }
 
-std::vector<CheckFailure> EqualValues::differences() const {
+std::vector<CheckFailure> EqualValues::failures_of_attempt(ProcessId /*final*/) const {
   std::vector<CheckFailure> failures;
   for (const auto& [name, state] : names_) {
     if (state.attempt.empty()) continue;
@@ -62,7 +59,7 @@ std::vector<CheckFailure> EqualValues::differences() const {
   return failures;
 }
 
-void EqualValues::attempt_succeeded() {
+void EqualValues::attempt_succeeded(ProcessId /*final*/) {
   for (auto& [name, state] : names_) {
     bool has_earlier = state.first.has_value();
     for (const Value& value : state.attempt) {

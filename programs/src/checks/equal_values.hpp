@@ -8,21 +8,21 @@
 #include <string>
 #include <vector>
 
-#include "judge.hpp"
+#include "check.hpp"
 
 namespace piccolo::programs {
 
-class EqualValues {
+class EqualValues final : public Check {
  public:
   explicit EqualValues(Judge& judge) noexcept : judge_(judge) {}
 
-  void same(const LineOrigin& origin, const std::string& name, const std::string& value);
-  // The same for `final`, whose lines only count when its attempt succeeds.
-  void same_in_attempt(const LineOrigin& origin, const std::string& name, const std::string& value);
-  void begin_attempt() noexcept;
+  void same(const LineOrigin& origin, CheckFields fields);
+
+  void begin_attempt() override;
   // One for each name whose values differ in this attempt.
-  std::vector<CheckFailure> differences() const;
-  void attempt_succeeded();
+  std::vector<CheckFailure> failures_of_attempt(ProcessId final) const override;
+  bool may_converge() const override { return true; }
+  void attempt_succeeded(ProcessId final) override;
 
  private:
   struct Value {

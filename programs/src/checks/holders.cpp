@@ -8,9 +8,16 @@
 
 namespace piccolo::programs {
 
+void Holders::enter(const LineOrigin& origin, CheckFields fields) {
+  if (judge_.clients == 1)
+    judge_.simulation.warn("there is only one client, so `@enter` cannot fail; set `count = 2`");
+  hold(origin, fields[0]);
+  if (origin.is_stopping) leave_all(origin.process);
+}
+
 // If a program enters twice, the process that entered first may have died. So that is no failure,
 // and the first `@leave` ends its hold.
-void Holders::enter(const LineOrigin& origin, const std::string& name) {
+void Holders::hold(const LineOrigin& origin, const std::string& name) {
   judge_.count_name(name);
   const std::optional<LineOrigin> before = std::exchange(holders_[name], origin);
   std::set<ProcessId>& contenders = contenders_[name];
@@ -31,7 +38,9 @@ void Holders::enter(const LineOrigin& origin, const std::string& name) {
               before->at);
 }
 
-void Holders::leave(ProcessId process, const std::string& name) {
+void Holders::leave(const LineOrigin& origin, CheckFields fields) {
+  const ProcessId process = origin.process;
+  const std::string& name = fields[0];
   judge_.count_name(name);
   const auto found = holders_.find(name);
   if (found == holders_.end()) {

@@ -7,19 +7,25 @@
 #include <set>
 #include <string>
 
-#include "judge.hpp"
+#include "check.hpp"
 
 namespace piccolo::programs {
 
-class Holders {
+class Holders final : public Check {
  public:
   explicit Holders(Judge& judge) noexcept : judge_(judge) {}
 
-  void enter(const LineOrigin& origin, const std::string& name);
-  void leave(ProcessId process, const std::string& name);
-  void leave_all(ProcessId process) noexcept;
+  void enter(const LineOrigin& origin, CheckFields fields);
+  void leave(const LineOrigin& origin, CheckFields fields);
+
+  // SIGTERM can end the process that holds a lock, or make it release the lock without a word.
+  void asked_to_stop(ProcessId process) override { leave_all(process); }
+  void program_ended(ProcessId process) override { leave_all(process); }
 
  private:
+  void hold(const LineOrigin& origin, const std::string& name);
+  void leave_all(ProcessId process) noexcept;
+
   Judge& judge_;
   std::map<std::string, std::optional<LineOrigin>> holders_;  // all names that were ever entered
   std::map<std::string, std::set<ProcessId>> contenders_;     // who has entered each name

@@ -23,6 +23,8 @@ struct LineOrigin {
   ProcessId process = 0;
   TimePoint at;
   CheckPhase phase = CheckPhase::faults;
+  bool is_final = false;     // the process is `final`
+  bool is_stopping = false;  // it was asked to stop
 };
 
 // The user's mistake in a line: the cause and the fix. `Checks` adds the program and the line.
@@ -66,6 +68,7 @@ class Judge {
   static std::string shown(std::string_view field);   // in backquotes, and safe to print
 
   sim::Simulation& simulation;
+  std::size_t clients = 0;  // whose lines count
 
  private:
   bool only_warns_;

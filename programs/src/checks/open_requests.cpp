@@ -20,7 +20,9 @@ void OpenRequests::await_in_recovery() {
 }
 
 // A retry may begin an open request again.
-void OpenRequests::begin(const LineOrigin& origin, const std::string& name, const std::string& id) {
+void OpenRequests::begin(const LineOrigin& origin, CheckFields fields) {
+  const std::string& name = fields[0];
+  const std::string& id = fields[1];
   judge_.count_name(name);
   judge_.count_stored(id.size());
   const bool is_awaited = origin.phase != CheckPhase::recovery;
@@ -36,7 +38,9 @@ void OpenRequests::begin(const LineOrigin& origin, const std::string& name, cons
   if (is_new && is_awaited) ++awaited_;
 }
 
-void OpenRequests::end(const LineOrigin& origin, const std::string& name, const std::string& id) {
+void OpenRequests::end(const LineOrigin& origin, CheckFields fields) {
+  const std::string& name = fields[0];
+  const std::string& id = fields[1];
   judge_.count_name(name);
   const auto found = open_[origin.process].extract({name, id});
   if (found.empty()) {
@@ -51,7 +55,7 @@ void OpenRequests::end(const LineOrigin& origin, const std::string& name, const 
   remove(begun);
 }
 
-void OpenRequests::forget(ProcessId process) {
+void OpenRequests::program_ended(ProcessId process) {
   const auto found = open_.extract(process);
   if (found.empty()) return;
   for (const auto& [key, begun] : found.mapped()) remove(begun);

@@ -10,18 +10,18 @@
 #include <string>
 #include <utility>
 
-#include "judge.hpp"
+#include "check.hpp"
 
 namespace piccolo::programs {
 
-class OpenRequests {
+class OpenRequests final : public Check {
  public:
   explicit OpenRequests(Judge& judge) noexcept : judge_(judge) {}
 
-  void begin(const LineOrigin& origin, const std::string& name, const std::string& id);
-  void end(const LineOrigin& origin, const std::string& name, const std::string& id);
-  // The program has ended, and its requests with it.
-  void forget(ProcessId process);
+  void begin(const LineOrigin& origin, CheckFields fields);
+  void end(const LineOrigin& origin, CheckFields fields);
+  // Its requests end with it.
+  void program_ended(ProcessId process) override;
   // Whether the recovery must wait for a request.
   bool is_waiting() const noexcept { return awaited_ > 0; }
   // `action` is called when the last awaited request ends during the recovery.

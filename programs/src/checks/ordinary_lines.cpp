@@ -19,8 +19,6 @@ constexpr std::string_view other_spellings =
 // English words that are one edit away from a keyword.
 constexpr std::string_view similar_words =
     " @all @as @asked @backed @cell @center @hash @inter @mail @packed @raises @react @tail @was ";
-// Keywords that are also decorators or directives, or one edit away from them, as `@name` is.
-constexpr std::string_view ambiguous_keywords = " @begin @end @once @same ";
 // Of Javadoc, JSDoc, Doxygen, YARD, CSS and Elixir.
 constexpr std::string_view documentation_tags =
     " @alias @api @arg @author @brief @callback @charset @class @code @copyright @covers @date "
@@ -32,6 +30,11 @@ constexpr std::string_view documentation_tags =
 
 bool is_listed(std::string_view list, std::string_view word) {
   return word.size() < list.size() && list.contains(' ' + std::string(word) + ' ');
+}
+
+CheckRow::Ambiguity ambiguity_of(std::string_view word) noexcept {
+  const CheckRow* const row = find_check_row(word);
+  return row != nullptr ? row->ambiguity : CheckRow::Ambiguity::none;
 }
 
 bool has_digit(std::string_view text) noexcept {
@@ -61,7 +64,7 @@ std::vector<std::string_view> first_three_fields(std::string_view text) {
 bool resembles_keyword(std::string_view word) {
   return is_listed(other_spellings, word) ||
          std::ranges::any_of(check_keywords(), [word](std::string_view each) {
-           if (is_listed(ambiguous_keywords, each)) return false;
+           if (ambiguity_of(each) != CheckRow::Ambiguity::none) return false;
            return (word.size() > 3 && each.starts_with(word)) || edit_distance(word, each) <= 1;
          });
 }
@@ -85,9 +88,10 @@ LineIntent intent_of(std::string_view text, LineContext context) {
     return has_id || is_expected ? check : ordinary;
   }
   if (context.is_indented && fields.empty() && text != "@fail") return ordinary;
-  if (is_listed(ambiguous_keywords, word)) {
-    // An empty digest must not go unnoticed.
-    if (parse_check_line(text) || (word == "@same" && !fields.empty())) return check;
+  if (const auto ambiguity = ambiguity_of(word); ambiguity != CheckRow::Ambiguity::none) {
+    const bool has_enough =
+        ambiguity == CheckRow::Ambiguity::counts_with_a_field && !fields.empty();
+    if (has_enough || parse_check_line(text)) return check;
   } else if (std::ranges::count(check_keywords(), word) > 0) {
     return check;
   }

@@ -2,18 +2,25 @@
 
 // `@rises`: each number is greater than all that were printed before it, by any program.
 
+#include <compare>
 #include <map>
 #include <string>
+#include <string_view>
+#include <vector>
 
-#include "judge.hpp"
+#include "check_table.hpp"
 
 namespace piccolo::programs {
 
-class RisingNumbers {
+// Compares the numbers of two `@rises` lines. No digit is lost.
+std::strong_ordering compare_numbers(std::string_view one, std::string_view other) noexcept;
+
+class RisingNumbers final : public Check {
  public:
   explicit RisingNumbers(Judge& judge) noexcept : judge_(judge) {}
 
-  void rises(const LineOrigin& origin, const std::string& name, const std::string& number);
+  static std::string parse(std::vector<std::string>& fields, CheckForm form);
+  void rises(const LineOrigin& origin, CheckFields fields);
 
  private:
   struct Greatest {

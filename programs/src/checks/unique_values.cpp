@@ -18,23 +18,19 @@ UniqueValues::Seen& UniqueValues::seen_of(const std::string& name) {
   return seen;
 }
 
-void UniqueValues::once(const LineOrigin& origin, const std::string& name,
-                        std::span<const std::string> values) {
+void UniqueValues::once(const LineOrigin& origin, CheckFields fields) {
+  const std::string& name = fields[0];
+  const CheckFields values = fields.subspan(1);
   seen_of(name);
+  // The limit of a program's output bounds these values. Repeated attempts do not add up.
+  if (origin.is_final) return attempt_.push_back({origin, name, {values.begin(), values.end()}});
   for (const std::string& value : values) {
     judge_.count_stored(value.size());
     add(origin, name, value);
   }
 }
 
-// The limit of a program's output bounds these values. Repeated attempts do not add up.
-void UniqueValues::once_in_attempt(const LineOrigin& origin, const std::string& name,
-                                   std::span<const std::string> values) {
-  seen_of(name);
-  attempt_.push_back({origin, name, {values.begin(), values.end()}});
-}
-
-void UniqueValues::attempt_succeeded() {
+void UniqueValues::attempt_succeeded(ProcessId /*final*/) {
   for (const Line& line : attempt_) {
     for (const std::string& value : line.values) add(line.origin, line.name, value);
   }

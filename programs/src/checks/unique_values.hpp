@@ -3,25 +3,22 @@
 // `@once`: no value of a name is printed twice.
 
 #include <map>
-#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
-#include "judge.hpp"
+#include "check.hpp"
 
 namespace piccolo::programs {
 
-class UniqueValues {
+class UniqueValues final : public Check {
  public:
   explicit UniqueValues(Judge& judge) noexcept : judge_(judge) {}
 
-  void once(const LineOrigin& origin, const std::string& name, std::span<const std::string> values);
-  // The same for `final`, whose lines only count when its attempt succeeds.
-  void once_in_attempt(const LineOrigin& origin, const std::string& name,
-                       std::span<const std::string> values);
-  void begin_attempt() noexcept { attempt_.clear(); }
-  void attempt_succeeded();
+  void once(const LineOrigin& origin, CheckFields fields);
+
+  void begin_attempt() override { attempt_.clear(); }
+  void attempt_succeeded(ProcessId final) override;
 
  private:
   using Seen = std::unordered_map<std::string, LineOrigin>;

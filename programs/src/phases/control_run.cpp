@@ -7,17 +7,16 @@
 #include <string_view>
 #include <vector>
 
+#include "checks/check_table.hpp"
 #include "data_loss.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
 namespace {
 
-constexpr std::string_view history_check = "@call";
-constexpr std::string_view values_check = "@acked ";
-
 struct StoredDataCheck {
   sim::RunTotals::Check* check;
+  CheckRow::StoredData data;
   std::string pattern;  // for `known`, so that a run goes on to its other checks
   bool has_passed = false;
 };
@@ -34,10 +33,14 @@ std::string exact_pattern(std::string_view invariant) {
 std::vector<StoredDataCheck> stored_data_checks(sim::RunTotals& totals) {
   std::vector<StoredDataCheck> found;
   for (sim::RunTotals::Check& each : totals.checks) {
-    if (each.name == history_check && each.evaluations > 0)
-      found.push_back({&each, exact_pattern("linearizable")});
-    if (each.name.starts_with(values_check) && each.during_faults > 0)
-      found.push_back({&each, exact_pattern(each.name.substr(values_check.size()))});
+    const CheckRow* const row = find_check_row(each.name);
+    if (row == nullptr || row->stored_data.fix.empty()) continue;
+    const CheckRow::StoredData& data = row->stored_data;
+    const bool has_name = each.name != row->keyword;
+    if (!data.history_failure.empty() && !has_name && each.evaluations > 0)
+      found.push_back({&each, data, exact_pattern(data.history_failure)});
+    if (data.history_failure.empty() && has_name && each.during_faults > 0)
+      found.push_back({&each, data, exact_pattern(each.name.substr(row->keyword.size() + 1))});
   }
   return found;
 }
@@ -51,16 +54,14 @@ void take_outcome(const sim::RunTotals& run, StoredDataCheck& of) {
     return each.name == conclusive_history_counter && each.value > 0;
   });
   of.has_passed |= std::ranges::any_of(run.checks, [&](const sim::RunTotals::Check& each) {
-    return each.name == name && (name == history_check ? is_conclusive : each.during_faults > 0);
+    return each.name == name &&
+           (of.data.history_failure.empty() ? each.during_faults > 0 : is_conclusive);
   });
 }
 
-std::string blind_check_warning(const std::string& name) {
+std::string blind_check_warning(const StoredDataCheck& of) {
   return fmt::format("`{}` still passes in a control run that destroys the data of all nodes; {}",
-                     name,
-                     name == history_check
-                         ? "let the clients read from the nodes what was written earlier"
-                         : "let `final` print `@has` only for values that it reads from the nodes");
+                     of.check->name, of.data.fix);
 }
 
 // One seed of the campaign, counted from its first.
@@ -112,7 +113,7 @@ void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
   for (const StoredDataCheck& each : checks) {
     if (each.has_passed && !detects_loss(each))
       totals.requirements.push_back(
-          {blind_check_warning(each.check->name), totals.runs, 0, campaign.seeds.first, true});
+          {blind_check_warning(each), totals.runs, 0, campaign.seeds.first, true});
   }
 }
 

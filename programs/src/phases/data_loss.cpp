@@ -47,13 +47,13 @@ void DataLoss::program_wrote(ProcessId process, const ProgramLine& line) {
 }
 
 void DataLoss::follow_call(ProcessId process, const CheckLine& line) {
-  if (line.kind == CheckLine::Kind::call) {
+  if (line.row->keyword == "@call") {
     const std::string& verb = line.fields[1];
     const std::string& key = line.fields[2];
     reads_written_keys_ |= verb == "cas" || (verb == "read" && written_keys_.contains(key));
     if (verb != "read") lost_keys_.erase(key);
     calls_[{process, line.fields[0]}] = {key, verb == "write", lost_keys_.contains(key)};
-  } else if (line.kind == CheckLine::Kind::returned) {
+  } else if (line.row->keyword == "@return") {
     const auto call = calls_.extract({process, line.fields[0]});
     if (call.empty() || simulation_.is_setting_up()) return;
     const OpenCall& ended = call.mapped();
