@@ -7,6 +7,7 @@ add_custom_command(OUTPUT ${built_in}
   COMMAND ${CMAKE_COMMAND} -D "SCENARIOS=${scenarios}" -D "OUTPUT=${built_in}" -P ${embed}
   DEPENDS ${scenarios} ${embed} VERBATIM)
 
+include(cmake/check_keywords.cmake)
 include(cmake/report_pages.cmake)
 
 # Each module comes after those that it imports.
@@ -27,6 +28,7 @@ piccolo_component(sim
   PRIVATE_DEPENDS piccolo::os Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
 piccolo_use_boost(piccolo_sim)
+target_include_directories(piccolo_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
 # The directories of each unit. Few units compile faster, as each instantiates the same templates.

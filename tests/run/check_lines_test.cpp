@@ -18,6 +18,7 @@
 #include "files/line_buffer.hpp"
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
+#include "run/printed_checks.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -99,6 +100,16 @@ TEST_CASE("source code and documentation are not checks, but misspelt checks are
     const bool is_check = intent_of(text, {is_indented, true}) == LineIntent::check;
     RC_ASSERT(is_check || !parse_check_line(text).has_value());
   });
+}
+
+TEST_CASE("a program that cannot read checks notices each one of the table") {
+  const sim::PrintedChecks unlinked;
+  for (const CheckRow& row : check_rows()) {
+    INFO(row.keyword);
+    CHECK(unlinked.is_unread(std::string(row.keyword) + " name 1") == !row.is_auxiliary);
+  }
+  CHECK(unlinked.is_unread("@fail name: text"));
+  CHECK_FALSE(unlinked.is_unread("@enterprise name"));
 }
 
 TEST_CASE("any check is parsed, or refused in one line") {

@@ -121,6 +121,14 @@ class Defaults(RunTest):
             self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c]\nrun = "echo {check} n 1; sleep 99"\n')
             self.expect(0, ["replay", "1", "--duration", "3s", "--fault", "1s pause any-client for 1s"], text)
 
+    def test_only_a_check_of_a_client_spares_the_clients(self):
+        file = 'setup = "%s"\n[node.a]\nrun = "sleep 99"\n[client.c]\nrun = "echo %s; sleep 99"\n'
+        for setup, line in (("true", "bob@enterprise.com"), ("true", "it @rises n 1"), ("true", "@enter.setter"),
+                            ("true", "@once n bob@enterprise.com"), ("echo @rises n 1", "hello")):
+            with self.subTest(line):
+                self.write("piccolo.toml", file % (setup, line))
+                self.expect(0, ["replay", "1", "--duration", "3s", "--fault", "1s pause any-client for 1s"], "pause c for 1s")
+
     def test_faults_wait_for_the_clients_and_not_only_for_the_setup(self):
         self.write("piccolo.toml", 'setup = "echo @once job 0"\n[node.a]\nrun = "sleep 99"\nready = "true"\n'
                                    '[client.c]\nrun = "sleep 2; echo @once job $(date +%N)1; sleep 99"\n')

@@ -40,6 +40,7 @@ void Calls::begin_history() {
     check();
     return std::string();
   });
+  simulation.counts_itself("@call");
   simulation.evaluated("@call", 0, 0);
   simulation.counter("calls", [this] { return operations_.size(); });
   simulation.counter("calls that returned", [this] { return returned_; });

@@ -306,6 +306,7 @@ void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
                   (mode_ == Mode::programs ? fmt::format("print `{}` there", row.keyword)
                                            : "add it with `programs::add_final`"));
   }
+  if (row.is_timed) simulation_.depends_on_timing(origin.process);
   const auto instance = std::ranges::find(checks_, row.handler.create, &Instance::create);
   row.handler.take(*instance->check, origin, line.fields);
 }

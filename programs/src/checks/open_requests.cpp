@@ -14,6 +14,7 @@ void OpenRequests::await_in_recovery() {
   sim::Simulation& simulation = judge_.simulation;
   const Duration timeout = simulation.scenario().recovery_timeout.value_or(std::chrono::minutes(1));
   simulation.eventually("@begin", timeout, [this] { return !is_waiting(); });
+  simulation.counts_itself("@begin");
   simulation.at_heal([this, timeout, &world = simulation.world()] {
     if (is_waiting()) world.at(world.now() + timeout, [this] { report_open(); });
   });

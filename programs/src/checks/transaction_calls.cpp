@@ -26,6 +26,7 @@ void TransactionCalls::begin_history() {
     check();
     return std::string();
   });
+  simulation.counts_itself(transactions_check);
   simulation.evaluated(transactions_check, 0, 0);
   simulation.counter("transactions", [this] { return history_.size(); });
   simulation.counter("committed transactions", [this] { return committed_; });

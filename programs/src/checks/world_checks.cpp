@@ -4,11 +4,14 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "checks/checks.hpp"
+#include "checks/fail_line.hpp"
 #include "piccolo/programs/checks.hpp"
 #include "piccolo/sim/scenario.hpp"
+#include "run/printed_checks.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -17,6 +20,30 @@ Checks& checks_of_world(sim::Simulation& simulation, Checks::Mode mode_if_new) {
   Checks* const existing = Checks::of(simulation);
   return existing != nullptr ? *existing : simulation.keep<Checks>(simulation, mode_if_new);
 }
+
+class LinkedChecks final : public sim::PrintedChecks {
+ public:
+  void attach(sim::Simulation& simulation, std::size_t nodes) const override {
+    Checks& checks = checks_of_world(simulation, Checks::Mode::implicit);
+    if (checks.mode() == Checks::Mode::programs) return;
+    for (std::size_t each = nodes; each < simulation.world().process_count(); ++each)
+      checks.add(static_cast<ProcessId>(each), Checks::Source::client);
+  }
+
+  Line classify(std::string_view line) const override {
+    if (parse_fail_line(line)) return Line::check;
+    const CheckRow* const row = find_check_row(check_text_of(line).value_or(""));
+    if (row == nullptr) return Line::ordinary;
+    return row->lists_final_state ? Line::listing : Line::check;
+  }
+
+  bool is_unread(std::string_view /*line*/) const override { return false; }
+
+  bool has_name(std::string_view check, std::string_view name) const override {
+    const CheckRow* const row = find_check_row(check);
+    return row != nullptr && check == fmt::format("{} {}", row->keyword, name);
+  }
+};
 
 }  // namespace
 
@@ -58,13 +85,10 @@ ProcessId add_final(sim::Simulation& simulation, posix::Executable program, Dura
 
 }  // namespace piccolo::programs
 
-// `sim` calls this after `build`, through a weak reference. The first processes are the nodes.
-extern "C" void piccolo_check_executables(piccolo::sim::Simulation& simulation, std::size_t nodes);
+// `sim` calls this through a weak reference.
+extern "C" const piccolo::sim::PrintedChecks* piccolo_check_executables();
 
-extern "C" void piccolo_check_executables(piccolo::sim::Simulation& simulation, std::size_t nodes) {
-  using piccolo::programs::Checks;
-  Checks& checks = piccolo::programs::checks_of_world(simulation, Checks::Mode::implicit);
-  if (checks.mode() == Checks::Mode::programs) return;
-  for (std::size_t each = nodes; each < simulation.world().process_count(); ++each)
-    checks.add(static_cast<piccolo::ProcessId>(each), Checks::Source::client);
+extern "C" const piccolo::sim::PrintedChecks* piccolo_check_executables() {
+  static const piccolo::programs::LinkedChecks checks;
+  return &checks;
 }

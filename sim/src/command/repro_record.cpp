@@ -5,6 +5,7 @@
 
 #include "piccolo/os/frozen_tree.hpp"
 #include "run/input_digests.hpp"
+#include "run/printed_checks.hpp"
 #include "run/world_extension.hpp"
 #include "workers/worker_pool.hpp"
 
@@ -15,7 +16,7 @@ namespace {
 // it had only the line that failed.
 std::string check_behind(const std::string& invariant, const RunTotals& totals) {
   for (const RunTotals::Check& each : totals.checks) {
-    const bool is_of_line = each.name.starts_with('@') && each.name.ends_with(" " + invariant);
+    const bool is_of_line = printed_checks().has_name(each.name, invariant);
     if ((each.name == invariant && each.evaluations > 0) || is_of_line) return each.name;
   }
   return {};

@@ -146,11 +146,7 @@ void Activity::storage_used(ProcessId process, std::string_view path, const Stor
 }
 
 void Activity::program_wrote(ProcessId process, const ProgramLine& line) {
-  if (process >= programs_.size() || line.is_assertion) return;
-  if (!is_node(process)) {
-    has_timed_checks_ |= line.text.contains("@enter") || line.text.contains("@rises");
-    return;
-  }
+  if (!is_node(process) || line.is_assertion) return;
   if (listener_ == nullptr || world_->now() - programs_[process].started_at < startup_time) return;
   if (const std::string words = line_pattern(line.text); !words.empty())
     probe(process, "log: " + words);

@@ -37,7 +37,11 @@ class Activity final : public Observer {
   void describe(FaultScene& scene) const;
   // The running nodes that have received the most messages lately: one, unless there is a tie.
   std::vector<ProcessId> busiest() const;
-  // None if a client prints checks that depend on when it prints them, such as `@enter`.
+  // A check depends on when this process acts.
+  void depends_on_timing(ProcessId process) noexcept {
+    has_timed_checks_ |= !is_node(process) && process < programs_.size();
+  }
+  // None if a check depends on the timing of one.
   std::vector<ProcessId> pausable_clients() const;
   std::uint64_t replies_to_clients() const noexcept { return replies_to_clients_; }
 

@@ -312,8 +312,7 @@ class Run {
     for (const auto& check : sim_.end_checks) {
       std::string complaint = sim_.attempt("the `at_end` check", check.name, check.complaint);
       if (world_.failure()) return false;
-      // The checks of printed lines count their evaluations themselves.
-      if (sim_.policy.lists_end_checks && !check.name.starts_with('@'))
+      if (sim_.policy.lists_end_checks && !sim_.uncounted.contains(check.name))
         sim_.evidence.evaluated(check.name, 1, 0);
       if (complaint.empty()) continue;
       sim_.fail_check(check.name, std::move(complaint));

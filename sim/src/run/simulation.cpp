@@ -211,6 +211,14 @@ void Simulation::evaluated(std::string_view check, std::uint64_t times,
   impl_.evidence.evaluated(check, times, during_faults);
 }
 
+void Simulation::counts_itself(std::string invariant) {
+  impl_.uncounted.insert(std::move(invariant));
+}
+
+void Simulation::depends_on_timing(ProcessId process) noexcept {
+  impl_.activity.depends_on_timing(process);
+}
+
 void Simulation::group_by_name(std::string invariant) {
   impl_.verdict.group_by_name(std::move(invariant));
 }

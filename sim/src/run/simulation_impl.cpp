@@ -15,11 +15,8 @@
 #include "run/core_liveness.hpp"
 #include "run/damage_limit.hpp"
 #include "run/numbered_hosts.hpp"
+#include "run/printed_checks.hpp"
 #include "run/world_names.hpp"
-
-// Defined by piccolo::programs, if that is linked: checks the `@` lines of a world's executables.
-extern "C" [[gnu::weak]] void piccolo_check_executables(piccolo::sim::Simulation& simulation,
-                                                        std::size_t nodes);
 
 namespace piccolo::sim {
 namespace {
@@ -88,7 +85,7 @@ std::optional<std::string> Simulation::Impl::build() {
   call_build();
   if (refusal) return refusal;
   world();
-  if (&piccolo_check_executables != nullptr) piccolo_check_executables(face, nodes);
+  printed_checks().attach(face, nodes);
   for (std::size_t node = 0; node < nodes; ++node) {
     if (std::ranges::count(policy.trusted_nodes, the_world->process_name(processes[node])) > 0)
       cast.trusted.push_back(processes[node]);
@@ -398,11 +395,7 @@ void Simulation::Impl::program_printed(ProcessId process, std::string_view line)
   if (process < nodes && !output.is_client(process) && phase < RunPhase::shutdown)
     error_lines_.printed(the_world->process_name(process), line);
   if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
-  if (&piccolo_check_executables != nullptr || !policy.rejects_unread_checks || process < nodes)
-    return;
-  for (const std::string_view check :
-       {"@fail ", "@acked ", "@rises ", "@enter ", "@call ", "@once ", "@same ", "@begin "}) {
-    if (!line.starts_with(check)) continue;
+  if (process >= nodes && policy.rejects_unread_checks && printed_checks().is_unread(line)) {
     reject(the_world->process_name(process) +
            " printed a check, but nothing reads it; link piccolo::programs");
   }

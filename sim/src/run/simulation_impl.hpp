@@ -216,6 +216,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::deque<Sometimes> possibilities;
   std::vector<AtEnd> end_checks;
   std::set<std::string, std::less<>> names;
+  std::set<std::string, std::less<>> uncounted;  // see `Simulation::counts_itself`
   std::vector<std::function<void()>> heal_actions;
   std::vector<piccolo::detail::MessageDescriber> describers;
   const std::vector<ClientOperation>* operations = nullptr;

@@ -82,8 +82,7 @@ void Simulation::Impl::count_invariants(RunTotals& totals) const {
   for (const Invariant& each : invariants)
     totals.checks.push_back({each.name, evaluations_, evaluations_during_faults_});
   for (const Eventually& each : eventuals) {
-    // The checks of printed lines count their evaluations themselves.
-    if (!verdict.is_precondition(each.name) && !each.name.starts_with('@'))
+    if (!verdict.is_precondition(each.name) && !uncounted.contains(each.name))
       totals.checks.push_back({each.name, phase >= RunPhase::recovery ? 1U : 0U});
   }
 }

@@ -185,6 +185,11 @@ class Simulation {
   // For observers: adds to how often a check was evaluated, which summaries list. `during_faults`
   // of these `times` were about the fault phase. The invariants above are counted automatically.
   void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);
+  // This `eventually` or `at_end` check is not counted automatically, because it calls `evaluated`.
+  void counts_itself(std::string invariant);
+  // For observers: a check depends on when this process acts. If it is a client, `any-client`
+  // stands for nobody from now on, so themes do not pause clients or change their clocks.
+  void depends_on_timing(ProcessId process) noexcept;
   // For observers: reports a mistake of the user. The run ends, and a campaign stops with exit code
   // 2. The first line of `why` has the place, the cause and the fix.
   void reject(std::string why);

@@ -9,6 +9,7 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/sim/detail/message_texts.hpp"
 #include "piccolo/sim/run_world.hpp"
+#include "run/printed_checks.hpp"
 #include "trace/follow/chosen_steps.hpp"
 #include "trace/follow/followed_files.hpp"
 #include "trace/follow/followed_messages.hpp"
@@ -126,9 +127,10 @@ void Follower::add_line(ProcessId process, std::string_view text) {
   constexpr std::size_t lines_max = 100;
   constexpr std::size_t essential_checks = 2;
   if (find_value(text, value_, false) == std::string_view::npos) return;
-  const bool is_check = text.starts_with('@');
+  const PrintedChecks::Line kind = printed_checks().classify(text);
+  const bool is_check = kind != PrintedChecks::Line::ordinary;
   if ((is_check ? ++checks_ : ++lines_) > lines_max) return;
-  const bool is_essential = is_check && checks_ <= essential_checks && !text.starts_with("@has");
+  const bool is_essential = kind == PrintedChecks::Line::check && checks_ <= essential_checks;
   log_->add(PathStep::Kind::output, process, log_->short_text(traffic::masked(text)),
             is_essential ? StepRank::essential : StepRank::minor);
 }
