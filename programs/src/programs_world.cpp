@@ -52,6 +52,7 @@ class Builder {
         states_(simulation.keep<ProgramStates>(simulation.world())),
         patterns_(simulation.keep<LinePatterns>(simulation)),
         checks_(simulation.keep<Checks>(simulation)),
+        errors_(simulation.keep<std::optional<ProgramErrors>>()),
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
   void build(bool is_control) {
@@ -70,7 +71,7 @@ class Builder {
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
     const auto& traffic = sim_.keep<Traffic>(sim_.world());
-    sim_.keep<ProgramErrors>(sim_, processes_, states_, traffic);
+    errors_.emplace(sim_, processes_, states_, traffic);
     clients_.emplace(sim_, processes_, states_, traffic, checks_);
     if (is_control)
       recovery.before_final(
@@ -139,6 +140,14 @@ class Builder {
   Program server(const Instance& node, const ShellCommand& command, ProcessId process) {
     posix::Executable found = commands_.server(node, command);
     found.next_start = delays_of_node(sim_.world(), recovery_timeout_, states_.of(process));
+    if (node.section->ready) {
+      found.writes_output = [&errors = errors_, process](int child, bool is_piped) {
+        errors->writes_output(process, child, is_piped);
+      };
+      found.process_ended = [&errors = errors_, process](int child, int code) {
+        errors->child_ended(process, child, code);
+      };
+    }
     return posix::executable(std::move(found));
   }
 
@@ -367,7 +376,8 @@ class Builder {
   ProgramStates& states_;
   LinePatterns& patterns_;
   Checks& checks_;
-  std::optional<WorkingClients>& clients_;  // once all processes exist
+  std::optional<ProgramErrors>& errors_;  // this and the next: once all processes exist
+  std::optional<WorkingClients>& clients_;
   Commands commands_{sim_, programs_};
   TestComposer* composer_ = nullptr;  // if there are test commands
   std::map<std::string, HostId> hosts_;

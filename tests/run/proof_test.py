@@ -65,6 +65,22 @@ class ErrorsOfNodes(ProofTest):
                 self.campaign(1, section("node.db", in_start(1, command) + "; sleep 1000", keys),
                               "failed `db keeps running`", text)
 
+    def test_the_spelling_of_a_command_does_not_hide_it(self):
+        die = "perl -e 'sleep 1; die 7'"
+        self.write("start.sh", die + " 2>&1 | cat\n")
+        for command in (die + " 2>&1|cat", die + " 2>&1 |\ncat", die + "|cat|cat", "sh start.sh",
+                        f'bash -c "{die} |& cat"', die + "; echo stopped"):
+            with self.subTest(command):
+                self.campaign(1, IDLE + section("node.worker", command, 'ready = "true"'),
+                              "failed `worker keeps running`", "was 0, after `7 at -e line 1.`")
+
+    def test_a_logged_error_is_no_death_if_its_process_succeeds(self):
+        warn = "perl -e 'warn 7'"
+        for command in (warn + " 2>&1 | cat", "echo 'a | b'; " + warn, "ls missing; " + warn, warn + "; ls missing; true",
+                        "yes | head -1; " + warn, "ls missing 2>&1 | cat; sleep 0.5; " + warn):
+            with self.subTest(command):
+                self.campaign(0, IDLE + section("node.job", "sleep 1; " + command, 'ready = "true"'))
+
     def test_a_job_may_log_an_error(self):
         self.campaign(0, IDLE + section("node.job", "perl -e 'sleep 1; warn 7'"), more=["--strict"])
 

@@ -125,6 +125,17 @@ Process* ProcessTree::find(int id) noexcept {
   return found == processes_.end() ? nullptr : &*found;
 }
 
+void ProcessTree::note_write(Process& process, File& file) const {
+  if (&file != process.files.find(STDOUT_FILENO) && &file != process.files.find(STDERR_FILENO))
+    return;
+  const Pipe* const pipe = pipe_of(file);
+  if (pipe == nullptr) return;
+  const auto is_this = [pipe](const std::weak_ptr<Pipe>& each) {
+    return each.lock().get() == pipe;
+  };
+  settings.writes_output(process.id, std::ranges::none_of(outputs_, is_this));
+}
+
 Task<void> ProcessTree::end(Process* process) {
   if (asked_to_stop_ || WIFSIGNALED(process->status())) report_lost_lines(*process);
   process->files.close_all();
@@ -134,6 +145,7 @@ Task<void> ProcessTree::end(Process* process) {
   const int status = process->status();
   if (process->has_sent_request && settings.request_ended)
     settings.request_ended(shell_exit_code(status));
+  if (settings.process_ended) settings.process_ended(process->id, shell_exit_code(status));
   const bool is_daemon = settings.may_daemonize && !is_main() && process->parent == init_id &&
                          find(first_id_) == nullptr;
   if (was_first || (is_daemon && first_status_ == 0)) first_status_ = status;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <utility>
 
 #include "piccolo/sim/run_result.hpp"
@@ -58,6 +59,27 @@ void ProgramErrors::program_printed(ProcessId process, std::string_view line) {
   if (!panic->needs_exit) report_panic(processes_.nodes[process], panic->message);
   output.panic = std::move(panic->message);
   output.panic_at = world_.now();
+  output.panic_printer = output.printer;
+}
+
+void ProgramErrors::writes_output(ProcessId node, int process, bool is_piped) {
+  if (node >= outputs_.size()) return;
+  NodeOutput& output = outputs_[node];
+  if (is_piped) {
+    output.piped.insert(process);
+  } else {
+    output.printer = process;
+  }
+}
+
+// Scripts run many commands that may fail. Only one that has printed the panic counts, or one whose
+// lines another process passes on.
+void ProgramErrors::child_ended(ProcessId node, int process, int code) {
+  constexpr int reader_has_ended = 128 + SIGPIPE;  // as in `yes | head`
+  if (node >= outputs_.size()) return;
+  NodeOutput& output = outputs_[node];
+  const bool may_have_panicked = output.piped.erase(process) > 0 || process == output.panic_printer;
+  if (may_have_panicked && code != 0 && code != reader_has_ended) output.error_at = world_.now();
 }
 
 void ProgramErrors::program_exited(ProcessId process, int code) {
@@ -77,16 +99,17 @@ void ProgramErrors::program_exited(ProcessId process, int code) {
       states_.of(process).describe_command()));
 }
 
-// Behind a pipe, as in `server | tee log`, a server that dies exits with 0. So does a job that has
-// logged an error and handled it.
+// A node whose server dies can still exit with 0, as `server | tee log` does. So does a job that
+// has logged an error and handled it.
 void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
   const NodeOutput& output = outputs_[node.run];
   const ProgramTraffic::Start& traffic = traffic_.of(node.run).start;
   const ProgramState& program = states_.of(node.run);
-  const bool is_piped = program.command.text.contains(" | ");
-  const bool may_have_died = code != 0 || traffic.is_listening || (node.ready && is_piped);
-  const bool has_panicked = may_have_died && !output.panic.empty() &&
-                            world_.now() - output.panic_at <= (code == 0 ? 100ms : 2s);
+  const Duration recently = code == 0 ? 100ms : 2s;
+  const bool hides_error = output.error_at && output.panic_at - *output.error_at <= recently;
+  const bool may_have_died = code != 0 || traffic.is_listening || hides_error;
+  const bool has_panicked =
+      may_have_died && !output.panic.empty() && world_.now() - output.panic_at <= recently;
   if (has_fault_had_effect(world_)) {
     if (has_panicked) report_panic(node, output.panic);
     return;

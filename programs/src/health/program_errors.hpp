@@ -25,11 +25,20 @@ class ProgramErrors final : public Observer {
   ProgramErrors(sim::Simulation& simulation, const RunProcesses& processes,
                 const ProgramStates& states, const Traffic& traffic);
 
+  // The events of `posix::Executable`, for a node with `ready`.
+  void writes_output(ProcessId node, int process, bool is_piped);
+  void child_ended(ProcessId node, int process, int code);
+
  private:
   struct NodeOutput {
     PanicScanner scanner;
     std::string panic;  // the last one of this start
     TimePoint panic_at;
+    // Processes of the node:
+    int printer = 0;  // wrote its output last
+    int panic_printer = 0;
+    std::set<int> piped;                // these run, and have written into a pipe
+    std::optional<TimePoint> error_at;  // when one failed that may be the source of `panic`
   };
   struct Failure {
     TimePoint at;

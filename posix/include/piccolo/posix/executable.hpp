@@ -119,6 +119,12 @@ struct Executable {
   };
   Role role = Role::guest;  // in a container
   int stop_signal = 15;     // asks it to end; SIGTERM by default
+
+  // Called before one of its processes writes to a standard output or error that is a pipe.
+  // `is_piped`: another process reads it, and it is not the output of the program.
+  std::function<void(int process, bool is_piped)> writes_output = {};
+  // Called when one of its processes ends, with `code` as for `request_ended`.
+  std::function<void(int process, int code)> process_ended = {};
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

@@ -17,6 +17,7 @@
 #include "calls/io/waiting.hpp"
 #include "files/pipe.hpp"
 #include "process/buffered_lines.hpp"
+#include "process/process_tree.hpp"
 #include "sockets/socket.hpp"
 
 namespace piccolo::posix {
@@ -120,6 +121,7 @@ SysResult write_step(const Call& call, File& file, const GuestBuffers& from, std
   }
   if (call.process.tree.settings.line_buffered && done == 0)
     report_late_lines(call.process, file, data);
+  if (call.process.tree.settings.writes_output) call.process.tree.note_write(call.process, file);
   const std::optional<std::uint64_t> offset = how.offset_after(done);
   return offset ? file.write_at(*offset, data) : file.write(data);
 }
