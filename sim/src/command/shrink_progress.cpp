@@ -67,8 +67,7 @@ std::expected<ShrinkResult, std::string> shrink_with_progress(const WorldDescrip
                                                               std::uint64_t seed,
                                                               ShrinkOptions options,
                                                               bool logs_steps) {
-  ShrinkProgressLine line((logs_steps || is_interactive()) &&
-                          extension_of(world).policy().guesses > 0);
+  ShrinkProgressLine line((logs_steps || is_interactive()) && policy_of(world).guesses > 0);
   options.progress = [&line](const ShrinkProgress& progress) { line.show(progress); };
   return reduce(world, scenario, seed, options);
 }
@@ -84,8 +83,10 @@ std::string shrink_summary(const ShrinkResult& result) {
          row("hosts", grouped(before.hosts), grouped(after.hosts)) +
          row("duration", format_duration(before.duration), format_duration(after.duration)) +
          row("events", grouped(before.events), grouped(after.events)) +
-         fmt::format("{} runs in {}.{} s; {}\n", grouped(result.runs), milliseconds / 1000,
-                     milliseconds % 1000 / 100, end_text(result.end)) +
+         fmt::format(
+             "{} runs in {}.{} s; {}\n", grouped(result.runs), milliseconds / 1000,
+             milliseconds % 1000 / 100,
+             result.has_skipped_polishing ? "no fault can be dropped" : end_text(result.end)) +
          (result.others == 0 ? ""
                              : fmt::format("the result fails with {} of {} other seeds\n",
                                            result.others_broken, result.others));

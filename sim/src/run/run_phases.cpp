@@ -377,8 +377,7 @@ class Run final : PausedRun {
     for (const auto& check : sim_.end_checks) {
       std::string complaint = sim_.attempt("the `at_end` check", check.name, check.complaint);
       if (world_.failure()) return false;
-      // The checks of printed lines count their evaluations themselves.
-      if (!sim_.policy.has_opaque_programs && !check.name.starts_with('@'))
+      if (sim_.policy.lists_end_checks && !sim_.uncounted.contains(check.name))
         sim_.evidence.evaluated(check.name, 1, 0);
       if (complaint.empty()) continue;
       sim_.fail_check(check.name, std::move(complaint));
@@ -396,7 +395,7 @@ class Run final : PausedRun {
   CoreLiveness core_;
   RunMoments moments_;
   Duration paused_at_{0};
-  FaultScene scene_;    // with what the run has shown
+  FaultScene scene_;  // with what the run has shown
   FaultPlan plan_;
   std::size_t armed_ = 0;  // the first faults of the plan, which the schedule has
 };

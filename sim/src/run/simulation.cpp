@@ -148,8 +148,7 @@ void Simulation::progress(std::function<std::uint64_t()> count) {
   PICCOLO_ASSERT(count != nullptr, "progress needs a function that returns its count");
   PICCOLO_ASSERT(!impl_.depth.has_measure(), "a world has only one measure of progress");
   count = caught(impl_, "the function of `progress`", std::move(count));
-  // Existing programs need not report their operations.
-  if (!impl_.policy.has_opaque_programs) {
+  if (impl_.policy.requires_progress) {
     require_in_some_run(
         "the system never made progress; `replay` shows why, or check `Simulation::progress`",
         [count] { return count() > 0; });
@@ -216,6 +215,14 @@ void Simulation::timed_out(std::string_view invariant, std::string detail) {
 void Simulation::evaluated(std::string_view check, std::uint64_t times,
                            std::uint64_t during_faults) {
   impl_.evidence.evaluated(check, times, during_faults);
+}
+
+void Simulation::counts_itself(std::string invariant) {
+  impl_.uncounted.insert(std::move(invariant));
+}
+
+void Simulation::depends_on_timing(ProcessId process) noexcept {
+  impl_.activity.depends_on_timing(process);
 }
 
 void Simulation::group_by_name(std::string invariant) {

@@ -52,7 +52,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
          1, false});
   }
   const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
-  if (!used_network_ && !used_storage_ && !preemptions.is_stress_test)
+  if (!used_network_ && !used_storage_ && policy.warns_of_idle_programs)
     totals.warnings.push_back({"no program sent a packet", 1, true});
   result.program_files = output.files();
   verdict.add_to(result, *the_world);
@@ -82,8 +82,7 @@ void Simulation::Impl::count_invariants(RunTotals& totals) const {
   for (const Invariant& each : invariants)
     totals.checks.push_back({each.name, evaluations_, evaluations_during_faults_});
   for (const Eventually& each : eventuals) {
-    // The checks of printed lines count their evaluations themselves.
-    if (!verdict.is_precondition(each.name) && !each.name.starts_with('@'))
+    if (!verdict.is_precondition(each.name) && !uncounted.contains(each.name))
       totals.checks.push_back({each.name, phase >= RunPhase::recovery ? 1U : 0U});
   }
 }

@@ -31,7 +31,7 @@ class Campaign {
       : scenario_(scenario),
         options_(options),
         extras_(extras),
-        can_keep_state_(extension_of(world).policy().can_keep_state),
+        can_keep_state_(policy_of(world).can_keep_state),
         limit_(options.time_budget, options.interrupted),
         ledger_(options, std::max(options.jobs, 1U) * SeedLedger::window_per_job),
         runner_({world, scenario, &options}, {.jobs = options.jobs,

@@ -51,7 +51,7 @@ CheckpointLimits checkpoint_limits(const WorldDescription& world, const RunnerOp
   if (const char* value = std::getenv("PICCOLO_CACHES"); value && std::string_view(value) == "off")
     return {};
   return {.bytes = os::shared_memory_limit().bytes / 2 / std::max(options.jobs, 1U),
-          .events = extension_of(world).policy().checkpoint_events};
+          .events = policy_of(world).checkpoint_events};
 }
 
 }  // namespace

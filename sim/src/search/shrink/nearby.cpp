@@ -232,13 +232,13 @@ bool is_race(const WorldDescription& world, const Scenario& scenario) {
     return fault_kind_of(each.line) == FaultKind::preempt;
   };
   return (scenario.listed && std::ranges::any_of(*scenario.listed, is_listed)) ||
-         (extension_of(world).policy().preempts_at_random && has_random_preemptions(scenario));
+         (policy_of(world).preempts_at_random && has_random_preemptions(scenario));
 }
 
 // The seed of the setup decides how threads are preempted, and which faults are random.
 std::uint64_t runs_per_setup_of(const WorldDescription& world, const Scenario& scenario) {
   if (!scenario.listed || is_race(world, scenario)) return 1;
-  return extension_of(world).policy().runs_per_setup;
+  return policy_of(world).runs_per_setup;
 }
 
 }  // namespace
@@ -248,7 +248,7 @@ NearbyRuns::NearbyRuns(const WorldDescription& world, const Scenario& scenario)
       repro_(scenario.repro.value_or(Repro())),
       own_(case_of(world, scenario, repro_.seed, true)),
       is_race_(is_race(world, scenario)),
-      jitter_percent_max_(extension_of(world).policy().nearby_jitter_percent_max),
+      jitter_percent_max_(policy_of(world).nearby_jitter_percent_max),
       runs_per_setup_(runs_per_setup_of(world, scenario)) {}
 
 std::vector<Duration> NearbyRuns::checkpoints(const Scenario& run) {

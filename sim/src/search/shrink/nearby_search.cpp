@@ -21,8 +21,7 @@ std::uint64_t default_runs(const WorldDescription& world, const NearbyRuns& near
   constexpr std::uint64_t of_races = 200;
   constexpr std::uint64_t events_of_all = 4'000'000;
   if (nearby.is_only_race()) return of_races;
-  return std::clamp(events_of_all / (own.totals.events + 1), few,
-                    extension_of(world).policy().nearby_runs_max);
+  return std::clamp(events_of_all / (own.totals.events + 1), few, policy_of(world).nearby_runs_max);
 }
 
 // A run that throws does not count: its scenario is not valid with its seed.

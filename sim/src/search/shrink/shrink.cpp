@@ -32,7 +32,7 @@ class Shrinker {
         violation_(*original.violation),
         run_(original),
         was_preempted_(original.totals.faults[FaultKind::preempt].injected > 0),
-        policy_(extension_of(world).policy()),
+        policy_(policy_of(world)),
         before_(now_.size()) {
     before_.events = original.totals.events;
     trials_.report_to([this] { report(); });
@@ -400,6 +400,7 @@ class Shrinker {
     result.program_files = run_.program_files;
     result.runs = trials_.runs();
     result.end = trials_.end();
+    result.has_skipped_polishing = has_skipped_polishing_ && !trials_.over();
     result.others = others.tried;
     result.others_broken = others.broken;
     result.wall_time = trials_.elapsed();

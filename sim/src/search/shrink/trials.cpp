@@ -33,8 +33,8 @@ Trials::Trials(const WorldDescription& world, const Scenario& scenario, std::uin
                const ShrinkOptions& options)
     : world_(world.name),
       seed_(seed),
-      guards_(extension_of(world).policy().guards),
-      others_share_setup_(extension_of(world).policy().runs_per_setup > 1),
+      guards_(policy_of(world).guards),
+      others_share_setup_(policy_of(world).runs_per_setup > 1),
       options_(options),
       limit_(budget_of(options), options.interrupted),
       runner_({world, scenario}, {.jobs = options.jobs, .fork = options.fork, .ahead = false}) {}

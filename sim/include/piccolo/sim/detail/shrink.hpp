@@ -78,6 +78,8 @@ struct ShrinkResult {
   unsigned others = 0;
   unsigned others_broken = 0;
   std::vector<std::string> program_files = {};  // of the reduced run, as in `RunResult`
+  // With `smallest`: no fault can be dropped, but the rest was only simplified for some runs.
+  bool has_skipped_polishing = false;
 };
 
 // A candidate counts as failing if it has the same failure (`is_same_failure`). Candidates that the

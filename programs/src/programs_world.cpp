@@ -8,29 +8,29 @@
 #include <string>
 #include <utility>
 
+#include "antithesis/test_composer.hpp"
+#include "antithesis/test_plan.hpp"
 #include "checks/checks.hpp"
-#include "commands.hpp"
-#include "control_run.hpp"
-#include "data_loss.hpp"
-#include "first_start.hpp"
-#include "host_names.hpp"
-#include "image_defaults.hpp"
-#include "init_cache.hpp"
-#include "line_patterns.hpp"
+#include "health/program_errors.hpp"
+#include "health/working_clients.hpp"
+#include "output/line_patterns.hpp"
+#include "phases/commands.hpp"
+#include "phases/control_run.hpp"
+#include "phases/data_loss.hpp"
+#include "phases/first_start.hpp"
+#include "phases/host_names.hpp"
+#include "phases/image_defaults.hpp"
+#include "phases/init_cache.hpp"
+#include "phases/recovery.hpp"
+#include "phases/recreation.hpp"
+#include "phases/restart_delays.hpp"
+#include "phases/set_up.hpp"
+#include "phases/shared_mounts.hpp"
+#include "phases/start_up.hpp"
+#include "phases/stress_test.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "program_errors.hpp"
-#include "recovery.hpp"
-#include "recreation.hpp"
-#include "restart_delays.hpp"
 #include "section_rules.hpp"
-#include "set_up.hpp"
-#include "shared_mounts.hpp"
-#include "start_up.hpp"
-#include "stress_test.hpp"
-#include "test_composer.hpp"
-#include "test_plan.hpp"
-#include "working_clients.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -52,6 +52,7 @@ class Builder {
         states_(simulation.keep<ProgramStates>(simulation.world())),
         patterns_(simulation.keep<LinePatterns>(simulation)),
         checks_(simulation.keep<Checks>(simulation)),
+        errors_(simulation.keep<std::optional<ProgramErrors>>()),
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
   void build(bool is_control) {
@@ -70,7 +71,7 @@ class Builder {
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
     const auto& traffic = sim_.keep<Traffic>(sim_.world());
-    sim_.keep<ProgramErrors>(sim_, processes_, states_, traffic);
+    errors_.emplace(sim_, processes_, states_, traffic);
     clients_.emplace(sim_, processes_, states_, traffic, checks_);
     if (is_control)
       recovery.before_final(
@@ -139,6 +140,14 @@ class Builder {
   Program server(const Instance& node, const ShellCommand& command, ProcessId process) {
     posix::Executable found = commands_.server(node, command);
     found.next_start = delays_of_node(sim_.world(), recovery_timeout_, states_.of(process));
+    if (node.section->ready) {
+      found.writes_output = [&errors = errors_, process](int child, bool is_piped) {
+        errors->writes_output(process, child, is_piped);
+      };
+      found.process_ended = [&errors = errors_, process](int child, int code) {
+        errors->child_ended(process, child, code);
+      };
+    }
     return posix::executable(std::move(found));
   }
 
@@ -367,7 +376,8 @@ class Builder {
   ProgramStates& states_;
   LinePatterns& patterns_;
   Checks& checks_;
-  std::optional<WorkingClients>& clients_;  // once all processes exist
+  std::optional<ProgramErrors>& errors_;  // this and the next: once all processes exist
+  std::optional<WorkingClients>& clients_;
   Commands commands_{sim_, programs_};
   TestComposer* composer_ = nullptr;  // if there are test commands
   std::map<std::string, HostId> hosts_;
@@ -396,6 +406,19 @@ void build(sim::Simulation& sim, bool is_control) {
 }
 
 }  // namespace
+
+sim::RunPolicy ProgramsExtension::policy() const {
+  sim::RunPolicy own = FileExtension::policy();
+  own.guards_user_code = false;
+  own.can_keep_state = false;
+  own.can_read_faults = false;
+  return own;
+}
+
+void ProgramsExtension::fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const {
+  FileExtension::fit_policy(scenario, to);
+  to.warns_of_idle_programs = !is_stress_test(scenario);
+}
 
 void ProgramsExtension::test_checks(const sim::WorldDescription& world,
                                     const sim::Scenario& scenario,
