@@ -17,6 +17,7 @@
 #include "search/shrink/simpler_faults.hpp"
 #include "search/shrink/simpler_worlds.hpp"
 #include "search/shrink/trials.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {

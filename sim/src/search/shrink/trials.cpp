@@ -5,6 +5,7 @@
 
 #include "piccolo/sim/scenario_file.hpp"
 #include "run/world_extension.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {
