@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 
 #include "piccolo/os/descriptor_io.hpp"
 #include "piccolo/os/machine_tree.hpp"
+#include "piccolo/os/resources.hpp"
 
 namespace piccolo::os {
 namespace {
@@ -37,12 +37,6 @@ class JournalLock {
 
   int journal_;
 };
-
-// A larger file would end this process with SIGXFSZ.
-bool allows_file_size(std::uint64_t bytes) noexcept {
-  rlimit limit{};
-  return ::getrlimit(RLIMIT_FSIZE, &limit) != 0 || bytes <= limit.rlim_cur;
-}
 
 }  // namespace
 
@@ -69,7 +63,16 @@ Answer FrozenTree::answer(TreeIndex::Answers<Answer> TreeIndex::* answers, const
   TreeIndex one;
   (one.*answers).emplace(path, ask());
   append(one.to_text());
-  return known.insert((one.*answers).extract(path)).position->second;
+  learn(one);
+  return known.at(path);
+}
+
+void FrozenTree::learn(TreeIndex& added) const {
+  for (const auto& [path, each] : added.contents) copied_ += each.version == 0 ? each.size : 0;
+  known_.entries.merge(added.entries);
+  known_.listings.merge(added.listings);
+  known_.subdirectories.merge(added.subdirectories);
+  known_.contents.merge(added.contents);
 }
 
 // A process that was killed can have left the start of a line, which the next one replaces.
@@ -82,7 +85,9 @@ void FrozenTree::read_journal() const {
   text.resize(read_at(journal_.get(), journal_read_, text));
   std::string_view rest = text;
   for (std::size_t end = rest.find('\n'); end != std::string_view::npos; end = rest.find('\n')) {
-    known_.add_line(rest.substr(0, end));
+    TreeIndex one;
+    one.add_line(rest.substr(0, end));
+    learn(one);
     rest.remove_prefix(end + 1);
     journal_read_ += end + 1;
   }
@@ -120,11 +125,8 @@ TreeContent FrozenTree::content(const std::string& path) const {
 TreeContent FrozenTree::frozen_content(const std::string& path) const {
   TreeContent original = source_->content(path);
   if (copies_ == nullptr || original.version == 0 || original.size > copy_bytes_max ||
-      !allows_file_size(original.size))
+      copied_ + original.size > all_copies_bytes_max || !allows_file_size(original.size))
     return original;
-  std::uint64_t copied = original.size;
-  for (const auto& [name, each] : known_.contents) copied += each.version == 0 ? each.size : 0;
-  if (copied > all_copies_bytes_max) return original;
   namespace fs = std::filesystem;
   std::string copy;
   try {

@@ -1,6 +1,7 @@
 #include "piccolo/os/resources.hpp"
 
 #include <sched.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -96,6 +97,11 @@ std::uint64_t available_memory(const std::string& root) {
     lower_limit(left, limit - std::min(limit, used));
   }
   return left.value_or(UINT64_MAX);
+}
+
+bool allows_file_size(std::uint64_t bytes) noexcept {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_FSIZE, &limit) != 0 || bytes <= limit.rlim_cur;
 }
 
 unsigned usable_cpus() {

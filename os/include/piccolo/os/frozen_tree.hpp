@@ -47,6 +47,7 @@ class FrozenTree final : public BaseTree {
   Answer answer(TreeIndex::Answers<Answer> TreeIndex::* answers, const std::string& path,
                 const Ask& ask) const;
   void read_journal() const;
+  void learn(TreeIndex& added) const;
   void append(const std::string& line) const;
   TreeContent frozen_content(const std::string& path) const;
 
@@ -56,6 +57,7 @@ class FrozenTree final : public BaseTree {
   mutable std::mutex mutex_;
   mutable TreeIndex known_;
   mutable std::uint64_t journal_read_ = 0;  // bytes that are in `known_`
+  mutable std::uint64_t copied_ = 0;        // bytes of the contents in `known_` that cannot change
 };
 
 // The current tree, if it is frozen.

@@ -27,6 +27,8 @@ MemoryLimit shared_memory_limit();
 
 // The bytes that processes can still allocate before the machine or a cgroup runs out.
 std::uint64_t available_memory(const std::string& root = "");
+// Whether `ulimit -f` allows a file of this size. A larger one would end this process with SIGXFSZ.
+bool allows_file_size(std::uint64_t bytes) noexcept;
 // At least 1. Follows the affinity and the cgroups.
 unsigned usable_cpus();
 
