@@ -7,6 +7,9 @@ include(Catch)
 # Tests may use the internal headers of sim and os.
 include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/os/include)
 
+configure_file(own_cache.cmake.in own_cache.cmake @ONLY)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/own_cache.cmake)
+
 # The main function of all test programs.
 add_library(piccolo_test_main OBJECT main.cpp)
 target_link_libraries(piccolo_test_main PRIVATE piccolo_options Catch2::Catch2)

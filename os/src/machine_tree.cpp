@@ -11,6 +11,7 @@
 
 #include "piccolo/core/random.hpp"
 #include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/image_paths.hpp"
 
 namespace piccolo::os {
@@ -41,6 +42,10 @@ bool is_for_images(std::string_view path) noexcept {
   return tree_of_images() != nullptr && is_within(path, images_directory);
 }
 
+bool is_of_disk_cache(const std::string& path, std::uint32_t mode) {
+  return S_ISDIR(mode) && DiskCache::of_user().owns(path);
+}
+
 }  // namespace
 
 void MachineTree::use_images(BaseTreePtr images) noexcept { tree_of_images() = std::move(images); }
@@ -48,7 +53,8 @@ void MachineTree::use_images(BaseTreePtr images) noexcept { tree_of_images() = s
 std::optional<TreeEntry> MachineTree::find(const std::string& path) const {
   if (is_for_images(path)) return tree_of_images()->find(path);
   struct stat real{};
-  if (::lstat(path.c_str(), &real) != 0) return std::nullopt;
+  if (::lstat(path.c_str(), &real) != 0 || is_of_disk_cache(path, real.st_mode))
+    return std::nullopt;
   if (filter_ && filter_(path, real.st_mode & S_IFMT) == Visibility::hidden) return std::nullopt;
   TreeEntry found{real.st_mode};
   if (S_ISREG(real.st_mode)) {
@@ -80,6 +86,7 @@ std::vector<TreeName> MachineTree::list(const std::string& directory) const {
     struct stat status{};
     if (each->d_type == DT_UNKNOWN && ::lstat(path.c_str(), &status) == 0)
       type = status.st_mode & S_IFMT;
+    if (is_of_disk_cache(path, type)) continue;
     if (!filter_ || filter_(path, type) == Visibility::visible)
       names.push_back({std::string(name), type});
   }

@@ -1,5 +1,6 @@
 """Each test runs `piccolo-run` in an empty directory of its own."""
 
+import atexit
 import json
 import os
 import tempfile
@@ -9,6 +10,10 @@ from support import CliTest, piccolo
 
 # The programs of Debian, and not those of the developer.
 os.environ["PATH"] = "/usr/bin:/bin"
+# Not the cache of the developer either, also without ctest.
+_CACHE = tempfile.TemporaryDirectory()
+atexit.register(_CACHE.cleanup)
+os.environ["XDG_CACHE_HOME"] = _CACHE.name
 
 IDLE = ["--node", "a=sleep 1000"]
 CALM = ["--faults", "none", "--duration", "3s"]
