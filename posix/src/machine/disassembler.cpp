@@ -5,8 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <functional>
 #include <iterator>
+#include <queue>
 #include <set>
+
+#include "piccolo/os/disk_cache.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -73,7 +77,38 @@ Instruction::Access access_of(const ZydisDecodedInstruction& found) noexcept {
   return is_locked ? atomic : plain;
 }
 
-std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at) noexcept {
+// What an instruction is, apart from its place and the values of its displacement and constants.
+// Places are offsets in the instruction.
+struct Shape {
+  struct Field {
+    std::uint8_t at = 0;
+    std::uint8_t bytes = 0;
+  };
+
+  std::uint8_t length = 0;        // 0: the bytes are no instruction
+  std::uint8_t header_bytes = 0;  // those before these values; 0 if others follow them
+  std::uint8_t opcode = 0;
+  std::uint8_t last_opcode = 0;
+  Instruction::Kind kind = Instruction::Kind::other;
+  Instruction::Access access = Instruction::Access::none;
+  bool continues = true;
+  bool is_call = false;
+  bool is_jump = false;
+  bool is_relative_to_rip = false;
+  Field displacement;
+  Field distance;  // of a direct call or jump
+};
+
+std::uint8_t header_bytes_of(const ZydisDecodedInstruction& found) noexcept {
+  const auto& [first, second] = found.raw.imm;
+  const unsigned values = (0U + found.raw.disp.size + first.size + second.size) / 8;
+  const std::uint8_t without_displacement = first.size != 0 ? first.offset : found.length;
+  const std::uint8_t header =
+      found.raw.disp.size != 0 ? found.raw.disp.offset : without_displacement;
+  return header + values == found.length ? header : 0;  // 3DNow! has its opcode at the end
+}
+
+Shape decode_shape(std::span<const std::byte> code) noexcept {
   constexpr std::array last{ZYDIS_MNEMONIC_JMP, ZYDIS_MNEMONIC_RET, ZYDIS_MNEMONIC_UD2,
                             ZYDIS_MNEMONIC_HLT, ZYDIS_MNEMONIC_INT3};
   static const ZydisDecoder decoder = [] {
@@ -83,31 +118,117 @@ std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at) n
     return made;
   }();
   ZydisDecodedInstruction found;
-  const auto rest = code.subspan(at);
-  if (ZydisDecoderDecodeInstruction(&decoder, nullptr, rest.data(), rest.size(), &found) !=
+  if (ZydisDecoderDecodeInstruction(&decoder, nullptr, code.data(), code.size(), &found) !=
       ZYAN_STATUS_SUCCESS) {
-    return std::nullopt;
+    return {};
   }
-  Decoded decoded;
-  decoded.begin = at;
-  decoded.opcode = at + found.raw.prefix_count;
-  decoded.end = at + found.length;
-  decoded.kind = kind_of(found);
-  decoded.access = access_of(found);
-  if (found.mnemonic == ZYDIS_MNEMONIC_PAUSE) decoded.opcode = decoded.end - 2;  // f3 90
-  decoded.last_opcode = found.opcode;
-  decoded.continues = !is_any(found.mnemonic, last);
-  decoded.is_call = found.mnemonic == ZYDIS_MNEMONIC_CALL;
-  if (found.raw.imm[0].is_relative != 0)
-    decoded.target = decoded.end + static_cast<std::size_t>(found.raw.imm[0].value.s);
-  if ((found.attributes & ZYDIS_ATTRIB_HAS_MODRM) != 0 && found.raw.modrm.mod == 0 &&
-      found.raw.modrm.rm == 5) {
-    decoded.mentioned = decoded.end + static_cast<std::size_t>(found.raw.disp.value);
-    decoded.displacement = at + found.raw.disp.offset;
+  const auto field_of = [](const auto& raw) {
+    return Shape::Field{raw.offset, static_cast<std::uint8_t>(raw.size / 8)};
+  };
+  const bool is_pause = found.mnemonic == ZYDIS_MNEMONIC_PAUSE;  // f3 90
+  const auto& modrm = found.raw.modrm;
+  return {
+      .length = found.length,
+      .header_bytes = header_bytes_of(found),
+      .opcode = is_pause ? static_cast<std::uint8_t>(found.length - 2) : found.raw.prefix_count,
+      .last_opcode = found.opcode,
+      .kind = kind_of(found),
+      .access = access_of(found),
+      .continues = !is_any(found.mnemonic, last),
+      .is_call = found.mnemonic == ZYDIS_MNEMONIC_CALL,
+      .is_jump = found.mnemonic == ZYDIS_MNEMONIC_JMP,
+      .is_relative_to_rip =
+          (found.attributes & ZYDIS_ATTRIB_HAS_MODRM) != 0 && modrm.mod == 0 && modrm.rm == 5,
+      .displacement = field_of(found.raw.disp),
+      .distance = found.raw.imm[0].is_relative != 0 ? field_of(found.raw.imm[0]) : Shape::Field{}};
+}
+
+// A trie from the headers of instructions to their shapes. Compilers use a few thousand headers
+// again and again, and a lookup is several times faster than Zydis.
+class KnownShapes {
+ public:
+  // The result is valid until the next call.
+  const Shape& shape_of(std::span<const std::byte> code) {
+    std::uint16_t next = 0;
+    for (const std::byte each : code) {
+      next = nodes_[next][std::to_integer<std::size_t>(each)];
+      if (next == 0) break;
+      if (next < first_shape) continue;
+      const Shape& known = shapes_[next - first_shape];
+      if (known.length <= code.size()) return known;
+      break;
+    }
+    last_ = decode_shape(code);
+    if (last_.header_bytes > 0 && has_room()) add(code.first(last_.header_bytes), last_);
+    return last_;
   }
-  decoded.is_indirect_jump =
-      found.mnemonic == ZYDIS_MNEMONIC_JMP && !decoded.target && !decoded.mentioned;
-  return decoded;
+
+ private:
+  // For each next byte: 0, the index of a node, or `first_shape` plus that of a shape.
+  using Node = std::array<std::uint16_t, 256>;
+  static constexpr std::size_t first_shape = 4096;
+
+  bool has_room() const noexcept {
+    return os::are_caches_on() && nodes_.size() + longest_instruction <= first_shape &&
+           first_shape + shapes_.size() <= UINT16_MAX;
+  }
+
+  void add(std::span<const std::byte> header, const Shape& shape) {
+    std::size_t node = 0;
+    for (const std::byte each : header.first(header.size() - 1)) {
+      const auto byte = std::to_integer<std::size_t>(each);
+      if (nodes_[node][byte] == 0) {
+        nodes_.emplace_back();
+        nodes_[node][byte] = static_cast<std::uint16_t>(nodes_.size() - 1);
+      }
+      node = nodes_[node][byte];
+    }
+    shapes_.push_back(shape);
+    nodes_[node][std::to_integer<std::size_t>(header.back())] =
+        static_cast<std::uint16_t>(first_shape + shapes_.size() - 1);
+  }
+
+  std::vector<Node> nodes_ = std::vector<Node>(1);
+  std::vector<Shape> shapes_;
+  Shape last_;  // that Zydis has decoded
+};
+
+// As an offset from the end of the instruction. A negative one wraps around.
+std::size_t value_of(std::span<const std::byte> instruction, Shape::Field field) noexcept {
+  const auto read = [&](auto value) {
+    std::memcpy(&value, &instruction[field.at], sizeof value);
+    return static_cast<std::size_t>(std::int64_t{value});
+  };
+  if (field.bytes == sizeof(std::int32_t)) return read(std::int32_t{});
+  if (field.bytes == sizeof(std::int8_t)) return read(std::int8_t{});
+  return field.bytes == sizeof(std::int16_t) ? read(std::int16_t{}) : 0;
+}
+
+const Shape& shape_at(std::span<const std::byte> code, std::size_t at) {
+  thread_local KnownShapes known;
+  return known.shape_of(code.subspan(at));
+}
+
+// Inlined, so that the loops over all instructions compute only the fields that they use.
+[[gnu::always_inline]] inline Decoded placed(const Shape& shape, std::span<const std::byte> code,
+                                             std::size_t at) noexcept {
+  const std::size_t end = at + shape.length;
+  const auto place = [&](bool exists, Shape::Field field) {
+    return exists ? std::optional(end + value_of(code.subspan(at), field)) : std::nullopt;
+  };
+  const bool is_direct = shape.distance.bytes != 0;
+  return {{at, at + shape.opcode, end, shape.kind, shape.access, shape.last_opcode,
+           place(is_direct, shape.distance), place(shape.is_relative_to_rip, shape.displacement),
+           shape.is_relative_to_rip ? at + shape.displacement.at : 0},
+          shape.continues,
+          shape.is_call,
+          shape.is_jump && !is_direct && !shape.is_relative_to_rip};
+}
+
+std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at) {
+  const Shape& shape = shape_at(code, at);
+  if (shape.length == 0) return std::nullopt;
+  return placed(shape, code, at);
 }
 
 // Where the bytes at `at` lead if they are a call or a jump with a distance of 32 bits.
@@ -133,8 +254,9 @@ class Disassembler::Walk {
         begin_(function.begin),
         has_size_(function.size != 0),
         has_hidden_targets_(function.has_landing_pads),
-        lengths_(end - begin_),
-        next_{begin_} {}
+        lengths_(end - begin_) {
+    next_.push(begin_);
+  }
 
   std::size_t begin() const noexcept { return begin_; }
 
@@ -144,7 +266,7 @@ class Disassembler::Walk {
       if (lengths_[at - back - begin_] > back) return decode(code_, at - back);
     }
     while (!next_.empty()) {
-      const auto found = follow(next_.extract(next_.begin()).value(), at);
+      const auto found = follow(take_next(), at);
       if (found) return found;
     }
     return std::nullopt;
@@ -174,9 +296,8 @@ class Disassembler::Walk {
   }
 
   std::vector<Instruction> all() && {
-    keeps_all_ = true;
     const auto follow_all = [this] {
-      while (!next_.empty()) follow(next_.extract(next_.begin()).value(), SIZE_MAX);
+      while (!next_.empty()) follow(take_next(), SIZE_MAX);
     };
     follow_all();
     for (std::size_t at = begin_; has_size_ && has_hidden_targets_ && at < code_.size();) {
@@ -189,11 +310,24 @@ class Disassembler::Walk {
       }
       at = end < code_.size() ? end + lengths_[end - begin_] : end;
     }
-    std::ranges::sort(kept_, {}, &Instruction::begin);
-    return std::move(kept_);
+    // Decoding them again costs less than keeping and sorting them.
+    std::vector<Instruction> found;
+    found.reserve(reached_);
+    for (std::size_t at = begin_; at < code_.size(); ++at) {
+      if (lengths_[at - begin_] == 0) continue;
+      const Decoded each = placed(shape_at(code_, at), code_, at);
+      found.push_back(static_cast<const Instruction&>(each));
+    }
+    return found;
   }
 
  private:
+  std::size_t take_next() {
+    const std::size_t first = next_.top();
+    next_.pop();
+    return first;
+  }
+
   // Whether a gap consists of whole instructions, and no operand points there.
   bool is_all_code(std::size_t from, std::size_t end) const {
     const auto data = mentioned_.lower_bound(from);
@@ -209,24 +343,25 @@ class Disassembler::Walk {
   // Decodes from `from` on, up to a jump or to the instruction with the byte `wanted`.
   std::optional<Decoded> follow(std::size_t from, std::size_t wanted) {
     while (from < code_.size() && lengths_[from - begin_] == 0) {
-      const std::optional<Decoded> each = decode(code_, from);
-      if (!each) break;
-      lengths_[from - begin_] = static_cast<std::uint8_t>(each->end - from);
-      if (keeps_all_) kept_.push_back(static_cast<const Instruction&>(*each));
-      if (each->mentioned) mentioned_.insert(*each->mentioned);
-      has_hidden_targets_ = has_hidden_targets_ || each->is_indirect_jump;
-      const bool is_inside =
-          each->target && *each->target >= begin_ && *each->target < code_.size();
-      if (is_inside) next_.insert(*each->target);
+      const Shape& shape = shape_at(code_, from);
+      if (shape.length == 0) break;
+      const Decoded each = placed(shape, code_, from);
+      lengths_[from - begin_] = shape.length;
+      ++reached_;
+      if (each.mentioned && *each.mentioned >= begin_ && *each.mentioned <= code_.size())
+        mentioned_.insert(*each.mentioned);
+      has_hidden_targets_ = has_hidden_targets_ || each.is_indirect_jump;
+      const bool is_inside = each.target && *each.target >= begin_ && *each.target < code_.size();
+      if (is_inside && lengths_[*each.target - begin_] == 0) next_.push(*each.target);
       // Such a call gets the address of the data that follows it.
-      const bool skips_data = has_size_ && each->is_call && is_inside && *each->target > each->end;
-      const bool continues = each->continues && !skips_data;
-      if (from <= wanted && wanted < each->end) {
-        if (continues) next_.insert(each->end);
-        return each;
+      const bool skips_data = has_size_ && each.is_call && is_inside && *each.target > each.end;
+      const bool continues = each.continues && !skips_data;
+      if (from <= wanted && wanted < each.end) {
+        if (continues) next_.push(each.end);
+        return decode(code_, from);
       }
       if (!continues) break;
-      from = each->end;
+      from = each.end;
     }
     return std::nullopt;
   }
@@ -245,10 +380,10 @@ class Disassembler::Walk {
   bool has_size_;
   bool has_hidden_targets_;
   std::vector<std::uint8_t> lengths_;  // of the instruction that begins at each byte; 0: none
-  std::set<std::size_t> next_;         // targets that may not be decoded yet
-  std::set<std::size_t> mentioned_;
-  bool keeps_all_ = false;
-  std::vector<Instruction> kept_;
+  std::size_t reached_ = 0;            // how many instructions that has
+  // Targets that may not be decoded yet, the lowest first.
+  std::priority_queue<std::size_t, std::vector<std::size_t>, std::greater<>> next_;
+  std::set<std::size_t> mentioned_;  // by its instructions, within the function
 };
 
 Disassembler::Disassembler(std::span<const std::byte> code, int file, std::uint64_t offset)
