@@ -1,13 +1,16 @@
 #include "machine/code_points.hpp"
 
+#include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <iterator>
+#include <utility>
 
+#include "machine/caches.hpp"
+#include "piccolo/core/detail/packing.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo::posix {
@@ -78,7 +81,10 @@ void sort_points(std::vector<CodePoint>& points) {
 }
 
 CodePoints::CodePoints(int file)
-    : content_(map_whole_file(file)), disassembler_(content_, file, 0) {}
+    : content_(map_whole_file(file)), disassembler_(content_, file, 0) {
+  for (const FunctionRange& each : disassembler_.functions()) function_bytes_ += each.size;
+  digest_ = digest_for_cache(file, function_bytes_);
+}
 
 CodePoints::~CodePoints() {
   if (!content_.empty()) ::munmap(std::bit_cast<void*>(content_.data()), content_.size());
@@ -106,7 +112,27 @@ const std::vector<CodePoint>& CodePoints::points_of(const FunctionRange& functio
   return found->second;
 }
 
+std::optional<std::vector<CodePoint>> CodePoints::load(const std::string& what) const {
+  if (!digest_) return std::nullopt;
+  const auto entry = os::DiskCache::of_user().find(fmt::format("{} of {}", what, *digest_));
+  if (!entry) return std::nullopt;
+  std::vector<CodePoint> points;
+  detail::Unpacker in(*entry);
+  in(points);
+  if (!in.is_complete()) return std::nullopt;
+  return points;
+}
+
+void CodePoints::store(const std::string& what, const std::vector<CodePoint>& points) const {
+  // A file that is not frozen can have changed since it was mapped.
+  if (!digest_ || os::digest_of_content(content_) != *digest_) return;
+  detail::Packer out;
+  out(points);
+  os::DiskCache::of_user().store(fmt::format("{} of {}", what, *digest_), out.bytes);
+}
+
 const std::vector<CodePoint>& CodePoints::atomics() {
+  if (!atomics_) atomics_ = load("atomics");
   if (atomics_) return *atomics_;
   std::vector<CodePoint> found;
   for (const FunctionRange& each : disassembler_.functions()) {
@@ -116,18 +142,23 @@ const std::vector<CodePoint>& CodePoints::atomics() {
     }
   }
   sort_points(found);
+  store("atomics", found);
   return atomics_.emplace(std::move(found));
 }
 
+// Later samples come more and more from `by_function_`, and would only fill the disk cache.
 std::vector<CodePoint> CodePoints::sample(std::uint64_t random, std::uint64_t bytes) {
-  std::uint64_t total = 0;
-  for (const FunctionRange& each : disassembler_.functions()) total += each.size;
+  const std::string what =
+      function_bytes_ <= bytes ? "all points" : fmt::format("sample {} {}", random, bytes);
+  if (auto loaded = has_decoded_sample_ ? std::nullopt : load(what)) return std::move(*loaded);
   std::vector<CodePoint> found;
   for (const FunctionRange& each : disassembler_.functions()) {
-    if (scale_to(mix(random, each.size), total) < bytes)
-      std::ranges::copy(points_of(each), std::back_inserter(found));
+    if (scale_to(mix(random, each.size), function_bytes_) >= bytes) continue;
+    const std::vector<CodePoint>& points = points_of(each);
+    found.insert(found.end(), points.begin(), points.end());
   }
   sort_points(found);
+  if (!std::exchange(has_decoded_sample_, true)) store(what, found);
   return found;
 }
 

@@ -1,12 +1,14 @@
 #pragma once
 
 // The instructions of an executable or a library at which a thread can be preempted. A function is
-// decoded when its points are first needed.
+// decoded when its points are first needed. The atomic instructions of a real file, and the first
+// sample that a process takes of it, are also kept in the disk cache.
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -43,9 +45,15 @@ class CodePoints {
  private:
   const std::vector<CodePoint>& points_of(const FunctionRange& function);
   std::vector<CodePoint> decode(const FunctionRange& function) const;
+  // `what` identifies the points among those of this file.
+  std::optional<std::vector<CodePoint>> load(const std::string& what) const;
+  void store(const std::string& what, const std::vector<CodePoint>& points) const;
 
   std::span<const std::byte> content_;
   Disassembler disassembler_;
+  std::uint64_t function_bytes_ = 0;
+  std::optional<std::uint64_t> digest_;  // nothing: it does not use the disk cache
+  bool has_decoded_sample_ = false;
   std::optional<std::vector<CodePoint>> atomics_;
   std::unordered_map<std::uint64_t, std::vector<CodePoint>> by_function_;
 };

@@ -7,7 +7,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <map>
+#include <optional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -16,6 +19,7 @@
 #include "memory/address_space.hpp"
 #include "memory/machine_limits.hpp"
 #include "memory/turns/parking.hpp"
+#include "piccolo/core/detail/packing.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::posix {
@@ -45,19 +49,48 @@ void copy_at_once(std::uint64_t begin, std::uint64_t end) noexcept {
   if (end - begin <= most) advise_pages(begin, end - begin, MADV_POPULATE_WRITE);
 }
 
+template <class Packing, class Sites>
+void transfer_sites(Packing& packing, Sites& sites) {
+  auto& [calls, emulated, pauses, unpadded_pauses] = sites;
+  packing(emulated, pauses);
+  for (auto* const list : {&calls, &unpadded_pauses}) {
+    packing.length(*list);
+    for (auto& [at, end, moved, distances] : *list) packing(at, end, moved, distances);
+  }
+}
+
+PatchSites load_or_find_sites(std::span<const std::byte> code, int file, std::uint64_t offset) {
+  const std::optional<std::uint64_t> digest = digest_for_cache(file, code.size());
+  if (!digest) return find_patch_sites(code, file, offset);
+  detail::Packer key;
+  key(std::string_view("patch sites"), *digest, offset, code.size());
+  PatchSites sites;
+  if (const std::optional<std::string> entry = os::DiskCache::of_user().find(key.bytes)) {
+    detail::Unpacker in(*entry);
+    transfer_sites(in, sites);
+    if (in.is_complete()) return sites;
+  }
+  sites = find_patch_sites(code, file, offset);
+  detail::Packer out;
+  transfer_sites(out, sites);
+  // A file that is not frozen can have changed during the search.
+  if (os::digest_of_file(file) == digest) os::DiskCache::of_user().store(key.bytes, out.bytes);
+  return sites;
+}
+
 // Searches each part of a file once for this thread.
 const PatchSites& sites_of(int descriptor, const struct stat& file, std::uint64_t offset,
                            std::span<const std::byte> code) {
   using Key = std::tuple<FileVersion, std::uint64_t, std::size_t>;
   thread_local std::map<Key, PatchSites> known;
   thread_local PatchSites of_simulated_file;
-  if (file.st_nlink == 0 || !uses_caches())
+  if (file.st_nlink == 0 || !os::are_caches_on())
     return of_simulated_file = find_patch_sites(code, descriptor, offset);
   const Key key{version_of(file), offset, code.size()};
   const auto found = known.find(key);
   return found != known.end()
              ? found->second
-             : known.emplace(key, find_patch_sites(code, descriptor, offset)).first->second;
+             : known.emplace(key, load_or_find_sites(code, descriptor, offset)).first->second;
 }
 
 }  // namespace

@@ -13,8 +13,8 @@
 #include "fs/resolve.hpp"
 #include "image/dynamic_symbols.hpp"
 #include "image/late_strings.hpp"
-#include "machine/caches.hpp"
 #include "machine/guard.hpp"
+#include "piccolo/os/disk_cache.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
 #include "process/program_files.hpp"
@@ -105,7 +105,7 @@ void Process::execute(Thread& thread, StartInfo program) {
   start_ = start;
   thread.cpu.rdi = start.stack;
   thread.cpu.rsp -= sizeof thread.cpu.rip;
-  can_be_prepared = !is_sanitized && executable.is_original && uses_caches();
+  can_be_prepared = !is_sanitized && executable.is_original && os::are_caches_on();
 }
 
 void Process::take_credentials_of_program(const Thread& thread) {

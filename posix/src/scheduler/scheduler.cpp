@@ -7,9 +7,9 @@
 #include <array>
 #include <iterator>
 
-#include "machine/caches.hpp"
 #include "machine/guard.hpp"
 #include "memory/machine_limits.hpp"
+#include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
 namespace piccolo::posix {
@@ -28,7 +28,7 @@ std::string name_in_faults(std::string_view path) {
 std::shared_ptr<CodePoints> code_of_real_file(int descriptor, const FileVersion& version) {
   thread_local std::map<FileVersion, std::shared_ptr<CodePoints>> known;
   std::shared_ptr<CodePoints>& code = known[version];
-  if (code == nullptr || !uses_caches()) code = std::make_shared<CodePoints>(descriptor);
+  if (code == nullptr || !os::are_caches_on()) code = std::make_shared<CodePoints>(descriptor);
   return code;
 }
 
