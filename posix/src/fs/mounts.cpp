@@ -21,11 +21,7 @@ namespace piccolo::posix {
 namespace {
 
 std::shared_ptr<Mounts> mounts_of_host(Env& env, const Executable& program) {
-  const std::string& directory = program.directory;
-  // No path of a container is shown as relative.
-  use_files_of_host(env, program.container != nullptr ? "/"
-                         : directory == "/"           ? "."
-                                                      : directory.substr(1));
+  use_files_of_host(env, working_folder_of(program.directory, program.container != nullptr));
   std::shared_ptr<void>& state = host_states(env)[typeid(Mounts)];
   if (state == nullptr) state = std::make_shared<Mounts>(env, program);
   auto mounts = std::static_pointer_cast<Mounts>(state);
