@@ -1,5 +1,6 @@
 """How sections run in their images: commands, settings, the first start, and Antithesis' test commands."""
 
+import os
 import re
 import shutil
 import subprocess
@@ -161,6 +162,21 @@ class FirstStart(SectionTest):
     def test_seeds_share_it(self):
         ids, has_created = self.ids()
         self.assertEqual((len(ids), has_created), (1, False))
+
+    def test_later_commands_take_it_from_the_cache_until_the_image_changes(self):
+        def replay(**variables):
+            env = os.environ | {"XDG_CACHE_HOME": str(self.cache.parent)} | variables
+            return self.expect(0, ["replay", "1"], "trace hash", env=env)
+
+        def entries():
+            return {each: each.stat().st_ino for each in (self.cache.parent / "piccolo/computed").iterdir()}
+
+        for text in ("one", "two"):
+            self.ids(before=f"chmod 700 /.dockerenv; echo {text} > /data/text;",
+                     keys="[client.c]\non = 'a'\nrun = 'cat /data/text; sleep 9'")
+            first, written = replay(), entries()
+            self.assertRegex(first, rf" {text}\n")
+            self.assertEqual((replay(), entries(), replay(PICCOLO_CACHES="off")), (first, written, first))
 
     def test_cache_init_turns_that_off(self):
         ids, has_created = self.ids(keys="cache_init = false")

@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "checks/fail_line.hpp"
+#include "first_disk.hpp"
 #include "launch/watchdog.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
@@ -73,6 +73,8 @@ class TrialStart final : private Observer {
     make_durable(world_, host_);
     return take_image(world_, host_);
   }
+
+  bool has_failed() const noexcept { return world_.failure().has_value(); }
 
  private:
   static WorldOptions options_like(const World& other) {
@@ -152,47 +154,31 @@ bool has_changed_volume(const DiskImage& files, const posix::Executable& server)
   });
 }
 
-std::optional<DiskImage> try_first_start(const World& world, HostId host,
-                                         const FirstStart& programs, Duration timeout) {
+Trial try_first_start(const World& world, HostId host, const FirstStart& programs,
+                      Duration timeout) {
   const Watchdog watchdog(std::max<Duration>(timeout, 5min), sim::exit_usage,
                           fmt::format("piccolo-run: the first start of {} is stuck computing; fix "
                                       "it, or set `cache_init = false`\n",
                                       one_line(world.host_name(host))));
   TrialStart trial(world, host, programs);
-  if (!trial.start(timeout)) return std::nullopt;
-  std::optional<DiskImage> files = trial.stop();
-  if (!files || !has_changed_volume(*files, programs.server) || !trial.start(timeout))
-    return std::nullopt;
-  return files;
+  const std::optional<DiskImage> files = trial.start(timeout) ? trial.stop() : std::nullopt;
+  if (files && has_changed_volume(*files, programs.server) && trial.start(timeout))
+    return {FirstDisk{*files}};
+  return {std::nullopt, trial.has_failed()};
 }
 
 }  // namespace
 
 void restore_first_start(World& world, HostId host, FirstStart programs, Duration timeout) {
-  static std::map<std::vector<std::string>, std::optional<DiskImage>> cache;
-  std::vector<std::string> key{
-      fmt::format("{} {} {} {}", posix::tree_of(*programs.server.container)->id(), host,
-                  timeout.count(), world.wall_start().time_since_epoch().count())};
-  for (HostId each = 0; each < world.host_count(); ++each)
-    key.insert(key.end(), {world.host_name(each), world.host_address(each).to_string()});
-  key.push_back(programs.never_prints ? programs.never_prints->text() : "");
-  key.insert(key.end(), programs.names.begin(), programs.names.end());
-  for (posix::Executable* const each :
-       {&programs.server, programs.ready ? &*programs.ready : nullptr}) {
-    if (each == nullptr) continue;
-    // Only the first: a second one is the user's.
-    const auto seed =
-        std::ranges::find(each->environment, fmt::format("PICCOLO_SEED={}", world.seed()));
-    if (seed != each->environment.end()) each->environment.erase(seed);
-    key.insert(key.end(), {each->path, each->directory, each->user});
-    key.insert(key.end(), each->arguments.begin(), each->arguments.end());
-    key.insert(key.end(), each->environment.begin(), each->environment.end());
-  }
-  const auto [entry, is_new] = cache.try_emplace(std::move(key));
-  if (is_new) entry->second = try_first_start(world, host, programs, timeout);
-  if (!entry->second) return;
-  restore_image(world, host, *entry->second);
-  piccolo::detail::note_first_start(world, host);
+  std::vector<std::string> settings{
+      "first start", std::to_string(timeout.count()),
+      programs.never_prints ? "=" + programs.never_prints->text() : ""};
+  settings.insert(settings.end(), programs.names.begin(), programs.names.end());
+  std::vector<posix::Executable*> executables{&programs.server};
+  if (programs.ready) executables.push_back(&*programs.ready);
+  const auto run_trial = [&] { return try_first_start(world, host, programs, timeout); };
+  if (restore_first_disk(world, host, executables, settings, run_trial) != nullptr)
+    piccolo::detail::note_first_start(world, host);
 }
 
 }  // namespace piccolo::programs

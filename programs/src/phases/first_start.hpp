@@ -1,7 +1,7 @@
 #pragma once
 
-// The entrypoint of a database creates its files at the first start. That happens once for each
-// process and base tree, in a world of its own, as `init` does (init_cache.hpp).
+// The entrypoint of a database creates its files at the first start. That happens once for
+// all seeds, as the trial of first_disk.hpp.
 
 #include <optional>
 #include <set>

@@ -15,7 +15,7 @@
 #include "first_start.hpp"
 #include "host_names.hpp"
 #include "image_defaults.hpp"
-#include "init_cache.hpp"
+#include "init_trial.hpp"
 #include "line_patterns.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
@@ -188,8 +188,7 @@ class Builder {
     for (const Instance& node : nodes) {
       const ShellCommand& init = node.section->init;
       if (!init || node.host != host) continue;
-      // The comment is the deprecated way to write `cache_init = false`.
-      if (!may_start_alone(*node.section) || init.text.contains("# PICCOLO_SEED")) return;
+      if (!may_start_alone(*node.section)) return;
       commands.push_back({init, commands_.tool(node, init, no_restart())});
       names.push_back(node.name + "-init");
     }

@@ -1,15 +1,15 @@
-#include "init_cache.hpp"
+#include "init_trial.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "first_disk.hpp"
 #include "launch/lone_host.hpp"
 #include "launch/watchdog.hpp"
 #include "piccolo/config/printable.hpp"
@@ -20,11 +20,6 @@
 
 namespace piccolo::programs {
 namespace {
-
-struct CachedInit {
-  DiskImage files;
-  std::vector<FinishedProgram> programs;
-};
 
 constexpr std::string_view seed_variable = "PICCOLO_SEED";
 
@@ -44,9 +39,9 @@ std::optional<FinishedProgram> run_init(LoneHost& host, const InitCommand& init,
   return finished;
 }
 
-std::optional<CachedInit> run_inits(LoneHost& host, const std::vector<InitCommand>& commands,
-                                    Duration timeout) {
-  CachedInit cached;
+std::optional<FirstDisk> run_inits(LoneHost& host, const std::vector<InitCommand>& commands,
+                                   Duration timeout) {
+  FirstDisk cached;
   for (const InitCommand& each : commands) {
     std::optional<FinishedProgram> finished = run_init(host, each, timeout);
     if (!finished) return std::nullopt;
@@ -56,8 +51,7 @@ std::optional<CachedInit> run_inits(LoneHost& host, const std::vector<InitComman
   return cached;
 }
 
-bool have_same_effect(const std::optional<CachedInit>& one,
-                      const std::optional<CachedInit>& other) {
+bool have_same_effect(const std::optional<FirstDisk>& one, const std::optional<FirstDisk>& other) {
   return one && other && hash_image(one->files) == hash_image(other->files) &&
          std::ranges::equal(one->programs, other->programs, {}, &FinishedProgram::output,
                             &FinishedProgram::output);
@@ -69,10 +63,12 @@ bool have_same_effect(const std::optional<CachedInit>& one,
 //
 // Files can depend on addresses, as OpenSSL's random numbers do. So the first run has a placeholder
 // of the same size, and the values are too long for the kernel to pad them (late_variables.hpp).
-std::optional<CachedInit> run_if_independent_of_seed(const std::vector<std::string>& hosts,
-                                                     HostId host, const World& world,
-                                                     const std::vector<InitCommand>& commands,
-                                                     Duration timeout) {
+Trial run_if_independent_of_seed(const World& world, HostId host,
+                                 const std::vector<InitCommand>& commands, Duration timeout) {
+  std::vector<std::string> hosts;
+  hosts.reserve(world.host_count());
+  for (HostId each = 0; each < world.host_count(); ++each) hosts.push_back(world.host_name(each));
+  Trial result;
   const auto run_with = [&](std::string_view variable, int value) {
     LoneHost alone(site_hash(hosts[host]), world.wall_start(), hosts, host, {});
     for (HostId each = 0; each < hosts.size(); ++each) {
@@ -88,15 +84,17 @@ std::optional<CachedInit> run_if_independent_of_seed(const std::vector<std::stri
     std::vector<InitCommand> trial = commands;
     for (InitCommand& each : trial)
       each.executable.environment.push_back(fmt::format("{}={:065}", variable, value));
-    return run_inits(alone, trial, timeout);
+    std::optional<FirstDisk> disk = run_inits(alone, trial, timeout);
+    result.has_failed_world |= alone.world().failure().has_value();
+    return disk;
   };
-  const std::optional<CachedInit> without = run_with("PICCOLO_DEES", 0);
-  if (!without) return std::nullopt;
-  std::optional<CachedInit> with = run_with(seed_variable, 1);
+  const std::optional<FirstDisk> without = run_with("PICCOLO_DEES", 0);
+  if (!without) return result;
+  std::optional<FirstDisk> with = run_with(seed_variable, 1);
   // The name alone can move addresses, if a shell orders its variables by their hashes.
   if (have_same_effect(with, without) || have_same_effect(with, run_with(seed_variable, 7654320)))
-    return with;
-  return std::nullopt;
+    result.disk = std::move(with);
+  return result;
 }
 
 // It takes as long, so that no file is from the future.
@@ -121,29 +119,17 @@ Task<void> repeat_init(Env& env, const FinishedProgram* program, std::string dir
 
 std::vector<Program> restore_init(World& world, HostId host, std::vector<InitCommand> commands,
                                   Duration timeout) {
-  static std::map<std::vector<std::string>, std::optional<CachedInit>> cache;
-  std::vector<std::string> hosts;
-  hosts.reserve(world.host_count());
-  for (HostId each = 0; each < world.host_count(); ++each) hosts.push_back(world.host_name(each));
-  std::vector<std::string> key = hosts;
-  for (HostId each = 0; each < world.host_count(); ++each)
-    key.push_back(world.host_address(each).to_string());
-  key.push_back(fmt::format("{} {} {} {}", os::current_tree()->id(), host, timeout.count(),
-                            world.wall_start().time_since_epoch().count()));
+  std::vector<posix::Executable*> executables;
   for (InitCommand& each : commands) {
-    std::vector<std::string>& variables = each.executable.environment;
-    // Only the first: a second one is the user's.
-    const auto seed =
-        std::ranges::find(variables, fmt::format("{}={}", seed_variable, world.seed()));
-    if (seed != variables.end()) variables.erase(seed);
-    key.insert(key.end(), {each.command.text, each.executable.directory});
-    key.insert(key.end(), variables.begin(), variables.end());
+    // A simple command has the value in its arguments, where no trial can see its origin. The
+    // name in a comment is the deprecated way to write `cache_init = false`.
+    if (each.command.text.contains(seed_variable)) return {};
+    executables.push_back(&each.executable);
   }
-  const auto [entry, is_new] = cache.try_emplace(std::move(key));
-  if (is_new) entry->second = run_if_independent_of_seed(hosts, host, world, commands, timeout);
-  const std::optional<CachedInit>& cached = entry->second;
-  if (!cached) return {};
-  restore_image(world, host, cached->files);
+  const FirstDisk* const cached = restore_first_disk(
+      world, host, executables, {"init", std::to_string(timeout.count())},
+      [&] { return run_if_independent_of_seed(world, host, commands, timeout); });
+  if (cached == nullptr) return {};
   std::vector<Program> programs;
   for (std::size_t at = 0; at < commands.size(); ++at) {
     const std::string directory =

@@ -1,7 +1,6 @@
 #pragma once
 
-// The `init` commands of a host run once for each process and base tree, in a world of their own.
-// Its seed only depends on the name of the host, so a replay finds the same files as the campaign.
+// Runs the `init` commands of a host once for all seeds, as the trial of first_disk.hpp.
 
 #include <vector>
 
