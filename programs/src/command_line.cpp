@@ -37,6 +37,8 @@ constexpr auto tool_help = std::to_array<piccolo::detail::CommandHelp>({
     {"pull", "Describe your programs",
      "pull           # gets the pinned images, and pins new ones\n"
      "pull --update  # follows their tags"},
+    {"cache", "Describe your programs",
+     "cache          # where it is, and how large\ncache --clear  # keeps the images"},
     {"sim", ""},
     {"crash-test", "Find failures", "",
      "--setup --check --file-system --torn-writes --errors --state --out"},

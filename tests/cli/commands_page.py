@@ -62,6 +62,7 @@ STRESS_DEFAULTS = {"--seeds": "1..1000", "--time-budget": "1m, unless you choose
 NOTES = {
     "init": "See [the tutorial](../start/existing-server.md).",
     "pull": "See [Images](images.md).",
+    "cache": "See [The cache](cache.md).",
     "sim": "See [Campaigns](../guide/campaigns.md).",
     "crash-test": "See [Every crash point of a program](../guide/crash-test.md).",
     "stress": "It is a short form of [`piccolo run sim`](#sim), and takes that command's options, with the defaults below. "

@@ -13,6 +13,7 @@
 
 #include "archive_file.hpp"
 #include "bundle_tree.hpp"
+#include "cache_command.hpp"
 #include "command/world_flags.hpp"
 #include "image_commands.hpp"
 #include "overlay_flags.hpp"
@@ -163,6 +164,7 @@ class BundleExtension final : public programs::ProgramsExtension {
  public:
   void add_commands(args::Command& app, int& exit_code, const std::string& called) const override {
     add_pull_command(app, exit_code, *this);
+    add_cache_command(app, exit_code);
     ProgramsExtension::add_commands(app, exit_code, called);
   }
 

@@ -13,7 +13,9 @@
 #include <filesystem>
 #include <system_error>
 
+#include "piccolo/image/pull.hpp"
 #include "piccolo/os/descriptor_io.hpp"
+#include "piccolo/os/disk_cache.hpp"
 #include "refusal.hpp"
 #include "sha256.hpp"
 
@@ -22,24 +24,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string variable(const char* name) {
-  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
-  return value != nullptr ? value : "";
-}
-
 [[noreturn]] void refuse_cache(const std::string& why) {
   throw ImageError(
       fmt::format("needs a cache, but {}; set PICCOLO_IMAGE_CACHE to a writable directory", why));
 }
 
 fs::path place_of_cache() {
-  if (const std::string own = variable("PICCOLO_IMAGE_CACHE"); !own.empty())
-    return fs::absolute(own);
-  if (const fs::path common = variable("XDG_CACHE_HOME"); common.is_absolute())
-    return common / "piccolo/images";
-  const fs::path home = variable("HOME");
-  if (!home.is_absolute()) refuse_cache("HOME is not set");
-  return home / ".cache/piccolo/images";
+  std::string place = cache_directory();
+  if (place.empty()) refuse_cache("HOME is not set");
+  return place;
 }
 
 bool has_size(const std::string& path, std::uint64_t bytes) noexcept {
@@ -59,6 +52,14 @@ void write_cache_file(const std::string& path, std::string_view bytes) {
 }
 
 }  // namespace
+
+std::string cache_directory() {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nobody sets it
+  const char* const own = std::getenv("PICCOLO_IMAGE_CACHE");
+  if (own != nullptr && *own != '\0') return fs::absolute(own);
+  const std::string root = os::cache_root();
+  return root.empty() ? "" : os::path_in(root, "images");
+}
 
 // Another format gets another directory, so that releases can share the cache.
 Cache::Cache() : directory_(place_of_cache() / "1") {

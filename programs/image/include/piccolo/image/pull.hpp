@@ -20,4 +20,7 @@ struct Pulled {
 // Throws ImageError.
 Pulled pull(const PullRequest& request);
 
+// The directory of the cache, which need not exist. Empty if the environment names none.
+std::string cache_directory();
+
 }  // namespace piccolo::image
