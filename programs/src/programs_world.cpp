@@ -20,7 +20,7 @@
 #include "phases/first_start.hpp"
 #include "phases/host_names.hpp"
 #include "phases/image_defaults.hpp"
-#include "phases/init_cache.hpp"
+#include "phases/init_trial.hpp"
 #include "phases/recovery.hpp"
 #include "phases/recreation.hpp"
 #include "phases/restart_delays.hpp"
@@ -197,8 +197,7 @@ class Builder {
     for (const Instance& node : nodes) {
       const ShellCommand& init = node.section->init;
       if (!init || node.host != host) continue;
-      // The comment is the deprecated way to write `cache_init = false`.
-      if (!may_start_alone(*node.section) || init.text.contains("# PICCOLO_SEED")) return;
+      if (!may_start_alone(*node.section)) return;
       commands.push_back({init, commands_.tool(node, init, no_restart())});
       names.push_back(node.name + "-init");
     }
