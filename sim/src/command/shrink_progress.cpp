@@ -83,10 +83,10 @@ std::string shrink_summary(const ShrinkResult& result) {
          row("hosts", grouped(before.hosts), grouped(after.hosts)) +
          row("duration", format_duration(before.duration), format_duration(after.duration)) +
          row("events", grouped(before.events), grouped(after.events)) +
-         fmt::format(
-             "{} runs in {}.{} s; {}\n", grouped(result.runs), milliseconds / 1000,
-             milliseconds % 1000 / 100,
-             result.has_skipped_polishing ? "no fault can be dropped" : end_text(result.end)) +
+         fmt::format("{} runs in {}.{} s; {}\n", grouped(result.runs), milliseconds / 1000,
+                     milliseconds % 1000 / 100,
+                     result.has_skipped_polishing ? "further polishing would not pay"
+                                                  : end_text(result.end)) +
          (result.others == 0 ? ""
                              : fmt::format("the result fails with {} of {} other seeds\n",
                                            result.others_broken, result.others));

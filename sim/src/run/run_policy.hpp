@@ -19,8 +19,10 @@ struct RunPolicy {
   unsigned other_seeds = 20;  // that tell how reliably a repro file fails
   // Shrinking first tries up to so many faults alone, and drops faults without asking the guards.
   unsigned guesses = 0;
-  // Polishing ends after so many runs, unless it has removed a fault meanwhile.
+  // Once no fault can be dropped, each step of polishing gets at most so many runs, and fewer if
+  // they would have more events.
   std::uint64_t polishing_runs = UINT64_MAX;
+  std::uint64_t polishing_events = UINT64_MAX;
   std::uint64_t nearby_runs_max = 400;
   // So many nearby runs share one setup, and branch off after it. Above 1, so do the other seeds.
   std::uint64_t runs_per_setup = 1;

@@ -58,8 +58,7 @@ bool RunVerdict::excuses(const World& world, std::string_view invariant, const s
 // But what a client or `final` has found does not explain why a node does not run.
 bool RunVerdict::conclude(const World& world) {
   const auto& failure = world.failure();
-  if (!failure || kind_ == Kind::rejected ||
-      origin_of(*failure) == Failure::Origin::unfinished)
+  if (!failure || kind_ == Kind::rejected || origin_of(*failure) == Failure::Origin::unfinished)
     return false;
   const bool follows_known =
       is_precondition(failure->rule) ? has_known_of_node_ : has_known_in_recovery_;
@@ -76,6 +75,7 @@ void RunVerdict::add_to(RunResult& result, const World& world) const {
                                      failure->at.time_since_epoch());
   violation.liveness = kind_ == Kind::liveness;
   violation.cause = one_line(failure->cause);
+  violation.failure.cause_at = cause_at_;
   violation.failure.is_after_recovery = phase_ == RunPhase::shutdown;
   if (failure->cause.empty() && grouped_by_name_.contains(failure->rule))
     violation.cause = failure->rule;

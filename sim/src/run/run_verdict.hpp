@@ -53,7 +53,6 @@ class RunVerdict {
   // Call it once, after the run. Returns whether a known failure has ended it.
   bool conclude(const World& world);
 
-  std::optional<TimePoint> cause_at() const noexcept { return cause_at_; }
   // Sets the violation, if there is one, and counts the known failures.
   void add_to(RunResult& result, const World& world) const;
 

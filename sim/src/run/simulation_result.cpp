@@ -98,7 +98,7 @@ void Simulation::Impl::explain(Violation& violation) const {
   const ProcessId subject = output.subject_of(*ended.failure(), ended);
   sections.push_back(output.refusals(ended, subject));
   sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
-  const std::optional<TimePoint> cause = verdict.cause_at();
+  const std::optional<TimePoint> cause = violation.failure.cause_at;
   const auto since =
       violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
   auto [faults, suspects] = begun_faults_.around(cause.value_or(since.value_or(ended.now())),

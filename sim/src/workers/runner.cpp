@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
-#include <cstdlib>
 #include <memory>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
 
+#include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/resources.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "results/simulator_limits.hpp"
@@ -48,8 +48,7 @@ Duration own_cpu_time() noexcept { return os::cpu_time_of(0).value_or(Duration(0
 // All workers together leave half of the machine's memory.
 CheckpointLimits checkpoint_limits(const WorldDescription& world, const RunnerOptions& options) {
   if (options.checkpoints) return *options.checkpoints;
-  if (const char* value = std::getenv("PICCOLO_CACHES"); value && std::string_view(value) == "off")
-    return {};
+  if (!os::are_caches_on()) return {};
   return {.bytes = os::shared_memory_limit().bytes / 2 / std::max(options.jobs, 1U),
           .events = policy_of(world).checkpoint_events};
 }

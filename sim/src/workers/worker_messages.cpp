@@ -239,6 +239,7 @@ void pass_failure(auto& way, auto& failure) {
     way(suspect.planned_at);
   }
   if (has_value(way, failure.path)) pass_path(way, *failure.path);
+  if (has_value(way, failure.cause_at)) way(*failure.cause_at);
   way(failure.is_after_recovery);
   way(failure.needs_strict_posix);
 }

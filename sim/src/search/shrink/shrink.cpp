@@ -8,6 +8,7 @@
 
 #include "faults/stable_sort.hpp"
 #include "results/simulator_limits.hpp"
+#include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
@@ -17,7 +18,6 @@
 #include "search/shrink/simpler_faults.hpp"
 #include "search/shrink/simpler_worlds.hpp"
 #include "search/shrink/trials.hpp"
-#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -42,68 +42,96 @@ class Shrinker {
   // Nothing if the case does not fail as its seed did.
   std::optional<ShrinkResult> shrink() {
     expect_changes();
-    for (const Pass& pass : passes()) {
-      const bool is_wanted =
-          pass.stage == Stage::first || (pass.stage == Stage::guess && policy_.guesses > 0);
-      if (is_wanted) run(pass);
-    }
+    run_passes(Stage::first);
     if (!has_run_case_ && !take({now_}) && !trials_.over()) return std::nullopt;
     polish();
-    run({"events", &Shrinker::name_events});
+    run_passes(Stage::last);
     return result();
   }
 
  private:
   enum class Stage : std::uint8_t {
-    guess,      // once, if runs are so costly that most of them must count
-    first,      // once
+    first,
     polishing,  // until nothing changes, and only with cases that fail as reliably
+    last,
   };
+  enum class Use : std::uint8_t { always, few_runs, many_runs };  // by `RunPolicy::guesses`
   struct Pass {
+    Stage stage;
     std::string_view step;
     bool (Shrinker::*shrink)();  // returns whether the case has changed
-    Stage stage = Stage::first;
+    Use use = Use::always;
   };
 
   // Those that make runs cheaper and remove most come first.
-  static std::span<const Pass> passes() {
-    static constexpr std::array<Pass, 17> all{{
-        {"faults", &Shrinker::try_lone_outages, Stage::guess},
-        {"faults", &Shrinker::try_suspects, Stage::guess},
-        {"duration", &Shrinker::halve_duration, Stage::guess},
-        {"later faults", &Shrinker::drop_what_came_later},
-        {"branch points", &Shrinker::drop_branches},
-        {"preemptions", &Shrinker::drop_random_preemptions},
-        {"faults", &Shrinker::keep_likely_kinds, Stage::guess},
-        {"faults", &Shrinker::drop_chunks, Stage::guess},
-        {"preemptions", &Shrinker::list_preemptions, Stage::guess},
-        {"world", &Shrinker::plainer_world},
-        {"faults", &Shrinker::fewer_faults, Stage::polishing},
-        {"branch points", &Shrinker::drop_branches, Stage::polishing},
-        {"preemptions", &Shrinker::fewer_preemptions, Stage::polishing},
-        {"parameters", &Shrinker::smaller_parameters, Stage::polishing},
-        {"duration", &Shrinker::shorter_run, Stage::polishing},
-        {"world", &Shrinker::plainer_world, Stage::polishing},
-        {"each fault", &Shrinker::simpler_faults, Stage::polishing},
+  bool run_passes(Stage stage) {
+    using enum Stage;
+    static constexpr std::array<Pass, 18> passes{{
+        {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
+        {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
+        {first, "duration", &Shrinker::halve_duration, Use::few_runs},
+        {first, "later faults", &Shrinker::drop_what_came_later},
+        {first, "faults", &Shrinker::keep_likely_kinds, Use::few_runs},
+        {first, "faults", &Shrinker::drop_chunks, Use::few_runs},
+        {first, "branch points", &Shrinker::drop_branches},
+        {first, "preemptions", &Shrinker::drop_random_preemptions},
+        {first, "preemptions", &Shrinker::list_preemptions, Use::few_runs},
+        {first, "world", &Shrinker::plainer_world, Use::many_runs},
+        {polishing, "faults", &Shrinker::fewer_faults},
+        {polishing, "branch points", &Shrinker::drop_branches},
+        {polishing, "preemptions", &Shrinker::fewer_preemptions},
+        {polishing, "parameters", &Shrinker::smaller_parameters},
+        {polishing, "duration", &Shrinker::shorter_run},
+        {polishing, "world", &Shrinker::plainer_world},
+        {polishing, "each fault", &Shrinker::simpler_faults},
+        {last, "events", &Shrinker::name_events},
     }};
-    return all;
-  }
-
-  bool run(const Pass& pass) {
-    step_ = pass.step;
-    return (this->*pass.shrink)();
+    bool changed = false;
+    for (const Pass& pass : passes) {
+      if (pass.stage != stage ||
+          pass.use == (policy_.guesses == 0 ? Use::few_runs : Use::many_runs))
+        continue;
+      step_ = pass.step;
+      changed = (this->*pass.shrink)() || changed;
+    }
+    return changed;
   }
 
   void polish() {
     constexpr int rounds_max = 10;  // two passes could undo each other's changes
-    guards_min_ = trials_.guards_broken(now_.whole());
-    bool changed = true;
-    for (int round = 0; changed && round < rounds_max && !trials_.over(); ++round) {
-      changed = false;
-      for (const Pass& pass : passes()) {
-        if (pass.stage == Stage::polishing) changed = run(pass) || changed;
-      }
+    if (affordable_runs() == policy_.polishing_runs)
+      guards_min_ = trials_.guards_broken(now_.whole());
+    limit_runs();
+    for (int round = 0; round < rounds_max && !trials_.over(); ++round) {
+      if (!run_passes(Stage::polishing)) break;
     }
+    limit_runs();
+  }
+
+  // For one step of polishing.
+  std::uint64_t affordable_runs() const {
+    if (policy_.polishing_events == UINT64_MAX) return policy_.polishing_runs;
+    const std::uint64_t fit = policy_.polishing_events / (run_.totals.events + 1);
+    return std::clamp<std::uint64_t>(fit, 2, policy_.polishing_runs);
+  }
+
+  void limit_runs() {
+    last_run_ = trials_.runs() + std::min<std::uint64_t>(affordable_runs(), UINT32_MAX);
+  }
+
+  unsigned other_seeds() const {
+    return static_cast<unsigned>(std::min<std::uint64_t>(policy_.other_seeds, affordable_runs()));
+  }
+
+  // A case with fewer faults is always worth its run.
+  void drop_unaffordable(FailingCases& candidates) {
+    const auto is_smaller = [this](const FailingCase& each) {
+      return each.plan.size() < now_.plan.size() && now_.plan.size() > 1;
+    };
+    const std::uint64_t left = last_run_ - std::min(last_run_, trials_.runs());
+    if (candidates.size() <= left || std::ranges::all_of(candidates, is_smaller)) return;
+    candidates.erase(candidates.begin() + static_cast<std::ptrdiff_t>(left), candidates.end());
+    has_skipped_polishing_ = true;
   }
 
   // Candidates change the world, or else the faults from one of them on.
@@ -125,6 +153,7 @@ class Shrinker {
 
   // Continues with the first candidate that fails, if any.
   std::optional<std::size_t> take_index(FailingCases candidates) {
+    drop_unaffordable(candidates);
     std::vector<Scenario> scenarios;
     scenarios.reserve(candidates.size());
     for (const FailingCase& each : candidates) scenarios.push_back(each.whole());
@@ -199,39 +228,38 @@ class Shrinker {
 
   // The most common failure of a server needs nothing else, and these runs are the shortest.
   bool try_lone_outages() {
-    return now_.plan.size() > 1 && take(lone_outages(origin_, now_, !run_.lost_files.empty()));
+    const bool is_likely = violation_.failure.cause_at || now_.scene.node_hosts() == 1;
+    return now_.plan.size() > 1 && is_likely &&
+           take(lone_outages(origin_, now_, !run_.lost_files.empty()));
   }
 
-  bool try_suspects() { return false; }
-
-  // Most failures of servers need only these kinds. One run then saves the dozen that would drop
-  // the others chunk by chunk, and a wrong guess costs little, because it has few faults.
-  bool keep_likely_kinds() {
-    constexpr std::size_t few = 8;
-    if (now_.plan.size() <= few) return false;
-    using enum FaultKind;
-    const std::vector<std::vector<FaultKind>> guesses{
-        {crash, power_loss},
-        {partition, pause},
-        {crash, power_loss, torn_write, disk_error, full_disk, damage, read_error},
-        {crash, power_loss, partition, pause}};
+  // Each fault that began next to the cause, alone, and then all outages. None of these runs has
+  // random preemptions, which are slow, so they share their setup.
+  bool try_likely_faults() {
+    if (now_.plan.size() <= 1) return false;
+    const Failure& failure = violation_.failure;
+    const FailingCase calm = is_preempted_at_random() ? with_listed_preemptions(now_, {}) : now_;
     FailingCases cases;
-    for (const std::vector<FaultKind>& kinds : guesses) {
-      FailingCase part = now_;
-      std::erase_if(part.plan, [&kinds](const Fault& fault) {
-        return std::ranges::find(kinds, fault.kind) == kinds.end();
+    for (const Failure::Suspect& suspect : failure.suspects) {
+      if (!failure.cause_at || cases.size() == policy_.guesses) break;
+      FailingCase alone = calm;
+      std::erase_if(alone.plan, [&suspect](const Fault& each) {
+        return each.kind != suspect.kind || each.at != suspect.planned_at;
       });
-      if (!part.plan.empty() && 2 * part.plan.size() <= now_.plan.size())
-        cases.push_back(std::move(part));
+      if (!alone.plan.empty()) cases.push_back(std::move(alone));
     }
+    FailingCases of_kinds = with_likely_kinds(calm);
+    if (!of_kinds.empty()) cases.push_back(std::move(of_kinds.front()));
     return take(std::move(cases));
   }
+
+  bool keep_likely_kinds() { return take(with_likely_kinds(now_)); }
 
   // Tries each chunk once, the latest first, and then chunks of half the size. Unlike ddmin, it
   // does not begin again after a success.
   bool drop_chunks() {
     const std::size_t had = now_.plan.size();
-    for (std::size_t chunk = had; chunk > 0 && !trials_.over();) {
+    for (std::size_t chunk = (had + 1) / 2; chunk > 0 && !trials_.over();) {
       for (std::size_t end = now_.plan.size(); end > 0;) {
         FailingCases cases;
         for (std::size_t to = end; to > 0; to -= std::min(chunk, to))
@@ -298,8 +326,14 @@ class Shrinker {
 
   bool shorter_run() {
     bool changed = false;
-    while (take(shorter(now_, violation_.at))) changed = true;
+    // Without a fault that it needs, a shorter run only repeats what is known.
+    const auto with_all_faults = [this](FailingCases cases) {
+      std::erase_if(
+          cases, [this](const FailingCase& each) { return each.plan.size() < now_.plan.size(); });
+      return cases;
+    };
     while (take(earlier(now_))) changed = true;
+    while (take(with_all_faults(shorter(now_, violation_.at)))) changed = true;
     return changed;
   }
 
@@ -348,15 +382,16 @@ class Shrinker {
       unsigned most = 0;
       for (FailingCase& each :
            instead_of(index, at_events(now_.plan[index], now_.scene, moments))) {
-        if (!trials_.first({each.whole()})) continue;
+        if (trials_.runs() >= last_run_ || !trials_.first({each.whole()})) continue;
         const unsigned failing = seeds_failing(each);
         if (best && failing <= most) continue;
         best = std::move(each);
         most = failing;
-        if (most == policy_.other_seeds) break;
+        if (most == other_seeds()) break;
       }
-      if (best && (most == policy_.other_seeds || most >= seeds_failing(now_))) {
+      if (best && (most == other_seeds() || most >= seeds_failing(now_))) {
         guards_min_.reset();
+        last_run_ = std::max(last_run_, trials_.runs() + 1);  // its result is known
         changed = take({*best}) || changed;
       }
     }
@@ -364,7 +399,7 @@ class Shrinker {
   }
 
   unsigned seeds_failing(const FailingCase& candidate) {
-    return trials_.try_others(candidate.whole(), policy_.other_seeds).broken;
+    return trials_.try_others(candidate.whole(), other_seeds()).broken;
   }
   bool hangs() const { return is_from(violation_, Failure::Origin::worker_hang); }
 
@@ -396,7 +431,7 @@ class Shrinker {
     now_.plan = stably_sorted(std::move(now_.plan), &Fault::at);
     limit_random_preemptions(now_.scenario, was_preempted_);
     step_ = "done, trying other seeds";
-    const Trials::Others others = trials_.try_others(now_.whole(), policy_.other_seeds);
+    const Trials::Others others = trials_.try_others(now_.whole(), other_seeds());
     ShrinkResult result{now_.whole(), violation_, before_, size_now()};
     result.program_files = run_.program_files;
     result.runs = trials_.runs();
@@ -420,7 +455,8 @@ class Shrinker {
   ShrinkSize before_;
   std::optional<unsigned> guards_min_;
   std::string_view step_;
-  bool has_run_case_ = false;  // and not only the seed from which it was spelled out
+  bool has_run_case_ = false;            // and not only the seed from which it was spelled out
+  std::uint64_t last_run_ = UINT64_MAX;  // of polishing
   bool has_skipped_polishing_ = false;
 };
 

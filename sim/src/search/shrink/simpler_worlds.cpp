@@ -204,6 +204,29 @@ FailingCases lone_outages(const Origin& origin, const FailingCase& from, bool ha
   return cases;
 }
 
+// Most failures of servers need only these kinds. One run then saves the dozen that would drop
+// the others chunk by chunk, and a wrong guess costs little, because it has few faults.
+FailingCases with_likely_kinds(const FailingCase& from) {
+  constexpr std::size_t few = 8;
+  if (from.plan.size() <= few) return {};
+  using enum FaultKind;
+  const std::vector<std::vector<FaultKind>> guesses{
+      {crash, power_loss},
+      {partition, pause},
+      {crash, power_loss, torn_write, disk_error, full_disk, damage, read_error},
+      {crash, power_loss, partition, pause}};
+  FailingCases cases;
+  for (const std::vector<FaultKind>& kinds : guesses) {
+    FailingCase part = from;
+    std::erase_if(part.plan, [&kinds](const Fault& fault) {
+      return std::ranges::find(kinds, fault.kind) == kinds.end();
+    });
+    if (!part.plan.empty() && 2 * part.plan.size() <= from.plan.size())
+      cases.push_back(std::move(part));
+  }
+  return cases;
+}
+
 FailingCases plainer(const Origin& origin, const FailingCase& from) {
   FailingCases cases;
   for (const Change change : changes) {

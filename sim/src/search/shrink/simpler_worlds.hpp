@@ -22,6 +22,9 @@ FailingCases ending_after(const FailingCase& from, Duration time);
 FailingCases earlier(const FailingCase& from);
 // If a power loss has lost data: a single one at the first acknowledgement, in the plainest world.
 FailingCases lone_outages(const Origin& origin, const FailingCase& from, bool has_lost_data);
+// With only the kinds of faults that most failures need, if these are few.
+FailingCases with_likely_kinds(const FailingCase& from);
+
 // With simple links, FIFO task order, Linux's default kernel settings, recovery of all hosts and no
 // `buggify` probes: first all of these together, then one at a time.
 FailingCases plainer(const Origin& origin, const FailingCase& from);

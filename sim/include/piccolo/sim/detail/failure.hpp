@@ -44,7 +44,7 @@ struct Failure {
     assertion,        // of a test framework
     program_crash,    // of an executable
     iteration_limit,  // `Scenario::events_max`
-    unfinished,  // a limit of the simulator: the run has neither passed nor failed
+    unfinished,       // a limit of the simulator: the run has neither passed nor failed
     worker_crash,     // the run has ended the process of the simulator
     worker_hang,
     determinism_check,
@@ -76,8 +76,9 @@ struct Failure {
   Origin origin = Origin::check;
   std::string message = {};  // of the check; one or more lines
   std::vector<Section> sections = {};
-  std::vector<Suspect> suspects = {};  // the most likely first
-  std::optional<ValuePath> path = {};  // of `Violation::value`, if the run has followed it
+  std::vector<Suspect> suspects = {};      // the most likely first
+  std::optional<ValuePath> path = {};      // of `Violation::value`, if the run has followed it
+  std::optional<TimePoint> cause_at = {};  // see `Simulation::violated_since`
   bool is_after_recovery = false;
   bool needs_strict_posix = false;  // it does not occur on ext4 and XFS
   std::optional<Control> without_faults = {};

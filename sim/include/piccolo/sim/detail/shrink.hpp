@@ -6,7 +6,7 @@
 //
 // The search uses delta debugging on the list of faults (Zeller and Hildebrandt, "Simplifying and
 // Isolating Failure-Inducing Input", 2002). Then it tries smaller parameters, a shorter run, a
-// simpler world and simpler faults, and repeats all this until nothing changes. It continues with
+// simpler world and simpler faults, and repeats all this while that pays. It continues with
 // the first candidate that fails, also with enough other seeds. So the result does not depend on
 // the number of workers, and not on the speed of the machine either, unless the time runs out.
 
