@@ -6,12 +6,12 @@
 piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
   return {.guards = 2,
           .other_seeds = 4,
-          .guesses = 3,
+          .guesses = 2,
           .polishing_runs = 8,
           .polishing_events = 20'000,
           .nearby_runs_max = 40,
           .runs_per_setup = 10,
-          .checkpoint_events = 10,
+          .checkpoint_events = 100,
           .has_independent_checks = true,
 
           .replies_until_working = 10,   // the first ones are often handshakes or errors

@@ -13,6 +13,7 @@
 #include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/world_extension.hpp"
+#include "search/shrink/fewer_faults.hpp"
 #include "search/shrink/last_run.hpp"
 #include "search/shrink/preemption_cases.hpp"
 #include "search/shrink/simpler_faults.hpp"
@@ -112,15 +113,16 @@ class Shrinker {
   std::uint64_t affordable_runs() const {
     if (policy_.polishing_events == UINT64_MAX) return policy_.polishing_runs;
     const std::uint64_t fit = policy_.polishing_events / (run_.totals.events + 1);
-    return std::clamp<std::uint64_t>(fit, 2, policy_.polishing_runs);
+    return std::clamp<std::uint64_t>(fit, 3, policy_.polishing_runs);
   }
 
   void limit_runs() {
     last_run_ = trials_.runs() + std::min<std::uint64_t>(affordable_runs(), UINT32_MAX);
   }
 
+  // Fewer would say too little.
   unsigned other_seeds() const {
-    return static_cast<unsigned>(std::min<std::uint64_t>(policy_.other_seeds, affordable_runs()));
+    return affordable_runs() >= policy_.other_seeds ? policy_.other_seeds : 0;
   }
 
   // A case with fewer faults is always worth its run.
@@ -187,33 +189,12 @@ class Shrinker {
 
   // ---- fewer faults: ddmin ----
 
-  FailingCase with_faults(std::size_t from, std::size_t to, bool inside) const {
-    FailingCase part = now_;
-    part.plan.clear();
-    for (std::size_t index = 0; index < now_.plan.size(); ++index) {
-      if ((index >= from && index < to) == inside) part.plan.push_back(now_.plan[index]);
-    }
-    return part;
-  }
-
-  // The plan split into `count` parts: each part alone, then everything except each part.
-  FailingCases parts_of(std::size_t count) const {
-    FailingCases cases;
-    for (const bool inside : {true, false}) {
-      for (std::size_t part = 0; part < count; ++part) {
-        const std::size_t size = now_.plan.size();
-        cases.push_back(with_faults(size * part / count, size * (part + 1) / count, inside));
-      }
-    }
-    return cases;
-  }
-
   bool fewer_faults() {
     const std::size_t had = now_.plan.size();
-    if (had == 0 || take({with_faults(0, had, false)})) return had > 0;
+    if (had == 0 || take({with_faults(now_, 0, had, false)})) return had > 0;
     for (std::size_t parts = 2; now_.plan.size() > 1 && !trials_.over();) {
       const std::size_t size = now_.plan.size();
-      if (take(parts_of(parts))) {
+      if (take(parts_of(now_, parts))) {
         const bool complement = now_.plan.size() > size / parts + 1;
         parts = complement ? std::max<std::size_t>(parts - 1, 2) : 2;
         parts = std::min(parts, std::max<std::size_t>(now_.plan.size(), 2));
@@ -237,16 +218,12 @@ class Shrinker {
   // random preemptions, which are slow, so they share their setup.
   bool try_likely_faults() {
     if (now_.plan.size() <= 1) return false;
-    const Failure& failure = violation_.failure;
-    const FailingCase calm = is_preempted_at_random() ? with_listed_preemptions(now_, {}) : now_;
-    FailingCases cases;
-    for (const Failure::Suspect& suspect : failure.suspects) {
-      if (!failure.cause_at || cases.size() == policy_.guesses) break;
-      FailingCase alone = calm;
-      std::erase_if(alone.plan, [&suspect](const Fault& each) {
-        return each.kind != suspect.kind || each.at != suspect.planned_at;
-      });
-      if (!alone.plan.empty()) cases.push_back(std::move(alone));
+    FailingCase calm = is_preempted_at_random() ? with_listed_preemptions(now_, {}) : now_;
+    for (FailingCase& each : ending_after_cause(calm, violation_.failure)) calm = std::move(each);
+    FailingCases cases = suspects_alone(calm, violation_.failure, policy_.guesses);
+    if (!cases.empty()) {
+      for (FailingCase& each : earliest(cases.front()))
+        cases.insert(cases.begin(), std::move(each));
     }
     FailingCases of_kinds = with_likely_kinds(calm);
     if (!of_kinds.empty()) cases.push_back(std::move(of_kinds.front()));
@@ -262,8 +239,9 @@ class Shrinker {
     for (std::size_t chunk = (had + 1) / 2; chunk > 0 && !trials_.over();) {
       for (std::size_t end = now_.plan.size(); end > 0;) {
         FailingCases cases;
+        chunk = std::min(chunk, (now_.plan.size() + 1) / 2);
         for (std::size_t to = end; to > 0; to -= std::min(chunk, to))
-          cases.push_back(with_faults(to - std::min(chunk, to), to, false));
+          cases.push_back(with_faults(now_, to - std::min(chunk, to), to, false));
         const auto taken = take_index(std::move(cases));
         end -= taken ? std::min(end, (*taken + 1) * chunk) : end;
       }
@@ -318,9 +296,13 @@ class Shrinker {
   bool halve_duration() {
     const Duration had = now_.scene.duration;
     take(ending_after(now_, violation_.at));
-    while (now_.scene.duration <= violation_.at &&
-           take(ending_after(now_, now_.scene.duration / 2 - Duration(1))))
-      continue;
+    while (now_.scene.duration <= violation_.at) {
+      FailingCases half = ending_after(now_, now_.scene.duration / 2 - Duration(1));
+      // Without any fault, a failure rarely stays.
+      if (half.empty() || (half.front().plan.empty() && !now_.plan.empty()) ||
+          !take(std::move(half)))
+        break;
+    }
     return now_.scene.duration < had;
   }
 
@@ -332,6 +314,7 @@ class Shrinker {
           cases, [this](const FailingCase& each) { return each.plan.size() < now_.plan.size(); });
       return cases;
     };
+    if (take(earliest(now_))) changed = true;
     while (take(earlier(now_))) changed = true;
     while (take(with_all_faults(shorter(now_, violation_.at)))) changed = true;
     return changed;
@@ -372,7 +355,7 @@ class Shrinker {
     const auto is_late = [&](const Fault& each) {
       return each.at.count() > 0 && each.kind != FaultKind::preempt && is_timed(each);
     };
-    if (trials_.over() || hangs() || now_.plan.size() > faults_max ||
+    if (trials_.over() || hangs() || other_seeds() == 0 || now_.plan.size() > faults_max ||
         std::ranges::none_of(now_.plan, is_late))
       return false;
     bool changed = false;

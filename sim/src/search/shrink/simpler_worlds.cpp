@@ -155,6 +155,30 @@ FailingCases ending_after(const FailingCase& from, Duration time) {
   return cases;
 }
 
+FailingCases ending_after_cause(const FailingCase& from, const Failure& failure) {
+  if (!failure.cause_at) return {};
+  Duration end = failure.cause_at->time_since_epoch();
+  for (const Failure::Suspect& each : failure.suspects) end = std::max(end, each.planned_at);
+  return ending_after(from, end + seconds(1));
+}
+
+FailingCases earliest(const FailingCase& from) {
+  FailingCase moved = from;
+  const auto first = std::ranges::min_element(moved.plan, {}, &Fault::at);
+  if (first == moved.plan.end() || !first->moment ||
+      std::ranges::count(from.plan, FaultKind::preempt, &Fault::kind) > 0)
+    return {};
+  first->moment->nth = 1;
+  Duration end(1);
+  for (const Duration shift = first->at; Fault & fault : moved.plan) {
+    fault.at -= shift;
+    end = std::max(end, fault.at + fault.lasting + Duration(1));
+  }
+  cut_to(moved, std::min(rounded_up(end, seconds(1)), from.scene.duration));
+  if (moved.plan == from.plan && moved.scene.duration == from.scene.duration) return {};
+  return {moved};
+}
+
 FailingCases earlier(const FailingCase& from) {
   // Faults at 0s cannot be moved.
   Duration first = from.scene.duration;
@@ -200,29 +224,6 @@ FailingCases lone_outages(const Origin& origin, const FailingCase& from, bool ha
   for (const std::uint8_t form : {PowerLossForm::undoing_all, PowerLossForm::undoing_pages}) {
     outage.form = form;
     cases.emplace_back(*plain).plan = {outage};
-  }
-  return cases;
-}
-
-// Most failures of servers need only these kinds. One run then saves the dozen that would drop
-// the others chunk by chunk, and a wrong guess costs little, because it has few faults.
-FailingCases with_likely_kinds(const FailingCase& from) {
-  constexpr std::size_t few = 8;
-  if (from.plan.size() <= few) return {};
-  using enum FaultKind;
-  const std::vector<std::vector<FaultKind>> guesses{
-      {crash, power_loss},
-      {partition, pause},
-      {crash, power_loss, torn_write, disk_error, full_disk, damage, read_error},
-      {crash, power_loss, partition, pause}};
-  FailingCases cases;
-  for (const std::vector<FaultKind>& kinds : guesses) {
-    FailingCase part = from;
-    std::erase_if(part.plan, [&kinds](const Fault& fault) {
-      return std::ranges::find(kinds, fault.kind) == kinds.end();
-    });
-    if (!part.plan.empty() && 2 * part.plan.size() <= from.plan.size())
-      cases.push_back(std::move(part));
   }
   return cases;
 }
