@@ -9,8 +9,10 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
           .guesses = 2,
           .polishing_runs = 8,
           .polishing_events = 20'000,
+          .nearby_events = 160'000,
+          .nearby_runs_min = 16,
           .nearby_runs_max = 40,
-          .runs_per_setup = 10,
+          .runs_per_setup = 8,
           .checkpoint_events = 100,
           .has_independent_checks = true,
 

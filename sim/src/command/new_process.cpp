@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
 #include <sstream>
 #include <system_error>
 
@@ -49,10 +48,9 @@ std::optional<Recording> record_in_new_process(const CampaignHead& head, std::ui
 
 std::optional<std::uint64_t> hash_in_new_process(const CampaignHead& head, std::uint64_t seed,
                                                  Duration patience) {
-  const auto result =
-      nlohmann::json::parse(replay_output(head, seed, patience, "--json"), nullptr, false);
-  if (!result.is_object()) return std::nullopt;
-  return number_in(result.value("trace_hash", ""), 16);
+  const std::string output = replay_output(head, seed, patience, "--only-trace-hash");
+  return number_in(std::string_view(output).substr(output.rfind('\n') + 1),
+                   16);  // a world can print, too
 }
 
 }  // namespace piccolo::sim

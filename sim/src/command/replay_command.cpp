@@ -1,11 +1,15 @@
 // replay: runs one seed again and prints its log.
 
+#include <fmt/format.h>
+
 #include <memory>
 
 #include "command/commands.hpp"
 #include "command/export_flags.hpp"
 #include "command/repro_run.hpp"
 #include "command/single_run.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "results/console.hpp"
 
 namespace piccolo::sim {
 
@@ -16,6 +20,7 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   struct Flags : SingleRunFlags {
     std::string seed;
     ExportFlags exports;
+    bool only_trace_hash = false;
   };
   const auto flags = std::make_shared<Flags>();
   add_world_flags(*command, *flags, program.worlds);
@@ -28,13 +33,17 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
       "Use the repro file as a regression test: exit with 0 only if nearby runs pass too, the "
       "faults "
       "had an effect and the checks ran; with `expect = \"breaks\"`, only while it still fails");
+  command
+      ->add_flag("--only-trace-hash", flags->only_trace_hash,
+                 "For the determinism check of a campaign")
+      ->group("");
   if (command->get_option_no_throw("--nearby-runs") == nullptr) {  // a parameter of the world
     command
         ->add_option("--nearby-runs", flags->nearby_runs,
                      "Runs with other moments, losses and schedules to try if the repro file's own "
                      "run passes")
         ->type_name("N")
-        ->default_str("40 to 400 with --as-test, else a quarter");
+        ->default_str("16 to 400 with --as-test, else a quarter");
   }
   if (command->get_option_no_throw("--follow") == nullptr) {
     command
@@ -46,6 +55,11 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   }
   command->callback([flags, &program, called, &exit_code] {
     const std::uint64_t seed = seed_or_repro(flags->seed, *flags, program.worlds);
+    if (flags->only_trace_hash) {
+      const ChosenWorld chosen = choose_world(*flags, program.worlds);
+      return print(
+          fmt::format("\n{:x}", run_world(*chosen.world, chosen.scenario, seed).trace_hash));
+    }
     flags->quiet = writes_to_output(flags->exports);
     exit_code = run_guarded(called, *flags, program.worlds, seed, [&] {
       if (wants_export(flags->exports)) export_run(*flags, flags->exports, program.worlds, seed);

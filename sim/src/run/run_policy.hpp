@@ -23,6 +23,9 @@ struct RunPolicy {
   // they would have more events.
   std::uint64_t polishing_runs = UINT64_MAX;
   std::uint64_t polishing_events = UINT64_MAX;
+  // A regression test has as many nearby runs as have these events together, within these limits.
+  std::uint64_t nearby_events = 4'000'000;
+  std::uint64_t nearby_runs_min = 40;
   std::uint64_t nearby_runs_max = 400;
   // So many nearby runs share one setup, and branch off after it. Above 1, so do the other seeds.
   std::uint64_t runs_per_setup = 1;

@@ -294,6 +294,28 @@ std::vector<std::string> NearbyRuns::required_probes() const {
   return probes;
 }
 
+// A system can be correct within the limits of its campaign, and fail beyond them.
+void keep_limits(const Scenario& campaign, Repro& repro) {
+  if (campaign.repro) {
+    repro.faults_max = campaign.repro->faults_max;
+    repro.lasts_max = campaign.repro->lasts_max;
+    return;
+  }
+  const FaultProfile& profile = campaign.profile;
+  repro.faults_max = profile.count_max.value_or(0);
+  for (const ListedFault& each : campaign.listed.value_or(std::vector<ListedFault>())) {
+    if (fault_kind_of(each.line) != FaultKind::preempt) ++repro.faults_max;
+  }
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const KindProfile& of_kind = profile.of(kind);
+    if (kind == FaultKind::preempt || !campaign.faults.has(kind)) continue;
+    if (const std::uint32_t most = of_kind.count_max.value_or(0); most > 0)
+      repro.faults_max = repro.faults_max == 0 ? most : std::min(repro.faults_max, most);
+    repro.lasts_max = std::max(repro.lasts_max, of_kind.longest);
+  }
+}
+
 std::uint64_t nearby_seed(const WorldDescription& world, const Scenario& scenario,
                           std::uint64_t number) {
   return scenario.repro.value_or(Repro()).seed + 1 +

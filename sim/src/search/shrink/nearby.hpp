@@ -38,6 +38,9 @@ class NearbyRuns {
   std::uint64_t runs_per_setup_;
 };
 
+// Sets the limits of `repro` for its nearby runs.
+void keep_limits(const Scenario& campaign, Repro& repro);
+
 // The seed of that run.
 std::uint64_t nearby_seed(const WorldDescription& world, const Scenario& scenario,
                           std::uint64_t number);

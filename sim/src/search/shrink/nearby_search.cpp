@@ -17,11 +17,11 @@ namespace {
 // It must not depend on time, or a test would pass on a slow machine.
 std::uint64_t default_runs(const WorldDescription& world, const NearbyRuns& nearby,
                            const RunResult& own) {
-  constexpr std::uint64_t few = 40;
   constexpr std::uint64_t of_races = 200;
-  constexpr std::uint64_t events_of_all = 4'000'000;
   if (nearby.is_only_race()) return of_races;
-  return std::clamp(events_of_all / (own.totals.events + 1), few, policy_of(world).nearby_runs_max);
+  const RunPolicy policy = policy_of(world);
+  return std::clamp(policy.nearby_events / (own.totals.events + 1), policy.nearby_runs_min,
+                    policy.nearby_runs_max);
 }
 
 // A run that throws does not count: its scenario is not valid with its seed.
