@@ -4,6 +4,8 @@
 #include "mischief.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "run/failure.hpp"
+#include "search/run_seeds.hpp"
 #include "summary.hpp"
 #include "workers/determinism_check.hpp"
 
@@ -20,7 +22,14 @@ sim::RunResult check(const sim::WorldDescription& world, std::uint64_t seed,
                      const sim::CampaignOptions& options = checking(1'000'000)) {
   sim::WorkerRecord record;
   sim::RunWatch watch(record);
-  return sim::checked_run(world, sim::Scenario(world), seed, options, watch);
+  const sim::Scenario scenario(world);
+  return sim::perform({.seed = seed, .check = sim::check_of(seed, options)},
+                      {world, scenario, &options}, {watch})
+      .result;
+}
+
+bool is_checked(std::uint64_t seed, const sim::CampaignOptions& options) {
+  return sim::check_of(seed, options).in_same_process;
 }
 
 }  // namespace
@@ -105,18 +114,18 @@ TEST_CASE("the configured share of seeds is checked, and always the first ten") 
   options.seeds = {1000, 1000 + seeds};
   std::uint64_t checked = 0;
   for (std::uint64_t seed = 1010; seed < 1000 + seeds; ++seed) {
-    if (sim::is_checked(seed, options)) ++checked;
-    if (sim::is_checked(seed, checking(0))) FAIL("no check was requested");
-    if (!sim::is_checked(seed, checking(1'000'000))) FAIL("a check of all seeds was requested");
+    if (is_checked(seed, options)) ++checked;
+    if (is_checked(seed, checking(0))) FAIL("no check was requested");
+    if (!is_checked(seed, checking(1'000'000))) FAIL("a check of all seeds was requested");
   }
   CHECK(checked > 1'800);
   CHECK(checked < 2'200);
-  for (std::uint64_t seed = 1000; seed < 1010; ++seed) CHECK(sim::is_checked(seed, options));
+  for (std::uint64_t seed = 1000; seed < 1010; ++seed) CHECK(is_checked(seed, options));
 }
 
 TEST_CASE("the first seeds and some later ones are compared with a new process") {
   auto options = checking(1'000'000);
-  CHECK_FALSE(sim::is_checked_elsewhere(1, options));
+  CHECK_FALSE(sim::check_of(1, options).in_new_process);
   std::uint64_t started = 0;
   options.record_elsewhere = [&started](std::uint64_t seed) {
     ++started;
@@ -140,7 +149,7 @@ TEST_CASE("the first seeds and some later ones are compared with a new process")
   CHECK(failed.totals.warnings.back().text == "the seed could not be replayed in a new process");
   std::uint64_t later = 0;
   for (std::uint64_t seed = 3; seed < 6403; ++seed) {
-    later += sim::is_checked_elsewhere(seed, options) ? 1U : 0U;
+    later += sim::check_of(seed, options).in_new_process ? 1U : 0U;
   }
   CHECK(later > 60);
   CHECK(later < 140);
@@ -172,12 +181,44 @@ TEST_CASE("a campaign checks the same seeds with and without workers") {
     const auto result = run(miscounting_world(), options);
     std::vector<std::uint64_t> expected;
     for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-      if (sim::is_checked(seed, options)) expected.push_back(seed);
+      if (is_checked(seed, options)) expected.push_back(seed);
     }
     CHECK(expected.size() > 5);
     CHECK(failed == expected);
     CHECK(result.groups.size() == 1);
   }
+}
+
+TEST_CASE("by default, a command checks its first seed, and the first failure of each group") {
+  const auto runs_of = [](Deeds deeds, std::uint32_t ppm) {
+    std::vector<std::uint64_t> runs;
+    const auto world = mischief([&](std::uint64_t seed) {
+      runs.push_back(seed);
+      return deeds(seed);
+    });
+    auto options = options_for(6, 1, false);
+    options.check_ppm = ppm;
+    sim::run_seeds(world, sim::Scenario(world), options, {3, true});
+    return runs;
+  };
+  using Seeds = std::vector<std::uint64_t>;
+  CHECK(runs_of(on_every(1, Deed::nothing), 1) == Seeds{1, 1, 2, 3, 4, 5, 6});
+  CHECK(runs_of(on_every(3, Deed::break_invariant), 1) == Seeds{1, 1, 2, 3, 3, 4, 5, 6});
+  CHECK(runs_of(on_every(3, Deed::break_invariant), 0) == Seeds{1, 2, 3, 4, 5, 6});
+}
+
+TEST_CASE("a failure that does not repeat violates deterministic") {
+  unsigned runs = 0;
+  const auto world = mischief([&runs](std::uint64_t seed) {
+    return seed == 3 && ++runs == 1 ? Deed::break_invariant : Deed::nothing;
+  });
+  auto options = options_for(4, 1, false);
+  options.check_ppm = 1;
+  const auto result = sim::run_seeds(world, sim::Scenario(world), options, {3, true});
+  REQUIRE(result.groups.size() == 1);
+  CHECK(result.groups[0].quickest.seed == 3);
+  CHECK(
+      sim::is_from(*result.groups[0].quickest.violation, sim::Failure::Origin::determinism_check));
 }
 
 TEST_CASE("checks do not change the result of a deterministic world") {

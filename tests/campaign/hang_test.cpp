@@ -104,7 +104,9 @@ TEST_CASE("each of the two runs of a checked seed has the whole time limit") {
   });
   auto options = options_for(1, 1);
   options.check_ppm = 1'000'000;
-  sim::checked_run(world, sim::Scenario(world), 1, options, watch);
+  const sim::Scenario scenario(world);
+  sim::perform({.seed = 1, .check = sim::check_of(1, options)}, {world, scenario, &options},
+               {watch});
   CHECK(has_new_start == std::vector{true, true});
 }
 

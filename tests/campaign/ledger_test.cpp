@@ -24,6 +24,7 @@ TEST_CASE("closing a ledger counts the results behind a gap, in order") {
   ledger.hand_in(4, run_of(5, true));
   ledger.hand_in(2, run_of(3, true));
   ledger.hand_in(0, run_of(1));
+  ledger.settle();
   CHECK(ledger.done() == 1);
   ledger.end(sim::CampaignEnd::interrupted);
   ledger.close();

@@ -51,7 +51,7 @@ TEST_CASE("a reply is read as it was written") {
     reply.run = *rc::gen::arbitrary<std::uint64_t>();
     reply.took = any_time();
     reply.errors = *rc::gen::arbitrary<std::string>();
-    reply.result = any_result();
+    reply.reply.result = any_result();
     std::string bytes;
     sim::append(reply, bytes);
     sim::append(sim::ReplyMessage(), bytes);
@@ -59,7 +59,7 @@ TEST_CASE("a reply is read as it was written") {
     const auto back = sim::take_reply(rest);
     RC_ASSERT(back.has_value());
     RC_ASSERT(back->run == reply.run && back->took == reply.took && back->errors == reply.errors);
-    RC_ASSERT(summary(back->result) == summary(reply.result));
+    RC_ASSERT(summary(back->reply.result) == summary(reply.reply.result));
     RC_ASSERT(sim::take_reply(rest).has_value());
     RC_ASSERT(rest.empty());
   });
@@ -67,7 +67,9 @@ TEST_CASE("a reply is read as it was written") {
 
 TEST_CASE("a request is read as it was written") {
   sim::RequestMessage message{7, true, {.seed = 3, .scenario = "world = 'w'"}};
-  message.request.reseed = sim::Reseed{Duration(5), 9};
+  message.request.branches = {{Duration(5), 9}};
+  message.request.wants.value = "order 7";
+  message.request.checkpoints = {Duration(3)};
   std::string bytes;
   sim::append(message, bytes);
   std::string_view rest = bytes;
@@ -77,25 +79,15 @@ TEST_CASE("a request is read as it was written") {
   CHECK(back->keep_log);
   CHECK(back->request.seed == 3);
   CHECK(back->request.scenario == "world = 'w'");
-  CHECK(back->request.reseed->at == Duration(5));
-  CHECK(back->request.reseed->seed == 9);
-}
-
-TEST_CASE("a log line can be sent from one process to another") {
-  std::string bytes;
-  sim::append(sim::PrintedLine{Duration(5), "n1 started\nand more"}, bytes);
-  std::string_view rest = bytes;
-  const auto line = sim::take_line(rest);
-  REQUIRE(line.has_value());
-  CHECK(line->at == Duration(5));
-  CHECK(line->text == "n1 started\nand more");
-  CHECK(rest.empty());
+  CHECK(back->request.branches == message.request.branches);
+  CHECK(back->request.wants.value == "order 7");
+  CHECK(back->request.checkpoints == message.request.checkpoints);
 }
 
 TEST_CASE("an incomplete reply is not read, and other bytes are refused") {
   rc::prop("incomplete replies", [] {
     sim::ReplyMessage reply;
-    reply.result = any_result();
+    reply.reply.result = any_result();
     std::string bytes;
     sim::append(reply, bytes);
     std::string_view part(bytes.data(), *rc::gen::inRange<std::size_t>(0, bytes.size()));

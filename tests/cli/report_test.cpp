@@ -6,6 +6,7 @@
 
 #include "catch.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -20,6 +21,7 @@ RunResult broken(std::uint64_t seed, std::string invariant, bool liveness) {
   run.totals.events = 1000 - seed;
   run.violation =
       Violation{std::move(invariant), "n1 did it", std::chrono::milliseconds(1500), liveness};
+  read_origin("", *run.violation);
   return run;
 }
 

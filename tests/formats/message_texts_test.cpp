@@ -12,7 +12,8 @@
 #include "piccolo/sim/detail/log_printer.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "recorded.hpp"
-#include "trace/follow/value_path.hpp"
+#include "results/failure_text.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 namespace {

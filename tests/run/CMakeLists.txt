@@ -19,7 +19,7 @@ if(NOT PICCOLO_SANITIZE)
   endforeach()
 
   foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
-      proof schedules processes start_order service_checks follow defaults inputs bundle regression recreate compose cache)
+      proof schedules processes start_order service_checks follow defaults inputs bundle regression recreate compose cache requests)
     add_test(NAME "run:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
@@ -27,7 +27,11 @@ if(NOT PICCOLO_SANITIZE)
   endforeach()
   set_tests_properties(run:debug PROPERTIES COST 45)
 
-  piccolo_test(image_tests SOURCES disk_image_test.cpp LIBRARIES piccolo::posix)
+  add_executable(checkpoint_subject checkpoint_subject.cpp)
+  target_link_libraries(checkpoint_subject PRIVATE piccolo_options)
+  piccolo_test(image_tests SOURCES disk_image_test.cpp checkpoint_test.cpp LIBRARIES piccolo::posix piccolo::sim)
+  target_compile_definitions(image_tests PRIVATE PICCOLO_CHECKPOINT_SUBJECT="$<TARGET_FILE:checkpoint_subject>")
+  add_dependencies(image_tests checkpoint_subject)
 endif()
 
 piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_command_test.cpp panic_scanner_test.cpp

@@ -174,6 +174,7 @@ void hand_in_any(SeedLedger& ledger, std::vector<SeedLedger::Lease>& under_way) 
   const SeedLedger::Lease lease = under_way[which];
   under_way.erase(under_way.begin() + static_cast<std::ptrdiff_t>(which));
   ledger.hand_in(lease.position, result_of(lease.seed));
+  ledger.settle();
 }
 
 std::string in_any_order(const CampaignOptions& options, std::uint64_t window) {
@@ -215,10 +216,12 @@ TEST_CASE("a ledger gives out no seeds beyond its window") {
   CHECK(ledger.take()->seed == 2);
   CHECK_FALSE(ledger.take());
   ledger.hand_in(1, result_of(2));
+  ledger.settle();
   CHECK_FALSE(ledger.take());
   CHECK(ledger.more());
   CHECK(ledger.done() == 0);
   ledger.hand_in(0, result_of(1));
+  ledger.settle();
   CHECK(ledger.done() == 2);
   CHECK(ledger.take()->seed == 3);
 }
@@ -235,6 +238,7 @@ TEST_CASE("a ledger that was ended gives out no seeds, and counts those that are
   CHECK_FALSE(ledger.take());
   ledger.hand_in(1, result_of(2));
   ledger.hand_in(0, result_of(1));
+  ledger.settle();
   CHECK(ledger.done() == 2);
   CHECK(ledger.result().end == CampaignEnd::time_budget);
 }
