@@ -45,16 +45,22 @@ WorldDescription world_of_subject(const std::vector<std::string>& arguments = {}
   });
 }
 
+using Step = std::function<void(Simulation&, Env&)>;
+
 // Calls `step` ten times a second, and sleeps a random time, so that each seed has its own trace.
-WorldDescription world_of_steps(const std::function<void(Simulation&, Env&)>& step) {
+Task<void> take_steps(Env& env, Simulation& sim, Step step) {
+  for (Draws draws = env.random.stream("sleep");;) {
+    step(sim, env);
+    const Duration time = draws.between(Duration(90ms), Duration(110ms));
+    const auto slept = co_await env.clock.sleep_for(time);
+    if (!slept) co_return;
+  }
+}
+
+WorldDescription world_of_steps(const Step& step) {
   return world_of([step](Simulation& sim) {
-    sim.add_node(sim.add_host("a"), "a", [&sim, step](Env& env) -> Task<void> {
-      for (Draws draws = env.random.stream("sleep");;) {
-        step(sim, env);
-        const auto slept = co_await env.clock.sleep_for(draws.between(Duration(90ms), 110ms));
-        if (!slept) co_return;
-      }
-    });
+    sim.add_node(sim.add_host("a"), "a",
+                 [&sim, step](Env& env) { return take_steps(env, sim, step); });
   });
 }
 

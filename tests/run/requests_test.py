@@ -5,9 +5,9 @@ import os
 import re
 import signal
 import subprocess
-import sys
 from pathlib import Path
 
+import support
 from support import main
 from workspace import CALM, IDLE, RunTest
 
@@ -91,7 +91,7 @@ class Checkpoints(RunTest):
                 return 0
 
         for number in (signal.SIGINT, signal.SIGKILL):
-            words = [sys.modules["support"].PICCOLO, "when", self.seed, "--jobs", "1", "--continuations", "100000", "--cpu-budget", "none"]
+            words = [support.PICCOLO, "when", self.seed, "--jobs", "1", "--continuations", "100000", "--cpu-budget", "none"]
             # Each process inherits standard output, so its end shows that all have ended.
             with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as command:
                 while command.poll() is None and depth(command.pid) < 3:

@@ -144,7 +144,7 @@ class Worker {
       if (!Checkpoint::is_possible(ancestors_, limits_.bytes)) return true;
       // It lasts as long as the process, which needs it to tell whether it loses pages.
       Checkpoint& checkpoint = checkpoints_.emplace_back(record_, ancestors_);
-      if (fork(checkpoint, run)) return true;
+      if (branch_off(checkpoint, run)) return true;
     } catch (const std::exception&) {  // it is out of memory, descriptors or processes
       if (checkpoints_.size() > ancestors_.count) checkpoints_.pop_back();
       return true;
@@ -157,7 +157,7 @@ class Worker {
   }
 
   // Returns true in the new process.
-  bool fork(Checkpoint& checkpoint, const PausedRun& run) {
+  bool branch_off(Checkpoint& checkpoint, const PausedRun& run) {
     std::optional<std::string> input = checkpoint.fork();
     if (!input) {
       events_at_checkpoint_ = run.events();
@@ -190,7 +190,7 @@ class Worker {
         take_errors();
         return false;
       }
-      if (!fork(checkpoint, run)) continue;
+      if (!branch_off(checkpoint, run)) continue;
       hooks_.watch.resume();
       begin(message->run);
       resumed_at_ = run.moment();
