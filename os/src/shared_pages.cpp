@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
+#include <cstdlib>
 
 #include "piccolo/os/descriptor_io.hpp"
 
@@ -74,6 +76,14 @@ std::size_t SharedPages::count() noexcept { return all_shared_pages().size(); }
 void SharedPages::note_private_mapping(int descriptor) noexcept {
   for (SharedPages* const each : all_shared_pages())
     each->is_mapped_privately_ |= each->descriptor() == descriptor;
+}
+
+bool SavedPages::are_inherited() noexcept { return latest_saved_pages != nullptr; }
+
+// As for lack of memory.
+void SavedPages::give_up() noexcept {
+  static_cast<void>(std::raise(SIGKILL));
+  std::abort();
 }
 
 bool SavedPages::can_save() noexcept {

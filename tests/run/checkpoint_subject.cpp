@@ -42,11 +42,22 @@ unsigned sum(const unsigned char* memory) {
   return all;
 }
 
+void touch(bool writes) {
+  constexpr std::size_t bytes = std::size_t{40} << 20U;
+  auto* const memory = static_cast<volatile unsigned char*>(
+      mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+  madvise(const_cast<unsigned char*>(memory), bytes, MADV_DONTFORK);
+  for (std::size_t at = 0; at < bytes; at += page) {
+    if (memory[at] == 0 && writes) memory[at] = 1;
+  }
+}
+
 }  // namespace
 
-// With the argument `truncate`, it truncates a file of which it has private pages, after 2.5 s.
+// After 2.5 s, `truncate` truncates a file of which it has private pages. `read` and `write` touch
+// 40 MiB at the start, and again then.
 int main(int count, char** arguments) {
-  const bool truncates = count > 1 && std::string_view(arguments[1]) == "truncate";
+  const std::string_view deed = count > 1 ? arguments[1] : "";
   const int copied = file_of_size("private");
   const std::array memories{
       map(MAP_SHARED | MAP_ANONYMOUS, -1), map(MAP_SHARED, file_of_size("shared")),
@@ -60,7 +71,9 @@ int main(int count, char** arguments) {
     }
     waitpid(child, nullptr, 0);
     for (unsigned char* const each : memories) std::jthread(&change, each).join();
-    if (truncates && round == 25 && (ftruncate(copied, 0) != 0 || ftruncate(copied, size) != 0))
+    if ((round == 0 || round == 25) && (deed == "read" || deed == "write")) touch(deed == "write");
+    if (deed == "truncate" && round == 25 &&
+        (ftruncate(copied, 0) != 0 || ftruncate(copied, size) != 0))
       return 1;
     for (const unsigned char* const each : memories) std::printf("%u ", sum(each));
     std::puts("");

@@ -41,6 +41,7 @@ WorldDescription world_of_subject(const std::vector<std::string>& arguments = {}
     posix::Executable subject;
     subject.path = PICCOLO_CHECKPOINT_SUBJECT;
     subject.arguments = arguments;
+    subject.limits.memory = std::uint64_t{64} << 20U;
     sim.add_node(sim.add_host("a"), "a", posix::executable(std::move(subject)));
   });
 }
@@ -131,10 +132,23 @@ TEST_CASE("a checkpoint that has lost private pages of a file is not used again"
   CHECK(resumed_at(world, branches_of(world)) == Moments{{}, {}, {}});
 }
 
+TEST_CASE("a host's memory runs out in the same runs, whatever pages a checkpoint shares") {
+  for (const char* const deed : {"read", "write"}) {
+    WorldDescription world = world_of_subject({deed});
+    const bool is_killed = std::string_view(deed) == "write";
+    const std::vector<RunRequest> requests = branches_of(world);
+    CHECK(resumed_at(world, requests) == Moments{{}, {}, {}});
+    const Scenario scenario(world);
+    const RunResult run =
+        Runner({world, scenario}, {.checkpoints = always}).run(requests.front()).result;
+    CHECK(run.violation.has_value() == is_killed);
+  }
+}
+
 TEST_CASE("a fault that the end of the phase has cut short ties the past to that duration") {
   const WorldDescription world =
       world_of_steps([](Simulation&, Env& env) { env.probes.reached("step"); });
-  const std::string fault = "0s pause a for 2.5s at the 8th probe \"step\"";
+  const std::string fault = "0s pause a for 2.5s at the 8th \"step\"";
   CHECK(resumed_at(world, {listed(world, 3s, {fault}), listed(world, 5s, {fault}),
                            listed(world, 4s, {fault})}) == Moments{{}, 0s, 2s});
 }

@@ -14,6 +14,7 @@
 #include "machine/debug_hooks.hpp"
 #include "memory/layout.hpp"
 #include "memory/machine_limits.hpp"
+#include "piccolo/os/shared_pages.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -125,6 +126,19 @@ std::vector<Extent> used_pages(std::uint64_t address, std::uint64_t size) {
     used.back().end += page_bytes;
   });
   return used;
+}
+
+std::uint64_t written_bytes(Extent pages) {
+  // Pages that were only read are the kernel's one page of zeros, or those of the file. Those that
+  // a checkpoint shares are not exclusive either.
+  const unsigned exclusive_or_present = os::SavedPages::are_inherited() ? 63U : 56U;
+  const std::uint64_t is_written = std::uint64_t{1} << exclusive_or_present | std::uint64_t{1}
+                                                                                  << 62U;
+  std::uint64_t bytes = 0;
+  for_each_page(pages.begin, pages.size(), [&](std::uint64_t /*page*/, std::uint64_t state) {
+    if ((state & is_written) != 0 && (state & page_of_file) == 0) bytes += page_bytes;
+  });
+  return bytes;
 }
 
 std::uint64_t shared_bytes(Extent pages) noexcept {

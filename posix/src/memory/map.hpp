@@ -44,7 +44,9 @@ std::int64_t share_pages(std::uint64_t from, std::uint64_t size, std::uint64_t t
 
 // The pages of a private mapping that can differ from zeros, or from its file.
 std::vector<Extent> used_pages(std::uint64_t address, std::uint64_t size);
-// The real memory that a shared mapping shows.
+// The real memory that a private mapping takes, and that which a shared one shows. After a
+// checkpoint, the first also counts anonymous pages that were only read.
+std::uint64_t written_bytes(Extent pages);
 std::uint64_t shared_bytes(Extent pages) noexcept;
 
 // For the results above, where the simulation cannot continue. Throws std::system_error.

@@ -41,13 +41,6 @@ void drop_zeros_in(Extent pages) noexcept {
   }
 }
 
-// Also counts pages that a checkpoint shares with this process.
-std::uint64_t written_bytes(Extent pages) {
-  std::uint64_t bytes = 0;
-  for (const Extent used : used_pages(pages.begin, pages.size())) bytes += used.size();
-  return bytes;
-}
-
 }  // namespace
 
 std::uint64_t usable_bytes(const AddressSpace& memory, std::set<const CommonPages*>& counted) {

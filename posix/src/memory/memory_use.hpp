@@ -17,8 +17,8 @@ namespace piccolo::posix {
 // its own.
 std::uint64_t usable_bytes(const AddressSpace& memory, std::set<const CommonPages*>& counted);
 
-// Its private pages that were written. Pages that were only read, and those from earlier processes
-// (`SparePages`), count too, unless `drop_zero_pages` has removed them.
+// Its private pages that were written. Pages from earlier processes (`SparePages`) count too,
+// unless `drop_zero_pages` has removed them.
 std::uint64_t private_bytes(const AddressSpace& memory);
 void drop_zero_pages(const AddressSpace& memory);
 

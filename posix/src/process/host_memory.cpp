@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -14,6 +15,7 @@
 #include "memory/memory_use.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/detail/kernel_events.hpp"
+#include "piccolo/os/shared_pages.hpp"
 #include "process/process.hpp"
 #include "process/process_table.hpp"
 #include "process/program_name.hpp"
@@ -111,6 +113,11 @@ bool HostMemory::may_be_full() noexcept {
   constexpr std::int64_t bytes_per_cycle = 16;  // a page fault takes far more than 256 cycles
   const std::uint64_t now = __builtin_ia32_rdtsc();
   if (signed_bytes(now - cycles_) * bytes_per_cycle < headroom_) return false;
+  // A process that a checkpoint has forked counts its faults from 0.
+  if (const pid_t id = ::getpid(); std::exchange(real_process_, id) != id) {
+    faults_ = 0;
+    headroom_ = -1;
+  }
   rusage usage{};
   ::getrusage(RUSAGE_THREAD, &usage);
   const std::int64_t faults = usage.ru_minflt + usage.ru_majflt;
@@ -134,15 +141,18 @@ bool HostMemory::count_pages(Process& running) {
     copies_left -= copied;
     shared.add(*each->memory);
   }
+  const auto [on_disk, in_memory] = shared.bytes_on_and_off(disk_device);
+  memory_left -= signed_bytes(in_memory);
+  // After a checkpoint, the count is only an upper bound.
+  if (std::min(memory_left, copies_left) < 0 && os::SavedPages::are_inherited())
+    os::SavedPages::give_up();
   if (copies_left < 0) {
     fail_at_simulator_limit(
         "the simulator copies the memory of a process at each `fork`, and these copies exceed the "
         "host's memory; raise `memory`, or lower `processes`");
   }
-  const auto [on_disk, in_memory] = shared.bytes_on_and_off(disk_device);
   const std::uint64_t disk_size = detail::host_limits(running.env).disk_size;
   const std::int64_t disk_left = signed_bytes(disk_size) - signed_bytes(on_disk);
-  memory_left -= signed_bytes(in_memory);
   headroom_ = std::min({memory_left, copies_left, disk_left});
   if (memory_left < 0) {
     kill_at_limit(oom_victim(charges, running, signed_bytes(limit_)), SIGKILL, "out of memory",

@@ -39,6 +39,7 @@ class HostMemory {
   std::uint64_t limit_ = 0;
   std::int64_t headroom_ = 0;  // bytes; the next count is due when it is negative
   std::int64_t faults_ = 0;    // of this real thread, that `headroom_` includes
+  int real_process_ = 0;       // of that thread
   std::uint64_t cycles_ = 0;   // the time stamp counter when `faults_` was read
 };
 

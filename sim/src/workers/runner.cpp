@@ -332,7 +332,8 @@ void Runner::handle_crash(Worker& worker, Run run) {
   if (auto limit = limit_behind_status(death.status)) {
     if (run.crash) return finish_crashed(run);
     // Checkpoints are the first to go.
-    if (is_oom_kill(death.status) && !run.request.checkpoints.empty() && checkpoints_.bytes > 0) {
+    if (!run.request.checkpoints.empty()) {
+      run.request.checkpoints.clear();
       checkpoints_ = {};
       return waiting_.push_front(std::move(run));
     }

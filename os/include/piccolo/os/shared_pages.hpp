@@ -46,6 +46,11 @@ class SharedPages {
 // while this exists. Throws std::system_error.
 class SavedPages {
  public:
+  // Whether this process continues from a checkpoint, with which it shares private pages, too.
+  static bool are_inherited() noexcept;
+  // Ends such a process, because that would change its run. The run is repeated from its start.
+  [[noreturn]] static void give_up() noexcept;
+
   static bool can_save() noexcept;
   static std::uint64_t bytes() noexcept;  // that it would save
   SavedPages();
