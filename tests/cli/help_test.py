@@ -13,7 +13,7 @@ LISTED = {"--fault": "none", "--fault-list": "none", "--scenario": "none", "--co
           "--targets": None, "--hosts-max": None, "--faults-max": "none",
           "--recovery-timeout": None, "--stop-timeout": None, "--file-system": None}
 CAMPAIGN = {"--seed": "none", "--seeds": "1..100", "--seed-from": "none", "--jobs": "0", "--shard": None,
-            "--time-budget": "none", "--max-failures": "10", "--check-determinism": "1%", "--seed-timeout": "60s",
+            "--time-budget": "none", "--max-failures": "10", "--check-determinism": "the first seed, then 1%", "--seed-timeout": "60s",
             "--jsonl": "none", "--junit": "none", "--out": "none", "--shrink-budget": "60s"}  # fmt: skip
 EXPORTS = {"--pcapng": "none", "--perfetto": "none", "--trace": "none", "--mermaid": "none",
            "--knossos": "none", "--elle": "none", "--key": "all"}

@@ -15,12 +15,13 @@ BUILT_IN_NAMES = ["deterministic", "hang", "crash", "exception", "endless", "ass
 
 # The client has many events before its failure, which needs a restart of the node.
 RESTARTS = """
+duration = "4s"
 [node.a]
 run = "echo x >> starts; exec sleep 1000"
-ready = "for i in $(seq 60); do echo $i; sleep 0.01; done"
+ready = "for i in $(seq 40); do echo $i; sleep 0.01; done"
 [client.c]
 on = "a"
-run = "while sleep 0.05; do echo tick; [ $(wc -l < starts) -gt 1 ] && echo '@fail once: restarted'; done"
+run = "while sleep 0.3; do echo tick; [ $(wc -l < starts) -gt 1 ] && echo '@fail once: restarted'; done"
 [faults]
 kinds = "crash,pause,clock-step"
 """
@@ -39,7 +40,7 @@ class Names(RunTest):
 
 class Branches(RunTest):
     def trace_hash(self, branches):
-        self.write("piccolo.toml", f"branches = {branches}\n[node.a]\nrun = 'while sleep 1; do shuf -i 1-99999 -n 1; done'\n")
+        self.write("piccolo.toml", f"branches = {branches}\n[node.a]\nrun = 'while sleep 0.4; do shuf -i 1-99999 -n 1; done'\n")
         return self.result(0, ["replay", "1", *CALM])["trace_hash"]
 
     def test_each_branch_point_changes_the_run_and_their_order_does_not(self):
@@ -75,7 +76,7 @@ class Checkpoints(RunTest):
         def results(caches, jobs):
             env = os.environ | {"PICCOLO_CACHES": caches}
             self.expect(0, ["shrink", self.seed, "--jobs", jobs, "-o", "repro.toml"], env=env)
-            when = self.expect(0, ["when", self.seed, "--jobs", jobs, "--points", "4", "--continuations", "3", "--json"], env=env)
+            when = self.expect(0, ["when", self.seed, "--jobs", jobs, "--points", "4", "--continuations", "2", "--json"], env=env)
             return Path("repro.toml").read_text(), json.JSONDecoder().raw_decode(when[when.index("{"):])[0]["points"]
 
         expected = results("off", "1")

@@ -7,8 +7,8 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
   return {.guards = 2,
           .other_seeds = 4,
           .guesses = 2,
-          .polishing_runs = 8,
-          .polishing_events = 20'000,
+
+          .polishing_events = 32'000,
           .nearby_events = 160'000,
           .nearby_runs_min = 16,
           .nearby_runs_max = 40,

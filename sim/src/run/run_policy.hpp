@@ -19,9 +19,7 @@ struct RunPolicy {
   unsigned other_seeds = 20;  // that tell how reliably a repro file fails
   // Shrinking first tries up to so many faults alone, and drops faults without asking the guards.
   unsigned guesses = 0;
-  // Once no fault can be dropped, each step of polishing gets at most so many runs, and fewer if
-  // they would have more events.
-  std::uint64_t polishing_runs = UINT64_MAX;
+  // Polishing ends when its runs since the last dropped fault have had about so many events.
   std::uint64_t polishing_events = UINT64_MAX;
   // A regression test has as many nearby runs as have these events together, within these limits.
   std::uint64_t nearby_events = 4'000'000;

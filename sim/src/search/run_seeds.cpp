@@ -100,7 +100,7 @@ class Campaign {
     const bool needs_check = is_checked && !own.in_same_process && !own.in_new_process;
     if (violation.value.empty() && !needs_check) return;
     RunRequest request{.seed = run.seed, .wants = {.value = violation.value}};
-    if (is_checked) request.check.earlier_hash = run.trace_hash;
+    if (is_checked) request.check.earlier = run;
     std::optional<Violation> again = violation_in(std::move(request));
     if (!again) return;
     if (is_from(*again, Failure::Origin::determinism_check)) {

@@ -22,15 +22,11 @@ std::string tell(const std::optional<Violation>& violation) {
   // The message of an assertion can contain addresses.
   return fmt::format("a violation of {} at {}: {}", violation->invariant,
                      format_duration(violation->at),
-                     is_assertion(*violation) ? violation->cause : violation->detail);
+                     is_assertion(*violation) ? violation->cause : violation->failure.message);
 }
 
 std::string differ(std::string_view in_what, const auto& one, const auto& other) {
   return fmt::format("{}: {} in one, {} in the other", in_what, one, other);
-}
-
-std::string hashes_differ(std::uint64_t one, std::uint64_t other) {
-  return differ("trace hash", fmt::format("{:016x}", one), fmt::format("{:016x}", other));
 }
 
 std::optional<std::string> faults_differ(const FaultCounts& one, const FaultCounts& other) {
@@ -75,7 +71,8 @@ std::string site_text(const SiteCount& site) {
 
 std::optional<std::string> first_difference(const RunResult& one, const RunResult& other) {
   if (one.trace_hash != other.trace_hash) {
-    return hashes_differ(one.trace_hash, other.trace_hash);
+    return differ("trace hash", fmt::format("{:016x}", one.trace_hash),
+                  fmt::format("{:016x}", other.trace_hash));
   }
   const RunTotals& a = one.totals;
   const RunTotals& b = other.totals;
@@ -139,9 +136,11 @@ void check_determinism(RunResult& run, const PrintedLines& output, const Determi
     const auto& hash_elsewhere = subject.campaign->hash_elsewhere;
     return hash_elsewhere && hash_elsewhere(run.seed) == run.trace_hash;
   };
-  if (check.earlier_hash) {
-    if (check.earlier_hash == run.trace_hash) return;
-    return add_difference(hashes_differ(*check.earlier_hash, run.trace_hash), std::nullopt);
+  if (check.earlier) {
+    const auto difference = first_difference(*check.earlier, run);
+    if (!difference) return;
+    run.violation = check.earlier->violation;
+    return add_difference(*difference, std::nullopt);
   }
   // If they differ, a run in this process tells whether the new one is to blame.
   if (!check.in_same_process && is_same_in_new_process()) return;

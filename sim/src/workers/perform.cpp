@@ -51,7 +51,7 @@ class Performance {
       }
       result = run_in(scenario_, control);
     }
-    if (!is_unfinished(result) && (is_compared || request_.check.earlier_hash))
+    if (!is_unfinished(result) && (is_compared || request_.check.earlier))
       check_determinism(result, output, request_.check,
                         {subject_.world, scenario_, subject_.campaign}, hooks_.watch);
     if (wants.explanation)

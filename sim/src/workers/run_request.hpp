@@ -31,7 +31,7 @@ struct Observations {
 struct DeterminismCheck {
   bool in_same_process = false;
   bool in_new_process = false;
-  std::optional<std::uint64_t> earlier_hash = {};  // of a run that this one repeats
+  std::optional<RunResult> earlier = {};  // the run that this one repeats
 };
 
 struct RunRequest {
@@ -50,7 +50,7 @@ struct RunRequest {
   bool can_use_checkpoints() const noexcept {
     return !checkpoints.empty() && !wants.explanation && !wants.choices && !wants.plan &&
            !wants.log && wants.value.empty() && !wants.evidence && !check.in_same_process &&
-           !check.in_new_process && !check.earlier_hash;
+           !check.in_new_process && !check.earlier;
   }
 };
 

@@ -316,7 +316,7 @@ void pass(auto& way, auto& message)
     way(wants.evidence->replay);
     pass_violation(way, wants.evidence->violation);
   }
-  if (has_value(way, request.check.earlier_hash)) way(*request.check.earlier_hash);
+  if (has_value(way, request.check.earlier)) pass_run(way, *request.check.earlier);
   size_of(way, request.checkpoints);
   for (auto& moment : request.checkpoints) way(moment);
 }

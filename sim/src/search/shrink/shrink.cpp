@@ -100,9 +100,9 @@ class Shrinker {
   }
 
   void polish() {
-    constexpr int rounds_max = 10;  // two passes could undo each other's changes
-    if (affordable_runs() == policy_.polishing_runs)
-      guards_min_ = trials_.guards_broken(now_.whole());
+    constexpr std::uint64_t runs_for_guards = 24;  // they take most of them
+    constexpr int rounds_max = 10;                 // two passes could undo each other's changes
+    if (affordable_runs() >= runs_for_guards) guards_min_ = trials_.guards_broken(now_.whole());
     limit_runs();
     for (int round = 0; round < rounds_max && !trials_.over(); ++round) {
       if (!run_passes(Stage::polishing)) break;
@@ -112,9 +112,8 @@ class Shrinker {
 
   // For one step of polishing.
   std::uint64_t affordable_runs() const {
-    if (policy_.polishing_events == UINT64_MAX) return policy_.polishing_runs;
-    const std::uint64_t fit = policy_.polishing_events / (run_.totals.events + 1);
-    return std::clamp<std::uint64_t>(fit, 3, policy_.polishing_runs);
+    constexpr std::uint64_t runs_min = 3;
+    return std::max(runs_min, policy_.polishing_events / (run_.totals.events + 1));
   }
 
   void limit_runs() {
@@ -162,8 +161,10 @@ class Shrinker {
     for (const FailingCase& each : candidates) scenarios.push_back(each.whole());
     const auto hit = trials_.first(scenarios, guards_min_);
     if (!hit) return std::nullopt;
+    const bool has_fewer_faults = candidates[hit->index].plan.size() < now_.plan.size();
     now_ = std::move(candidates[hit->index]);
     run_ = hit->run;
+    if (has_fewer_faults && last_run_ != UINT64_MAX) limit_runs();
     violation_ = run_.violation.value_or(violation_);
     has_run_case_ = true;
     expect_changes();
