@@ -42,8 +42,8 @@ unsigned sum(const unsigned char* memory) {
   return all;
 }
 
-void touch(bool writes) {
-  constexpr std::size_t bytes = std::size_t{40} << 20U;
+void touch(std::size_t mebibytes, bool writes) {
+  const std::size_t bytes = mebibytes << 20U;
   auto* const memory = static_cast<volatile unsigned char*>(
       mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
   madvise(const_cast<unsigned char*>(memory), bytes, MADV_DONTFORK);
@@ -55,7 +55,7 @@ void touch(bool writes) {
 }  // namespace
 
 // After 2.5 s, `truncate` truncates a file of which it has private pages. `read` and `write` touch
-// 40 MiB at the start, and again then.
+// 40 MiB at the start, and 70 MiB then.
 int main(int count, char** arguments) {
   const std::string_view deed = count > 1 ? arguments[1] : "";
   const int copied = file_of_size("private");
@@ -71,7 +71,8 @@ int main(int count, char** arguments) {
     }
     waitpid(child, nullptr, 0);
     for (unsigned char* const each : memories) std::jthread(&change, each).join();
-    if ((round == 0 || round == 25) && (deed == "read" || deed == "write")) touch(deed == "write");
+    if ((round == 0 || round == 25) && (deed == "read" || deed == "write"))
+      touch(round == 0 ? 40 : 70, deed == "write");
     if (deed == "truncate" && round == 25 &&
         (ftruncate(copied, 0) != 0 || ftruncate(copied, size) != 0))
       return 1;

@@ -141,7 +141,9 @@ TEST_CASE("a host's memory runs out in the same runs, whatever pages a checkpoin
     const Scenario scenario(world);
     const RunResult run =
         Runner({world, scenario}, {.checkpoints = always}).run(requests.front()).result;
-    CHECK(run.violation.has_value() == is_killed);
+    CHECK(std::ranges::any_of(run.totals.warnings, [](const RunWarning& each) {
+            return each.text.contains("out of memory");
+          }) == is_killed);
   }
 }
 

@@ -13,15 +13,15 @@ from workspace import CALM, IDLE, RunTest
 
 BUILT_IN_NAMES = ["deterministic", "hang", "crash", "exception", "endless", "assertion", "simulator_limit"]
 
-# The client has many events before its failure, which needs a restart of the node.
+# The setup has enough events for a checkpoint. The failure needs a restart of the node.
 RESTARTS = """
 duration = "4s"
 [node.a]
 run = "echo x >> starts; exec sleep 1000"
-ready = "for i in $(seq 40); do echo $i; sleep 0.01; done"
+ready = "seq 120"
 [client.c]
 on = "a"
-run = "while sleep 0.3; do echo tick; [ $(wc -l < starts) -gt 1 ] && echo '@fail once: restarted'; done"
+run = "while sleep 0.3; do { read a; read b; } < starts && echo '@fail once: restarted'; done"
 [faults]
 kinds = "crash,pause,clock-step"
 """

@@ -19,7 +19,8 @@ struct RunPolicy {
   unsigned other_seeds = 20;  // that tell how reliably a repro file fails
   // Shrinking first tries up to so many faults alone, and drops faults without asking the guards.
   unsigned guesses = 0;
-  // Polishing ends when its runs since the last dropped fault have had about so many events.
+  // Polishing ends after runs with about so many events. With several faults, each success renews
+  // that.
   std::uint64_t polishing_events = UINT64_MAX;
   // A regression test has as many nearby runs as have these events together, within these limits.
   std::uint64_t nearby_events = 4'000'000;

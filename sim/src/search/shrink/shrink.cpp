@@ -161,10 +161,11 @@ class Shrinker {
     for (const FailingCase& each : candidates) scenarios.push_back(each.whole());
     const auto hit = trials_.first(scenarios, guards_min_);
     if (!hit) return std::nullopt;
-    const bool has_fewer_faults = candidates[hit->index].plan.size() < now_.plan.size();
+    // A simpler fault can make another one needless, so polishing goes on while it helps several.
+    const bool had_several_faults = now_.plan.size() > 1;
     now_ = std::move(candidates[hit->index]);
     run_ = hit->run;
-    if (has_fewer_faults && last_run_ != UINT64_MAX) limit_runs();
+    if (had_several_faults && last_run_ != UINT64_MAX) limit_runs();
     violation_ = run_.violation.value_or(violation_);
     has_run_case_ = true;
     expect_changes();
