@@ -66,6 +66,42 @@ class Branches(RunTest):
         self.expect(1, ["replay", "repro.toml"], "same run")
 
 
+class Seeds(RunTest):
+    def test_a_failure_that_its_setup_decides_is_tried_with_other_setups(self):
+        self.write("piccolo.toml", """
+[node.db]
+run = "echo $((PICCOLO_SEED % 8)) > mode; touch up; sleep 1; [ $(cat mode) = $(cat bad) ] && echo BUG; sleep 999"
+ready = "test -e up"
+never_prints = "BUG"
+""")
+        self.write("bad", "1")
+        self.expect(0, ["shrink", "1", *CALM, "-o", "repro.toml"], "the result fails with 0 of 4 other seeds")
+        self.write("bad", "0")
+        self.expect(1, ["replay", "repro.toml", "--as-test"], "nearby run 7 still fails")
+
+    def test_a_slow_test_shares_setups_and_names_runs_that_replay(self):
+        client = """seq 10000; while sleep 0.2; do [ "$(cat bad)" = "$PICCOLO_SEED $(wc -l < starts)" ] && echo '@fail once: it is'; done"""
+        self.write("piccolo.toml", f"""
+duration = "2s"
+[node.a]
+run = "echo x >> starts; exec sleep 1000"
+[client.c]
+on = "a"
+run = '''{client}'''
+[faults]
+list = ["1s kill a, restart in 100ms"]
+[repro]
+seed = 1
+invariant = "once"
+""")
+        self.write("bad", "never")
+        self.expect(0, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"], "tried 16 nearby runs")
+        self.write("bad", "2 4")  # only a run that repeats the fault three times has four starts
+        number = re.search(r"nearby run (\d+) still fails", self.expect(1, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"]))[1]
+        self.assertEqual(number, "3004")
+        self.expect(1, ["replay", "piccolo.toml", "--nearby", number, "--detail", "faults"], "seed 2 failed `once`")
+
+
 class Checkpoints(RunTest):
     def setUp(self):
         super().setUp()

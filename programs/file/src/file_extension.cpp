@@ -12,7 +12,7 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
           .nearby_events = 160'000,
           .nearby_runs_min = 16,
           .nearby_runs_max = 40,
-          .runs_per_setup = 8,
+          .runs_per_setup = 4,
           .checkpoint_events = 100,
           .has_independent_checks = true,
 

@@ -28,8 +28,8 @@ class SetUp final : public Observer {
  private:
   enum class Stage : std::uint8_t { waiting, initialising, initialised, started, ready };
   struct Step {
-    const RunProcesses::Node* node;
-    HostId host;
+    const RunProcesses::Node* node = nullptr;
+    HostId host = 0;
     Stage stage = Stage::waiting;
   };
 

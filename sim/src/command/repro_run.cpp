@@ -50,11 +50,8 @@ std::uint64_t seed_or_repro(const std::string& word, WorldFlags& flags,
     throw UsageError("--scenario: the repro file is a scenario itself; omit one of the two");
   }
   flags.scenario = word;
-  const ChosenWorld chosen = load_chosen(flags, worlds, "");
-  if (const std::optional<Repro>& repro = chosen.scenario.repro) {
-    return flags.nearby ? nearby_seed(*chosen.world, chosen.scenario, nearby_number(*flags.nearby))
-                        : repro->seed;
-  }
+  if (const std::optional<Repro> repro = load_chosen(flags, worlds, "").scenario.repro)
+    return flags.nearby ? nearby_seed(repro->seed, nearby_number(*flags.nearby)) : repro->seed;
   throw UsageError(one_line(fmt::format(
       "{}: no section `[repro]`; use a seed, and pass this file with --scenario", word)));
 }

@@ -28,7 +28,7 @@ inline bool is_from(const Violation& violation, Failure::Origin origin) noexcept
 
 // For files, in the order of `Failure::Origin`.
 inline constexpr std::array<std::string_view, 9> origin_names{
-    "check",           "exception",    "assertion",   "program_crash",    "iteration_limit",
+    "check",      "exception",    "assertion",   "program_crash",    "iteration_limit",
     "unfinished", "worker_crash", "worker_hang", "determinism_check"};
 
 inline std::string_view origin_name(const Violation& violation) {

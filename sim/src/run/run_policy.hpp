@@ -26,7 +26,7 @@ struct RunPolicy {
   std::uint64_t nearby_events = 4'000'000;
   std::uint64_t nearby_runs_min = 40;
   std::uint64_t nearby_runs_max = 400;
-  // So many nearby runs share one setup, and branch off after it. Above 1, so do the other seeds.
+  // If that gives fewer than the maximum, so many share one setup, and branch off after it.
   std::uint64_t runs_per_setup = 1;
   std::uint64_t checkpoint_events = 30'000;  // a checkpoint pays if it saves so many
 

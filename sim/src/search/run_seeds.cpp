@@ -13,7 +13,6 @@
 #include "results/failure_text.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/world_extension.hpp"
-#include "search/run_seeds.hpp"
 #include "search/seed_ledger.hpp"
 #include "search/time_limit.hpp"
 #include "workers/runner.hpp"

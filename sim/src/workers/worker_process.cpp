@@ -5,25 +5,23 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <system_error>
-
-#include "workers/worker_signals.hpp"
-
-#if __has_include(<execinfo.h>)
-#include <execinfo.h>
-#include <unistd.h>
-
 #include <cstdlib>
 #include <optional>
+#include <system_error>
 #include <utility>
 
 #include "piccolo/os/descriptor_io.hpp"
 #include "piccolo/os/resources.hpp"
+#include "workers/worker_signals.hpp"
+
+#if __has_include(<execinfo.h>)
+#include <execinfo.h>
 #endif
 
 namespace piccolo::sim {

@@ -227,18 +227,11 @@ class Variation {
   Draws draws_;
 };
 
-bool is_race(const WorldDescription& world, const Scenario& scenario) {
-  const auto is_listed = [](const ListedFault& each) {
-    return fault_kind_of(each.line) == FaultKind::preempt;
-  };
-  return (scenario.listed && std::ranges::any_of(*scenario.listed, is_listed)) ||
-         (policy_of(world).preempts_at_random && has_random_preemptions(scenario));
-}
+// Clients take a while to start, which most runs can share, too.
+constexpr Duration clients_started = std::chrono::milliseconds(250);
 
-// The seed of the setup decides how threads are preempted, and which faults are random.
-std::uint64_t runs_per_setup_of(const WorldDescription& world, const Scenario& scenario) {
-  if (!scenario.listed || is_race(world, scenario)) return 1;
-  return policy_of(world).runs_per_setup;
+std::uint64_t setup_of(std::uint64_t number) noexcept {
+  return 1 + (number - 1) % NearbyRuns::setups_max;
 }
 
 }  // namespace
@@ -247,35 +240,35 @@ NearbyRuns::NearbyRuns(const WorldDescription& world, const Scenario& scenario)
     : scenario_(scenario),
       repro_(scenario.repro.value_or(Repro())),
       own_(case_of(world, scenario, repro_.seed, true)),
-      is_race_(is_race(world, scenario)),
-      jitter_percent_max_(policy_of(world).nearby_jitter_percent_max),
-      runs_per_setup_(runs_per_setup_of(world, scenario)) {}
+      is_race_(std::ranges::any_of(own_.plan, is_preemption) ||
+               (policy_of(world).preempts_at_random && has_random_preemptions(scenario))),
+      jitter_percent_max_(policy_of(world).nearby_jitter_percent_max) {}
+
+bool NearbyRuns::can_share_setups() const {
+  return scenario_.listed && !own_.plan.empty() && !is_race_;
+}
 
 std::vector<Duration> NearbyRuns::checkpoints(const Scenario& run) {
-  const Duration branch = run.branches.front().at;
-  return branch.count() == 0 ? std::vector{branch} : std::vector{Duration(0), branch};
+  if (!run.branches.empty() && run.branches.front().at.count() == 0) return {Duration(0)};
+  return {Duration(0), clients_started};
 }
 
 Scenario NearbyRuns::run(std::uint64_t number) const {
-  const std::uint64_t setup = 1 + (number - 1) / runs_per_setup_;
   Scenario varied = scenario_;  // with random faults, another seed is all that it takes
+  Duration branch_at{0};
   if (scenario_.listed) {
-    FailingCase next = Variation(own_, repro_, "nearby schedule", setup)
+    FailingCase next = Variation(own_, repro_, "nearby schedule", setup_of(number))
                            .with_other_schedule(jitter_percent_max_, is_race_);
     next = Variation(std::move(next), repro_, "nearby", number).with_other_faults(is_race_);
-    // Clients take a while to start, which most runs can share, too.
-    constexpr Duration started = std::chrono::milliseconds(250);
-    const bool is_late =
-        std::ranges::all_of(next.plan, [started](const Fault& each) { return each.at >= started; });
-    next.scenario.branches.clear();
-    if (runs_per_setup_ > 1)
-      next.scenario.branches.push_back(
-          {is_late ? started : Duration(0),
-           Random(repro_.seed).stream("nearby branch", number).next() >> 32U});
+    if (std::ranges::all_of(next.plan,
+                            [](const Fault& each) { return each.at >= clients_started; }))
+      branch_at = clients_started;
     varied = next.whole();
   }
+  varied.branches.clear();
+  if (number > setups_max) varied.branches.push_back({branch_at, repro_.seed + number});
   varied.repro = repro_;
-  varied.repro->seed = repro_.seed + setup;
+  varied.repro->seed = nearby_seed(repro_.seed, number);
   varied.repro->trace_hash.reset();
   varied.repro->digests.clear();
   return varied;
@@ -316,10 +309,8 @@ void keep_limits(const Scenario& campaign, Repro& repro) {
   }
 }
 
-std::uint64_t nearby_seed(const WorldDescription& world, const Scenario& scenario,
-                          std::uint64_t number) {
-  return scenario.repro.value_or(Repro()).seed + 1 +
-         (number - 1) / runs_per_setup_of(world, scenario);
+std::uint64_t nearby_seed(std::uint64_t seed, std::uint64_t number) noexcept {
+  return seed + setup_of(number);
 }
 
 }  // namespace piccolo::sim

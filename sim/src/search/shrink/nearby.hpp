@@ -20,8 +20,11 @@ class NearbyRuns {
   // Numbers begin at 1. A run only depends on its number and the scenario. Its seed is in `repro`.
   Scenario run(std::uint64_t number) const;
 
-  // So many consecutive runs have the same seed and setup, and branch off before their faults.
-  std::uint64_t runs_per_setup() const noexcept { return runs_per_setup_; }
+  // Runs whose numbers differ by a multiple of this have one seed and setup, and branch off before
+  // their faults. It is odd, so that they are at different distances from the file's own run.
+  static constexpr std::uint64_t setups_max = 1001;
+  // Whether the failure needs listed faults, and no preemptions. Otherwise only the seed decides.
+  bool can_share_setups() const;
   // The moments up to which such a run shares its past with others.
   static std::vector<Duration> checkpoints(const Scenario& run);
   // The probes of the program at which its faults begin. No nearby run does without them.
@@ -35,14 +38,12 @@ class NearbyRuns {
   FailingCase own_;
   bool is_race_;
   std::uint64_t jitter_percent_max_;
-  std::uint64_t runs_per_setup_;
 };
 
 // Sets the limits of `repro` for its nearby runs.
 void keep_limits(const Scenario& campaign, Repro& repro);
 
 // The seed of that run.
-std::uint64_t nearby_seed(const WorldDescription& world, const Scenario& scenario,
-                          std::uint64_t number);
+std::uint64_t nearby_seed(std::uint64_t seed, std::uint64_t number) noexcept;
 
 }  // namespace piccolo::sim

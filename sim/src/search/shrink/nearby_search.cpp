@@ -20,18 +20,25 @@ std::uint64_t default_runs(const WorldDescription& world, const NearbyRuns& near
   constexpr std::uint64_t of_races = 200;
   if (nearby.is_only_race()) return of_races;
   const RunPolicy policy = policy_of(world);
+  if (policy.runs_per_setup > 1 && !nearby.can_share_setups()) return policy.nearby_runs_max;
   return std::clamp(policy.nearby_events / (own.totals.events + 1), policy.nearby_runs_min,
                     policy.nearby_runs_max);
 }
 
+// Sharing a setup tries fewer seeds, so only runs that are too slow for the full number do it.
+std::uint64_t setups_for(std::uint64_t runs, const RunPolicy& policy, const NearbyRuns& nearby) {
+  if (runs >= policy.nearby_runs_max || !nearby.can_share_setups()) return runs;
+  return std::min(runs, std::max(runs / policy.runs_per_setup, policy.runs_per_setup));
+}
+
 // A run that throws does not count: its scenario is not valid with its seed.
-void add_nearby(RunReply finished, const Repro& repro, NearbyResult& result) {
+void add_nearby(RunReply finished, std::uint64_t number, const Repro& repro, NearbyResult& result) {
   ++result.runs;
   RunResult& run = finished.result;
   if (finished.error || run.is_wrong_setup || is_unfinished(run)) return;
   if (!run.violation) return result.passed.add(run);
   auto& first = invariant_in(repro, *run.violation) == repro.invariant ? result.same : result.other;
-  if (!first) first = NearbyResult::Failure{result.runs, std::move(run)};
+  if (!first) first = NearbyResult::Failure{number, std::move(run)};
 }
 
 }  // namespace
@@ -45,25 +52,28 @@ NearbyResult search_nearby(const WorldDescription& world, const Scenario& scenar
   NearbyResult result;
   result.passed.add(own);
   result.required_probes = nearby.required_probes();
-  std::map<std::uint64_t, RunReply> finished;
+  const std::uint64_t setups = options.runs ? runs : setups_for(runs, policy_of(world), nearby);
+  const auto number_at = [setups](std::uint64_t position) {
+    return 1 + position % setups + position / setups * NearbyRuns::setups_max;
+  };
+  std::map<std::uint64_t, RunReply> finished;  // by position
   Runner runner({world, scenario}, {.jobs = options.jobs, .fork = options.fork, .ahead = false});
-  // So many wait that each worker finds runs with its own setup.
-  const std::uint64_t window = 2 * nearby.runs_per_setup() * std::max(options.jobs, 1U);
-  for (std::uint64_t started = 0;; runner.wait()) {
-    while (started < runs && started - result.runs - finished.size() < window) {
-      Scenario next = nearby.run(++started);
+  // If they share setups, all wait at once, so that each worker finds those of its own.
+  for (std::uint64_t started = 0; result.runs < runs && !result.same;) {
+    for (; started < runs && (setups < runs || runner.wanted() > 0); ++started) {
+      Scenario next = nearby.run(number_at(started));
       next.programs = {};  // the workers have them
-      const bool shares_setup = nearby.runs_per_setup() > 1;
+      RunRequest request{.seed = next.repro->seed, .scenario = to_toml(next, world.name)};
+      if (setups < runs) request.checkpoints = NearbyRuns::checkpoints(next);
       runner.add(
-          {.seed = next.repro->seed,
-           .scenario = to_toml(next, world.name),
-           .checkpoints = shares_setup ? NearbyRuns::checkpoints(next) : std::vector<Duration>()},
+          std::move(request),
           [&finished, started](RunReply reply) { finished.emplace(started, std::move(reply)); },
-          shares_setup ? next.repro->seed : 0);
+          setups < runs ? 1 + started % setups : 0);
     }
-    while (!result.same && finished.contains(result.runs + 1))
-      add_nearby(std::move(finished.extract(result.runs + 1).mapped()), repro, result);
-    if (result.runs == runs || result.same) break;
+    runner.wait();
+    while (!result.same && finished.contains(result.runs))
+      add_nearby(std::move(finished.extract(result.runs).mapped()), number_at(result.runs), repro,
+                 result);
   }
   result.passed.planned = result.passed.totals.runs;
   return result;

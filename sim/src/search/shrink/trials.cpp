@@ -4,8 +4,8 @@
 #include <memory>
 
 #include "piccolo/sim/scenario_file.hpp"
-#include "run/world_extension.hpp"
 #include "run/failure.hpp"
+#include "run/world_extension.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -35,7 +35,6 @@ Trials::Trials(const WorldDescription& world, const Scenario& scenario, std::uin
     : world_(world.name),
       seed_(seed),
       guards_(policy_of(world).guards),
-      others_share_setup_(policy_of(world).runs_per_setup > 1),
       options_(options),
       limit_(budget_of(options), options.interrupted),
       runner_({world, scenario}, {.jobs = options.jobs, .fork = options.fork, .ahead = false}) {}
@@ -106,9 +105,6 @@ void Trials::start(const std::string& scenario, std::uint64_t other, Runner::Rec
                      .wants = {.moments = true}};
   if (other == 0) {
     request.checkpoints = checkpoints_;
-  } else if (others_share_setup_) {
-    request.branches = {{Duration(0), seed_ + other}};
-    request.checkpoints = {Duration(0)};
   } else {
     request.seed += other;
     request.wants.moments = false;

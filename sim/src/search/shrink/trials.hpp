@@ -88,7 +88,6 @@ class Trials {
   // Candidates also run with this many other seeds, the guards: a simpler case must not fail less
   // reliably than the current one.
   const unsigned guards_;
-  const bool others_share_setup_;
   const ShrinkOptions& options_;
   const TimeLimit limit_;
   Runner runner_;
