@@ -96,7 +96,7 @@ invariant = "once"
 """)
         self.write("bad", "never")
         self.expect(0, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"], "tried 16 nearby runs")
-        self.write("bad", "2 4")  # only a run that repeats the fault three times has four starts
+        self.write("bad", "2 3")  # only a run that repeats the fault has three starts
         number = re.search(r"nearby run (\d+) still fails", self.expect(1, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"]))[1]
         self.assertEqual(number, "3004")
         self.expect(1, ["replay", "piccolo.toml", "--nearby", number, "--detail", "faults"], "seed 2 failed `once`")

@@ -146,7 +146,7 @@ FaultScene Simulation::Impl::scene() const {
 }
 
 FaultPlan Simulation::Impl::plan(FaultScene known) const {
-  if (scenario.listed || has_build_thrown) return listed;
+  if (scenario.listed || has_build_thrown || scenario.faults.empty()) return listed;
   const LatencyModel& latency = options.link.latency;
   const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
   known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
