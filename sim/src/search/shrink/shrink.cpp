@@ -120,9 +120,9 @@ class Shrinker {
     last_run_ = trials_.runs() + std::min<std::uint64_t>(affordable_runs(), UINT32_MAX);
   }
 
-  // Fewer would say too little.
+  // All or none, because fewer would say too little. They may take half of a step's runs.
   unsigned other_seeds() const {
-    return affordable_runs() >= policy_.other_seeds ? policy_.other_seeds : 0;
+    return affordable_runs() / 2 >= policy_.other_seeds ? policy_.other_seeds : 0;
   }
 
   // A case with fewer faults is always worth its run.
