@@ -231,8 +231,10 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       if (log) log->failed(run);
       if (run.is_wrong_setup) wrong_setup = run;
     };
+    // With --out, shrinking repeats each failure, and follows its value.
+    const CampaignExtras extras{out ? 0 : groups_in_full, !flags.check};
     CampaignResult& result = report.result =
-        run_seeds(*chosen.world, chosen.scenario, options, {groups_in_full, !flags.check});
+        run_seeds(*chosen.world, chosen.scenario, options, extras);
     if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
       commands_of(*chosen.world)
           .test_checks(*chosen.world, chosen.scenario, options, result.totals);

@@ -86,6 +86,10 @@ class Campaign {
     constexpr std::size_t groups_max = 64;
     const std::string group = signature(*run.violation);
     if (examined_.size() == groups_max || examined_.contains(group)) return;
+    if (ledger_.is_last_failure()) {  // higher seeds will not count
+      ledger_.end(CampaignEnd::failures_max);
+      runner_.stop();
+    }
     if (examined_.size() < extras_.explained_groups) repeat(run);
     if (run.is_precondition) run_without_faults(run);
     examined_.insert(signature(*run.violation));

@@ -38,6 +38,10 @@ class SeedLedger {
   void end(CampaignEnd why) noexcept;
   // Counts the results that wait for a lower seed. No results may arrive later.
   void close(const Examiner& examine = nullptr);
+  // Whether one more failure closes it.
+  bool is_last_failure() const noexcept {
+    return result_.failed + result_.unfinished.seeds + 1 == options_.failures_max;
+  }
   bool closed() const noexcept { return closed_; }  // no more results count
 
   std::uint64_t planned() const noexcept { return planned_; }
