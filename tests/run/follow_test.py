@@ -68,7 +68,9 @@ list = {json.dumps(faults)}
         steps = ["shop -> db: GET /pay/order-4711 [Authorization: ***]", "db: writes it to `ledger` (not synced)",
                  "db -> shop: 200 OK paid", "shop: @acked paid order-4711", "fault: " + POWER_LOSS[3:],
                  "db: loses it from `ledger`"]
-        self.assertEqual(self.path_in(self.expect(1, [*ONE, "--out", "out", "--no-bundle"])), steps)
+        self.assertEqual(self.path_in(self.expect(1, ONE)), steps)
+        shrunk = self.path_in(self.expect(1, [*ONE, "--out", "out", "--no-bundle"]))
+        self.assertEqual(shrunk, [*steps[:4], "fault: power off db, back in 1ms, losing unsynced data in files ledger", steps[5]])
         self.assertEqual(self.path_in(self.expect(1, ["replay", "1"])), steps)
         self.assertEqual(self.path_in(self.result(1, ["replay", "1"])["path"] + "\n"), steps)
         saved = next(Path("out").iterdir())
