@@ -31,7 +31,8 @@ class Names(RunTest):
     def test_a_check_with_the_name_of_a_built_in_failure_is_a_check(self):
         for name in BUILT_IN_NAMES:
             with self.subTest(name):
-                words = [*IDLE, "--client", f"sleep 1; echo '@fail {name}: the run did not end after all'", *CALM, "--seeds", "1..1"]
+                client = f"sleep 1; echo '@fail {name}: the run did not end after all'"
+                words = [*IDLE, "--client", client, *CALM, "--seeds", "1..1"]
                 self.expect(1, [*words, "--out", name, "--jsonl", "log"], f"seed 1 failed `{name}`", "shrunk to 0 of 0 faults")
                 self.assertEqual(self.result(1, words)["failures"][0]["examples"][0]["origin"], "check")
                 self.expect(1, ["merge", "log"], f"seed 1 failed `{name}`")
@@ -55,7 +56,8 @@ class Branches(RunTest):
 
     def test_shrinking_keeps_only_those_that_the_failure_needs(self):
         def describe(branches, client):
-            self.write("piccolo.toml", f"branches = {branches}\n[node.a]\nrun = 'sleep 99'\n[client.c]\nrun = '''sleep 1; {client}; sleep 99'''\n")
+            programs = f"[node.a]\nrun = 'sleep 99'\n[client.c]\nrun = '''sleep 1; {client}; sleep 99'''\n"
+            self.write("piccolo.toml", f"branches = {branches}\n{programs}")
 
         branches = ["500ms seed 7", "2s seed 8"]
         describe(branches, "echo number $(shuf -i 1-999999999 -n 1)")
@@ -80,7 +82,8 @@ never_prints = "BUG"
         self.expect(1, ["replay", "repro.toml", "--as-test"], "nearby run 7 still fails")
 
     def test_a_slow_test_shares_setups_and_names_runs_that_replay(self):
-        client = """seq 10000; while sleep 0.2; do [ "$(cat bad)" = "$PICCOLO_SEED $(wc -l < starts)" ] && echo '@fail once: it is'; done"""
+        is_bad = '[ "$(cat bad)" = "$PICCOLO_SEED $(wc -l < starts)" ]'
+        client = f"seq 10000; while sleep 0.2; do {is_bad} && echo '@fail once: it is'; done"
         self.write("piccolo.toml", f"""
 duration = "2s"
 [node.a]
@@ -97,9 +100,8 @@ invariant = "once"
         self.write("bad", "never")
         self.expect(0, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"], "tried 16 nearby runs")
         self.write("bad", "2 3")  # only a run that repeats the fault has three starts
-        number = re.search(r"nearby run (\d+) still fails", self.expect(1, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"]))[1]
-        self.assertEqual(number, "3004")
-        self.expect(1, ["replay", "piccolo.toml", "--nearby", number, "--detail", "faults"], "seed 2 failed `once`")
+        self.expect(1, ["replay", "piccolo.toml", "--as-test", "--detail", "faults"], "nearby run 3004 still fails")
+        self.expect(1, ["replay", "piccolo.toml", "--nearby", "3004", "--detail", "faults"], "seed 2 failed `once`")
 
 
 class Checkpoints(RunTest):
