@@ -3,7 +3,8 @@
 # `./dev test-long`: the checks that take too long for each change. `dev` reads this file, and provides the commands that they use.
 
 # CI runs one slice each time: the one that has waited longest (.ci/verified). Aim at 15 CPU minutes with an empty cache.
-slices=(sanitize-sim threads sanitize-core packages sanitize-store lint-all sanitize-programs campaigns fuzz linux upgrade services)
+slices=(sanitize-sim threads sanitize-core packages sanitize-store lint-all sanitize-programs campaigns fuzz linux upgrade services
+    consensus store-faults)
 # These are too long for a slice. Only `./dev test-long` without a name runs them.
 beyond_ci=(debug-build clang sanitize-campaigns)
 
@@ -49,9 +50,11 @@ long_campaigns() {
     examples
     python3 -B tests/zoo/twins.py build/release/bin/zoo 10000
     build/release/bin/piccolo sim --seeds 1..10000 --shard none
-    explore
-    test_store
 }
+
+long_consensus() { explore; }
+
+long_store_faults() { test_store; }
 
 long_fuzz() { fuzz 20; }
 
