@@ -34,6 +34,15 @@ Chance chance(std::uint64_t own, std::uint64_t extra, Draws& draws) noexcept {
   return {drawn < own + extra, drawn >= own};
 }
 
+Duration draw_jitter(const LinkFault& fault, Draws& draws) noexcept {
+  using enum LatencyModel::Shape;
+  Duration jitter{0};
+  if (fault.jitter.count() > 0) jitter += LatencyModel{uniform, {}, fault.jitter}.draw(draws);
+  if (fault.rare_jitter.count() > 0)
+    jitter += LatencyModel{long_tailed, {}, fault.rare_jitter}.draw(draws);
+  return jitter;
+}
+
 }  // namespace
 
 std::string_view complaint_about(const LinkOptions& options) noexcept {
@@ -69,8 +78,12 @@ PacketFate LinkModel::send(TimePoint now, std::uint32_t bytes, TimePoint not_bef
   };
   if (cuts_ > 0) return drop(PacketFate::Loss::cut);
   if (bytes > options_.mtu_bytes) return drop(PacketFate::Loss::too_long);
+  const auto draw_latency = [&] {
+    const Duration own = options_.latency.draw(draws);
+    return own + std::min(draw_jitter(extra_, draws), Duration::max() - own);
+  };
   // Drawn first, so that losses and faults do not change the latency that a packet draws.
-  const Duration latency = options_.latency.draw(draws);
+  const Duration latency = draw_latency();
   if (!queue_has_room(now, bytes)) return drop(PacketFate::Loss::queue_full);
   fate.departs = depart(now, bytes);
   const std::uint64_t own_rate = options_.bandwidth_bytes_per_second;
@@ -93,7 +106,7 @@ PacketFate LinkModel::send(TimePoint now, std::uint32_t bytes, TimePoint not_bef
   if (duplicate.happens) {
     fate.copies = 2;
     fate.duplicated_by_fault = duplicate.by_fault;
-    const TimePoint again = saturating_add(fate.departs, options_.latency.draw(draws));
+    const TimePoint again = saturating_add(fate.departs, draw_latency());
     fate.arrivals[1] = std::max(arrival, saturating_add(again, extra_.delay));
   }
   return fate;
@@ -144,6 +157,8 @@ void LinkModel::add(const LinkFault& fault) noexcept {
   extra_.duplicate_ppm += fault.duplicate_ppm;
   extra_.reorder_ppm += fault.reorder_ppm;
   extra_.reorder_by += fault.reorder_by;
+  extra_.jitter += fault.jitter;
+  extra_.rare_jitter += fault.rare_jitter;
   classify();
 }
 
@@ -158,6 +173,8 @@ void LinkModel::remove(const LinkFault& fault) noexcept {
   extra_.duplicate_ppm -= fault.duplicate_ppm;
   extra_.reorder_ppm -= fault.reorder_ppm;
   extra_.reorder_by -= fault.reorder_by;
+  extra_.jitter -= fault.jitter;
+  extra_.rare_jitter -= fault.rare_jitter;
   classify();
 }
 

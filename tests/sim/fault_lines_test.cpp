@@ -98,6 +98,7 @@ struct Line {
   const char* directions;
 };
 
+constexpr const char* all_directions = "12 13 14 21 23 24 31 32 34 41 42 43";
 // The fault lasts from 1.5 s to 3.5 s.
 constexpr std::array line_samples{
     Line{"1.5s cut n1 -> n2 for 2s", "12"},
@@ -114,6 +115,13 @@ constexpr std::array line_samples{
     Line{"1.5s duplicate 100% n1 <-> n2 for 2s", "12 21"},
     Line{"1.5s reorder 100% n1 -> n2 by up to 10ms for 2s", "12"},
     Line{"1.5s reorder 100% n1 <-> n2 by up to 10ms for 2s", "12 21"},
+    Line{"1.5s delay all links by 150ms for 2s", all_directions},
+    Line{"1.5s delay all links by 1ms and up to 50ms more for 2s", all_directions},
+    Line{"1.5s delay all links by 1ms and rarely up to 50ms more for 2s", all_directions},
+    Line{"1.5s lose 100% on all links for 2s", all_directions},
+    Line{"1.5s duplicate 100% on all links for 2s", all_directions},
+    Line{"1.5s reorder 100% on all links by up to 10ms for 2s", all_directions},
+    Line{"1.5s throttle all links to 100B/s for 2s", all_directions},
     Line{"1.5s hold n3 -> n2 for 2s", "32"},
     Line{"1.5s hold n3 <-> n2 for 2s", "23 32"},
     Line{"1.5s throttle n1 -> n2 to 100B/s for 2s", "12"},

@@ -47,4 +47,23 @@ InjectedFault Throttle::apply(WorldImpl& world) const {
                              [&link, rate = bytes_per_second] { link.unthrottle(rate); });
 }
 
+InjectedFault detail::AllLinks::apply(WorldImpl& world) const {
+  std::vector<Link*> links;
+  for (HostId from = 0; from < world.hosts.size(); ++from) {
+    for (HostId to = 0; to < world.hosts.size(); ++to) {
+      if (from != to) links.push_back(&world.link(from, to));
+    }
+  }
+  for (Link* const link : links) {
+    link->model.add(effect);
+    if (bytes_per_second > 0) link->throttle(bytes_per_second);
+  }
+  return world.lasting_fault(kind, UINT64_MAX, 0, [links = std::move(links), fault = *this] {
+    for (Link* const link : links) {
+      link->model.remove(fault.effect);
+      if (fault.bytes_per_second > 0) link->unthrottle(fault.bytes_per_second);
+    }
+  });
+}
+
 }  // namespace piccolo

@@ -29,20 +29,31 @@ InjectedFault Clog::apply(WorldImpl& world) const {
 }
 
 void Swizzle::apply(WorldImpl& world) const {
+  detail::HealableSwizzle{*this}.apply(world).detach();
+}
+
+InjectedFault detail::HealableSwizzle::apply(WorldImpl& world) const {
+  const Duration lasting = swizzle.lasting;
   PICCOLO_ASSERT(lasting.count() >= 0, "a swizzle cannot end before it begins");
-  for (const HostId host : hosts) world.host(host);  // must exist
-  const Random random = Random(pick).child("swizzle");
-  for (const HostId host : hosts) {
+  for (const HostId host : swizzle.hosts) world.host(host);  // must exist
+  const Random random = Random(swizzle.pick).child("swizzle");
+  // By the position of the host; empty once the swizzle is healed.
+  const auto clogs = std::make_shared<std::vector<InjectedFault>>(swizzle.hosts.size());
+  for (std::size_t at = 0; at < swizzle.hosts.size(); ++at) {
     // Each host leaves in the first half and returns in the second. The two times are independent,
     // and so are the two orders.
+    const HostId host = swizzle.hosts[at];
     Draws draws = random.stream("host", host);
     const Duration leaves = draws.between(Duration(0), lasting / 2);
     const Duration returns = draws.between(lasting / 2, lasting);
-    const auto clog = std::make_shared<InjectedFault>();
-    world.at(saturating_add(world.now, leaves),
-             [&world, host, clog] { *clog = Clog{host}.apply(world); });
-    world.at(saturating_add(world.now, returns), [clog] { clog->heal(); });
+    world.at(saturating_add(world.now, leaves), [&world, host, clogs, at] {
+      if (!clogs->empty()) (*clogs)[at] = Clog{host}.apply(world);
+    });
+    world.at(saturating_add(world.now, returns), [clogs, at] {
+      if (!clogs->empty()) (*clogs)[at].heal();
+    });
   }
+  return world.handle([clogs] { clogs->clear(); });
 }
 
 }  // namespace piccolo

@@ -97,6 +97,14 @@ Complaint read_duration(std::string_view text, bool may_be_negative, Duration& v
   return std::nullopt;
 }
 
+Complaint read_jitter(std::string_view text, std::int64_t& nanoseconds) {
+  Duration jitter{0};
+  if (Complaint wrong = read_duration(text, false, jitter)) return wrong;
+  nanoseconds = jitter.count();
+  if (jitter.count() > 0 && jitter <= std::chrono::hours(1)) return std::nullopt;
+  return wrong_number(text, "a time above 0s and up to 1h, such as 20ms");
+}
+
 // "3,7": the numbers of bits.
 Complaint read_bits(std::string_view text, std::uint64_t& bits) {
   for (std::size_t begin = 0; begin <= text.size();) {
@@ -136,12 +144,12 @@ bool FormWord::matches(std::string_view word) const noexcept {
 std::string_view placeholder_words(std::string_view placeholder) noexcept {
   using Pair = std::pair<std::string_view, std::string_view>;
   constexpr std::array pairs{
-      Pair{"host", "HOST"},       Pair{"end", "HOST"},  Pair{"process", "NODE"},
-      Pair{"hosts", "HOST,HOST"}, Pair{"for", "TIME"},  Pair{"by", "TIME"},
-      Pair{"step", "[-]TIME"},    Pair{"percent", "N"}, Pair{"ppm", "[-]N"},
-      Pair{"rate", "N"},          Pair{"port", "PORT"}, Pair{"pick", "N"},
-      Pair{"nth", "N"},           Pair{"undo", "N,N"},  Pair{"selector", "SELECTOR"},
-      Pair{"point", "POINT"}};
+      Pair{"host", "HOST"},       Pair{"end", "HOST"},   Pair{"process", "NODE"},
+      Pair{"hosts", "HOST,HOST"}, Pair{"for", "TIME"},   Pair{"by", "TIME"},
+      Pair{"step", "[-]TIME"},    Pair{"percent", "N"},  Pair{"ppm", "[-]N"},
+      Pair{"rate", "N"},          Pair{"port", "PORT"},  Pair{"pick", "N"},
+      Pair{"nth", "N"},           Pair{"undo", "N,N"},   Pair{"selector", "SELECTOR"},
+      Pair{"point", "POINT"},     Pair{"jitter", "TIME"}};
   for (const auto& [name, words] : pairs) {
     if (name == placeholder) return words;
   }
@@ -161,6 +169,7 @@ std::string print_value(std::string_view placeholder, const Fault& fault, const 
   }
   if (placeholder == "for") return format_duration(fault.lasting);
   if (placeholder == "by" || placeholder == "step") return format_duration(fault.by);
+  if (placeholder == "jitter") return format_duration(Duration(fault.amount));
   if (placeholder == "percent") return format_percentage(static_cast<std::uint32_t>(fault.amount));
   if (placeholder == "pick") return std::to_string(fault.pick);
   if (placeholder == "undo") return print_bits(fault.pick);
@@ -177,6 +186,7 @@ std::optional<std::string> read_value(std::string_view placeholder, std::string_
   if (placeholder == "for") return read_duration(text, false, fault.lasting);
   if (placeholder == "by") return read_duration(text, false, fault.by);
   if (placeholder == "step") return read_duration(text, true, fault.by);
+  if (placeholder == "jitter") return read_jitter(text, fault.amount);
   if (placeholder == "percent") return read_percent(text, fault.amount);
   if (placeholder == "undo") return read_bits(text, fault.pick);
   if (placeholder == "selector") return read_selector(text, fault);

@@ -28,9 +28,9 @@ enum class Traced : std::uint8_t { host, process, link, connection };
 // The lines of a kind, with placeholders for their values. {host}, {end}, {process} and {hosts} are
 // the subjects, in their order: a {host} runs nodes; an {end}, as of a link, and {hosts}, can also
 // belong to clients. {for} is `lasting`. {by} and {step}, which can be negative, are `by`.
-// {percent}, {ppm}, {rate}, {port} and {nth} are `amount`. {pick} is `pick`, and {undo} the numbers
-// of its bits that are set. {selector} is `packets`, and `pick` if that chooses the port. {point}
-// is `point`.
+// {percent}, {ppm}, {rate}, {port}, {nth} and {jitter} are `amount`. {pick} is `pick`, and {undo}
+// the numbers of its bits that are set. {selector} is `packets`, and `pick` if that chooses the
+// port. {point} is `point`.
 class FaultForms {
  public:
   constexpr FaultForms(std::initializer_list<std::string_view> forms) {
@@ -103,6 +103,8 @@ inline bool has_value(const Fault& fault, std::string_view placeholder) noexcept
   return form_of(fault).find(placeholder) != std::string_view::npos;
 }
 
+inline bool is_of_all_links(const Fault& fault) noexcept { return has_value(fault, "all links"); }
+
 // Why faults of the kind cannot be limited to some files; empty if they can.
 std::string complaint_about_files(FaultKind kind);
 
@@ -128,7 +130,10 @@ struct HupForm {
   enum : std::uint8_t { reset_between, end_between, reset_any, end_any, reset_inside, end_inside };
 };
 struct LinkForm {  // of all kinds that affect one link
-  enum : std::uint8_t { one_way, both_ways };
+  enum : std::uint8_t { one_way, both_ways, all };
+};
+struct DelayForm {
+  enum : std::uint8_t { all_with_jitter = LinkForm::all + 1, all_with_rare_jitter };
 };
 struct PartitionForm {
   enum : std::uint8_t { cut, pair, isolate, split, ring };
@@ -199,6 +204,10 @@ Injected inject_on_link(World& world, const Fault& fault, Make make) {
   Injected injected{world.inject(make(from, to))};
   if (fault.form == LinkForm::both_ways) injected.other = world.inject(make(to, from));
   return injected;
+}
+
+inline Injected inject_on_all_links(World& world, const Fault& fault, const LinkFault& effect) {
+  return {world.inject(detail::AllLinks{fault.kind, effect})};
 }
 
 template <class What>

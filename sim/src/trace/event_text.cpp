@@ -111,8 +111,9 @@ std::string EventText::fault_text(const TraceEvent& event) const {
       target = fmt::format("{} and {}", end_of(event.subject, false), end_of(event.subject, true));
       break;
     case Traced::link:
-      target =
-          fmt::format("{} to {}", host(event.subject >> 32U), host(event.subject & UINT32_MAX));
+      target = event.subject == UINT64_MAX ? "all links"
+                                           : fmt::format("{} to {}", host(event.subject >> 32U),
+                                                         host(event.subject & UINT32_MAX));
       break;
   }
   return fmt::format("fault {} on {} {}, amount {}", fault_kind_name(kind), target, step,

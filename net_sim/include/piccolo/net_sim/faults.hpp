@@ -18,6 +18,7 @@
 #include "piccolo/core/time.hpp"
 #include "piccolo/net_sim/fault_kinds.hpp"
 #include "piccolo/net_sim/injected_fault.hpp"
+#include "piccolo/net_sim/link_model.hpp"
 #include "piccolo/net_sim/observer.hpp"
 #include "piccolo/net_sim/packet_tap.hpp"
 
@@ -465,13 +466,34 @@ struct ReadError {
   InjectedFault apply(WorldImpl& world) const;
 };
 
+namespace detail {
+
+// All links between two hosts have this effect, and this bandwidth unless it is 0. It counts as one
+// fault of `kind`.
+struct AllLinks {
+  FaultKind kind = FaultKind::delay;
+  LinkFault effect = {};
+  std::uint64_t bytes_per_second = 0;
+  InjectedFault apply(WorldImpl& world) const;
+};
+
+// A swizzle that ends early if it is healed.
+struct HealableSwizzle {
+  static constexpr FaultKind kind = FaultKind::swizzle;
+  Swizzle swizzle;
+  InjectedFault apply(WorldImpl& world) const;
+};
+
+}  // namespace detail
+
 // These stay in place until they are healed.
 using LastingFault =
     std::variant<Refuse, Delay, Cut, Partition, Split, OnlyRing, Crash, PowerLoss, Loss, Duplicate,
                  Reorder, Hold, Throttle, Clog, Pause, ClockDrift, PortTaken, NoDescriptors,
                  ShortIo, NameTrouble, SlowDisk, StalledDisk, DiskError, FullDisk, TornWrites,
                  MisdirectedWrites, NewDisk, IgnoredSyncs, ReadError, Upgrade, Filter, DeadAddress,
-                 NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate>;
+                 NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate, detail::AllLinks,
+                 detail::HealableSwizzle>;
 
 // These are over at once, or end by themselves.
 using InstantFault =

@@ -79,6 +79,9 @@ struct LinkFault {
   std::uint64_t duplicate_ppm = 0;
   std::uint64_t reorder_ppm = 0;
   Duration reorder_by{0};
+  // Beside a `delay`, each packet is later by up to so much: uniformly, and with a long tail.
+  Duration jitter{0};
+  Duration rare_jitter{0};
 };
 
 class LinkModel {

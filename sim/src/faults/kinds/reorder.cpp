@@ -8,7 +8,8 @@ const FaultRules reorder_rules{
     .kind = FaultKind::reorder,
     .needs = "packets on the link",
     .forms = {"reorder {percent}% {end} -> {end} by up to {by} for {for}",
-              "reorder {percent}% {end} <-> {end} by up to {by} for {for}"},
+              "reorder {percent}% {end} <-> {end} by up to {by} for {for}",
+              "reorder {percent}% on all links by up to {by} for {for}"},
     .draw =
         [](Fault& fault, const FaultScene& scene, Draws& draws) {
           draw_link_share(fault, scene, 100, draws);
@@ -17,6 +18,9 @@ const FaultRules reorder_rules{
         },
     .inject =
         [](World& world, const Fault& fault) {
+          if (is_of_all_links(fault))
+            return inject_on_all_links(world, fault,
+                                       {.reorder_ppm = ppm_of(fault), .reorder_by = fault.by});
           return inject_on_link(world, fault, [&](HostId from, HostId to) {
             return Reorder{from, to, ppm_of(fault), fault.by};
           });

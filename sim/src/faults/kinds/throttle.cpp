@@ -8,7 +8,8 @@ const FaultRules throttle_rules{
     .kind = FaultKind::throttle,
     .needs = "packets on the slow link",
     .forms = {"throttle {end} -> {end} to {rate}B/s for {for}",
-              "throttle {end} <-> {end} to {rate}B/s for {for}"},
+              "throttle {end} <-> {end} to {rate}B/s for {for}",
+              "throttle all links to {rate}B/s for {for}"},
     .draw =
         [](Fault& fault, const FaultScene& scene, Draws& draws) {
           draw_link(fault, scene, draws);
@@ -18,9 +19,11 @@ const FaultRules throttle_rules{
         },
     .inject =
         [](World& world, const Fault& fault) {
-          return inject_on_link(world, fault, [&](HostId from, HostId to) {
-            return Throttle{from, to, static_cast<std::uint64_t>(fault.amount)};
-          });
+          const auto rate = static_cast<std::uint64_t>(fault.amount);
+          if (is_of_all_links(fault))
+            return Injected{world.inject(detail::AllLinks{fault.kind, {}, rate})};
+          return inject_on_link(world, fault,
+                                [&](HostId from, HostId to) { return Throttle{from, to, rate}; });
         },
     .traced = Traced::link,
     .hosts_min = 2};

@@ -69,7 +69,8 @@ void add_smaller_partitions(Faults& faults, const Fault& fault, const FaultScene
 // Each direction alone, instead of both directions of a link.
 void add_one_way(Faults& faults, const Fault& fault) {
   const FaultRules& rules = rules_of(fault.kind);
-  const bool has_link_forms = rules.traced == Traced::link && rules.forms.size() == 2;
+  const bool has_link_forms = rules.traced == Traced::link && fault.kind != FaultKind::filter &&
+                              fault.kind != FaultKind::partition;
   if (!has_link_forms || fault.form != LinkForm::both_ways) return;
   Fault one = fault;
   one.form = LinkForm::one_way;
@@ -141,7 +142,8 @@ void add_simpler_filters(Faults& faults, const Fault& fault) {
 void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& scene) {
   if (fault.kind == FaultKind::partition) add_smaller_partitions(faults, fault, scene);
   if (fault.kind == FaultKind::swizzle) add_isolations(faults, fault, fault.subjects);
-  if (fault.kind == FaultKind::loss || fault.kind == FaultKind::throttle) {
+  if ((fault.kind == FaultKind::loss || fault.kind == FaultKind::throttle) &&
+      !is_of_all_links(fault)) {
     const bool both = fault.form == LinkForm::both_ways;
     const std::uint8_t form = both ? PartitionForm::pair : PartitionForm::cut;
     faults.push_back(partition(fault, form, fault.subjects));
