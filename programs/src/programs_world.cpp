@@ -3,15 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "antithesis/quiet_periods.hpp"
 #include "antithesis/test_composer.hpp"
 #include "antithesis/test_plan.hpp"
 #include "checks/checks.hpp"
+#include "command/world_flags.hpp"
+#include "health/client_errors.hpp"
 #include "health/program_errors.hpp"
+#include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
 #include "output/line_patterns.hpp"
 #include "phases/commands.hpp"
@@ -42,17 +47,21 @@ using sim::ShellCommand;
 class Builder {
  public:
   // Throws CannotStart, as `build` does.
-  explicit Builder(sim::Simulation& simulation)
+  // With a `test_variant`, it builds the run of `measure_tests`.
+  Builder(sim::Simulation& simulation, std::optional<std::size_t> test_variant)
       : sim_(simulation),
+        test_variant_(test_variant),
         programs_(simulation.keep<sim::Programs>(with_workloads_as_clients(
             simulation, with_image_defaults(simulation.scenario().programs)))),
-        recovery_timeout_(simulation.scenario().recovery_timeout.value_or(60s)),
+        recovery_timeout_(
+            simulation.scenario().recovery_timeout.value_or(default_recovery_timeout)),
         setup_timeout_(programs_.setup_timeout.value_or(2min)),
         processes_(simulation.keep<RunProcesses>()),
         states_(simulation.keep<ProgramStates>(simulation.world())),
         patterns_(simulation.keep<LinePatterns>(simulation)),
         checks_(simulation.keep<Checks>(simulation)),
         errors_(simulation.keep<std::optional<ProgramErrors>>()),
+        client_errors_(simulation.keep<std::optional<ClientErrors>>()),
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
   void build(bool is_control) {
@@ -69,16 +78,36 @@ class Builder {
     for (std::string& text : warnings_about_mounts(programs_)) sim_.warn(std::move(text));
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
+    if (test_variant_) {
+      sim_.keep<FirstAttempts>(sim_, add_judges(all));
+      return;
+    }
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
-    const auto& traffic = sim_.keep<Traffic>(sim_.world());
-    errors_.emplace(sim_, processes_, states_, traffic);
-    clients_.emplace(sim_, processes_, states_, traffic, checks_);
+    add_judges(all);
     if (is_control)
       recovery.before_final(
           [&loss = sim_.keep<DataLoss>(sim_, processes_, checks_)] { loss.destroy(); });
   }
 
  private:
+  HealthFacts& add_judges(std::vector<Instance> instances) {
+    auto& facts = sim_.keep<HealthFacts>(sim_, processes_, states_);
+    std::ranges::copy(client_instances(programs_), std::back_inserter(instances));
+    for (const Instance& each : instances) {
+      if (has_shared_mount(commands_.container_of(*each.section).get()))
+        facts.connections.join(hosts_.at(each.host));
+    }
+    if (composer_ != nullptr) composer_->observe(facts);
+    errors_.emplace(sim_, facts, checks_);
+    client_errors_.emplace(sim_, facts, checks_);
+    clients_.emplace(sim_, facts, checks_);
+    sim_.keep<QuietPeriods>(sim_);
+    sim_.facts().explain_timeout = [&world = sim_.world(), &facts] {
+      return unanswered_requests(world, facts);
+    };
+    return facts;
+  }
+
   // In the order that `Simulation` requires: nodes, clients, helpers.
   void add_processes(const std::vector<Instance>& nodes_and_jobs) {
     std::vector<Instance> nodes;
@@ -91,7 +120,7 @@ class Builder {
     const std::vector<Instance> clients = client_instances(programs_);
     std::vector<Instance> all = nodes;
     all.insert(all.end(), clients.begin(), clients.end());
-    const TestPlan tests = plan_tests(all, commands_, sim_.random());
+    const TestPlan tests = plan_tests(all, commands_, sim_.random(), test_variant_);
     for (const Instance& node : nodes) add_node(node);
     for (const Instance& client : clients) {
       const bool has_tests =
@@ -169,8 +198,9 @@ class Builder {
     const ProgramSection& section = *client.section;
     posix::Executable program = commands_.tool(client, section.run, nullptr);
     const ProcessId process = next_process();
-    program.request_ended = [&clients = clients_, process](int code) {
+    program.request_ended = [&clients = clients_, &errors = client_errors_, process](int code) {
       if (clients) clients->request_ended(process, code);
+      if (errors) errors->request_ended(process, code);
     };
     const bool has_own_host = section.on.empty();
     if (has_own_host) {
@@ -188,7 +218,8 @@ class Builder {
     if (programs_.final.run && stop_timeout > recovery_timeout_ / 2)
       sim_.set_stop_timeout(process, recovery_timeout_ / 2);
     checks_.add(process, Checks::Source::client);
-    processes_.clients.push_back({process, section.must_succeed, section.name, has_own_host});
+    processes_.clients.push_back(
+        {process, section.must_succeed, section.name, has_own_host, false, section.wrong_answer});
   }
 
   void use_cached_init(const std::string& host, const std::vector<Instance>& nodes) {
@@ -272,7 +303,7 @@ class Builder {
 
   void add_runners(const TestPlan& tests) {
     if (tests.runners.empty()) return;
-    composer_ = &sim_.keep<TestComposer>(sim_, states_);
+    composer_ = &sim_.keep<TestComposer>(sim_, test_variant_.has_value());
     const Instance& first = tests.runners.front().instance;
     add_waiting_job(first.host, first.name + "-setup-complete",
                     composer_->await_announcement(setup_timeout_ / 2));
@@ -368,6 +399,7 @@ class Builder {
   }
 
   sim::Simulation& sim_;
+  const std::optional<std::size_t> test_variant_;
   const sim::Programs& programs_;
   const Duration recovery_timeout_;
   const Duration setup_timeout_;
@@ -375,7 +407,8 @@ class Builder {
   ProgramStates& states_;
   LinePatterns& patterns_;
   Checks& checks_;
-  std::optional<ProgramErrors>& errors_;  // this and the next: once all processes exist
+  std::optional<ProgramErrors>& errors_;  // this and the next two: once all processes exist
+  std::optional<ClientErrors>& client_errors_;
   std::optional<WorkingClients>& clients_;
   Commands commands_{sim_, programs_};
   TestComposer* composer_ = nullptr;  // if there are test commands
@@ -385,7 +418,7 @@ class Builder {
   std::set<std::string> names_;
 };
 
-void build(sim::Simulation& sim, bool is_control) {
+void build(sim::Simulation& sim, bool is_control, std::optional<std::size_t> test_variant = {}) {
   const sim::Scenario& scenario = sim.scenario();
   if (scenario.programs.nodes.empty() && scenario.repro)
     return sim.refuse("the repro file has no programs; add `--node NAME=COMMAND`, and the clients");
@@ -398,13 +431,55 @@ void build(sim::Simulation& sim, bool is_control) {
   if (const auto problem = find_section_problem(scenario.programs))
     return sim.refuse(problem->section + ": " + problem->what);
   try {
-    Builder(sim).build(is_control);
+    Builder(sim, test_variant).build(is_control);
   } catch (const CannotStart& error) {
     sim.refuse(error.what());
   }
 }
 
+// Only the images say which test commands there are.
+std::size_t count_test_variants(sim::WorldDescription world, const sim::Scenario& scenario) {
+  std::size_t variants = 0;
+  world.build = [&variants](sim::Simulation& sim) {
+    const sim::Programs programs = with_image_defaults(sim.scenario().programs);
+    Commands commands(sim, programs);
+    std::vector<Instance> all = node_instances(programs);
+    std::ranges::copy(client_instances(programs), std::back_inserter(all));
+    for (const Instance& each : all) commands.expect_files_on(each.host);
+    variants = plan_tests(all, commands, sim.random()).variants;
+    sim.refuse("it is only inspected");
+  };
+  static_cast<void>(sim::complaint_about(world, scenario));
+  return variants;
+}
+
 }  // namespace
+
+const MeasuredTests& ProgramsExtension::measure(const sim::WorldDescription& world,
+                                                const sim::Scenario& scenario,
+                                                Duration patience) const {
+  if (measured_ && measured_->first == scenario.programs) return measured_->second;
+  const bool has_test =
+      std::ranges::any_of(scenario.programs.clients, &ProgramSection::must_succeed);
+  const std::size_t variants =
+      std::max<std::size_t>(count_test_variants(world, scenario), has_test ? 1 : 0);
+  const auto build_variant = [](sim::Simulation& sim, std::size_t each) {
+    build(sim, false, each);
+  };
+  return measured_
+      .emplace(scenario.programs, measure_tests(world, scenario, variants, patience, build_variant))
+      .second;
+}
+
+// A repro file has the timeout of its campaign.
+std::string ProgramsExtension::measure_deadlines(sim::ChosenWorld& chosen,
+                                                 Duration patience) const {
+  sim::Scenario& scenario = chosen.scenario;
+  if (scenario.recovery_timeout || scenario.repro || is_stress_test(scenario)) return {};
+  const Duration timeout = measure(*chosen.world, scenario, patience).recovery_timeout();
+  if (timeout > default_recovery_timeout) scenario.recovery_timeout = timeout;
+  return " --recovery-timeout " + format_duration(timeout);
+}
 
 sim::RunPolicy ProgramsExtension::policy() const {
   sim::RunPolicy own = FileExtension::policy();
@@ -424,6 +499,15 @@ void ProgramsExtension::test_checks(const sim::WorldDescription& world,
                                     const sim::CampaignOptions& options,
                                     sim::RunTotals& totals) const {
   run_tests_undisturbed(world, scenario, options, totals);
+  // The seeds need not have chosen each test command.
+  if (count_test_variants(world, scenario) > 0) {
+    if (const auto& failure = measure(world, scenario, options.seed_patience).failure) {
+      totals.requirements.push_back(
+          {fmt::format("when each test command runs once without faults, `{}` fails: {}",
+                       failure->invariant, failure->detail.substr(0, failure->detail.find('\n'))),
+           totals.runs, 0, options.seeds.first, false});
+    }
+  }
   sim::WorldDescription control = world;
   control.build = [](sim::Simulation& sim) { build(sim, true); };
   run_control(control, scenario, options, totals);

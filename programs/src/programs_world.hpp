@@ -2,9 +2,12 @@
 
 // The world of `piccolo run`: the programs of piccolo.toml, from their setup to `final`.
 
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "file_extension.hpp"
+#include "phases/first_attempts.hpp"
 #include "piccolo/sim/world_description.hpp"
 
 namespace piccolo::programs {
@@ -13,10 +16,18 @@ class ProgramsExtension : public FileExtension {
  public:
   sim::RunPolicy policy() const override;
   void fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const override;
+  std::string measure_deadlines(sim::ChosenWorld& chosen, Duration patience) const override;
   void test_checks(const sim::WorldDescription& world, const sim::Scenario& scenario,
                    const sim::CampaignOptions& options, sim::RunTotals& totals) const override;
   std::string explain_failures(const sim::WorldDescription& world, const sim::Scenario& scenario,
                                const sim::CampaignOptions& options) const override;
+
+ private:
+  const MeasuredTests& measure(const sim::WorldDescription& world, const sim::Scenario& scenario,
+                               Duration patience) const;
+
+  // A command can ask several times.
+  mutable std::optional<std::pair<sim::Programs, MeasuredTests>> measured_;
 };
 
 // The extension must outlive the world.

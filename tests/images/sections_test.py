@@ -242,6 +242,24 @@ class TestCommands(SectionTest):
         own = '[client.work]\nimage = "./i"\nrun = "false"\nmust_succeed = true\n'
         self.run_file(1, '[node.db]\nrun = "sleep 999"\nready = "true"\n' + own + NO_FAULTS, "failed `work succeeds`")
 
+    def test_a_long_driver_gets_its_time(self):
+        self.commands(singleton_driver_a="sleep 90; echo 1 test failed; exit 1", anytime_b="true")
+        self.run_file(1, self.FILE + NO_FAULTS, "failed `singleton_driver_a succeeds`", words=("--seeds", "1..1"))
+        self.run_file(6, 'recovery_timeout = "30s"\n' + self.FILE + NO_FAULTS, "`singleton_driver_a` never finished",
+                      "attempts of `singleton_driver_a`: 0 passed, 0 failed, 0 disturbed, 1 cut off", words=("--seeds", "1..1"))
+
+    def test_a_driver_can_stop_the_faults(self):
+        faults = ["500ms kill db, restart in 9s", "600ms swizzle db,work for 9s #1", "3s isolate db for 6s"]
+        words = ["replay", "1", "--duration", "10s", *(word for each in faults for word in ("--fault", each))]
+        db = '[node.db]\nimage = "./db"\n[node.work]\nimage = "./i"\n'
+        self.image("db", {"/www/index.html": "ok"}, Cmd=["httpd", "-f", "-h", "/www"])
+        check = "sleep 1; for i in 1 2 3 4 5 6; do timeout 0.5 wget -qO- http://db/ || exit 1; sleep 1; done"
+        for argument, code, text in (("9", 0, "asked for 9s without faults"), ("1.5", 1, "failed `singleton_driver_a"),
+                                     ("soon", 2, "pass a number of seconds")):
+            with self.subTest(argument):
+                self.commands(singleton_driver_a=f'sleep 1; "$ANTITHESIS_STOP_FAULTS" {argument}; {check}')
+                self.run_file(code, db, text, words=words)
+
     def test_a_template_needs_a_driver(self):
         self.commands(first_a="true")
         self.run_file(2, self.FILE, "the test template `main` has no driver")

@@ -34,21 +34,17 @@ class ErrorsOfClients(ProofTest):
                               "failed `c succeeds`", "was 1, after `1 failed`, ", "before any fault had an effect")
 
     def test_only_a_fault_with_an_effect_excuses_it(self):
-        text = REDIS + client(in_start(2, "exit 1"), "must_succeed = true")
-        self.assertNotIn("warning: c", self.campaign(0, text, more=KILL))
-        self.campaign(1, text, "failed `c succeeds`", more=["--fault", "100ms isolate db for 2s"])
+        text = REDIS + client("redis-cli -h db PING; " + in_start(2, "exit 1"), "must_succeed = true")
+        self.assertNotIn("warning: c", self.campaign(0, text + 'wrong_answer = "allow"\n', more=KILL))
+        self.campaign(1, text, "failed `c succeeds`", more=["--fault", "100ms isolate db for 500ms"])
 
     def test_a_server_without_ready_may_still_be_starting(self):
         late = section("node.db", "sleep 1.5; exec redis-server --protected-mode no")
         self.campaign(0, late + client("redis-cli -e -h db PING", "must_succeed = true"), more=["--strict"])
 
-    def test_a_slow_network_excuses_a_timeout(self):
-        command = in_start(2, "exec timeout 0.15 redis-cli -h db PING") + "; redis-cli -h db PING"
-        self.campaign(0, REDIS + client(command, "must_succeed = true"), "exit code 124", latency="50ms", more=["--verbose"])
-
     def test_random_faults_do_not_hide_a_broken_test(self):
-        self.campaign(0, IDLE + client(in_start(1, "sleep 31; exit 1"), "must_succeed = true"),
-                      "warning: the faults hide a failure", "fails `c succeeds`", more=["--faults", "all", "--duration", "30s"])
+        self.campaign(6, REDIS + client("redis-cli -h db PING; " + in_start(1, "sleep 31; exit 1"), "must_succeed = true"),
+                      "FAILED: the faults hide a failure", "fails `c succeeds`", more=["--faults", "all", "--duration", "30s"])
 
     def test_it_can_be_known(self):
         self.campaign(0, 'known = ["^c succeeds"]\n' + IDLE + client(in_start(2, "exit 1"), "must_succeed = true"),

@@ -58,8 +58,9 @@ class Clients(RunTest):
 
     def test_the_time_to_recover_is_an_option(self):
         words = [*IDLE, "--client", "sleep 70", *CALM, *FEW]
-        self.expect(3, words, "`c1 succeeds` at 63.000000 s: it started at 0.000000 s and has not exited")
-        self.expect(0, [*words, "--recovery-timeout", "2m"], "all 3 seeds passed")
+        self.expect(0, words, "all 3 seeds passed")
+        self.expect(3, [*IDLE, "--client", "sleep 9999", *CALM, *FEW],
+                    "`c1 succeeds` at 63.000000 s: it started at 0.000000 s and has not exited")
         self.expect(3, [*words, "--recovery-timeout", "5s"], "within 5s", "--recovery-timeout 5s")
 
 
@@ -96,11 +97,11 @@ class Nodes(RunTest):
                    "case $(wc -l < starts) in 1) exec sleep 1000;; 2) sleep 10;; esac\nexit 1\n")
         self.expect(3, ["--node", "b=./node", "--client", "sleep 20", *RESTART, *FEW], "failed `b keeps running`")
 
-    def test_a_node_that_recovers_from_errors_passes_with_a_warning(self):
+    def test_a_node_that_recovers_from_errors_passes(self):
         self.write("node", "#!/bin/sh\necho x >> starts\n"
                    "case $(wc -l < starts) in 2|3) echo locked; exit 1;; esac\nexec sleep 1000 3> open\n")
-        self.expect(0, ["--node", "b=./node", *RESTART, *FEW], "all 3 seeds passed",
-                    "warning: b ended with exit code 1, 6 times in 3 of 3 seeds; last line in seed 1: `locked`")
+        self.expect(0, ["--node", "b=./node", *RESTART, *FEW, "--verbose"], "all 3 seeds passed",
+                    "expected: b ended with exit code 1, 6 times in 3 of 3 seeds; last line in seed 1: `locked`")
 
     def test_a_node_may_exit_with_0_or_become_a_daemon(self):
         self.expect(0, ["--node", "a=true", "--node", "b=sh -c 'sleep 1000 &'", *CALM, *FEW], "all 3 seeds passed")

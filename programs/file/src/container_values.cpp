@@ -125,6 +125,17 @@ void SignalValue::read(const KeyInput& input, std::string& signal) {
                                  input.value.for_example()));
 }
 
+constexpr std::array<std::string_view, 3> wrong_answer_names{"warn", "fail", "allow"};
+
+void WrongAnswerValue::read(const KeyInput& input, sim::ProgramSection::WrongAnswer& meaning) {
+  if (const auto index = sim::one_of(input.value, wrong_answer_names))
+    meaning = static_cast<sim::ProgramSection::WrongAnswer>(*index);
+}
+
+std::string WrongAnswerValue::text(sim::ProgramSection::WrongAnswer meaning) {
+  return sim::toml_string(wrong_answer_names.at(static_cast<std::size_t>(meaning)));
+}
+
 void RestartValue::read(const KeyInput& input, sim::ProgramSection::Restart& restart) {
   if (const auto index = sim::one_of(input.value, restart_names))
     restart = static_cast<sim::ProgramSection::Restart>(*index);

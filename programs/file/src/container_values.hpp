@@ -50,6 +50,12 @@ struct SignalValue {
   static std::string text(const std::string& signal) { return HostValue::text(signal); }
 };
 
+struct WrongAnswerValue {
+  static constexpr std::string_view valid = "warn, fail or allow";
+  static void read(const KeyInput& input, sim::ProgramSection::WrongAnswer& meaning);
+  static std::string text(sim::ProgramSection::WrongAnswer meaning);
+};
+
 struct RestartValue {
   static constexpr std::string_view valid = "always, on-failure or no";
   static void read(const KeyInput& input, sim::ProgramSection::Restart& restart);

@@ -18,10 +18,12 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
 
           .replies_until_working = 10,   // the first ones are often handshakes or errors
           .shares_client_probes = true,  // nodes have none
+          .has_fast_network = true,
           .keeps_fault_history = true,
           .preempts_at_random = true,
           .nearby_jitter_percent_max = 100,
           .requires_progress = false,  // clients need not report their operations
+          .warns_of_exits = false,
           .lists_end_checks = false,
           .rejects_unread_checks = false,
           .debugger_hides_simulator = true};

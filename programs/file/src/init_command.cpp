@@ -87,7 +87,7 @@ compose = "{0}"
 # through `ports`. If it has the name of a service, it is that service.
 # [client.tests]
 # run = "pytest tests/"           # as for `sh -c`, in this directory
-# must_succeed = true             # it must pass before the faults, and again after them
+# must_succeed = true             # only a fault excuses its errors
 #
 # During the faults, a failed test is expected and only restarted. For what must
 # hold even then, let it print these lines, which Piccolo checks:

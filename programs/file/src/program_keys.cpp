@@ -175,7 +175,10 @@ constexpr auto of_clients = with_shared_keys(std::array{
         "for `piccolo run`: a program that uses the nodes during the faults"),
     key<FlagValue, &Section::must_succeed>(
         "must_succeed", "true", "false; true for `--client`",
-        "it must exit with 0 before the first fault, and again after the faults"),
+        "only a fault excuses its errors, and it must exit with 0 after the faults"),
+    key<WrongAnswerValue, &Section::wrong_answer>(
+        "wrong_answer", R"("fail")", "warn",
+        "for `must_succeed`: an error during a fault, although each request got a regular reply"),
     key<HostValue, &Section::on>(
         "on", R"("db")", "",
         "it runs on the hosts of that node, or on that host, and shares their disks and faults"),

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "health/program_errors.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/program_events.hpp"
 
@@ -13,8 +12,8 @@ namespace piccolo::programs {
 
 using namespace std::chrono_literals;
 
-TestComposer::TestComposer(sim::Simulation& simulation, const ProgramStates& states)
-    : simulation_(simulation), world_(simulation.world()), states_(states) {
+void TestComposer::observe(HealthFacts& facts) {
+  facts_ = &facts;
   world_.add_observer(*this);
 }
 
@@ -72,11 +71,15 @@ Task<void> TestComposer::skip_finally(Env& env) {
 Task<void> TestComposer::run(Env& env, ProcessId process) {
   Runner& runner = runners_.at(process);
   const Runnable* next = nullptr;
-  while (!runner.commands.empty() && !simulation_.healed()) {
+  const std::size_t count = runner.commands.size();
+  for (std::size_t done = 0; runs_each_once_ ? done < count : !simulation_.healed();) {
     if (next == nullptr)
-      next = &runner.commands[env.random.between(std::size_t{0}, runner.commands.size() - 1)];
+      next =
+          &runner.commands[runs_each_once_ ? done : env.random.between(std::size_t{0}, count - 1)];
     if (may_start(process, next->kind)) {
+      ++done;
       runner.running = std::exchange(next, nullptr);
+      begin_attempt(process, *runner.running);
       env.log.info("running {}", one_line(runner.running->name));
       co_await runner.running->program(env);
       runner.running = nullptr;
@@ -85,6 +88,16 @@ Task<void> TestComposer::run(Env& env, ProcessId process) {
     const Result<void> slept = co_await env.clock.sleep_for(env.random.between(50ms, 1s));
     if (!slept) co_return;
   }
+}
+
+void TestComposer::begin_attempt(ProcessId process, const Runnable& command) {
+  facts_->attempts.set_command(process, command.name, runners_.at(process).node.has_value());
+  const auto [found, is_new] = has_finished_.try_emplace(command.name, false);
+  if (!is_new) return;
+  simulation_.require_in_some_run(
+      fmt::format("the test command `{}` never finished; let it exit, or raise `recovery_timeout`",
+                  one_line(command.name)),
+      [&has_finished = found->second] { return has_finished; });
 }
 
 // A serial driver keeps new ones from starting, or it would never get its turn.
@@ -118,10 +131,12 @@ void TestComposer::program_exited(ProcessId process, int code) {
   const auto found = runners_.find(process);
   if (found == runners_.end() || found->second.running == nullptr) return;
   const Runner& runner = found->second;
-  if (runner.is_stopping || (code != 0 && runner.node && has_fault_had_effect(world_))) {
+  const Attempts::Error* const error = facts_->attempts.error_of(process);
+  if (runner.is_stopping || (error != nullptr && error->is_disturbed)) {
     was_interrupted_ |= runner.running->kind != TestCommand::Kind::anytime;
     return;
   }
+  has_finished_.at(runner.running->name) = true;
   judge(process, runner.running->name, code);
 }
 
@@ -129,7 +144,8 @@ void TestComposer::judge(ProcessId process, const std::string& name, int code) {
   const std::string invariant = one_line(name) + " succeeds";
   simulation_.evaluated(invariant, 1, simulation_.healed() ? 0 : 1);
   if (code != 0)
-    simulation_.violated(invariant, "its exit code was " + states_.of(process).describe_exit());
+    simulation_.violated(invariant,
+                         "its exit code was " + facts_->states.of(process).describe_exit());
 }
 
 void TestComposer::process_ended(ProcessId process, bool /*killed*/) {

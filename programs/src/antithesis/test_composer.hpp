@@ -4,7 +4,8 @@
 // faults, by Antithesis' rules:
 //   * parallel drivers overlap, and a serial one runs while no other driver does;
 //   * a singleton is the only driver of its seed, and runs once;
-//   * a command that exits with an error fails the seed.
+//   * a command that exits with an error fails the seed;
+//   * a command must finish in some seed of a campaign.
 
 #include <map>
 #include <optional>
@@ -12,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "health/program_states.hpp"
+#include "health/health_facts.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "test_commands.hpp"
 
@@ -26,8 +27,13 @@ class TestComposer final : public Observer {
     Program program;  // runs once
   };
 
-  // The arguments must outlive this.
-  TestComposer(sim::Simulation& simulation, const ProgramStates& states);
+  // The simulation must outlive this. With `runs_each_once`, each runner goes through its commands
+  // once, however short the fault phase is.
+  TestComposer(sim::Simulation& simulation, bool runs_each_once)
+      : simulation_(simulation), world_(simulation.world()), runs_each_once_(runs_each_once) {}
+
+  // Call it before the run. `facts` must outlive this.
+  void observe(HealthFacts& facts);
 
   // The program of `process`, a helper that runs random ones of these commands until the faults
   // end. If its host has faults, they excuse an error, and it starts again with `node`.
@@ -57,13 +63,16 @@ class TestComposer final : public Observer {
 
   Task<void> wait_for_announcement(Env& env, Duration limit);
   Task<void> run(Env& env, ProcessId process);
+  void begin_attempt(ProcessId process, const Runnable& command);
   bool may_start(ProcessId process, TestCommand::Kind kind);
   Task<void> skip_finally(Env& env);
   void judge(ProcessId process, const std::string& name, int code);
 
   sim::Simulation& simulation_;
   World& world_;
-  const ProgramStates& states_;
+  const bool runs_each_once_;
+  HealthFacts* facts_ = nullptr;
+  std::map<std::string, bool> has_finished_;  // by the names of the commands that have started
   std::map<ProcessId, Runner> runners_;
   std::optional<std::pair<ProcessId, std::string>> finally_;  // with its name
   std::optional<ProcessId> exclusive_;                        // runs a serial driver, or waits to

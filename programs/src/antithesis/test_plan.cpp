@@ -38,13 +38,33 @@ void add_runners(const PlacedCommands& commands, std::initializer_list<std::stri
   }
 }
 
-void choose_in_template(const PlacedCommands& all, Draws& draws, TestPlan& plan) {
+struct DriverChoice {
+  const PlacedCommands* of_template;
+  std::optional<TestPlan::Placed> singleton;
+};
+
+std::vector<DriverChoice> all_driver_choices(
+    const std::map<std::string, PlacedCommands>& templates) {
+  using enum CommandKind;
+  std::vector<DriverChoice> choices;
+  for (const auto& [name, all] : templates) {
+    const PlacedCommands singletons = of_kinds(all, {singleton});
+    for (const TestPlan::Placed& each : singletons) choices.push_back({&all, each});
+    if (singletons.empty() || !of_kinds(all, {parallel, serial}).empty())
+      choices.push_back({&all, std::nullopt});
+  }
+  return choices;
+}
+
+void choose_in_template(const PlacedCommands& all, const DriverChoice* given, Draws& draws,
+                        TestPlan& plan) {
   using enum CommandKind;
   plan.first = one_of(of_kinds(all, {first}), draws);
   plan.last = one_of(of_kinds(all, {eventually, finally}), draws);
   const PlacedCommands repeated = of_kinds(all, {parallel, serial});
-  const auto alone = one_of(of_kinds(all, {singleton}), draws);
-  if (alone && (repeated.empty() || draws.chance(1, 2))) {
+  const auto alone =
+      given != nullptr ? given->singleton : one_of(of_kinds(all, {singleton}), draws);
+  if (alone && (given != nullptr || repeated.empty() || draws.chance(1, 2))) {
     add_runners({*alone}, {"driver"}, plan);
   } else {
     add_runners(repeated, {"driver1", "driver2", "driver3"}, plan);
@@ -55,7 +75,7 @@ void choose_in_template(const PlacedCommands& all, Draws& draws, TestPlan& plan)
 }  // namespace
 
 TestPlan plan_tests(const std::vector<Instance>& instances, Commands& commands,
-                    const Random& random) {
+                    const Random& random, std::optional<std::size_t> variant) {
   using enum CommandKind;
   TestPlan plan;
   std::map<std::string, PlacedCommands> templates;
@@ -77,7 +97,10 @@ TestPlan plan_tests(const std::vector<Instance>& instances, Commands& commands,
   Draws draws = random.stream("test commands");
   const auto chosen =
       std::next(templates.begin(), static_cast<std::ptrdiff_t>(draws.below(templates.size())));
-  choose_in_template(chosen->second, draws, plan);
+  const std::vector<DriverChoice> choices = all_driver_choices(templates);
+  plan.variants = choices.size();
+  const DriverChoice* const given = variant ? &choices.at(*variant) : nullptr;
+  choose_in_template(given != nullptr ? *given->of_template : chosen->second, given, draws, plan);
   return plan;
 }
 

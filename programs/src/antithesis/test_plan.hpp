@@ -26,11 +26,14 @@ struct TestPlan {
   std::vector<Runner> runners;
   std::optional<Placed> first;
   std::optional<Placed> last;  // an `eventually_` or `finally_` command
+  std::size_t variants =
+      0;  // the choices of a template with a singleton, or with its other drivers
 };
 
 // The seed chooses one template, and in it a singleton or all other drivers, one first command and
-// one last. Throws CannotStart if any command cannot start, whether or not it is chosen.
+// one last. Throws CannotStart if any command cannot start, whether or not it is chosen. A
+// `variant` replaces the seed's choice of the template and its drivers.
 TestPlan plan_tests(const std::vector<Instance>& instances, Commands& commands,
-                    const Random& random);
+                    const Random& random, std::optional<std::size_t> variant = {});
 
 }  // namespace piccolo::programs

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 
 #include "piccolo/config/printable.hpp"
@@ -57,9 +58,17 @@ void OpenRequests::end(const LineOrigin& origin, CheckFields fields) {
 }
 
 void OpenRequests::program_ended(ProcessId process) {
-  const auto found = open_.extract(process);
-  if (found.empty()) return;
-  for (const auto& [key, begun] : found.mapped()) remove(begun);
+  auto found = open_.extract(process);
+  dropped_ = found.empty() ? decltype(dropped_)() : std::move(found.mapped());
+  for (const auto& [key, begun] : dropped_) remove(begun);
+}
+
+void OpenRequests::report_hang(ProcessId process,
+                               const std::function<bool(TimePoint)>& is_excused) const {
+  const auto hung = std::ranges::find_if(dropped_, [&](const Request& each) {
+    return each.second.process == process && !is_excused(each.second.at);
+  });
+  if (hung != dropped_.end()) report(*hung, "when a timeout ends its client", dropped_.size());
 }
 
 void OpenRequests::remove(const LineOrigin& begun) {
@@ -68,19 +77,23 @@ void OpenRequests::remove(const LineOrigin& begun) {
 }
 
 void OpenRequests::report_open() const {
-  const std::pair<const Key, LineOrigin>* oldest = nullptr;
+  const Request* oldest = nullptr;
   for (const auto& [process, requests] : open_) {
     for (const auto& each : requests) {
       if (each.second.phase == CheckPhase::recovery) continue;
       if (oldest == nullptr || each.second.at < oldest->second.at) oldest = &each;
     }
   }
-  if (oldest == nullptr) return;
-  const auto& [key, begun] = *oldest;
+  if (oldest != nullptr) report(*oldest, "at the end of the recovery", awaited_);
+}
+
+void OpenRequests::report(const Request& request, std::string_view until,
+                          std::uint64_t count) const {
+  const auto& [key, begun] = request;
   std::string detail =
-      fmt::format("{}, which {} began {}, is still open at the end of the recovery",
-                  Judge::shown(key.second), judge_.who(begun.process), Judge::when(begun));
-  if (awaited_ > 1) detail += fmt::format("\n{} requests are open", awaited_);
+      fmt::format("{}, which {} began {}, is still open {}", Judge::shown(key.second),
+                  judge_.who(begun.process), Judge::when(begun), until);
+  if (count > 1) detail += fmt::format("\n{} requests are open", count);
   const std::string invariant = one_line(key.first);
   judge_.simulation.group_by_name(invariant);
   judge_.simulation.timed_out(invariant, detail + judge_.caveat());

@@ -1,8 +1,8 @@
 #pragma once
 
 // `@begin` and `@end`: each request that is open when the faults end must end during the recovery,
-// unless its program does. Later requests are not awaited, because a client in a loop always has
-// one open.
+// unless its program does, other than by a timeout. Later requests are not awaited, because a
+// client in a loop always has one open.
 
 #include <cstdint>
 #include <functional>
@@ -22,6 +22,9 @@ class OpenRequests final : public Check {
   void end(const LineOrigin& origin, CheckFields fields);
   // Its requests end with it.
   void program_ended(ProcessId process) override;
+  // Call it after that, if a timeout has ended the program. Fails the run if a request was open,
+  // unless it is excused for the time since its beginning.
+  void report_hang(ProcessId process, const std::function<bool(TimePoint)>& is_excused) const;
   // Whether the recovery must wait for a request.
   bool is_waiting() const noexcept { return awaited_ > 0; }
   // `action` is called when the last awaited request ends during the recovery.
@@ -29,13 +32,16 @@ class OpenRequests final : public Check {
 
  private:
   using Key = std::pair<std::string, std::string>;  // NAME and ID
+  using Request = std::pair<const Key, LineOrigin>;
 
   void await_in_recovery();
   void remove(const LineOrigin& begun);
   void report_open() const;
+  void report(const Request& request, std::string_view until, std::uint64_t count) const;
 
   Judge& judge_;
   std::map<ProcessId, std::map<Key, LineOrigin>> open_;
+  std::map<Key, LineOrigin> dropped_;      // by the last program that has ended
   std::map<std::string, bool> has_ended_;  // by NAME: whether some request has
   std::uint64_t awaited_ = 0;
   std::function<void()> when_all_ended_;

@@ -1,7 +1,7 @@
 #pragma once
 
-// Only a fault excuses an error. Until one has had an effect, a `must_succeed` client that fails,
-// or a node that dies after it was ready, fails the seed. Later panics of nodes are listed.
+// Judges the exits of nodes. A node that dies after it was up fails the seed, unless a fault has
+// had an effect on it or on what it depends on. Later panics of nodes are listed.
 
 #include <optional>
 #include <set>
@@ -9,21 +9,19 @@
 #include <string_view>
 #include <vector>
 
+#include "checks/checks.hpp"
+#include "health_facts.hpp"
 #include "output/panic_scanner.hpp"
-#include "piccolo/sim/simulation.hpp"
-#include "processes.hpp"
-#include "program_states.hpp"
-#include "traffic.hpp"
 
 namespace piccolo::programs {
 
-bool has_fault_had_effect(const World& world);
+// The name of the counter for exits of nodes that a fault has excused.
+inline constexpr std::string_view excused_exits_counter = "exits of nodes after faults";
 
 class ProgramErrors final : public Observer {
  public:
   // The references must outlive this.
-  ProgramErrors(sim::Simulation& simulation, const RunProcesses& processes,
-                const ProgramStates& states, const Traffic& traffic);
+  ProgramErrors(sim::Simulation& simulation, HealthFacts& facts, const Checks& checks);
 
   // The events of `posix::Executable`, for a node with `ready`.
   void writes_output(ProcessId node, int process, bool is_piped);
@@ -31,6 +29,7 @@ class ProgramErrors final : public Observer {
 
  private:
   struct NodeOutput {
+    bool has_seen_client_pass = false;
     PanicScanner scanner;
     std::string panic;  // the last one of this start
     TimePoint panic_at;
@@ -53,19 +52,19 @@ class ProgramErrors final : public Observer {
 
   void node_exited(const RunProcesses::Node& node, int code);
   void node_ended(const RunProcesses::Node& node);  // with 0, and without a fault
-  bool expects_published_port(ProcessId client) const;
-  void client_failed(ProcessId client);
-  bool has_started_up(ProcessId node, bool has_panicked) const;
-  std::optional<ProcessId> starting_node_used_by(ProcessId client) const;
-  bool has_timed_out_on_slow_link(ProcessId client) const;
+  void node_died(const RunProcesses::Node& node, const std::string& exit);
+  bool is_past_start_up(const RunProcesses::Node& node) const;
   void report_panic(const RunProcesses::Node& node, const std::string& message);
-  void fail(std::string invariant, const std::string& exit, bool is_system_up);
 
   sim::Simulation& simulation_;
   World& world_;
   const RunProcesses& processes_;
   const ProgramStates& states_;
   const Traffic& traffic_;
+  const Connections& connections_;
+  Excuses& excuses_;
+  const Checks& checks_;
+  std::uint64_t excused_exits_ = 0;
   std::vector<NodeOutput> outputs_;  // by process
   std::set<ProcessId> succeeded_;
   std::set<ProcessId> stopping_;

@@ -8,12 +8,6 @@ Traffic::Traffic(World& world) : world_(world), programs_(world.process_count())
   world_.add_observer(*this);
 }
 
-bool Traffic::has_contacted(ProcessId process, HostId host) const {
-  const std::set<Address>& peers = of(process).start.peers;
-  return peers.contains(world_.host_address(host)) ||
-         peers.contains(world_.host_address(host, Address::Family::v6));
-}
-
 void Traffic::listening(ProcessId process, const Endpoint& /*local*/) {
   programs_[process].start.is_listening = true;
 }

@@ -34,8 +34,6 @@ class Traffic final : public Observer {
   explicit Traffic(World& world);
 
   const ProgramTraffic& of(ProcessId process) const { return programs_.at(process); }
-  // Since the last start of the process.
-  bool has_contacted(ProcessId process, HostId host) const;
 
  private:
   void program_started(ProcessId process) override { programs_[process].start = {}; }

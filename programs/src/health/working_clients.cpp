@@ -4,28 +4,26 @@
 
 #include <algorithm>
 
-#include "program_errors.hpp"
-
 namespace piccolo::programs {
 
-WorkingClients::WorkingClients(sim::Simulation& simulation, const RunProcesses& processes,
-                               const ProgramStates& states, const Traffic& traffic,
+WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& facts,
                                const Checks& checks)
     : simulation_(simulation),
-      processes_(processes),
-      states_(states),
-      traffic_(traffic),
+      processes_(facts.processes),
+      states_(facts.states),
+      traffic_(facts.traffic),
+      excuses_(facts.excuses),
       checks_(checks) {
-  if (processes.clients.empty() && !processes.final && processes.has_images()) {
+  if (processes_.clients.empty() && !processes_.final && processes_.has_images()) {
     simulation.expect_in_some_run(
         "only crashes and recovery were tested: there is no client; add your test as "
         "`[client.NAME]`",
         [] { return false; });
   }
-  if (processes.clients.empty()) return;
+  if (processes_.clients.empty()) return;
   World& world = simulation.world();
   world.add_observer(*this);
-  for (const RunProcesses::Client& each : processes.clients) {
+  for (const RunProcesses::Client& each : processes_.clients) {
     const Client& client = clients_[each.run];
     if (each.must_succeed) continue;
     simulation.require_in_some_run(
@@ -63,8 +61,10 @@ void WorkingClients::request_ended(ProcessId process, int code) {
   ++client.failed_requests;
   const bool has_lingered =
       simulation_.world().now() - traffic.last_reply_at > std::chrono::milliseconds(400);
-  if ((!is_killed && !has_lingered) || traffic.replies == 0)
-    client.has_unexcused_request |= !has_fault_had_effect(simulation_.world());
+  if (client.has_unexcused_request || ((is_killed || has_lingered) && traffic.replies > 0)) return;
+  // A slow network does not make a server refuse a request.
+  client.has_unexcused_request = std::ranges::all_of(
+      excuses_.so_far(simulation_.world().process_host(process)), &BegunFault::is_of_all_links);
 }
 
 void WorkingClients::program_printed(ProcessId process, std::string_view line) {

@@ -9,18 +9,14 @@
 #include <string_view>
 
 #include "checks/checks.hpp"
-#include "piccolo/sim/simulation.hpp"
-#include "processes.hpp"
-#include "program_states.hpp"
-#include "traffic.hpp"
+#include "health_facts.hpp"
 
 namespace piccolo::programs {
 
 class WorkingClients final : public Observer {
  public:
   // The references must outlive this.
-  WorkingClients(sim::Simulation& simulation, const RunProcesses& processes,
-                 const ProgramStates& states, const Traffic& traffic, const Checks& checks);
+  WorkingClients(sim::Simulation& simulation, const HealthFacts& facts, const Checks& checks);
 
   // See `Executable::request_ended`.
   void request_ended(ProcessId process, int code);
@@ -60,6 +56,7 @@ class WorkingClients final : public Observer {
   const RunProcesses& processes_;
   const ProgramStates& states_;
   const Traffic& traffic_;
+  const Excuses& excuses_;
   const Checks& checks_;
   std::map<ProcessId, Client> clients_;
 };

@@ -43,6 +43,15 @@ posix::Executable::Role role_of(const ProgramSection& section, const ShellComman
   return is_client || section.container.init_process ? main_init : main;
 }
 
+// antithesis/quiet_periods.hpp reads its line.
+Commands::Container::Mount stop_faults_program() {
+  constexpr std::uint32_t executable = 0555;
+  return {MountKind::file,
+          fmt::format("#!/bin/sh\nprintf '{{\"piccolo_stop_faults\": \"%s\"}}\\n' \"$1\" >{}\n",
+                      posix::assertions_path),
+          "/opt/antithesis/stop_faults", true, executable};
+}
+
 // Another command may add the user first.
 std::string problem_with_settings(const Commands::Container& container,
                                   const ProgramSection& section, const CommandContext& context) {
@@ -96,6 +105,8 @@ posix::Executable Commands::find(const Instance& instance, const ShellCommand& c
   if (!container)
     std::ranges::copy(simulation_.scenario().programs.setup.environment,
                       std::back_inserter(context.variables));
+  if (container && std::ranges::count(container->mounts, stop_faults_program()) > 0)
+    context.variables.push_back("ANTITHESIS_STOP_FAULTS=" + stop_faults_program().target);
   std::ranges::copy(section.environment, std::back_inserter(context.variables));
   auto found = find_executable(command.text, context);
   if (container) {
@@ -145,7 +156,12 @@ std::shared_ptr<const Commands::Container> Commands::container_of(const ProgramS
   // A repro file lists them in another order.
   std::ranges::sort(container.mounts, {}, &Container::Mount::target);
   try {
-    posix::tree_of(container);
+    const os::BaseTreePtr tree = posix::tree_of(container);
+    if (tree->status("/opt/antithesis") && tree->status("/bin/sh") &&
+        !tree->status(stop_faults_program().target)) {
+      container.mounts.push_back(stop_faults_program());
+      posix::tree_of(container);
+    }
   } catch (const std::runtime_error& error) {
     throw CannotStart(
         fmt::format("{}: {}: {}", owner.container.image.place, owner.name, one_line(error.what())));

@@ -9,6 +9,7 @@
 
 #include "checks/check_table.hpp"
 #include "data_loss.hpp"
+#include "health/program_errors.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
@@ -84,7 +85,9 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
                            const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
   const bool has_test =
       std::ranges::any_of(scenario.programs.clients, &sim::ProgramSection::must_succeed);
-  if (!has_test || scenario.listed || scenario.faults.empty()) return;
+  const bool has_excused_exits =
+      std::ranges::count(totals.counters, excused_exits_counter, &sim::NamedCount::name) > 0;
+  if ((!has_test && !has_excused_exits) || scenario.listed || scenario.faults.empty()) return;
   const std::uint64_t seed = campaign.seeds.first;
   const sim::CampaignResult result =
       run_without_faults(world, sim::settled(world, scenario, seed), campaign, 0);
@@ -93,7 +96,7 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
   totals.requirements.push_back(
       {fmt::format("the faults hide a failure: with `--faults none`, seed {} fails `{}`: {}", seed,
                    failure.invariant, failure.detail.substr(0, failure.detail.find('\n'))),
-       totals.runs, 0, seed, true});
+       totals.runs, 0, seed, false});
 }
 
 void run_control(const sim::WorldDescription& control, sim::Scenario scenario,

@@ -6,8 +6,8 @@
 
 namespace piccolo::programs {
 
-// Random faults may begin early in every seed, and excuse a `must_succeed` client that is simply
-// broken. So this runs one seed without them, and warns if it fails.
+// Random faults may begin early in every seed, and excuse a `must_succeed` client or a node that is
+// simply broken. So this runs one seed without them, which must pass.
 void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenario& scenario,
                            const sim::CampaignOptions& campaign, sim::RunTotals& totals);
 

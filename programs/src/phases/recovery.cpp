@@ -166,7 +166,11 @@ bool Recovery::is_up(ProcessId node) const {
 }
 
 bool Recovery::is_complete() const {
+  const auto is_finishing = [this](const RunProcesses::Client& client) {
+    return client.ends_by_itself && world_.running(client.run);
+  };
   return awaited_.empty() && !checks_.requests().is_waiting() &&
+         std::ranges::none_of(processes_.clients, is_finishing) &&
          std::ranges::all_of(processes_.nodes,
                              [this](const auto& node) { return is_up(node.run); });
 }

@@ -31,8 +31,16 @@ function markStory() {
   }
 }
 
+// From a request that was never answered to the next fault.
+function showRequest(sent) {
+  const next = data.faults.find((fault) => fault.from >= sent)?.from ?? sent;
+  const margin = Math.max((next - sent) / 4, 1e8);
+  showSpan(Math.max(sent / 2, sent - margin), Math.min(runEnd, next + margin));
+}
+
 function showStory() {
   if (!data.violation) return showSpan(0, runEnd);
+  if (data.violation.liveness && data.violation.cause_at !== null) return showRequest(data.violation.cause_at);
   const end = data.violation.at;
   if (data.faults.length === 0 || data.faults.length > fewFaults) return showTime(end, nearSpan());
   const first = data.faults[0].from;

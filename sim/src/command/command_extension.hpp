@@ -42,6 +42,10 @@ class CommandExtension {
     return std::nullopt;
   }
 
+  // Called before a command runs seeds. It may run the world, for at most `patience` each time, to
+  // complete the scenario. Returns the options that spare another process these runs.
+  virtual std::string measure_deadlines(ChosenWorld&, Duration /*patience*/) const { return {}; }
+
   // Called after a campaign without failures. Adds to its totals whether its checks can fail.
   virtual void test_checks(const WorldDescription&, const Scenario&, const CampaignOptions&,
                            RunTotals&) const {}

@@ -54,7 +54,7 @@ Side side_of(const std::string& text, const DiffFlags& flags,
              std::span<const WorldDescription> worlds) {
   if (!is_number(text)) return {text, read_trace(text)};
   const std::uint64_t seed = parse_seed("RUN", text);
-  const ChosenWorld chosen = choose_world(flags, worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   return {fmt::format("seed {}", seed),
           record_world(*chosen.world, chosen.scenario, seed, LogLevel::debug, without_packets)};
 }

@@ -157,7 +157,7 @@ void export_run(const SingleRunFlags& flags, const ExportFlags& exports,
   }
   if (exports.key && !exports.knossos && !exports.elle)
     throw UsageError("--key: only selects the calls of a history; add --knossos or --elle");
-  const ChosenWorld chosen = choose_world(flags, worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   const LogOptions options = log_options(flags.log, chosen, seed);
   const std::vector<Destination> all = open_all(exports);
   const Recording recording = record_world(*chosen.world, chosen.scenario, seed, options.level);

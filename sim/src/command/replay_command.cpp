@@ -56,7 +56,7 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
   command->callback([flags, &program, called, &exit_code] {
     const std::uint64_t seed = seed_or_repro(flags->seed, *flags, program.worlds);
     if (flags->only_trace_hash) {
-      const ChosenWorld chosen = choose_world(*flags, program.worlds);
+      const ChosenWorld chosen = choose_world_to_run(*flags, program.worlds);
       return print(
           fmt::format("\n{:x}", run_world(*chosen.world, chosen.scenario, seed).trace_hash));
     }

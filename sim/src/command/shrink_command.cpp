@@ -99,7 +99,7 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   options.jobs = parse_jobs(flags.jobs);
   options.fork = !flags.no_fork;
   options.time_budget = parse_budget("--cpu-budget", flags.time_budget);
-  const ChosenWorld chosen = choose_world(flags, worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   if (flags.output) check_writable("-o", *flags.output);
   std::optional<OutDirectory> out;
   if (flags.out) out.emplace(*flags.out, called, chosen, &print);

@@ -155,7 +155,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   };
   if (!flags.out && !flags.junit) return run();
   if (flags.junit) check_writable("--junit", *flags.junit);
-  const ChosenWorld chosen = choose_world(flags, program.worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, program.worlds);
   const auto out = out_of(called, flags, chosen);
   const int exit_code = run();
   options.seeds = {seed, seed};
@@ -172,12 +172,14 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   return exit_code;
 }
 
-void compare_with_new_processes(const CampaignHead& head, CampaignOptions& options) {
+void compare_with_new_processes(CampaignHead head, const std::string& more_flags,
+                                CampaignOptions& options) {
+  head.flags += more_flags;
   const Duration patience = options.seed_patience;
-  options.hash_elsewhere = [&head, patience](std::uint64_t seed) {
+  options.hash_elsewhere = [head, patience](std::uint64_t seed) {
     return hash_in_new_process(head, seed, patience);
   };
-  options.record_elsewhere = [&head, patience](std::uint64_t seed) {
+  options.record_elsewhere = [head, patience](std::uint64_t seed) {
     return record_in_new_process(head, seed, patience);
   };
 }
@@ -204,19 +206,21 @@ CampaignHead campaign_head(const std::string& called, const SimFlags& flags,
 }
 
 int run_many(const std::string& called, const SimFlags& flags, const Application& program) {
-  const ChosenWorld chosen = choose_world(flags, program.worlds);
+  ChosenWorld chosen = choose_world(flags, program.worlds);
   CampaignOptions options = campaign_of(flags);
   // A campaign prints no log, but wrong log options are still errors.
   static_cast<void>(log_options(flags.log, chosen, options.seeds.first));
   Report report{campaign_head(called, flags, chosen, options), {}};
-  // A new process would repeat all that the test does before `check`.
-  if (!flags.is_in_test) compare_with_new_processes(report.head, options);
   check_report(flags);
   FoundFailures found(report.head);
   std::optional<CampaignLog> log;
   if (flags.jsonl) log.emplace(*flags.jsonl, report.head);
   if (flags.junit) check_writable("--junit", *flags.junit);
   const auto out = out_of(called, flags, chosen);
+  const std::string deadlines =
+      commands_of(*chosen.world).measure_deadlines(chosen, options.seed_patience);
+  // A new process would repeat all that the test does before `check`.
+  if (!flags.is_in_test) compare_with_new_processes(report.head, deadlines, options);
   std::optional<RunResult> wrong_setup;
   const bool is_merged = log && options.shard.count > 1;
   InputDigests inputs = is_merged ? declared_inputs(chosen) : InputDigests();

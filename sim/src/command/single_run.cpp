@@ -168,7 +168,7 @@ std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFla
 
 int run_single(const std::string& called, const SingleRunFlags& flags,
                std::span<const WorldDescription> worlds, std::uint64_t seed, bool strict) {
-  const ChosenWorld chosen = choose_world(flags, worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, strict);
   head.verbose = flags.verbose;
   const LogOptions options = log_options(flags.log, chosen, seed);
@@ -222,7 +222,7 @@ int run_guarded(const std::string& called, const SingleRunFlags& flags,
                 const std::function<int()>& run) {
   const CrashGuard guard(!flags.no_fork && !flags.log.break_at);
   if (!guard.crashed()) return run();
-  const ChosenWorld chosen = choose_world(flags, worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   const CampaignHead head = head_of(called, chosen, SeedRange{seed, seed}, false);
   const RunResult crash = crash_of(chosen, seed, guard.status());
   if (flags.quiet) print_aside(flags.json ? json_of_run(head, crash) : text_of_run(head, crash));

@@ -65,7 +65,7 @@ Decision decide(const ChosenWorld& chosen, std::uint64_t seed, DecisionOptions o
 int run_when(const std::string& called, WhenFlags flags, const Application& program) {
   const std::uint64_t seed = seed_or_repro(flags.seed, flags, program.worlds);
   const DecisionOptions options = options_of(flags);
-  const ChosenWorld chosen = choose_world(flags, program.worlds);
+  const ChosenWorld chosen = choose_world_to_run(flags, program.worlds);
   print_aside(chosen.warnings);
   WhenReport report;
   report.head = head_of(called, chosen, SeedRange{seed, seed}, false);

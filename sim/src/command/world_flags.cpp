@@ -298,4 +298,10 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
   return chosen;
 }
 
+ChosenWorld choose_world_to_run(const WorldFlags& flags, std::span<const WorldDescription> worlds) {
+  ChosenWorld chosen = choose_world(flags, worlds);
+  commands_of(*chosen.world).measure_deadlines(chosen, std::chrono::minutes(1));
+  return chosen;
+}
+
 }  // namespace piccolo::sim

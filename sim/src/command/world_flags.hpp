@@ -73,4 +73,7 @@ ChosenWorld load_chosen(const WorldFlags& flags, std::span<const WorldDescriptio
 ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescription> worlds,
                          const std::string& scenario_prefix = "--scenario: ");
 
+// The same with its deadlines, for a command that runs seeds and has no `--seed-timeout`.
+ChosenWorld choose_world_to_run(const WorldFlags& flags, std::span<const WorldDescription> worlds);
+
 }  // namespace piccolo::sim

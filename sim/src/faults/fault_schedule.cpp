@@ -22,7 +22,12 @@ FaultSchedule::FaultSchedule(World& world, FaultPlan plan, FaultScene scene, Lis
 }
 
 void FaultSchedule::cancel() noexcept {
-  for (Entry& entry : entries_) entry.is_canceled = true;
+  for (Entry& entry : entries_) entry.is_canceled = !is_of_all_links(entry.fault);
+}
+
+void FaultSchedule::pause_until(TimePoint time) {
+  paused_until_ = std::max(paused_until_, time);
+  for (Entry& entry : entries_) end(entry);
 }
 
 void FaultSchedule::add(Fault added) {
@@ -221,6 +226,7 @@ void FaultSchedule::begin_now(Entry& entry) {
 void FaultSchedule::begin(Entry& entry, TimePoint until) {
   if (entry.is_canceled) return;
   entry.is_due = true;
+  if (world_.now() < paused_until_) return;
   if (notes_moments_) note_moments_of(entry.fault);
   std::expected<FaultPlan, const SkippedFault*> parts =
       resolver_ == nullptr
@@ -246,6 +252,7 @@ void FaultSchedule::end(Entry& entry) {
     entry.injected[part].one.heal();
     entry.injected[part].other.heal();
   }
+  entry.injected.clear();
 }
 
 FaultPlan FaultSchedule::missed() const {

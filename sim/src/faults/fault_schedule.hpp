@@ -38,8 +38,10 @@ class FaultSchedule final : public Observer, public Activity::Listener {
 
   // Its time must not have passed.
   void add(Fault fault);
-  // The faults that were added so far do not begin any more.
+  // The faults that were added so far do not begin any more, except those of all links.
   void cancel() noexcept;
+  // Ends all faults now, and drops those that are due before this time.
+  void pause_until(TimePoint time);
   // Whether all would have been the same so far if the fault phase ended at this time.
   bool allows_phase_end(Duration end) const noexcept {
     return TimePoint(end) == phase_end_ || horizon_ <= std::min(TimePoint(end), phase_end_);
@@ -111,6 +113,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   FaultScene scene_;
   TimePoint phase_end_;
   TimePoint horizon_;  // the latest time that was limited by `phase_end_`, or could have been
+  TimePoint paused_until_;
   Listener* const listener_;
   FaultResolver* const resolver_;
   std::deque<Entry> entries_;     // actions refer to its elements

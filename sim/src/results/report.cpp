@@ -228,6 +228,17 @@ std::string tell_checks(const CampaignHead& head, std::vector<RunTotals::Check> 
   return text + fmt::format("and {} more checks; --verbose lists them\n", checks.size() - shown);
 }
 
+std::string tell_attempts(std::vector<RunTotals::Attempts> commands) {
+  std::ranges::sort(commands, {}, &RunTotals::Attempts::command);
+  std::string text;
+  for (const RunTotals::Attempts& each : commands) {
+    text += fmt::format("attempts of `{}`: {} passed, {} failed, {} disturbed, {} cut off\n",
+                        one_line(each.command), grouped(each.passed), grouped(each.failed),
+                        grouped(each.disturbed), grouped(each.cut_off));
+  }
+  return text;
+}
+
 std::string tell_rare_errors(const Report& report) {
   std::string text;
   if (report.result.failed > 0) return text;
@@ -294,6 +305,7 @@ std::string text_of_findings(const Report& report) {
   const RunTotals& totals = report.result.totals;
   std::string text = tell_groups(report) + tell_known(head, totals);
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
+  if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
   return printable_lines(text + tell_rare_errors(report) + head.warnings + tell_shortfalls(report));
 }
 

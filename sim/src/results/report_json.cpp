@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
@@ -206,6 +207,44 @@ std::vector<RunTotals::ErrorLine> error_lines_in(const Json& list) {
   return lines;
 }
 
+// Sorted, because the order in which they first came depends on the shards.
+Json json_of_attempts(const std::vector<RunTotals::Attempts>& commands) {
+  std::map<std::string, const RunTotals::Attempts*> sorted;
+  for (const RunTotals::Attempts& each : commands) sorted[each.command] = &each;
+  Json list = Json::array();
+  for (const auto& [command, each] : sorted) {
+    list.push_back({{"command", command},
+                    {"passed", each->passed},
+                    {"failed", each->failed},
+                    {"disturbed", each->disturbed},
+                    {"cut_off", each->cut_off},
+                    {"longest_ns", each->longest.count()},
+                    {"wrong_answers", each->wrong_answers}});
+    if (each->wrong_answers == 0) continue;
+    list.back()["wrong_answer"] = {{"seed", each->wrong_answer.seed},
+                                   {"text", each->wrong_answer.text}};
+  }
+  return list;
+}
+
+std::vector<RunTotals::Attempts> attempts_in(const Json& list) {
+  std::vector<RunTotals::Attempts> commands;
+  for (const Json& json : list) {
+    RunTotals::Attempts& each = commands.emplace_back();
+    each.command = one_line(json.at("command").get<std::string>());
+    json.at("passed").get_to(each.passed);
+    json.at("failed").get_to(each.failed);
+    json.at("disturbed").get_to(each.disturbed);
+    json.at("cut_off").get_to(each.cut_off);
+    each.longest = Duration(json.at("longest_ns").get<std::int64_t>());
+    json.at("wrong_answers").get_to(each.wrong_answers);
+    if (each.wrong_answers == 0) continue;
+    json.at("wrong_answer").at("seed").get_to(each.wrong_answer.seed);
+    each.wrong_answer.text = one_line(json.at("wrong_answer").at("text").get<std::string>());
+  }
+  return commands;
+}
+
 Json json_of_known(const RunTotals& totals) {
   Json patterns = Json::array();
   for (const KnownCount& each : totals.known) {
@@ -292,6 +331,7 @@ Json json_of_totals(const RunTotals& totals) {
           {"faults", json_of_faults(totals.faults)},
           {"warnings", json_of_warnings(totals.warnings)},
           {"error_lines", json_of_error_lines(totals.error_lines)},
+          {"attempts", json_of_attempts(totals.attempts)},
           {"known", json_of_known(totals)},
           {"fingerprint", hex(totals.fingerprint)}};
 }
@@ -312,6 +352,7 @@ RunTotals totals_in(const Json& json) {
   totals.faults = faults_in(json.at("faults"));
   totals.warnings = warnings_in(json.at("warnings"));
   totals.error_lines = error_lines_in(json.value("error_lines", Json::array()));
+  totals.attempts = attempts_in(json.value("attempts", Json::array()));
   totals.fingerprint = unhex(json.at("fingerprint"));
   if (json.contains("known")) read_known_counts(json.at("known"), totals);
   if (json.contains("depth")) totals.depth = depth_in(json.at("depth"));

@@ -167,6 +167,23 @@ void add_unmet_requirements(const Report& report, std::vector<Shortfall>& to) {
   }
 }
 
+void add_wrong_answers(const Report& report, std::vector<Shortfall>& to) {
+  std::map<std::string, const RunTotals::Attempts*> by_command;
+  for (const RunTotals::Attempts& each : report.result.totals.attempts) {
+    if (each.wrong_answers > 0) by_command[each.command] = &each;
+  }
+  for (const auto& [command, each] : by_command) {
+    to.push_back(
+        {fmt::format("{} gets right answers", command),
+         fmt::format("{} failed {} time{} although each of its requests got a regular reply, first "
+                     "in seed {}: {}; if that is a bug, set `wrong_answer = \"fail\"` to shrink "
+                     "it, and otherwise `\"allow\"`",
+                     command, grouped(each->wrong_answers), each->wrong_answers == 1 ? "" : "s",
+                     each->wrong_answer.seed, each->wrong_answer.text),
+         report.head.strict});
+  }
+}
+
 void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
   const RunTotals& totals = report.result.totals;
   if (report.result.planned == 0) return;  // a single run
@@ -255,6 +272,7 @@ std::vector<Shortfall> shortfalls(const Report& report) {
   add_known_shortfalls(report, found);
   add_faults_without_effect(report, found);
   add_unmet_requirements(report, found);
+  add_wrong_answers(report, found);
   for (const std::string& name : never_seen(totals)) {
     if (report.result.planned == 0 && !report.head.strict) continue;
     found.push_back({fmt::format("sometimes {}", name),

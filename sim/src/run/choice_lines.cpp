@@ -30,8 +30,10 @@ std::string timing_lines(const Simulation::Impl& sim) {
   constexpr std::array depths{"none", "after wake-ups", "at system calls", "at atomic instructions",
                               "at memory accesses"};
   std::string lines;
-  if (!sim.scenario.link && sim.options.link == sim.choices.link)
-    lines += fmt::format("network: {}\n", describe(sim.choices.link));
+  if (!sim.scenario.link && (sim.policy.has_fast_network || sim.options.link == sim.choices.link))
+    lines += fmt::format("network: {}\n", describe(sim.options.link));
+  for (const Fault& each : sim.early_faults(sim.scene()))
+    lines += fmt::format("from the start: {}\n", describe(each, sim.scene()));
   if (!sim.scenario.order && sim.options.ready_order == sim.choices.order)
     lines += fmt::format("task order: {}\n", ready_order_name(sim.choices.order));
   if (sim.scene().runs_programs && has_random_preemptions(sim.scenario)) {

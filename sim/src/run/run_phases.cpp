@@ -72,6 +72,8 @@ class Run final : PausedRun {
     if (sim_.scenario.listed &&
         (control_.notes_moments || piccolo::detail::Preemptions::of(world_).explains))
       sim_.schedule->note_moments();
+    plan_ = sim_.early_faults(scene_);
+    for (; armed_ < plan_.size(); ++armed_) sim_.schedule->add(plan_[armed_]);
     if (!wait_for_work()) return false;
     draft_plan();
     return true;

@@ -44,7 +44,10 @@ struct RunPolicy {
   std::optional<std::uint64_t> replies_until_working = {};
   // The probes of clients also trigger faults on nodes.
   bool shares_client_probes = false;
-  // Records faults for the text of a failure even before any executable has started.
+  // Without `[link]`, the network is fast, and what the seed draws beyond that are faults.
+  bool has_fast_network = false;
+  // Records faults in `RunFacts`, and for the text of a failure even before any executable has
+  // started.
   bool keeps_fault_history = false;
   bool preempts_at_random = false;                // unless the scenario forbids it
   std::uint64_t nearby_jitter_percent_max = 400;  // of the latency of links
@@ -53,6 +56,8 @@ struct RunPolicy {
 
   // A campaign does not pass if the count of `Simulation::progress` stays 0.
   bool requires_progress = true;
+  // Warns of a node that exits with an error. Otherwise the world judges that itself.
+  bool warns_of_exits = true;
   // Summaries list the checks of `Simulation::at_end`.
   bool lists_end_checks = true;
   // Rejects a run in which a client prints a check that nothing reads.

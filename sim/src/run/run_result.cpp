@@ -115,6 +115,22 @@ void add_warnings(std::vector<RunWarning>& to, const std::vector<RunWarning>& fr
   limit_seeded_warnings(to);
 }
 
+void add_attempts(std::vector<RunTotals::Attempts>& all,
+                  const std::vector<RunTotals::Attempts>& others) {
+  for (std::size_t index = 0; index < others.size(); ++index) {
+    const RunTotals::Attempts& from = others[index];
+    RunTotals::Attempts& to = entry(all, index, &RunTotals::Attempts::command, from.command);
+    to.passed += from.passed;
+    to.failed += from.failed;
+    to.disturbed += from.disturbed;
+    to.cut_off += from.cut_off;
+    to.longest = std::max(to.longest, from.longest);
+    if (from.wrong_answers > 0 && (to.wrong_answers == 0 || from.wrong_answer < to.wrong_answer))
+      to.wrong_answer = from.wrong_answer;
+    to.wrong_answers += from.wrong_answers;
+  }
+}
+
 }  // namespace
 
 std::string signature(const Violation& violation) {
@@ -181,6 +197,7 @@ void RunTotals::add(const RunTotals& other) {
   }
   add_warnings(warnings, other.warnings);
   add_error_lines(error_lines, other.error_lines);
+  add_attempts(attempts, other.attempts);
   fingerprint += other.fingerprint;
   for (std::size_t index = 0; index < other.known.size(); ++index) {
     const KnownCount& from = other.known[index];

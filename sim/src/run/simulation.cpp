@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "faults/network_faults.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "run/simulation_impl.hpp"
@@ -57,8 +58,8 @@ HostId Simulation::add_host(std::string name) {
   const HostId host = world().add_host(std::move(name));
   impl_.hosts.push_back(host);
   const bool chosen = impl_.scenario.usual_kernels || impl_.options.tcp != TcpOptions();
-  const TcpOptions tcp =
-      chosen ? impl_.options.tcp : draw_tcp(Random(impl_.seed).child("kernel", host));
+  TcpOptions tcp = chosen ? impl_.options.tcp : draw_tcp(Random(impl_.seed).child("kernel", host));
+  if (impl_.is_network_calm()) tcp = with_fast_timers(tcp);
   world().set_tcp(host, tcp);
   if (is_logging()) note(fmt::format("{}: {}", world().host_name(host), describe(tcp)));
   if (!impl_.scenario.storage && !impl_.scenario.disk) return host;
@@ -101,6 +102,8 @@ ProcessId Simulation::add_helper(HostId host, std::string name, Program program)
   impl_.output.add_helper(process);
   return process;
 }
+
+piccolo::detail::RunFacts& Simulation::facts() noexcept { return impl_.facts; }
 
 HostId Simulation::add_helper_host(std::string name) {
   const HostId host = world().add_host(std::move(name));

@@ -4,9 +4,12 @@
 
 #include <algorithm>
 #include <exception>
+#include <iterator>
 #include <new>
 
 #include "faults/fault_targets.hpp"
+#include "faults/network_faults.hpp"
+#include "faults/subjects.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
@@ -49,7 +52,8 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
       watcher(by),
       random(Random(with).child("world")),
       frames_before(frame_pool::live_blocks()) {
-  options.link = choices.link;
+  options.link = policy.has_fast_network ? fast_link(drawn_link) : drawn_link;
+  facts.pause_faults = [this](Duration time) { pause_faults(time); };
   options.ready_order = choices.order;
 }
 
@@ -147,13 +151,26 @@ FaultScene Simulation::Impl::scene() const {
 
 FaultPlan Simulation::Impl::plan(FaultScene known) const {
   if (scenario.listed || has_build_thrown || scenario.faults.empty()) return listed;
-  const LatencyModel& latency = options.link.latency;
+  FaultPlan early = early_faults(known);
+  const LatencyModel& latency = (early.empty() ? options.link : drawn_link).latency;
   const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
   known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
   if (!choices.theme->adapts) known.exchange = Duration(0);
   FaultPlan drawn = draw_fault_plan(known, choices, scenario.profile);
   limit_damage(drawn, known, description, scenario, choices);
-  return drawn;
+  if (early.empty()) return drawn;
+  std::ranges::move(drawn, std::back_inserter(early));
+  return early;
+}
+
+FaultPlan Simulation::Impl::early_faults(const FaultScene& known) const {
+  if (!policy.has_fast_network || is_network_calm() || scenario.link || !scenario.links.empty())
+    return {};
+  return network_faults(drawn_link, known, scenario.profile);
+}
+
+bool Simulation::Impl::is_network_calm() const {
+  return policy.has_fast_network && !scenario.link && (scenario.listed || scenario.faults.empty());
 }
 
 void Simulation::Impl::reseed(std::uint64_t to) {
@@ -361,8 +378,29 @@ void Simulation::Impl::reached(ProcessId process, std::string_view name) {
   if (schedule) schedule->reached(process, name);
 }
 
+void Simulation::Impl::record(const Fault& fault, TimePoint until) {
+  const FaultScene known = scene();
+  std::vector<HostId> named;
+  named.reserve(fault.subjects.size());
+  for (const std::uint32_t subject : fault.subjects)
+    named.push_back(host_of_subject(subject, fault, known));
+  const bool is_of_link = named.size() == 2 && has_value(fault, "{end}");
+  facts.faults.push_back({fault.kind, describe(fault, known), the_world->now(), until,
+                          std::move(named), is_of_link, is_of_all_links(fault),
+                          the_world->fault_counts()[fault.kind].observed});
+}
+
+void Simulation::Impl::pause_faults(Duration time) {
+  if (!schedule || phase >= RunPhase::recovery) return;
+  const TimePoint now = the_world->now();
+  note(fmt::format("a program has asked for {} without faults", format_duration(time)));
+  schedule->pause_until(now + time);
+  for (piccolo::detail::BegunFault& each : facts.faults) each.until = std::min(each.until, now);
+}
+
 void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
-  depth.fault_began();
+  if (!policy.has_fast_network || !is_of_all_links(fault)) depth.fault_began();
+  if (policy.keeps_fault_history) record(fault, until);
   if (policy.keeps_fault_history || output.has_programs())
     begun_faults_.began(fault, the_world->now(), until);
   if (fault.kind == FaultKind::pause)

@@ -26,6 +26,7 @@
 #include "run/real_calls/real_call_guard.hpp"
 #include "run/run_depth.hpp"
 #include "run/run_evidence.hpp"
+#include "run/run_facts.hpp"
 #include "run/run_phase.hpp"
 #include "run/run_policy.hpp"
 #include "run/run_verdict.hpp"
@@ -66,6 +67,10 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   FaultScene scene() const;
   // Listed faults, or random ones of `choices`. `known` is `scene()`, with what the run has shown.
   FaultPlan plan(FaultScene known) const;
+  // The first faults of that plan, if it is random: those that begin before the system works.
+  FaultPlan early_faults(const FaultScene& known) const;
+  // Whether only listed faults can make its network slow.
+  bool is_network_calm() const;
   // Continues with the random numbers and the choices of this seed. Links and task order stay.
   void reseed(std::uint64_t to);
   // Whether the faults of this run wait until the system works, and whether it does now.
@@ -196,6 +201,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   const RunPolicy policy = policy_of(description, scenario);
   const std::uint64_t seed;
   SeedChoices choices = choices_of(scenario, seed);
+  const LinkOptions drawn_link = choices.link;
   RunObserver* const watcher;
   const Random random;
   WorldOptions options;
@@ -250,11 +256,15 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   ProgramOutput output;
   RunDepth depth;
   RunEvidence evidence;
+  piccolo::detail::RunFacts facts;
   RunVerdict verdict{scenario.known, seed, phase, output};
 
  private:
   void call_build();
   void interrupt();
+  void record(const Fault& fault, TimePoint until);
+  void pause_faults(Duration time);
+  void explain_timeout(Failure& failure) const;
   void fail_assertion();
   bool continues_after(std::string_view invariant, const std::string& detail);
   bool has_holder() const;

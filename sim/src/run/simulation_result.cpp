@@ -19,6 +19,7 @@ RunTotals Simulation::Impl::measure() {
     fail_or_rethrow(source, name);
   });
   totals.depth = depth.totals();
+  if (facts.attempts) totals.attempts = facts.attempts();
   return totals;
 }
 
@@ -44,6 +45,8 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
     totals.sites.push_back({site, count.passed, count.fired});
   }
   std::ranges::move(output.warnings(*the_world, seed), std::back_inserter(totals.warnings));
+  for (RunWarning& each : totals.warnings)
+    each.is_expected |= each.exits > 0 && !policy.warns_of_exits;
   guard.add_warnings(*the_world, seed, totals.warnings);
   if (used_storage_ && !scenario.storage) {
     totals.warnings.push_back(
@@ -66,6 +69,8 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   }
   if (!result.violation) return result;
   explain(*result.violation);
+  if (result.violation->liveness && facts.explain_timeout)
+    explain_timeout(result.violation->failure);
   result.theme = theme_name(scenario, seed);
   if (schedule) {
     result.fault_probes.assign(schedule->rare_probes().begin(), schedule->rare_probes().end());
@@ -85,6 +90,13 @@ void Simulation::Impl::count_invariants(RunTotals& totals) const {
     if (!verdict.is_precondition(each.name) && !uncounted.contains(each.name))
       totals.checks.push_back({each.name, phase >= RunPhase::recovery ? 1U : 0U});
   }
+}
+
+void Simulation::Impl::explain_timeout(Failure& failure) const {
+  const piccolo::detail::RunFacts::Timeout timeout = facts.explain_timeout();
+  failure.sections.insert(failure.sections.begin(), timeout.sections.begin(),
+                          timeout.sections.end());
+  if (!failure.cause_at) failure.cause_at = timeout.cause_at;
 }
 
 // Adds the faults and the output around its cause.

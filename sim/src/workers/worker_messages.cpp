@@ -122,6 +122,21 @@ void pass_error_lines(auto& way, auto& lines) {
   }
 }
 
+void pass_attempts(auto& way, auto& commands) {
+  size_of(way, commands);
+  for (auto& each : commands) {
+    way(each.command);
+    way(each.passed);
+    way(each.failed);
+    way(each.disturbed);
+    way(each.cut_off);
+    way(each.longest);
+    way(each.wrong_answers);
+    way(each.wrong_answer.seed);
+    way(each.wrong_answer.text);
+  }
+}
+
 // Used for writing and reading, so both have the same order.
 void pass_totals(auto& way, auto& totals) {
   way(totals.runs);
@@ -178,6 +193,7 @@ void pass_totals(auto& way, auto& totals) {
     }
   }
   pass_error_lines(way, totals.error_lines);
+  pass_attempts(way, totals.attempts);
   way(totals.fingerprint);
   size_of(way, totals.known);
   for (auto& count : totals.known) {

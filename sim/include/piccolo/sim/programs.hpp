@@ -90,6 +90,9 @@ struct ProgramSection {
   std::optional<Pattern> leader = {};
   // Only for clients: it keeps running after the faults, until it has exited with 0.
   bool must_succeed = false;
+  // What it means if it fails during a fault, although each of its requests got a regular reply.
+  enum class WrongAnswer : std::uint8_t { warn, fail, allow };
+  WrongAnswer wrong_answer = WrongAnswer::warn;
   // For all sections:
   bool children_may_crash = false;
   bool may_panic = true;  // after a fault; false makes a panic or an uncaught exception a failure

@@ -136,6 +136,19 @@ struct RunTotals {
     std::string example;     // from that seed, after the name of the node
     bool operator==(const ErrorLine&) const = default;
   };
+  // How the runs of one command of `piccolo run` have ended.
+  struct Attempts {
+    std::string command;
+    std::uint64_t passed = 0;
+    std::uint64_t failed = 0;     // with an error that no fault explains
+    std::uint64_t disturbed = 0;  // with any other error
+    std::uint64_t cut_off = 0;    // stopped, killed, or still running at the end
+    Duration longest{0};          // of those that have ended by themselves
+    // Disturbed attempts whose requests all got regular replies, and the first of the lowest seed.
+    std::uint64_t wrong_answers = 0;
+    LastLine wrong_answer = {};
+    bool operator==(const Attempts&) const = default;
+  };
 
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of the trace
@@ -154,6 +167,7 @@ struct RunTotals {
   Depth depth = {};
   std::vector<Check> checks = {};
   std::vector<ErrorLine> error_lines = {};  // sorted by their words; at most the first 1000
+  std::vector<Attempts> attempts = {};
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

@@ -32,6 +32,10 @@
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/parameters.hpp"
 
+namespace piccolo::detail {
+struct RunFacts;
+}
+
 namespace piccolo::sim {
 
 // Returns whether the condition is true now. Called often, so keep it cheap. It must not change
@@ -246,6 +250,8 @@ class Simulation {
   // Whether the log is printed or recorded. In a campaign it is not, so you can skip the work of
   // creating a line.
   bool is_logging() const noexcept;
+
+  piccolo::detail::RunFacts& facts() noexcept;  // for Piccolo's own components
 
   class Impl;
   explicit Simulation(Impl& impl) noexcept : impl_(impl) {}  // for `run_world` only

@@ -155,7 +155,11 @@ FaultPlan plan_of(const WorldDescription& world, const Scenario& scenario, std::
 Scenario FailingCase::whole() const {
   Scenario result = scenario;
   auto& listed = result.listed.emplace();
-  listed.reserve(plan.size());
+  listed.reserve(network.size() + plan.size());
+  for (Fault fault : network) {
+    fault.lasting = scene.duration;
+    listed.push_back({"shrunk", to_line(fault, scene)});
+  }
   for (const Fault& fault : plan) listed.push_back({"shrunk", to_line(fault, scene)});
   for (const BrokenHost& each : broken) {
     result.broken.push_back({"shrunk", to_line(each, scene.hosts[each.host])});
@@ -164,7 +168,7 @@ Scenario FailingCase::whole() const {
 }
 
 ShrinkSize FailingCase::size() const {
-  return {plan.size(), scene.node_hosts(), scene.duration, 0};
+  return {network.size() + plan.size(), scene.node_hosts(), scene.duration, 0};
 }
 
 FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
@@ -178,7 +182,12 @@ FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std
   made.scenario.listed.emplace();
   made.scenario.heal = made.broken.empty() ? Heal::all : Heal::core;
   made.scenario.broken.clear();
-  made.scenario.link = simulation.options.link;
+  if (!simulation.is_network_calm()) made.scenario.link = simulation.options.link;
+  const auto others = std::ranges::find_if(made.plan, [&made](const Fault& each) {
+    return !is_of_all_links(each) || each.moment || each.lasting < made.scene.duration;
+  });
+  made.network.assign(made.plan.begin(), others);
+  made.plan.erase(made.plan.begin(), others);
   made.scenario.order = simulation.options.ready_order;
   return made;
 }
@@ -207,7 +216,8 @@ std::optional<FailingCase> moved_to(const WorldDescription& world, Scenario scen
   for (const Fault& fault : from.plan) {
     if (auto moved = move(fault)) plan.push_back(std::move(*moved));
   }
-  return FailingCase{std::move(scenario), std::move(scene), std::move(plan), std::move(broken)};
+  return FailingCase{std::move(scenario), std::move(scene), std::move(plan), std::move(broken),
+                     from.network};
 }
 
 }  // namespace piccolo::sim

@@ -17,6 +17,8 @@ struct FailingCase {
   FaultScene scene;
   FaultPlan plan;
   std::vector<BrokenHost> broken;  // hosts that do not recover
+  // Faults of all links. They last for the whole fault phase, however long that becomes.
+  FaultPlan network = {};
 
   // The complete scenario, including the faults.
   Scenario whole() const;

@@ -25,6 +25,17 @@ FailingCases parts_of(const FailingCase& from, std::size_t count) {
   return cases;
 }
 
+FailingCases with_faster_network(const FailingCase& from) {
+  if (from.network.empty()) return {};
+  FailingCases cases{from};
+  cases.front().network.clear();
+  for (std::size_t at = 0; from.network.size() > 1 && at < from.network.size(); ++at) {
+    FaultPlan& fewer = cases.emplace_back(from).network;
+    fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(at));
+  }
+  return cases;
+}
+
 // Most failures of servers need only these kinds. One run then saves the dozen that would drop
 // the others chunk by chunk, and a wrong guess costs little, because it has few faults.
 FailingCases with_likely_kinds(const FailingCase& from) {

@@ -18,4 +18,7 @@ FailingCases with_likely_kinds(const FailingCase& from);
 // Each of the first `count` faults that began next to the cause of the failure, if that is known.
 FailingCases suspects_alone(const FailingCase& from, const Failure& failure, std::size_t count);
 
+// Without all faults of `network`, and without each.
+FailingCases with_faster_network(const FailingCase& from);
+
 }  // namespace piccolo::sim

@@ -68,7 +68,7 @@ class Shrinker {
   // Those that make runs cheaper and remove most come first.
   bool run_passes(Stage stage) {
     using enum Stage;
-    static constexpr std::array<Pass, 18> passes{{
+    static constexpr std::array<Pass, 21> passes{{
         {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
         {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
         {first, "duration", &Shrinker::halve_duration, Use::few_runs},
@@ -78,8 +78,10 @@ class Shrinker {
         {first, "branch points", &Shrinker::drop_branches},
         {first, "preemptions", &Shrinker::drop_random_preemptions},
         {first, "preemptions", &Shrinker::list_preemptions, Use::few_runs},
+        {first, "network", &Shrinker::faster_network},
         {first, "world", &Shrinker::plainer_world, Use::many_runs},
         {polishing, "faults", &Shrinker::fewer_faults},
+        {polishing, "network", &Shrinker::faster_network},
         {polishing, "branch points", &Shrinker::drop_branches},
         {polishing, "preemptions", &Shrinker::fewer_preemptions},
         {polishing, "parameters", &Shrinker::smaller_parameters},
@@ -87,6 +89,7 @@ class Shrinker {
         {polishing, "world", &Shrinker::plainer_world},
         {polishing, "each fault", &Shrinker::simpler_faults},
         {last, "events", &Shrinker::name_events},
+        {last, "network", &Shrinker::faster_network},
     }};
     bool changed = false;
     for (const Pass& pass : passes) {
@@ -128,7 +131,8 @@ class Shrinker {
   // A case with fewer faults is always worth its run.
   void drop_unaffordable(FailingCases& candidates) {
     const auto is_smaller = [this](const FailingCase& each) {
-      return each.plan.size() < now_.plan.size() && now_.plan.size() > 1;
+      return (each.plan.size() < now_.plan.size() && now_.plan.size() > 1) ||
+             each.network.size() < now_.network.size();
     };
     const std::uint64_t left = last_run_ - std::min(last_run_, trials_.runs());
     if (candidates.size() <= left || std::ranges::all_of(candidates, is_smaller)) return;
@@ -231,6 +235,12 @@ class Shrinker {
     FailingCases of_kinds = with_likely_kinds(calm);
     if (!of_kinds.empty()) cases.push_back(std::move(of_kinds.front()));
     return take(std::move(cases));
+  }
+
+  bool faster_network() {
+    bool changed = false;
+    while (take(with_faster_network(now_))) changed = true;
+    return changed;
   }
 
   bool keep_likely_kinds() { return take(with_likely_kinds(now_)); }

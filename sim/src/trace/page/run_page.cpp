@@ -210,10 +210,12 @@ Json json_of_operations(const Recording& recording) {
 
 Json json_of_violation(const std::optional<Violation>& violation) {
   if (!violation) return {};
+  const std::optional<TimePoint>& cause_at = violation->failure.cause_at;
   return {{"invariant", violation->invariant},
           {"detail", violation->detail},
           {"signature", signature(*violation)},
           {"at", violation->at.count()},
+          {"cause_at", cause_at ? Json(nanoseconds(*cause_at)) : Json()},
           {"liveness", violation->liveness}};
 }
 

@@ -230,7 +230,9 @@ class HttpDecoder final : public Decoder {
             .subject = parts.subject,
             .exchange = is_interim(parts.status) ? 0 : side.finished + 1,
             .needs_reply = is_request,
-            .is_error = parts.status >= 400};
+            .is_error = parts.status >= 400,
+            .is_client_error = parts.status / 100 == 4 && parts.status != 408 &&
+                               parts.status != 425 && parts.status != 429};
   }
 
   template <bool is_request>

@@ -1,0 +1,55 @@
+#pragma once
+
+// Judges the error exits of clients. That of a `must_succeed` client fails the seed, unless a fault
+// could have caused it (excuses.hpp), or a node was still starting.
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "attempts.hpp"
+#include "checks/checks.hpp"
+#include "health_facts.hpp"
+
+namespace piccolo::programs {
+
+class ClientErrors final : public Observer {
+ public:
+  // The arguments must outlive this.
+  ClientErrors(sim::Simulation& simulation, HealthFacts& facts, Checks& checks);
+
+  // See `Executable::request_ended`.
+  void request_ended(ProcessId process, int code);
+
+ private:
+  // An error whose verdict waits for the end of the run.
+  struct Doubt {
+    const RunProcesses::Client* client = nullptr;
+    TimePoint at;
+    Excuses::Faults faults;
+    std::string detail;
+    std::optional<std::string> wrong_answer;
+  };
+
+  void program_started(ProcessId process) override { timed_out_.erase(process); }
+  void program_exited(ProcessId process, int code) override;
+
+  void judge(const RunProcesses::Client& client, const Attempts::Error& error);
+  void judge_doubts();
+  bool expects_published_port(ProcessId client) const;
+  std::optional<ProcessId> node_without_ready(HostId host) const;
+  bool was_node_starting(const RunProcesses::Client& client, const Attempts::Error& error);
+  std::optional<std::string> wrong_answer_of(ProcessId client, const Attempts::Error& error) const;
+  void report_wrong_answer(const RunProcesses::Client& client, TimePoint at, std::string text);
+  std::string invariant_of(const RunProcesses::Client& client) const;
+
+  sim::Simulation& simulation_;
+  World& world_;
+  HealthFacts& facts_;
+  Checks& checks_;
+  std::set<ProcessId> timed_out_;  // in this attempt, a timeout has ended one of their requests
+  std::vector<Doubt> doubts_;
+};
+
+}  // namespace piccolo::programs

@@ -1,0 +1,184 @@
+#include "excuses.hpp"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <iterator>
+#include <ranges>
+
+namespace piccolo::programs {
+namespace {
+
+// No event says who has looked up a name, or which host an old address belonged to.
+bool can_hit_anyone(const BegunFault& fault) {
+  using enum FaultKind;
+  return fault.hosts.empty() || fault.kind == names || fault.kind == dead_address ||
+         fault.kind == new_address;
+}
+
+bool touches(const BegunFault& fault, HostPair link) {
+  const auto names = [&fault](HostId host) { return std::ranges::count(fault.hosts, host) > 0; };
+  if (fault.hosts.empty()) return true;
+  return fault.is_of_link ? names(link.caller) && names(link.server)
+                          : names(link.caller) || names(link.server);
+}
+
+// The other kinds can matter before any packet or call has met them, as a crash does.
+bool acts_when_observed(FaultKind kind) {
+  using enum FaultKind;
+  constexpr std::array kinds{refuse,     delay,      hup,       partition,  loss,
+                             duplicate,  hold,       throttle,  swizzle,    port_taken,
+                             short_io,   names,      filter,    disk_error, ignored_sync,
+                             read_error, torn_write, dead_flow, reorder};
+  return std::ranges::count(kinds, kind) > 0;
+}
+
+}  // namespace
+
+Excuses::Excuses(sim::Simulation& simulation, const RunProcesses& processes,
+                 const Connections& connections)
+    : world_(simulation.world()),
+      begun_(simulation.facts().faults),
+      processes_(processes),
+      connections_(connections) {
+  world_.add_observer(*this);
+}
+
+bool Excuses::was_observed(const BegunFault& fault) const {
+  return world_.fault_counts()[fault.kind].observed > fault.observed_before;
+}
+
+Excuses::Faults Excuses::effective() const {
+  Faults faults;
+  std::ranges::copy_if(begun_, std::back_inserter(faults), [this](const BegunFault& each) {
+    return !acts_when_observed(each.kind) || was_observed(each);
+  });
+  return faults;
+}
+
+bool Excuses::has_any_fault() const { return !effective().empty(); }
+
+void Excuses::node_went_down(ProcessId node) {
+  down_[node] = exits_.size();
+  exits_.push_back({FaultKind::crash,
+                    world_.process_name(node) + " exited",
+                    world_.now(),
+                    TimePoint::max(),
+                    {world_.process_host(node)}});
+}
+
+void Excuses::program_started(ProcessId process) {
+  if (const auto found = down_.extract(process)) exits_[found.mapped()].until = world_.now();
+}
+
+const sim::ProgramSection* Excuses::section_on(HostId host) const {
+  for (const RunProcesses::Node& node : processes_.nodes) {
+    if (world_.process_host(node.run) == host) return node.section;
+  }
+  return nullptr;
+}
+
+// Those of other clients say nothing about this one.
+std::vector<HostPair> Excuses::links_since(HostId host, TimePoint began) const {
+  std::vector<HostPair> links;
+  for (const auto& [hosts, use] : connections_.uses()) {
+    if (use.last_request >= began && (hosts.caller == host || section_on(hosts.caller) != nullptr))
+      links.push_back(hosts);
+  }
+  return links;
+}
+
+void Excuses::add_pass(HostId host, TimePoint began, Proof& proof) const {
+  proof.any = began;
+  for (const HostPair link : links_since(host, began)) proof.links[link] = began;
+}
+
+Excuses::Faults Excuses::candidates(HostId host, TimePoint began, const Proof& proof,
+                                    bool is_outage) const {
+  const std::set<HostId> dependencies = connections_.dependencies_of(host);
+  TimePoint works_since = proof.any.value_or(TimePoint::min());
+  for (const HostPair link : links_since(host, began)) {
+    if (!dependencies.contains(link.caller)) continue;
+    const auto found = proof.links.find(link);
+    works_since =
+        std::min(works_since, found == proof.links.end() ? TimePoint::min() : found->second);
+  }
+  Faults faults = effective();
+  std::ranges::copy(exits_, std::back_inserter(faults));
+  std::erase_if(faults, [&](const BegunFault& each) {
+    return each.until < works_since && !is_met(each, began, is_outage) &&
+           !(is_outage && has_hit_cluster(each));
+  });
+  return faults;
+}
+
+// A connection is in doubt until something has arrived that was written after the fault.
+bool Excuses::is_met(const BegunFault& fault, TimePoint began, bool is_outage) const {
+  for (const Connections::Break& each : connections_.breaks() | std::views::reverse) {
+    if (each.at < began) break;
+    if (each.delivered <= fault.until && touches(fault, each.hosts)) return true;
+  }
+  for (const auto& [id, each] : connections_.open()) {
+    // An end whose peer has gone can hold a lock.
+    const bool is_stuck =
+        each.unread[0] > 0 || each.unread[1] > 0 || (is_outage && each.has_closed_end);
+    if (is_stuck && each.delivered <= fault.until && touches(fault, each.hosts)) return true;
+  }
+  return is_outage && std::ranges::any_of(connections_.uses(), [&](const auto& each) {
+           return each.second.last_refusal >= began &&
+                  (can_hit_anyone(fault) || touches(fault, each.first));
+         });
+}
+
+// Members call each other, or are replicas of one section.
+bool Excuses::has_hit_cluster(const BegunFault& fault) const {
+  if (fault.kind == FaultKind::pause && !was_observed(fault)) return false;  // no timer was late
+  return std::ranges::any_of(connections_.uses(), [&](const auto& each) {
+    const auto [caller, server] = each.first;
+    const sim::ProgramSection* const section = section_on(caller);
+    if (caller == server || section == nullptr || section_on(server) == nullptr) return false;
+    return (section == section_on(server) || connections_.uses().contains({server, caller})) &&
+           touches(fault, each.first);
+  });
+}
+
+bool Excuses::concerns(const Faults& faults, HostId host) const {
+  const std::set<HostId> dependencies = connections_.dependencies_of(host);
+  const auto is_needed = [&dependencies](HostId each) { return dependencies.contains(each); };
+  return std::ranges::any_of(faults, [&](const BegunFault& each) {
+    if (each.is_of_all_links) return dependencies.size() > 1;
+    if (can_hit_anyone(each)) return true;
+    if (each.is_of_link && !connections_.have_talked(each.hosts[0], each.hosts[1])) return false;
+    return std::ranges::any_of(each.hosts, is_needed);
+  });
+}
+
+Excuses::Faults Excuses::so_far(HostId host) const {
+  Faults faults = effective();
+  std::erase_if(faults, [&](const BegunFault& each) { return !concerns({each}, host); });
+  return faults;
+}
+
+Excuses::Faults Excuses::of_link(HostPair hosts, TimePoint since) const {
+  Faults faults = effective();
+  std::erase_if(faults, [&](const BegunFault& each) {
+    return each.is_of_all_links || each.until < since || !touches(each, hosts);
+  });
+  return faults;
+}
+
+bool Excuses::is_held_up(HostId host, TimePoint since) const {
+  Faults faults = effective();
+  std::ranges::copy(exits_, std::back_inserter(faults));
+  std::erase_if(faults, [since](const BegunFault& each) { return each.until < since; });
+  const bool is_slow = std::erase_if(faults, std::mem_fn(&BegunFault::is_of_all_links)) > 0;
+  const std::set<HostId> dependencies = connections_.dependencies_of(host);
+  return concerns(faults, host) || std::ranges::any_of(connections_.open(), [&](const auto& entry) {
+           const Connections::Connection& each = entry.second;
+           return dependencies.contains(each.hosts.caller) &&
+                  (each.unread[0] > 0 || each.unread[1] > 0) &&
+                  (is_slow || !of_link(each.hosts, each.delivered).empty());
+         });
+}
+
+}  // namespace piccolo::programs

@@ -1,0 +1,30 @@
+#pragma once
+
+// All that a run records about its programs, for the classes that judge them.
+
+#include "attempts.hpp"
+#include "connections.hpp"
+#include "excuses.hpp"
+#include "piccolo/sim/simulation.hpp"
+#include "processes.hpp"
+#include "program_states.hpp"
+#include "requests.hpp"
+#include "traffic.hpp"
+
+namespace piccolo::programs {
+
+// Create it after all processes, and before the observers that read it.
+struct HealthFacts {
+  // The arguments must outlive this.
+  HealthFacts(sim::Simulation& simulation, const RunProcesses& all, const ProgramStates& known);
+
+  const RunProcesses& processes;
+  const ProgramStates& states;
+  Traffic traffic;
+  Connections connections;
+  Requests requests;
+  Excuses excuses;
+  Attempts attempts;
+};
+
+}  // namespace piccolo::programs

@@ -1,0 +1,46 @@
+#pragma once
+
+// A run without faults, in which each test runs once. It tells how long the recovery must wait.
+
+#include <functional>
+#include <optional>
+#include <set>
+
+#include "piccolo/sim/run_result.hpp"
+#include "piccolo/sim/simulation.hpp"
+#include "piccolo/sim/world_description.hpp"
+
+namespace piccolo::programs {
+
+struct HealthFacts;
+
+// Takes the place of `Recovery`: the run ends when each `must_succeed` client has passed, or has
+// kept failing for the default `recovery_timeout`, and all test commands have ended.
+class FirstAttempts final : public Observer {
+ public:
+  // The arguments must outlive this.
+  FirstAttempts(sim::Simulation& simulation, const HealthFacts& facts);
+
+ private:
+  void program_exited(ProcessId process, int code) override;
+
+  World& world_;
+  std::set<ProcessId> awaited_;
+};
+
+struct MeasuredTests {
+  Duration longest{0};                    // of the attempts that have ended
+  std::optional<sim::Violation> failure;  // of the first run that has one
+
+  // Time enough for a disturbed attempt, for a clean one, and for `final`.
+  Duration recovery_timeout() const;
+};
+
+// Runs the world once for each variant. `build` must give it `FirstAttempts`.
+MeasuredTests measure_tests(
+    sim::WorldDescription world, sim::Scenario scenario, std::size_t variants, Duration patience,
+    const std::function<void(sim::Simulation&, std::size_t variant)>& build);
+
+inline constexpr Duration default_recovery_timeout = std::chrono::minutes(1);
+
+}  // namespace piccolo::programs

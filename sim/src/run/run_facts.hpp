@@ -1,0 +1,44 @@
+#pragma once
+
+// What a run of existing programs exchanges with the code that judges them.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "piccolo/sim/run_result.hpp"
+
+namespace piccolo::detail {
+
+struct BegunFault {
+  FaultKind kind = FaultKind::refuse;
+  std::string line;  // without its time
+  TimePoint from;
+  TimePoint until;
+  std::vector<HostId> hosts;          // that it names; none if it can hit any
+  bool is_of_link = false;            // only between its two `hosts`
+  bool is_of_all_links = false;       // a slow or lossy network
+  std::uint64_t observed_before = 0;  // `FaultCount::observed` of its kind
+};
+
+struct RunFacts {
+  // Why something has not happened in time.
+  struct Timeout {
+    std::vector<Failure::Section> sections;
+    std::optional<TimePoint> cause_at;
+  };
+
+  // ---- set by the run ----
+
+  std::vector<BegunFault> faults;  // in the order of their beginning
+  // Ends all faults, and begins none for so long. Not for observers.
+  std::function<void(Duration)> pause_faults;
+
+  // ---- set by the world, and called after the run ----
+
+  std::function<std::vector<sim::RunTotals::Attempts>()> attempts;
+  std::function<Timeout()> explain_timeout;
+};
+
+}  // namespace piccolo::detail
