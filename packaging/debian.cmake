@@ -35,8 +35,8 @@ a replicated key-value store with its systemd unit.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libpiccolo-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # The static libraries need the shared ones that the programs were linked with. piccolo_lint needs Python.
-set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libdw-dev libfmt-dev liblua5.1-0-dev libspdlog-dev libssl-dev
-  libtomlplusplus-dev python3)
+set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libdw-dev libfmt-dev liblua5.1-0-dev libnghttp2-dev libspdlog-dev
+  libssl-dev libtomlplusplus-dev python3)
 if(TARGET piccolo_posix)
   list(APPEND depends libarchive-dev libfyaml-dev libzydis-dev)
 endif()

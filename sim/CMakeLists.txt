@@ -25,7 +25,7 @@ file(GLOB fallbacks ${PROJECT_SOURCE_DIR}/compat/frameworks/*.cpp)
 piccolo_component(sim
   SOURCES ${built_in} ${report_pages} ${gdb_script} ${fallbacks}
   DEPENDS piccolo::config piccolo::net_sim
-  PRIVATE_DEPENDS piccolo::os Threads::Threads
+  PRIVATE_DEPENDS piccolo::os piccolo_nghttp2 Threads::Threads
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
 piccolo_use_boost(piccolo_sim)
 target_include_directories(piccolo_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
