@@ -20,7 +20,7 @@ endforeach()
 
 piccolo_test(formats_tests
   SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp message_texts_test.cpp perfetto_test.cpp trace_difference_test.cpp
-    traffic_test.cpp
+    traffic_http2_test.cpp traffic_mysql_test.cpp traffic_test.cpp
   LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json)
 target_include_directories(formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src)
 if(PICCOLO_SANITIZE AND TEST formats_pcapng)
@@ -32,7 +32,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
   file(GLOB decoders CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/src/trace/traffic/*.cpp)
   add_executable(traffic_fuzzer EXCLUDE_FROM_ALL traffic_fuzzer.cpp ${decoders})
   target_include_directories(traffic_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/sim/include)
-  target_link_libraries(traffic_fuzzer PRIVATE piccolo_options piccolo::config piccolo::net_sim)
+  target_link_libraries(traffic_fuzzer PRIVATE piccolo_options piccolo::config piccolo::net_sim piccolo_nghttp2)
   piccolo_use_boost(traffic_fuzzer)
   target_compile_options(traffic_fuzzer PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
   target_link_options(traffic_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)

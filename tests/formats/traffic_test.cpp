@@ -1,74 +1,18 @@
 // The decoders of HTTP, RESP, PostgreSQL's protocol and plain text.
 
-#include <array>
 #include <cstdint>
 #include <initializer_list>
-#include <stdexcept>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
-#include "piccolo/config/printable.hpp"
-#include "property.hpp"
 #include "trace/follow/occurrences.hpp"
-#include "trace/traffic/decoder.hpp"
-#include "trace/traffic/secrets.hpp"
-#include "trace/traffic/words.hpp"
+#include "traffic_turns.hpp"
 
 namespace piccolo::sim::traffic {
 namespace {
 
 using namespace std::string_literals;
-using Texts = std::vector<std::string>;
-// What the client writes, then the server, and so on.
-using Turns = std::vector<std::string>;
-
-struct Decoded {
-  std::vector<Message> messages;  // without those that were replaced
-  std::string shown;              // the texts of all
-};
-
-// `sizes` are those of the writes, again and again; without any, a turn is one write.
-Decoded decoded(const Turns& turns, const std::vector<std::size_t>& sizes = {}) {
-  const auto decoder = make_decoder();
-  Decoded all;
-  std::array<std::uint64_t, 2> offsets{};
-  std::size_t writes = 0;
-  for (std::size_t turn = 0; turn < turns.size(); ++turn) {
-    const std::size_t first = all.messages.size();
-    for (std::string_view rest = turns[turn]; !rest.empty();) {
-      const Write write{
-          turn % 2 == 0 ? Role::client : Role::server, offsets[turn % 2],
-          rest.substr(0, sizes.empty() ? rest.size() : sizes[writes++ % sizes.size()])};
-      rest.remove_prefix(write.bytes.size());
-      offsets[turn % 2] = write.end();
-      std::vector<Message> messages;
-      decoder->decode(write, messages);
-      for (Message& message : messages) {
-        if (message.begin >= message.end || message.end > write.end() ||
-            message.known > message.content.size())
-          throw std::logic_error("a message is outside of its bytes");
-        all.shown += message.text;
-        if (all.messages.size() > first && all.messages.back().begin == message.begin)
-          all.messages.pop_back();
-        all.messages.push_back(std::move(message));
-      }
-    }
-  }
-  return all;
-}
-
-Texts texts_of(const Turns& turns, const std::vector<std::size_t>& sizes = {}) {
-  Texts texts;
-  for (const Message& message : decoded(turns, sizes).messages) texts.push_back(message.text);
-  return texts;
-}
-
-std::vector<std::size_t> some_sizes() {
-  return *rc::gen::nonEmpty(rc::gen::container<std::vector<std::size_t>>(
-      rc::gen::resize(100, rc::gen::inRange<std::size_t>(1, 40))));
-}
 
 std::string command(std::initializer_list<std::string_view> words) {
   std::string bytes = "*" + std::to_string(words.size()) + "\r\n";
@@ -77,11 +21,6 @@ std::string command(std::initializer_list<std::string_view> words) {
   return bytes;
 }
 
-std::string big_endian(std::size_t number, std::size_t size = 4) {
-  std::string bytes;
-  while (size-- > 0) bytes += static_cast<char>(number >> (8 * size));
-  return bytes;
-}
 std::string sized(const std::string& bytes, std::size_t more = 0) {
   return big_endian(bytes.size() + more) + bytes;
 }
@@ -239,22 +178,64 @@ std::vector<Turns> turns_with_secrets() {
 }
 
 TEST_CASE("secrets are masked, wherever the writes are split") {
-  const auto is_masked = [](const std::string& shown) {
-    return shown.contains("seen") && shown.contains(mask) && !shown.contains('Z');
-  };
-  const std::vector<Turns> all = turns_with_secrets();
-  for (const Turns& turns : all) {
-    for (const auto& sizes : {std::vector<std::size_t>{}, {1}}) {
-      const std::string shown = decoded(turns, sizes).shown;
-      CAPTURE(shown);
-      CHECK(is_masked(shown));
-    }
-  }
-  rc::prop("any sizes", [&] {
-    const std::string shown = decoded(*rc::gen::elementOf(all), some_sizes()).shown;
-    RC_ASSERT(is_masked(shown));
-  });
+  check_secrets_are_masked(turns_with_secrets());
 }
+
+TEST_CASE("a reply is masked if its request names a secret") {
+  const std::string bulk = "$2\r\nZQ\r\n";
+  const std::string ok = "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n";
+  const std::string row = frame('D', values({"ZQ"}));
+  const auto sql = [](const std::string& request, const std::string& reply) {
+    return Turns{startup, ready, query("seen"), ready, request, reply + ready};
+  };
+  check_secrets_are_masked(
+      {{command({"GET", "api_token"}) + command({"GET", "k"}), bulk + "$4\r\nseen\r\n"},
+       {command({"HMGET", "seen", "a", "password"}), "*2\r\n_\r\n" + bulk},
+       {command({"MULTI"}) + command({"GET", "secret"}) + command({"GET", "seen"}) +
+            command({"EXEC"}),
+        "+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n" + bulk + "_\r\n"},
+       {command({"EVAL", "return redis.call('GET', 'api_token') -- seen", "0"}), bulk},
+       {command({"SUBSCRIBE", "seen"}) + command({"GET", "api_token"}), bulk},
+       {"GET /kv/api_token HTTP/1.1\r\n\r\nGET /a HTTP/1.1\r\n\r\n", ok + "ZQZQ" + ok + "seen"},
+       {"PUT /seen/secret HTTP/1.1\r\nContent-Length: 2\r\n\r\nZQ"},
+       {"POST /seen HTTP/1.1\r\nContent-Length: 19\r\n\r\n{\"key\":\"api_token\"}", ok + "ZQZQ"},
+       {"get api_token\r\n", "VALUE x 0 2\r\nZQ\r\n", "get a\r\n", "seen\r\n"},
+       sql(query("SELECT v FROM kv WHERE k = 'api_token'"), columns({"v"}) + row),
+       sql(query("SELECT password AS p FROM u") + query("SELECT 1"), columns({"p"}) + row),
+       sql(prepared("", "SELECT v FROM kv WHERE k = $1") + bound("", {"api_token"}),
+           columns({"v"}) + row),
+       sql(query("TABLE kv"), columns({"k", "v"}) + frame('D', values({"api_token", "ZQ"}))),
+       sql(query("/* it's */ INSERT INTO u (password) VALUES ('ZQ')"), ""),
+       {startup, ready, prepared("s", "TABLE seen") + frame('S'), columns({"password"}) + ready,
+        bound("s", {}), row}});
+}
+
+TEST_CASE("a request that only carries a secret has its reply shown") {
+  CHECK(texts_of({"GET /a?api_key=k HTTP/1.1\r\nCookie: c\r\nVary: Cookie\r\n\r\n",
+                  "HTTP/1.1 200 OK\r\n\r\nseen"})
+            .back() == "200 OK seen");
+  CHECK(texts_of({command({"SET", "api_token", "x"}), "+OK\r\n"}).back() == "OK");
+  CHECK(texts_of({"write token 5\n", "stale\n"}).back() == "stale");
+  CHECK(texts_of({startup, ready, query("SELECT name, password FROM u"),
+                  columns({"name", "password"}) + frame('D', values({"a", "b"}))})
+            .back() == "row ('a', ***)");
+}
+
+TEST_CASE("a request is answered when its reply is whole") {
+  const std::string row = frame('D', values({"a"}));
+  CHECK(decoded({startup, ready, query("SELECT 1"), columns({"a"}) + row}).outcomes ==
+        Texts{"open"});
+  CHECK(decoded({startup, ready, query("INSERT"), frame('E', "C23505\0\0"s) + ready,
+                 query("INSERT"), frame('E', "C57P01\0\0"s)})
+            .outcomes == Texts{"refused", "error"});
+  CHECK(decoded({startup, ready, prepared("", "COPY t FROM STDIN") + bound("", {}), frame('G'),
+                 frame('c') + frame('S'), ready, query("SELECT 1"), row + ready})
+            .outcomes == Texts{"ok", "ok"});
+  CHECK(decoded({command({"PING"}) + command({"SUBSCRIBE", "c"}), "+PONG\r\n"}).outcomes ==
+        Texts{"ok"});
+}
+
+TEST_CASE("one byte from a server is shown at once") { CHECK(texts_of({"", "x"}) == Texts{"x"}); }
 
 TEST_CASE("text that only mentions a secret stays") {
   for (const std::string text :
@@ -266,16 +247,7 @@ TEST_CASE("text that only mentions a secret stays") {
 TEST_CASE("damaged traffic gives printable lines") {
   std::vector<Turns> all = turns_with_secrets();
   all.insert(all.end(), {http_turns, resp_turns});
-  rc::prop("any bytes", [&] {
-    Turns turns = *rc::gen::elementOf(all);
-    for (const auto& [place, byte] :
-         *rc::gen::arbitrary<std::vector<std::pair<std::uint16_t, char>>>()) {
-      std::string& turn = turns[place % turns.size()];
-      if (place % 5 == 0 && !turn.empty()) turn[place / 5U % turn.size()] = byte;
-    }
-    for (const Message& message : decoded(turns, some_sizes()).messages)
-      RC_ASSERT(!has_control_characters(shortened(message.text, 50)));
-  });
+  check_damage_is_printable(all);
 }
 
 TEST_CASE("a value is not found inside a longer word or number") {

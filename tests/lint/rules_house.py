@@ -58,6 +58,7 @@ _ALLOWED = [
     ("node/*", {"det-float"}, "the node does not use it for decisions"),
     ("store/*", {"det-float"}, "the store does not use it for decisions"),
     ("core/*", {"det-float"}, "the runtime does not use it for decisions"),
+    ("sim/src/trace/traffic/words.cpp", {"det-float"}, "it only prints the numbers of other programs"),
     ("sim/src/trace/export/perfetto.cpp", {"det-float"}, "the format has times in microseconds, with decimals"),
     ("sim/include/piccolo/sim/campaign.hpp", {"det-thread"}, "a flag that ends the campaign early"),
     ("sim/include/piccolo/sim/detail/decision.hpp", {"det-thread"}, "a flag that ends the search early"),

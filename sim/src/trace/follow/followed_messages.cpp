@@ -126,6 +126,7 @@ void FollowedMessages::wrote(const StreamEnd& end, const Message& message) {
   LoggedStep* step = direction.last_begin == message.begin ? direction.last : nullptr;
   if (step != nullptr) {
     step->text = text_of(message);
+    step->is_error = message.is_error;
     step->is_unread = true;
     std::erase_if(direction.unread, [step](const auto& each) { return each.first == step; });
   } else {

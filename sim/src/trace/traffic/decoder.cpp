@@ -7,30 +7,47 @@ namespace piccolo::sim::traffic {
 namespace {
 
 struct Protocol {
-  Match (*begins)(std::string_view bytes);
+  // By role. Null for a side that waits for the other.
+  std::array<Match (*)(std::string_view bytes), 2> begins;
   std::unique_ptr<Decoder> (*make)();
+
+  Match match(const std::array<std::string, 2>& first) const {
+    Match both = Match::needs_more;
+    for (std::size_t side = 0; side < first.size(); ++side) {
+      if (first[side].empty()) continue;
+      const Match one = begins[side] == nullptr ? Match::no : begins[side](first[side]);
+      if (one == Match::no) return one;
+      if (one == Match::yes) both = one;
+    }
+    return both;
+  }
 };
 
-constexpr std::array<Protocol, 3> protocols{{{&begins_http, &make_http_decoder},
-                                             {&begins_resp, &make_resp_decoder},
-                                             {&begins_postgres, &make_postgres_decoder}}};
+constexpr std::array<Protocol, 5> protocols{
+    {{{&begins_http, nullptr}, &make_http_decoder},
+     {{&begins_resp, nullptr}, &make_resp_decoder},
+     {{&begins_postgres, nullptr}, &make_postgres_decoder},
+     {{nullptr, &begins_mysql_server}, &make_mysql_decoder},
+     {{&begins_http2, &begins_http2_server}, &make_http2_decoder}}};
 
 class DetectingDecoder final : public Decoder {
  public:
   void decode(const Write& write, std::vector<Message>& messages) override {
     if (chosen_ != nullptr) return chosen_->decode(write, messages);
-    if (write.from == Role::client) {
-      first_ += write.bytes;
-      chosen_ = choose();
-      if (chosen_ != nullptr)
-        chosen_->decode({Role::client, 0, std::exchange(first_, {})}, messages);
+    const std::string& own = first_[write.side()] += write.bytes;
+    chosen_ = choose();
+    if (chosen_ == nullptr) {
+      // One byte can be all that a server ever sends. A later message replaces this one.
+      if (write.from == Role::server) make_text_decoder()->decode({write.from, 0, own}, messages);
       return;
     }
-    // In all the protocols, the client speaks first. Its bytes so far only serve as context.
-    chosen_ = make_text_decoder();
-    std::vector<Message> of_client;
-    if (!first_.empty()) chosen_->decode({Role::client, 0, std::exchange(first_, {})}, of_client);
-    chosen_->decode(write, messages);
+    // The bytes of the other side so far only serve as context.
+    const Role other = write.from == Role::client ? Role::server : Role::client;
+    std::vector<Message> of_other;
+    if (const std::string& bytes = first_[1 - write.side()]; !bytes.empty())
+      chosen_->decode({other, 0, bytes}, of_other);
+    chosen_->decode({write.from, 0, own}, messages);
+    for (std::string& each : first_) std::string().swap(each);
   }
 
  private:
@@ -38,14 +55,14 @@ class DetectingDecoder final : public Decoder {
     constexpr std::size_t undecided_max = 16'384;
     bool is_open = false;
     for (const Protocol& protocol : protocols) {
-      const Match match = protocol.begins(first_);
+      const Match match = protocol.match(first_);
       if (match == Match::yes) return protocol.make();
       is_open |= match == Match::needs_more;
     }
-    return is_open && first_.size() < undecided_max ? nullptr : make_text_decoder();
+    return is_open && first_[0].size() < undecided_max ? nullptr : make_text_decoder();
   }
 
-  std::string first_;
+  std::array<std::string, 2> first_;  // by role
   std::unique_ptr<Decoder> chosen_;
 };
 

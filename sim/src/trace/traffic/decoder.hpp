@@ -44,15 +44,22 @@ class Decoder {
   virtual void decode(const Write& write, std::vector<Message>& messages) = 0;
 };
 
-// Whether the first bytes of a client begin a protocol.
+// Whether the first bytes of a client, or of a server that may speak first, begin a protocol.
 enum class Match : std::uint8_t { no, yes, needs_more };
 
 Match begins_http(std::string_view bytes);
 Match begins_resp(std::string_view bytes);
 Match begins_postgres(std::string_view bytes);
+Match begins_http2(std::string_view bytes);
+Match begins_http2_server(std::string_view bytes);
+Match begins_mysql_server(std::string_view bytes);
 std::unique_ptr<Decoder> make_http_decoder();
 std::unique_ptr<Decoder> make_resp_decoder();
 std::unique_ptr<Decoder> make_postgres_decoder();
+std::unique_ptr<Decoder> make_mysql_decoder();
+std::unique_ptr<Decoder> make_http2_decoder();
+// After `Upgrade: h2c`. Stream 1 has the reply to that request, which was in this exchange.
+std::unique_ptr<Decoder> make_upgraded_http2_decoder(std::uint64_t exchange, bool is_reply_secret);
 
 // Each write is a message. Its text is shown until its direction has had a byte that is not text.
 std::unique_ptr<Decoder> make_text_decoder();

@@ -1,7 +1,6 @@
 // HTTP/1.0 and 1.1, parsed by Boost.Beast: `POST /orders [Idempotency-Key: 7] {"item": 3}`.
 
 #include <algorithm>
-#include <array>
 #include <deque>
 #include <limits>
 #include <optional>
@@ -9,8 +8,7 @@
 
 #include "trace/traffic/boost_beast.hpp"
 #include "trace/traffic/decoder.hpp"
-#include "trace/traffic/secrets.hpp"
-#include "trace/traffic/words.hpp"
+#include "trace/traffic/http_parts.hpp"
 
 namespace piccolo::sim::traffic {
 namespace {
@@ -18,69 +16,6 @@ namespace {
 namespace http = boost::beast::http;
 using BeastError = boost::beast::error_code;
 using BeastText = boost::beast::string_view;
-
-constexpr std::uint32_t header_bytes_max = 65'536;
-
-// Nearly every message has these, so they would hide the others.
-bool is_routine(std::string_view name) {
-  constexpr std::array<std::string_view, 16> routine{"accept",
-                                                     "accept-encoding",
-                                                     "accept-language",
-                                                     "connection",
-                                                     "content-length",
-                                                     "content-type",
-                                                     "date",
-                                                     "host",
-                                                     "keep-alive",
-                                                     "last-modified",
-                                                     "sec-fetch-mode",
-                                                     "server",
-                                                     "transfer-encoding",
-                                                     "user-agent",
-                                                     "vary",
-                                                     "x-powered-by"};
-  return std::ranges::count(routine, name) > 0;
-}
-
-// What has been parsed of one message.
-struct HttpParts {
-  std::string method;
-  int status = 0;
-  std::string start;    // "GET /a" or "200 OK"; this and the next two are masked
-  std::string headers;  // as shown
-  std::string body;
-  std::size_t binary_bytes = 0;  // of the body
-  MaskedPieces pieces;
-  std::string content;
-  std::string subject;
-
-  void add_header(std::string_view name, std::string_view value) {
-    const std::string lower = lower_case(name);
-    // Their numbers would be taken for values.
-    if (lower != "content-length" && lower != "date")
-      content.append(name).append(": ").append(value).append("\n");
-    if (is_routine(lower)) return;
-    headers.append(headers.empty() ? "" : ", ").append(name).append(": ");
-    headers += is_secret_name(name) ? std::string(mask) : masked(value);
-  }
-
-  std::size_t add_body(std::string_view bytes) {
-    content += bytes;
-    if (const auto text = pieces.add(bytes)) {
-      body += *text;
-    } else {
-      binary_bytes += bytes.size();
-    }
-    return bytes.size();
-  }
-
-  std::string text() const {
-    std::string all = start;
-    if (!headers.empty()) all += " [" + headers + "]";
-    if (const std::string line = on_one_line(body); !line.empty()) all += " " + line;
-    return binary_bytes == 0 ? all : all + " " + size_text(binary_bytes);
-  }
-};
 
 template <bool is_request>
 class HttpParser final : public http::basic_parser<is_request> {
@@ -95,18 +30,11 @@ class HttpParser final : public http::basic_parser<is_request> {
  private:
   void on_request_impl(http::verb /*verb*/, BeastText method, BeastText target, int /*version*/,
                        BeastError& /*error*/) override {
-    parts.method = std::string_view(method);
-    parts.subject = parts.method + " " + std::string(std::string_view(target));
-    parts.start = masked(parts.subject);
-    parts.content = parts.subject + "\n";
+    parts.set_request(method, target);
   }
   void on_response_impl(int status, BeastText reason, int /*version*/,
                         BeastError& /*error*/) override {
-    parts.status = status;
-    parts.content =
-        on_one_line(std::to_string(status) + " " + std::string(std::string_view(reason)));
-    parts.start = masked(parts.content);
-    parts.content += '\n';
+    parts.set_status(status, reason);
   }
   void on_field_impl(http::field /*field*/, BeastText name, BeastText value,
                      BeastError& /*error*/) override {
@@ -134,7 +62,7 @@ struct HttpSide {
   std::uint64_t begin = 0;  // of the current message, or of its current part
   std::size_t known = 0;    // of its content
   std::uint64_t finished = 0;
-  std::unique_ptr<Decoder> fallback;  // after an upgrade or an error
+  std::shared_ptr<Decoder> fallback;  // after an upgrade or an error
 
   // Parses up to the end of a message, and removes those bytes from `rest`. False after an error.
   bool parse(std::string_view& rest) {
@@ -152,18 +80,9 @@ struct HttpSide {
                                  (parser->is_header_done() || !rest.contains("\n\n")));
   }
 
-  // A long body continues in a message of its own, so that each event of a stream can be seen.
   void begin_next_part(std::uint64_t at) {
-    constexpr std::size_t part_bytes = 200;
-    HttpParts& parts = parser->parts;
-    if (parts.body.size() + parts.binary_bytes >= part_bytes) {
-      if (!parts.start.ends_with(" ...")) parts.start += " ...";
-      parts.headers = parts.body = {};
-      parts.binary_bytes = 0;
-      parts.content.erase(0, parts.content.size() - std::min(parts.content.size(), overlap_bytes));
-      begin = at;
-    }
-    known = parts.content.size();
+    if (parser->parts.begin_next_part()) begin = at;
+    known = parser->parts.content.size();
   }
 };
 
@@ -175,6 +94,11 @@ class HttpDecoder final : public Decoder {
   }
 
  private:
+  struct Awaited {
+    bool is_head = false;
+    bool is_secret = false;
+  };
+
   template <bool is_request>
   void decode_side(HttpSide<is_request>& side, const Write& write, std::vector<Message>& messages) {
     const std::string bytes = std::exchange(side.unparsed, {}).append(write.bytes);
@@ -187,18 +111,23 @@ class HttpDecoder final : public Decoder {
         side.begin = write.end() - rest.size();
         side.known = 0;
       }
-      if (!is_request && !side.parser->got_some()) side.parser->skip(is_asked_for("HEAD"));
+      if (!is_request && !side.parser->got_some()) {
+        side.parser->skip(!awaited_.empty() && awaited_.front().is_head);
+        side.parser->parts.is_body_secret = !awaited_.empty() && awaited_.front().is_secret;
+      }
       const std::string_view before = rest;
       const bool had_header = side.parser->is_header_done();
       if (!side.parse(rest)) {
         // Inside a body, the name before a secret may have been consumed.
-        side.fallback = had_header ? make_binary_decoder() : make_text_decoder();
+        const bool may_show_secret =
+            had_header || (!is_request && std::ranges::any_of(awaited_, &Awaited::is_secret));
+        side.fallback = may_show_secret ? make_binary_decoder() : make_text_decoder();
         rest = before;
         break;
       }
       const bool is_done = side.parser->is_done();
       if (side.parser->is_header_done()) {
-        if (is_request && !had_header) methods_.push_back(side.parser->parts.method);
+        if (is_request) await_reply(side.parser->parts, had_header);
         messages.push_back(message_of(side, write.end() - (is_done ? rest.size() : 0)));
       }
       if (!is_done) {
@@ -212,10 +141,11 @@ class HttpDecoder final : public Decoder {
       side.fallback->decode({write.from, write.end() - rest.size(), rest}, messages);
   }
 
-  bool is_asked_for(std::string_view method) const {
-    return !methods_.empty() && methods_.front() == method;
+  void await_reply(const HttpParts& request, bool had_header) {
+    if (!had_header) awaited_.push_back({.is_head = request.method == "HEAD"});
+    // It is empty if the reply came before the end of the request.
+    if (!awaited_.empty()) awaited_.back().is_secret = request.has_secret_reply();
   }
-  static bool is_interim(int status) noexcept { return status / 100 == 1 && status != 101; }
 
   template <bool is_request>
   static Message message_of(const HttpSide<is_request>& side, std::uint64_t end) {
@@ -228,7 +158,7 @@ class HttpDecoder final : public Decoder {
             .known = side.known,
             .is_binary = parts.binary_bytes > 0,
             .subject = parts.subject,
-            .exchange = is_interim(parts.status) ? 0 : side.finished + 1,
+            .exchange = parts.is_interim() ? 0 : side.finished + 1,
             .needs_reply = is_request,
             .is_error = parts.status >= 400,
             .is_client_error = parts.status / 100 == 4 && parts.status != 408 &&
@@ -237,21 +167,22 @@ class HttpDecoder final : public Decoder {
 
   template <bool is_request>
   void finish(HttpSide<is_request>& side) {
-    const int status = side.parser->parts.status;
+    const HttpParts parts = std::move(side.parser->parts);
     side.parser.reset();
-    if (is_interim(status)) return;
+    if (parts.switches_to_http2()) {
+      requests_.fallback = replies_.fallback =
+          make_upgraded_http2_decoder(side.finished + 1, parts.is_body_secret);
+    }
+    if (parts.is_interim()) return;
     ++side.finished;
     if (is_request) return;
-    if (status == 101) {
-      requests_.fallback = make_text_decoder();
-      replies_.fallback = make_text_decoder();
-    }
-    if (!methods_.empty()) methods_.pop_front();
+    if (parts.status == 101) requests_.fallback = replies_.fallback = make_text_decoder();
+    if (!awaited_.empty()) awaited_.pop_front();
   }
 
   HttpSide<true> requests_;
   HttpSide<false> replies_;
-  std::deque<std::string> methods_;  // of the requests without a reply
+  std::deque<Awaited> awaited_;  // the requests without a reply
 };
 
 }  // namespace

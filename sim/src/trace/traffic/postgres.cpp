@@ -11,6 +11,7 @@
 
 #include "trace/traffic/decoder.hpp"
 #include "trace/traffic/secrets.hpp"
+#include "trace/traffic/sql.hpp"
 #include "trace/traffic/words.hpp"
 
 namespace piccolo::sim::traffic {
@@ -159,7 +160,12 @@ class PostgresDecoder final : public Decoder {
     std::uint64_t begin = write.end() - rest.size();
     const auto flush = [&](bool ends_exchange) {
       const std::uint64_t end = write.end() - rest.size();
-      if (end > begin) messages.push_back(finish(write.from, std::exchange(begin, end), end));
+      if (end > begin) {
+        Message& message =
+            messages.emplace_back(finish(write.from, std::exchange(begin, end), end));
+        message.is_complete =
+            write.from == Role::client || ends_exchange || message.is_error || !is_reply_due();
+      }
       if (ends_exchange) ++side.exchange;
     };
     while (!rest.empty() && !side.is_opaque) {
@@ -179,6 +185,14 @@ class PostgresDecoder final : public Decoder {
     std::uint64_t exchange = 1;
     bool is_opaque = false;  // encrypted, or not understood
   };
+
+  struct Statement {
+    std::string text;
+    std::uint64_t exchange = 0;   // the last one that used it
+    bool returns_secret = false;  // clients need not ask for its columns again
+  };
+
+  bool is_reply_due() const noexcept { return last_statement_ >= sides_[1].exchange; }
 
   Taken take_frame(Role from, std::string_view& rest) {
     if (from == Role::server && std::exchange(asks_encryption_, false) && rest.front() != 'E') {
@@ -238,6 +252,7 @@ class PostgresDecoder final : public Decoder {
   }
 
   void client_frame(char type, Fields fields) {
+    if (type == 'Q' || type == 'B') begin_statement(type);
     if (type == 'Q') return run(fields.string(), {});
     if (type == 'B') return bind(fields);
     if (type == 'd') return copy_data(fields);
@@ -246,10 +261,20 @@ class PostgresDecoder final : public Decoder {
     constexpr std::size_t statements_max = 10'000;
     if (statements_.size() >= statements_max) statements_.clear();
     const std::string name(fields.string());
-    const std::string& statement = statements_[name] = fields.string();
+    const std::string_view statement = fields.string();
+    statements_[name] = {std::string(statement), sides_[0].exchange};
     group_.add_content(statement);
-    group_.add("prepare " + on_one_line(masked_sql(statement)));
+    group_.add("prepare " + on_one_line(masked_sql(statement, SqlDialect::postgres)));
     group_.prepared = name;
+  }
+
+  void begin_statement(char type) {
+    if (!is_reply_due()) {
+      secrets_ = {};
+      returns_secret_ = false;
+    }
+    last_statement_ = sides_[0].exchange;
+    is_extended_ = type == 'B';
   }
 
   void bind(Fields fields) {
@@ -257,14 +282,21 @@ class PostgresDecoder final : public Decoder {
     const std::string name(fields.string());
     const auto found = statements_.find(name);
     const bool is_known = found != statements_.end();
-    const std::string statement = is_known ? found->second : "EXECUTE " + name;
-    const bool is_secret = !is_known || has_secret_name(statement);
+    const std::string statement = is_known ? found->second.text : "EXECUTE " + name;
+    bool is_secret = !is_known || has_secret_name(statement);
+    if (is_known) found->second.exchange = last_statement_;
+    returns_secret_ |= !is_known || found->second.returns_secret;
     fields.bytes(2 * fields.count());  // the formats
     std::string values;
     for (std::size_t index = 0, count = fields.count(); index < count && !fields.at_end();
          ++index) {
+      const auto value = fields.value();
       values += fmt::format("{}${} = {}", index == 0 ? " [" : ", ", index + 1,
-                            group_.value_text(fields.value(), is_secret));
+                            group_.value_text(value, is_secret));
+      if (value && is_secret_key(*value)) {
+        is_secret = true;
+        secrets_.hide_all();
+      }
     }
     if (group_.prepared == name)
       group_.message.text.resize(group_.last_part - std::min<std::size_t>(group_.last_part, 2));
@@ -272,21 +304,12 @@ class PostgresDecoder final : public Decoder {
   }
 
   void run(std::string_view statement, std::string_view values) {
-    const std::string line = on_one_line(masked_sql(statement));
-    Message& message = group_.message;
+    const std::string line = on_one_line(masked_sql(statement, SqlDialect::postgres));
     group_.add_content(statement);
     group_.add((line.empty() ? "(empty query)" : line) + std::string(values));
-    is_secret_ = has_secret_name(statement);
-    const std::string first = lower_case(line.substr(0, line.find_first_of(" ;")));
-    const std::string lower = lower_case(line);
-    if (first == "begin" || first == "start") transaction_ = ++transactions_;
-    message.needs_reply = true;
-    if (transaction_ != 0) message.transaction = transaction_;
-    const bool ends = first == "commit" || first == "end" || lower.ends_with("commit") ||
-                      lower.ends_with("commit;") ||
-                      (first == "rollback" && !lower.contains(" to "));
-    message.ends_transaction |= ends;
-    if (ends) transaction_ = 0;
+    secrets_.add(statement, SqlDialect::postgres);
+    group_.message.needs_reply = true;
+    transactions_.add(line, group_.message);
   }
 
   void server_frame(char type, Fields fields) {
@@ -305,25 +328,37 @@ class PostgresDecoder final : public Decoder {
           fmt::format("NOTIFY {}, {}", channel, group_.value_text(fields.string(), false)));
     }
     if (type == 'Z') secret_columns_.reset();
-    if (type == 'T') {
-      constexpr std::size_t bytes_after_name = 18;
-      secret_columns_.emplace();
-      for (std::size_t count = fields.count(); count > 0 && !fields.at_end(); --count) {
-        secret_columns_->push_back(is_secret_name(fields.string()));
-        fields.bytes(bytes_after_name);
-      }
-    }
+    if (type == 'T') describe(fields);
+    // The server ignores a Sync that precedes the data of a COPY.
+    if (type == 'G' && is_extended_) sides_[0].exchange = sides_[1].exchange;
     group_.add_name(frame_name(Role::server, type));
+  }
+
+  void describe(Fields fields) {
+    constexpr std::size_t bytes_after_name = 18;
+    std::vector<std::string> names;
+    for (std::size_t count = fields.count(); count > 0 && !fields.at_end(); --count) {
+      names.emplace_back(fields.string());
+      fields.bytes(bytes_after_name);
+    }
+    secret_columns_ = secrets_.of_columns(names);
+    if (std::ranges::none_of(names, is_secret_name)) return;
+    for (auto& [name, statement] : statements_)
+      statement.returns_secret |= statement.exchange >= sides_[1].exchange;
   }
 
   void row(Fields fields) {
     std::string values;
+    bool follows_key = false;
     for (std::size_t index = 0, count = fields.count(); index < count && !fields.at_end();
          ++index) {
       const bool is_described = secret_columns_ && index < secret_columns_->size();
+      const bool is_secret =
+          is_described ? (*secret_columns_)[index] : secrets_.any() || returns_secret_;
+      const auto value = fields.value();
       if (index > 0) values += ", ";
-      values +=
-          group_.value_text(fields.value(), is_described ? (*secret_columns_)[index] : is_secret_);
+      values += group_.value_text(value, is_secret || follows_key);
+      follows_key |= value && is_secret_key(*value);
     }
     group_.add("row (" + values + ")");
   }
@@ -336,14 +371,15 @@ class PostgresDecoder final : public Decoder {
     group_.add_content(text);
     group_.add_content(parts['D']);
     // Messages quote parts of the statement, and details have whole rows.
-    if (is_secret_ && text.contains('"')) text.replace(text.find('"'), std::string::npos, mask);
-    if (!is_secret_ && !parts['D'].empty()) text += fmt::format(" ({})", parts['D']);
+    if (secrets_.any() && text.contains('"')) text.replace(text.find('"'), std::string::npos, mask);
+    if (!secrets_.any() && !parts['D'].empty()) text += fmt::format(" ({})", parts['D']);
     group_.add(on_one_line(masked(text)));
     group_.message.is_error |= type == 'E';
+    group_.message.is_client_error |= type == 'E' && answers_statement(parts['C']);
   }
 
   void copy_data(Fields fields) {
-    group_.add("CopyData " + group_.value_text(fields.bytes(message_bytes_max), is_secret_));
+    group_.add("CopyData " + group_.value_text(fields.bytes(message_bytes_max), secrets_.any()));
   }
 
   std::array<Side, 2> sides_;
@@ -351,11 +387,14 @@ class PostgresDecoder final : public Decoder {
   FrameGroup group_;  // empty between writes
   bool has_started_ = false;
   bool asks_encryption_ = false;
-  bool is_secret_ = false;                           // the last statement has a secret name
+  std::uint64_t last_statement_ = 0;  // its exchange
+  bool is_extended_ = false;          // it came in a Bind
+  // Of the last statement, and of those that had no reply when it was sent.
+  SqlSecrets secrets_;
+  bool returns_secret_ = false;
   std::optional<std::vector<bool>> secret_columns_;  // if the rows of this exchange were described
-  std::map<std::string, std::string> statements_;    // by name
-  std::uint64_t transactions_ = 0;
-  std::uint64_t transaction_ = 0;
+  std::map<std::string, Statement> statements_;      // by name
+  SqlTransactions transactions_;
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <deque>
 #include <optional>
 #include <utility>
 
@@ -28,7 +29,9 @@ class RespValue {
  public:
   enum class Parsed : std::uint8_t { element, needs_more, invalid };
 
-  explicit RespValue(bool is_command) noexcept : is_command_(is_command) {}
+  // `is_secret_reply`: its request named a secret.
+  RespValue(bool is_command, bool is_secret_reply) noexcept
+      : is_command_(is_command), is_secret_reply_(is_secret_reply) {}
 
   // Removes one string, number or head of an aggregate from `rest`.
   Parsed parse(std::string_view& rest) {
@@ -66,6 +69,7 @@ class RespValue {
   bool is_complete() const noexcept { return is_complete_; }
   bool is_reply() const noexcept { return type_ != '>' && type_ != '|'; }
   const std::string& command() const noexcept { return command_; }  // in lower case
+  bool names_secret() const noexcept { return names_secret_; }
 
   Message message;
 
@@ -109,7 +113,11 @@ class RespValue {
     if (!message.content.empty()) message.content += ' ';
     message.content += bytes;
     message.is_error |= type == '-' || type == '!';
-    message.text += is_secret(bytes) ? std::string(mask) : scalar_text(type, bytes);
+    // Statuses, errors, counts and nil stay.
+    const bool is_data = std::string_view("$=(,").contains(type) ||
+                         (type == '+' && bytes != "OK" && bytes != "QUEUED");
+    const bool is_hidden = is_secret(bytes) || (is_secret_reply_ && is_data);
+    message.text += is_hidden ? std::string(mask) : scalar_text(type, bytes);
     if (!open_.empty()) ++open_.back().done;
     close_finished();
   }
@@ -140,14 +148,18 @@ class RespValue {
     const bool logs_in = command_ == "hello" || command_ == "migrate";
     if (logs_in && (word == "auth" || word == "auth2")) {
       hidden_ = 2;
-    } else if (word.find_first_of(" \n\"=") == std::string::npos && is_secret_name(word)) {
+    } else if (is_secret_key(word)) {
+      names_secret_ = true;
       // The command or its key: options can precede the value.
       hidden_ = std::max(hidden_, is_command_ && index <= 1 ? all : 1);
     }
+    names_secret_ |= index == 1 && command_.starts_with("eval") && has_secret_name(bytes);
     return is_hidden || (command_ == "acl" && word.find_first_of("><#!") == 0);
   }
 
   bool is_command_;
+  bool is_secret_reply_;
+  bool names_secret_ = false;
   bool is_complete_ = false;
   char type_ = 0;
   std::vector<Aggregate> open_;
@@ -169,7 +181,9 @@ class RespDecoder final : public Decoder {
       if (!side.value) {
         rest.remove_prefix(std::min(rest.find_first_not_of("\r\n"), rest.size()));
         if (rest.empty()) break;
-        side.value.emplace(write.from == Role::client).message.begin = write.end() - rest.size();
+        const bool is_command = write.from == Role::client;
+        side.value.emplace(is_command, !is_command && is_next_reply_secret());
+        side.value->message.begin = write.end() - rest.size();
       }
       const RespValue::Parsed parsed = side.value->parse(rest);
       if (parsed == RespValue::Parsed::needs_more) break;
@@ -177,6 +191,7 @@ class RespDecoder final : public Decoder {
         binary_->decode({write.from, write.end() - rest.size(), rest}, messages);
         side = {.is_lost = true};
         is_paired_ = false;
+        hides_unpaired_ |= std::ranges::count(std::exchange(awaited_, {}), true) > 0;
         return;
       }
       if (!side.value->is_complete()) continue;
@@ -194,10 +209,17 @@ class RespDecoder final : public Decoder {
     bool is_lost = false;  // where the next message begins is not known
   };
 
+  bool is_next_reply_secret() const {
+    return awaited_.empty() ? hides_unpaired_ : awaited_.front();
+  }
+
   Message finish(RespValue& value, Role from) {
     Message message = std::move(value.message);
     if (from == Role::server) {
-      if (is_paired_ && value.is_reply() && replies_ < requests_) message.exchange = ++replies_;
+      if (value.is_reply() && !awaited_.empty()) {
+        awaited_.pop_front();
+        message.exchange = requests_ - awaited_.size();
+      }
       return message;
     }
     const std::string& command = value.command();
@@ -210,7 +232,12 @@ class RespDecoder final : public Decoder {
     if (command == "multi") transaction_ = ++transactions_;
     message.transaction = transaction_;
     message.ends_transaction = command == "exec" || command == "discard";
+    // The reply to EXEC has those of all commands of its transaction.
+    const bool is_secret = value.names_secret() || is_transaction_secret_;
+    if (is_paired_) awaited_.push_back(is_secret);
+    hides_unpaired_ |= is_secret && !is_paired_;
     if (message.ends_transaction) transaction_ = 0;
+    is_transaction_secret_ = is_secret && transaction_ != 0;
     return message;
   }
 
@@ -218,7 +245,9 @@ class RespDecoder final : public Decoder {
   std::unique_ptr<Decoder> binary_ = make_binary_decoder();
   bool is_paired_ = true;  // each request gets one reply
   std::uint64_t requests_ = 0;
-  std::uint64_t replies_ = 0;
+  std::deque<bool> awaited_;     // for each request without a reply, whether that is secret
+  bool hides_unpaired_ = false;  // any other message of the server may be a secret reply
+  bool is_transaction_secret_ = false;
   std::uint64_t transactions_ = 0;
   std::uint64_t transaction_ = 0;
 };

@@ -141,6 +141,25 @@ std::size_t first_secret_name(std::string_view text) {
   return text.size();
 }
 
+std::size_t first_secret_name_of_sql(std::string_view statement, SqlDialect dialect) {
+  const std::size_t name = first_secret_name(statement);
+  if (dialect != SqlDialect::mysql) return name;
+  const std::string lower = lower_case(statement);
+  constexpr std::string_view keyword = "identified";
+  for (std::size_t at = lower.find(keyword); at < name; at = lower.find(keyword, at + 1)) {
+    if ((at == 0 || !is_in_name(lower[at - 1])) && name_end(lower, at) == at + keyword.size())
+      return at;
+  }
+  return name;
+}
+
+// The end of the comment that begins at `at`, or `at` if none does.
+std::size_t sql_comment_end(std::string_view statement, std::size_t at) noexcept {
+  const std::string_view rest = statement.substr(at);
+  if (rest.starts_with("/*")) return std::min(statement.find("*/", at), statement.size());
+  return rest.starts_with("-- ") || rest.starts_with('#') ? first_of(statement, "\n", at) : at;
+}
+
 }  // namespace
 
 bool is_secret_name(std::string_view name) {
@@ -161,18 +180,61 @@ bool is_secret_name(std::string_view name) {
 
 bool has_secret_name(std::string_view text) { return first_secret_name(text) < text.size(); }
 
+std::vector<std::string> secret_names_in(std::string_view text, std::size_t count_max) {
+  std::vector<std::string> names;
+  while (names.size() < count_max) {
+    text.remove_prefix(first_secret_name(text));
+    if (text.empty()) break;
+    text.remove_prefix(names.emplace_back(lower_case(text.substr(0, name_end(text, 0)))).size());
+  }
+  return names;
+}
+
+bool is_secret_key(std::string_view value) {
+  return is_secret_name(value) && value.find_first_of(" \n\"=") == std::string_view::npos;
+}
+
+bool asks_for_secret(std::string_view text) {
+  for (std::size_t at = 0; at < text.size();) {
+    at += first_secret_name(text.substr(at));
+    if (at == text.size()) break;
+    const std::size_t end = name_end(text, at);
+    const std::size_t next = skip(text, " ", end);
+    if (const auto value = value_after(text, at, end)) {
+      at = std::max(value->end, end);
+    } else if (next < text.size() && is_digit(text[next])) {  // "write token 5"
+      at = next;
+    } else {
+      return true;
+    }
+  }
+  return false;
+}
+
 std::string masked(std::string_view text) { return without(text, secrets_in(text, false), 0); }
 
-std::string masked_sql(std::string_view statement) {
-  const std::size_t name = first_secret_name(statement);
+std::string masked_sql(std::string_view statement, SqlDialect dialect) {
+  const std::size_t name = first_secret_name_of_sql(statement, dialect);
+  const std::string_view starts = dialect == SqlDialect::mysql ? "'\"0/-#" : "'$/-";
   std::vector<Secret> literals;
   for (std::size_t at = 0; name < statement.size() && at < statement.size();) {
-    at = first_of(statement, "'$", at);
-    const auto literal = quoted(statement, at);
-    if (literal && literal->begin > name) literals.push_back(*literal);
-    at = literal ? literal->end + (literal->begin - at) : at + 1;
+    at = first_of(statement, starts, at);
+    // An apostrophe in a comment begins no literal.
+    if (const std::size_t end = sql_comment_end(statement, at); end > at && end < name) {
+      at = end;
+    } else if (at > name && statement.substr(at).starts_with("0x")) {
+      at = literals.emplace_back(at, name_end(statement, at)).end;
+    } else {
+      const auto literal = quoted(statement, at);
+      if (literal && literal->begin > name) literals.push_back(*literal);
+      at = literal ? literal->end + (literal->begin - at) : at + 1;
+    }
   }
   return masked(without(statement, literals, 0));
+}
+
+bool is_secret_sql(std::string_view statement, SqlDialect dialect) {
+  return first_secret_name_of_sql(statement, dialect) < statement.size();
 }
 
 std::optional<std::string> MaskedPieces::add(std::string_view piece) {
@@ -197,6 +259,15 @@ std::optional<std::string> MaskedPieces::add(std::string_view piece) {
   context_.erase(0, character_start(context_, kept));
   is_binary_ = context_.size() > secret_max;
   return shown;
+}
+
+void RequestPieces::add(std::string_view piece) {
+  constexpr std::size_t unread_max = 4096;
+  constexpr std::size_t context_bytes = 256;
+  unread_ += piece;
+  if (unread_.size() <= unread_max) return;
+  has_asked_ = has_secret_reply();
+  unread_ = unread_.substr(unread_.size() - context_bytes);
 }
 
 }  // namespace piccolo::sim::traffic

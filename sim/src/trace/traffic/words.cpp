@@ -1,6 +1,9 @@
 #include "trace/traffic/words.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <bit>
 
 #include "piccolo/config/printable.hpp"
 
@@ -68,6 +71,12 @@ std::string shortened(std::string_view text, std::size_t bytes_max) {
   const std::size_t tail = bytes_max / 6;
   return one_line(text.substr(0, character_start(text, bytes_max - tail))) + "..." +
          one_line(text.substr(character_start(text, text.size() - tail)));
+}
+
+std::string real_number_text(std::string_view bytes) {
+  const std::uint64_t bits = little_endian_number(bytes);
+  if (bytes.size() == 8) return fmt::format("{}", std::bit_cast<double>(bits));
+  return fmt::format("{}", std::bit_cast<float>(static_cast<std::uint32_t>(bits)));
 }
 
 std::string size_text(std::size_t bytes) { return "<" + std::to_string(bytes) + " bytes>"; }
