@@ -40,5 +40,5 @@ runs:
       uses: actions/upload-artifact@v4
       with:
         name: ${{ inputs.artifact }}
-        path: ${{ runner.temp }}/${{ inputs.artifact }}
+        path: ${{ runner.temp }}/piccolo-artifacts/${{ inputs.artifact }}
         if-no-files-found: ignore

@@ -6,6 +6,7 @@
 #   /shared/piccolo/bin/piccolo-run replay /shared/night/failures/seed-*/bundle.tar.zst
 #
 # JOB is the number that sbatch prints. It keeps a log of an earlier campaign from replacing a shard that never started.
+# If piccolo.toml names images, first run `piccolo-run pull`, with a PICCOLO_IMAGE_CACHE that all nodes see.
 # PICCOLO can be any program with the command `sim`, which gets the further arguments. A task whose shard has a failing seed is
 # marked FAILED.
 #SBATCH --job-name=piccolo

@@ -91,12 +91,21 @@ class Recipes(Case):
         tarball = self.tarball()
         artifact = self.run_action(1, step["with"] | {"options": '--max-failures 2 --bundle-exclude "no such *"'},
                                    "`no such *` matches no")
+        self.assertEqual({each for each in os.listdir(artifact) if not each.startswith("seed-")}, {"campaign.txt", "junit.xml"})
         self.write("services/gh", f'#!/bin/sh\n[ "$*" = "run download 7 --name piccolo" ] && cp -r "{artifact}"/* .\n')
         self.check_replay("\n".join(re.findall(r"(?m)^    ((?:gh|piccolo) .*)", (self.root / "summary").read_text())))
         self.fix()
         self.run_action(0, {"tarball": tarball, "sha256": hashlib.sha256(tarball.read_bytes()).hexdigest(), "seeds": "1..2"},
                         "passed")
         self.run_action(2, {"tarball": tarball, "sha256": "00"}, "does not have the checksum")
+
+    def test_github_pulls_before_the_campaign(self):
+        given = {"tarball": self.tarball(), "seeds": "1..1"}
+        self.fix()
+        self.run_action(0, given, "piccolo.toml names no images", "passed")
+        self.write("project/piccolo.toml", '[node.db]\nimage = "./absent.tar"\n')
+        self.run_action(2, given, "pull: piccolo.toml:2:9: the image `./absent.tar`")
+        self.assertIn("the image `./absent.tar`", (self.root / "summary").read_text())
 
     def test_gitlab(self):
         (job,) = yaml.safe_load(GITLAB).values()
@@ -109,7 +118,7 @@ class Recipes(Case):
             shutil.move(self.root / "project" / path, self.root)
         self.check_replay(re.search(r"(?m)^piccolo run replay piccolo-out/.*", PAGE)[0].replace("seed-4-writes", "seed-*"))
         self.fix()
-        self.expect(0, script, "passed", PATH=self.path, CI_COMMIT_SHA="1a" * 20)
+        self.expect(0, script, "names no images", "passed", PATH=self.path, CI_COMMIT_SHA="1a" * 20)
 
     def test_kubernetes(self):
         self.write("services/kubectl",
