@@ -19,6 +19,13 @@ bool is_interpreter(std::string_view path) {
   return std::ranges::find(interpreters, without_version) != interpreters.end();
 }
 
+// Messages have several lines, and no name may add one.
+std::string with_escaped_breaks(std::string_view name) {
+  std::string text;
+  for (const char each : name) text += each == '\n' ? "\\n" : std::string(1, each);
+  return text;
+}
+
 }  // namespace
 
 std::string_view script_of(const StartInfo& program) {
@@ -31,7 +38,7 @@ std::string_view script_of(const StartInfo& program) {
 
 std::string program_name(const StartInfo& program) {
   constexpr std::size_t code_max = 60;
-  std::string name(without_directory(program.path));
+  std::string name = with_escaped_breaks(without_directory(program.path));
   const std::string_view script = script_of(program);
   if (script.empty()) return name;
   const bool is_code = script.find_first_of(" \n;(") != std::string_view::npos;  // as after `-c`

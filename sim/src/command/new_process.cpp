@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <sstream>
 #include <system_error>
 
@@ -14,6 +15,30 @@
 namespace piccolo::sim {
 namespace {
 
+// Printed commands have `$'\012'` for a line break (shell_word.cpp), but sh does not know that
+// form.
+std::string without_dollar_quotes(std::string_view command) {
+  constexpr std::size_t escape_size = 4;
+  std::string plain;
+  while (!command.empty()) {
+    const bool has_escapes = command.starts_with("$'");
+    if (has_escapes) command.remove_prefix(1);
+    std::size_t length = command.starts_with('\\') ? 2 : 1;
+    if (command.starts_with('\'')) length = std::min(command.find('\'', 1), command.size() - 1) + 1;
+    std::string_view part = command.substr(0, length);
+    command.remove_prefix(part.size());
+    for (auto at = part.find('\\'); has_escapes && at != std::string_view::npos;
+         at = part.find('\\')) {
+      const auto byte =
+          static_cast<char>(number_in(part.substr(at + 1, escape_size - 1), 8).value_or('?'));
+      plain.append(part.substr(0, at)).append(byte == '\'' ? R"('\'')" : std::string(1, byte));
+      part.remove_prefix(std::min(at + escape_size, part.size()));
+    }
+    plain += part;
+  }
+  return plain;
+}
+
 // The standard output of `replay` with these options; empty if it cannot be started.
 std::string replay_output(const CampaignHead& head, std::uint64_t seed, Duration patience,
                           std::string_view options) {
@@ -23,9 +48,10 @@ std::string replay_output(const CampaignHead& head, std::uint64_t seed, Duration
   const std::string limit =
       seconds == 0 ? "" : fmt::format("ulimit -t {}; timeout {} ", seconds, seconds * slowdown_max);
   const os::FrozenTree* const tree = os::current_frozen_tree();
-  const std::string command = fmt::format("export {}={}; {}{} --no-fork {}", frozen_tree_variable,
-                                          tree != nullptr ? tree->address() : "", limit,
-                                          replay_command(head, seed), options);
+  const std::string command =
+      fmt::format("export {}={}; {}{} --no-fork {}", frozen_tree_variable,
+                  tree != nullptr ? tree->address() : "", limit,
+                  without_dollar_quotes(replay_command(head, seed)), options);
   // The exit code only says whether the run passed.
   try {
     return os::run({.arguments = {"/bin/sh", "-c", command}, .errors = os::Command::discard})

@@ -21,11 +21,11 @@ std::string step_text(const PathStep& step) {
 
 std::string section_text(const Failure::Section& section) {
   const bool has_heading = !section.heading.empty() && !section.lines.empty();
-  std::string text = has_heading ? fmt::format("\n{}:", section.heading) : "";
+  std::string text = has_heading ? fmt::format("\n{}:", one_line(section.heading)) : "";
   for (const Failure::Line& line : section.lines) {
     text += '\n';
     if (line.at) text += fmt::format("{:>12}", format_seconds(line.at->time_since_epoch()));
-    text.append(has_heading ? "  " : "").append(line.text);
+    text.append(has_heading ? "  " : "").append(one_line(line.text));
   }
   return text;
 }
@@ -39,7 +39,7 @@ std::string strict_posix_text(const std::vector<std::string>& losses, bool has_m
       "\nthis failure needs a state that only strict POSIX allows; ext4 and XFS "
       "(`--file-system ext4-xfs`) do not lose this:";
   for (std::size_t at = 0; at < std::min(losses.size(), losses_shown); ++at)
-    text += "\n  " + losses[at];
+    text += "\n  " + one_line(losses[at]);
   return text;
 }
 

@@ -159,10 +159,18 @@ bool LogPrinter::selects(const LogLine& line) const {
 
 void LogPrinter::line(LogLine line) {
   if (!selects(line)) return;
-  std::string text = printed_text(line);
-  if (!line.process) return print(line.at, no_host, "*", std::move(text));
-  print(line.at, world().process_host(*line.process), world().process_name(*line.process),
-        std::move(text));
+  const HostId host = line.process ? world().process_host(*line.process) : no_host;
+  const std::string who = line.process ? one_line(world().process_name(*line.process)) : "*";
+  const std::string text = printed_text(line);
+  // Only these can have several lines, each of which gets the time. In others, a line break is part
+  // of a name.
+  const bool has_lines = line.kind == LineKind::note || line.kind == LineKind::log;
+  std::string_view rest = text;
+  do {
+    const std::string_view first = rest.substr(0, has_lines ? rest.find('\n') : rest.size());
+    print(line.at, host, who, std::string(first));
+    rest.remove_prefix(std::min(first.size() + 1, rest.size()));
+  } while (!rest.empty());
 }
 
 void LogPrinter::program_called(ProcessId process, std::string_view text) {
@@ -202,7 +210,7 @@ void LogPrinter::packet(const PacketView& packet) noexcept {
 }
 
 void LogPrinter::print(TimePoint at, HostId host, std::string_view who, std::string text) const {
-  text = printable_lines(text);
+  text = one_line(text);
   if (options_.width >= width_min) text = wrapped(text, options_.width - indent);
   if (!options_.colors) return sink_(format_log_line(at, who, text));
   const std::string time = format_seconds(at.time_since_epoch());
