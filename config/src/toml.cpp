@@ -4,6 +4,7 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/text_input.hpp"
@@ -42,6 +43,21 @@ TomlValue::Type type_of(const toml::node& node) {
   return TomlValue::Type::section;
 }
 
+std::string text_of_date(const toml::date& date) {
+  return fmt::format("{:04}-{:02}-{:02}", date.year, date.month, date.day);
+}
+
+std::string text_of_date(const toml::date_time& moment) {
+  const toml::time& time = moment.time;
+  std::string text = fmt::format("{}T{:02}:{:02}:{:02}", text_of_date(moment.date), time.hour,
+                                 time.minute, time.second);
+  if (time.nanosecond != 0) text += fmt::format(".{:09}", time.nanosecond);
+  if (!moment.offset) return text;
+  const int minutes = std::abs(moment.offset->minutes);
+  return fmt::format("{}{}{:02}:{:02}", text, moment.offset->minutes < 0 ? '-' : '+', minutes / 60,
+                     minutes % 60);
+}
+
 // Recursive. toml++ allows at most 256 levels of nested values, and `toml_key_parts_max` limits
 // nested keys.
 TomlValue converted(const toml::node& node) {
@@ -49,6 +65,8 @@ TomlValue converted(const toml::node& node) {
   value.type = type_of(node);
   value.at = position(node.source());
   if (const auto* const text = node.as_string()) value.text = text->get();
+  if (const auto* const date = node.as_date()) value.text = text_of_date(date->get());
+  if (const auto* const moment = node.as_date_time()) value.text = text_of_date(moment->get());
   if (const auto* const integer = node.as_integer()) value.integer = integer->get();
   if (const auto* const boolean = node.as_boolean()) value.boolean = boolean->get();
   if (const auto* const list = node.as_array()) {

@@ -15,6 +15,7 @@
 #include "checks/checks.hpp"
 #include "command/world_flags.hpp"
 #include "health/client_errors.hpp"
+#include "health/certificate_dates.hpp"
 #include "health/program_errors.hpp"
 #include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
@@ -65,6 +66,7 @@ class Builder {
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
   void build(bool is_control) {
+    sim_.keep<CertificateDates>(sim_);
     const std::vector<Instance> all = node_instances(programs_);
     if (is_stress_test(sim_.scenario())) {
       add_stress_test(sim_, commands_.tool(all.front(), all.front().section->run, nullptr),

@@ -163,6 +163,8 @@ Scenario any_scenario(const WorldDescription& world) {
   if (*rc::gen::arbitrary<bool>()) {
     scenario.recovery_timeout = any_time(1ns, 24h);
     scenario.stop_timeout = any_time(1ns, 24h);
+    scenario.date =
+        WallTime(std::chrono::days(*rc::gen::inRange(365, 80'000)) + any_time(1ns, 24h));
     scenario.file_system = *rc::gen::element(FileSystem::ext4_xfs, FileSystem::posix);
   }
   if (scenario.repro) {

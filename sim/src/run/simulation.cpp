@@ -313,6 +313,8 @@ void Simulation::warn_with_seed(std::string text) {
   impl_.evidence.warn({.text = std::move(text), .seed = impl_.seed});
 }
 
+void Simulation::hint(State line) { impl_.hints.push_back(std::move(line)); }
+
 bool Simulation::is_logging() const noexcept { return impl_.is_logging(); }
 
 void Simulation::note(std::string_view text) const { impl_.note(text); }

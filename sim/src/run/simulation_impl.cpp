@@ -210,6 +210,7 @@ World& Simulation::Impl::world() {
   if (scenario.disk) options.disk = *scenario.disk;
   if (scenario.order) options.ready_order = *scenario.order;
   if (scenario.file_system) options.file_system = scenario.file_system;
+  if (scenario.date) options.wall_start = *scenario.date;
   options.events_max = scenario.events_max;
   options.buggify_ppm = scenario.buggify ? site_on_ppm : 0;
   if (is_logging()) options.log_level = watcher->level();

@@ -232,6 +232,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::set<std::string, std::less<>> names;
   std::set<std::string, std::less<>> uncounted;  // see `Simulation::counts_itself`
   std::vector<std::function<void()>> heal_actions;
+  std::vector<State> hints;
   std::vector<piccolo::detail::MessageDescriber> describers;
   const std::vector<ClientOperation>* operations = nullptr;
   std::optional<std::size_t> core_min;

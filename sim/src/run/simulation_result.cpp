@@ -71,6 +71,10 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   explain(*result.violation);
   if (result.violation->liveness && facts.explain_timeout)
     explain_timeout(result.violation->failure);
+  for (const State& hint : hints) {
+    if (std::string line = hint(); !line.empty())
+      result.violation->failure.sections.push_back({{}, {{{}, std::move(line)}}});
+  }
   result.theme = theme_name(scenario, seed);
   if (schedule) {
     result.fault_probes.assign(schedule->rare_probes().begin(), schedule->rare_probes().end());

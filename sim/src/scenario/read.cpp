@@ -9,6 +9,7 @@
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
+#include "scenario/date_text.hpp"
 #include "scenario/disk_keys.hpp"
 #include "scenario/fault_keys.hpp"
 #include "scenario/file_format.hpp"
@@ -49,6 +50,19 @@ template <std::optional<Duration> Scenario::* time>
 void read_time(const ConfigValue& value, Scenario& scenario) {
   value.duration((scenario.*time).emplace(0), Duration(1), std::chrono::hours(24),
                  "more than 0s, up to 24h");
+}
+
+void read_date(const ConfigValue& value, Scenario& scenario) {
+  using enum TomlValue::Type;
+  const TomlValue& given = value.value();
+  if (given.type != date && given.type != date_time && given.type != string)
+    return value.wrong_type("a date");
+  const auto parsed = parse_date(given.text);
+  if (!parsed) {
+    return value.report(fmt::format("`date` cannot be `{}`; {}, {}", printable(given.text),
+                                    parsed.error(), value.for_example()));
+  }
+  scenario.date = *parsed;
 }
 
 void read_iterations_max(const ConfigValue& value, Scenario& scenario) {
@@ -120,6 +134,8 @@ constexpr std::array of_top{
     TopKey{"", "duration", R"("30s")", read_time<&Scenario::duration>, "a time up to 24h",
            "random, up to the world's",
            "virtual time during which faults occur, followed by a recovery phase"},
+    TopKey{"", "date", "2027-03-01", read_date, "a date, with or without a time", "2026-01-01",
+           "what the clocks of the hosts show at the start, in UTC"},
     TopKey{"", "recovery_timeout", R"("2m")", read_time<&Scenario::recovery_timeout>,
            "a time up to 24h", "the world's; 60s for `piccolo-run`",
            "virtual time allowed for recovery"},

@@ -8,6 +8,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "scenario/aim_keys.hpp"
+#include "scenario/date_text.hpp"
 #include "scenario/fault_keys.hpp"
 #include "scenario/file_format.hpp"
 #include "scenario/link_keys.hpp"
@@ -33,6 +34,7 @@ void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world
   if (!scenario.about.empty()) out.line("about", toml_string(scenario.about));
   out.line("world", toml_string(world));
   if (scenario.hosts > 0) out.line("hosts", std::to_string(scenario.hosts));
+  if (scenario.date) out.line("date", format_date(*scenario.date));
   if (scenario.duration) out.line("duration", toml_string(*scenario.duration));
   if (scenario.recovery_timeout)
     out.line("recovery_timeout", toml_string(*scenario.recovery_timeout));

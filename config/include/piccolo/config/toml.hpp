@@ -38,8 +38,8 @@ struct TomlValue {
   // Only for the entries of a section:
   std::string key;
   TextPosition key_at;
-  // The value, as selected by `type`. There is none for decimals and times, because nothing uses
-  // them.
+  // The value, as selected by `type`. A date is in `text`, as in RFC 3339. There is none for
+  // decimals and times of day, because nothing uses them.
   std::string text;
   std::int64_t integer = 0;
   bool boolean = false;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "calls/io/buffers.hpp"
+#include "calls/io/certificates.hpp"
 #include "calls/io/io.hpp"
 #include "calls/io/open_files.hpp"
 #include "calls/io/stored.hpp"
@@ -86,6 +87,7 @@ SysResult read_unstored(const Call& call, File& file, const GuestBuffers& into,
     if (got <= 0) return done_or(got);
     const auto data = buffer.first(static_cast<std::size_t>(got));
     if (call.process.tree.settings.line_buffered) note_read_lines(call.process, file, data);
+    note_read_certificates(call.process.env, file, data);
     const std::size_t copied = into.scatter(call.process, done, data);
     done += copied;
     if (copied < transfer_step || done == into.size() || file.can_poll()) return done_or(-EFAULT);

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <memory>
 
+#include "calls/io/certificates.hpp"
 #include "calls/io/open_files.hpp"
 
 namespace piccolo::posix {
@@ -35,8 +36,9 @@ Task<SysResult> read_stored(Call call, File* file, GuestBuffers into,
   const std::span<std::byte> space(buffer.get(), size);
   const SysResult got = co_await file->load(call.process.env, space, offset);
   if (got <= 0) co_return got;
-  const std::size_t copied =
-      into.scatter(call.process, 0, space.first(static_cast<std::size_t>(got)));
+  const std::span<std::byte> data = space.first(static_cast<std::size_t>(got));
+  note_read_certificates(call.process.env, *file, data);
+  const std::size_t copied = into.scatter(call.process, 0, data);
   co_return copied == 0 ? -EFAULT : static_cast<SysResult>(copied);
 }
 

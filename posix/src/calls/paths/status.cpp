@@ -5,6 +5,7 @@
 #include <sys/sysmacros.h>
 
 #include <algorithm>
+#include <chrono>
 #include <climits>
 #include <span>
 #include <string>
@@ -13,9 +14,27 @@
 #include "calls/paths/lookup.hpp"
 #include "calls/paths/path_calls.hpp"
 #include "fs/stored_inode.hpp"
+#include "piccolo/net_sim/detail/dates.hpp"
 
 namespace piccolo::posix {
 namespace {
+
+// If the run begins before `time_of_old_files`, they get the last midnight before its start, so
+// that none is from the future.
+timespec shown_file_time(const Call& call, const timespec& time) noexcept {
+  using namespace std::chrono;
+  if (time.tv_sec != time_of_old_files.tv_sec || time.tv_nsec != 0) return time;
+  const Duration start = piccolo::detail::wall_start_of(call.process.env).time_since_epoch();
+  if (start >= seconds(time.tv_sec)) return time;
+  return {seconds(ceil<days>(start) - days(1)).count(), 0};
+}
+
+// Turns what is stored into what the process sees.
+void show_to_process(const Call& call, struct stat& file) noexcept {
+  call.process.credentials().show_owner(file);
+  for (timespec* const each : {&file.st_atim, &file.st_mtim, &file.st_ctim})
+    *each = shown_file_time(call, *each);
+}
 
 statx_timestamp to_statx_time(const timespec& time) noexcept {
   statx_timestamp made{};
@@ -24,9 +43,9 @@ statx_timestamp to_statx_time(const timespec& time) noexcept {
   return made;
 }
 
-struct statx extended_status(const Credentials& user, const Dentry& file) {
+struct statx extended_status(const Call& call, const Dentry& file) {
   struct stat from = stored_status(file.inode());
-  user.show_owner(from);
+  show_to_process(call, from);
   struct statx to{};
   to.stx_mask = STATX_BASIC_STATS;
   to.stx_blksize = static_cast<std::uint32_t>(from.st_blksize);
@@ -50,7 +69,7 @@ struct statx extended_status(const Credentials& user, const Dentry& file) {
     to.stx_attributes = STATX_ATTR_MOUNT_ROOT;
   if (const StoredInode* const stored = file.inode().stored()) {
     to.stx_mask |= STATX_BTIME;
-    to.stx_btime = to_statx_time(stored->metadata.born);
+    to.stx_btime = to_statx_time(shown_file_time(call, stored->metadata.born));
   }
   return to;
 }
@@ -113,7 +132,7 @@ SysResult sys_fstat(const Call& call, Fd fd, GuestPtr<struct stat> status) {
   if (file == nullptr) return -EBADF;
   struct stat found{};
   const SysResult result = status_of(*file, found);
-  call.process.credentials().show_owner(found);
+  show_to_process(call, found);
   return result < 0 ? result : call.write(status, found);
 }
 
@@ -129,7 +148,7 @@ SysResult sys_newfstatat(const Call& call, DirFd directory, GuestString path,
   if (!file) return file.error();
   struct stat found{};
   (*file)->inode().status(found);
-  call.process.credentials().show_owner(found);
+  show_to_process(call, found);
   return call.write(status, found);
 }
 
@@ -138,8 +157,7 @@ SysResult sys_statx(const Call& call, DirFd directory, GuestString path,
   if ((mask & STATX__RESERVED) != 0 || flags.unknown() != 0) return -EINVAL;
   if (flags.has(AT_STATX_FORCE_SYNC) && flags.has(AT_STATX_DONT_SYNC)) return -EINVAL;
   const OrErrno<DentryPtr> file = find_path(call, directory, path, flags.value);
-  return file ? call.write(status, extended_status(call.process.credentials(), **file))
-              : file.error();
+  return file ? call.write(status, extended_status(call, **file)) : file.error();
 }
 
 SysResult sys_statfs(const Call& call, GuestString path, GuestPtr<struct statfs> status) {

@@ -113,6 +113,7 @@ struct Scenario {
   // replaces `parameters`: the run has none.
   std::string config;
   std::vector<Branch> branches;  // sorted by time
+  std::optional<WallTime> date;  // of the hosts' clocks at the start; if not set, the world's
 
   bool operator==(const Scenario&) const = default;
 };

@@ -233,6 +233,9 @@ class Simulation {
   void warn(std::string text);
   // The same for something that the user will want to replay: reports name its lowest seed.
   void warn_with_seed(std::string text);
+  // If the run fails, the failure's text ends with the line that `line` returns, unless it is
+  // empty.
+  void hint(State line);
   // Recordings get these operations after the run, for `--knossos` and `--elle`. The vector must
   // live as long as the objects of `keep`.
   void export_operations(const std::vector<ClientOperation>& operations) noexcept;
