@@ -26,34 +26,6 @@ namespace {
 constexpr std::size_t files_max = 1000;
 constexpr std::size_t services_max = 256;
 
-std::string directory_of(const std::string& path) { return path_from(path, ".."); }
-
-bool is_file(const std::string& path) {
-  return S_ISREG(os::current_tree()->status(path).value_or(os::TreeEntry()).mode);
-}
-
-bool has_standard_name(const std::string& path) {
-  return std::ranges::count(programs::standard_compose_files,
-                            std::filesystem::path(path).filename().native()) > 0;
-}
-
-std::optional<std::string> override_file_in(const std::string& directory) {
-  for (const char* const name : {"compose.override.yml", "compose.override.yaml",
-                                 "docker-compose.override.yml", "docker-compose.override.yaml"}) {
-    if (std::string path = os::path_in(directory, name); is_file(path)) return path;
-  }
-  return std::nullopt;
-}
-
-Variables variables_in(const std::vector<std::string>& environment) {
-  Variables variables;
-  for (const std::string& each : environment) {
-    const std::size_t equals = each.find('=');
-    if (equals != std::string::npos) variables[each.substr(0, equals)] = {each.substr(equals + 1)};
-  }
-  return variables;
-}
-
 void check_top_level(const Value& document) {
   constexpr std::array<std::string_view, 9> known{"services", "volumes", "networks",
                                                   "secrets",  "configs", "include",
@@ -70,29 +42,16 @@ void check_top_level(const Value& document) {
 
 }  // namespace
 
-Project::Project(const programs::ComposeRequest& request) {
-  const std::string here = std::filesystem::current_path();
-  const auto absolute = [&here](const std::vector<sim::ShellCommand>& paths) {
-    std::vector<File> files;
-    files.reserve(paths.size());
-    for (const sim::ShellCommand& each : paths)
-      files.push_back({path_from(here, each.text), each.place});
-    return files;
-  };
-  std::vector<File> files = absolute(request.files);
-  const std::vector<File> env_files = absolute(request.env_files);
-  directory_ = directory_of(files.front().path);
-  const bool is_standard = request.finds_override && has_standard_name(files.front().path);
-  if (const auto path = is_standard ? override_file_in(directory_) : std::nullopt)
-    files.push_back({*path, files.front().named_at});
-  for (const File& each : files) {
-    if (is_standard && directory_ == here) break;
-    docker_command_.insert(docker_command_.end(), {"-f", shown_path(each.path)});
-  }
-  for (const File& each : env_files)
-    docker_command_.insert(docker_command_.end(), {"--env-file", shown_path(each.path)});
+std::string directory_of(const std::string& path) { return path_from(path, ".."); }
 
-  Variables& variables = add_variables(variables_in(request.environment), env_files, directory_);
+bool is_file(const std::string& path) {
+  return S_ISREG(os::current_tree()->status(path).value_or(os::TreeEntry()).mode);
+}
+
+Project::Project(const programs::ComposeRequest& request)
+    : is_outline_(request.is_outline), origin_(request.files.front().place) {
+  const std::vector<File> files = choose_files(request);
+  Variables& variables = variables_.front();
   std::vector<Value> documents;
   for (const File& each : files) {
     including_.push_back(each.path);
@@ -186,24 +145,21 @@ std::string Project::read(const File& file) {
 std::vector<Value> Project::parse(const File& file, const std::string& directory,
                                   const Variables& variables) {
   const std::string text = read(file);
-  sources_.push_back({shown_path(file.path), directory, &variables});
+  sources_.push_back({shown_path(file.path), directory, &variables, is_outline_});
   std::vector<Value> documents = parse_yaml(text, sources_.back(), budget_);
   std::erase_if(documents, [](const Value& each) { return each.kind == Value::Kind::null; });
   return documents;
 }
 
-// `outer` wins over the files, of which `.env` is the default.
-Variables& Project::add_variables(Variables outer, std::vector<File> env_files,
-                                  const std::string& directory) {
-  const std::string standard = os::path_in(directory, ".env");
-  if (env_files.empty() && is_file(standard)) env_files.push_back({standard, shown_path(standard)});
+// `outer` wins over the files.
+Variables Project::with_env_files(Variables outer, const std::vector<File>& files) {
   const Lookup lookup = [&outer](std::string_view name) { return find_variable(outer, name); };
   Variables of_files;
-  for (const File& each : env_files)
+  for (const File& each : files)
     read_env_file(read(each), {shown_path(each.path)}, EnvFormat::dotenv, lookup, of_files,
                   budget_);
   outer.merge(of_files);
-  return variables_.emplace_back(std::move(outer));
+  return outer;
 }
 
 void Project::choose_name(const std::vector<Value>& documents, Variables& variables) {
@@ -263,8 +219,9 @@ Value Project::included(const Value& entry) {
   const std::string directory = given != nullptr ? given->path() : directory_of(files.front().path);
   const Variables& outer = *entry.place.source->variables;
   for (const auto& [name, value] : outer) budget_.charge(entry.place, 0, 128 + value.text.size());
-  const Variables& variables =
-      add_variables(outer, files_in(is_long ? entry.find("env_file") : nullptr), directory);
+  const std::vector<File> env_files = files_in(is_long ? entry.find("env_file") : nullptr);
+  const Variables& variables = variables_.emplace_back(
+      with_env_files(outer, env_files.empty() ? default_env_file(directory) : env_files));
   const std::size_t depth = including_.size();
   check_depth(entry.place, depth);
   std::vector<Value> documents;

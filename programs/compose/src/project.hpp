@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,16 @@ class Project {
   // "docker compose", and the options with which it finds this project.
   const std::vector<std::string>& docker_command() const { return docker_command_; }
 
+  // The absolute paths of the files that `COMPOSE_FILE` has chosen; empty if it has not.
+  const std::vector<std::string>& chosen_files() const { return chosen_files_; }
+  const std::vector<std::string>& variable_files() const { return variable_files_; }
+  // What a variable such as `COMPOSE_FILE` is set to; empty if it is not.
+  std::string setting(std::string_view name) const;
+  // Between the names of the project and of a service, in the name of a built image.
+  char image_separator() const { return is_on("COMPOSE_COMPATIBILITY") ? '_' : '-'; }
+  // Whole lines about the files that `COMPOSE_FILE` has chosen, and the settings without effect.
+  std::string note_on_settings() const;
+
   // From `env_file` and `environment`.
   Variables environment_of(const Value& service);
   Budget& budget() { return budget_; }
@@ -37,12 +48,21 @@ class Project {
     std::string named_at;  // a place
   };
 
+  // In project_files.cpp:
+  std::vector<File> choose_files(const programs::ComposeRequest& request);
+  bool read_settings(const programs::ComposeRequest& request);
+  void read_env_files(const std::vector<File>& files);
+  std::vector<File> default_env_file(const std::string& directory) const;
+  std::vector<File> files_of_setting(std::string_view name, std::string_view separator,
+                                     const std::string& directory) const;
+  bool names_files(const std::vector<File>& files, std::string_view separator) const;
+  bool is_on(std::string_view setting_name) const;
+
   static std::vector<File> files_in(const Value* paths);
   std::string read(const File& file);
   std::vector<Value> parse(const File& file, const std::string& directory,
                            const Variables& variables);
-  Variables& add_variables(Variables outer, std::vector<File> env_files,
-                           const std::string& directory);
+  Variables with_env_files(Variables outer, const std::vector<File>& files);
   void choose_name(const std::vector<Value>& documents, Variables& variables);
   void prepare(Value& document);
   Value combine(std::vector<Value> documents);
@@ -50,6 +70,12 @@ class Project {
   void extend(Value& service, Value& services);
   Value base_of(const Value& extends, Value& services);
 
+  bool is_outline_;
+  std::string origin_;  // the place of `compose`, for errors in the settings
+  std::set<std::string, std::less<>> honoured_{"COMPOSE_COMPATIBILITY", "COMPOSE_PATH_SEPARATOR",
+                                               "COMPOSE_PROJECT_NAME"};
+  std::vector<std::string> chosen_files_;
+  std::vector<std::string> variable_files_;
   Budget budget_;
   std::size_t files_read_ = 0;
   // Values point into these two.
@@ -63,5 +89,8 @@ class Project {
   std::vector<std::string> docker_command_{"docker", "compose"};
   Value root_;
 };
+
+std::string directory_of(const std::string& path);
+bool is_file(const std::string& path);
 
 }  // namespace piccolo::compose

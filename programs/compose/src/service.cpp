@@ -53,7 +53,8 @@ void read_image(const Value& service, const Project& project, ProgramSection::Co
   } else if (build != nullptr) {
     if (project.name().empty())
       build->key_place.fail("the image has the project's name, which is empty; add `name: app`");
-    into.image = {project.name() + "-" + service.key, build->key_place.text()};
+    into.image = {project.name() + project.image_separator() + service.key,
+                  build->key_place.text()};
   } else {
     service.key_place.fail(
         fmt::format("`{}` has neither `image` nor `build`; add one", service.key));
@@ -208,6 +209,14 @@ ProgramSection section_of(const Value& service, Use use, Project& project, Findi
   if (use.is_client) return section;
   section.job = use.is_job;
   section.restart = restart_of(service, use.is_job, findings);
+  return section;
+}
+
+ProgramSection outline_of(const Value& service, bool is_job) {
+  ProgramSection section{.name = service.key, .job = is_job};
+  if (const Value* const image = service.find("image"))
+    section.container.image = {image->scalar.text};
+  if (service.find("build") != nullptr) section.container.build_command = "docker compose build";
   return section;
 }
 

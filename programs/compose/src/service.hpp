@@ -14,6 +14,9 @@ namespace piccolo::compose {
 sim::ProgramSection section_of(const Value& service, programs::ComposeRequest::Section use,
                                Project& project, Findings& findings);
 
+// See `ComposeRequest::is_outline`.
+sim::ProgramSection outline_of(const Value& service, bool is_job);
+
 std::uint32_t replicas_of(const Value& service);
 // After this time, Docker would call it unhealthy. 0 without a `healthcheck`.
 Duration time_until_healthy(const Value& service);

@@ -57,29 +57,49 @@ class ServiceReader {
   programs::ComposeServices read() {
     choose();
     programs::ComposeServices result;
+    result.chosen_files = project_.chosen_files();
+    result.env_files = project_.variable_files();
     for (const Value& service : all_) {
-      if (!runs(service)) continue;
+      result.names.push_back(service.key);
+      if (!runs(service)) {
+        if (request_.lent.contains(service.key)) add_idle(service, result);
+        continue;
+      }
+      if (request_.is_outline) {
+        result.sections.push_back(outline_of(service, use_of(service).is_job));
+        continue;
+      }
       result.time_until_healthy = std::max(result.time_until_healthy, time_of_start(service));
       findings_.enter(service.key);
       result.sections.push_back(section_of(service, use_of(service), project_, findings_));
       result.places[service.key] = service.key_place.text();
       add_dependencies(service, result.sections.back());
     }
-    if (result.sections.empty() && request_.sections.empty()) {
+    if (request_.is_outline) return result;
+    if (result.sections.empty() && request_.sections.empty() && request_.left_out.empty()) {
       all_.front().key_place.fail(
           "no service runs; name their profile in piccolo.toml, as `compose_profiles = "
           "[\"NAME\"]`");
     }
     add_links(result.sections);
-    result.note = findings_.conclude();
+    result.note = project_.note_on_settings() + findings_.conclude();
     return result;
   }
 
  private:
   bool is_named(const Value& service) const { return request_.sections.contains(service.key); }
 
+  bool is_left_out(const Value& service) const { return request_.left_out.contains(service.key); }
+
   bool runs(const Value& service) const {
-    return chosen_.contains(service.key) && (is_named(service) || replicas_of(service) > 0);
+    return chosen_.contains(service.key) && !is_left_out(service) &&
+           (is_named(service) || replicas_of(service) > 0);
+  }
+
+  void add_idle(const Value& service, programs::ComposeServices& to) {
+    findings_.enter(service.key);
+    to.idle.push_back(section_of(service, {}, project_, findings_));
+    to.places[service.key] = service.key_place.text();
   }
 
   ComposeRequest::Section use_of(const Value& service) const {
@@ -125,7 +145,8 @@ class ServiceReader {
         chosen_.insert(service.key);
     }
     for (const Value& service : all_) {
-      if (!runs(service)) continue;
+      // A migration stays a job without the service that waits for it.
+      if (!runs(service) && !is_left_out(service)) continue;
       for (const Edge& edge : edges_of(service)) {
         if (edge.condition == Condition::completed) jobs_.insert(edge.service->key);
       }
@@ -134,6 +155,7 @@ class ServiceReader {
 
   void choose_with_dependencies(const Value& service) {
     if (!chosen_.insert(service.key).second) return;
+    if (is_left_out(service)) return;
     for (const Edge& edge : edges_of(service)) {
       if (edge.is_required) choose_with_dependencies(*edge.service);
     }
@@ -161,11 +183,35 @@ class ServiceReader {
     return edges;
   }
 
+  // In place of a service that is left out, it waits for what that would have waited for.
+  std::vector<Edge> awaited_by(const Value& service) const {
+    std::vector<Edge> edges = edges_of(service);
+    for (std::size_t at = 0; at < edges.size(); ++at) {
+      if (!is_left_out(*edges[at].service)) continue;
+      for (Edge inherited : edges_of(*edges[at].service)) {
+        inherited.is_required = false;
+        const auto known = std::ranges::find(edges, inherited.service, &Edge::service);
+        if (known != edges.end()) {
+          known->condition = std::max(known->condition, inherited.condition);
+        } else if (inherited.service != &service) {
+          edges.push_back(inherited);
+        }
+      }
+    }
+    return edges;
+  }
+
   void add_dependencies(const Value& service, sim::ProgramSection& section) {
     for (const Value& each : service.entries_of("depends_on"))
       findings_.check_keys(each, "depends_on");
-    for (const Edge& edge : edges_of(service)) {
+    for (const Edge& edge : awaited_by(service)) {
       const std::string& name = edge.service->key;
+      if (is_left_out(*edge.service)) {
+        if (edge.is_required)
+          findings_.ignore(
+              fmt::format("that {} depends on {} (it has `count = 0`)", service.key, name));
+        continue;
+      }
       if (edge.is_required && !chosen_.contains(name)) {
         edge.place.fail(fmt::format(
             "`{}` is in no active profile; add `compose_profiles = [\"{}\"]` to piccolo.toml", name,
@@ -187,7 +233,7 @@ class ServiceReader {
     if (const auto known = times_.find(service.key); known != times_.end()) return known->second;
     waiting_.push_back(service.key);
     Duration longest(0);
-    for (const Edge& edge : edges_of(service)) {
+    for (const Edge& edge : awaited_by(service)) {
       if (!runs(*edge.service)) continue;
       const auto again = std::ranges::find(waiting_, edge.service->key);
       if (again != waiting_.end()) {

@@ -29,6 +29,7 @@ struct Source {
   std::string name;                      // of the file, for messages
   std::string directory = {};            // absolute; where its relative paths begin
   const Variables* variables = nullptr;  // of its project
+  bool is_outline = false;               // `${NAME:?}` is only an error where it is used, too
 };
 
 struct Place {

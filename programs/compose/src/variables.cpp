@@ -85,7 +85,7 @@ struct Interpolation {
     const bool is_set = value != nullptr && !(needs_text && value->text.empty());
     if (inside.front() == '+') {
       if (is_set) add(inside.substr(1), depth + 1);
-    } else if (is_set) {
+    } else if (is_set || (inside.front() == '?' && place.source->is_outline)) {
       add_variable(name);
     } else if (inside.front() == '-') {
       add(inside.substr(1), depth + 1);

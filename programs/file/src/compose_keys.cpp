@@ -44,6 +44,11 @@ void add_sections(const TomlValue* group, ComposeRequest& request, Problems& pro
   using Section = ComposeRequest::Section;
   if (group == nullptr || !group->is_section()) return;
   for (const TomlValue& each : group->items) {
+    if (is_left_out(each)) {
+      request.left_out.insert(each.key);
+      continue;
+    }
+    if (const TomlValue* const lender = each.find("service")) request.lent.insert(lender->text);
     Section section{.is_client = group->key == "client"};
     if (const TomlValue* const job = each.find("job")) section.is_job = job->boolean;
     if (const TomlValue* const image = each.find("image"))
@@ -109,6 +114,11 @@ void keep_last(std::vector<Item>& items, const NameOf& name_of) {
 
 std::span<const ProgramKey<ComposeRequest>> compose_keys() { return of_compose; }
 
+bool is_left_out(const TomlValue& section) {
+  const TomlValue* const count = section.find("count");
+  return count != nullptr && count->type == TomlValue::Type::integer && count->integer == 0;
+}
+
 std::vector<std::string> user_environment() {
   std::vector<std::string> variables;
   for (char** entry = environ; *entry != nullptr; ++entry) variables.emplace_back(*entry);
@@ -127,6 +137,7 @@ ComposeServices services_of(const FileExtension& extension, const TomlValue& roo
     return {};
   }
   for (const sim::ProgramSection& each : services->sections) check_values(each, *services);
+  for (const sim::ProgramSection& each : services->idle) check_values(each, *services);
   return std::move(*services);
 }
 

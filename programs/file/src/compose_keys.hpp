@@ -17,6 +17,9 @@ namespace piccolo::programs {
 // They have no `text`.
 std::span<const ProgramKey<ComposeRequest>> compose_keys();
 
+// Whether a `[node.NAME]` or `[client.NAME]` has `count = 0`.
+bool is_left_out(const TomlValue& section);
+
 // Of the process.
 std::vector<std::string> user_environment();
 

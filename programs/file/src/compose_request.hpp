@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,11 +30,18 @@ struct ComposeRequest {
   // Texts with their places in piccolo.toml. Paths begin at the working directory.
   std::vector<sim::ShellCommand> files = {};
   std::vector<sim::ShellCommand> env_files = {};  // instead of `.env`
-  bool finds_override = false;  // a file with a standard name is followed by its override file
+  // A file with a standard name stands for the project of its directory: `COMPOSE_FILE` replaces
+  // it, or else its override file follows.
+  bool finds_override = false;
   std::vector<sim::ShellCommand> profiles = {};
   std::vector<sim::ShellCommand> ignored = {};  // refused keys, as KEY or SERVICE.KEY
   std::map<std::string, Section> sections = {};
   std::vector<std::string> environment = {};  // of the user: "NAME=value"
+  std::set<std::string> left_out = {};        // by `count = 0`; these have no `sections`
+  std::set<std::string> lent = {};            // named by the key `service`
+  // For `init`: the sections only get their names, images and `job`, so that no refused key, unset
+  // variable or missing mount is an error.
+  bool is_outline = false;
 };
 
 struct ComposeServices {
@@ -41,7 +49,12 @@ struct ComposeServices {
   std::vector<sim::ProgramSection> sections;
   std::map<std::string, std::string> places;  // of the services, by name
   Duration time_until_healthy{0};             // the longest that the health checks allow
-  std::string note;                           // a whole line about what is ignored, or empty
+  std::string note;                           // whole lines about what is ignored, or empty
+  std::vector<std::string> names;             // of all services, even if they do not run
+  std::vector<sim::ProgramSection> idle;      // those of `lent` that do not run
+  // If `COMPOSE_FILE` has chosen the files: their absolute paths, and those with the variables.
+  std::vector<std::string> chosen_files;
+  std::vector<std::string> env_files;
 };
 
 }  // namespace piccolo::programs

@@ -7,12 +7,15 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <optional>
 #include <ranges>
 
 #include "command/command_line.hpp"
 #include "compose_keys.hpp"
+#include "container_values.hpp"
+#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "program_flags.hpp"
@@ -32,6 +35,7 @@ constexpr std::string_view first_file =
 
 # setup = "./create_tables.sh"    # once, when all nodes are ready
 # known = ["keeps running"]       # failures that are counted, but do not fail the campaign
+# date = 2026-01-01               # the simulated date; your certificates must be valid on it
 
 # After the faults, until it exits with 0. Each value of `@acked` must be among these.
 final = 'all=$(redis-cli -e -h db SMEMBERS numbers) && echo @has writes $all'
@@ -67,11 +71,13 @@ kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists
 # hosts_max = 1                   # at most this many hosts are faulty at once
 )toml";
 
-// {0}: the Compose file. {1}: one of its services. {2}: the sections of its dependencies.
+// {0}: the keys that name the files. {1} and {3}: one of its services, as a key and as a string.
+// {2}: the sections of its dependencies.
 constexpr std::string_view file_for_compose =
     R"toml(# What `piccolo run` tests: each service becomes a node, and gets faults.
-compose = "{0}"
+{0}
 # compose_profiles = ["test"]     # the services of these profiles run, too
+# date = 2026-01-01               # the simulated date; your certificates must be valid on it
 
 # After the faults, until it exits with 0. Each value of `@acked` must be in its `@has`.
 # final = "./list_orders.sh"
@@ -80,6 +86,7 @@ compose = "{0}"
 # [node.{1}]
 # trusted = true                  # a dependency: it gets outages, but keeps its data
 # never_prints = "panic|corrupt"  # a line that fails the seed
+# count = 0                       # leaves the service out
 # image = ""                      # no image: `run` starts a program of this machine
 # run = "./server --port 80"
 
@@ -88,8 +95,9 @@ compose = "{0}"
 # [client.tests]
 # run = "pytest tests/"           # as for `sh -c`, in this directory
 # must_succeed = true             # only a fault excuses its errors
+# service = {3:<21} # it runs in the image of this service, with its variables
 #
-# During the faults, a failed test is expected and only restarted. For what must
+# A test that a fault has disturbed may fail, and is restarted. For what must
 # hold even then, let it print these lines, which Piccolo checks:
 #   @fail NAME: text              fails the seed
 #   @acked NAME VALUE             `final` must print `@has NAME VALUE`
@@ -97,27 +105,71 @@ compose = "{0}"
 )toml";
 
 struct FoundCompose {
-  std::string name;
+  std::vector<std::string> names;           // of its files, relative to piccolo.toml
+  bool is_standard = true;                  // false: `COMPOSE_FILE` has chosen them
+  std::vector<std::string> env_files = {};  // then also these, unless they are the default
   std::vector<sim::ProgramSection> services = {};
-  std::string error = {};  // if they cannot be read yet
+  std::string error = {};  // if they cannot run yet
 };
+
+std::vector<std::string> relative_to(const std::filesystem::path& directory,
+                                     std::vector<std::string> paths) {
+  const auto base = std::filesystem::absolute(directory / ".").lexically_normal();
+  for (std::string& each : paths) each = std::filesystem::path(each).lexically_relative(base);
+  return paths;
+}
+
+// The file names them, so that the test is the same without the variable, as in CI.
+void take_chosen_files(const ComposeServices& outline, const std::filesystem::path& directory,
+                       FoundCompose& found) {
+  if (outline.chosen_files.empty()) return;
+  found.names = relative_to(directory, outline.chosen_files);
+  found.is_standard = false;
+  const std::string standard =
+      std::filesystem::path(outline.chosen_files.front()).replace_filename(".env");
+  if (outline.env_files != std::vector{standard})
+    found.env_files = relative_to(directory, outline.env_files);
+}
+
+// Whether the user seems to have a project, although it cannot be read.
+bool names_compose_file(const std::filesystem::path& directory) {
+  const auto is_setting = [](const std::string& each) {
+    return each.starts_with("COMPOSE_FILE=") && !each.ends_with('=');
+  };
+  std::ifstream file(directory / ".env");
+  for (std::string word; file >> word;) {
+    if (is_setting(word)) return true;
+  }
+  return std::ranges::any_of(user_environment(), is_setting);
+}
 
 std::optional<FoundCompose> find_compose(const std::filesystem::path& directory,
                                          const FileExtension& extension) {
-  for (const std::string_view name : standard_compose_files) {
-    if (std::error_code ignored; !std::filesystem::is_regular_file(directory / name, ignored))
-      continue;
-    try {
-      auto read = extension.read_compose({.files = {{directory / name, "compose"}},
-                                          .finds_override = true,
-                                          .environment = user_environment()});
-      if (!read) return std::nullopt;
-      return FoundCompose{std::string(name), std::move(read->sections)};
-    } catch (const sim::UsageError& error) {
-      return FoundCompose{.name = std::string(name), .error = error.what()};
-    }
+  const auto* const name = std::ranges::find_if(standard_compose_files, [&](std::string_view each) {
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(directory / each, ignored);
+  });
+  // Without such a file, `COMPOSE_FILE` may still name some.
+  const bool has_standard = name != standard_compose_files.end();
+  FoundCompose found{{std::string(has_standard ? *name : standard_compose_files.front())}};
+  ComposeRequest request{.files = {{directory / found.names.front(), "compose"}},
+                         .finds_override = true,
+                         .environment = user_environment(),
+                         .is_outline = true};
+  try {
+    std::optional<ComposeServices> outline = extension.read_compose(request);
+    if (!outline) return std::nullopt;
+    take_chosen_files(*outline, directory, found);
+    found.services = std::move(outline->sections);
+    request.is_outline = false;
+    extension.read_compose(request);
+  } catch (const sim::UsageError& error) {
+    found.error = error.what();
+    if (!has_standard && found.is_standard && !names_compose_file(directory)) return std::nullopt;
+    if (request.is_outline)
+      found.error += "; then remove the new file and run `init` again, which trusts your databases";
   }
-  return std::nullopt;
+  return found;
 }
 
 // Most users test their own services, and would first meet the ways in which these lose data.
@@ -135,6 +187,14 @@ bool is_well_known_dependency(const sim::ProgramSection& service) {
          names.contains(" " + name + " ");
 }
 
+std::string keys_of_files(const FoundCompose& found) {
+  if (found.is_standard) return "compose = " + sim::toml_string(found.names.front());
+  std::string text =
+      fmt::format("compose = {}  # from COMPOSE_FILE", NamesValue::text(found.names));
+  if (!found.env_files.empty()) text += "\ncompose_env_file = " + NamesValue::text(found.env_files);
+  return text;
+}
+
 std::string text_for_compose(const FoundCompose& found) {
   std::string sections;
   std::string example;
@@ -148,15 +208,17 @@ std::string text_for_compose(const FoundCompose& found) {
   if (!sections.empty())
     sections.insert(
         0, "# These get outages, but keep their data. Remove a key to test that server, too.\n");
-  return fmt::format(file_for_compose, found.name,
-                     sim::toml_key(example.empty() ? "NAME" : example), sections);
+  if (example.empty()) example = "NAME";
+  return fmt::format(file_for_compose, keys_of_files(found), sim::toml_key(example), sections,
+                     sim::toml_string(example));
 }
 
 // `option`: empty, or that which names the file.
 std::string next_steps(const FoundCompose& found, const std::string& file,
                        const std::string& called, const std::string& option) {
   const auto names = found.services | std::views::transform(&sim::ProgramSection::name);
-  std::string text = fmt::format("wrote {} for {}", file, found.name);
+  std::string text = one_line(fmt::format("wrote {} for {}", file, fmt::join(found.names, ", ")));
+  if (!found.is_standard) text += " from COMPOSE_FILE";
   if (!names.empty()) text += fmt::format(" ({})", fmt::join(names, ", "));
   text += "; next:\n";
   std::vector<std::string> steps;

@@ -8,6 +8,7 @@
 #include <cctype>
 #include <filesystem>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "command/world_flags.hpp"
@@ -129,6 +130,36 @@ void set_stress_test(const std::string& command, sim::Scenario& scenario) {
   scenario.disk.emplace();
 }
 
+// A run may only depend on what its repro file has, and that must not get the user's values
+// unasked. Empty if all variables only describe the login session.
+std::string note_on_dropped_variables(const sim::Programs& programs) {
+  constexpr std::array<std::string_view, 17> of_session{
+      "_",       "COLORTERM", "DISPLAY", "HOME",       "HOSTNAME", "LANG",
+      "LOGNAME", "LS_COLORS", "MAIL",    "MOTD_SHOWN", "OLDPWD",   "PATH",
+      "PWD",     "SHELL",     "SHLVL",   "TERM",       "USER"};
+  constexpr std::array<std::string_view, 4> prefixes{"DBUS_", "PICCOLO_", "SSH_", "XDG_"};
+  const sim::ProgramSection& test = programs.nodes.front();
+  std::vector<std::string> assigned = test.environment;
+  std::ranges::copy(programs.setup.environment, std::back_inserter(assigned));
+  std::istringstream words(test.run.text);
+  for (std::string word; words >> word;)
+    assigned.push_back(word.substr(word.starts_with('\'') ? 1 : 0));
+  std::set<std::string> dropped;
+  for (const std::string& variable : user_environment()) {
+    const std::string name = variable.substr(0, variable.find('='));
+    const auto is_prefix = [&name](std::string_view each) { return name.starts_with(each); };
+    const auto sets_it = [&name](const std::string& each) { return each.starts_with(name + "="); };
+    if (std::ranges::count(of_session, name) == 0 && std::ranges::none_of(prefixes, is_prefix) &&
+        std::ranges::none_of(assigned, sets_it))
+      dropped.insert(printable(name));
+  }
+  if (dropped.empty()) return {};
+  return fmt::format(
+      "note: the test does not get your environment variables ({}); to set one, write `-- env "
+      "NAME=VALUE PROGRAM`\n",
+      fmt::join(dropped, ", "));
+}
+
 // The file of -f; or piccolo.toml, if there is one and nothing else names nodes.
 std::optional<std::string> program_file(const ProgramFlags& flags, const sim::Scenario& scenario) {
   if (flags.file) return flags.file;
@@ -157,6 +188,7 @@ void load_program_file(const std::string& file, bool has_scenario, sim::ChosenWo
   if (has_scenario) {
     chosen.scenario.programs = std::move(own.programs);
     if (!chosen.scenario.recovery_timeout) chosen.scenario.recovery_timeout = own.recovery_timeout;
+    if (own.date) chosen.scenario.date = own.date;
     if (!chosen.scenario.stop_timeout) chosen.scenario.stop_timeout = own.stop_timeout;
     std::ranges::move(own.known, std::back_inserter(chosen.scenario.known));
   } else {
@@ -249,6 +281,7 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
     chosen.warnings += unused_program_file(chosen.scenario, *chosen.world);
   if (const auto file = chosen.file || chosen.is_bundle ? chosen.file : flags.scenario)
     chosen.warnings += compose_note(*this, *file);
+  if (own.stress && !chosen.scenario.repro) chosen.warnings += note_on_dropped_variables(programs);
   std::vector<std::string> again;
   if (chosen.file) again.push_back("-f " + sim::shell_word(*chosen.file));
   if (own.stress) again.push_back("--stress " + sim::shell_word(*own.stress));

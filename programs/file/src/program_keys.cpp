@@ -4,6 +4,7 @@
 #include <array>
 
 #include "container_values.hpp"
+#include "scenario/keys.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -62,8 +63,9 @@ constexpr std::array of_top_level{
 };
 
 constexpr std::array of_nodes_and_clients{
-    key<HostCountValue, &Section::count>("count", "3", "one host called NAME",
-                                         "number of hosts, called NAME1, NAME2 and so on"),
+    key<HostCountValue, &Section::count>(
+        "count", "3", "one host called NAME",
+        "number of hosts, called NAME1, NAME2 and so on; 0 leaves a Compose service out"),
     key<EnvironmentValue, &Section::environment>(
         "env", R"({ PORT = "80" })", "", "additional environment variables of its commands"),
     key<FlagValue, &Section::may_abort>("may_abort", "true", "false",
@@ -96,6 +98,11 @@ constexpr std::array of_nodes_and_clients{
     key<ImageValue, &Section::container, &Container::image>(
         "image", R"("postgres:17")", "",
         "its hosts have the files of this image, not the machine's"),
+    // sections.cpp resolves it, so repro files have what it stands for.
+    ProgramKey<Section>{"service", R"("web")", "the name of a service or a node", "",
+                        "it has the image and variables of that, as with `docker compose run`",
+                        [](const KeyInput& input, Section&) { sim::plain_text(input.value); },
+                        [](const Section&) { return std::string(); }},
     key<TextValue, &Section::container, &Container::build_command>(
         "build_command", R"("docker build -t shop .")", "",
         "what `pull` suggests if the image is missing; Piccolo never runs it"),

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <ranges>
 #include <utility>
 #include <vector>
 
+#include "borrowed_section.hpp"
 #include "compose_keys.hpp"
 #include "file_extension.hpp"
 #include "piccolo/config/find_name.hpp"
@@ -41,28 +43,72 @@ void write_keys(std::span<const ProgramKey<Owner>> keys, const Owner& of, const 
   }
 }
 
+// Returns false if a key is unknown.
+bool read_entries(const TomlValue& section, bool is_node, sim::ProgramSection& program,
+                  sim::Reading& reading) {
+  const auto keys = is_node ? node_keys() : client_keys();
+  bool are_known = true;
+  for (const TomlValue& entry : section.items) {
+    if (read_listed_key(entry, keys, program, reading)) continue;
+    std::vector<std::string_view> names;
+    for (const auto& each : keys) names.push_back(each.name);
+    sim::report_stray(entry, is_node ? "node.NAME" : "client.NAME", names, reading);
+    are_known = false;
+  }
+  return are_known;
+}
+
+// Removes the sections of the services with `count = 0`. Their other keys must still be valid, and
+// count for those who name them in `service`.
+TomlValue without_left_out(TomlValue root, ComposeServices& services, sim::Reading& reading) {
+  if (services.names.empty()) return root;
+  for (TomlValue& group : root.items) {
+    if (group.key != "node" && group.key != "client") continue;
+    for (TomlValue section : group.items | std::views::filter(is_left_out)) {
+      if (const auto found = find_name(section.key, services.names); !found) {
+        reading.problems.report(
+            section.key_at, fmt::format("`count = 0` leaves a service out, but `{}` is none; {}",
+                                        printable(section.key), found.error()));
+      }
+      std::erase_if(section.items, [](const TomlValue& each) { return each.key == "count"; });
+      sim::ProgramSection unused;
+      const auto lent = std::ranges::find(services.idle, section.key, &sim::ProgramSection::name);
+      read_entries(section, group.key == "node", lent != services.idle.end() ? *lent : unused,
+                   reading);
+    }
+    std::erase_if(group.items, is_left_out);
+  }
+  return root;
+}
+
+// `lenders`: what the key `service` can name.
 sim::ProgramSection read_program(const TomlValue& section, bool is_node,
-                                 const ComposeServices& services, sim::Reading& reading) {
+                                 const ComposeServices& services,
+                                 std::span<const sim::ProgramSection> lenders,
+                                 sim::Reading& reading) {
   const auto keys = is_node ? node_keys() : client_keys();
   const auto service =
       std::ranges::find(services.sections, section.key, &sim::ProgramSection::name);
   const bool is_service = service != services.sections.end();
   sim::ProgramSection program = is_service ? *service : sim::ProgramSection{section.key};
+  const bool borrows = section.find("service") != nullptr;
+  if (borrows) program = borrowed_section(section, services, lenders, reading.problems);
   if (!is_program_name(section.key)) {
     reading.problems.report(
         section.key_at,
         fmt::format("`{}` cannot be the name of a host; use letters, digits, `-` and `.`",
                     printable(section.key)));
   }
-  bool has_stray = false;  // perhaps a misspelled `run`, which has a better message
-  for (const TomlValue& entry : section.items) {
-    if (read_listed_key(entry, keys, program, reading)) continue;
-    std::vector<std::string_view> names;
-    for (const auto& each : keys) names.push_back(each.name);
-    sim::report_stray(entry, is_node ? "node.NAME" : "client.NAME", names, reading);
-    has_stray = true;
+  // Perhaps a misspelled `run`, which has a better message.
+  const bool has_stray = !read_entries(section, is_node, program, reading);
+  if (is_service || borrows) drop_overridden(program);
+  if (borrows && !has_stray && !program.run && !program.container.command &&
+      section.find("entrypoint") == nullptr) {
+    reading.problems.report(section.find("service")->at,
+                            fmt::format("`{}` does not get the command of this service; add `run`",
+                                        printable(section.key)));
   }
-  if (is_service) drop_overridden(program);
+  if (borrows) return program;
   if (section.find("run") != nullptr || program.container.image || has_stray) return program;
   const auto found = find_name(section.key, services.sections, &sim::ProgramSection::name);
   reading.problems.report(section.key_at,
@@ -74,9 +120,25 @@ sim::ProgramSection read_program(const TomlValue& section, bool is_node,
   return program;
 }
 
+// The services and sections that have no `service` themselves. Their problems are reported later.
+std::vector<sim::ProgramSection> lenders_in(const TomlValue& root, const ComposeServices& services,
+                                            std::string_view source_name) {
+  std::vector<sim::ProgramSection> lenders = services.idle;
+  sim::Reading unreported{source_name, {}, {}};
+  for (const TomlValue& group : root.items) {
+    if (group.key != "node" && group.key != "client") continue;
+    for (const TomlValue& each : group.items) {
+      if (each.is_section() && each.find("service") == nullptr)
+        lenders.push_back(read_program(each, group.key == "node", services, {}, unreported));
+    }
+  }
+  return lenders;
+}
+
 // `section` is `node` or `client`.
 void read_programs(const TomlValue& section, const ComposeServices& services,
-                   sim::Programs& programs, sim::Reading& reading) {
+                   std::span<const sim::ProgramSection> lenders, sim::Programs& programs,
+                   sim::Reading& reading) {
   if (!require_section(section, reading.problems)) return;
   const bool is_node = section.key == "node";
   for (const TomlValue& entry : section.items) {
@@ -85,7 +147,7 @@ void read_programs(const TomlValue& section, const ComposeServices& services,
           entry.key_at, fmt::format("`[{0}]` needs a name; write `[{0}.NAME]`", section.key));
     }
     (is_node ? programs.nodes : programs.clients)
-        .push_back(read_program(entry, is_node, services, reading));
+        .push_back(read_program(entry, is_node, services, lenders, reading));
   }
 }
 
@@ -170,13 +232,14 @@ bool FileExtension::read_entry(const TomlValue& entry, sim::Scenario& scenario,
 void FileExtension::finish_reading(const TomlValue& written, std::string_view file,
                                    sim::Scenario& scenario, sim::Reading& reading) const {
   sim::Programs& programs = scenario.programs;
-  const ComposeServices services = services_of(*this, written, file, reading);
+  ComposeServices services = services_of(*this, written, file, reading);
   // Without its service, a section would seem incomplete.
   if (written.find("compose") != nullptr && reading.problems.first("")) return;
-  const TomlValue root = with_sections_of(services, written);
+  const TomlValue root = with_sections_of(services, without_left_out(written, services, reading));
+  const std::vector<sim::ProgramSection> lenders = lenders_in(root, services, reading.source_name);
   for (const char* const group : {"node", "client"}) {
     if (const TomlValue* const all = root.find(group))
-      read_programs(*all, services, programs, reading);
+      read_programs(*all, services, lenders, programs, reading);
   }
   extend_setup(services, programs);
   check_program_names(root, programs, reading.problems);
