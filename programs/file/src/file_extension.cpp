@@ -2,6 +2,9 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
+
+#include "section_rules.hpp"
 
 piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
   return {.guards = 2,
@@ -38,6 +41,11 @@ void piccolo::programs::FileExtension::fit_policy(const sim::Scenario& scenario,
     if (count == 0) to.trusted_nodes.push_back(node.name);
     for (std::uint32_t index = 1; index <= count; ++index)
       to.trusted_nodes.push_back(node.name + std::to_string(index));
+    // Each restart of a stateless node resets its host.
+    const sim::ProgramSection* const owner = owner_of_hosts(scenario.programs, node);
+    if (owner == nullptr || !owner->stateless) continue;
+    for (std::string& host : scenario.programs.hosts_of(node))
+      to.trusted_nodes.push_back(std::move(host));
   }
 }
 

@@ -58,11 +58,10 @@ std::vector<ProcessId> Activity::busiest() const {
   return found;
 }
 
-std::vector<ProcessId> Activity::pausable_clients() const {
+std::vector<ProcessId> Activity::clients() const {
   std::vector<ProcessId> found;
-  for (auto client = static_cast<ProcessId>(nodes_); client < programs_.size(); ++client) {
-    if (!has_timed_checks_) found.push_back(client);
-  }
+  for (auto client = static_cast<ProcessId>(nodes_); client < programs_.size(); ++client)
+    found.push_back(client);
   return found;
 }
 

@@ -37,12 +37,12 @@ class Activity final : public Observer {
   void describe(FaultScene& scene) const;
   // The running nodes that have received the most messages lately: one, unless there is a tie.
   std::vector<ProcessId> busiest() const;
-  // A check depends on when this process acts.
-  void depends_on_timing(ProcessId process) noexcept {
-    has_timed_checks_ |= !is_node(process) && process < programs_.size();
+  std::vector<ProcessId> clients() const;
+  // A process is not pausable while a check depends on when it acts.
+  void set_pausable(ProcessId process, bool is_pausable) noexcept {
+    if (process < programs_.size()) programs_[process].is_pausable = is_pausable;
   }
-  // None if a check depends on the timing of one.
-  std::vector<ProcessId> pausable_clients() const;
+  bool is_pausable(ProcessId process) const { return programs_.at(process).is_pausable; }
   std::uint64_t replies_to_clients() const noexcept { return replies_to_clients_; }
 
   void process_started(ProcessId process) override;
@@ -68,6 +68,7 @@ class Activity final : public Observer {
     bool is_recovering = false;  // it was restarted, and has not replied since
     bool has_unsynced_data = false;
     bool has_lost_stream = false;
+    bool is_pausable = true;
     std::uint64_t load = 0;  // received messages; halves in each period
     std::int64_t load_period = 0;
   };
@@ -98,7 +99,6 @@ class Activity final : public Observer {
   std::set<std::pair<HostId, std::string>> files_;
   std::unordered_map<std::uint64_t, std::uint64_t> probe_counts_;  // by process and name
   std::uint64_t replies_to_clients_ = 0;
-  bool has_timed_checks_ = false;
 };
 
 }  // namespace piccolo

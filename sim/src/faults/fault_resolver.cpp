@@ -106,7 +106,7 @@ std::expected<FaultPlan, std::string> FaultResolver::with_holders(const Fault& f
 
 std::vector<ProcessId> FaultResolver::holders(std::uint32_t role) const {
   if (role == busiest_node) return activity_.busiest();
-  if (role == any_client) return activity_.pausable_clients();
+  if (role == any_client) return activity_.clients();
   return cast_.roles[role - first_role].holders();
 }
 
@@ -121,6 +121,8 @@ std::vector<ProcessId> FaultResolver::holders(std::uint32_t role, const Fault& f
   std::erase_if(found, [&](ProcessId process) {
     return process >= scene.processes.size() + scene.clients || !occasion.world.running(process);
   });
+  if (role == any_client && fault.kind == FaultKind::pause)
+    std::erase_if(found, [this](ProcessId client) { return !activity_.is_pausable(client); });
   const auto at = static_cast<std::uint64_t>(fault.at.count());
   std::ranges::sort(found, {}, [&](ProcessId process) {
     return std::pair(process != occasion.stepper, mix(at, process));

@@ -239,6 +239,23 @@ std::string tell_attempts(std::vector<RunTotals::Attempts> commands) {
   return text;
 }
 
+std::string tell_remarks(const CampaignHead& head, const RunTotals& totals) {
+  constexpr std::size_t remarks_shown = 8;
+  std::set<std::string> lines;  // sorted, because their order depends on the shards
+  for (const RunWarning& each : totals.warnings) {
+    if (each.is_remark) lines.insert(each.text);
+  }
+  std::string text;
+  std::size_t shown = 0;
+  for (const std::string& line : lines) {
+    if (shown == remarks_shown && !head.verbose)
+      return text + fmt::format("and {} more notes; --verbose lists them\n", lines.size() - shown);
+    text += fmt::format("note: {}\n", line);
+    ++shown;
+  }
+  return text;
+}
+
 std::string tell_rare_errors(const Report& report) {
   std::string text;
   if (report.result.failed > 0) return text;
@@ -306,6 +323,7 @@ std::string text_of_findings(const Report& report) {
   std::string text = tell_groups(report) + tell_known(head, totals);
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
+  text += tell_remarks(head, totals);
   return printable_lines(text + tell_rare_errors(report) + head.warnings + tell_shortfalls(report));
 }
 

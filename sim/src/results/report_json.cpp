@@ -112,6 +112,7 @@ Json json_of_warnings(const std::vector<RunWarning>& warnings) {
         {{"text", each.text}, {"seeds", each.runs}, {"only_if_always", each.only_if_always}});
     if (each.is_refusal) list.back()["not_simulated"] = true;
     if (each.is_expected) list.back()["expected"] = true;
+    if (each.is_remark) list.back()["note"] = true;
     if (each.seed) list.back()["first_seed"] = *each.seed;
     if (each.exits == 0) continue;
     list.back()["exits"] = each.exits;
@@ -152,6 +153,7 @@ std::vector<RunWarning> warnings_in(const Json& list) {
                         each.at("only_if_always").get<bool>()});
     warnings.back().is_refusal = each.value("not_simulated", false);
     warnings.back().is_expected = each.value("expected", false);
+    warnings.back().is_remark = each.value("note", false);
     if (each.contains("first_seed"))
       warnings.back().seed = each.at("first_seed").get<std::uint64_t>();
     if (!each.contains("exits")) continue;

@@ -133,6 +133,8 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
   std::vector<FaultKind> ineffective;
   for (const FaultKind kind : without_effect(head, totals)) {
     const bool demanded = head.demanded.has(kind);
+    // Nobody has asked for it, and it may not apply, as with disk faults and a stateless service.
+    if (!demanded && !head.faults.by_name() && FaultSet::all().has(kind)) continue;
     // A program that never reads the wall clock has passed that test.
     if (kind == FaultKind::clock_step && !demanded) continue;
     if (head.strict || (demanded && is_whole(report))) {
@@ -148,7 +150,9 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
   names.reserve(ineffective.size());
   for (const FaultKind kind : ineffective) names.push_back(fault_kind_name(kind));
   to.push_back({"all faults take effect",
-                fmt::format("these faults had no effect: {}", fmt::join(names, ", ")), false});
+                fmt::format("these faults had no effect: {}; run more seeds, or leave them out",
+                            fmt::join(names, ", ")),
+                false});
 }
 
 // A run that fails ends early, so then it means nothing that a check did not run.
@@ -189,8 +193,11 @@ void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
   if (report.result.planned == 0) return;  // a single run
   for (const KnownCount& each : totals.known) {
     if (each.runs > 0) continue;
-    to.push_back({fmt::format("known {} occurs", each.pattern),
-                  fmt::format("the pattern `{}` of `known` matched no failure", each.pattern)});
+    to.push_back(
+        {fmt::format("known {} occurs", each.pattern),
+         fmt::format(
+             "the pattern `{}` of `known` matched no failure; if its bug is fixed, remove it",
+             each.pattern)});
   }
   const std::uint64_t ended = totals.runs_ended_by_known;
   if (ended == 0) return;
@@ -198,8 +205,10 @@ void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
   to.push_back(
       {"runs reach their end",
        are_all
-           ? "every seed ended at a known failure, so the campaign has checked little"
-           : fmt::format("{} of {} seeds ended at a known failure, and were not checked further",
+           ? "every seed ended at a known failure, so the campaign has checked little; fix it, or "
+             "leave out the faults that cause it"
+           : fmt::format("{} of {} seeds ended at a known failure, and were not checked further; "
+                         "to check them, fix it, or leave out the faults that cause it",
                          grouped(ended), grouped(totals.runs)),
        are_all && report.head.strict});
 }
@@ -226,6 +235,7 @@ void add_warnings(const Report& report, std::vector<Shortfall>& to) {
   for (const RunWarning& each : totals.relevant_warnings()) by_seed.emplace(each.seed, each);
   std::size_t seeded = 0;
   for (const auto& [seed, each] : by_seed) {
+    if (each.is_remark) continue;
     if (each.is_expected && !(report.head.strict && says_guard_was_off(each))) continue;
     const bool fails = each.is_refusal && report.head.strict;
     if (seed && !each.is_refusal && !report.head.verbose && ++seeded > seeded_shown) continue;
@@ -275,8 +285,11 @@ std::vector<Shortfall> shortfalls(const Report& report) {
   add_wrong_answers(report, found);
   for (const std::string& name : never_seen(totals)) {
     if (report.result.planned == 0 && !report.head.strict) continue;
-    found.push_back({fmt::format("sometimes {}", name),
-                     fmt::format("`{}` was never seen in any run", name), report.head.strict});
+    found.push_back(
+        {fmt::format("sometimes {}", name),
+         fmt::format("`{}` was never seen in any run; run more seeds, or change the workload",
+                     name),
+         report.head.strict});
   }
   add_warnings(report, found);
   return found;

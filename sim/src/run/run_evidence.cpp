@@ -51,6 +51,24 @@ void RunEvidence::add_to(
   }
   of_run.checks = checks_;
   of_run.warnings = warnings_;
+  const auto text_of = [&threw](const auto& function, std::string_view kind,
+                                std::string_view name) {
+    try {
+      return function();
+    } catch (...) {
+      threw(kind, name);
+    }
+    return std::string();
+  };
+  for (const auto& each : remarks_) {
+    std::string text = text_of(each, "a remark", {});
+    if (!text.empty() && std::ranges::count(of_run.warnings, text, &RunWarning::text) == 0)
+      of_run.warnings.push_back({.text = std::move(text), .runs = 1, .is_remark = true});
+  }
+  for (const auto& [name, each] : observations_) {
+    std::string value = text_of(each, "the observation", name);
+    if (!value.empty()) of_run.observations.push_back({name, std::move(value)});
+  }
 }
 
 }  // namespace piccolo::sim

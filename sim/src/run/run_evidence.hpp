@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "piccolo/sim/run_result.hpp"
@@ -22,9 +23,13 @@ class RunEvidence {
   void require_in_some_run(std::string text, std::function<bool()> is_met, bool is_advisory);
   // Ignores a warning whose text the run already has.
   void warn(RunWarning warning);
+  void remark(std::function<std::string()> text) { remarks_.push_back(std::move(text)); }
+  void observe(std::string name, std::function<std::string()> value) {
+    observations_.insert_or_assign(std::move(name), std::move(value));
+  }
 
-  // Calls the functions of the counters and requirements. If one throws, calls `threw` with its
-  // kind and name while the exception is handled.
+  // Calls the functions that it was given. If one throws, calls `threw` with its kind and name
+  // while the exception is handled.
   void add_to(RunTotals& of_run, std::uint64_t seed,
               const std::function<void(std::string_view, std::string_view)>& threw) const;
 
@@ -42,6 +47,8 @@ class RunEvidence {
   std::vector<RunTotals::Check> checks_;
   std::map<std::string, Conditions> requirements_;
   std::vector<RunWarning> warnings_;
+  std::vector<std::function<std::string()>> remarks_;
+  std::map<std::string, std::function<std::string()>> observations_;
 };
 
 }  // namespace piccolo::sim

@@ -131,6 +131,17 @@ void add_attempts(std::vector<RunTotals::Attempts>& all,
   }
 }
 
+void add_observations(std::vector<Observation>& to, const std::vector<Observation>& from) {
+  for (const Observation& each : from) {
+    const auto found = std::ranges::lower_bound(to, each.name, {}, &Observation::name);
+    if (found == to.end() || found->name != each.name) {
+      to.insert(found, each);
+    } else {
+      found->varies |= each.varies || each.value != found->value;
+    }
+  }
+}
+
 }  // namespace
 
 std::string signature(const Violation& violation) {
@@ -154,6 +165,7 @@ void RunWarning::add(const RunWarning& other) {
   runs += other.runs;
   only_if_always = other.only_if_always;
   is_refusal = other.is_refusal;
+  is_remark = other.is_remark;
   exits += other.exits;
   const auto pattern = [](const LastLine& line) { return without_numbers({}, line.text); };
   for (const LastLine& line : other.last_lines) {
@@ -198,6 +210,7 @@ void RunTotals::add(const RunTotals& other) {
   add_warnings(warnings, other.warnings);
   add_error_lines(error_lines, other.error_lines);
   add_attempts(attempts, other.attempts);
+  add_observations(observations, other.observations);
   fingerprint += other.fingerprint;
   for (std::size_t index = 0; index < other.known.size(); ++index) {
     const KnownCount& from = other.known[index];

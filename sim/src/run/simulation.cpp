@@ -225,7 +225,11 @@ void Simulation::counts_itself(std::string invariant) {
 }
 
 void Simulation::depends_on_timing(ProcessId process) noexcept {
-  impl_.activity.depends_on_timing(process);
+  impl_.activity.set_pausable(process, false);
+}
+
+void Simulation::ceases_to_depend_on_timing(ProcessId process) noexcept {
+  impl_.activity.set_pausable(process, true);
 }
 
 void Simulation::group_by_name(std::string invariant) {
@@ -314,6 +318,16 @@ void Simulation::warn_with_seed(std::string text) {
 }
 
 void Simulation::hint(State line) { impl_.hints.push_back(std::move(line)); }
+
+void Simulation::remark(std::function<std::string()> text) {
+  PICCOLO_ASSERT(text != nullptr, "a remark needs a function that returns its text");
+  impl_.evidence.remark(std::move(text));
+}
+
+void Simulation::observe(std::string name, std::function<std::string()> value) {
+  PICCOLO_ASSERT(value != nullptr, "an observation needs a function that returns its value");
+  impl_.evidence.observe(std::move(name), std::move(value));
+}
 
 bool Simulation::is_logging() const noexcept { return impl_.is_logging(); }
 

@@ -359,7 +359,9 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   if (killed) return output.killed(process);
   if (the_world->now() == TimePoint() && phase != RunPhase::setup &&
       policy.warns_of_idle_programs) {
-    warn(fmt::format("{} ended as soon as it started", the_world->process_name(process)), true);
+    warn(fmt::format("{} ended as soon as it started; keep it running, so that faults can hit it",
+                     the_world->process_name(process)),
+         true);
   }
   if (const std::size_t open = the_world->open_sockets(process); open > 0) {
     fail("no_leak",

@@ -56,7 +56,8 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   }
   const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
   if (!used_network_ && !used_storage_ && policy.warns_of_idle_programs)
-    totals.warnings.push_back({"no program sent a packet", 1, true});
+    totals.warnings.push_back(
+        {"no program sent a packet; add a client that uses the nodes", 1, true});
   result.program_files = output.files();
   verdict.add_to(result, *the_world);
   if (!result.violation && !preemptions.listed.empty()) {

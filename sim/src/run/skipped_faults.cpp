@@ -35,8 +35,11 @@ void report_roles(Simulation::Impl& simulation) {
     if (!scenario.listed && !is_target(role, scenario.profile)) {
       if (count.held > 0 || scenario.faults.empty() || !scenario.profile.aim.targets.empty())
         continue;
-      simulation.warn(fmt::format("no fault found a running process with the role `{}`", role),
-                      true);
+      simulation.warn(
+          fmt::format(
+              "no fault found a running process with the role `{}`; check how the role is declared",
+              role),
+          true);
       continue;
     }
     if (count.sought == 0) continue;
@@ -70,9 +73,9 @@ void report_random(Simulation::Impl& simulation, FaultPlan missed) {
 
 void report_listed(Simulation::Impl& simulation, const FaultPlan& missed) {
   const auto warn = [&simulation](const Fault& fault, std::string_view why, bool only_if_always) {
-    simulation.warn(
-        fmt::format("`{}` did not begin, because {}", describe(fault, simulation.scene()), why),
-        only_if_always);
+    simulation.warn(fmt::format("`{}` did not begin, because {}; change it, or remove it",
+                                describe(fault, simulation.scene()), why),
+                    only_if_always);
   };
   for (const SkippedFault& each : simulation.resolver.skipped()) warn(each.fault, each.why, false);
   for (const Fault& fault : missed) warn(fault, "the step did not come in time", true);

@@ -150,7 +150,9 @@ void check_determinism(RunResult& run, const PrintedLines& output, const Determi
       with_limits_recognised(run_world(subject.world, subject.scenario, run.seed, &watch));
   if (is_unfinished(second)) {
     return run.totals.warnings.push_back(
-        {"the second run of the seed reached a limit of the simulator", 1});
+        {"the second run of the seed reached a limit of the simulator; raise --seed-timeout, or "
+         "use a shorter --duration",
+         1});
   }
   if (const auto difference = first_difference(run, second))
     return add_difference(*difference, output.first_difference(second_output));

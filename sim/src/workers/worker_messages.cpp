@@ -137,6 +137,15 @@ void pass_attempts(auto& way, auto& commands) {
   }
 }
 
+void pass_observations(auto& way, auto& observations) {
+  size_of(way, observations);
+  for (auto& each : observations) {
+    way(each.name);
+    way(each.value);
+    way(each.varies);
+  }
+}
+
 // Used for writing and reading, so both have the same order.
 void pass_totals(auto& way, auto& totals) {
   way(totals.runs);
@@ -184,6 +193,7 @@ void pass_totals(auto& way, auto& totals) {
     way(warning.only_if_always);
     way(warning.is_refusal);
     way(warning.is_expected);
+    way(warning.is_remark);
     if (has_value(way, warning.seed)) way(*warning.seed);
     way(warning.exits);
     size_of(way, warning.last_lines);
@@ -194,6 +204,7 @@ void pass_totals(auto& way, auto& totals) {
   }
   pass_error_lines(way, totals.error_lines);
   pass_attempts(way, totals.attempts);
+  pass_observations(way, totals.observations);
   way(totals.fingerprint);
   size_of(way, totals.known);
   for (auto& count : totals.known) {

@@ -83,10 +83,19 @@ struct RunWarning {
   bool is_refusal = false;
   bool is_expected = false;  // such as a client's error during faults; only shown with `--verbose`
   std::optional<std::uint64_t> seed = {};  // the lowest that has it, if reports should name one
+  bool is_remark = false;                  // see `Simulation::remark`
 
   // Adds a warning with the same text. The result does not depend on the order of seeds.
   void add(const RunWarning& other);
   bool operator==(const RunWarning&) const = default;
+};
+
+// See `Simulation::observe`.
+struct Observation {
+  std::string name;
+  std::string value;    // in the first run that had one
+  bool varies = false;  // another run had another
+  bool operator==(const Observation&) const = default;
 };
 
 // The failures that match one pattern of `Scenario::known`.
@@ -168,6 +177,7 @@ struct RunTotals {
   std::vector<Check> checks = {};
   std::vector<ErrorLine> error_lines = {};  // sorted by their words; at most the first 1000
   std::vector<Attempts> attempts = {};
+  std::vector<Observation> observations = {};  // sorted by name; not in logs
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

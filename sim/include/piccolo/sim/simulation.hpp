@@ -191,9 +191,10 @@ class Simulation {
   void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);
   // This `eventually` or `at_end` check is not counted automatically, because it calls `evaluated`.
   void counts_itself(std::string invariant);
-  // For observers: a check depends on when this process acts. If it is a client, `any-client`
-  // stands for nobody from now on, so themes do not pause clients or change their clocks.
+  // For observers: a check depends on when this process acts. If it is a client, a pause of
+  // `any-client` does not hit it from now on, so themes do not pause it.
   void depends_on_timing(ProcessId process) noexcept;
+  void ceases_to_depend_on_timing(ProcessId process) noexcept;
   // For observers: reports a mistake of the user. The run ends, and a campaign stops with exit code
   // 2. The first line of `why` has the place, the cause and the fix.
   void reject(std::string why);
@@ -236,6 +237,12 @@ class Simulation {
   // If the run fails, the failure's text ends with the line that `line` returns, unless it is
   // empty.
   void hint(State line);
+  // Adds a line to reports that states a fact, such as what a run has left out, and is no warning.
+  // `text` is called after the run, and may return an empty string.
+  void remark(std::function<std::string()> text);
+  // A fact by which runs can be compared: `RunTotals::observations` says whether all runs agree on
+  // it. `value` is called after the run, and returns an empty string if the run has none.
+  void observe(std::string name, std::function<std::string()> value);
   // Recordings get these operations after the run, for `--knossos` and `--elle`. The vector must
   // live as long as the objects of `keep`.
   void export_operations(const std::vector<ClientOperation>& operations) noexcept;
