@@ -14,15 +14,16 @@
 #include "antithesis/test_plan.hpp"
 #include "checks/checks.hpp"
 #include "command/world_flags.hpp"
-#include "health/client_errors.hpp"
 #include "health/certificate_dates.hpp"
+#include "health/client_errors.hpp"
 #include "health/program_errors.hpp"
 #include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
 #include "output/line_patterns.hpp"
+#include "phases/blind_checks.hpp"
 #include "phases/commands.hpp"
+#include "phases/control_kinds.hpp"
 #include "phases/control_run.hpp"
-#include "phases/data_loss.hpp"
 #include "phases/first_start.hpp"
 #include "phases/host_names.hpp"
 #include "phases/image_defaults.hpp"
@@ -34,6 +35,7 @@
 #include "phases/shared_mounts.hpp"
 #include "phases/start_up.hpp"
 #include "phases/stress_test.hpp"
+#include "phases/unknown_names.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "section_rules.hpp"
@@ -65,7 +67,7 @@ class Builder {
         client_errors_(simulation.keep<std::optional<ClientErrors>>()),
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
 
-  void build(bool is_control) {
+  void build(std::optional<ControlKind> control) {
     sim_.keep<CertificateDates>(sim_);
     const std::vector<Instance> all = node_instances(programs_);
     if (is_stress_test(sim_.scenario())) {
@@ -77,7 +79,8 @@ class Builder {
     }
     add_processes(all);
     add_names(sim_.world(), programs_);
-    for (std::string& text : warnings_about_mounts(programs_)) sim_.warn(std::move(text));
+    for (std::string& text : remarks_about_mounts(programs_)) remark(std::move(text));
+    sim_.keep<UnknownNames>(sim_, programs_);
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     if (test_variant_) {
@@ -86,9 +89,7 @@ class Builder {
     }
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
     add_judges(all);
-    if (is_control)
-      recovery.before_final(
-          [&loss = sim_.keep<DataLoss>(sim_, processes_, checks_)] { loss.destroy(); });
+    if (control) add_control(*control, sim_, processes_, checks_, recovery);
   }
 
  private:
@@ -219,7 +220,7 @@ class Builder {
         section.stop_timeout.value_or(sim_.scenario().stop_timeout.value_or(10s));
     if (programs_.final.run && stop_timeout > recovery_timeout_ / 2)
       sim_.set_stop_timeout(process, recovery_timeout_ / 2);
-    checks_.add(process, Checks::Source::client);
+    checks_.add(process, Checks::Source::client, &section);
     processes_.clients.push_back(
         {process, section.must_succeed, section.name, has_own_host, false, section.wrong_answer});
   }
@@ -350,7 +351,7 @@ class Builder {
     if (!own.run && !first) return;
     const Instance instance = own.run ? place(own) : first->instance;
     const ShellCommand& command = own.run ? own.run : first->command.command;
-    if (own.run && first) sim_.warn("`setup` replaces the `first_` commands of the images");
+    if (own.run && first) remark("`setup` replaces the `first_` commands of the images");
     processes_.setup = add_helper(instance.host, own.run ? "setup" : instance.name + "-first",
                                   command, tool(instance, command, no_restart()));
     checks_.add(*processes_.setup, Checks::Source::setup);
@@ -363,7 +364,7 @@ class Builder {
     const Instance instance = own.run ? place(own) : last->instance;
     const ShellCommand& command = own.run ? own.run : last->command.command;
     if (own.run && last)
-      sim_.warn("`final` replaces the `eventually_` and `finally_` commands of the images");
+      remark("`final` replaces the `eventually_` and `finally_` commands of the images");
     const auto delays = [&checks = checks_, next = delays_until_success()](int code) {
       return next(checks.must_repeat_final() ? 1 : code);
     };
@@ -385,6 +386,10 @@ class Builder {
 
   Program tool(const Instance& instance, const ShellCommand& command, RestartDelay delay) {
     return posix::executable(commands_.tool(instance, command, std::move(delay)));
+  }
+
+  void remark(std::string line) {
+    sim_.remark([text = std::move(line)] { return text; });
   }
 
   ProcessId next_process() { return static_cast<ProcessId>(sim_.world().process_count()); }
@@ -420,7 +425,8 @@ class Builder {
   std::set<std::string> names_;
 };
 
-void build(sim::Simulation& sim, bool is_control, std::optional<std::size_t> test_variant = {}) {
+void build(sim::Simulation& sim, std::optional<ControlKind> control,
+           std::optional<std::size_t> test_variant = {}) {
   const sim::Scenario& scenario = sim.scenario();
   if (scenario.programs.nodes.empty() && scenario.repro)
     return sim.refuse("the repro file has no programs; add `--node NAME=COMMAND`, and the clients");
@@ -433,26 +439,10 @@ void build(sim::Simulation& sim, bool is_control, std::optional<std::size_t> tes
   if (const auto problem = find_section_problem(scenario.programs))
     return sim.refuse(problem->section + ": " + problem->what);
   try {
-    Builder(sim, test_variant).build(is_control);
+    Builder(sim, test_variant).build(control);
   } catch (const CannotStart& error) {
     sim.refuse(error.what());
   }
-}
-
-// Only the images say which test commands there are.
-std::size_t count_test_variants(sim::WorldDescription world, const sim::Scenario& scenario) {
-  std::size_t variants = 0;
-  world.build = [&variants](sim::Simulation& sim) {
-    const sim::Programs programs = with_image_defaults(sim.scenario().programs);
-    Commands commands(sim, programs);
-    std::vector<Instance> all = node_instances(programs);
-    std::ranges::copy(client_instances(programs), std::back_inserter(all));
-    for (const Instance& each : all) commands.expect_files_on(each.host);
-    variants = plan_tests(all, commands, sim.random()).variants;
-    sim.refuse("it is only inspected");
-  };
-  static_cast<void>(sim::complaint_about(world, scenario));
-  return variants;
 }
 
 }  // namespace
@@ -466,7 +456,7 @@ const MeasuredTests& ProgramsExtension::measure(const sim::WorldDescription& wor
   const std::size_t variants =
       std::max<std::size_t>(count_test_variants(world, scenario), has_test ? 1 : 0);
   const auto build_variant = [](sim::Simulation& sim, std::size_t each) {
-    build(sim, false, each);
+    build(sim, std::nullopt, each);
   };
   return measured_
       .emplace(scenario.programs, measure_tests(world, scenario, variants, patience, build_variant))
@@ -510,9 +500,13 @@ void ProgramsExtension::test_checks(const sim::WorldDescription& world,
            totals.runs, 0, options.seeds.first, false});
     }
   }
-  sim::WorldDescription control = world;
-  control.build = [](sim::Simulation& sim) { build(sim, true); };
-  run_control(control, scenario, options, totals);
+  const ControlWorlds worlds = [&world](ControlKind kind) {
+    sim::WorldDescription control = world;
+    control.build = [kind](sim::Simulation& sim) { build(sim, kind); };
+    return control;
+  };
+  run_control(worlds(ControlKind::data_loss), scenario, options, totals);
+  find_blind_checks(worlds, scenario, options, totals);
 }
 
 std::string ProgramsExtension::explain_failures(const sim::WorldDescription& world,
@@ -527,7 +521,7 @@ sim::WorldDescription programs_world(const ProgramsExtension& extension) {
   world.about = "the programs of piccolo.toml, or of --node and --client";
   world.storage = true;
   world.extension = &extension;
-  world.build = [](sim::Simulation& sim) { build(sim, false); };
+  world.build = [](sim::Simulation& sim) { build(sim, std::nullopt); };
   return world;
 }
 

@@ -119,7 +119,7 @@ class Commands(SectionTest):
             image = "./i"
             run = "sleep 1; echo b has $(cat /one); exec sleep 99"
             volumes = ["./data/inner:/inner", "./one:/one", "both:/both:ro"]
-            """ + NO_FAULTS, "b has written", "`/both` of a is shared", "`/inner` of b is within a mount")
+            """ + NO_FAULTS, "b has written", "shared with another host: `/both` of a", "exactly this directory: `/inner` of b")
 
     def test_mistakes(self):
         self.image("i")

@@ -117,8 +117,9 @@ class Defaults(RunTest):
                         "--duration", "5s", "--fault", "1s leave 2 free pages on the disk of a for 3s"], "8192 f")
 
     def test_clients_are_not_paused_once_a_check_depends_on_their_timing(self):
-        for check, text in (("@once", "pause c for 1s (aimed at any-client)"), ("@rises", "a check depends on their timing")):
-            self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c]\nrun = "echo {check} n 1; sleep 99"\n')
+        for check, text in (("@once", "for 1s (aimed at any-client)"), ("@rises", "a check depends on their timing")):
+            run = f"sleep 0.$PICCOLO_INDEX; echo {check} n $PICCOLO_INDEX; sleep 99"
+            self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c]\ncount = 2\nrun = "{run}"\n')
             self.expect(0, ["replay", "1", "--duration", "3s", "--fault", "1s pause any-client for 1s"], text)
 
     def test_only_a_check_of_a_client_spares_the_clients(self):

@@ -35,9 +35,10 @@ Task<void> TestComposer::wait_for_announcement(Env& env, Duration limit) {
     if (!slept) co_return;
   }
   if (!is_announced_) {
-    simulation_.warn(fmt::format(
-        "no program announced `setup_complete` within {}, so the test commands started without it",
-        format_duration(limit)));
+    simulation_.warn(
+        fmt::format("no program announced `setup_complete` within {}, so the test commands started "
+                    "without it; announce it, or raise `setup_timeout`",
+                    format_duration(limit)));
   }
   program_events::exited(env, 0);
 }

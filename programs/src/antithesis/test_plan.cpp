@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 
+#include "phases/image_defaults.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::programs {
@@ -102,6 +104,22 @@ TestPlan plan_tests(const std::vector<Instance>& instances, Commands& commands,
   const DriverChoice* const given = variant ? &choices.at(*variant) : nullptr;
   choose_in_template(given != nullptr ? *given->of_template : chosen->second, given, draws, plan);
   return plan;
+}
+
+// Only the images say which test commands there are.
+std::size_t count_test_variants(sim::WorldDescription world, const sim::Scenario& scenario) {
+  std::size_t variants = 0;
+  world.build = [&variants](sim::Simulation& sim) {
+    const sim::Programs programs = with_image_defaults(sim.scenario().programs);
+    Commands commands(sim, programs);
+    std::vector<Instance> all = node_instances(programs);
+    std::ranges::copy(client_instances(programs), std::back_inserter(all));
+    for (const Instance& each : all) commands.expect_files_on(each.host);
+    variants = plan_tests(all, commands, sim.random()).variants;
+    sim.refuse("it is only inspected");
+  };
+  static_cast<void>(sim::complaint_about(world, scenario));
+  return variants;
 }
 
 }  // namespace piccolo::programs

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "piccolo/sim/scenario.hpp"
+#include "piccolo/sim/world_description.hpp"
 #include "test_commands.hpp"
 
 namespace piccolo::programs {
@@ -35,5 +37,8 @@ struct TestPlan {
 // `variant` replaces the seed's choice of the template and its drivers.
 TestPlan plan_tests(const std::vector<Instance>& instances, Commands& commands,
                     const Random& random, std::optional<std::size_t> variant = {});
+
+// `TestPlan::variants` of a scenario that is valid.
+std::size_t count_test_variants(sim::WorldDescription world, const sim::Scenario& scenario);
 
 }  // namespace piccolo::programs

@@ -105,12 +105,16 @@ void AckedValues::attempt_succeeded(ProcessId reader) {
     judge_.simulation.counter("unacknowledged values in `@has`",
                               [this] { return unacknowledged_; });
   }
-  for (auto& [name, set] : sets_) count_checked(name, set);
+  for (auto& [name, set] : sets_) {
+    const sim::RunTotals::Check due = due_values(name, set);
+    set.is_checked |= due.evaluations > 0;
+    judge_.simulation.evaluated(due.name, due.evaluations, due.during_faults);
+  }
   for (const CheckFailure& each : failures_of_attempt(reader))
     judge_.fail(each.name, each.detail, each.cause_at, each.value);
 }
 
-void AckedValues::count_checked(const std::string& name, Set& set) const {
+sim::RunTotals::Check AckedValues::due_values(const std::string& name, const Set& set) const {
   std::size_t due = 0;
   std::size_t during_faults = 0;
   for (const auto& [text, value] : set.values) {
@@ -118,8 +122,7 @@ void AckedValues::count_checked(const std::string& name, Set& set) const {
     ++due;
     if (value.origin.phase == CheckPhase::faults) ++during_faults;
   }
-  set.is_checked |= due > 0;
-  judge_.simulation.evaluated("@acked " + one_line(name), due, during_faults);
+  return {"@acked " + one_line(name), due, during_faults};
 }
 
 bool AckedValues::may_converge() const { return judge_.simulation.scenario().programs.has_waits; }
@@ -165,7 +168,7 @@ std::optional<CheckFailure> AckedValues::loss(const std::string& reader, const s
     detail += "\nit listed only other values, such as " + Judge::shown(set.stranger);
   }
   return CheckFailure{name, std::move(detail), missing.front()->second.origin.at,
-                      missing.front()->first};
+                      missing.front()->first, due_values(name, set)};
 }
 
 }  // namespace piccolo::programs

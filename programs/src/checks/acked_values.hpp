@@ -48,7 +48,7 @@ class AckedValues final : public Check {
     bool is_checked = false;
   };
 
-  void count_checked(const std::string& name, Set& set) const;
+  sim::RunTotals::Check due_values(const std::string& name, const Set& set) const;
   std::optional<CheckFailure> loss(const std::string& reader, const std::string& name,
                                    const Set& set) const;
 

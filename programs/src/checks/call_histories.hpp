@@ -28,7 +28,10 @@ class CallHistories final : public Check {
   void program_ended(ProcessId process) override;
 
   bool has_called(ProcessId process) const { return callers_.contains(process); }
-  std::uint64_t acknowledged_writes() const noexcept { return registers_.acknowledged_writes(); }
+  std::uint64_t acknowledged_writes() const noexcept {
+    return registers_.acknowledged_writes() + transactions_.acknowledged_writes();
+  }
+  const TransactionCalls& transactions() const noexcept { return transactions_; }
 
  private:
   Calls registers_;

@@ -30,6 +30,7 @@ constexpr CheckRow::Handler judged_by{&create_check<Class>, &take_fields<Class, 
 
 using Ambiguity = CheckRow::Ambiguity;
 using Shows = CheckRow::Shows;
+using Timing = CheckRow::Timing;
 
 // If several checks fail at once, the first one is reported. sim/CMakeLists.txt reads the keywords.
 constexpr auto check_table = std::to_array<CheckRow>({
@@ -51,13 +52,16 @@ constexpr auto check_table = std::to_array<CheckRow>({
      .parse = &RisingNumbers::parse,
      .handler = judged_by<RisingNumbers, &RisingNumbers::rises>,
      .requires_progress = true,
-     .is_timed = true,
-     .is_due_after = "@rises"},
+     .timing = Timing::of_shared_names,
+     .is_due_after = "@rises",
+     .control = {.fix_of_final = "let `final` print the numbers that it reads from the nodes",
+                 .fix_of_clients = "print only numbers that a node has returned"}},
     {.keyword = "@enter",
      .form = {"`@enter NAME`", 1, 1},
      .handler = judged_by<Holders, &Holders::enter>,
      .requires_progress = true,
-     .is_timed = true},
+     .timing = Timing::of_all_names,
+     .control = {.fix_of_clients = "print it only after a node has granted the lock"}},
     {.keyword = "@leave",
      .is_auxiliary = true,
      .form = {"`@leave NAME`", 1, 1},
@@ -100,13 +104,22 @@ constexpr auto check_table = std::to_array<CheckRow>({
      .handler = judged_by<UniqueValues, &UniqueValues::once>,
      .shows = Shows::progress_of_client,
      .ambiguity = Ambiguity::counts_if_valid,
-     .warns_if_buffered = false},
+     .warns_if_buffered = false,
+     .control =
+         {.fix_of_final =
+              "let `final` print all values that it reads from the nodes, with blanks between them",
+          .fix_of_clients = "print only values that a node has returned or confirmed",
+          .compares_values = true}},
     {.keyword = "@same",
      .form = {"`@same NAME VALUE`", 2, 2},
      .handler = judged_by<EqualValues, &EqualValues::same>,
      .shows = Shows::progress_of_client,
      .ambiguity = Ambiguity::counts_with_a_field,  // an empty digest must not go unnoticed
-     .warns_if_buffered = false},
+     .warns_if_buffered = false,
+     .control = {.fix_of_final = "let `final` read what the clients write, and fail if it cannot; "
+                                 "if the value is meant to be constant, let `setup` print it, too",
+                 .fix_of_clients = "print it only if the read has succeeded",
+                 .takes_expected_value = true}},
     {.keyword = "@begin",
      .form = {"`@begin NAME ID`", 2, 2},
      .handler = judged_by<OpenRequests, &OpenRequests::begin>,

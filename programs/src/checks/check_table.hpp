@@ -45,6 +45,17 @@ struct CheckRow {
     // If the check judges one history, the name of its failure. Otherwise each NAME fails as that.
     std::string_view history_failure = {};
   };
+  // What the check sees must depend on the workload. Each fix turns on the control of such lines.
+  struct Control {
+    std::string_view fix_of_final = {};    // if `final` prints the same without the workload
+    std::string_view fix_of_clients = {};  // if a client prints the same when it cannot connect
+    // It compares the values with each other, so `final` must list more as the workload has more.
+    bool compares_values = false;
+    // `setup` can print a value that is meant to be constant, so other constants are mistakes.
+    bool takes_expected_value = false;
+  };
+  // Whether the verdict depends on when a client prints it. Themes do not pause such a client.
+  enum class Timing : std::uint8_t { none, of_shared_names, of_all_names };
 
   std::string_view keyword;
   // It means nothing without another check, so a world that reads no checks may print it.
@@ -57,8 +68,7 @@ struct CheckRow {
   Shows shows = Shows::progress;
   // A campaign that has this line does not pass without progress during the faults.
   bool requires_progress = false;
-  // The verdict depends on when a client prints it, so themes leave the clients' timing alone.
-  bool is_timed = false;
+  Timing timing = Timing::none;
   // Only `final` may print it, and it may list values that nobody has written.
   bool lists_final_state = false;
   Ambiguity ambiguity = Ambiguity::none;
@@ -71,6 +81,7 @@ struct CheckRow {
 
   // With a `fix`, the check must fail in a control run that destroys the data of all nodes.
   StoredData stored_data = {};
+  Control control = {};
 };
 
 std::span<const CheckRow> check_rows() noexcept;

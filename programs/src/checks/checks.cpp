@@ -89,8 +89,10 @@ void Checks::prepare(posix::Executable& program) {
                               fmt::format("PICCOLO_CHECKS={}", posix::checks_path)});
 }
 
-void Checks::add(ProcessId process, Source source) {
+void Checks::add(ProcessId process, Source source, const sim::ProgramSection* section) {
   if (!printers_.try_emplace(process, Printer{source}).second || source != Source::client) return;
+  timed_clients_.add(process, section);
+  if (section != nullptr && section->on.empty()) sights_.add_client_with_own_host(process);
   if (++judge_.clients == 1 && mode_ == Mode::programs)
     simulation_.progress([this] { return acknowledged_; });
 }
@@ -101,6 +103,7 @@ void Checks::program_started(ProcessId process) {
   found->second = {.source = found->second.source};
   if (found->second.source != Source::final) return;
   for (const Instance& each : checks_) each.check->begin_attempt();
+  sights_.begin_attempt();
 }
 
 void Checks::finish_attempt(ProcessId final) {
@@ -116,13 +119,17 @@ void Checks::finish_attempt(ProcessId final) {
                                         one_line(postponed_.front().name), judge_.who(final)));
   }
   for (const Instance& each : checks_) each.check->attempt_succeeded(final);
+  sights_.attempt_succeeded();
 }
 
 void Checks::recovery_timed_out() {
   for (const Instance& each : checks_) each.check->recovery_timed_out();
-  for (const CheckFailure& each : std::exchange(postponed_, {}))
+  for (const CheckFailure& each : std::exchange(postponed_, {})) {
+    simulation_.evaluated(each.evaluated.name, each.evaluated.evaluations,
+                          each.evaluated.during_faults);
     judge_.fail(each.name, each.detail + "\nfinal was repeated until the recovery timed out",
                 each.cause_at, each.value);
+  }
 }
 
 void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
@@ -130,7 +137,9 @@ void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
   if (mode_ != Mode::implicit) count_output(process, line);
   if (line.is_assertion) return take_assertion(process, line);
   if (line.end == ProgramLine::End::too_long)
-    simulation_.warn(judge_.who(process) + " printed a line of more than 4 MiB; it was truncated");
+    simulation_.warn(
+        judge_.who(process) +
+        " printed a line of more than 4 MiB; it was truncated, so print shorter lines");
   const auto found = printers_.find(process);
   if (found == printers_.end()) return warn_if_ignored(process, line);
   take_printed(process, found->second, line);
@@ -251,9 +260,10 @@ std::optional<std::string> Checks::check_in(ProcessId process, const ProgramLine
   const LineIntent intent = intent_of(*text, {is_indented, calls_.has_called(process)});
   if (intent == LineIntent::check) return text;
   if (intent == LineIntent::unclear && !std::exchange(output.has_unclear_line, true)) {
-    simulation_.warn(fmt::format("{} printed {}, which is not a check and is ignored",
-                                 judge_.who(process),
-                                 Judge::shown(text->substr(0, text->find_first_of(" \t\r")))));
+    simulation_.warn(fmt::format(
+        "{} printed {}, which is not a check and is ignored; correct its keyword, or do not begin "
+        "the line with `@`",
+        judge_.who(process), Judge::shown(text->substr(0, text->find_first_of(" \t\r")))));
   }
   return std::nullopt;
 }
@@ -262,8 +272,9 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
   const std::string& who = judge_.who(process);
   std::optional<std::string> text = check_in(process, line);
   if (!text) {
-    if (printer.source == Source::final) acked_.printed(line.text);
-    return;
+    if (printer.source != Source::final) return;
+    acked_.printed(line.text);
+    return sights_.printed(line.text);
   }
   if (const auto failure = parse_fail_line(*text)) {
     reporters_.insert(process);
@@ -276,7 +287,9 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
     case ProgramLine::End::closed:
       return printer.unfinished.push_back(std::move(*text));
     case ProgramLine::End::interrupted:
-      return simulation_.warn(who + " began an `@` line and did not end it; it does not count");
+      return simulation_.warn(who +
+                              " began an `@` line and did not end it; it does not count, so print "
+                              "each check with its newline in one write");
     case ProgramLine::End::too_long:
       return reject(process, "printed", *text,
                     "a line can have 4 MiB; print shorter values, or several `@has` lines");
@@ -306,9 +319,10 @@ void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
                   (mode_ == Mode::programs ? fmt::format("print `{}` there", row.keyword)
                                            : "add it with `programs::add_final`"));
   }
-  if (row.is_timed) simulation_.depends_on_timing(origin.process);
   const auto instance = std::ranges::find(checks_, row.handler.create, &Instance::create);
   row.handler.take(*instance->check, origin, line.fields);
+  timed_clients_.take(origin.process, line);
+  if (mode_ == Mode::programs) sights_.take(origin, line);
 }
 
 void Checks::note_progress(const LineOrigin& origin, Source source, const CheckRow& row) {

@@ -21,6 +21,8 @@
 #include "open_requests.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "sights.hpp"
+#include "timed_clients.hpp"
 
 namespace piccolo::programs {
 
@@ -45,8 +47,9 @@ class Checks final : public Observer {
   // For every program, also for nodes.
   static void prepare(posix::Executable& program);
   // The lines that this process prints count. Those of nodes do not by default, because servers log
-  // their users' data. A second call for a process does nothing.
-  void add(ProcessId process, Source source);
+  // their users' data. A second call for a process does nothing. `section` is that of a
+  // `[client.NAME]`, and must outlive the run.
+  void add(ProcessId process, Source source, const sim::ProgramSection* section = nullptr);
   // Whether `final` must run again although it has exited with 0, because its values have not
   // converged yet.
   bool must_repeat_final() const noexcept { return !postponed_.empty(); }
@@ -57,6 +60,8 @@ class Checks final : public Observer {
   bool has_reported(ProcessId process) const { return reporters_.contains(process); }
   // The calls of `@call` that have returned after changing a key.
   std::uint64_t acknowledged_writes() const noexcept { return calls_.acknowledged_writes(); }
+  const TransactionCalls& transactions() const noexcept { return calls_.transactions(); }
+  const Sights& sights() const noexcept { return sights_; }
 
  private:
   struct Printer {
@@ -108,6 +113,8 @@ class Checks final : public Observer {
   CallHistories& calls_;
   OpenRequests& requests_;
   Assertions assertions_{judge_};
+  Sights sights_{simulation_};
+  TimedClients timed_clients_{simulation_};
   std::vector<CheckFailure> postponed_;  // of the last attempt of `final`
   std::map<ProcessId, Printer> printers_;
   std::map<ProcessId, Output> outputs_;

@@ -54,7 +54,11 @@ std::vector<CheckFailure> EqualValues::failures_of_attempt(ProcessId /*final*/) 
     const Value& first = state.first ? *state.first : state.attempt.front();
     const auto other = std::ranges::find_if(
         state.attempt, [&first](const Value& each) { return each.text != first.text; });
-    if (other != state.attempt.end()) failures.push_back({name, describe(first, *other)});
+    if (other == state.attempt.end()) continue;
+    failures.push_back(
+        {.name = name,
+         .detail = describe(first, *other),
+         .evaluated = {"@same " + one_line(name), state.attempt.size() - (state.first ? 0 : 1)}});
   }
   return failures;
 }

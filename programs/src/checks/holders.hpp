@@ -29,6 +29,9 @@ class Holders final : public Check {
   Judge& judge_;
   std::map<std::string, std::optional<LineOrigin>> holders_;  // all names that were ever entered
   std::map<std::string, std::set<ProcessId>> contenders_;     // who has entered each name
+  bool is_contended_ = false;
+  bool has_left_ = false;
+  bool has_lasted_ = false;  // some hold took any time
 };
 
 }  // namespace piccolo::programs

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/simulation.hpp"
 
 namespace piccolo::programs {
@@ -39,6 +40,8 @@ struct CheckFailure {
   std::string detail;
   std::optional<TimePoint> cause_at = {};
   std::string value = {};
+  // What the summary counts if it is not withdrawn.
+  sim::RunTotals::Check evaluated = {};
 };
 
 class Judge {

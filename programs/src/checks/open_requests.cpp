@@ -47,13 +47,23 @@ void OpenRequests::end(const LineOrigin& origin, CheckFields fields) {
   const auto found = open_[origin.process].extract({name, id});
   if (found.empty()) {
     return judge_.simulation.warn(
-        fmt::format("{0} printed `@end {1} ID` without an open `@begin {1} ID` of its own",
+        fmt::format("{0} printed `@end {1} ID` without an open `@begin {1} ID` of its own; print "
+                    "both with the same ID",
                     judge_.who(origin.process), one_line(name)));
   }
   const LineOrigin& begun = found.mapped();
   const bool is_awaited = begun.phase != CheckPhase::recovery;
   has_ended_.at(name) |= is_awaited;
   judge_.evaluated("@begin " + name, begun, is_awaited);
+  const auto [lasted, is_first] = has_lasted_.try_emplace(name, false);
+  lasted->second |= origin.at > begun.at;
+  if (is_first) {
+    judge_.simulation.expect_in_some_run(
+        fmt::format("`@begin {}` cannot fail: each `@end` came at the same instant; make the "
+                    "request between the two lines",
+                    one_line(name)),
+        [&has_lasted = lasted->second] { return has_lasted; });
+  }
   remove(begun);
 }
 
@@ -94,6 +104,7 @@ void OpenRequests::report(const Request& request, std::string_view until,
       fmt::format("{}, which {} began {}, is still open {}", Judge::shown(key.second),
                   judge_.who(begun.process), Judge::when(begun), until);
   if (count > 1) detail += fmt::format("\n{} requests are open", count);
+  judge_.evaluated("@begin " + key.first, begun, true);
   const std::string invariant = one_line(key.first);
   judge_.simulation.group_by_name(invariant);
   judge_.simulation.timed_out(invariant, detail + judge_.caveat());

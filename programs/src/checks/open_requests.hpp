@@ -41,8 +41,9 @@ class OpenRequests final : public Check {
 
   Judge& judge_;
   std::map<ProcessId, std::map<Key, LineOrigin>> open_;
-  std::map<Key, LineOrigin> dropped_;      // by the last program that has ended
-  std::map<std::string, bool> has_ended_;  // by NAME: whether some request has
+  std::map<Key, LineOrigin> dropped_;       // by the last program that has ended
+  std::map<std::string, bool> has_ended_;   // by NAME: whether some request has
+  std::map<std::string, bool> has_lasted_;  // and whether one of these took any time
   std::uint64_t awaited_ = 0;
   std::function<void()> when_all_ended_;
 };

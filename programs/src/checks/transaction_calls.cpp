@@ -16,8 +16,6 @@ namespace {
 
 using TransactionStep = sim::ListTransaction::Step;
 
-constexpr const char* transactions_check = "@call txn";
-
 }  // namespace
 
 void TransactionCalls::begin_history() {
@@ -41,7 +39,8 @@ void TransactionCalls::call(const LineOrigin& origin, std::span<const std::strin
   std::vector<TransactionStep> steps = parse_steps(fields.subspan(2));
   for (const TransactionStep& step : steps) {
     judge_.count_stored(step.key.size() + step.value.size());
-    if (step.kind == TransactionStep::Kind::read || appended_[step.key].insert(step.value).second)
+    if (step.kind == TransactionStep::Kind::read ||
+        appended_[step.key].emplace(step.value, history_.size()).second)
       continue;
     throw BadLine(fmt::format(
         "{} was already appended to {}; use a new value, also in a retry and after a restart",
@@ -81,7 +80,13 @@ void TransactionCalls::returned(const LineOrigin& origin, std::span<const std::s
     if (step.kind == TransactionStep::Kind::read) step.list = std::move(*list++);
   }
   transaction.outcome = sim::ListTransaction::Outcome::committed;
-  has_read_ |= reads > 0;
+  if (reads > 0 && !std::exchange(has_read_, true)) {
+    judge_.simulation.expect_in_some_run(
+        "`@call txn` sees nothing of the workload: each read returned `[]`, or only what `setup` "
+        "or its own transaction had appended; let the clients read the keys that they append to",
+        [this] { return has_read_append([](const auto&, const auto&) { return true; }); });
+  }
+  if (reads < std::ssize(transaction.steps)) ++acknowledged_writes_;
   ++committed_;
   ++unchecked_;
   if (origin.phase == CheckPhase::faults) ++unchecked_during_faults_;
@@ -89,6 +94,26 @@ void TransactionCalls::returned(const LineOrigin& origin, std::span<const std::s
 
 void TransactionCalls::failed(const LineOrigin& origin, const std::string& id) {
   end(origin.process, id).outcome = sim::ListTransaction::Outcome::aborted;
+}
+
+bool TransactionCalls::has_read_append(
+    const std::function<bool(const sim::ListTransaction&, const sim::ListTransaction&)>& is_meant)
+    const {
+  for (const sim::ListTransaction& reader : history_) {
+    for (const TransactionStep& step : reader.steps) {
+      const auto writers = appended_.find(step.key);
+      if (writers == appended_.end()) continue;
+      for (const std::string& value : step.list) {
+        const auto found = writers->second.find(value);
+        if (found == writers->second.end() ||
+            calls_[found->second].first.phase == CheckPhase::set_up)
+          continue;
+        const sim::ListTransaction& writer = history_[found->second];
+        if (&writer != &reader && is_meant(writer, reader)) return true;
+      }
+    }
+  }
+  return false;
 }
 
 void TransactionCalls::check() {

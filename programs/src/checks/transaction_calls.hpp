@@ -5,11 +5,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
 #include <unordered_map>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -17,6 +17,8 @@
 #include "piccolo/sim/transactions.hpp"
 
 namespace piccolo::programs {
+
+inline constexpr const char* transactions_check = "@call txn";
 
 class TransactionCalls {
  public:
@@ -33,6 +35,13 @@ class TransactionCalls {
   void forget_ids(ProcessId process) noexcept { open_.erase(process); }
   // The end of the run calls it, too.
   void check();
+  std::uint64_t acknowledged_writes() const noexcept { return acknowledged_writes_; }
+  // The present moment of the history, in the terms of `ListTransaction::began`.
+  std::uint64_t position() const noexcept { return events_; }
+  // Whether a transaction has read what another one appended after the set-up, and `is_meant`.
+  bool has_read_append(
+      const std::function<bool(const sim::ListTransaction& writer,
+                               const sim::ListTransaction& reader)>& is_meant) const;
 
  private:
   void begin_history();
@@ -41,11 +50,13 @@ class TransactionCalls {
   Judge& judge_;
   std::vector<sim::ListTransaction> history_;
   std::vector<std::pair<LineOrigin, std::string>> calls_;  // origin and ID, by transaction
-  std::map<ProcessId, std::unordered_map<std::string, std::size_t>> open_;     // indices, by ID
-  std::unordered_map<std::string, std::unordered_set<std::string>> appended_;  // by key
+  std::map<ProcessId, std::unordered_map<std::string, std::size_t>> open_;  // indices, by ID
+  // Indices, by key and value.
+  std::unordered_map<std::string, std::unordered_map<std::string, std::size_t>> appended_;
   std::uint64_t events_ = 0;
   std::uint64_t checked_events_ = 0;
   std::uint64_t committed_ = 0;
+  std::uint64_t acknowledged_writes_ = 0;
   std::uint64_t unchecked_ = 0;  // commits since the last check
   std::uint64_t unchecked_during_faults_ = 0;
   bool has_read_ = false;

@@ -31,7 +31,8 @@ std::string exact_pattern(std::string_view invariant) {
   return pattern + "$";
 }
 
-std::vector<StoredDataCheck> stored_data_checks(sim::RunTotals& totals) {
+std::vector<StoredDataCheck> stored_data_checks(sim::RunTotals& totals,
+                                                const std::string& isolation) {
   std::vector<StoredDataCheck> found;
   for (sim::RunTotals::Check& each : totals.checks) {
     const CheckRow* const row = find_check_row(each.name);
@@ -40,6 +41,8 @@ std::vector<StoredDataCheck> stored_data_checks(sim::RunTotals& totals) {
     const bool has_name = each.name != row->keyword;
     if (!data.history_failure.empty() && !has_name && each.evaluations > 0)
       found.push_back({&each, data, exact_pattern(data.history_failure)});
+    if (each.name == transactions_check && each.evaluations > 0)
+      found.push_back({&each, data, exact_pattern(isolation)});
     if (data.history_failure.empty() && has_name && each.during_faults > 0)
       found.push_back({&each, data, exact_pattern(each.name.substr(row->keyword.size() + 1))});
   }
@@ -51,9 +54,11 @@ void take_outcome(const sim::RunTotals& run, StoredDataCheck& of) {
   of.check->detects_loss |= std::ranges::any_of(run.known, [&of](const sim::KnownCount& each) {
     return each.pattern == of.pattern && each.runs > 0;
   });
-  const bool is_conclusive = std::ranges::any_of(run.counters, [](const sim::NamedCount& each) {
-    return each.name == conclusive_history_counter && each.value > 0;
-  });
+  const std::string_view counter =
+      name == transactions_check ? conclusive_transactions_counter : conclusive_history_counter;
+  const bool is_conclusive = std::ranges::any_of(
+      run.counters,
+      [counter](const sim::NamedCount& each) { return each.name == counter && each.value > 0; });
   of.has_passed |= std::ranges::any_of(run.checks, [&](const sim::RunTotals::Check& each) {
     return each.name == name &&
            (of.data.history_failure.empty() ? each.during_faults > 0 : is_conclusive);
@@ -65,7 +70,8 @@ std::string blind_check_warning(const StoredDataCheck& of) {
                      of.check->name, of.data.fix);
 }
 
-// One seed of the campaign, counted from its first.
+}  // namespace
+
 sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
                                        const sim::CampaignOptions& campaign, std::uint64_t index) {
   scenario.listed.emplace();
@@ -78,8 +84,6 @@ sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::
   options.seeds = {campaign.seeds.first + index, campaign.seeds.first + index};
   return sim::run_seeds(world, scenario, options);
 }
-
-}  // namespace
 
 void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenario& scenario,
                            const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
@@ -102,7 +106,7 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
 void run_control(const sim::WorldDescription& control, sim::Scenario scenario,
                  const sim::CampaignOptions& campaign, sim::RunTotals& totals) {
   constexpr std::uint64_t runs_max = 3;
-  std::vector<StoredDataCheck> checks = stored_data_checks(totals);
+  std::vector<StoredDataCheck> checks = stored_data_checks(totals, scenario.programs.isolation);
   for (const StoredDataCheck& each : checks) scenario.known.push_back(each.pattern);
   const auto detects_loss = [](const StoredDataCheck& each) { return each.check->detects_loss; };
   for (std::uint64_t run = 0; run < runs_max && !std::ranges::all_of(checks, detects_loss); ++run) {

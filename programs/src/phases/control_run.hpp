@@ -2,9 +2,15 @@
 
 // Tests the user's test, after its campaign has passed.
 
+#include <cstdint>
+
 #include "piccolo/sim/campaign.hpp"
 
 namespace piccolo::programs {
+
+// One seed of the campaign, counted from its first.
+sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
+                                       const sim::CampaignOptions& campaign, std::uint64_t index);
 
 // Random faults may begin early in every seed, and excuse a `must_succeed` client or a node that is
 // simply broken. So this runs one seed without them, which must pass.

@@ -1,7 +1,10 @@
 #include "data_loss.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <string>
+
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 
@@ -11,9 +14,20 @@ DataLoss::DataLoss(sim::Simulation& simulation, const RunProcesses& processes, c
   simulation_.counter(std::string(conclusive_history_counter), [this] {
     return has_read_lost_key_ || (lost_calls_ > 0 && !reads_written_keys_) ? 1U : 0U;
   });
+  simulation_.counter(std::string(conclusive_transactions_counter), [this] {
+    const auto spans_loss = [this](const sim::ListTransaction& writer,
+                                   const sim::ListTransaction& reader) {
+      const auto loss = std::ranges::upper_bound(losses_, writer.ended);
+      return writer.outcome == sim::ListTransaction::Outcome::committed && loss != losses_.end() &&
+             *loss <= reader.began;
+    };
+    return checks_.transactions().has_read_append(spans_loss) ? 1U : 0U;
+  });
 }
 
 void DataLoss::destroy() {
+  simulation_.facts().excuse_all_from(world_.now());
+  losses_.push_back(checks_.transactions().position());
   for (const auto& [host, image] : images_) {
     world_.power_off(host);
     restore_image(world_, host, image);

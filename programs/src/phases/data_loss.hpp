@@ -23,6 +23,8 @@ namespace piccolo::programs {
 // says nothing about the test if the next read fails, or a write comes first. This counter of the
 // run is 1 if the history should not have passed.
 inline constexpr std::string_view conclusive_history_counter = "conclusive histories";
+// The same for transactions, where it takes a read that has seen a lost append.
+inline constexpr std::string_view conclusive_transactions_counter = "conclusive transactions";
 
 class DataLoss final : public Observer {
  public:
@@ -52,6 +54,7 @@ class DataLoss final : public Observer {
   std::map<HostId, DiskImage> images_;
   std::vector<InjectedFault> pauses_;                            // of the clients
   std::map<std::pair<ProcessId, std::string>, OpenCall> calls_;  // by client and ID
+  std::vector<std::uint64_t> losses_;  // their positions in the history of transactions
   std::set<std::string> written_keys_;
   std::set<std::string> lost_keys_;  // and not written since
   bool reads_written_keys_ = false;

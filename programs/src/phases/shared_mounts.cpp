@@ -1,6 +1,7 @@
 #include "shared_mounts.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -54,31 +55,38 @@ bool is_shared(const sim::Programs& programs, const SectionMount& mount) {
   return hosts > 1 && is_written;
 }
 
-std::vector<std::string> warnings_about_mounts(const sim::Programs& programs) {
-  std::vector<std::string> warnings;
+std::vector<std::string> remarks_about_mounts(const sim::Programs& programs) {
+  std::vector<std::string> shared;
+  std::vector<std::string> nested;
   const std::vector<UsedMount> all = named_mounts(programs);
   for (const auto& [section, mount, has_disk_faults] : all) {
     if (mount->read_only || !is_mounted_directory(*mount)) continue;
     const std::string which =
         fmt::format("`{}` of {}", printable(mount->target, 200), section->name);
-    if (has_disk_faults && is_shared(programs, *mount)) {
-      warnings.push_back(which +
-                         " is shared with another host, so neither disk faults nor the control run "
-                         "affect it; if it has no data, mount it with `:ro`");
-    }
+    if (has_disk_faults && is_shared(programs, *mount)) shared.push_back(which);
     for (const UsedMount& outer : all) {
       if (outer.section == section || outer.mount->kind != SectionMount::Kind::bind ||
           outer.mount->source == mount->source ||
           !os::is_within(mount->source, outer.mount->source))
         continue;
-      warnings.push_back(
-          fmt::format("{} is within a mount of another host, but each has its own copy; to share "
-                      "it, mount exactly this directory on both",
-                      which));
+      nested.push_back(which);
       break;
     }
   }
-  return warnings;
+  std::vector<std::string> remarks;
+  if (!shared.empty()) {
+    remarks.push_back(
+        fmt::format("neither disk faults nor the control run affect a mount that is shared with "
+                    "another host: {}",
+                    fmt::join(shared, ", ")));
+  }
+  if (!nested.empty()) {
+    remarks.push_back(
+        fmt::format("a mount within that of another host is a copy of its own, unless both mount "
+                    "exactly this directory: {}",
+                    fmt::join(nested, ", ")));
+  }
+  return remarks;
 }
 
 }  // namespace piccolo::programs

@@ -35,6 +35,11 @@ struct RunFacts {
   // Ends all faults, and begins none for so long. Not for observers.
   std::function<void(Duration)> pause_faults;
 
+  // For a control run, which harms the programs without a fault of the plan.
+  void excuse_all_from(TimePoint time) {
+    faults.push_back({FaultKind::crash, "the control", time, TimePoint::max(), {}});
+  }
+
   // ---- set by the world, and called after the run ----
 
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;

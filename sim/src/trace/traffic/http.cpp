@@ -161,8 +161,7 @@ class HttpDecoder final : public Decoder {
             .exchange = parts.is_interim() ? 0 : side.finished + 1,
             .needs_reply = is_request,
             .is_error = parts.status >= 400,
-            .is_client_error = parts.status / 100 == 4 && parts.status != 408 &&
-                               parts.status != 425 && parts.status != 429};
+            .is_client_error = parts.is_client_error()};
   }
 
   template <bool is_request>
