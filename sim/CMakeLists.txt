@@ -33,7 +33,7 @@ target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSIO
 
 # The directories of each unit. Few units compile faster, as each instantiates the same templates.
 set(pieces)
-foreach(directories IN ITEMS "faults;workers;search" run check trace trace/traffic "scenario;results;command")
+foreach(directories IN ITEMS "faults;workers;search" secrets run check trace trace/traffic "scenario;results;command")
   list(TRANSFORM directories REPLACE ".+" "src/\\0/*.cpp")
   file(GLOB_RECURSE sources ${directories})
   list(APPEND pieces PIECE ${sources})

@@ -46,7 +46,7 @@ _ROOMS = {
 # The store's headers keep their released include paths.
 _HEADER_ROOMS = {"node/raft/": "store/raft", "node/store/": "store/server", "node/world/store_world.hpp": "store/world"}
 # The folders of sim/src: each may include itself and those before it.
-_SIM_FOLDERS = ("faults", "scenario", "run", "check", "trace", "results", "workers", "search", "command")
+_SIM_FOLDERS = ("faults", "scenario", "secrets", "run", "check", "trace", "results", "workers", "search", "command")
 # The same for posix/src.
 _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets", "process", "scheduler", "terminal", "proc", "calls", "debug")
 # The same for programs/src.
@@ -64,6 +64,7 @@ _ALLOWED = [
     ("sim/include/piccolo/sim/detail/decision.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/include/piccolo/sim/detail/shrink.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/src/workers/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "runs complete simulations in parallel and measures them from outside"),
+    ("sim/src/secrets/*", {"det-process", "det-static"}, "only changes the outputs of a command"),
     ("sim/src/search/*", {"det-thread", "det-clock"}, "limits the time of many runs"),
     ("sim/src/results/*", {"det-clock", "det-process", "det-static", "det-thread-local"}, "tells the results of runs that have ended"),
     ("sim/include/piccolo/sim/adapters/*", {"det-static", "det-process"}, "finds the run to which a test framework's assertion belongs"),

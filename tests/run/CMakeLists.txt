@@ -20,7 +20,7 @@ if(NOT PICCOLO_SANITIZE)
 
   foreach(name file phases aim incidents verdicts checks failures command_line repro known out system_calls debug same_run crash_test init_cache campaign
       proof schedules processes start_order service_checks follow defaults inputs bundle regression recreate compose cache requests
-      attempts controls date log_lines compose_setup)
+      attempts controls date log_lines compose_setup secrets full_disk)
     add_test(NAME "run:${name}"
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
     set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
@@ -57,8 +57,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
   set(compose ${PROJECT_SOURCE_DIR}/programs/compose)
   file(GLOB sources CONFIGURE_DEPENDS ${compose}/src/*.cpp)
   add_executable(compose_fuzzer EXCLUDE_FROM_ALL compose_fuzzer.cpp ${sources})
-  target_include_directories(compose_fuzzer PRIVATE ${compose}/include ${PROJECT_SOURCE_DIR}/programs/file/src)
-  target_link_libraries(compose_fuzzer PRIVATE piccolo_options piccolo::sim piccolo::os piccolo_libfyaml)
+  target_include_directories(compose_fuzzer PRIVATE ${compose}/include ${PROJECT_SOURCE_DIR}/programs/file/src
+    ${PROJECT_SOURCE_DIR}/sim/src)
+  target_link_libraries(compose_fuzzer PRIVATE piccolo_options piccolo::program_file piccolo::os piccolo_libfyaml)
 
   foreach(fuzzer IN ITEMS lines_fuzzer compose_fuzzer)
     target_compile_options(${fuzzer} PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)

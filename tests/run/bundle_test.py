@@ -83,6 +83,21 @@ class Using(BundleTest):
         self.write("checkout/piccolo.toml", Path("checkout/piccolo.toml").read_text().replace("sh client.sh", "true"))
         self.expect(0, ["replay", bundle, "--with", "checkout"], "the clients have changed", "no longer fails `bug`")
 
+    def test_a_file_that_the_checkout_lacks_is_named_and_can_be_removed(self):
+        self.write("client.sh", "cat conf/* | grep -q unsafe && echo @fail bug: unsafe; true\n")
+        self.write("conf/fast", "unsafe")
+        self.write("conf/base", "")
+        bundle, deleted = self.make(), Path.cwd() / "conf/fast"
+        self.leave()
+        self.assertNotIn("lacks", self.expect(1, ["replay", bundle, "--with", "checkout"]))
+        os.remove("checkout/conf/fast")
+        for overlay in ("checkout", f"checkout/conf:{deleted.parent}"):
+            self.expect(1, ["replay", bundle, "--with", overlay], f"the new code lacks `{deleted}`", f"`--with :{deleted}`")
+        self.assertNotIn("lacks", self.expect(0, ["replay", bundle, "--with", "checkout", "--with", f":{deleted}"], "no longer fails"))
+        self.write("fix/conf/base", "")
+        self.assertNotIn("lacks", self.expect(1, ["replay", bundle, "--with", "fix"]))
+        self.refuse(["replay", bundle, "--with", ":/no/file"], "has no `/no/file` to remove")
+
     def test_a_repro_file_of_it_tests_the_new_code(self):
         bundle = self.make()
         self.leave()

@@ -191,7 +191,7 @@ def found(node):
 def differences(options, directory):
     """None if both refuse the project."""
     def run(*words):
-        return subprocess.run(words, cwd=directory, env=VARIABLES | {"PWD": str(directory)},
+        return subprocess.run(words, cwd=directory, env=VARIABLES | {"PWD": str(directory), "PICCOLO_SHOW_SECRETS": "1"},
                               capture_output=True, text=True, check=False)
 
     if not (directory / "piccolo.toml").exists():

@@ -32,7 +32,7 @@ class ComposeTest(RunTest):
     def shown(self, yaml, toml="", **variables):
         """The result, which must also mean the same when it is read without the Compose file."""
         self.project(yaml, toml)
-        done = piccolo(*SHOW, env=variables)
+        done = piccolo(*SHOW, env=variables | {"PICCOLO_SHOW_SECRETS": "1"})
         self.assertEqual((done.code, done.err), (0, ""))
         self.write("again.toml", done.out)
         self.assertEqual(self.succeed("scenario", "show", "again.toml"), done.out)

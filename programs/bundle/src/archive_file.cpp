@@ -20,6 +20,7 @@
 #include "piccolo/os/descriptor_io.hpp"
 #include "piccolo/os/file_replacement.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+#include "results/lost_output.hpp"
 #include "run/file_digest.hpp"
 
 namespace piccolo::bundle {
@@ -79,7 +80,10 @@ class ArchiveWriter {
   }
 
   void check(std::int64_t result) const {
-    if (result < 0) throw std::runtime_error(error_of(handle_.get()));
+    if (result >= 0) return;
+    const std::error_code why(archive_errno(handle_.get()), std::generic_category());
+    if (sim::is_disk_failure(why)) throw std::system_error(why);
+    throw std::runtime_error(error_of(handle_.get()));
   }
 
   void begin(const std::string& name, std::uint64_t size, std::uint32_t permissions) {

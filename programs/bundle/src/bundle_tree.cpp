@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "archive_file.hpp"
@@ -34,6 +35,16 @@ BundleTree::BundleTree(std::string file, os::BaseTreePtr machine)
     : file_(std::move(file)),
       machine_(std::move(machine)),
       bundle_(read_bundle(file_, extracted_)) {}
+
+void BundleTree::add(Overlay overlay) {
+  if (overlay.source.empty()) return removed_.push_back(std::move(overlay.target));
+  overlays_.insert(overlays_.begin(), std::move(overlay));
+}
+
+bool BundleTree::is_removed(const std::string& path) const {
+  return std::ranges::any_of(
+      removed_, [&path](const std::string& each) { return os::is_within(path, each); });
+}
 
 std::optional<std::string> BundleTree::overlaid_image(const std::string& image) const {
   for (const Overlay& each : overlays_) {
@@ -67,7 +78,7 @@ std::optional<std::string> BundleTree::overlaid(const std::string& path) const {
 
 // A listing also says which names do not exist.
 bool BundleTree::is_known(const std::string& path) const {
-  if (bundle_.files.entries.contains(path)) return true;
+  if (bundle_.files.entries.contains(path) || is_removed(path)) return true;
   const auto listing = bundle_.files.listings.find(parent_of(path));
   return listing != bundle_.files.listings.end() &&
          !std::ranges::binary_search(listing->second, path.substr(path.rfind('/') + 1), {},
@@ -86,6 +97,7 @@ bool BundleTree::may_use_machine(const std::string& path) const {
 }
 
 std::optional<os::TreeEntry> BundleTree::find(const std::string& path) const {
+  if (is_removed(path)) return std::nullopt;
   if (const auto real = overlaid(path)) return machine_->find(*real);
   const auto found = bundle_.files.entries.find(path);
   if (found != bundle_.files.entries.end() && found->second) return found->second;
@@ -122,7 +134,9 @@ std::vector<os::TreeName> BundleTree::list(const std::string& directory) const {
   }
   std::vector<os::TreeName> names;
   names.reserve(types.size());
-  for (const auto& [name, type] : types) names.push_back({name, type});
+  for (const auto& [name, type] : types) {
+    if (!is_removed(os::path_in(directory, name))) names.push_back({name, type});
+  }
   return names;
 }
 
@@ -170,6 +184,40 @@ sim::MissingInputs BundleTree::missing_inputs(const os::TreeIndex& asked) const 
         some_of(unknown), unknown.size() == 1 ? "s" : "", unknown.size() == 1 ? "it" : "them");
   }
   return {std::move(text), !lacking.empty()};
+}
+
+std::string BundleTree::kept_files() const {
+  const sim::Project& project = bundle_.project;
+  // A directory with only the changed files lacks the others on purpose.
+  const auto is_whole = [&](const Overlay& each) {
+    return (project.contains(each.target) && !os::is_within(project.directory, each.target)) ||
+           machine_->find(os::path_in(each.source, ".git")) || bundle_.programs_file.empty() ||
+           (os::is_within(bundle_.programs_file, each.target) && overlaid(bundle_.programs_file));
+  };
+  std::set<std::string> paths;
+  for (const auto& [path, entry] : bundle_.files.entries) {
+    if (entry) paths.insert(path);
+  }
+  for (const auto& [directory, names] : bundle_.files.listings) {
+    for (const os::TreeName& each : names) paths.insert(os::path_in(directory, each.name));
+  }
+  std::vector<std::string> kept;
+  for (const std::string& path : paths) {
+    if (!project.contains(path) || path.contains("/.git/") || path.ends_with("/.git") ||
+        bundle_.left_out.contains(path) || is_removed(path))
+      continue;
+    const auto covers = [&](const Overlay& each) {
+      return os::is_within(path, each.target) && is_whole(each);
+    };
+    if (std::ranges::any_of(overlays_, covers) && !overlaid(path) && overlaid(parent_of(path)))
+      kept.push_back(path);
+  }
+  if (kept.empty()) return {};
+  return fmt::format(
+      "warning: the new code lacks {}, so the bundle's {} used; remove each that was deleted, as "
+      "in `--with {}`\n",
+      some_of(kept), kept.size() == 1 ? "is" : "are",
+      one_line(sim::shell_word(":" + kept.front())));
 }
 
 }  // namespace piccolo::bundle

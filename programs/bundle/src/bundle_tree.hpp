@@ -14,6 +14,7 @@
 namespace piccolo::bundle {
 
 // A real file or directory that takes the place of a path. Both are absolute and have no links.
+// Without a source, the path is removed.
 struct Overlay {
   std::string source;
   std::string target;
@@ -28,7 +29,7 @@ class BundleTree final : public os::BaseTree {
   BundleTree(std::string file, os::BaseTreePtr machine);
 
   // Before the first question. A later one hides the earlier ones.
-  void add(Overlay overlay) { overlays_.insert(overlays_.begin(), std::move(overlay)); }
+  void add(Overlay overlay);
 
   std::optional<os::TreeEntry> find(const std::string& path) const override;
   std::vector<os::TreeName> list(const std::string& directory) const override;
@@ -44,9 +45,12 @@ class BundleTree final : public os::BaseTree {
   std::optional<std::string> overlaid_image(const std::string& image) const;
   // `asked` has the answers of this tree.
   sim::MissingInputs missing_inputs(const os::TreeIndex& asked) const;
+  // A warning about files of the bundle that a whole checkout lacks: deleted, or not built there.
+  std::string kept_files() const;
 
  private:
   std::optional<std::string> in_overlaid_image(const std::string& path) const;
+  bool is_removed(const std::string& path) const;
   bool is_known(const std::string& path) const;
   bool may_use_machine(const std::string& path) const;
 
@@ -55,6 +59,7 @@ class BundleTree final : public os::BaseTree {
   os::ScratchDirectory extracted_;
   Bundle bundle_;
   std::vector<Overlay> overlays_;
+  std::vector<std::string> removed_;
 };
 
 }  // namespace piccolo::bundle

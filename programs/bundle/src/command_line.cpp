@@ -3,6 +3,7 @@
 #include "piccolo/bundle/command_line.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -20,13 +21,17 @@
 #include "piccolo/compose/services.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/frozen_tree.hpp"
+#include "piccolo/os/image_paths.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "project_paths.hpp"
+#include "results/lost_output.hpp"
 #include "results/whole_file.hpp"
 #include "run/file_digest.hpp"
 #include "run_with.hpp"
+#include "secret_files.hpp"
+#include "secrets/references.hpp"
 #include "selection.hpp"
 
 namespace piccolo::bundle {
@@ -80,7 +85,8 @@ std::optional<std::string> new_programs_file(const BundleTree& tree) {
            is_changed(tree, each);
   };
   const auto paths = tree.bundle().files.contents | std::views::keys;
-  if (path.empty() || !(is_changed(tree, path) || std::ranges::any_of(paths, may_change_services)))
+  if (path.empty() || !(is_changed(tree, path) || std::ranges::any_of(paths, may_change_services) ||
+                        std::ranges::any_of(tree.bundle().left_out, may_change_services)))
     return std::nullopt;
   return tree.overlaid(path);
 }
@@ -160,6 +166,57 @@ std::string warnings_of(const Selected& selected) {
   return text;
 }
 
+// Only what the failing run needs: Piccolo itself has read the other files.
+std::string needed_secrets(const std::vector<std::string>& names, const Selected& selected,
+                           const sim::Repro& repro, const sim::Project& project) {
+  std::string text;
+  if (!names.empty()) {
+    text += fmt::format(
+        "  note: the bundle needs the secret{} `{}`; replay it in the project, set each as a "
+        "variable, or add each with --bundle-include NAME\n",
+        names.size() > 1 ? "s" : "", fmt::join(names, "`, `"));
+  }
+  std::vector<std::string> files;
+  const bool lists_all = std::ranges::none_of(
+      repro.digests, [](const auto& each) { return each.first.ends_with("**"); });
+  for (const std::string& path : selected.left_secret) {
+    const std::string name = project.name_of(path);
+    if (!lists_all || os::image_of_path(path) || repro.digests.contains(os::escape_field(name)))
+      files.push_back(one_line(name));
+  }
+  if (files.empty()) return text;
+  return text + fmt::format(
+                    "  note: the bundle needs `{}`, with secrets; replay it with `--with "
+                    "CHECKOUT`, or add each with --bundle-include PATTERN\n",
+                    fmt::join(files, "`, `"));
+}
+
+// Where its programs can find `.env` and the like, or have found it. The project's directory is the
+// first.
+std::vector<std::string> places_of_secrets(const sim::Scenario& scenario,
+                                           const sim::Project& project) {
+  std::vector<std::string> paths{project.directory, project.root};
+  sim::Programs programs = scenario.programs;
+  for (sim::ProgramSection* const each : programs.sections()) {
+    paths.push_back(programs::real_directory(each->directory));
+    for (const std::string* const source : programs::sources_of(*each)) paths.push_back(*source);
+  }
+  std::erase(paths, "");
+  const auto add_if_secret = [&paths](const std::string& path) {
+    if (holds_secrets(path)) paths.push_back(path);
+  };
+  if (const os::FrozenTree* const tree = os::current_frozen_tree()) {
+    const os::TreeIndex read = tree->index();
+    for (const auto& [path, content] : read.contents) add_if_secret(path);
+  }
+  if (!scenario.repro) return paths;
+  for (const auto& [name, digest] : scenario.repro->digests) {
+    const std::filesystem::path path = os::unescape_field(name).value_or(name);
+    add_if_secret((project.directory / path).lexically_normal());
+  }
+  return paths;
+}
+
 class BundleExtension final : public programs::ProgramsExtension {
  public:
   void add_commands(args::Command& app, int& exit_code, const std::string& called) const override {
@@ -180,13 +237,13 @@ class BundleExtension final : public programs::ProgramsExtension {
     if (command.get_option_no_throw("--scenario") == nullptr) return;
     add("--with", "DIR",
         "Lay this directory with new code over the project in the bundle; FILE:/PATH replaces any "
-        "path; repeatable");
+        "path, and :/PATH removes it; repeatable");
     if (command.get_option_no_throw("--out") == nullptr) return;
     add("--bundle-exclude", "PATTERN",
         "Leave matching files out of the bundles of --out; repeatable");
     add("--bundle-include", "PATTERN",
-        "Put matching files into them, although they are private and outside the project; "
-        "repeatable");
+        "Put matching files, or the secret of this name, into them, although they are private or "
+        "secret; repeatable");
     command
         .add_flag_callback(
             "--no-bundle", [&flags] { flags["--no-bundle"] = {""}; }, "Write no bundles")
@@ -202,6 +259,7 @@ class BundleExtension final : public programs::ProgramsExtension {
     if (!chosen.is_bundle) {
       use_pins_for(flags);
       ProgramsExtension::apply_flags(flags, chosen);
+      add_secrets_of_inputs(chosen.scenario);
       return import_images(chosen.scenario.programs);
     }
     const BundleTree& tree = *open_tree();
@@ -216,15 +274,40 @@ class BundleExtension final : public programs::ProgramsExtension {
     if (chosen.scenario.programs != recorded)
       move_into_bundle(chosen.scenario.programs, recorded, tree);
     expect_images_in(tree, chosen.scenario.programs);
+    std::vector<std::string> sources;
+    for (const Overlay& each : tree.overlays()) sources.push_back(each.source);
+    add_secrets_in(sources, chosen.scenario);
+    chosen.warnings += tree.kept_files();
     chosen.file.reset();  // it is no path of the bundle
     for (const std::string& each : overlays)
       chosen.flags +=
           fmt::format("{}--with {}", chosen.flags.empty() ? "" : " ", sim::shell_word(each));
   }
 
+  void add_secrets_of_inputs(const sim::Scenario& scenario) const override {
+    if (open_tree() == nullptr && !scenario.programs.nodes.empty())
+      add_secrets_in(places_of_secrets(scenario, project_of(scenario)), scenario);
+  }
+
   std::optional<programs::ComposeServices> read_compose(
       const programs::ComposeRequest& request) const override {
     return compose::read_services(request);
+  }
+
+  std::optional<std::string> read_variable(const sim::SecretSource& source) const override {
+    const auto variables = compose::read_variables(source);
+    if (!variables || !variables->contains(source.variable)) return std::nullopt;
+    return variables->at(source.variable);
+  }
+
+  std::string path_on_machine(const std::string& path) const override {
+    const BundleTree* const tree = open_tree();
+    return tree != nullptr ? tree->overlaid(path).value_or(path) : path;
+  }
+
+  std::string name_for_messages(std::string_view file) const override {
+    const BundleTree* const tree = open_tree();
+    return tree != nullptr ? tree->file() : std::string(file);
   }
 
   sim::Project project_of(const sim::Scenario& scenario) const override {
@@ -265,9 +348,14 @@ class BundleExtension final : public programs::ProgramsExtension {
       bundle.programs_file = own->bundle().programs_file;
     sim::ShrinkResult moved = shrunk;
     ProgramsExtension::prepare_repro(moved.scenario, bundle.project.directory);
-    bundle.repro = sim::repro_toml(moved, chosen.world->name, called, "bundle.tar.zst");
+    const Selection selection = selection_of(chosen);
+    const sim::ReferringText repro = sim::with_references(
+        sim::repro_toml(moved, chosen.world->name, called, "bundle.tar.zst"),
+        bundle.project.directory,
+        [&](const sim::Secret& each) { return is_included(each, selection, bundle.project); });
+    bundle.repro = repro.text;
     bundle.files = tree->index();
-    const Selected selected = select_files(bundle, selection_of(chosen));
+    const Selected selected = select_files(bundle, selection);
     sim::write_whole_file("--out", os::path_in(directory, "bundle.txt"), selected.list);
     if (const std::string limit = exceeded_limit(bundle.files); !limit.empty()) {
       return fmt::format(
@@ -278,12 +366,17 @@ class BundleExtension final : public programs::ProgramsExtension {
     try {
       write_bundle(file, bundle);
     } catch (const std::runtime_error& error) {
-      return fmt::format("  warning: no bundle: {}\n", one_line(error.what()));
+      const auto* const of_system = dynamic_cast<const std::system_error*>(&error);
+      if (of_system == nullptr || !sim::is_disk_failure(of_system->code()))
+        return fmt::format("  warning: no bundle: {}\n", one_line(error.what()));
+      sim::report_lost_output({"--out", file, of_system->code()});
+      return {};
     }
     const std::uint64_t tenths = (std::filesystem::file_size(file) + 99'999) / 100'000;
     return fmt::format(
-        "  bundle:   {} ({}.{} MB; bundle.txt lists its files, so check it for secrets)\n{}",
-        one_line(file), tenths / 10, tenths % 10, warnings_of(selected));
+        "  bundle:   {} ({}.{} MB; bundle.txt lists its files, so check it for secrets)\n{}{}",
+        one_line(file), tenths / 10, tenths % 10, warnings_of(selected),
+        needed_secrets(repro.names, selected, shrunk.scenario.repro.value(), bundle.project));
   }
 
   sim::MissingInputs missing_inputs() const override {

@@ -42,7 +42,8 @@ Overlay parse_overlay(const std::string& text, const Bundle& bundle) {
   const std::size_t colon =
       std::filesystem::exists(text, error) ? std::string::npos : text.rfind(":/");
   const std::string written = text.substr(0, colon);
-  const std::string source = std::filesystem::canonical(written, error);
+  error.clear();
+  const std::string source = colon == 0 ? "" : std::filesystem::canonical(written, error);
   if (error) {
     throw sim::UsageError(fmt::format("--with: `{}`: {}; name the directory with the new code",
                                       one_line(written), error.message()));
@@ -50,6 +51,12 @@ Overlay parse_overlay(const std::string& text, const Bundle& bundle) {
   if (colon != std::string::npos) {
     std::string target = std::filesystem::path(text.substr(colon + 1)).lexically_normal();
     if (target.size() > 1 && target.ends_with('/')) target.pop_back();
+    if (source.empty() && !bundle.files.entries.contains(target) &&
+        !bundle.files.listings.contains(std::filesystem::path(target).parent_path().native())) {
+      throw sim::UsageError(
+          fmt::format("--with: the bundle has no `{}` to remove; bundle.txt lists its files",
+                      one_line(target)));
+    }
     return {source, target};
   }
   if (!std::filesystem::is_directory(source, error)) {

@@ -8,11 +8,16 @@
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <optional>
 #include <set>
 
 #include "piccolo/os/image_paths.hpp"
+#include "secret_files.hpp"
+#include "secret_keys.hpp"
+#include "secrets/masking.hpp"
+#include "secrets/secret_texts.hpp"
 
 namespace piccolo::bundle {
 namespace {
@@ -104,28 +109,89 @@ class Privacy {
   std::vector<Path> installations_;  // ~/.pyenv for ~/.pyenv/shims
 };
 
+// Files that are no source of secrets, but have a copy of one.
+class SecretCopies {
+ public:
+  SecretCopies(const Bundle& bundle, const Selection& selection)
+      : project_(bundle.project), selection_(selection) {
+    for (const sim::Secret& each : sim::known_secrets()) {
+      if (each.source.file.empty() || is_included(each, selection, project_)) continue;
+      if (auto text = programs::read_secret_file(each.source.file))
+        sources_.emplace(std::move(*text), each.name);
+    }
+  }
+
+  // The name of the secret, or empty. Installed files and images have the values of settings by
+  // coincidence, so there only the copy of a whole file counts.
+  std::string secret_in(const std::string& path, const os::TreeContent& content) const {
+    if (sim::secret_texts().empty()) return {};
+    const bool is_installed =
+        os::image_of_path(path) || (os::is_within(path, "/usr") && !project_.contains(path));
+    const auto has_size = [&](const auto& each) { return each.first.size() == content.size; };
+    if (is_installed && std::ranges::none_of(sources_, has_size)) return {};
+    std::string text(content.size, '\0');
+    std::ifstream(content.file, std::ios::binary).read(text.data(), std::ssize(text));
+    if (const auto copied = sources_.find(text); copied != sources_.end()) return copied->second;
+    if (is_installed) return {};
+    for (const sim::SecretMatch& match : sim::find_secrets(text)) {
+      const sim::Secret& secret = sim::known_secrets()[match.found->secret];
+      if (match.found->kind == sim::SecretText::Kind::value &&
+          (secret.is_declared || !sim::is_word_or_number(match.found->text)) &&
+          !is_included(secret, selection_, project_))
+        return secret.name;
+    }
+    return {};
+  }
+
+ private:
+  const sim::Project& project_;
+  const Selection& selection_;
+  std::map<std::string, std::string> sources_;  // the name of a secret, by the content of its file
+};
+
 }  // namespace
+
+bool is_included(const sim::Secret& secret, const Selection& selection,
+                 const sim::Project& project) {
+  return std::ranges::any_of(selection.included, [&](const std::string& pattern) {
+    return pattern == secret.name ||
+           (!secret.source.file.empty() && matches(pattern, secret.source.file, project));
+  });
+}
 
 Selected select_files(Bundle& bundle, const Selection& selection) {
   const Privacy privacy(bundle, selection.search_path);
   const Exclusions exclusions(bundle, selection.excluded);
+  const SecretCopies copies(bundle, selection);
   std::set<std::string> unused(selection.excluded.begin(), selection.excluded.end());
   Selected selected;
   for (const auto& [path, content] : bundle.files.contents) {
     const auto is_match = [&](const std::string& pattern) {
       return matches(pattern, path, bundle.project);
     };
-    std::string_view reason = content.error == ENODATA ? "as in its own bundle" : "";
+    std::string reason = content.error == ENODATA ? "as in its own bundle" : "";
     if (content.error != 0 && reason.empty()) continue;
     for (const std::string& pattern : selection.excluded) {
       if (!exclusions.covers(pattern, path)) continue;
       reason = "excluded";
       unused.erase(pattern);
     }
-    if (reason.empty() && privacy.is_private(path) &&
-        std::ranges::none_of(selection.included, is_match)) {
-      reason = "private";
-      selected.left_private.push_back(path);
+    const auto is_in_file = [&](const sim::Secret& each) {
+      return each.source.variable.empty() && each.source.file == path &&
+             is_included(each, selection, bundle.project);
+    };
+    if (reason.empty() && std::ranges::none_of(selection.included, is_match) &&
+        std::ranges::none_of(sim::known_secrets(), is_in_file)) {
+      if (privacy.is_private(path)) {
+        reason = "private";
+        selected.left_private.push_back(path);
+      } else if (holds_secrets(path)) {
+        reason = "secret";
+        selected.left_secret.push_back(path);
+      } else if (const std::string name = copies.secret_in(path, content); !name.empty()) {
+        reason = "has the secret " + name;
+        selected.left_secret.push_back(path);
+      }
     }
     if (!reason.empty()) bundle.left_out.insert(path);
     selected.list +=
@@ -134,6 +200,10 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
             : fmt::format("{:>10}  {} ({})\n", "left out", os::escape_field(path), reason);
   }
   for (const std::string& path : bundle.left_out) bundle.files.contents.erase(path);
+  // A name that the index does not know is absent too.
+  std::erase_if(bundle.files.entries, [](const auto& each) {
+    return !each.second && !sim::find_secrets(each.first).empty();
+  });
   selected.unused_patterns.assign(unused.begin(), unused.end());
   return selected;
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "bundle.hpp"
+#include "secrets/secrets.hpp"
 
 namespace piccolo::bundle {
 
@@ -14,15 +15,20 @@ namespace piccolo::bundle {
 // also all files below what it matches.
 struct Selection {
   std::vector<std::string> excluded;
-  std::vector<std::string> included;     // although they are private
+  std::vector<std::string> included;     // although they are private or secret
   std::vector<std::string> search_path;  // the absolute directories of the programs' `PATH`
 };
 
 struct Selected {
   std::vector<std::string> left_private;     // paths that were left out because they are private
+  std::vector<std::string> left_secret;      // likewise, because they have secrets
   std::vector<std::string> unused_patterns;  // of `excluded`
   std::string list;                          // a line for each file, for people
 };
+
+// Whether a pattern of `included` is its name, or matches its file.
+bool is_included(const sim::Secret& secret, const Selection& selection,
+                 const sim::Project& project);
 
 // Moves the paths of what must stay here from the bundle's contents to its `left_out`.
 Selected select_files(Bundle& bundle, const Selection& selection);

@@ -123,13 +123,15 @@ class EnvReader {
 
 }  // namespace
 
-void read_env_file(std::string_view text, const Source& source, EnvFormat format,
-                   const Lookup& outer, Variables& into, Budget& budget) {
+std::vector<std::string> read_env_file(std::string_view text, const Source& source,
+                                       EnvFormat format, const Lookup& outer, Variables& into,
+                                       Budget& budget) {
   const Lookup lookup = [&](std::string_view name) {
     const Text* const found = outer(name);
     return found != nullptr ? found : find_variable(into, name);
   };
   if (text.contains('\0')) Place{&source}.fail("the file contains a NUL; save it as UTF-8 text");
+  std::vector<std::string> names;
   for (EnvReader reader(text, source); reader.has_more();) {
     const std::string name = reader.take_name(format);
     budget.charge(reader.place(), 1, name.size());
@@ -137,11 +139,13 @@ void read_env_file(std::string_view text, const Source& source, EnvFormat format
       Text value = format == EnvFormat::raw ? Text{std::string(reader.take_line())}
                                             : reader.take_value(lookup, budget);
       into[name] = std::move(value);
+      names.push_back(name);
     } else if (const Text* const inherited = outer(name)) {
       budget.charge(reader.place(), 0, inherited->text.size());
       into[name] = *inherited;
     }
   }
+  return names;
 }
 
 }  // namespace piccolo::compose

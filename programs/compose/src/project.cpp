@@ -101,8 +101,7 @@ Variables Project::environment_of(const Value& service) {
       const Text* const found = find_variable(*each.place.source->variables, name);
       return found != nullptr ? found : find_variable(own, name);
     };
-    read_env_file(read(file), {shown_path(file.path)},
-                  format != nullptr ? EnvFormat::raw : EnvFormat::dotenv, outer, all, budget_);
+    add_env_file(file, format != nullptr ? EnvFormat::raw : EnvFormat::dotenv, outer, all, true);
   }
   for (const std::string& each : removed) all.erase(each);
   own.merge(all);
@@ -142,9 +141,34 @@ std::string Project::read(const File& file) {
   return std::move(*text);
 }
 
+void Project::add_env_file(const File& file, EnvFormat format, const Lookup& outer, Variables& into,
+                           bool is_of_service) {
+  const std::string text = read(file);
+  EnvFile added{{.file = file.path, .is_raw = format == EnvFormat::raw}, {}, is_of_service};
+  for (const std::string& name :
+       read_env_file(text, {shown_path(file.path)}, format, outer, into, budget_))
+    added.variables[name] = into.at(name);
+  for (const EnvFile& each : env_files_) {
+    if (text.contains('$') && each.source.file != file.path &&
+        std::ranges::count(added.source.context, each.source.file) == 0)
+      added.source.context.insert(
+          each.is_of_service ? added.source.context.begin() : added.source.context.end(),
+          each.source.file);
+  }
+  env_files_.push_back(std::move(added));
+}
+
+bool Project::has_used(std::string_view variable, std::string_view value) const {
+  return std::ranges::any_of(variables_, [&](const Variables& each) {
+    const auto found = each.find(variable);
+    return found != each.end() && found->second.was_looked_up && found->second.text == value;
+  });
+}
+
 std::vector<Value> Project::parse(const File& file, const std::string& directory,
                                   const Variables& variables) {
   const std::string text = read(file);
+  yaml_text_ += text + "\n";
   sources_.push_back({shown_path(file.path), directory, &variables, is_outline_});
   std::vector<Value> documents = parse_yaml(text, sources_.back(), budget_);
   std::erase_if(documents, [](const Value& each) { return each.kind == Value::Kind::null; });
@@ -155,9 +179,7 @@ std::vector<Value> Project::parse(const File& file, const std::string& directory
 Variables Project::with_env_files(Variables outer, const std::vector<File>& files) {
   const Lookup lookup = [&outer](std::string_view name) { return find_variable(outer, name); };
   Variables of_files;
-  for (const File& each : files)
-    read_env_file(read(each), {shown_path(each.path)}, EnvFormat::dotenv, lookup, of_files,
-                  budget_);
+  for (const File& each : files) add_env_file(each, EnvFormat::dotenv, lookup, of_files, false);
   outer.merge(of_files);
   return outer;
 }

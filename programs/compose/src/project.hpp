@@ -9,12 +9,20 @@
 #include <vector>
 
 #include "compose_request.hpp"
+#include "env_file.hpp"
 #include "value.hpp"
 
 namespace piccolo::compose {
 
 class Project {
  public:
+  // A file of variables that it has read.
+  struct EnvFile {
+    sim::SecretSource source;
+    Variables variables;
+    bool is_of_service = false;
+  };
+
   explicit Project(const programs::ComposeRequest& request);
   Project(const Project&) = delete;
   Project& operator=(const Project&) = delete;
@@ -42,6 +50,10 @@ class Project {
   Variables environment_of(const Value& service);
   Budget& budget() { return budget_; }
 
+  const std::vector<EnvFile>& env_files() const { return env_files_; }
+  bool has_used(std::string_view variable, std::string_view value) const;
+  const std::string& yaml_text() const { return yaml_text_; }  // of all files
+
  private:
   struct File {
     std::string path;      // absolute
@@ -60,6 +72,8 @@ class Project {
 
   static std::vector<File> files_in(const Value* paths);
   std::string read(const File& file);
+  void add_env_file(const File& file, EnvFormat format, const Lookup& outer, Variables& into,
+                    bool is_of_service);
   std::vector<Value> parse(const File& file, const std::string& directory,
                            const Variables& variables);
   Variables with_env_files(Variables outer, const std::vector<File>& files);
@@ -84,6 +98,8 @@ class Project {
   std::map<std::pair<std::string, const Variables*>, Value> extended_files_;
   std::vector<std::string> including_;   // paths
   std::vector<const Value*> extending_;  // services
+  std::vector<EnvFile> env_files_;
+  std::string yaml_text_;
   std::string directory_;
   std::string name_;
   std::vector<std::string> docker_command_{"docker", "compose"};

@@ -31,15 +31,6 @@ std::optional<std::string> override_file_in(const std::string& directory) {
   return std::nullopt;
 }
 
-Variables variables_in(const std::vector<std::string>& environment) {
-  Variables variables;
-  for (const std::string& each : environment) {
-    const std::size_t equals = each.find('=');
-    if (equals != std::string::npos) variables[each.substr(0, equals)] = {each.substr(equals + 1)};
-  }
-  return variables;
-}
-
 }  // namespace
 
 std::string Project::setting(std::string_view name) const {

@@ -16,6 +16,7 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "project_secrets.hpp"
 #include "service.hpp"
 #include "variables.hpp"
 
@@ -83,7 +84,14 @@ class ServiceReader {
     }
     add_links(result.sections);
     result.note = project_.note_on_settings() + findings_.conclude();
+    result.secrets = secrets();
+    result.shown = shown();
     return result;
+  }
+
+  std::vector<sim::Secret> secrets() const { return secrets_of(project_, request_); }
+  sim::PublicTexts shown() const {
+    return {.files = project_.yaml_text(), .directory = project_.directory()};
   }
 
  private:
@@ -280,7 +288,13 @@ class ServiceReader {
 }  // namespace
 
 programs::ComposeServices read_services(const ComposeRequest& request) {
-  return ServiceReader(request).read();
+  ServiceReader reader(request);
+  try {
+    return reader.read();
+  } catch (const sim::UsageError&) {
+    sim::add_secrets(reader.secrets(), reader.shown());  // the message can quote one
+    throw;
+  }
 }
 
 }  // namespace piccolo::compose

@@ -21,7 +21,8 @@ inline constexpr std::size_t entries_max = 2000;  // of a list or mapping
 // An unset variable is an error only where its text is used, so not in `labels`, for example.
 struct Text {
   std::string text = {};
-  std::string unset = {};  // the message about its first unset variable
+  std::string unset = {};              // the message about its first unset variable
+  mutable bool was_looked_up = false;  // as a variable
 };
 using Variables = std::map<std::string, Text, std::less<>>;
 

@@ -108,9 +108,20 @@ struct Interpolation {
 
 }  // namespace
 
+Variables variables_in(const std::vector<std::string>& environment) {
+  Variables variables;
+  for (const std::string& each : environment) {
+    const std::size_t equals = each.find('=');
+    if (equals != std::string::npos) variables[each.substr(0, equals)] = {each.substr(equals + 1)};
+  }
+  return variables;
+}
+
 const Text* find_variable(const Variables& variables, std::string_view name) {
   const auto found = variables.find(name);
-  return found != variables.end() ? &found->second : nullptr;
+  if (found == variables.end()) return nullptr;
+  found->second.was_looked_up = true;
+  return &found->second;
 }
 
 Text interpolate(std::string_view text, const Lookup& lookup, const Place& place, Budget& budget) {

@@ -12,6 +12,8 @@ namespace piccolo::compose {
 // Null if the variable is not set.
 using Lookup = std::function<const Text*(std::string_view name)>;
 
+// From "NAME=value".
+Variables variables_in(const std::vector<std::string>& environment);
 const Text* find_variable(const Variables& variables, std::string_view name);
 
 Text interpolate(std::string_view text, const Lookup& lookup, const Place& place, Budget& budget);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "piccolo/sim/programs.hpp"
+#include "secrets/secrets.hpp"
 
 namespace piccolo::programs {
 
@@ -55,6 +56,8 @@ struct ComposeServices {
   // If `COMPOSE_FILE` has chosen the files: their absolute paths, and those with the variables.
   std::vector<std::string> chosen_files;
   std::vector<std::string> env_files;
+  std::vector<sim::Secret> secrets;
+  sim::PublicTexts shown;  // without the names
 };
 
 }  // namespace piccolo::programs

@@ -21,6 +21,16 @@ class FileExtension : public sim::WorldExtension, public sim::CommandExtension {
                       sim::Reading& reading) const override;
   void write(const sim::Scenario& scenario, sim::TomlWriter& out) const override;
 
+  // In secret_keys.cpp:
+  void resolve_secrets(TomlValue& root, std::string_view file,
+                       sim::Reading& reading) const override;
+  // For that, if the program links programs/bundle:
+  virtual std::optional<std::string> read_variable(const sim::SecretSource&) const {
+    return std::nullopt;
+  }
+  virtual std::string path_on_machine(const std::string& path) const { return path; }
+  virtual std::string name_for_messages(std::string_view file) const { return std::string(file); }
+
   const sim::CommandExtension* commands() const override { return this; }
   // In program_flags.cpp:
   void add_commands(args::Command& app, int& exit_code, const std::string& called) const override;

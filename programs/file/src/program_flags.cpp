@@ -23,6 +23,7 @@
 #include "program_names.hpp"
 #include "project_paths.hpp"
 #include "renamed_programs.hpp"
+#include "secret_keys.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -271,6 +272,7 @@ void FileExtension::apply_flags(const sim::WorldFlags& flags, sim::ChosenWorld& 
   chosen.file = program_file(own, chosen.scenario);
   if (chosen.file) load_program_file(*chosen.file, flags.scenario.has_value(), chosen);
   set_programs(own, programs);
+  add_passed_variables(programs);
   if (!chosen.is_bundle) make_paths_relative(programs, project_of(chosen.scenario));
   if (flags.stop_timeout) {
     for (sim::ProgramSection* const each : programs.sections()) each->stop_timeout.reset();

@@ -46,6 +46,8 @@ class CommandExtension {
   // complete the scenario. Returns the options that spare another process these runs.
   virtual std::string measure_deadlines(ChosenWorld&, Duration /*patience*/) const { return {}; }
 
+  // Called between runs and their results. Adds the secrets in the files that they have read.
+  virtual void add_secrets_of_inputs(const Scenario&) const {}
   // Called after a campaign without failures. Adds to its totals whether its checks can fail.
   virtual void test_checks(const WorldDescription&, const Scenario&, const CampaignOptions&,
                            RunTotals&) const {}

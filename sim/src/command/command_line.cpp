@@ -14,6 +14,7 @@
 #include "command/default_command.hpp"
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
+#include "results/lost_output.hpp"
 #include "results/simulator_limits.hpp"
 
 namespace piccolo::sim {
@@ -31,15 +32,19 @@ int complain(const args::Command& app, int code, std::string_view what) {
   return code;
 }
 
-// Detects output that could not be written, for example because the disk is full.
+// Detects output that could not be written, for example because the disk is full. A failure that
+// the command has found keeps its exit code.
 int deliver(const args::Command& app, int code) {
+  const bool is_finding =
+      code == exit_failed || code == exit_liveness || code == exit_not_deterministic;
+  const int if_lost = is_finding ? code : exit_internal;
   if (std::fflush(stdout) != 0) {
     const std::error_code why(errno, std::generic_category());
-    return complain(app, exit_internal,
+    return complain(app, if_lost,
                     fmt::format("cannot write to standard output: {}", why.message()));
   }
-  if (std::ferror(stdout) == 0) return code;
-  return complain(app, exit_internal, "not all output could be written to standard output");
+  if (std::ferror(stdout) == 0) return take_lost_output() ? if_lost : code;
+  return complain(app, if_lost, "not all output could be written to standard output");
 }
 
 // The long ones, without their dashes.
@@ -95,6 +100,7 @@ void refuse_unknown_command(const args::Command& app, std::string_view word) {
 int run_commands(args::Command& app, std::vector<std::string> arguments,
                  const std::string& default_command, const int& exit_code) {
   try {
+    take_lost_output();  // so that workers share it
     if (arguments.empty()) arguments.push_back(app.get_name());
     if (!default_command.empty())
       arguments = with_command_first(app, std::move(arguments), default_command);
@@ -105,6 +111,8 @@ int run_commands(args::Command& app, std::vector<std::string> arguments,
     if (!app.remaining(true).empty()) return complain(app, exit_usage, explain_leftover(app));
     return complain(app, exit_usage,
                     fmt::format("{}; see `{} --help`", error.what(), command_name(app)));
+  } catch (const LostOutput& error) {
+    return complain(app, exit_internal, error.what());
   } catch (const UsageError& error) {
     return complain(app, exit_usage, error.what());
   } catch (const std::exception& error) {

@@ -12,6 +12,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/export.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/out/saved_secrets.hpp"
 #include "results/whole_file.hpp"
 
 namespace piccolo::sim {
@@ -160,7 +161,8 @@ void export_run(const SingleRunFlags& flags, const ExportFlags& exports,
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   const LogOptions options = log_options(flags.log, chosen, seed);
   const std::vector<Destination> all = open_all(exports);
-  const Recording recording = record_world(*chosen.world, chosen.scenario, seed, options.level);
+  Recording recording = record_world(*chosen.world, chosen.scenario, seed, options.level);
+  blank_secrets_in_payloads(recording);
   check_history(exports, recording);
   for (const Destination& each : all) {
     const HistoryOptions history{each.name.ends_with(".edn"), exports.key};

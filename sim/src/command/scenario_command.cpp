@@ -10,6 +10,8 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+#include "run/world_extension.hpp"
+#include "secrets/references.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -32,7 +34,9 @@ void show(const std::string& name, std::span<const WorldDescription> worlds) {
   if (name.contains('/') || name.ends_with(".toml")) {
     const auto loaded = load_scenario(name, worlds);
     if (!loaded) throw UsageError(one_line(loaded.error()));
-    return print(to_toml(loaded->scenario, loaded->world->name));
+    const Project project = extension_of(*loaded->world).project_of(loaded->scenario);
+    return print(
+        with_references(to_toml(loaded->scenario, loaded->world->name), project.directory).text);
   }
   const std::vector<BuiltInScenario> all = built_in_scenarios();
   const auto found = find_name(name, all, &BuiltInScenario::name);

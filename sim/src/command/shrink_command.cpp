@@ -23,6 +23,7 @@
 #include "run/world_extension.hpp"
 #include "search/shrink/last_run.hpp"
 #include "search/shrink/regression_test.hpp"
+#include "secrets/references.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -73,6 +74,7 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
       !is_case && flags.output && *flags.output != "-" && !flags.output->starts_with("/dev/");
   std::optional<std::string> directory;
   if (stays) directory = weakly_canonical(std::filesystem::absolute(*flags.output).parent_path());
+  const Project project = extension_of(*chosen.world).project_of(result.scenario);
   if (!extension_of(*chosen.world).prepare_repro(result.scenario, directory))
     print_aside("warning: a command is not UTF-8, so the file needs --node and --client\n");
   if (chosen.is_bundle)
@@ -80,6 +82,7 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
   const std::string file = flags.output.value_or("repro.toml");
   std::string text = is_case ? regression_test(result, chosen.world->name, called, *form)
                              : repro_toml(result, chosen.world->name, called, file);
+  if (!is_case) text = with_references(text, project.directory).text;
   if (is_script(flags, chosen)) {
     text.insert(0,
                 "#!/usr/bin/env -S piccolo-run replay --as-test\n"
@@ -107,6 +110,7 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   const Interruption interruption;
   options.interrupted = &interruption.flag();
   auto result = shrink_with_progress(*chosen.world, chosen.scenario, seed, options);
+  commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
   if (!result) throw UsageError(one_line(result.error()));
   print_aside(shrink_summary(*result));
   if (out) {

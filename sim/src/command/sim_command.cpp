@@ -23,6 +23,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/recording.hpp"
 #include "results/campaign_log.hpp"
+#include "results/lost_output.hpp"
 #include "results/verdict.hpp"
 #include "results/whole_file.hpp"
 #include "search/run_seeds.hpp"
@@ -139,8 +140,12 @@ std::string save_groups(const OutDirectory& out, const SimFlags& flags,
   options.interrupted = result.end == CampaignEnd::interrupted ? &always : &interruption.flag();
   std::string next;
   for (const FailureGroup& group : result.groups) {
-    const std::string replay = out.shrink_and_save(group, result.groups, options);
-    if (next.empty()) next = fmt::format("next: {}\n", replay);
+    try {
+      const std::string replay = out.shrink_and_save(group, result.groups, options);
+      if (next.empty()) next = fmt::format("next: {}\n", replay);
+    } catch (const LostOutput& lost) {
+      report_lost_output(lost);
+    }
   }
   return next;
 }
@@ -166,6 +171,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   if (!saves && !flags.junit) return exit_code;
   Report report{head_of(called, chosen, options.seeds, flags.strict),
                 run_seeds(*chosen.world, chosen.scenario, options)};
+  commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
   report.result.planned = 0;  // a single run
   if (flags.junit) write_whole_file("--junit", *flags.junit, junit_report(report));
   if (saves) save_groups(*out, flags, report.result);
@@ -230,7 +236,8 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
     options.interrupted = &interruption.flag();
     if (!flags.is_in_test)
       options.progress = [&progress](const CampaignProgress& now) { progress.show(now); };
-    options.failed = [&log, &found, &flags, &wrong_setup](const RunResult& run) {
+    options.failed = [&log, &found, &flags, &wrong_setup, &chosen](const RunResult& run) {
+      if (log) commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
       if (flags.report) found.add(run);
       if (log) log->failed(run);
       if (run.is_wrong_setup) wrong_setup = run;
@@ -239,6 +246,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
     const CampaignExtras extras{out ? 0 : groups_in_full, !flags.check};
     CampaignResult& result = report.result =
         run_seeds(*chosen.world, chosen.scenario, options, extras);
+    commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
     if (result.failed == 0 && result.totals.runs > 0 && result.end != CampaignEnd::interrupted)
       commands_of(*chosen.world)
           .test_checks(*chosen.world, chosen.scenario, options, result.totals);

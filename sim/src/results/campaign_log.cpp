@@ -2,10 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
 #include <nlohmann/json.hpp>
 
 #include "piccolo/sim/usage.hpp"
+#include "results/lost_output.hpp"
 #include "results/report_json.hpp"
+#include "secrets/masking.hpp"
 #include "trace/json_text.hpp"
 
 namespace piccolo::sim {
@@ -23,6 +26,7 @@ std::string line_of(const char* record, const Json& content) {
 
 CampaignLog::CampaignLog(std::string path, const CampaignHead& head)
     : path_(std::move(path)), head_(head), file_(path_, std::ios::binary | std::ios::trunc) {
+  if (!file_) fail();
   Json content = {{"format", 2}};
   content.update(json_of_head(head));
   content["subject"] = head.subject;
@@ -31,10 +35,18 @@ CampaignLog::CampaignLog(std::string path, const CampaignHead& head)
 
 // Flushes each line, so that the failures of a running campaign are visible.
 void CampaignLog::write(std::string_view line) {
-  file_ << line << '\n' << std::flush;
-  if (file_) return;
-  throw UsageError(
-      fmt::format("--jsonl: cannot write `{}`; use a file in an existing directory", path_));
+  if (is_lost_) return;
+  file_ << without_secrets(line) << '\n' << std::flush;
+  if (!file_) fail();
+}
+
+// Call it while `errno` has the cause.
+void CampaignLog::fail() {
+  const std::error_code why(errno, std::generic_category());
+  is_lost_ = is_disk_failure(why);
+  if (is_lost_) return report_lost_output({"--jsonl", path_, why});
+  throw UsageError(fmt::format(
+      "--jsonl: cannot write `{}`: {}; use a file in an existing directory", path_, why.message()));
 }
 
 void CampaignLog::failed(const RunResult& run) {

@@ -14,7 +14,8 @@ namespace piccolo::sim {
 
 class CampaignLog {
  public:
-  // Overwrites the file. All functions throw UsageError if it cannot be written.
+  // Overwrites the file. All functions throw UsageError if it cannot be written, but only report
+  // lost output if the disk is full.
   CampaignLog(std::string path, const CampaignHead& head);
 
   void failed(const RunResult& run);
@@ -22,10 +23,12 @@ class CampaignLog {
 
  private:
   void write(std::string_view line);
+  void fail();
 
   std::string path_;
   CampaignHead head_;
   std::ofstream file_;
+  bool is_lost_ = false;
 };
 
 }  // namespace piccolo::sim

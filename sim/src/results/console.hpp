@@ -1,6 +1,6 @@
 #pragma once
 
-// The standard output and standard error of a command.
+// The standard output and standard error of a command, without its secrets.
 
 #include <string>
 #include <string_view>

@@ -17,6 +17,7 @@
 #include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/os/image_paths.hpp"
 #include "run/file_digest.hpp"
+#include "secrets/secrets.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -77,7 +78,9 @@ std::set<std::pair<std::string, InputUse>> inputs_in(const os::TreeIndex& read,
                                                      const Project& project) {
   std::set<std::pair<std::string, InputUse>> inputs;
   std::set<std::string> parents;
-  for (const auto& [path, content] : read.contents) inputs.emplace(path, InputUse::content);
+  // With the digest of a secret, one could try passwords.
+  for (const auto& [path, content] : read.contents)
+    inputs.emplace(path, is_secret_file(path) ? InputUse::status : InputUse::content);
   for (const auto& [path, names] : read.listings) inputs.emplace(path, InputUse::listing);
   for (const auto& [path, entry] : read.entries) {
     if (entry) parents.insert(path.substr(0, path.rfind('/')));

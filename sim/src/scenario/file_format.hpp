@@ -21,6 +21,8 @@ class FileFormat {
   virtual ~FileFormat() = default;
 
   virtual std::span<const ScenarioKey> keys() const { return {}; }
+  // Called before any other key is read. Removes `[secrets]`, and replaces the references to them.
+  virtual void resolve_secrets(TomlValue& /*root*/, std::string_view /*file*/, Reading&) const {}
   // Returns false if this entry of the top level is none of its keys or sections.
   virtual bool read_entry(const TomlValue& /*entry*/, Scenario&, Reading&) const { return false; }
   virtual void finish_reading(const TomlValue& /*root*/, std::string_view /*file*/, Scenario&,

@@ -382,6 +382,7 @@ std::expected<LoadedScenario, std::string> parse_scenario(
   const WorldDescription* const world = choose_world(*root, worlds, reading.problems);
   Scenario scenario(world != nullptr ? *world : worlds.front());
   scenario.name = name_of(source_name);
+  if (world != nullptr) format_of(*world).resolve_secrets(*root, source_name, reading);
   read_root(*root, world, scenario, reading);
   if (world != nullptr) format_of(*world).finish_reading(*root, source_name, scenario, reading);
   if (auto problem = reading.problems.first(shown)) return std::unexpected(std::move(*problem));

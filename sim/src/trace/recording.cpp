@@ -1,6 +1,7 @@
 #include "piccolo/sim/detail/recording.hpp"
 
 #include "piccolo/sim/scenario_file.hpp"
+#include "secrets/references.hpp"
 #include "trace/recorder.hpp"
 
 namespace piccolo::sim {
@@ -9,7 +10,7 @@ Recording empty_recording(const WorldDescription& world, const Scenario& scenari
   Recording recording;
   recording.world = world.name;
   recording.log_level = level;
-  recording.scenario = to_toml(scenario, world.name);
+  recording.scenario = with_references(to_toml(scenario, world.name), "").text;
   return recording;
 }
 

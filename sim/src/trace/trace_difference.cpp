@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 #include "trace/event_text.hpp"
 
 namespace piccolo::sim {
@@ -20,7 +21,9 @@ bool same_line(const LogLine& one, const LogLine& other) {
   const bool is_message = one.kind == LineKind::data || one.kind == LineKind::datagram;
   return one.at == other.at && one.event == other.event && one.kind == other.kind &&
          one.level == other.level && one.process == other.process &&
-         one.connection == other.connection && (is_message || one.text == other.text);
+         one.connection == other.connection &&
+         (is_message || one.text == other.text ||
+          without_secrets(one.text) == without_secrets(other.text));  // a file has none
 }
 
 bool has_all_events(const Recording& recording) {

@@ -16,6 +16,7 @@
 #include "results/simulator_limits.hpp"
 #include "run/known_failures.hpp"
 #include "run/world_extension.hpp"
+#include "secrets/masking.hpp"
 #include "workers/worker_signals.hpp"
 
 namespace piccolo::sim {
@@ -33,7 +34,8 @@ constexpr unsigned kills_max = 3;
 constexpr std::chrono::milliseconds sample_interval{20};
 
 void forward_errors(const std::string& errors) {
-  if (!errors.empty()) static_cast<void>(std::fwrite(errors.data(), 1, errors.size(), stderr));
+  const std::string safe = without_secrets(errors);
+  if (!safe.empty()) static_cast<void>(std::fwrite(safe.data(), 1, safe.size(), stderr));
 }
 
 std::exception_ptr exception_in(const ReplyMessage& reply) {

@@ -17,10 +17,12 @@
 #include "command/unusual_faults.hpp"
 #include "piccolo/config/printable.hpp"
 #include "results/failure_text.hpp"
+#include "results/lost_output.hpp"
 #include "results/out/new_directory.hpp"
 #include "results/whole_file.hpp"
 #include "run/world_extension.hpp"
 #include "search/shrink/last_run.hpp"
+#include "secrets/references.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -52,7 +54,7 @@ OutDirectory::OutDirectory(std::filesystem::path path, std::string called,
   std::error_code error;
   std::filesystem::create_directories(path_, error);
   if (!error && access(path_.c_str(), W_OK | X_OK) != 0) error = {errno, std::generic_category()};
-  if (error) refuse_directory(path_, error);
+  if (error && !is_disk_failure(error)) refuse_directory(path_, error);  // the result comes first
 }
 
 std::filesystem::path OutDirectory::new_directory(std::uint64_t seed,
@@ -130,12 +132,16 @@ std::string OutDirectory::save(ShrinkResult& shrunk, const ShrinkOptions& option
     ShrinkResult in_file = shrunk;
     if (!extension.prepare_repro(in_file.scenario, canonical(directory)))
       remarks = "  warning: a command is not UTF-8, so the repro needs --node and --client\n";
-    write_whole_file("--out", repro, repro_toml(in_file, chosen_.world->name, called_, repro));
+    const std::string text = repro_toml(in_file, chosen_.world->name, called_, repro);
+    write_whole_file("--out", repro,
+                     with_references(text, extension.project_of(scenario).directory).text);
   };
   write_repro();  // in case the rest cannot be written
   const std::vector<std::string> lacking =
       record_last_run(*chosen_.world, shrunk, options.fork, EvidencePlace{directory, replay});
   write_repro();
+  if (std::error_code ignored; !std::filesystem::exists(repro, ignored))
+    replay = replay_command(head_of(called_, chosen_, {}, false), seed);
   const std::string path = violation.failure.path ? path_text(*violation.failure.path) + "\n" : "";
   write_whole_file("--out", directory / "failure.txt",
                    failure_text(seed, violation) + path + "faults:\n" + fault_list(scenario));

@@ -19,7 +19,7 @@ class OutDirectory {
   using Printer = void (*)(std::string_view text);
 
   // Creates the directory. `chosen` must outlive this. `printer` gets the list of what was written.
-  // All functions throw UsageError if they cannot write.
+  // All functions throw UsageError if they cannot write, or LostOutput if the disk is full.
   OutDirectory(std::filesystem::path path, std::string called, const ChosenWorld& chosen,
                Printer printer);
 

@@ -3,13 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <optional>
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/portable_names.hpp"
 #include "piccolo/sim/detail/report_page.hpp"
+#include "results/lost_output.hpp"
 #include "results/out/new_directory.hpp"
+#include "results/out/saved_secrets.hpp"
 #include "results/whole_file.hpp"
 #include "run/failure.hpp"
 #include "trace/page/run_page.hpp"
@@ -53,8 +56,12 @@ std::vector<std::string> Evidence::save(Recording recording, const RunResult& re
   } else if (!violation || !is_same_failure(*violation, request_.violation)) {
     remarks_.emplace_back("the repro did not fail in the same way when it was recorded");
   }
-  write_output(recording);
-  write_files();
+  try {
+    write_output(recording);
+    write_files();
+  } catch (const LostOutput& lost) {
+    report_lost_output(lost);
+  }
   if (page_lacks().empty()) {
     write_whole_file(
         "--out", request_.directory + "/report.html",
@@ -90,12 +97,15 @@ void Evidence::write_host(const DiskImage& image, const std::string& parent,
   constexpr std::size_t listed_max = 1000;
   const std::filesystem::path directory = unused_path(parent, host);
   const auto left_out = write_image(image, directory, limits_of_host);
+  const std::error_code why(errno, std::generic_category());
+  blank_secrets_below(directory);
   if (const std::size_t renamed = os::make_names_portable(directory); renamed > 0) {
     remarks_.push_back(
         fmt::format("{} of the files of {} renamed, such as `:` to `%3A`, because CI systems "
                     "refuse their names",
                     renamed, host));
   }
+  if (!left_out && is_disk_failure(why)) throw LostOutput("--out", directory.native(), why);
   if (!left_out)
     return remarks_.push_back(fmt::format("the files of {}: {}", host, left_out.error()));
   if (left_out->empty()) return;

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include "piccolo/sim/usage.hpp"
+#include "results/lost_output.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -28,7 +30,7 @@ std::string plain_file_name(std::string_view name) {
 
 std::filesystem::path unused_path(const std::filesystem::path& parent, std::string_view name,
                                   std::string_view extension) {
-  const std::string stem = plain_file_name(name);
+  const std::string stem = plain_file_name(without_secrets(name));
   std::filesystem::path path = parent / fmt::format("{}{}", stem, extension);
   std::error_code ignored;
   for (unsigned number = 2; exists(symlink_status(path, ignored)); ++number)
@@ -41,12 +43,14 @@ std::filesystem::path create_new_directory(const std::filesystem::path& parent,
   for (;;) {
     std::filesystem::path path = unused_path(parent, name);
     std::error_code error;
-    if (create_directory(path, error)) return path;
+    create_directories(parent, error);
+    if (!error && create_directory(path, error)) return path;
     if (error) refuse_directory(path, error);
   }
 }
 
 void refuse_directory(const std::filesystem::path& path, const std::error_code& why) {
+  if (is_disk_failure(why)) throw LostOutput("--out", path.native(), why);
   throw UsageError(fmt::format("--out: cannot write to `{}`: {}; use a writable directory",
                                path.string(), why.message()));
 }

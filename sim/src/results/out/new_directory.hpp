@@ -9,12 +9,14 @@
 
 namespace piccolo::sim {
 
-// `parent/name`, with `-` for all that is not plain ASCII in the name, and at most 64 characters of
-// it. If that exists, even as a link, a number is added: `name.2`. `extension` follows.
+// `parent/name`, without secrets, with `-` for all that is not plain ASCII in the name, and at most
+// 64 characters of it. If that exists, even as a link, a number is added: `name.2`. `extension`
+// follows.
 std::filesystem::path unused_path(const std::filesystem::path& parent, std::string_view name,
                                   std::string_view extension = {});
 
-// Creates such a path as a directory. Several processes can do so at once. Throws UsageError.
+// Creates such a path as a directory. Several processes can do so at once. Throws UsageError,
+// or LostOutput if the disk is full.
 std::filesystem::path create_new_directory(const std::filesystem::path& parent,
                                            std::string_view name);
 

@@ -7,6 +7,7 @@
 #include <cctype>
 
 #include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -211,7 +212,7 @@ void LogPrinter::packet(const PacketView& packet) noexcept {
 
 void LogPrinter::print(TimePoint at, HostId host, std::string_view who, std::string text) const {
   text = one_line(text);
-  if (options_.width >= width_min) text = wrapped(text, options_.width - indent);
+  if (options_.width >= width_min) text = wrapped(without_secrets(text), options_.width - indent);
   if (!options_.colors) return sink_(format_log_line(at, who, text));
   const std::string time = format_seconds(at.time_since_epoch());
   sink_(fmt::format("\x1b[2m{:>12}\x1b[0m  {}{:<5}\x1b[0m {}", time, color_of(host), who, text));

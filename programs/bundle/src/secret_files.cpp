@@ -1,0 +1,132 @@
+#include "secret_files.hpp"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "piccolo/compose/services.hpp"
+#include "piccolo/os/image_paths.hpp"
+#include "piccolo/sim/scenario_file.hpp"
+#include "secret_keys.hpp"
+#include "secrets/secret_texts.hpp"
+#include "trace/traffic/secrets.hpp"
+
+namespace piccolo::bundle {
+namespace {
+
+constexpr std::array<std::string_view, 12> credential_stores{
+    ".git/config",      ".git/config.worktree",
+    ".git/credentials", ".git-credentials",
+    ".gitconfig",       ".netrc",
+    ".npmrc",           ".pypirc",
+    ".pgpass",          ".docker/config.json",
+    ".aws/credentials", ".cargo/credentials.toml"};
+
+// `.env` and `.env.local`, but not the samples that projects publish.
+bool is_dotenv_file(const std::filesystem::path& path) {
+  constexpr std::array<std::string_view, 4> samples{".example", ".sample", ".template", ".dist"};
+  const std::string name = path.filename();
+  return (name == ".env" || name == ".envrc" || name.starts_with(".env.")) &&
+         std::ranges::count(samples, path.extension().native()) == 0;
+}
+
+// Submodules have their settings below `.git/modules`.
+bool is_credential_store(const std::string& path) {
+  const auto is_named = [&path](std::string_view name) {
+    return path.ends_with("/" + std::string(name));
+  };
+  return std::ranges::any_of(credential_stores, is_named) ||
+         (path.contains("/.git/") && (is_named("config") || is_named("config.worktree")));
+}
+
+// These files also have settings, and their formats say which values are credentials.
+std::vector<std::string> credentials_in(const std::string& path, std::string_view text) {
+  std::vector<std::string> credentials;
+  for (const std::string_view line : sim::fields_between(text, "\r\n")) {
+    credentials.emplace_back(sim::credential_of_url(line));
+    if (path.ends_with(".pgpass")) credentials.emplace_back(line.substr(line.rfind(':') + 1));
+    const std::vector<std::string_view> words = sim::fields_between(line, " \t=\":,{}");
+    for (std::size_t at = 0; at + 1 < words.size(); ++at) {
+      if (words[at] == "extraheader" || words[at] == "extraHeader") {
+        credentials.emplace_back(words.back());
+        break;
+      }
+      if (sim::traffic::is_secret_name(words[at])) credentials.emplace_back(words[at + 1]);
+    }
+  }
+  std::erase(credentials, "");
+  return credentials;
+}
+
+void add_credential_store(const std::filesystem::path& path, std::vector<sim::Secret>& secrets) {
+  const std::optional<std::string> text = programs::read_secret_file(path);
+  if (!text) return;
+  sim::add_secret_file(path);
+  std::vector<std::string> credentials = credentials_in(path, *text);
+  if (credentials.empty()) return;
+  std::string name = path.filename();
+  if (!name.starts_with('.')) name = path.parent_path().filename().native() + "_" + name;
+  if (name.starts_with('.')) name.erase(0, 1);
+  secrets.push_back({name, *text, {.file = path}, true, std::move(credentials)});
+}
+
+// A checkout can keep its token in a file that `.git/config` includes.
+void add_included_git_files(const std::filesystem::path& config,
+                            std::vector<sim::Secret>& secrets) {
+  const std::string text = programs::read_secret_file(config).value_or("");
+  for (const std::string_view line : sim::fields_between(text, "\r\n")) {
+    const std::size_t equals = line.find('=');
+    if (equals == std::string_view::npos || sim::without_quoting(line.substr(0, equals)) != "path")
+      continue;
+    add_credential_store(config.parent_path() / sim::without_quoting(line.substr(equals + 1)),
+                         secrets);
+  }
+}
+
+// If it is not in the format of Compose, all its lines are secret.
+void add_dotenv_file(const std::string& path, std::vector<sim::Secret>& secrets) {
+  const std::optional<std::string> text = programs::read_secret_file(path);
+  if (!text) return;
+  sim::add_secret_file(path);
+  const auto variables = compose::read_variables({.file = path});
+  if (!variables) return secrets.push_back({"env", *text, {.file = path}});
+  for (const auto& [name, value] : *variables) secrets.push_back({name, value, {name, path}});
+}
+
+}  // namespace
+
+bool holds_secrets(const std::string& path) {
+  return !sim::shows_secrets() &&
+         (sim::is_secret_file(path) ||
+          (!os::image_of_path(path) && (is_dotenv_file(path) || is_credential_store(path))));
+}
+
+void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& scenario) {
+  std::set<std::filesystem::path> files;
+  for (const std::filesystem::path path : paths) {
+    files.insert(path);
+    for (const std::string_view each : credential_stores) files.insert(path / each);
+    std::error_code error;
+    for (std::filesystem::directory_iterator each(path, error), end; !error && each != end;
+         each.increment(error)) {
+      if (is_dotenv_file(each->path())) files.insert(each->path());
+    }
+  }
+  std::vector<sim::Secret> secrets;
+  for (const std::filesystem::path& each : files) {
+    if (is_dotenv_file(each)) add_dotenv_file(each, secrets);
+    if (is_credential_store(each)) add_credential_store(each, secrets);
+    if (each.native().ends_with("/.git/config")) add_included_git_files(each, secrets);
+  }
+  if (secrets.empty()) return;
+  const sim::Programs& programs = scenario.programs;
+  sim::add_secrets(
+      std::move(secrets),
+      {sim::to_toml(scenario, ""),
+       programs::names_in(programs.nodes) + programs::names_in(programs.clients), paths.front()});
+}
+
+}  // namespace piccolo::bundle

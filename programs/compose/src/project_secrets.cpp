@@ -1,0 +1,85 @@
+#include "project_secrets.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "compose_keys.hpp"
+#include "piccolo/compose/services.hpp"
+#include "piccolo/config/text_input.hpp"
+#include "piccolo/sim/usage.hpp"
+#include "secret_keys.hpp"
+
+namespace piccolo::compose {
+namespace {
+
+const Value* complete_text(const Value& mapping, std::string_view key) {
+  const Value* const value = mapping.kind == Value::Kind::mapping ? mapping.find(key) : nullptr;
+  return value != nullptr && !value->scalar.text.empty() && value->scalar.unset.empty() ? value
+                                                                                        : nullptr;
+}
+
+// Also those that no service mounts: a program on the machine can read their files.
+void add_declared_secrets(const Project& project, std::vector<sim::Secret>& secrets) {
+  const Value* const all = project.root().find("secrets");
+  if (all == nullptr) return;
+  for (const Value& each : all->items) {
+    if (const Value* const file = complete_text(each, "file")) {
+      const std::string path = file->path();
+      secrets.push_back(
+          {each.key, programs::read_secret_file(path).value_or(""), {.file = path}, true});
+    }
+    const Value* const variable = complete_text(each, "environment");
+    for (sim::Secret& secret : secrets)
+      secret.is_declared |= variable != nullptr && secret.source.variable == variable->text();
+  }
+}
+
+}  // namespace
+
+std::vector<sim::Secret> secrets_of(const Project& project,
+                                    const programs::ComposeRequest& request) {
+  std::vector<sim::Secret> secrets;
+  std::vector<sim::Secret> unused;
+  for (const auto& [name, value] : variables_in(request.environment)) {
+    if (project.has_used(name, value.text)) secrets.push_back({name, value.text, {name}});
+  }
+  for (const Project::EnvFile& file : project.env_files()) {
+    for (const auto& [name, value] : file.variables) {
+      sim::SecretSource source = file.source;
+      source.variable = name;
+      (file.is_of_service || project.has_used(name, value.text) ? secrets : unused)
+          .push_back({name, value.text, std::move(source)});
+    }
+    unused.push_back({"", "", file.source});  // the file is secret, even if it has only comments
+  }
+  std::ranges::move(unused, std::back_inserter(secrets));
+  add_declared_secrets(project, secrets);
+  return secrets;
+}
+
+std::optional<std::map<std::string, std::string>> read_variables(
+    const sim::SecretSource& source) try {
+  Variables outer = variables_in(programs::user_environment());
+  const Lookup lookup = [&outer](std::string_view name) { return find_variable(outer, name); };
+  Budget budget;
+  const auto add = [&](const std::string& path, bool is_raw, Variables& into) {
+    const std::optional<std::string> bytes = programs::read_secret_file(path);
+    const auto text = clean_text(bytes.value_or(""));
+    if (!bytes || !text) return false;
+    read_env_file(*text, {path}, is_raw ? EnvFormat::raw : EnvFormat::dotenv, lookup, into, budget);
+    return true;
+  };
+  Variables context;
+  for (const std::string& each : source.context) add(each, false, context);
+  outer.merge(context);
+  Variables own;
+  if (!add(source.file, source.is_raw, own)) return std::nullopt;
+  std::map<std::string, std::string> values;
+  for (auto& [name, value] : own) values[name] = std::move(value.text);
+  return values;
+} catch (const sim::UsageError&) {
+  return std::nullopt;
+}
+
+}  // namespace piccolo::compose

@@ -1,0 +1,237 @@
+"""No output has a secret, and replays find it again. All secrets here are made up."""
+
+import base64
+import json
+import os
+import re
+import shutil
+import tomllib
+from pathlib import Path
+
+from bundle_test import members_of
+from support import main, piccolo
+from workspace import RunTest
+
+ONE = ["--seeds", "1..1", "--shard", "none", "--jobs", "1"]
+HEAD = 'duration = "1s"\n{}\n[faults]\nkinds = "none"\n'
+ON_MACHINE = '[node.db]\nimage = ""\nrun = "sh node.sh; sleep 1000"\n[client.c]\nrun = "sh client.sh"'
+# Each of its words would show a leak, however the others are escaped.
+AWKWARD = """Zq7xKa"Wm3vTb'Yp5uRc\\Hn2sLd<Gk9wMe&Jf4tNg/é%41 Vb6rPh"""
+WORDS = re.findall(r"[A-Z]\w{5}", AWKWARD)
+
+
+class SecretsTest(RunTest):
+    def setUp(self):
+        super().setUp()
+        self.top = Path.cwd()
+        os.environ["PICCOLO_IMAGE_CACHE"] = str(self.top / "cache")
+        os.makedirs("project/.git")
+        os.mkdir("elsewhere")
+        os.chdir("project")
+        self.write("node.sh", "")
+        self.write("client.sh", "sleep 0.5; echo @fail bug: found")
+
+    def compose(self, service, more="", programs=ON_MACHINE):
+        self.write("compose.yaml", f"services:\n  db: {{image: ./root, {service}}}\n{more}")
+        self.write("piccolo.toml", HEAD.format('compose = "compose.yaml"\n' + programs))
+
+    def in_image(self, service, more=""):
+        os.makedirs("root/bin")
+        shutil.copy("/bin/busybox", "root/bin/sh")
+        for name in ("cat", "sleep"):
+            os.symlink("sh", f"root/bin/{name}")
+        self.compose(service, more, '[client.c]\nrun = "sh client.sh"')
+
+    def campaign(self, *words, **variables):
+        shutil.rmtree("../out", ignore_errors=True)
+        os.mkdir("../out")
+        files = ["--out", "../out", "--junit", "../out/junit.xml", "--jsonl", "../out/log.jsonl", "--report", "../out/all.html"]
+        self.console = self.expect(1, [*ONE, *files, *words], env=os.environ | variables)
+        (self.found,) = (self.top / "out").glob("seed-*")
+        self.repro, self.bundle = str(self.found / "repro.toml"), str(self.found / "bundle.tar.zst")
+
+    def assert_nowhere(self, *secrets):
+        outputs = {"console": self.console.encode()}
+        for path in (self.top / "out").rglob("*"):
+            outputs[f"{path} (name)"] = bytes(path)
+            if path.name == "bundle.tar.zst":
+                outputs |= {member.name: content for member, content in members_of(path)}
+            elif path.is_file():
+                outputs[str(path)] = path.read_bytes()
+        self.assertEqual([(name, each) for name, content in outputs.items() for each in secrets if each.encode() in content], [])
+
+    def replays(self, file, *words, cwd=None, **variables):
+        output = self.expect(1, ["replay", file, *words], "\nsame run", "still fails", cwd=cwd, env=os.environ | variables)
+        self.console += output
+
+    def leave(self):
+        os.chdir(self.top / "elsewhere")
+        os.rename("../project", "../checkout")
+
+    def page_data(self):
+        page = (self.found / "report.html").read_text()
+        return json.JSONDecoder().raw_decode(page, page.index('{"world":'))[0]
+
+
+class Origins(SecretsTest):
+    def test_a_variable_of_the_caller_in_any_spelling(self):
+        self.compose("environment: [PLAIN]")
+        self.write("node.sh", r"""printf '%s\n' "$PLAIN" | tee saved; printf 'x%s' "$PLAIN" | base64 -w0; echo
+            perl -e '$_ = $ENV{PLAIN}; for $form ("%%%02X", "&#%d;", "\\x%02x") {
+                print s/([^\w\x80-\xff])/sprintf $form, ord $1/ger, "\n" }'""")
+        self.campaign(PLAIN=AWKWARD)
+        self.replays(self.repro, "--detail", "syscalls", PLAIN=AWKWARD)
+        self.assert_nowhere(*WORDS, base64.b64encode(b"x" + AWKWARD.encode())[8:24].decode())
+        self.assertEqual((self.found / "output/db.log").read_text().count("${secret.PLAIN}"), 5)
+        self.assertEqual((self.found / "files/db/saved").read_text(), "*" * len(AWKWARD.encode()) + "\n")
+        self.assertIn("PLAIN=${secret.PLAIN}", tomllib.loads(Path(self.repro).read_text())["node"]["db"]["env"])
+        self.assertIn("${secret.PLAIN}", self.page_data()["lines"]["texts"])
+
+    def test_a_secret_in_the_name_and_text_of_a_failure(self):
+        token = "made-up-" + "Kq83x" * 30
+        self.write("piccolo.toml", HEAD.format(""))
+        programs = ["--node", "db=sleep 1000", "--client", 'echo "@fail $SHORT: $(seq -s x 300) $LONG"; echo "$LONG" > "$SHORT"']
+        self.campaign(*programs, SHORT="hunter2", LONG=token)
+        self.replays(self.repro, SHORT="hunter2", LONG=token)
+        self.assert_nowhere("hunter2", "Kq83x")
+        self.assertIn("failed `${secret.SHORT}`", (self.found / "failure.txt").read_text())
+
+    def test_files_of_variables(self):
+        self.write(".env", "WORD=made-up-1111\nIDLE=made-up-2222\n")
+        self.write("db.vars", "WORD2=made-up-3333\nURL=pg://me:made-up-4444@db/${WORD}\n")
+        self.write("raw.vars", "RAW='made-up-$5555'\n")
+        self.compose('environment: {A: "x${WORD}y"}, env_file: [db.vars, {path: raw.vars, format: raw}]')
+        self.write("node.sh", 'echo $A $WORD2 $URL $RAW; echo $URL | cut -d: -f3')
+        self.campaign()
+        self.replays(self.repro)
+        self.replays(self.bundle)
+        self.assertNotIn("IDLE", Path(self.repro).read_text())
+        self.leave()
+        self.replays(self.bundle, "--with", "../checkout")
+        self.replays(self.bundle, cwd="../checkout")
+        self.assert_nowhere("made-up")
+
+    def test_compose_secrets_and_split_commands(self):
+        self.write("key.txt", "first-made-up-1\nsecond-made-up-2\n")
+        self.write(".env", "WORDS=--key made-up-3\nQUOTED=\"made-up-4'made-up-5\"\n")
+        self.in_image("""command: "sh -c 'cat /run/secrets/key /run/secrets/pin >/dev/null; cat /run/secrets/key; sleep 99' $WORDS",
+                      healthcheck: {test: [CMD, sh, -c, ':', "$QUOTED"], interval: 1s}, secrets: [key, pin]""",
+                      "secrets: {key: {file: key.txt}, pin: {environment: PIN}}")
+        self.campaign(PIN="42")
+        self.assertIn("the bundle needs `key.txt`", self.console)
+        self.replays(self.repro, PIN="42")
+        self.replays(self.bundle, "--with", ".", PIN="42")
+        self.assert_nowhere("made-up")
+        shown = piccolo("scenario", "show", self.repro, env=os.environ | {"PIN": "42", "PICCOLO_SHOW_SECRETS": "1"})
+        node = tomllib.loads(shown.out)["node"]["db"]
+        self.assertEqual(node["command"][-2:], ["--key", "made-up-3"])
+        self.assertEqual(node["ready"], r"sh -c : 'made-up-4'\''made-up-5'")
+        self.assertEqual(tomllib.loads(Path(self.repro).read_text())["node"]["db"]["files"], {"/run/secrets/pin": "${secret.PIN}"})
+
+    def test_files_that_programs_read_themselves(self):
+        self.write("piccolo.toml", HEAD.format(ON_MACHINE.replace('image = ""\n', "")))
+        self.write(".env", "WORD=made-up-1111\n")
+        self.write(".git/config", '[remote "origin"]\n\turl = https://me:made-up-2222@git.example.org/app\n'
+                   "[http]\n\textraheader = AUTHORIZATION: basic made-up-3333\n")
+        self.write(".npmrc", "//npm.example.org/:_authToken=made-up-4444\n")
+        self.write("copy.conf", "key made-up-1111\n")
+        self.write("node.sh", "cat .env .git/config .npmrc copy.conf; cp .env copied")
+        self.campaign()
+        self.assertIn("the bundle needs `.env`, `.git/config`, `.npmrc`, `copy.conf`", self.console)
+        self.assertRegex(tomllib.loads(Path(self.repro).read_text())["repro"]["digests"][".env"], "^status:")
+        self.replays(self.repro)
+        self.leave()
+        self.assertIn("the bundle lacks", piccolo("replay", self.bundle).out)
+        self.replays(self.bundle, "--with", "../checkout")
+        self.assert_nowhere("made-up")
+
+    def test_a_file_that_only_the_run_reveals(self):
+        self.write("piccolo.toml", HEAD.format(ON_MACHINE.replace('image = ""\n', "")))
+        self.write("services/api/.env.local", "WORD=made-up-1111\n")
+        self.write("client.sh", "echo @fail bug: $(cat services/api/.env.local)")
+        self.campaign()
+        self.replays(self.repro)
+        self.assert_nowhere("made-up")
+
+    def test_an_error_in_a_compose_file(self):
+        self.compose("mem_limit: $TOKEN")
+        self.expect(2, ONE, "`${secret.TOKEN}`", env=os.environ | {"TOKEN": "made-up-1111"})
+
+    def test_exports(self):
+        self.write(".env", "WORD=made-up-" + "".join(f"Kq83x{number}" for number in range(250)) + "\n")
+        self.write("piccolo.toml", HEAD.format(ON_MACHINE.replace('image = ""\n', "")))
+        self.write("node.sh", "busybox nc -l -p 80")
+        self.write("client.sh", "sleep 0.1; busybox nc db 80 < .env; echo @fail bug: found")
+        self.campaign("--no-bundle")
+        self.replays(self.repro)
+        exports = [word for name in ("pcapng", "perfetto", "trace", "mermaid") for word in (f"--{name}", f"../out/{name}")]
+        self.expect(1, ["replay", self.repro, *exports])
+        self.assert_nowhere("Kq83x", b"Kq83x".hex())
+        self.assertIn(b"WORD=*****", Path("../out/pcapng").read_bytes())
+        self.expect(0, ["diff", "../out/trace", "1", "--scenario", self.repro])
+
+
+class Harmless(SecretsTest):
+    def test_settings_garble_nothing_and_need_not_be_supplied(self):
+        settings = {"A": "1", "B": "true", "C": "db", "D": "5432", "E": "programs", "F": "failed", "G": "localhost",
+                    "H": "100ms", "I": "node.sh", "J": "default", "K": os.getcwd(), "L": ""}
+        self.write(".env", "".join(f"{name}={value}\n" for name, value in settings.items()))
+        self.compose(f"environment: [{', '.join(settings)}]")
+        self.write("node.sh", "echo $A $B $C $D $E $F $G $H $I $J $K")
+        self.campaign()
+        self.assertIn(" ".join(settings.values()).strip(), self.page_data()["lines"]["texts"])
+        self.assertNotIn("secret.", Path(self.repro).read_text() + self.console)
+        self.leave()
+        self.replays(self.bundle)
+
+    def test_a_number_changes_only_texts(self):
+        self.compose("environment: [PIN]")
+        self.write("node.sh", "echo pin $PIN")
+        self.campaign(PIN="0")
+        time = str(self.page_data()["violation"]["at"])
+        self.campaign(PIN=time)
+        self.assertIn("pin ${secret.PIN}", self.page_data()["lines"]["texts"])
+        self.assertEqual(self.page_data()["violation"]["at"], int(time))
+        self.expect(1, ["merge", "../out/log.jsonl"], "`bug`")
+
+
+class Supplying(SecretsTest):
+    def setUp(self):
+        super().setUp()
+        self.write(".env", "WORD=made-up-1111\nIDLE=made-up-2222\n")
+        self.compose("environment: [WORD, TOKEN]")
+        self.write("node.sh", "echo $WORD $TOKEN")
+
+    def test_a_bundle_says_what_it_needs(self):
+        self.campaign(TOKEN="made-up-3333")
+        self.assertIn("the bundle needs the secrets `TOKEN`, `WORD`", self.console)
+        self.leave()
+        self.refuse(["replay", self.bundle], "bundle.tar.zst: needs the secrets `TOKEN` (from the environment), `WORD` (from `.env`)",
+                    "set `TOKEN=... WORD=...`", "--bundle-include TOKEN")
+        self.replays(self.bundle, TOKEN="made-up-3333", WORD="made-up-1111")
+        self.assert_nowhere("made-up")
+
+    def test_a_bundle_can_include_them(self):
+        self.campaign("--bundle-include", "TOKEN", "--bundle-include", "WORD", TOKEN="made-up-3333")
+        self.assertNotIn("the bundle needs", self.console)
+        self.assertNotIn("made-up", Path(self.repro).read_text())
+        self.assert_nowhere("made-up-2222")
+        self.leave()
+        self.replays(self.bundle)
+
+    def test_shrink_and_show_refer_to_them_too(self):
+        self.expect(0, ["shrink", "1", "--jobs", "1", "-o", "repro.toml"])
+        self.write("shown.toml", self.succeed("scenario", "show", "piccolo.toml"))
+        for file in ("repro.toml", "shown.toml"):
+            self.assertEqual(tomllib.loads(Path(file).read_text())["secrets"], {"WORD": {"variable": "WORD", "file": ".env"}})
+            shown = piccolo("scenario", "show", file, env=os.environ | {"PICCOLO_SHOW_SECRETS": "1"})
+            self.assertIn('"WORD=made-up-1111"', shown.out)
+
+    def test_a_malformed_source_is_refused(self):
+        for line in ('A = "x"', "A = {}", "A = { file = 1 }", 'A = { name = "B" }'):
+            self.write("bad.toml", f'[node.a]\nrun = "echo ${{secret.A}}"\n[secrets]\n{line}\n')
+            self.refuse(["scenario", "check", "bad.toml"], "bad.toml:4:", "does not say where the secret is")
+
+
+if __name__ == "__main__":
+    main()
