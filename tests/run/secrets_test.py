@@ -174,12 +174,12 @@ class Origins(SecretsTest):
 class Harmless(SecretsTest):
     def test_settings_garble_nothing_and_need_not_be_supplied(self):
         settings = {"A": "1", "B": "true", "C": "db", "D": "5432", "E": "programs", "F": "failed", "G": "localhost",
-                    "H": "100ms", "I": "node.sh", "J": "default", "K": os.getcwd(), "L": ""}
+                    "H": "100ms", "I": "node.sh", "J": "default", "K": os.getcwd(), "L": "", "M": "user7"}
         self.write(".env", "".join(f"{name}={value}\n" for name, value in settings.items()))
-        self.compose(f"environment: [{', '.join(settings)}]")
-        self.write("node.sh", "echo $A $B $C $D $E $F $G $H $I $J $K")
+        self.compose(f"environment: [{', '.join(settings)}]", programs=ON_MACHINE.replace("client.c", "client.user7"))
+        self.write("node.sh", "echo $A $B $C $D $E $F $G $H $I $J $K $M")
         self.campaign()
-        self.assertIn(" ".join(settings.values()).strip(), self.page_data()["lines"]["texts"])
+        self.assertIn(" ".join(filter(None, settings.values())), self.page_data()["lines"]["texts"])
         self.assertNotIn("secret.", Path(self.repro).read_text() + self.console)
         self.leave()
         self.replays(self.bundle)

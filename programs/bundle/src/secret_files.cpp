@@ -122,11 +122,9 @@ void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& 
     if (each.native().ends_with("/.git/config")) add_included_git_files(each, secrets);
   }
   if (secrets.empty()) return;
-  const sim::Programs& programs = scenario.programs;
   sim::add_secrets(
       std::move(secrets),
-      {sim::to_toml(scenario, ""),
-       programs::names_in(programs.nodes) + programs::names_in(programs.clients), paths.front()});
+      {sim::to_toml(scenario, ""), programs::public_names_of(scenario.programs), paths.front()});
 }
 
 }  // namespace piccolo::bundle

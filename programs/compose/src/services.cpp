@@ -91,7 +91,9 @@ class ServiceReader {
 
   std::vector<sim::Secret> secrets() const { return secrets_of(project_, request_); }
   sim::PublicTexts shown() const {
-    return {.files = project_.yaml_text(), .directory = project_.directory()};
+    std::string names;
+    for (const Value& service : all_) names += service.key + "\n";
+    return {project_.yaml_text(), names, project_.directory()};
   }
 
  private:

@@ -10,7 +10,6 @@
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "scenario/keys.hpp"
-#include "secret_keys.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -137,9 +136,6 @@ ComposeServices services_of(const FileExtension& extension, const TomlValue& roo
                             "output of `piccolo run scenario show` for this file");
     return {};
   }
-  services->shown.files += words_of_file(root);
-  services->shown.names = names_in(services->sections);
-  sim::add_secrets(services->secrets, services->shown);
   for (const sim::ProgramSection& each : services->sections) check_values(each, *services);
   for (const sim::ProgramSection& each : services->idle) check_values(each, *services);
   return std::move(*services);

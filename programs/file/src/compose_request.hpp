@@ -57,7 +57,7 @@ struct ComposeServices {
   std::vector<std::string> chosen_files;
   std::vector<std::string> env_files;
   std::vector<sim::Secret> secrets;
-  sim::PublicTexts shown;  // without the names
+  sim::PublicTexts shown;
 };
 
 }  // namespace piccolo::programs

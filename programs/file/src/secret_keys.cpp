@@ -120,27 +120,36 @@ void change_texts(TomlValue& value, const Change& change) {
       *lacking.begin())));
 }
 
-}  // namespace
-
+// All its keys and strings, each on a line.
 std::string words_of_file(const TomlValue& root) {
   std::string text = root.key + "\n" + root.text + "\n";
   for (const TomlValue& each : root.items) text += words_of_file(each);
   return text;
 }
 
-std::string names_in(std::span<const sim::ProgramSection> sections) {
+}  // namespace
+
+std::string public_names_of(sim::Programs programs) {
   std::string text;
-  for (sim::ProgramSection each : sections) {
-    text += fmt::format("{}\n{}\n{}\n{}\n{}\n", each.name, fmt::join(each.numbered_names(), "\n"),
-                        fmt::join(each.aliases, "\n"), each.container.image.text, each.directory);
-    for (const std::string* const path : sources_of(each)) text += *path + "\n";
+  for (sim::ProgramSection* const each : programs.sections()) {
+    text +=
+        fmt::format("{}\n{}\n{}\n{}\n{}\n", each->name, fmt::join(each->numbered_names(), "\n"),
+                    fmt::join(each->aliases, "\n"), each->container.image.text, each->directory);
+    for (const std::string* const path : sources_of(*each)) text += *path + "\n";
   }
   return text;
 }
 
+void add_secrets_of_services(const ComposeServices& services, const TomlValue& root,
+                             const sim::Programs& programs) {
+  if (services.secrets.empty()) return;
+  sim::add_secrets(services.secrets, {services.shown.files + words_of_file(root),
+                                      public_names_of(programs), services.shown.directory});
+}
+
 void add_passed_variables(const sim::Programs& programs) {
   std::vector<sim::Secret> secrets;
-  sim::PublicTexts shown{.names = names_in(programs.nodes) + names_in(programs.clients)};
+  sim::PublicTexts shown{.names = public_names_of(programs)};
   for (const auto* const group : {&programs.nodes, &programs.clients}) {
     for (const sim::ProgramSection& program : *group) {
       shown.files += program.run.text + "\n";

@@ -17,6 +17,7 @@
 #include "project_paths.hpp"
 #include "scenario/keys.hpp"
 #include "scenario/toml_writer.hpp"
+#include "secret_keys.hpp"
 #include "section_rules.hpp"
 
 namespace piccolo::programs {
@@ -241,6 +242,7 @@ void FileExtension::finish_reading(const TomlValue& written, std::string_view fi
     if (const TomlValue* const all = root.find(group))
       read_programs(*all, services, lenders, programs, reading);
   }
+  add_secrets_of_services(services, root, programs);
   extend_setup(services, programs);
   check_program_names(root, programs, reading.problems);
   if (programs == sim::Programs()) return;
