@@ -1,6 +1,7 @@
 #include "project_secrets.hpp"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <utility>
 
@@ -17,6 +18,14 @@ const Value* complete_text(const Value& mapping, std::string_view key) {
   const Value* const value = mapping.kind == Value::Kind::mapping ? mapping.find(key) : nullptr;
   return value != nullptr && !value->scalar.text.empty() && value->scalar.unset.empty() ? value
                                                                                         : nullptr;
+}
+
+// These choose files and services, which messages must be able to name.
+bool is_compose_setting(std::string_view name) {
+  constexpr std::array<std::string_view, 6> settings{
+      "COMPOSE_FILE",     "COMPOSE_PATH_SEPARATOR", "COMPOSE_ENV_FILES", "COMPOSE_DISABLE_ENV_FILE",
+      "COMPOSE_PROFILES", "COMPOSE_PROJECT_NAME"};
+  return std::ranges::count(settings, name) > 0;
 }
 
 // Also those that no service mounts: a program on the machine can read their files.
@@ -42,10 +51,12 @@ std::vector<sim::Secret> secrets_of(const Project& project,
   std::vector<sim::Secret> secrets;
   std::vector<sim::Secret> unused;
   for (const auto& [name, value] : variables_in(request.environment)) {
-    if (project.has_used(name, value.text)) secrets.push_back({name, value.text, {name}});
+    if (project.has_used(name, value.text) && !is_compose_setting(name))
+      secrets.push_back({name, value.text, {name}});
   }
   for (const Project::EnvFile& file : project.env_files()) {
     for (const auto& [name, value] : file.variables) {
+      if (is_compose_setting(name)) continue;
       sim::SecretSource source = file.source;
       source.variable = name;
       (file.is_of_service || project.has_used(name, value.text) ? secrets : unused)
