@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind compare crashes detection edits fidelity flame headers images memory planted posix races servers shrink store zoo"
+bench_words="blind compare crashes detection edits explanations fidelity flame headers images memory planted posix races servers shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -159,6 +159,17 @@ bench_edits() {
     need_gallery
     build release --target piccolo-run edited_zoo
     python3 -B bench/edits/measure build/release/bin/{piccolo-run,edited_zoo} "$@"
+}
+
+# The script gets the packages of conda-forge and npm itself. Its paths are relative to the caller's directory.
+bench_explanations() {
+    local measure=$PWD/bench/explanations/measure
+    need "${build_packages[@]}" "${test_packages[@]}" sqlite3 libsqlite3-dev gunicorn python3-{flask,psycopg2,requests}
+    need_gallery
+    command -v npm >/dev/null || need nodejs npm
+    [[ " $*" == *" --bin"* ]] || build release --target piccolo-run zoo
+    cd "$caller_directory" || exit
+    python3 -B "$measure" "$@"
 }
 
 # Where the time goes, as pictures for docs/internals/performance.md.

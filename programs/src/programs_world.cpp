@@ -60,7 +60,7 @@ class Builder {
             simulation.scenario().recovery_timeout.value_or(default_recovery_timeout)),
         setup_timeout_(programs_.setup_timeout.value_or(2min)),
         processes_(simulation.keep<RunProcesses>()),
-        states_(simulation.keep<ProgramStates>(simulation.world())),
+        states_(simulation.keep<ProgramStates>(simulation)),
         patterns_(simulation.keep<LinePatterns>(simulation)),
         checks_(simulation.keep<Checks>(simulation)),
         errors_(simulation.keep<std::optional<ProgramErrors>>()),

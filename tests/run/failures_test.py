@@ -54,6 +54,43 @@ class Crashes(RunTest):
         self.expect(1, ["replay", "repro.toml"], "aborted (SIGABRT)", "still fails `crash` at ")
 
 
+class Exits(RunTest):
+    RESTARTS = ["--faults", "crash", "--faults-max", "1", "--duration", "3s", "--seeds", "1..12", "--keep-going",
+                "--shard", "none"]
+
+    def groups(self, nodes, known=()):
+        self.write("node", """echo 'error: no cache, so it starts cold'
+mkdir state 2>/dev/null || { echo "fatal: $1 is damaged"; echo "goodbye from $(hostname)"; exit 1; }
+exec sleep 1000""")
+        self.write("piccolo.toml", f'known = {json.dumps(known)}\nrecovery_timeout = "5s"\n{nodes}')
+        return [each["signature"] for each in json.loads(piccolo(*self.RESTARTS, "--json").out)["failures"]]
+
+    def test_one_cause_is_one_group_on_all_replicas(self):
+        group = ("keeps running: its last exit code was #, after `fatal: index is damaged`: "
+                 "not met within # after the faults ended")
+        self.assertEqual(self.groups('[node.n]\ncount = 3\nrun = "sh node index"'), ["n# " + group])
+        self.assertEqual(self.groups('[node.left]\nrun = "sh node index left"\n[node.right]\nrun = "sh node index right"'),
+                         ["left " + group])
+        self.assertEqual(len(self.groups('[node.n1]\nrun = "sh node index"\n[node.n2]\nrun = "sh node journal"')), 2)
+
+    def test_known_matches_the_error_and_the_last_line(self):
+        for pattern in ("code was 1, after `fatal: index is damaged`: not", "code was 1, after `goodbye from n`: not"):
+            self.assertEqual(self.groups('[node.n]\nrun = "sh node index"', [pattern]), [])
+        self.assertEqual(len(self.groups('[node.n]\nrun = "sh node index"', ["after `error: no cache"])), 1)
+
+    def test_the_first_line_has_the_error(self):
+        for lines, error in (
+                ("TypeError: x is null|    at handleError (app.js:3:9)||Node.js v18.19.0", "TypeError: x is null"),
+                ("panic: no leader||goroutine 1 [running]:|main.onError(0x1)|exit status 2", "panic: no leader"),
+                ("cannot open the journal|shutting down", "cannot open the journal"),
+                ("warning: error log is off|the index has 3 rows", "the index has 3 rows"),
+                ("the index has 3 rows", "the index has 3 rows")):
+            self.write("lines", lines.replace("|", "\n") + "\n")
+            self.write("node", "echo 'error: no cache'; mkdir state 2>/dev/null || { cat lines; exit 1; }; exec sleep 1000")
+            self.expect(3, ["--node", "a=sh node", "--fault", "1s kill a, restart in 1ms", "--duration", "2s", "replay", "1"],
+                        f"its last exit code was 1, after `{error}`")
+
+
 class Output(RunTest):
     def test_a_failure_has_the_last_lines_of_the_client_and_its_server(self):
         output = self.expect(3, ["--node", "db=sh -c 'seq 100; echo listening on 127.0.0.1; exec sleep 1000'",

@@ -47,8 +47,9 @@ bool ProgramState::has_syntax_error() const noexcept {
 std::string ProgramState::describe_exit() const {
   if (!last_exit) return {};
   if (last_exit->last_line.empty()) return fmt::format("{}, without any output", last_exit->code);
+  const std::string& error = last_exit->error;
   return fmt::format("{}, after `{}`", last_exit->code,
-                     printable(last_exit->last_line, last_line_max));
+                     error.empty() ? printable(last_exit->last_line, last_line_max) : error);
 }
 
 std::string ProgramState::describe_command() const {
@@ -62,6 +63,7 @@ void ProgramStates::program_started(ProcessId process) {
   program.running_since = world_.now();
   program.last_line.clear();
   program.is_held = false;
+  errors_[process].started();
 }
 
 void ProgramStates::program_printed(ProcessId process, std::string_view line) {
@@ -69,6 +71,7 @@ void ProgramStates::program_printed(ProcessId process, std::string_view line) {
   constexpr std::size_t utf8_bytes_max = 4;
   const std::size_t first = line.find_first_not_of(blanks);
   if (first == std::string_view::npos) return;
+  errors_[process].printed(line);
   line = line.substr(first, line.find_last_not_of(blanks) + 1 - first);
   line = line.substr(0, utf8_bytes_max * (last_line_max + 1));
   ProgramState& program = states_.at(process);
@@ -81,6 +84,7 @@ void ProgramStates::program_exited(ProcessId process, int code) {
   const Duration uptime = world_.now() - program.running_since.value_or(world_.now());
   program.last_exit = {code, uptime, program.last_line};
   program.running_since.reset();
+  if (code != 0) find_error(process);
   using enum sim::ProgramSection::Restart;
   const auto found = policies_.find(process);
   if (found == policies_.end() || found->second.restart == always) return;
@@ -90,7 +94,22 @@ void ProgramStates::program_exited(ProcessId process, int code) {
   program.is_held = !program.has_finished && !is_recovering_ && (code == 0 || policy.restart == no);
 }
 
+// The errors of a shell are its last line. Patterns of `known` may quote the last line, too.
+void ProgramStates::find_error(ProcessId process) {
+  ProgramState& program = states_.at(process);
+  if (program.lacks_program() || program.has_syntax_error()) return;
+  std::string with_last_line = program.describe_exit();
+  program.last_exit->error = errors_[process].failed();
+  if (std::string with_error = program.describe_exit(); with_error != with_last_line)
+    simulation_.known_alias(std::move(with_error), std::move(with_last_line));
+}
+
+void ProgramStates::read(const StreamEnd& end, std::span<const std::byte> bytes) {
+  if (!bytes.empty()) errors_[end.process].went_on();
+}
+
 void ProgramStates::listening(ProcessId process, const Endpoint& /*local*/) {
+  errors_[process].went_on();
   if (const auto found = policies_.find(process); found != policies_.end())
     found->second.is_server = true;
 }
@@ -101,7 +120,8 @@ void ProgramStates::process_asked_to_stop(ProcessId process) {
 }
 
 // A success before a crash says nothing about the files that the next start finds.
-void ProgramStates::process_ended(ProcessId process, bool /*killed*/) {
+void ProgramStates::process_ended(ProcessId process, bool killed) {
+  if (killed) errors_[process].killed();
   ProgramState& program = states_.at(process);
   program.running_since.reset();
   if (const auto found = policies_.find(process); found != policies_.end())

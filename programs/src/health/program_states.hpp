@@ -4,11 +4,14 @@
 
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
+#include "output/last_error.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/programs.hpp"
+#include "piccolo/sim/simulation.hpp"
 
 namespace piccolo::programs {
 
@@ -17,6 +20,7 @@ struct ProgramState {
     int code = 0;
     Duration uptime{0};
     std::string last_line;
+    std::string error = {};  // see `LastError::failed`
   };
 
   sim::ShellCommand command;
@@ -35,7 +39,7 @@ struct ProgramState {
   bool lacks_program() const noexcept;
   // Whether `sh -c` could not parse the command.
   bool has_syntax_error() const noexcept;
-  // "1, after `no such table`"
+  // "1, after `no such table`", with its error, or else with its last line.
   std::string describe_exit() const;
   // "piccolo.toml:3:7: `./server`"
   std::string describe_command() const;
@@ -44,7 +48,10 @@ struct ProgramState {
 // Create it before the observers that read it.
 class ProgramStates final : public Observer {
  public:
-  explicit ProgramStates(World& world) : world_(world) { world_.add_observer(*this); }
+  explicit ProgramStates(sim::Simulation& simulation)
+      : simulation_(simulation), world_(simulation.world()) {
+    world_.add_observer(*this);
+  }
 
   void add(ProcessId process, const sim::ShellCommand& command) {
     states_[process].command = command;
@@ -65,16 +72,21 @@ class ProgramStates final : public Observer {
     bool is_stopping = false;
   };
 
+  void find_error(ProcessId process);
+
   void listening(ProcessId process, const Endpoint& local) override;
+  void read(const StreamEnd& end, std::span<const std::byte> bytes) override;
   void process_asked_to_stop(ProcessId process) override;
   void program_started(ProcessId process) override;
   void program_printed(ProcessId process, std::string_view line) override;
   void program_exited(ProcessId process, int code) override;
   void process_ended(ProcessId process, bool killed) override;
 
+  sim::Simulation& simulation_;
   World& world_;
   std::map<ProcessId, ProgramState> states_;
   std::map<ProcessId, Policy> policies_;
+  std::map<ProcessId, LastError> errors_;
   bool is_recovering_ = false;
 };
 

@@ -144,7 +144,7 @@ RunResult run_here(const ChosenWorld& chosen, RunRequest request) {
   return Runner({*chosen.world, chosen.scenario}, {.fork = false}).run(std::move(request)).result;
 }
 
-// The path is that of --follow, or else of the value that the failure names.
+// The path is that of --follow, or else of a value in the failure.
 std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFlags& flags,
                                                               const ChosenWorld& chosen,
                                                               std::uint64_t seed,
@@ -157,10 +157,10 @@ std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFla
                       ? run_world(*chosen.world, chosen.scenario, seed)
                       : run_with_log(chosen, seed, options, flags.log.break_at);
   if (!run.violation || flags.quiet || flags.log.break_at) return {std::move(run), std::nullopt};
-  const std::string& value = run.violation->value;
-  if (value.empty()) return {std::move(run), std::nullopt};
+  Observations wants = Observations::path_of(*run.violation);
+  if (!wants.has_path()) return {std::move(run), std::nullopt};
   const std::optional<Violation> again =
-      run_here(chosen, {.seed = seed, .wants = {.value = value}}).violation;
+      run_here(chosen, {.seed = seed, .wants = std::move(wants)}).violation;
   return {std::move(run), again ? again->failure.path : std::nullopt};
 }
 

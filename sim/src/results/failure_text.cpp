@@ -62,7 +62,7 @@ void describe_failure(RunResult& run) {
 }
 
 std::string path_text(const ValuePath& path) {
-  if (!path.obstacle.empty()) return path.obstacle;
+  if (!path.obstacle.empty() && path.steps.empty()) return path.obstacle;
   std::string text = fmt::format("path of `{}`", printable(path.value));
   if (path.omitted > 0)
     text += fmt::format(", without {} minor step{}", path.omitted, path.omitted == 1 ? "" : "s");
@@ -70,7 +70,7 @@ std::string path_text(const ValuePath& path) {
   for (const PathStep& step : path.steps)
     text +=
         fmt::format("\n{:>12}  {}", format_seconds(step.at.time_since_epoch()), step_text(step));
-  return text;
+  return path.obstacle.empty() ? text : text + "\n" + path.obstacle;
 }
 
 }  // namespace piccolo::sim

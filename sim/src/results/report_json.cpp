@@ -388,6 +388,7 @@ RunResult failure_in(const Json& json) {
   json.at("liveness").get_to(violation.liveness);
   violation.at = Duration(json.at("virtual_time_ns").get<std::int64_t>());
   violation.cause = one_line(json.value("cause", ""));
+  violation.failure.group = one_line(json.value("signature", ""));
   if (const Json event = json.value("event", Json()); !event.is_null())
     violation.event = event.get<std::uint64_t>();
   read_origin(json.value("origin", ""), violation);

@@ -7,22 +7,32 @@
 
 #include "faults/patterns.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/error_words.hpp"
 
-namespace piccolo::sim {
-namespace {
+namespace piccolo::detail {
 
-using ErrorLine = RunTotals::ErrorLine;
-
-bool mentions_error(std::string_view line) {
-  constexpr std::array<std::string_view, 7> signs{"error",   "fatal",  "panic",   "exception",
-                                                  "corrupt", "assert", "critical"};
+bool mentions_any(std::string_view line, std::span<const std::string_view> words) {
   std::string lower(line);
   for (char& c : lower) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
-  return std::ranges::any_of(signs,
-                             [&lower](std::string_view sign) { return lower.contains(sign); });
+  return std::ranges::any_of(words,
+                             [&lower](std::string_view word) { return lower.contains(word); });
 }
+
+bool mentions_error(std::string_view line) {
+  constexpr std::array<std::string_view, 7> signs{"error",   "fatal",  "panic",   "exception",
+                                                  "corrupt", "assert", "critical"};
+  return mentions_any(line, signs);
+}
+
+}  // namespace piccolo::detail
+
+namespace piccolo::sim {
+namespace {
+
+using piccolo::detail::mentions_error;
+using ErrorLine = RunTotals::ErrorLine;
 
 }  // namespace
 

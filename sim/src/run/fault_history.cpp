@@ -59,6 +59,14 @@ void FaultHistory::lost(std::string_view what, TimePoint now) {
   if (faults_.back().losses++ == 0) faults_.back().first_loss = printable(what, 300);
 }
 
+void FaultHistory::damaged(std::string_view what, TimePoint now) {
+  const auto latest_first = faults_ | std::views::reverse;
+  const auto cause = std::ranges::find_if(latest_first, [now](const Begun& each) {
+    return each.fault.kind == FaultKind::damage && each.until >= now;
+  });
+  if (cause != latest_first.end() && cause->losses++ == 0) cause->first_loss = printable(what, 300);
+}
+
 // Caches and the files of a running server come last, because they rarely matter.
 std::string FaultHistory::describe_outside_volumes(std::vector<std::string> files) {
   constexpr std::size_t named_max = 3;
@@ -75,8 +83,8 @@ std::string FaultHistory::describe_outside_volumes(std::vector<std::string> file
 }
 
 FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
-                                          const FaultScene& scene,
-                                          const FaultCounts& counts) const {
+                                          const FaultScene& scene, const FaultCounts& counts,
+                                          bool is_shrunk) const {
   std::vector<std::size_t> before;  // the nearest first
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
@@ -102,6 +110,10 @@ FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
   choose(suspects, 1, [](const Begun& each) {
     return each.fault.kind == FaultKind::recreate && !each.outside_volumes.empty();
   });
+  // Preemptions have a section of their own.
+  for (std::size_t index = 0; is_shrunk && index < faults_.size(); ++index) {
+    if (faults_[index].fault.kind != FaultKind::preempt) chosen.insert(index);
+  }
   std::vector<TimedLine> lines;
   for (const std::size_t index : chosen) {
     const Begun& each = faults_[index];

@@ -19,18 +19,20 @@ class FaultHistory {
   // A power loss has undone a write, or a file outside the volumes is gone; see
   // `Observer::disk_lost`.
   void lost(std::string_view what, TimePoint now);
+  // See `Observer::disk_damaged`.
+  void damaged(std::string_view what, TimePoint now);
 
   // As in `RunResult`.
   const std::vector<std::string>& lost_files() const noexcept { return lost_files_; }
 
   // A few of the faults up to `cause`, and with `looks_ahead`, of those after it. A write is lost
-  // by a later fault, but an error is caused by an earlier one.
+  // by a later fault, but an error is caused by an earlier one. With `is_shrunk`, all of them.
   struct Around {
     std::vector<TimedLine> lines;
     std::vector<Failure::Suspect> suspects;
   };
   Around around(TimePoint cause, bool looks_ahead, const FaultScene& scene,
-                const FaultCounts& counts) const;
+                const FaultCounts& counts, bool is_shrunk) const;
 
  private:
   struct Begun {

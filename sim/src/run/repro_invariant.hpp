@@ -16,4 +16,12 @@ inline std::string invariant_in(const Repro& repro, const Violation& violation) 
   return is_crash && repro.invariant == "exception" ? repro.invariant : violation.invariant;
 }
 
+// Whether this is the failure of a repro file that was shrunk to the end. It needs all its faults.
+inline bool is_shrunk_failure(const Scenario& scenario, std::uint64_t seed,
+                              const Violation& violation) {
+  const auto& repro = scenario.repro;
+  return repro && scenario.listed && !repro->is_cut_short && repro->seed == seed &&
+         repro->invariant == violation.invariant;
+}
+
 }  // namespace piccolo::sim

@@ -145,6 +145,8 @@ void add_observations(std::vector<Observation>& to, const std::vector<Observatio
 }  // namespace
 
 std::string signature(const Violation& violation) {
+  if (const auto& failure = violation.failure; !failure.group.empty())
+    return failure.group + (failure.needs_strict_posix ? " (only with strict POSIX)" : "");
   if (violation.cause == violation.invariant) return violation.invariant;
   if (!violation.cause.empty()) return violation.invariant + ": " + violation.cause;
   const std::string& detail = violation.detail;

@@ -41,7 +41,15 @@ bool RunVerdict::recognise(const World& world, std::string_view invariant,
     if (invariant == "crash" && detail.starts_with(world.process_name(process) + ": "))
       text += output_.last_words(process);
   }
-  return known_.recognise(invariant, text, at.time_since_epoch(), world.fault_counts());
+  const auto matches = [&](const std::string& each) {
+    return known_.recognise(invariant, each, at.time_since_epoch(), world.fault_counts());
+  };
+  bool is_known = matches(text);
+  for (const auto& [part, alias] : aliases_) {
+    if (const std::size_t place = text.find(part); place != std::string::npos)
+      is_known |= matches(std::string(text).replace(place, part.size(), alias));
+  }
+  return is_known;
 }
 
 bool RunVerdict::excuses(const World& world, std::string_view invariant, const std::string& detail,

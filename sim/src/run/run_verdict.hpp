@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/run_result.hpp"
@@ -36,6 +37,9 @@ class RunVerdict {
   // See the functions of `Simulation` with these names.
   void precondition(std::string invariant) { preconditions_.insert(std::move(invariant)); }
   void group_by_name(std::string invariant) { grouped_by_name_.insert(std::move(invariant)); }
+  void known_alias(std::string text, std::string alias) {
+    aliases_.emplace(std::move(text), std::move(alias));
+  }
   void name_value(const World& world, std::string_view invariant, std::string value);
   bool is_precondition(std::string_view invariant) const {
     return preconditions_.contains(invariant);
@@ -66,6 +70,7 @@ class RunVerdict {
   const ProgramOutput& output_;
   std::set<std::string, std::less<>> preconditions_;
   std::set<std::string, std::less<>> grouped_by_name_;
+  std::set<std::pair<std::string, std::string>> aliases_;
   Kind kind_ = Kind::of_world;
   std::optional<TimePoint> cause_at_;
   std::string value_;

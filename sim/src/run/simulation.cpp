@@ -236,6 +236,10 @@ void Simulation::group_by_name(std::string invariant) {
   impl_.verdict.group_by_name(std::move(invariant));
 }
 
+void Simulation::known_alias(std::string text, std::string alias) {
+  impl_.verdict.known_alias(std::move(text), std::move(alias));
+}
+
 void Simulation::at_end(std::string name, std::function<std::string()> complaint) {
   PICCOLO_ASSERT(complaint != nullptr, "an invariant needs a check");
   impl_.claim_name(name);

@@ -169,6 +169,9 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void disk_lost(ProcessId, std::string_view what) override {
     begun_faults_.lost(what, the_world->now());
   }
+  void disk_damaged(ProcessId, std::string_view what) override {
+    begun_faults_.damaged(what, the_world->now());
+  }
   void misused(ProcessId process, std::string_view what) override;
   void scope_not_joined(ProcessId process, std::string_view what) override;
   void reached(ProcessId process, std::string_view name) override;

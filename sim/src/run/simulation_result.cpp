@@ -6,6 +6,8 @@
 #include <iterator>
 #include <utility>
 
+#include "run/failure_words.hpp"
+#include "run/replica_groups.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_phases.hpp"
 #include "run/run_preemptions.hpp"
@@ -76,6 +78,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
     if (std::string line = hint(); !line.empty())
       result.violation->failure.sections.push_back({{}, {{{}, std::move(line)}}});
   }
+  if (result.is_wrong_setup) result.violation->failure.words.clear();
   result.theme = theme_name(scenario, seed);
   if (schedule) {
     result.fault_probes.assign(schedule->rare_probes().begin(), schedule->rare_probes().end());
@@ -109,6 +112,12 @@ void Simulation::Impl::explain(Violation& violation) const {
   const World& ended = *the_world;
   if (is_assertion(violation) && *trap.first) violation.cause = (*trap.first)->cause();
   if (scenario.repro) violation.invariant = invariant_in(*scenario.repro, violation);
+  violation.failure.group = group_of_replicas(violation, ended, scenario.programs);
+  const bool has_own_words =
+      is_from(violation, Failure::Origin::check) || is_from(violation, Failure::Origin::exception);
+  if (violation.value.empty() && has_own_words && used_network_)
+    violation.failure.words =
+        failure_words(violation.failure.message, ended, output.has_programs());
   std::vector<Failure::Section>& sections = violation.failure.sections;
   if (violation.liveness) sections.push_back(addresses_.hints(ended));
   if (!output.has_programs()) return;
@@ -118,8 +127,9 @@ void Simulation::Impl::explain(Violation& violation) const {
   const std::optional<TimePoint> cause = violation.failure.cause_at;
   const auto since =
       violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
-  auto [faults, suspects] = begun_faults_.around(cause.value_or(since.value_or(ended.now())),
-                                                 cause.has_value(), scene(), ended.fault_counts());
+  auto [faults, suspects] =
+      begun_faults_.around(cause.value_or(since.value_or(ended.now())), cause.has_value(), scene(),
+                           ended.fault_counts(), is_shrunk_failure(scenario, seed, violation));
   violation.failure.suspects = std::move(suspects);
   if (cause) {
     std::vector<TimedLine> lines = output.lines_around(*cause, ended);

@@ -90,6 +90,9 @@ constexpr std::array of_repro{
                value.duration(repro.lasts_max, Duration(1), std::chrono::hours(24), "up to 24h");
              },
              "a time", "no limit", "nearby runs do not prolong a fault beyond this time"},
+    ReproKey{"repro", "cut_short", "true",
+             [](const ConfigValue& value, Repro& repro) { value.boolean(repro.is_cut_short); },
+             "true or false", "false", "shrinking stopped early, so some faults may not matter"},
     ReproKey{"repro", "expect", R"("holds")",
              [](const ConfigValue& value, Repro& repro) {
                if (const auto choice = one_of(value, expectation_names))

@@ -165,6 +165,7 @@ void write_repro(TomlWriter& out, const Repro& repro) {
   if (!repro.check.empty()) out.line("check", toml_string(repro.check));
   if (repro.faults_max > 0) out.line("faults_max", std::to_string(repro.faults_max));
   if (repro.lasts_max.count() > 0) out.line("lasts_max", toml_string(repro.lasts_max));
+  if (repro.is_cut_short) out.line("cut_short", "true");
   if (repro.trace_hash) out.line("trace_hash", fmt::format("\"{:016x}\"", *repro.trace_hash));
   if (!repro.version.empty()) out.line("version", toml_string(repro.version));
   if (repro.breaks) out.line("expect", toml_string(expectation_names[1]));

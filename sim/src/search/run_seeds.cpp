@@ -101,8 +101,8 @@ class Campaign {
     const bool is_checked = options_.check_ppm > 0 && run.trace_hash != 0 && !run.is_wrong_setup &&
                             !is_from(violation, Failure::Origin::determinism_check);
     const bool needs_check = is_checked && !own.in_same_process && !own.in_new_process;
-    if (violation.value.empty() && !needs_check) return;
-    RunRequest request{.seed = run.seed, .wants = {.value = violation.value}};
+    RunRequest request{.seed = run.seed, .wants = Observations::path_of(violation)};
+    if (!request.wants.has_path() && !needs_check) return;
     if (is_checked) request.check.earlier = run;
     std::optional<Violation> again = violation_in(std::move(request));
     if (!again) return;

@@ -10,6 +10,7 @@
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/choice_lines.hpp"
+#include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
 #include "trace/observers.hpp"
 #include "trace/recorder.hpp"
@@ -40,7 +41,7 @@ class Performance {
     const bool is_compared = request_.check.in_same_process || request_.check.in_new_process;
     hooks_.watch.begin(is_compared ? &output : nullptr);
     RunResult& result = reply_.result;
-    if (wants.log || wants.evidence || !wants.value.empty()) {
+    if (wants.log || wants.evidence || wants.has_path()) {
       observe();
     } else {
       RunControl control{&hooks_.watch, request_.until, wants.moments};
@@ -84,11 +85,12 @@ class Performance {
       observers.add(recorder, &recorder);
       observers.add(evidence_.emplace(*wants.evidence));
     }
-    const std::unique_ptr<ValueFollower> follower = follower_of(wants.value);
-    if (!wants.value.empty()) observers.add(*follower, follower.get());
+    const std::unique_ptr<ValueFollower> follower = follower_of(wants.value, wants.words);
+    if (wants.has_path()) observers.add(*follower, follower.get());
     RunResult& result = reply_.result = run_in(scenario_, {.watcher = &observers});
-    if (wants.value.empty() || !result.violation || result.violation->value != wants.value) return;
-    result.violation->failure.path = follower->path(result, true);
+    if (!wants.has_path() || !result.violation || result.violation->value != wants.value) return;
+    result.violation->failure.path = follower->path(
+        {.is_shrunk = is_shrunk_failure(scenario_, request_.seed, *result.violation)});
     describe_failure(result);
   }
 
@@ -168,7 +170,8 @@ FollowedRun follow_text(const WorldDescription& world, const Scenario& scenario,
                         const std::string& text) {
   const std::unique_ptr<ValueFollower> follower = follower_of(text);
   RunResult result = run_world(world, scenario, seed, follower.get());
-  ValuePath path = follower->path(result, false);
+  const bool is_shrunk = result.violation && is_shrunk_failure(scenario, seed, *result.violation);
+  ValuePath path = follower->path({PathOptions::steps_on_request, is_shrunk}).value();
   return {std::move(result), std::move(path)};
 }
 

@@ -24,7 +24,13 @@ struct Observations {
   bool plan = false;       // `RunReply::plan`
   bool log = false;        // `RunReply::log`
   std::string value = {};  // `Failure::path`: the value that the failure is expected to name
+  std::vector<std::string> words = {};  // without a value: `Failure::words`
   std::optional<EvidenceRequest> evidence = {};
+
+  static Observations path_of(const Violation& violation) {
+    return {.value = violation.value, .words = violation.failure.words};
+  }
+  bool has_path() const noexcept { return !value.empty() || !words.empty(); }
 };
 
 // A difference replaces any other violation.
@@ -49,7 +55,7 @@ struct RunRequest {
   // Observers and checks need the whole run.
   bool can_use_checkpoints() const noexcept {
     return !checkpoints.empty() && !wants.explanation && !wants.choices && !wants.plan &&
-           !wants.log && wants.value.empty() && !wants.evidence && !check.in_same_process &&
+           !wants.log && !wants.has_path() && !wants.evidence && !check.in_same_process &&
            !check.in_new_process && !check.earlier;
   }
 };

@@ -269,6 +269,8 @@ void pass_failure(auto& way, auto& failure) {
   if (has_value(way, failure.cause_at)) way(*failure.cause_at);
   way(failure.is_after_recovery);
   way(failure.needs_strict_posix);
+  pass_texts(way, failure.words);
+  way(failure.group);
 }
 
 void pass_violation(auto& way, auto& violation) {
@@ -338,6 +340,7 @@ void pass(auto& way, auto& message)
                            &request.check.in_same_process, &request.check.in_new_process})
     way(*flag);
   way(wants.value);
+  pass_texts(way, wants.words);
   if (has_value(way, wants.evidence)) {
     way(wants.evidence->directory);
     way(wants.evidence->replay);

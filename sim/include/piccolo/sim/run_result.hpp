@@ -30,8 +30,8 @@ struct Violation {
 };
 
 // The text by which failures are grouped: the invariant and the cause. Without a cause, it has the
-// first line of the detail with `#` instead of numbers and times. So a bug has one signature on all
-// hosts and ports, and at any time.
+// first line of the detail with `#` instead of numbers and times. All replicas have one name in it.
+// So a bug has one signature on all hosts and ports, and at any time.
 std::string signature(const Violation& violation);
 
 // Whether two variants of a run fail because of the same bug. Their details may differ.

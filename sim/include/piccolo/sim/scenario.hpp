@@ -55,6 +55,7 @@ struct Repro {
   // The limits that the campaign had set, for runs near this one; 0 if it had none.
   std::uint32_t faults_max = 0;
   Duration lasts_max{0};
+  bool is_cut_short = false;  // shrinking was, so the failure may not need all faults
 
   bool operator==(const Repro&) const = default;
 };

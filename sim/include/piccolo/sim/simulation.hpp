@@ -201,6 +201,8 @@ class Simulation {
 
   // Reports put all failures of this invariant into one group, whatever their details say.
   void group_by_name(std::string invariant);
+  // `Scenario::known` also matches a failure that contains `text` with `alias` in its place.
+  void known_alias(std::string text, std::string alias);
 
   // ---- recovery ----
 

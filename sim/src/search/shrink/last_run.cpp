@@ -29,8 +29,7 @@ std::string check_behind(const std::string& invariant, const RunTotals& totals) 
 RunReply run_shrunk(const WorldDescription& world, const ShrinkResult& shrunk, bool fork,
                     Observations wants) {
   // A run that is observed has no other limit.
-  const RunnerOptions options{.fork = fork,
-                              .ends_slow_runs = wants.evidence || !wants.value.empty()};
+  const RunnerOptions options{.fork = fork, .ends_slow_runs = wants.evidence || wants.has_path()};
   return Runner({world, shrunk.scenario}, options)
       .run({.seed = shrunk.scenario.repro.value().seed, .wants = std::move(wants)});
 }
@@ -90,8 +89,10 @@ std::vector<std::string> record_last_run(const WorldDescription& world, ShrinkRe
       hangs(shrunk) || is_from(shrunk.violation, Failure::Origin::worker_crash);
   std::vector<std::string> remarks;
   if (!hangs(shrunk)) {
-    RunReply reply = run_for_evidence(world, shrunk, fork, ends_worker ? std::nullopt : place,
-                                      {.explanation = true, .value = shrunk.violation.value});
+    Observations wants = Observations::path_of(shrunk.violation);
+    wants.explanation = true;
+    RunReply reply =
+        run_for_evidence(world, shrunk, fork, ends_worker ? std::nullopt : place, std::move(wants));
     if (reply.result.trace_hash != 0) repro.trace_hash = reply.result.trace_hash;
     repro.check = check_behind(repro.invariant, reply.result.totals);
     remarks = std::move(reply.remarks);

@@ -47,6 +47,7 @@ class Shrinker {
     run_passes(Stage::first);
     if (!has_run_case_ && !take({now_}) && !trials_.over()) return std::nullopt;
     polish();
+    guards_min_.reset();  // a path blames all faults, so none may stay only for other seeds
     run_passes(Stage::last);
     return result();
   }
@@ -68,7 +69,7 @@ class Shrinker {
   // Those that make runs cheaper and remove most come first.
   bool run_passes(Stage stage) {
     using enum Stage;
-    static constexpr std::array<Pass, 21> passes{{
+    static constexpr std::array<Pass, 22> passes{{
         {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
         {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
         {first, "duration", &Shrinker::halve_duration, Use::few_runs},
@@ -90,6 +91,7 @@ class Shrinker {
         {polishing, "each fault", &Shrinker::simpler_faults},
         {last, "events", &Shrinker::name_events},
         {last, "network", &Shrinker::faster_network},
+        {last, "faults", &Shrinker::drop_needless_faults, Use::few_runs},
     }};
     bool changed = false;
     for (const Pass& pass : passes) {
@@ -213,6 +215,8 @@ class Shrinker {
     }
     return now_.plan.size() < had;
   }
+
+  bool drop_needless_faults() { return now_.plan.size() > 1 && fewer_faults(); }
 
   // The most common failure of a server needs nothing else, and these runs are the shortest.
   bool try_lone_outages() {
@@ -386,7 +390,6 @@ class Shrinker {
         if (most == other_seeds()) break;
       }
       if (best && (most == other_seeds() || most >= seeds_failing(now_))) {
-        guards_min_.reset();
         last_run_ = std::max(last_run_, trials_.runs() + 1);  // its result is known
         changed = take({*best}) || changed;
       }
@@ -437,6 +440,7 @@ class Shrinker {
     result.others_broken = others.broken;
     result.wall_time = trials_.elapsed();
     result.scenario.repro = Repro{origin_.seed, violation_.invariant, false, violation_.cause};
+    result.scenario.repro->is_cut_short = result.end != ShrinkEnd::smallest;
     return result;
   }
 

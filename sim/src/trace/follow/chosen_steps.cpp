@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <ranges>
 #include <set>
 #include <vector>
 
 #include "piccolo/config/printable.hpp"
+#include "trace/follow/fault_hits.hpp"
+#include "trace/follow/followed_files.hpp"
 #include "trace/follow/occurrences.hpp"
 
 namespace piccolo::sim {
@@ -16,31 +19,19 @@ namespace {
 
 using StepKind = PathStep::Kind;
 
+// It only decides which times are printed.
 constexpr Duration noticeable_delay = std::chrono::seconds(1);
-
-bool is_sent(const LoggedStep& step) noexcept {
-  return step.kind == StepKind::message || step.kind == StepKind::reply;
-}
-
-bool has_failed(const LoggedStep& step) noexcept {
-  if (step.is_unread) return true;
-  return step.needs_reply && (!step.is_answered() || step.answer->is_error);
-}
-
-void add_remark(LoggedStep& step, std::string_view remark) {
-  step.remark.append(step.remark.empty() ? "" : "; ").append(remark);
-}
 
 void add_remarks(LoggedStep& step) {
   if (step.previous != nullptr) {
-    const std::string word = has_failed(*step.previous) ? "retry" : "again";
-    add_remark(step, step.attempt == 2 ? word : fmt::format("{}, attempt {}", word, step.attempt));
+    const std::string word = step.previous->has_failed() ? "retry" : "again";
+    step.add_remark(step.attempt == 2 ? word : fmt::format("{}, attempt {}", word, step.attempt));
   }
   if (step.is_unread) {
-    add_remark(step, "never read");
+    step.add_remark("never read");
     step.rank = step.rank == StepRank::useful ? StepRank::important : step.rank;
   } else if (*step.read_at - step.at > noticeable_delay) {
-    add_remark(step, fmt::format("read at {} s", format_seconds(step.read_at->time_since_epoch())));
+    step.add_remark(fmt::format("read at {} s", format_seconds(step.read_at->time_since_epoch())));
   }
 }
 
@@ -55,7 +46,7 @@ void rank_repetitions(StepLog& log) {
     const bool is_last = next == news_at_next.end();
     const bool has_effect = news > (is_last ? 0 : next->second);
     if (step.attempt > 2 && !has_effect) step.rank = is_last ? StepRank::useful : StepRank::minor;
-    if (step.attempt > 1 && has_effect && has_failed(*step.previous))
+    if (step.attempt > 1 && has_effect && step.previous->has_failed())
       step.rank = StepRank::essential;
     if (is_new) ++news;
     if (step.previous != nullptr) news_at_next[step.previous->number] = news;
@@ -70,94 +61,64 @@ void rank_stored_repetitions(StepLog& log) {
       last_requests[step.hosts.back()] = &step;
     if (step.kind != StepKind::file || step.hosts.empty()) continue;
     LoggedStep* const request = last_requests[step.hosts.front()];
-    if (request == nullptr || request->attempt != 2 || step.at - request->at > noticeable_delay)
-      continue;
+    if (request == nullptr || request->attempt != 2) continue;
     request->rank = log.steps[request->previous->number].rank = StepRank::essential;
   }
 }
 
-// A time in which something went wrong with the value.
-struct Trouble {
-  TimePoint from;
-  TimePoint until;
-  std::set<HostId> hosts = {};  // of the steps in that time
-};
-
-// The first message of each connection that has had the value.
-using Carriers = std::map<ConnectionId, const LoggedStep*>;
-
-// Zero for a fault that cannot have caused the trouble.
-int suspicion(const LoggedStep& fault, const Trouble& trouble, const Carriers& carriers) {
-  using enum FaultKind;
-  if (fault.at > trouble.until || fault.until < trouble.from) return 0;
-  const auto is_involved = [&trouble](HostId host) { return trouble.hosts.contains(host); };
-  const bool begins_inside = fault.at >= trouble.from;
-  if (carriers.contains(fault.connection)) return 100;
-  if (!fault.hosts.empty() && std::ranges::none_of(fault.hosts, is_involved)) return 0;
-  if (fault.has_killed) return begins_inside ? 100 : 40;
-  const FaultKind kind = fault.fault;
-  if (kind == hup || kind == short_io || kind == clock_drift || kind == duplicate ||
-      kind == reorder || kind == torn_write || kind == preempt)
-    return 5;
-  const bool cuts = kind == partition || kind == pause || kind == suspend || kind == hold ||
-                    kind == dead_flow || kind == swizzle;
-  return (std::ranges::all_of(fault.hosts, is_involved) ? 20 : 6) + (begins_inside ? 5 : 0) +
-         (cuts ? 10 : 0);
+// A short value such as `3` is also in counts and versions. If a client has printed a check with
+// it, that client's messages come first, and the replies to others are left out. Returns whether
+// so.
+bool rank_short_value(StepLog& log) {
+  constexpr std::size_t short_bytes_max = 3;
+  std::set<ProcessId> printers;
+  for (const LoggedStep& step : log.steps) {
+    if (step.kind == StepKind::output && step.rank == StepRank::essential)
+      printers.insert(step.process);
+  }
+  if (log.value.size() > short_bytes_max || printers.empty()) return false;
+  for (LoggedStep& step : log.steps) {
+    if (step.kind == StepKind::hidden) step.rank = std::max(step.rank, StepRank::useful);
+    if (step.attempt == 0) continue;
+    if (printers.contains(step.process) || (step.receiver && printers.contains(*step.receiver))) {
+      if (step.attempt == 1) step.rank = StepRank::essential;
+    } else {
+      step.rank = step.is_from_server ? StepRank::unrelated : std::max(step.rank, StepRank::useful);
+    }
+  }
+  return true;
 }
 
-class FaultRanker {
- public:
-  FaultRanker(StepLog& log, const FaultCounts& counts) : log_(log) {
-    for (LoggedStep& step : log.steps) {
-      if (is_sent(step) && step.connection != 0) carriers_.emplace(step.connection, &step);
-      if (step.kind == StepKind::fault && (step.has_killed || counts[step.fault].observed > 0))
-        faults_.push_back(&step);
-    }
-  }
+std::string disk_remark(const RunFault& fault, const StepLog::Hit& hit) {
+  if (fault.disk_changes == 0 || hit.has_own_step) return {};
+  const std::string change =
+      disk_change_text(hit.disk_change.empty() ? fault.first_disk_change : hit.disk_change);
+  return (fault.is_power_loss() ? "it undid what was not synced: " : "") + change +
+         (fault.disk_changes > 1 ? fmt::format(", and {} more", fault.disk_changes - 1) : "");
+}
 
-  void blame_faults() {
-    constexpr int any = 1;
-    constexpr int strong = 35;  // for times in which nothing has failed
-    for (const LoggedStep& step : log_.steps) {
-      if (!is_sent(step)) continue;
-      const StepRank rank = step.rank <= StepRank::important ? StepRank::essential : step.rank;
-      const TimePoint end =
-          step.settled_at.value_or(step.read_at.value_or(step.at + noticeable_delay));
-      if (has_failed(step)) {
-        blame({step.at, end}, any, rank);
-      } else if (end - step.at > noticeable_delay) {
-        blame({step.at, end}, strong, std::max(rank, StepRank::useful));
-      }
-      if (step.previous != nullptr && !has_failed(*step.previous))
-        blame({step.previous->at, step.at}, strong, std::max(rank, StepRank::important));
-    }
-    for (LoggedStep* const fault : faults_) {
-      if (const auto hit = carriers_.find(fault->connection); hit != carriers_.end())
-        fault->remark = fmt::format("between {} and {}", hit->second->from, hit->second->to);
-    }
+// One for each fault of the run, in their order. The only fault can have several parts, as a power
+// loss of all hosts has.
+std::deque<LoggedStep> fault_steps(StepLog& log, bool is_shrunk) {
+  const std::deque<RunFault>& faults = log.faults.all();
+  const bool is_only = std::ranges::all_of(faults, [&faults](const RunFault& each) {
+    return each.at == faults.front().at && each.kind == faults.front().kind;
+  });
+  std::deque<LoggedStep> steps;
+  for (const RunFault& fault : faults) {
+    const StepLog::Hit& hit =
+        log.hit(fault, is_shrunk || is_only ? StepRank::needed : StepRank::unrelated);
+    LoggedStep& step = steps.emplace_back();
+    step.kind = StepKind::fault;
+    step.at = fault.at;
+    step.event = fault.event;
+    step.text = fault.text;
+    step.rank = hit.rank;
+    step.remark = hit.remark;
+    step.add_remark(disk_remark(fault, hit));
   }
-
- private:
-  void blame(Trouble trouble, int suspicion_min, StepRank rank) {
-    for (const LoggedStep& step : log_.steps) {
-      if (is_sent(step) && step.at >= trouble.from && step.at <= trouble.until)
-        trouble.hosts.insert(step.hosts.begin(), step.hosts.end());
-    }
-    LoggedStep* likeliest = nullptr;
-    int highest = suspicion_min - 1;
-    for (LoggedStep* const fault : faults_) {
-      const int each = suspicion(*fault, trouble, carriers_);
-      if (each <= highest) continue;
-      highest = each;
-      likeliest = fault;
-    }
-    if (likeliest != nullptr) likeliest->rank = std::min(likeliest->rank, rank);
-  }
-
-  StepLog& log_;
-  std::vector<LoggedStep*> faults_;
-  Carriers carriers_;
-};
+  return steps;
+}
 
 using Steps = std::vector<const LoggedStep*>;
 
@@ -194,16 +155,38 @@ std::vector<PathStep> lines_of(const Steps& steps) {
   return lines;
 }
 
+// Without the faults that are never omitted.
 std::size_t count_lines(const Steps& steps) {
   std::size_t lines = 0;
   for (std::size_t index = 0; index < steps.size(); ++index)
-    lines += shares_line(steps, index) ? 0U : 1U;
+    lines += shares_line(steps, index) || steps[index]->rank == StepRank::needed ? 0U : 1U;
   return lines;
 }
 
-std::string obstacle_of(const StepLog& log) {
+Steps related_steps(const StepLog& log, const std::deque<LoggedStep>& faults) {
+  Steps steps;
+  std::size_t next_fault = 0;
+  const auto add_faults = [&](std::size_t end) {
+    while (next_fault < end) steps.push_back(&faults[next_fault++]);
+  };
+  for (const LoggedStep& step : log.steps) {
+    add_faults(step.faults_before);
+    steps.push_back(&step);
+  }
+  add_faults(faults.size());
+  std::erase_if(steps, [](const LoggedStep* step) { return step->rank == StepRank::unrelated; });
+  return steps;
+}
+
+std::string obstacle_of(const StepLog& log, std::string_view encrypted_links) {
+  constexpr std::size_t links_characters_max = 200;
   constexpr std::size_t short_occurrences_max = 30;
   const std::string value = printable(log.value);
+  if (log.occurrences == 0 && !encrypted_links.empty()) {
+    return fmt::format(
+        "cannot see `{}` in any message or file: the traffic between {} is encrypted with TLS",
+        value, printable(encrypted_links, links_characters_max));
+  }
   if (log.occurrences == 0) {
     return fmt::format(
         "cannot see `{}` in any message or file: it may be encoded or encrypted, or "
@@ -221,27 +204,32 @@ std::string obstacle_of(const StepLog& log) {
 
 }  // namespace
 
-ValuePath choose_steps(StepLog& log, const FaultCounts& faults, std::size_t steps_max) {
-  ValuePath path{log.value, obstacle_of(log)};
-  if (!path.obstacle.empty()) return path;
+ValuePath choose_steps(StepLog& log, const PathOptions& options, std::string_view encrypted_links) {
+  ValuePath path{log.value, obstacle_of(log, encrypted_links)};
+  const bool has_needed_faults = options.is_shrunk && !log.faults.all().empty();
+  if (!path.obstacle.empty() && (log.occurrences > 0 || !has_needed_faults)) return path;
   rank_repetitions(log);
   rank_stored_repetitions(log);
+  if (rank_short_value(log) && path.obstacle.empty()) {
+    path.obstacle = fmt::format("`{}` is short, so some of these steps may be about something else",
+                                printable(log.value));
+  }
   for (LoggedStep& step : log.steps) {
-    if (is_sent(step)) add_remarks(step);
+    if (step.is_sent()) add_remarks(step);
     if (step.request != nullptr) step.rank = std::max(step.rank, step.request->rank);
   }
-  FaultRanker(log, faults).blame_faults();
-  std::ranges::find_if(log.steps, [](const LoggedStep& step) {
-    return step.kind != StepKind::fault && step.kind != StepKind::output;
-  })->rank = StepRank::essential;
-  Steps steps;
-  for (const LoggedStep& step : log.steps) {
-    if (step.rank != StepRank::unrelated) steps.push_back(&step);
-  }
+  const auto first = std::ranges::find_if(log.steps, [](const LoggedStep& step) {
+    return step.kind != StepKind::hidden && step.kind != StepKind::output &&
+           step.rank != StepRank::unrelated;
+  });
+  if (first != log.steps.end()) first->rank = StepRank::essential;
+  add_fault_hits(log);
+  const std::deque<LoggedStep> faults = fault_steps(log, options.is_shrunk);
+  Steps steps = related_steps(log, faults);
   const std::size_t all = count_lines(steps);
-  while (count_lines(steps) > steps_max) drop_least_important(steps);
+  while (count_lines(steps) > options.steps_max) drop_least_important(steps);
   path.steps = lines_of(steps);
-  path.omitted = log.unlogged + all - path.steps.size();
+  path.omitted = log.unlogged + all - count_lines(steps);
   return path;
 }
 

@@ -16,21 +16,10 @@ constexpr std::size_t steps_with_repetitions_max = 3000;
 
 std::size_t index_of(Role role) noexcept { return static_cast<std::size_t>(role); }
 
-std::optional<HostId> host_at(const World& world, const Endpoint& endpoint) {
-  const Address address = endpoint.canonical().address;
-  for (HostId host = 0; host < world.host_count(); ++host) {
-    if (world.host_address(host) == address ||
-        world.host_address(host, Address::Family::v6) == address)
-      return host;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
-bool FollowedMessages::has_value(const Message& message) const {
-  const std::size_t from = message.known - std::min(message.known, log_.value.size() - 1);
-  return find_value(message.content, log_.value, message.is_binary, from) != std::string_view::npos;
+std::optional<ValueForms::Sighting> FollowedMessages::value_in(const Message& message) const {
+  return log_.forms.find(message.content, message.is_binary, message.known);
 }
 
 std::string FollowedMessages::text_of(const Message& message) const {
@@ -42,18 +31,19 @@ std::string FollowedMessages::text_of(const Message& message) const {
 LoggedStep& FollowedMessages::add(PathStep::Kind kind, ProcessId from, const Endpoint& to,
                                   const Message& message) {
   LoggedStep& step = log_.add(kind, from, text_of(message), StepRank::important);
-  const std::optional<HostId> host =
-      to.canonical().address.is_loopback() ? step.hosts.front() : host_at(log_.world, to);
+  const std::optional<HostId> host = host_at(log_.world, from, to);
   step.to = host ? one_line(log_.world.host_name(*host)) : to.canonical().address.to_string();
   if (host) step.hosts.push_back(*host);
   step.is_unread = true;
   step.needs_reply = message.needs_reply;
   step.is_error = message.is_error;
+  step.is_binary = message.is_binary;
   return step;
 }
 
 LoggedStep* FollowedMessages::add_occurrence(ProcessId from, const Endpoint& to,
-                                             const Message& message, const std::string& subject) {
+                                             const Message& message, const std::string& subject,
+                                             Role role) {
   constexpr std::size_t subject_max = 1000;
   const std::pair key(from, subject.substr(0, subject_max));
   if (!repeated_.contains(key) && !log_.count_occurrence()) return nullptr;
@@ -63,7 +53,11 @@ LoggedStep* FollowedMessages::add_occurrence(ProcessId from, const Endpoint& to,
     ++log_.unlogged;
     return nullptr;
   }
+  blind_spots_.shows(from, role == Role::client);
   LoggedStep& step = add(PathStep::Kind::message, from, to, message);
+  blind_spots_.sent_to(step.hosts.back());
+  step.remark = value_in(message)->encoding;
+  step.is_from_server = role == Role::server;
   step.previous = last;
   step.attempt = last == nullptr ? 1 : last->attempt + 1;
   return last = &step;
@@ -80,10 +74,10 @@ LoggedStep* FollowedMessages::add_request(Connection& connection, const StreamEn
       connection.requests.erase(connection.requests.begin());
   }
   LoggedStep* step = nullptr;
-  if (has_value(message)) {
+  if (value_in(message)) {
     const std::string& subject = message.subject.empty() ? message.content : message.subject;
     step = add_occurrence(end.process, end.remote, message,
-                          subject.substr(message.subject.empty() ? message.known : 0));
+                          subject.substr(message.subject.empty() ? message.known : 0), end.role);
     if (step != nullptr) connection.transaction = message.transaction;
   } else if (message.ends_transaction && connection.transaction != 0) {
     step = &add(PathStep::Kind::message, end.process, end.remote, message);
@@ -102,22 +96,25 @@ LoggedStep* FollowedMessages::add_reply(Connection& connection, const StreamEnd&
       !message.text.empty()) {
     LoggedStep& reply = add(PathStep::Kind::reply, end.process, end.remote, message);
     reply.rank = message.is_error ? StepRank::important : StepRank::useful;
+    reply.is_from_server = true;
     reply.request = followed->second.back();
     for (LoggedStep* const request : followed->second) request->answer = &reply;
     return connection.replies[message.exchange] = &reply;
   }
-  if (!has_value(message)) return nullptr;
+  if (!value_in(message)) return nullptr;
   const auto request = connection.requests.find(message.exchange);
   const bool is_asked = request != connection.requests.end();
   LoggedStep* const step = add_occurrence(
       end.process, end.remote, message,
-      is_asked ? "reply to " + request->second : message.content.substr(message.known));
-  if (step != nullptr && is_asked) step->remark = "reply to " + request->second;
+      is_asked ? "reply to " + request->second : message.content.substr(message.known), end.role);
+  if (step != nullptr && is_asked) step->add_remark("reply to " + request->second);
   return step;
 }
 
 void FollowedMessages::opened(const StreamEnd& end) {
-  connections_[end.connection].processes[index_of(end.role)] = end.process;
+  Connection& connection = connections_[end.connection];
+  connection.processes[index_of(end.role)] = end.process;
+  if (!connection.opened_at) connection.opened_at = log_.world.now();
 }
 
 void FollowedMessages::wrote(const StreamEnd& end, const Message& message) {
@@ -135,8 +132,9 @@ void FollowedMessages::wrote(const StreamEnd& end, const Message& message) {
     if (step == nullptr) return;
   }
   step->connection = end.connection;
-  if (const auto peer = connection.processes[1 - index_of(end.role)])
-    step->to = one_line(log_.world.process_name(*peer));
+  step->opened_at = connection.opened_at.value_or(step->at);
+  step->receiver = connection.processes[1 - index_of(end.role)];
+  if (step->receiver) step->to = one_line(log_.world.process_name(*step->receiver));
   direction.last = step;
   direction.last_begin = message.begin;
   direction.unread.emplace_back(step, message.end);
@@ -147,6 +145,8 @@ void FollowedMessages::received(LoggedStep& step, ProcessId process) const {
   step.hosts = {step.hosts.front(), log_.world.process_host(process)};
   step.is_unread = false;
   step.read_at = log_.world.now();
+  step.receiver = process;
+  if (step.attempt > 0) blind_spots_.received(process, !step.is_from_server);
 }
 
 void FollowedMessages::read(const StreamEnd& end, std::size_t bytes) {
@@ -191,9 +191,9 @@ void FollowedMessages::ended(const StreamEnd& end, std::string_view how) {
 
 void FollowedMessages::datagram_sent(ProcessId process, const Endpoint& to, const Message& message,
                                      std::uint64_t hash) {
-  if (!has_value(message)) return;
+  if (!value_in(message)) return;
   if (LoggedStep* const step =
-          add_occurrence(process, to, message, to.to_string() + message.content))
+          add_occurrence(process, to, message, to.to_string() + message.content, Role::client))
     datagrams_.emplace(hash, step);
 }
 

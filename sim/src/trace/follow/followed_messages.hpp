@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "piccolo/sim/detail/decoded_message.hpp"
+#include "trace/follow/blind_spots.hpp"
 #include "trace/follow/step_log.hpp"
 
 namespace piccolo::sim {
@@ -20,7 +21,8 @@ class FollowedMessages {
  public:
   using Message = piccolo::detail::DecodedMessage;
 
-  explicit FollowedMessages(StepLog& log) noexcept : log_(log) {}
+  FollowedMessages(StepLog& log, BlindSpots& blind_spots) noexcept
+      : log_(log), blind_spots_(blind_spots) {}
 
   void opened(const StreamEnd& end);
   void wrote(const StreamEnd& end, const Message& message);
@@ -46,18 +48,20 @@ class FollowedMessages {
     std::map<std::uint64_t, std::vector<LoggedStep*>> followed;  // until their replies are read
     std::map<std::uint64_t, LoggedStep*> replies;                // to those
     std::uint64_t transaction = 0;                               // an open one that has the value
+    std::optional<TimePoint> opened_at;
   };
 
-  bool has_value(const Message& message) const;
+  std::optional<ValueForms::Sighting> value_in(const Message& message) const;
   std::string text_of(const Message& message) const;
   LoggedStep& add(PathStep::Kind kind, ProcessId from, const Endpoint& to, const Message& message);
   LoggedStep* add_occurrence(ProcessId from, const Endpoint& to, const Message& message,
-                             const std::string& subject);
+                             const std::string& subject, Role role);
   LoggedStep* add_request(Connection& connection, const StreamEnd& end, const Message& message);
   LoggedStep* add_reply(Connection& connection, const StreamEnd& end, const Message& message);
   void received(LoggedStep& step, ProcessId process) const;
 
   StepLog& log_;
+  BlindSpots& blind_spots_;
   std::map<ConnectionId, Connection> connections_;
   std::map<std::pair<ProcessId, std::string>, LoggedStep*>
       repeated_;                                         // the last, by sender and subject

@@ -5,29 +5,40 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "piccolo/net_sim/world.hpp"
+#include "trace/follow/run_faults.hpp"
+#include "trace/follow/value_forms.hpp"
 #include "trace/follow/value_path.hpp"
 
 namespace piccolo::sim {
 
-// If a path is too long, the later ranks are omitted first.
-enum class StepRank : std::uint8_t { essential, important, useful, minor, unrelated };
+// If a path is too long, the later ranks are omitted first. The first is never omitted, and the
+// last never shown.
+enum class StepRank : std::uint8_t { needed, essential, important, useful, minor, unrelated };
 
 struct LoggedStep : PathStep {
-  std::size_t number = 0;  // its index in the log
+  std::size_t number = 0;         // its index in the log
+  std::size_t faults_before = 0;  // that had begun
   StepRank rank = StepRank::important;
-  std::vector<HostId> hosts = {};  // the sender's and the receiver's, or those that a fault names
+  ProcessId process = 0;
+  std::vector<HostId> hosts = {};  // of that process, and of the receiver
 
   // ---- messages and replies ----
   ConnectionId connection = 0;
+  TimePoint opened_at = {};  // its connection
+  std::optional<ProcessId> receiver = {};
   const LoggedStep* request = nullptr;   // of a reply, or of the end of its connection
   const LoggedStep* previous = nullptr;  // the last message that said the same
   std::size_t attempt = 0;               // from 1, if it has the value
+  bool is_from_server = false;
+  bool is_binary = false;
   bool needs_reply = false;
   bool is_error = false;
   std::optional<TimePoint> read_at = {};
@@ -35,29 +46,34 @@ struct LoggedStep : PathStep {
   // When its sender read the reply, or gave up.
   std::optional<TimePoint> settled_at = {};
 
-  // ---- faults; `connection` is the one that it has reset ----
-  FaultKind fault = FaultKind::refuse;
-  TimePoint until = {};
-  bool has_killed = false;
-
-  // These faults ask them to stop, which takes time.
-  bool stops_programs_at(TimePoint now) const noexcept {
-    return (fault == FaultKind::recreate || fault == FaultKind::upgrade) && now <= until;
-  }
+  bool is_sent() const noexcept { return kind == Kind::message || kind == Kind::reply; }
   bool is_answered() const noexcept { return answer != nullptr && !answer->is_unread; }
+  bool has_failed() const noexcept {
+    return is_unread || (needs_reply && (!is_answered() || answer->is_error));
+  }
+  void add_remark(std::string_view more);
 };
 
 class StepLog {
  public:
-  StepLog(World& of, std::string followed) : world(of), value(std::move(followed)) {}
+  // A fault that has met the value.
+  struct Hit {
+    StepRank rank = StepRank::unrelated;
+    std::string remark = {};
+    std::string disk_change = {};           // of a file that still has the value
+    bool has_own_step = false;              // that tells what it has done to a file
+    std::set<HostId> hosts_with_copy = {};  // in a file, when it ended their processes
+  };
+
+  StepLog(World& of, const RunFaults& of_run, const std::string& followed)
+      : world(of), faults(of_run), value(followed), forms(followed) {}
 
   // At the current time. The reference stays valid.
-  LoggedStep& add(PathStep::Kind kind, std::optional<ProcessId> process, std::string text,
-                  StepRank rank);
+  LoggedStep& add(PathStep::Kind kind, ProcessId process, std::string text, StepRank rank);
+  // Shows the fault with at least this rank.
+  Hit& hit(const RunFault& fault, StepRank rank);
   // Of a message or a line, for `PathStep::text`.
   std::string short_text(std::string_view text) const;
-  // The last fault of the host that has ended a process, or may do so now.
-  LoggedStep* last_outage(HostId host);
   // Counts a message or file write that has the value, and is no repetition. Returns false if there
   // are too many to log them.
   bool count_occurrence() noexcept { return ++occurrences <= occurrences_max; }
@@ -65,10 +81,17 @@ class StepLog {
   static constexpr std::size_t occurrences_max = 1000;
 
   World& world;
+  const RunFaults& faults;
   const std::string value;
+  const ValueForms forms;
   std::deque<LoggedStep> steps;
+  std::map<std::size_t, Hit> hits;  // by the numbers of the faults
   std::size_t occurrences = 0;
   std::size_t unlogged = 0;  // repetitions
 };
+
+// "`data/log`"
+std::string quoted_file(std::string_view path);
+std::optional<HostId> host_at(const World& world, ProcessId from, const Endpoint& endpoint);
 
 }  // namespace piccolo::sim

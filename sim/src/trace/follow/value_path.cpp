@@ -1,13 +1,14 @@
 #include "trace/follow/value_path.hpp"
 
 #include <algorithm>
-#include <ranges>
+#include <deque>
+#include <tuple>
 #include <utility>
+#include <vector>
 
-#include "faults/subjects.hpp"
-#include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/sim/detail/message_texts.hpp"
+#include "run/failure_words.hpp"
 #include "run/printed_checks.hpp"
 #include "trace/follow/chosen_steps.hpp"
 #include "trace/follow/followed_files.hpp"
@@ -18,24 +19,70 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr std::size_t steps_of_failure = 14;
-constexpr std::size_t steps_on_request = 60;
+// The parts that log the steps of one value.
+struct ValueTrail {
+  ValueTrail(World& world, const RunFaults& faults, const std::string& value)
+      : log(world, faults, value) {}
 
-// Passes the events of one run to the parts that log steps.
+  void add_line(ProcessId process, std::string_view text);
+
+  StepLog log;
+  BlindSpots blind_spots{log};
+  FollowedMessages messages{log, blind_spots};
+  FollowedFiles files{log, blind_spots};
+  std::size_t lines = 0;
+  std::size_t checks = 0;
+};
+
+void ValueTrail::add_line(ProcessId process, std::string_view text) {
+  constexpr std::size_t lines_max = 100;
+  constexpr std::size_t essential_checks = 2;
+  if (find_value(text, log.value, false) == std::string_view::npos) return;
+  const PrintedChecks::Line kind = printed_checks().classify(text);
+  const bool is_check = kind != PrintedChecks::Line::ordinary;
+  if ((is_check ? ++checks : ++lines) > lines_max) return;
+  const bool is_essential = kind == PrintedChecks::Line::check && checks <= essential_checks;
+  blind_spots.shows(process, false);
+  log.add(PathStep::Kind::output, process, log.short_text(traffic::masked(text)),
+          is_essential ? StepRank::essential : StepRank::minor);
+}
+
+// How well a word of a failure stands for one piece of data; less is better. Nothing if it is not
+// in the traffic, or belongs to the protocol: to its errors, routine headers or commands, or to
+// more messages than a path can tell.
+std::optional<std::tuple<bool, bool, std::size_t>> fitness_of_word(const StepLog& log) {
+  const auto has_word = [](const LoggedStep& step) { return step.attempt > 0; };
+  const auto first = std::ranges::find_if(log.steps, has_word);
+  if (first == log.steps.end() || first->is_error) return std::nullopt;
+  const std::size_t at = find_value(first->text, log.value, false);
+  const WordKind kind = kind_of_word(log.value);
+  if (kind == WordKind::identifier) {
+    const bool is_encoded = first->is_binary || first->remark.starts_with("in ");
+    if (at == std::string_view::npos && !is_encoded) return std::nullopt;
+  } else {
+    const bool is_command = at == 0 && first->text.starts_with(log.value + " ");
+    const auto messages = static_cast<std::size_t>(std::ranges::count_if(log.steps, has_word));
+    if (at == std::string_view::npos || is_command || messages > PathOptions::steps_of_failure ||
+        (kind == WordKind::number && first->is_from_server))
+      return std::nullopt;
+  }
+  const bool is_plain = kind != WordKind::identifier;
+  return std::tuple(is_plain, is_plain && first->is_from_server, log.occurrences);
+}
+
+// Passes the events of one run to the trails.
 class Follower final : public ValueFollower {
  public:
-  explicit Follower(std::string value) : value_(std::move(value)) {}
+  Follower(std::vector<std::string> values, bool chooses)
+      : values_(std::move(values)), chooses_(chooses) {}
 
-  ValuePath path(const RunResult& run, bool is_brief) override {
-    if (!log_) return {value_, "the run ended before it began"};
-    return choose_steps(*log_, run.totals.faults, is_brief ? steps_of_failure : steps_on_request);
-  }
+  std::optional<ValuePath> path(const PathOptions& options) override;
 
   LogLevel level() const noexcept override { return LogLevel::debug; }
   void follow(World& world) override {
-    log_.emplace(world, value_);
-    messages_.emplace(*log_);
-    files_.emplace(*log_);
+    world_ = &world;
+    faults_.emplace(world);
+    for (const std::string& value : values_) trails_.emplace_back(world, *faults_, value);
     world.watch_trace(this);
   }
   void messages_described(
@@ -45,141 +92,135 @@ class Follower final : public ValueFollower {
   // What happens when the programs are stopped explains nothing.
   void run_failed() override { has_failed_ = true; }
 
-  void connected(const StreamEnd& end) override { messages_->opened(end); }
-  void accepted(const StreamEnd& end) override { messages_->opened(end); }
+  void connected(const StreamEnd& end) override {
+    for (ValueTrail& trail : trails_) trail.messages.opened(end);
+  }
+  void accepted(const StreamEnd& end) override {
+    connected(end);
+    for (ValueTrail& trail : trails_) trail.blind_spots.accepted(end);
+  }
   void write_shortened(const StreamEnd& /*end*/, std::span<const std::byte> offered) override {
     texts_.write_shortened(offered);
   }
   void wrote(const StreamEnd& end, std::span<const std::byte> bytes) override {
     texts_.wrote(end, bytes);
-    for (const auto& message : texts_.last_messages()) messages_->wrote(end, message);
+    for (ValueTrail& trail : trails_) {
+      for (const auto& message : texts_.last_messages()) trail.messages.wrote(end, message);
+      trail.blind_spots.wrote(end, bytes);
+    }
   }
   void read(const StreamEnd& end, std::span<const std::byte> bytes) override {
-    if (bytes.empty()) return messages_->ended(end, "reads the end of its connection to");
-    messages_->read(end, bytes.size());
+    if (bytes.empty()) return ended(end, "reads the end of its connection to");
+    for (ValueTrail& trail : trails_) trail.messages.read(end, bytes.size());
   }
   void stream_failed(const StreamEnd& end, const std::error_code& code) override {
-    messages_->ended(end, "gets " + std::string(error_name(code)) + " on its connection to");
+    ended(end, "gets " + std::string(error_name(code)) + " on its connection to");
   }
-  void closed(const StreamEnd& end) override {
-    if (has_failed_) return;
-    const LoggedStep* const outage = log_->last_outage(log_->world.process_host(end.process));
-    const bool is_killed = outage != nullptr && outage->at == log_->world.now();
-    messages_->ended(end, is_killed ? "loses its connection to" : "closes its connection to");
-  }
+  void closed(const StreamEnd& end) override;
   void datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,
                      std::span<const std::byte> bytes) override {
     texts_.datagram_sent(from, to, bytes);
-    for (const auto& message : texts_.last_messages())
-      messages_->datagram_sent(process, to, message, hash_bytes(bytes));
+    for (ValueTrail& trail : trails_) {
+      for (const auto& message : texts_.last_messages())
+        trail.messages.datagram_sent(process, to, message, hash_bytes(bytes));
+    }
   }
   void datagram_received(ProcessId process, const Endpoint& /*from*/, const Endpoint& /*to*/,
                          std::span<const std::byte> bytes) override {
-    messages_->datagram_received(process, hash_bytes(bytes));
+    for (ValueTrail& trail : trails_) trail.messages.datagram_received(process, hash_bytes(bytes));
   }
 
   void storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
                     const std::error_code& code) override {
-    files_->used(process, path, request, code);
+    for (ValueTrail& trail : trails_) trail.files.used(process, path, request, code);
   }
-  void disk_lost(ProcessId process, std::string_view /*what*/) override {
-    files_->check_after_fault(process);
+  void disk_lost(ProcessId process, std::string_view what) override {
+    const RunFault* const fault = faults_->disk_lost(process, what);
+    for (ValueTrail& trail : trails_) trail.files.disk_changed(process, what, fault);
   }
-  void disk_damaged(ProcessId process, std::string_view /*what*/) override {
-    files_->check_after_fault(process);
+  void disk_damaged(ProcessId process, std::string_view what) override {
+    const RunFault* const fault = faults_->disk_damaged(process, what);
+    for (ValueTrail& trail : trails_) trail.files.disk_changed(process, what, fault);
   }
-  void process_started(ProcessId process) override { files_->check_after_fault(process); }
-  void process_ended(ProcessId process, bool killed) override;
+  void process_started(ProcessId process) override {
+    faults_->process_started(process);
+    for (ValueTrail& trail : trails_) trail.files.process_started(process);
+  }
+  void program_exited(ProcessId process, int /*code*/) override {
+    for (ValueTrail& trail : trails_) trail.blind_spots.process_ended(process);
+  }
+  void program_started(ProcessId process) override { faults_->process_started(process); }
+  void process_ended(ProcessId process, bool killed) override {
+    const RunFault* const fault = has_failed_ ? nullptr : faults_->process_ended(process, killed);
+    for (ValueTrail& trail : trails_) {
+      trail.files.process_ended(process, fault);
+      trail.blind_spots.process_ended(process);
+    }
+  }
 
   void logged(ProcessId process, LogLevel /*level*/, std::string_view text) override {
-    add_line(process, text);
+    for (ValueTrail& trail : trails_) trail.add_line(process, text);
   }
   void program_wrote(ProcessId process, const ProgramLine& line) override {
-    if (line.is_in_checks_file) add_line(process, line.text);
+    if (line.is_in_checks_file) logged(process, LogLevel::info, line.text);
   }
 
-  void fault_began(const Fault& fault, const FaultScene& scene, TimePoint until) override;
+  void fault_began(const Fault& fault, const FaultScene& scene, TimePoint until) override {
+    faults_->began(fault, scene, until);
+  }
   void fault_ended(const Fault& /*fault*/, const FaultScene& /*scene*/) override {}
   void recorded(std::uint64_t /*number*/, const TraceEvent& event) noexcept override {
-    constexpr std::uint64_t hup_begins = 2 * static_cast<std::uint64_t>(FaultKind::hup) + 1;
-    if (event.kind != EventKind::fault || event.a != hup_begins || last_hup_ == nullptr) return;
-    last_hup_->connection = event.subject;
-    last_hup_->until = std::max(last_hup_->until, event.at);
+    faults_->recorded(event);
   }
 
  private:
-  void add_line(ProcessId process, std::string_view text);
+  void ended(const StreamEnd& end, std::string_view how) {
+    for (ValueTrail& trail : trails_) trail.messages.ended(end, how);
+  }
 
-  std::string value_;
-  std::optional<StepLog> log_;
-  std::optional<FollowedMessages> messages_;
-  std::optional<FollowedFiles> files_;
+  const std::vector<std::string> values_;
+  const bool chooses_;
+  const World* world_ = nullptr;
+  std::optional<RunFaults> faults_;
+  std::deque<ValueTrail> trails_;
   piccolo::detail::MessageTexts texts_;
-  LoggedStep* last_hup_ = nullptr;
-  std::size_t lines_ = 0;
-  std::size_t checks_ = 0;
   bool has_failed_ = false;
 };
 
-void Follower::add_line(ProcessId process, std::string_view text) {
-  constexpr std::size_t lines_max = 100;
-  constexpr std::size_t essential_checks = 2;
-  if (find_value(text, value_, false) == std::string_view::npos) return;
-  const PrintedChecks::Line kind = printed_checks().classify(text);
-  const bool is_check = kind != PrintedChecks::Line::ordinary;
-  if ((is_check ? ++checks_ : ++lines_) > lines_max) return;
-  const bool is_essential = kind == PrintedChecks::Line::check && checks_ <= essential_checks;
-  log_->add(PathStep::Kind::output, process, log_->short_text(traffic::masked(text)),
-            is_essential ? StepRank::essential : StepRank::minor);
+void Follower::closed(const StreamEnd& end) {
+  if (has_failed_) return;
+  const RunFault* const last = faults_->all().empty() ? nullptr : &faults_->all().back();
+  const bool is_killed = last != nullptr && last->at == world_->now() &&
+                         std::ranges::count(last->hosts, world_->process_host(end.process)) > 0;
+  ended(end, is_killed ? "loses its connection to" : "closes its connection to");
 }
 
-void Follower::fault_began(const Fault& fault, const FaultScene& scene, TimePoint until) {
-  LoggedStep& step = log_->add(PathStep::Kind::fault, std::nullopt,
-                               one_line(describe(fault, scene)), StepRank::unrelated);
-  step.fault = fault.kind;
-  step.until = until;
-  for (const std::uint32_t subject : fault.subjects) {
-    if (is_id(subject)) step.hosts.push_back(host_of_subject(subject, fault, scene));
+std::optional<ValuePath> Follower::path(const PathOptions& options) {
+  const auto path_of = [&options](ValueTrail& trail) {
+    return choose_steps(trail.log, options, trail.blind_spots.encrypted_links());
+  };
+  if (!chooses_ && trails_.empty())
+    return ValuePath{values_.front(), "the run ended before it began"};
+  if (!chooses_) return path_of(trails_.front());
+  std::optional<ValuePath> best;
+  std::optional<std::tuple<bool, bool, std::size_t>> best_fitness;
+  for (ValueTrail& trail : trails_) {
+    const auto fitness = fitness_of_word(trail.log);
+    if (!fitness || (best && *fitness >= *best_fitness)) continue;
+    ValuePath each = path_of(trail);
+    if (each.steps.empty()) continue;
+    best = std::move(each);
+    best_fitness = fitness;
   }
-  if (fault.kind == FaultKind::hup) last_hup_ = &step;
-}
-
-// The first outage of a host after it got the value may have dropped it from memory.
-void Follower::process_ended(ProcessId process, bool killed) {
-  constexpr Duration still_working = std::chrono::seconds(2);
-  World& world = log_->world;
-  const HostId host = world.process_host(process);
-  LoggedStep* const outage = log_->last_outage(host);
-  if (outage == nullptr) return;
-  const bool is_by_fault =
-      (killed && outage->at == world.now()) || outage->stops_programs_at(world.now());
-  if (!is_by_fault || std::exchange(outage->has_killed, true)) return;
-  std::optional<TimePoint> got_at;
-  bool has_passed_on = false;
-  for (const LoggedStep& step : log_->steps | std::views::reverse) {
-    if (std::ranges::count(step.hosts, host) == 0 || &step == outage) continue;
-    if (step.has_killed) break;
-    if (step.kind != PathStep::Kind::message) continue;
-    has_passed_on |= step.hosts.front() == host && step.needs_reply;
-    if (step.hosts.back() == host && step.read_at && !got_at) got_at = step.read_at;
-  }
-  if (!got_at) return;
-  if (files_->has_copy(host)) {
-    outage->rank = StepRank::minor;
-  } else if (!has_passed_on) {
-    outage->rank = StepRank::important;
-    log_->add(PathStep::Kind::loss, process,
-              "loses its memory; none of its files has the value as plain text",
-              StepRank::important);
-  } else if (world.now() - *got_at < still_working) {
-    outage->rank = StepRank::useful;
-  }
+  return best;
 }
 
 }  // namespace
 
-std::unique_ptr<ValueFollower> follower_of(std::string value) {
-  return std::make_unique<Follower>(std::move(value));
+std::unique_ptr<ValueFollower> follower_of(const std::string& value,
+                                           std::span<const std::string> words) {
+  if (!value.empty()) return std::make_unique<Follower>(std::vector{value}, false);
+  return std::make_unique<Follower>(std::vector(words.begin(), words.end()), true);
 }
 
 }  // namespace piccolo::sim

@@ -3,7 +3,10 @@
 // The path of a value through a run: the messages and files that contained it, and the faults that
 // hit them. docs/guide/replay.md describes it.
 
+#include <cstddef>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 
 #include "piccolo/sim/run_observer.hpp"
@@ -14,13 +17,24 @@ namespace piccolo::sim {
 using piccolo::detail::PathStep;
 using piccolo::detail::ValuePath;
 
+struct PathOptions {
+  static constexpr std::size_t steps_of_failure = 14;
+  static constexpr std::size_t steps_on_request = 60;
+
+  std::size_t steps_max = steps_of_failure;
+  bool is_shrunk = false;  // the failure needs all faults of the run, so each is a step
+};
+
 // Observes one run.
 class ValueFollower : public RunObserver, public TraceSink {
  public:
-  // After the run. `is_brief`: with as few steps as a failure shows.
-  virtual ValuePath path(const RunResult& run, bool is_brief) = 0;
+  // Call it once, after the run. A follower of one value always has a path.
+  virtual std::optional<ValuePath> path(const PathOptions& options) = 0;
 };
 
-std::unique_ptr<ValueFollower> follower_of(std::string value);
+// Follows the value. If that is empty, it follows all the words, and has the path of the one that
+// stands out most in the traffic, or none.
+std::unique_ptr<ValueFollower> follower_of(const std::string& value,
+                                           std::span<const std::string> words = {});
 
 }  // namespace piccolo::sim

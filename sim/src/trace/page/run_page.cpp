@@ -221,7 +221,7 @@ Json json_of_violation(const std::optional<Violation>& violation) {
 
 Json json_of_path(const std::optional<ValuePath>& path) {
   if (!path) return {};
-  constexpr std::array kinds{"message", "reply", "file", "output", "loss", "fault"};
+  constexpr std::array kinds{"message", "reply", "file", "output", "loss", "fault", "hidden"};
   Json steps = Json::array();
   for (const PathStep& step : path->steps) {
     steps.push_back({{"kind", kinds[static_cast<std::size_t>(step.kind)]},

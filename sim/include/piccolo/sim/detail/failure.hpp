@@ -15,13 +15,14 @@ namespace piccolo::detail {
 
 // All texts are printable lines, with secrets masked.
 struct PathStep {
-  enum class Kind : std::uint8_t { message, reply, file, output, loss, fault };
+  // `hidden`: the value may have travelled in a form that cannot be searched.
+  enum class Kind : std::uint8_t { message, reply, file, output, loss, fault, hidden };
 
   Kind kind = Kind::message;
   TimePoint at = {};
   std::uint64_t event = 0;  // number of the last trace event before it
   std::string from = {};    // a process; empty for a fault
-  std::string to = {};      // only for a message or a reply
+  std::string to = {};      // only for a message, a reply, or hidden traffic
   std::string text = {};
   std::string reply = {};   // unless that is a step of its own
   std::string remark = {};  // "retry", "not synced"
@@ -31,7 +32,7 @@ struct PathStep {
 // The messages and files that contained a value, and the faults that hit them.
 struct ValuePath {
   std::string value;
-  std::string obstacle = {};  // why there are no steps
+  std::string obstacle = {};  // why no message or file is among the steps
   std::vector<PathStep> steps = {};
   std::size_t omitted = 0;  // less important steps
 };
@@ -77,11 +78,13 @@ struct Failure {
   std::string message = {};  // of the check; one or more lines
   std::vector<Section> sections = {};
   std::vector<Suspect> suspects = {};      // the most likely first
-  std::optional<ValuePath> path = {};      // of `Violation::value`, if the run has followed it
+  std::optional<ValuePath> path = {};      // of `Violation::value` or one of `words`, if followed
   std::optional<TimePoint> cause_at = {};  // see `Simulation::violated_since`
   bool is_after_recovery = false;
   bool needs_strict_posix = false;  // it does not occur on ext4 and XFS
   std::optional<Control> without_faults = {};
+  std::vector<std::string> words = {};  // of `message`, to follow if the failure names no value
+  std::string group = {};               // if not empty, `signature` returns it
 };
 
 }  // namespace piccolo::detail
