@@ -64,7 +64,8 @@ void SimListener::configure(const StreamSettings& settings) {
 void SimListener::completed(TcpEnd& end) {
   forget_half_open(end);
   waiting_.push_back(&end);
-  if (accepting() != nullptr && !holder_.holds_back()) start_accept();
+  const bool is_awaited = accepting() != nullptr || watcher_ != nullptr;
+  if (is_awaited && !holder_.holds_back() && accepting() != nullptr) start_accept();
   if (watcher_ != nullptr) watcher_->happened(ReadinessWatcher::Cause::input);
 }
 
