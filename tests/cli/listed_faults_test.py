@@ -83,11 +83,12 @@ class Strict(CliTest):
         self.assertEqual(done.code, 0)
         self.assertRegex(done.out, message.format("warning"))
 
-    def test_a_kind_that_is_not_named_needs_no_effect(self):
-        done = piccolo("sim", "--seeds", "1..2", "--nodes", "2", "--duration", "1s", "--strict", "--verbose")
+    def test_a_kind_that_is_not_named_fails_only_with_strict(self):
+        words = ["sim", "--seeds", "1..2", "--nodes", "2", "--duration", "1s"]
+        done = piccolo(*words)
         self.assertEqual(done.code, 0)
-        self.assertIn("not injected", done.out)
-        self.assertNotIn("had no effect", done.out)
+        self.assertRegex(done.out, "(?m)^warning: .* had no effect")
+        self.assertEqual(piccolo(*words, "--strict").code, 6)
 
     def test_the_defaults_take_effect_and_a_node_may_be_immune_to_clock_steps(self):
         done = piccolo("sim", "--seeds", "1..300", "--strict", "--verbose")

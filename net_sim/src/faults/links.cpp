@@ -48,6 +48,8 @@ InjectedFault Throttle::apply(WorldImpl& world) const {
 }
 
 InjectedFault detail::AllLinks::apply(WorldImpl& world) const {
+  const LinkFault effect{delay,      loss_ppm, duplicate_ppm, reorder_ppm,
+                         reorder_by, jitter,   rare_jitter};
   std::vector<Link*> links;
   for (HostId from = 0; from < world.hosts.size(); ++from) {
     for (HostId to = 0; to < world.hosts.size(); ++to) {
@@ -58,12 +60,13 @@ InjectedFault detail::AllLinks::apply(WorldImpl& world) const {
     link->model.add(effect);
     if (bytes_per_second > 0) link->throttle(bytes_per_second);
   }
-  return world.lasting_fault(kind, UINT64_MAX, 0, [links = std::move(links), fault = *this] {
-    for (Link* const link : links) {
-      link->model.remove(fault.effect);
-      if (fault.bytes_per_second > 0) link->unthrottle(fault.bytes_per_second);
-    }
-  });
+  return world.lasting_fault(kind, UINT64_MAX, 0,
+                             [links = std::move(links), effect, rate = bytes_per_second] {
+                               for (Link* const link : links) {
+                                 link->model.remove(effect);
+                                 if (rate > 0) link->unthrottle(rate);
+                               }
+                             });
 }
 
 }  // namespace piccolo

@@ -26,6 +26,7 @@ piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
           .preempts_at_random = true,
           .nearby_jitter_percent_max = 100,
           .requires_progress = false,  // clients need not report their operations
+          .has_optional_faults = true,
           .warns_of_exits = false,
           .lists_end_checks = false,
           .rejects_unread_checks = false,

@@ -21,6 +21,7 @@
 #include "results/simulator_limits.hpp"
 #include "run/choice_lines.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/run_policy.hpp"
 #include "workers/runner.hpp"
 
 namespace piccolo::sim {
@@ -57,6 +58,7 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   head.demanded = demanded_faults(*chosen.world, chosen.scenario);
   head.seeds = seeds;
   head.strict = strict;
+  head.has_optional_faults = policy_of(*chosen.world).has_optional_faults;
   head.subject = subject_of(chosen);
   head.known = chosen.scenario.known;
   return head;

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "piccolo/core/random.hpp"
+#include "piccolo/net_sim/link_model.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/fault.hpp"
 
@@ -207,7 +208,9 @@ Injected inject_on_link(World& world, const Fault& fault, Make make) {
 }
 
 inline Injected inject_on_all_links(World& world, const Fault& fault, const LinkFault& effect) {
-  return {world.inject(detail::AllLinks{fault.kind, effect})};
+  return {world.inject(detail::AllLinks{fault.kind, effect.delay, effect.jitter, effect.rare_jitter,
+                                        effect.loss_ppm, effect.duplicate_ppm, effect.reorder_ppm,
+                                        effect.reorder_by})};
 }
 
 template <class What>

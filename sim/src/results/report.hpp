@@ -37,6 +37,7 @@ struct CampaignHead {
   SeedRange seeds;
   Shard shard;
   bool strict = false;  // all enabled faults must have an effect, all `sometimes` must be seen
+  bool has_optional_faults = false;     // see `RunPolicy`
   std::vector<std::string> known = {};  // the patterns of the scenario; not in logs
   bool stands_alone = false;            // a shard that no `merge` can follow
   std::string subject =

@@ -85,16 +85,18 @@ CampaignResult::Unfinished unfinished_in(const Json& json) {
 }
 
 Json json_of_head(const CampaignHead& head) {
-  return {{"program", head.program},
-          {"world", head.world},
-          {"flags", with_stored_heal(head.flags)},
-          {"kinds_of_faults", head.faults.to_string()},
-          {"demanded_faults", head.demanded.to_string()},
-          {"first_seed", head.seeds.first},
-          {"last_seed", head.seeds.last},
-          {"shard", head.shard.index + 1},
-          {"shards", head.shard.count},
-          {"strict", head.strict}};
+  Json json{{"program", head.program},
+            {"world", head.world},
+            {"flags", with_stored_heal(head.flags)},
+            {"kinds_of_faults", head.faults.to_string()},
+            {"demanded_faults", head.demanded.to_string()},
+            {"first_seed", head.seeds.first},
+            {"last_seed", head.seeds.last},
+            {"shard", head.shard.index + 1},
+            {"shards", head.shard.count},
+            {"strict", head.strict}};
+  if (head.has_optional_faults) json["optional_faults"] = true;
+  return json;
 }
 
 namespace {
@@ -305,6 +307,7 @@ CampaignHead head_in(const Json& json) {
   head.flags = with_current_heal(json.at("flags").get<std::string>());
   head.faults = fault_set_in(json.at("kinds_of_faults"));
   head.demanded = fault_set_in(json.at("demanded_faults"));
+  head.has_optional_faults = json.value("optional_faults", false);
   json.at("first_seed").get_to(head.seeds.first);
   json.at("last_seed").get_to(head.seeds.last);
   json.at("shards").get_to(head.shard.count);

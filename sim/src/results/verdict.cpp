@@ -134,7 +134,9 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
   for (const FaultKind kind : without_effect(head, totals)) {
     const bool demanded = head.demanded.has(kind);
     // Nobody has asked for it, and it may not apply, as with disk faults and a stateless service.
-    if (!demanded && !head.faults.by_name() && FaultSet::all().has(kind)) continue;
+    if (head.has_optional_faults && !demanded && !head.faults.by_name() &&
+        FaultSet::all().has(kind))
+      continue;
     // A program that never reads the wall clock has passed that test.
     if (kind == FaultKind::clock_step && !demanded) continue;
     if (head.strict || (demanded && is_whole(report))) {
@@ -179,7 +181,7 @@ void add_wrong_answers(const Report& report, std::vector<Shortfall>& to) {
   for (const auto& [command, each] : by_command) {
     to.push_back(
         {fmt::format("{} gets right answers", command),
-         fmt::format("{} failed {} time{} although each of its requests got a regular reply, first "
+         fmt::format("{} failed {} time{} although each of its requests got a reply, first "
                      "in seed {}: {}; if that is a bug, set `wrong_answer = \"fail\"` to shrink "
                      "it, and otherwise `\"allow\"`",
                      command, grouped(each->wrong_answers), each->wrong_answers == 1 ? "" : "s",

@@ -56,6 +56,8 @@ struct RunPolicy {
 
   // A campaign does not pass if the count of `Simulation::progress` stays 0.
   bool requires_progress = true;
+  // The kinds of `all` need no effect, because the world is of any system, which may not feel them.
+  bool has_optional_faults = false;
   // Warns of a node that exits with an error. Otherwise the world judges that itself.
   bool warns_of_exits = true;
   // Summaries list the checks of `Simulation::at_end`.

@@ -131,6 +131,8 @@ void add_attempts(std::vector<RunTotals::Attempts>& all,
   }
 }
 
+using Observation = RunTotals::Observation;
+
 void add_observations(std::vector<Observation>& to, const std::vector<Observation>& from) {
   for (const Observation& each : from) {
     const auto found = std::ranges::lower_bound(to, each.name, {}, &Observation::name);

@@ -18,7 +18,6 @@
 #include "piccolo/core/time.hpp"
 #include "piccolo/net_sim/fault_kinds.hpp"
 #include "piccolo/net_sim/injected_fault.hpp"
-#include "piccolo/net_sim/link_model.hpp"
 #include "piccolo/net_sim/observer.hpp"
 #include "piccolo/net_sim/packet_tap.hpp"
 
@@ -468,12 +467,17 @@ struct ReadError {
 
 namespace detail {
 
-// All links between two hosts have this effect, and this bandwidth unless it is 0. It counts as one
-// fault of `kind`.
+// All links between two hosts are so much worse; see `LinkFault`. It counts as one fault of `kind`.
 struct AllLinks {
   FaultKind kind = FaultKind::delay;
-  LinkFault effect = {};
-  std::uint64_t bytes_per_second = 0;
+  Duration delay{0};
+  Duration jitter{0};
+  Duration rare_jitter{0};
+  std::uint64_t loss_ppm = 0;
+  std::uint64_t duplicate_ppm = 0;
+  std::uint64_t reorder_ppm = 0;
+  Duration reorder_by{0};
+  std::uint64_t bytes_per_second = 0;  // 0 for no limit
   InjectedFault apply(WorldImpl& world) const;
 };
 

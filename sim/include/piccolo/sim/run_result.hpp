@@ -90,14 +90,6 @@ struct RunWarning {
   bool operator==(const RunWarning&) const = default;
 };
 
-// See `Simulation::observe`.
-struct Observation {
-  std::string name;
-  std::string value;    // in the first run that had one
-  bool varies = false;  // another run had another
-  bool operator==(const Observation&) const = default;
-};
-
 // The failures that match one pattern of `Scenario::known`.
 struct KnownCount {
   std::string pattern;
@@ -145,6 +137,14 @@ struct RunTotals {
     std::string example;     // from that seed, after the name of the node
     bool operator==(const ErrorLine&) const = default;
   };
+  // See `Simulation::observe`.
+  struct Observation {
+    std::string name;
+    std::string value;    // in the first run that had one
+    bool varies = false;  // another run had another
+    bool operator==(const Observation&) const = default;
+  };
+
   // How the runs of one command of `piccolo run` have ended.
   struct Attempts {
     std::string command;

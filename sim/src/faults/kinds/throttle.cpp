@@ -21,7 +21,8 @@ const FaultRules throttle_rules{
         [](World& world, const Fault& fault) {
           const auto rate = static_cast<std::uint64_t>(fault.amount);
           if (is_of_all_links(fault))
-            return Injected{world.inject(detail::AllLinks{fault.kind, {}, rate})};
+            return Injected{
+                world.inject(detail::AllLinks{.kind = fault.kind, .bytes_per_second = rate})};
           return inject_on_link(world, fault,
                                 [&](HostId from, HostId to) { return Throttle{from, to, rate}; });
         },
