@@ -74,6 +74,15 @@ TEST_CASE("each event of a long HTTP reply is shown") {
   CHECK(texts_of(turns).back() == "200 OK ... data: 2");
 }
 
+TEST_CASE("RESP tells the errors of a command from those of the server") {
+  const auto is_of_client = [](const std::string& reply) {
+    return decoded({command({"GET", "k"}), reply}).messages.back().is_client_error;
+  };
+  CHECK(is_of_client("-ERR unknown subcommand 'SETINFO'\r\n"));
+  CHECK_FALSE(is_of_client("-LOADING the dataset\r\n"));
+  CHECK_FALSE(is_of_client("*2\r\n-OOM no memory\r\n-WRONGTYPE a list\r\n"));
+}
+
 TEST_CASE("RESP is shown as commands and replies") {
   CHECK(texts_of(resp_turns) == Texts{"SET \"a b\" \"\"", "HGETALL h", "SET k <2 bytes>", "INCR n",
                                       "OK", "[invalidate, []]", "{f: [1, (nil)], g: (true)}",

@@ -79,6 +79,15 @@ class Excuses(AttemptsTest):
         self.project(self.node("web", pool) + self.node("db", "200"))
         self.seed(0, ["1500ms kill db, restart in 100ms"], " 0 failed, 1 disturbed")
 
+    def test_a_link_that_only_the_error_uses_revives_no_fault(self):
+        self.project(self.node("web", '$n == 5 ? IO::Socket::INET->new("logs:80") && 500 : 200') + self.node("logs", "200"))
+        self.seed(1, ["900ms web refuses connections for 300ms"], "failed `tests succeeds`")
+
+    def test_a_node_cannot_blame_the_network_after_a_test_has_passed(self):
+        self.project(self.node("web", 'exit 7 if $n == 5 && mkdir "once"; 200'))
+        self.seed(1, ["900ms web refuses connections for 300ms"], "failed `web keeps running`", "no fault could have caused that")
+        self.seed(0, ["500ms kill web, restart in 100ms"])
+
     def test_a_declared_network_is_no_excuse(self):
         self.project(self.node("web", "$n == 5 ? 0 : 200"), top='link.latency = "10ms"')
         self.seed(1, [], "failed `tests succeeds`", "after `no reply`")
@@ -100,13 +109,36 @@ class WrongAnswers(AttemptsTest):
     def test_it_is_quoted_and_fails_a_strict_campaign(self):
         self.service(404)
         quote = "after `FAILED: /order`; its last request was `GET /order => 404 Status`"
-        self.seed(0, self.FAULT, "warning: tests failed 1 time although each of its requests got a regular reply", quote)
+        self.seed(0, self.FAULT, "warning: tests failed 1 time although each of its requests got a reply", quote)
         self.seed(6, self.FAULT, quote, more=["--strict", "--jsonl", "log"])
         self.expect(6, ["merge", "log"], quote, "1 disturbed")
 
     def test_an_outage_is_none(self):
         self.service(503)
         self.seed(0, self.FAULT, "1 disturbed", more=["--strict"])
+
+    def test_the_client_need_not_read_the_body(self):
+        for status in (404, 206):
+            self.service(status)
+            server = Path("web.pl").read_text()
+            self.write("web.pl", server.replace(r'Length: 0\r\n\r\n"', r'Length: 99999\r\n\r\n" . "x" x 99999'))
+            self.seed(6, self.FAULT, f"`GET /order => {status} Status", more=["--strict"])
+
+    def test_a_slow_network_does_not_explain_an_error_of_the_server(self):
+        self.project(self.node("web", FIFTH_FAILS))
+        self.seed(6, ["0s delay all links by 1ms for 8s"], "`GET / => 500 Status`", "such as `delay all links", more=["--strict"])
+
+    def test_a_lock_that_a_killed_node_has_left_fails_no_seed(self):
+        web = 'call(IO::Socket::INET->new("db:80")); sleep 1 if mkdir "first"; $n == 4 ? 503 : 200'
+        self.project(self.node("web", web) + self.node("db", "200"), "timeout 2 perl client.pl /")
+        self.seed(0, ["500ms kill web, restart in 100ms"], " 0 failed", "only a fault such as `kill web")
+        self.seed(1, ["1500ms kill web, restart in 100ms"], "failed `tests succeeds`")
+
+    def test_a_test_that_cannot_fail_is_named(self):
+        self.project(self.node("web", "200"), "perl client.pl / 2>&1 | tee log")
+        self.seed(6, [], "| tee log ` still exits with 0 in a control run in which no connection succeeds", more=["--strict"])
+        self.project(self.node("web", "200"))
+        self.seed(0, [], more=["--strict"])
 
     def test_the_key_decides(self):
         self.service(404, 'wrong_answer = "allow"')
@@ -138,6 +170,9 @@ class Deadlines(AttemptsTest):
         command = "echo @begin get r$$; timeout 2 perl client.pl / && echo @end get r$$"
         self.project(self.node("web", "sleep 3 if $n == 3; 200"), command, "")
         self.seed(3, [], "failed `get`", "is still open when a timeout ends its client")
+        own = "echo @begin get r$$; perl -e '$SIG{ALRM} = sub { exit 28 }; alarm 2; do \"./client.pl\"' / && echo @end get r$$"
+        self.project(self.node("web", "sleep 3 if $n == 3; 200"), own, "")
+        self.seed(3, [], "failed `get`", "is still open when a timeout ends its client")
         self.project(self.node("web", "200"), command, "")
         self.seed(0, ["1500ms isolate web for 3s"], "1 disturbed")
 
@@ -151,7 +186,7 @@ class Network(AttemptsTest):
 
     def test_a_slow_one_is_counted_shrunk_and_named(self):
         self.project(self.node("web", "200"), self.HURRIED + " || echo @fail late", "")
-        words = ["--faults", "short-io", "--duration", "1s"]
+        words = ["--faults", "clock-step", "--duration", "1s"]
         result = self.result(1, ["--seeds", "1..12", "--shard", "none", *words])
         self.assertGreater(result["faults"]["delay"]["observed"], 0)
         seed = str(result["failures"][0]["examples"][0]["seed"])
@@ -159,7 +194,15 @@ class Network(AttemptsTest):
         self.expect(0, ["shrink", seed, *words, "-o", "repro.toml"])
         self.assertEqual(re.findall(r'^  "0s (\w+ all links)', Path("repro.toml").read_text(), re.M), ["delay all links"])
         self.expect(1, ["replay", "repro.toml"], "failed `late`", "fault: delay all links")
-        self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"])
+        self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"], " 0 failed, 0 disturbed")
+
+
+class Panics(AttemptsTest):
+    def test_a_start_that_a_fault_prevents_causes_no_warning(self):
+        server = "import socket; s = socket.create_server(('', 80)); s.accept(); s.accept()"
+        self.write("piccolo.toml", f'duration = "3s"\n[node.web]\nrun = """python3 -c "{server}" """\n')
+        faults = ["1s restart web with its port taken for 500ms"]
+        self.assertNotIn("panicked", self.seed(0, faults, "web ended with exit code 1", more=["--verbose"]))
 
 
 class ExitsOfNodes(AttemptsTest):

@@ -18,7 +18,8 @@ class ControlsTest(RunTest):
     def campaign(self, code, sections, *expected, more=("--strict",), **top):
         keys = "".join(f"{key} = '''{text} '''\n" for key, text in top.items())
         self.write("piccolo.toml", f'duration = "3s"\nrecovery_timeout = "4s"\n{keys}{sections}[link]\nlatency = "100us"\n')
-        words = ["--seeds", "1..1", "--jobs", "1", "--check", "none", "--shard", "none"]
+        words = ["--jobs", "1", "--check", "none", "--shard", "none"]
+        words += [] if "--seeds" in more else ["--seeds", "1..1"]
         calm = [] if "--faults" in more else ["--faults", "none"]
         return self.expect(code, [*words, *calm, *more], *expected)
 
@@ -79,6 +80,10 @@ class OfClients(ControlsTest):
                 self.campaign(6, REDIS + client(f"while sleep 0.3; do {DB} {read}; echo {check} {own}; done"),
                               f"`{check}` still passes in a control run in which no connection succeeds, and sees `")
                 self.is_sound(REDIS + client(f"while sleep 0.3; do v=$({DB} {read}) && echo {check} $v; done"))
+
+    def test_also_if_each_seed_has_other_values(self):
+        own = f"while sleep 0.3; do {DB} PING; echo @once n $(od -An -N8 -tx8 /dev/urandom); done"
+        self.campaign(6, REDIS + client(own), "`@once n` still passes in a control run", more=("--strict", "--seeds", "1..2"))
 
     def test_a_client_without_a_server_needs_none(self):
         self.is_sound('[node.db]\nrun = "sleep 1; echo > f; sleep 1000"\n'

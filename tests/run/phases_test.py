@@ -146,7 +146,7 @@ class Nodes(PhasesTest):
         def node(signal, more):
             return f'[node.a]\nrun = "test -e old || {{ touch old; kill -{signal} $$; }}; sleep 1000"\n{more}\n' + NO_FAULTS
         self.replay(1, node("ABRT", ""), "failed `crash`")
-        self.replay(0, node("ABRT", "may_abort = true"), "ended with exit code 134")
+        self.replay(1, node("ABRT", "may_abort = true"), "failed `a keeps running`", "its last exit code was 134")
         self.replay(1, node("SEGV", "may_abort = true"), "failed `crash`")
 
     def test_never_prints(self):

@@ -57,7 +57,7 @@ print(*sys.argv[1:], int(time.time()))
 class MachineLimits(RunTest):
     def test_a_limit_of_the_real_machine_is_named_and_fails_no_program(self):
         self.write("client.py", "import mmap, os\nf = os.memfd_create('')\nos.ftruncate(f, 9**7)\nmmap.mmap(f, 0)\nb'x' * 2**28")
-        words = shlex.join([*IDLE, "--client", f"{PYTHON} client.py", *CALM, "replay", "1"])
+        words = shlex.join([*IDLE, "--client", f"{PYTHON} client.py", *CALM, "--recovery-timeout=1m", "replay", "1"])
         for limit, name in ("-v 4000000", "-v"), ("-d 200000", "-d"), ("-n 6", "-Hn"), ("-n 9", "-Hn"), ("-f 2000", "-f"):
             with self.subTest(limit):
                 done = subprocess.run(["bash", "-c", f"ulimit {limit}; exec {RUN} {words}"], capture_output=True, text=True)

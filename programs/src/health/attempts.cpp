@@ -76,9 +76,12 @@ void Attempts::program_exited(ProcessId process, int code) {
     return excuses_.add_pass(host, began, proof);
   }
   const AttemptTraffic* const traffic = requests_.of(process);
-  const bool is_outage = traffic == nullptr || traffic->has_outage || traffic->is_waiting() ||
+  const bool is_outage = traffic == nullptr || traffic->has_broken_connection ||
+                         traffic->has_server_error || traffic->is_waiting() ||
                          (traffic->is_opaque && traffic->text_replies == 0);
   Error& error = runner->error.emplace(began, excuses_.candidates(host, began, proof, is_outage));
+  error.is_outage_explained = traffic != nullptr && traffic->has_server_error &&
+                              excuses_.explains_outage(host, began, proof);
   // In the setup, `ready` fails until its node has started.
   error.is_disturbed = runner->can_be_excused &&
                        (simulation_.is_setting_up() || excuses_.concerns(error.faults, host));

@@ -21,6 +21,7 @@ class Attempts final : public Observer {
     TimePoint began;
     Excuses::Faults faults;  // see `Excuses::candidates`
     bool is_disturbed = false;
+    bool is_outage_explained = false;  // see `Excuses::explains_outage`
   };
 
   // The arguments must outlive this. Create it before the observers that read it.

@@ -28,6 +28,10 @@ bool hits_program_itself(const BegunFault& fault, HostId host) {
 
 }  // namespace
 
+std::string unconnected_pass_of(std::string_view section) {
+  return fmt::format("{} passes without a connection", section);
+}
+
 ClientErrors::ClientErrors(sim::Simulation& simulation, HealthFacts& facts, Checks& checks)
     : simulation_(simulation), world_(simulation.world()), facts_(facts), checks_(checks) {
   world_.add_observer(*this);
@@ -46,16 +50,35 @@ void ClientErrors::program_exited(ProcessId process, int code) {
   const auto client = std::ranges::find(clients, process, &RunProcesses::Client::run);
   if (client == clients.end() || client->ends_by_itself) return;
   if (facts_.attempts.is_stopping(process)) return;
-  if (is_exit_of_timeout(code) || timed_out_.contains(process)) {
-    checks_.requests().report_hang(process, [this, process](TimePoint since) {
-      return facts_.excuses.is_held_up(world_.process_host(process), since);
-    });
-  }
+  report_hang(process, code);
+  if (code == 0) note_unconnected_pass(*client);
   const Attempts::Error* const error = facts_.attempts.error_of(process);
   if (!client->must_succeed) return;
   const bool is_disturbed = error != nullptr && error->is_disturbed;
-  if (!simulation_.healed() && !is_disturbed) simulation_.evaluated(invariant_of(*client), 1, 0);
+  if (!simulation_.healed() && !is_disturbed) simulation_.evaluated(invariant_of(*client), 1, 1);
   if (error != nullptr) judge(*client, *error);
+}
+
+// A timeout within the program, as that of `curl -m`, only shows in the traffic.
+void ClientErrors::report_hang(ProcessId client, int code) {
+  const Attempts::Error* const error = facts_.attempts.error_of(client);
+  const bool has_given_up = error != nullptr && !error->is_disturbed &&
+                            facts_.connections.has_given_up(client, error->began);
+  if (!has_given_up && !is_exit_of_timeout(code) && !timed_out_.contains(client)) return;
+  checks_.requests().report_hang(client, [this, client](TimePoint since) {
+    return facts_.excuses.is_held_up(world_.process_host(client), since);
+  });
+}
+
+void ClientErrors::note_unconnected_pass(const RunProcesses::Client& client) {
+  const ProgramTraffic& traffic = facts_.traffic.of(client.run);
+  if (traffic.has_reached_peer || !traffic.start.has_failed_to_connect ||
+      std::ranges::all_of(traffic.start.peers, &Address::is_loopback) ||
+      !unconnected_.insert(client.section).second)
+    return;
+  simulation_.observe(unconnected_pass_of(client.section), [this, process = client.run] {
+    return checks_.has_reported(process) ? "" : facts_.states.of(process).describe_command();
+  });
 }
 
 std::string ClientErrors::invariant_of(const RunProcesses::Client& client) const {
@@ -148,12 +171,23 @@ std::optional<std::string> ClientErrors::wrong_answer_of(ProcessId client,
   const auto hits_client = [&, host = world_.process_host(client)](const BegunFault& each) {
     return each.until >= error.began && hits_program_itself(each, host);
   };
+  const auto may_have_stalled = [&](const Endpoint& server) {
+    const HostId host = world_.process_host(client);
+    const HostPair link{host, facts_.connections.host_at(server.address).value_or(host)};
+    return !facts_.excuses.of_link(link, error.began).empty();
+  };
   const ProgramState& program = facts_.states.of(client);
-  if (!traffic.has_only_regular_replies() || std::ranges::any_of(error.faults, hits_client) ||
+  if (!traffic.is_answered() || error.is_outage_explained ||
+      std::ranges::any_of(error.faults, hits_client) ||
+      std::ranges::any_of(traffic.half_read, may_have_stalled) ||
       (program.last_exit && is_exit_of_timeout(program.last_exit->code)))
     return std::nullopt;
-  return fmt::format("its last exit code was {}; its last request was `{}`",
-                     program.describe_exit(), traffic.last_exchange);
+  std::string text = fmt::format("its last exit code was {}; its last request was `{}`",
+                                 program.describe_exit(), traffic.last_exchange);
+  if (traffic.has_server_error && !error.faults.empty())
+    text += fmt::format("; only a fault such as `{}` might explain the server's error",
+                        error.faults.back().line);
+  return text;
 }
 
 void ClientErrors::report_wrong_answer(const RunProcesses::Client& client, TimePoint at,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "attempts.hpp"
@@ -13,6 +14,10 @@
 #include "health_facts.hpp"
 
 namespace piccolo::programs {
+
+// The name of an observation of a run in which the client has passed, although it has never got a
+// connection that it wanted, nor printed a check.
+std::string unconnected_pass_of(std::string_view section);
 
 class ClientErrors final : public Observer {
  public:
@@ -35,6 +40,8 @@ class ClientErrors final : public Observer {
   void program_started(ProcessId process) override { timed_out_.erase(process); }
   void program_exited(ProcessId process, int code) override;
 
+  void report_hang(ProcessId client, int code);
+  void note_unconnected_pass(const RunProcesses::Client& client);
   void judge(const RunProcesses::Client& client, const Attempts::Error& error);
   void judge_doubts();
   bool expects_published_port(ProcessId client) const;
@@ -48,7 +55,8 @@ class ClientErrors final : public Observer {
   World& world_;
   HealthFacts& facts_;
   Checks& checks_;
-  std::set<ProcessId> timed_out_;  // in this attempt, a timeout has ended one of their requests
+  std::set<ProcessId> timed_out_;      // in this attempt, a timeout has ended one of their requests
+  std::set<std::string> unconnected_;  // sections
   std::vector<Doubt> doubts_;
 };
 

@@ -19,6 +19,22 @@ std::set<HostId> Connections::dependencies_of(HostId host) const {
   return found;
 }
 
+std::set<HostId> Connections::servers_behind(HostId host) const {
+  std::set<HostId> found{host};
+  for (std::size_t before = 0; before < found.size();) {
+    before = found.size();
+    for (const auto& [hosts, use] : uses_) {
+      if (found.contains(hosts.caller)) found.insert(hosts.server);
+    }
+  }
+  return found;
+}
+
+bool Connections::has_given_up(ProcessId process, TimePoint since) const {
+  const auto found = gave_up_at_.find(process);
+  return found != gave_up_at_.end() && found->second > since;
+}
+
 std::optional<HostId> Connections::host_at(const Address& address) const {
   const Address wanted = address.canonical();
   for (HostId host = 0; host < world_.host_count(); ++host) {
@@ -31,7 +47,7 @@ Connections::Use* Connections::use_of(ProcessId process, const Endpoint& remote)
   const HostId caller = world_.process_host(process);
   const std::optional<HostId> server = host_at(remote.address);
   if (remote.address.canonical().is_loopback() || server == caller) return nullptr;
-  return &uses_[{caller, server.value_or(caller)}];
+  return &uses_.try_emplace({caller, server.value_or(caller)}, world_.now()).first->second;
 }
 
 void Connections::connecting(ProcessId process, const Endpoint& remote) {
@@ -96,14 +112,32 @@ void Connections::stream_failed(const StreamEnd& end, const std::error_code& /*e
 void Connections::closed(const StreamEnd& end) {
   Connection* const connection = find(end);
   if (connection == nullptr) return;
-  if (end.role == Role::client && !connection->request.empty()) note_break(*connection);
+  if (end.role == Role::client && !connection->request.empty()) {
+    note_break(*connection);
+    const bool is_at_work = connection->unread[0] == 0 && connection->unread[1] == 0;
+    if (is_at_work && !connection->has_closed_end) gave_up_at_[end.process] = world_.now();
+  }
   connection->is_open.at(std::to_underlying(end.role)) = false;
   connection->has_closed_end = true;
   if (std::ranges::count(connection->is_open, true) == 0) open_.erase(end.connection);
 }
 
+void Connections::process_ended(ProcessId process, bool killed) {
+  if (!killed) return;
+  const HostId host = world_.process_host(process);
+  const auto has_called_for = [&](const auto& entry) {
+    const Connection& served = entry.second;
+    return served.hosts.server == host && !served.request.empty() &&
+           std::ranges::any_of(uses_, [&](const auto& use) {
+             return use.first.caller == host && use.second.last_request >= served.request_at;
+           });
+  };
+  if (std::ranges::any_of(open_, has_called_for)) interruptions_.push_back({host, world_.now()});
+}
+
 void Connections::note_break(const Connection& connection) {
-  breaks_.push_back({connection.hosts, connection.delivered, world_.now()});
+  breaks_.push_back(
+      {connection.hosts, connection.delivered, world_.now(), !connection.request.empty()});
 }
 
 }  // namespace piccolo::programs

@@ -29,6 +29,7 @@ struct HostPair {
 class Connections final : public Observer {
  public:
   struct Use {
+    TimePoint first_request;
     TimePoint last_request;                 // a connect, a write of the caller, or a datagram
     std::optional<TimePoint> last_refusal;  // any connect that has failed
   };
@@ -51,6 +52,13 @@ class Connections final : public Observer {
     HostPair hosts;
     TimePoint delivered;
     TimePoint at;
+    bool has_lost_request = false;
+  };
+
+  // A node was killed during a request for which it had called another one.
+  struct Interruption {
+    HostId host = 0;
+    TimePoint at;
   };
 
   explicit Connections(World& world) : world_(world) { world_.add_observer(*this); }
@@ -61,6 +69,8 @@ class Connections final : public Observer {
 
   // The host, and all that it has exchanged data with so far, also through others.
   std::set<HostId> dependencies_of(HostId host) const;
+  // The host, and all that it has called so far, also through others.
+  std::set<HostId> servers_behind(HostId host) const;
   bool have_talked(HostId one, HostId other) const {
     return uses_.contains({one, other}) || uses_.contains({other, one});
   }
@@ -70,6 +80,9 @@ class Connections final : public Observer {
   const std::map<HostPair, Use>& uses() const noexcept { return uses_; }
   const std::map<ConnectionId, Connection>& open() const noexcept { return open_; }
   const std::vector<Break>& breaks() const noexcept { return breaks_; }  // the latest last
+  const std::vector<Interruption>& interruptions() const noexcept { return interruptions_; }
+  // Whether, since that time, it has closed a connection whose server still worked on its request.
+  bool has_given_up(ProcessId process, TimePoint since) const;
 
  private:
   void connecting(ProcessId process, const Endpoint& remote) override;
@@ -83,6 +96,7 @@ class Connections final : public Observer {
   void closed(const StreamEnd& end) override;
   void datagram_sent(ProcessId process, const Endpoint& from, const Endpoint& to,
                      std::span<const std::byte> data) override;
+  void process_ended(ProcessId process, bool killed) override;
 
   Use* use_of(ProcessId process, const Endpoint& remote);
   void opened(const StreamEnd& end);
@@ -94,6 +108,8 @@ class Connections final : public Observer {
   std::map<HostPair, Use> uses_;
   std::map<ConnectionId, Connection> open_;
   std::vector<Break> breaks_;
+  std::vector<Interruption> interruptions_;
+  std::map<ProcessId, TimePoint> gave_up_at_;
 };
 
 }  // namespace piccolo::programs

@@ -33,6 +33,13 @@ bool acts_when_observed(FaultKind kind) {
   return std::ranges::count(kinds, kind) > 0;
 }
 
+bool leaves_only_connections(const BegunFault& fault) {
+  using enum FaultKind;
+  constexpr std::array kinds{refuse,    delay, hup,      partition, loss,    pause,
+                             duplicate, hold,  throttle, swizzle,   reorder, short_io};
+  return std::ranges::count(kinds, fault.kind) > 0;
+}
+
 }  // namespace
 
 Excuses::Excuses(sim::Simulation& simulation, const RunProcesses& processes,
@@ -88,28 +95,85 @@ std::vector<HostPair> Excuses::links_since(HostId host, TimePoint began) const {
   return links;
 }
 
-void Excuses::add_pass(HostId host, TimePoint began, Proof& proof) const {
+void Excuses::add_pass(HostId host, TimePoint began, Proof& proof) {
   proof.any = began;
-  for (const HostPair link : links_since(host, began)) proof.links[link] = began;
+  const std::vector<HostPair> links = links_since(host, began);
+  for (const HostPair link : links) proof.links[link] = began;
+  const std::set<HostId> servers = connections_.servers_behind(host);
+  for (const HostPair link : links) {
+    if (!servers.contains(link.caller)) continue;
+    Proof& of_node = proofs_of_nodes_[link.server];
+    of_node.any = std::max(of_node.any.value_or(began), began);
+    for (const HostPair each : links) of_node.links[each] = std::max(of_node.links[each], began);
+  }
+}
+
+// A link that was first used after the fault only carries its effects from the server's side.
+bool Excuses::is_unproven(const BegunFault& fault, const std::vector<HostPair>& links,
+                          const Proof& proof) const {
+  if (!proof.any || fault.until >= *proof.any) return true;
+  return std::ranges::any_of(links, [&](HostPair link) {
+    const auto found = proof.links.find(link);
+    if (found != proof.links.end() && found->second > fault.until) return false;
+    if (connections_.uses().at(link).first_request <= fault.until || can_hit_anyone(fault))
+      return true;
+    const std::set<HostId> servers = connections_.servers_behind(link.server);
+    return std::ranges::any_of(fault.hosts, [&](HostId each) { return servers.contains(each); });
+  });
+}
+
+Excuses::Faults Excuses::current(HostId host, TimePoint began, const Proof& proof,
+                                 bool is_outage) const {
+  const std::set<HostId> dependencies = connections_.dependencies_of(host);
+  std::vector<HostPair> links = links_since(host, began);
+  std::erase_if(links, [&](HostPair each) { return !dependencies.contains(each.caller); });
+  Faults faults = effective();
+  std::ranges::copy(exits_, std::back_inserter(faults));
+  std::erase_if(faults, [&](const BegunFault& each) {
+    return !is_unproven(each, links, proof) && !is_met(each, began, is_outage) &&
+           !(is_outage && has_hit_cluster(each));
+  });
+  return faults;
 }
 
 Excuses::Faults Excuses::candidates(HostId host, TimePoint began, const Proof& proof,
                                     bool is_outage) const {
-  const std::set<HostId> dependencies = connections_.dependencies_of(host);
-  TimePoint works_since = proof.any.value_or(TimePoint::min());
-  for (const HostPair link : links_since(host, began)) {
-    if (!dependencies.contains(link.caller)) continue;
-    const auto found = proof.links.find(link);
-    works_since =
-        std::min(works_since, found == proof.links.end() ? TimePoint::min() : found->second);
-  }
-  Faults faults = effective();
-  std::ranges::copy(exits_, std::back_inserter(faults));
-  std::erase_if(faults, [&](const BegunFault& each) {
-    return each.until < works_since && !is_met(each, began, is_outage) &&
-           !(is_outage && has_hit_cluster(each));
+  Faults faults = current(host, began, proof, is_outage);
+  std::ranges::copy_if(begun_, std::back_inserter(faults), [&](const BegunFault& each) {
+    return is_outage && has_interrupted_work(each);
   });
   return faults;
+}
+
+bool Excuses::explains_outage(HostId host, TimePoint began, const Proof& proof) const {
+  Faults faults = current(host, began, proof, true);
+  std::erase_if(faults, [&](const BegunFault& each) {
+    return each.is_of_all_links && !has_missed_reply(began) && !has_hit_cluster(each);
+  });
+  return concerns(faults, host);
+}
+
+bool Excuses::has_missed_reply(TimePoint since) const {
+  const auto is_of_node = [this](HostPair link) { return section_on(link.caller) != nullptr; };
+  for (const Connections::Break& each : connections_.breaks() | std::views::reverse) {
+    if (each.at < since) break;
+    if (each.has_lost_request && is_of_node(each.hosts)) return true;
+  }
+  const auto is_waiting = [&](const auto& each) {
+    return is_of_node(each.second.hosts) && !each.second.request.empty();
+  };
+  const auto was_not_connected = [&](const auto& each) {
+    return is_of_node(each.first) && each.second.last_refusal >= since;
+  };
+  return std::ranges::any_of(connections_.open(), is_waiting) ||
+         std::ranges::any_of(connections_.uses(), was_not_connected);
+}
+
+bool Excuses::has_interrupted_work(const BegunFault& fault) const {
+  return std::ranges::any_of(connections_.interruptions(), [&fault](const auto& each) {
+    return each.at >= fault.from && each.at <= fault.until && !fault.is_of_link &&
+           std::ranges::count(fault.hosts, each.host) > 0;
+  });
 }
 
 // A connection is in doubt until something has arrived that was written after the fault.
@@ -157,6 +221,16 @@ Excuses::Faults Excuses::so_far(HostId host) const {
   Faults faults = effective();
   std::erase_if(faults, [&](const BegunFault& each) { return !concerns({each}, host); });
   return faults;
+}
+
+bool Excuses::excuses_exit(HostId host) const {
+  const Faults faults = so_far(host);
+  if (faults.empty()) return false;
+  const auto proof = proofs_of_nodes_.find(host);
+  if (proof == proofs_of_nodes_.end()) return true;
+  return !std::ranges::all_of(faults, leaves_only_connections) ||
+         concerns(current(host, proof->second.any.value_or(TimePoint()), proof->second, true),
+                  host);
 }
 
 Excuses::Faults Excuses::of_link(HostPair hosts, TimePoint since) const {

@@ -7,7 +7,9 @@
 //   * the attempt met a connection that the fault has broken or stalled, or a host that refuses
 //     connections since;
 //   * the attempt met an outage, and the fault hit a member of a cluster. Members react to each
-//     other with timers of their own, such as for an election, so this can be at any later time.
+//     other with timers of their own, such as for an election, so this can be at any later time;
+//   * the attempt met an outage, and the fault killed a node in the middle of a request for which
+//     it had called another one. It may have left a lock there.
 
 #include <map>
 #include <optional>
@@ -35,12 +37,19 @@ class Excuses final : public Observer {
   Excuses(sim::Simulation& simulation, const RunProcesses& processes,
           const Connections& connections);
 
-  void add_pass(HostId host, TimePoint began, Proof& proof) const;
+  void add_pass(HostId host, TimePoint began, Proof& proof);
   // For an attempt that fails now, the faults that meet the conditions of time. A program can
   // depend on a host that it has not talked to yet, so ask `concerns` again at the end of the run.
   Faults candidates(HostId host, TimePoint began, const Proof& proof, bool is_outage) const;
   bool concerns(const Faults& faults, HostId host) const;
 
+  // Whether these candidates explain an error of a server. A slow network alone does not, unless a
+  // node has missed a reply, nor does a lock that may have been left.
+  bool explains_outage(HostId host, TimePoint began, const Proof& proof) const;
+
+  // Whether a fault could have made a node exit now. Faults of the network and pauses no longer
+  // count when a client has passed through that node since. Others can have changed its data.
+  bool excuses_exit(HostId host) const;
   // Of the faults that have had an effect so far, those of the host or what it depends on.
   Faults so_far(HostId host) const;
   bool has_any_fault() const;
@@ -59,6 +68,11 @@ class Excuses final : public Observer {
   Faults effective() const;
   bool was_observed(const BegunFault& fault) const;
   std::vector<HostPair> links_since(HostId host, TimePoint began) const;
+  Faults current(HostId host, TimePoint began, const Proof& proof, bool is_outage) const;
+  bool is_unproven(const BegunFault& fault, const std::vector<HostPair>& links,
+                   const Proof& proof) const;
+  bool has_missed_reply(TimePoint since) const;
+  bool has_interrupted_work(const BegunFault& fault) const;
   bool is_met(const BegunFault& fault, TimePoint began, bool is_outage) const;
   bool has_hit_cluster(const BegunFault& fault) const;
   const sim::ProgramSection* section_on(HostId host) const;
@@ -67,6 +81,7 @@ class Excuses final : public Observer {
   const Faults& begun_;
   const RunProcesses& processes_;
   const Connections& connections_;
+  std::map<HostId, Proof> proofs_of_nodes_;  // by the attempts of all clients that have used them
   Faults exits_;
   std::map<ProcessId, std::size_t> down_;  // positions in `exits_`
 };

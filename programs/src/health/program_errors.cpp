@@ -86,7 +86,7 @@ void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
   const bool may_have_died = code != 0 || traffic.is_listening || hides_error;
   const bool has_panicked =
       may_have_died && !output.panic.empty() && world_.now() - output.panic_at <= recently;
-  if (!excuses_.so_far(world_.process_host(node.run)).empty()) {
+  if (excuses_.excuses_exit(world_.process_host(node.run))) {
     if (has_panicked) report_panic(node, output.panic);
     if (!may_have_died) return;
     excuses_.node_went_down(node.run);
@@ -159,6 +159,11 @@ void ProgramErrors::report_panic(const RunProcesses::Node& node, const std::stri
   const std::string& name = world_.process_name(node.run);
   if (!node.section->may_panic)
     return simulation_.violated("panic", fmt::format("{}: {}", name, message));
+  // Most programs end with a stack trace if they cannot start, as when their port is taken.
+  const HostId host = world_.process_host(node.run);
+  if (!traffic_.of(node.run).start.has_served &&
+      !excuses_.of_link({host, host}, world_.now()).empty())
+    return;
   const std::string text = fmt::format("{} panicked: `{}`", name, message);
   if (panics_.size() < listed_max && panics_.insert(sim::signature({"panic", text})).second)
     simulation_.warn_with_seed(text + "; `may_panic = false` makes this a failure");

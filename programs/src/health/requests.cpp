@@ -86,8 +86,13 @@ std::vector<sim::traffic::Message> Requests::decode(Stream& stream, Role from,
 }
 
 void Requests::wrote(const StreamEnd& end, std::span<const std::byte> data) {
-  Stream* const stream = find(end);
-  if (stream == nullptr) return;
+  const auto found = streams_.find(end.connection);
+  if (found == streams_.end()) return;
+  Stream* const stream = &found->second;
+  if (end.role == Role::server) {
+    stream->served_bytes += data.size();
+    return;
+  }
   for (const sim::traffic::Message& message : decode(*stream, Role::client, data)) {
     stream->is_decoded |= message.needs_reply;
     if (stream->is_decoded && !message.needs_reply) continue;
@@ -105,28 +110,44 @@ void Requests::read(const StreamEnd& end, std::span<const std::byte> data) {
   AttemptTraffic& attempt = *stream->attempt;
   const bool was_waiting = attempt.unanswered.erase({end.connection, last_write}) > 0;
   for (const sim::traffic::Message& message : decode(*stream, Role::server, data)) {
-    attempt.has_outage |= message.is_error && !message.is_client_error;
+    attempt.has_server_error |= message.is_error && !message.is_client_error;
     const auto request = attempt.unanswered.find({end.connection, message.exchange});
     if (request == attempt.unanswered.end()) {
       attempt.is_opaque |= message.exchange != 0 && message.exchange != stream->last_answered;
       if (was_waiting && !message.is_binary) ++attempt.text_replies;
       continue;
     }
-    if (!message.is_complete) continue;
-    ++attempt.replies;
-    attempt.last_exchange = request->second.text + " => " + shown_message(message);
-    stream->last_answered = message.exchange;
-    attempt.unanswered.erase(request);
+    request->second.reply = shown_message(message);
+    if (message.is_complete || message.is_error) answered(*stream, request);
   }
   attempt.is_opaque |= !stream->is_decoded;
 }
 
-void Requests::stream_failed(const StreamEnd& end, const std::error_code& /*error*/) {
-  if (Stream* const stream = find(end)) stream->attempt->has_outage = true;
+void Requests::answered(Stream& stream, Unanswered request) {
+  AttemptTraffic& attempt = *stream.attempt;
+  ++attempt.replies;
+  attempt.last_exchange = request->second.text + " => " + request->second.reply;
+  stream.last_answered = request->first.second;
+  attempt.unanswered.erase(request);
 }
 
+void Requests::stream_failed(const StreamEnd& end, const std::error_code& /*error*/) {
+  if (Stream* const stream = find(end)) stream->attempt->has_broken_connection = true;
+}
+
+// Many clients only want the status of a reply.
 void Requests::closed(const StreamEnd& end) {
-  if (end.role == Role::client) streams_.erase(end.connection);
+  Stream* const stream = find(end);
+  if (stream == nullptr) return;
+  AttemptTraffic& attempt = *stream->attempt;
+  const auto request = attempt.unanswered.lower_bound({end.connection, 0});
+  if (request != attempt.unanswered.end() && request->first.first == end.connection &&
+      !request->second.reply.empty() && stream->served_bytes > stream->offsets[1]) {
+    if (std::ranges::count(attempt.half_read, end.remote) == 0)
+      attempt.half_read.push_back(end.remote);
+    answered(*stream, request);
+  }
+  streams_.erase(end.connection);
 }
 
 void Requests::datagram_received(ProcessId process, const Endpoint& /*from*/,

@@ -21,22 +21,26 @@ struct SentRequest {
   Endpoint server;
   std::string text = {};  // with secrets masked; empty for a connect
   bool is_refused = false;
+  std::string reply = {};  // as far as it has been read
 };
 
 struct AttemptTraffic {
   std::uint64_t replies = 0;       // in protocols that are decoded
   std::uint64_t text_replies = 0;  // in other protocols of text
-  bool has_outage = false;         // a connection has failed, or a reply says that the server has
+  bool has_broken_connection = false;
+  bool has_server_error = false;   // in a reply
   bool is_opaque = false;          // some replies cannot be judged
   std::string last_exchange = {};  // "GET /a => 404 Not Found"
   // By connection and exchange. In a protocol that is not decoded, the last write is a request.
   std::map<std::pair<ConnectionId, std::uint64_t>, SentRequest> unanswered = {};
   std::vector<SentRequest> connects = {};  // that have not succeeded
+  std::vector<Endpoint> half_read = {};    // servers, of whose reply it has not taken the rest
 
   bool is_waiting() const noexcept { return !unanswered.empty() || !connects.empty(); }
-  bool has_only_regular_replies() const noexcept {
-    return replies > 0 && !has_outage && !is_opaque && !is_waiting();
+  bool is_answered() const noexcept {
+    return replies > 0 && !has_broken_connection && !is_opaque && !is_waiting();
   }
+  bool has_only_regular_replies() const noexcept { return is_answered() && !has_server_error; }
 };
 
 class Requests final : public Observer {
@@ -53,6 +57,7 @@ class Requests final : public Observer {
     TimePoint connected_at;
     std::unique_ptr<sim::traffic::Decoder> decoder = sim::traffic::make_decoder();
     std::array<std::uint64_t, 2> offsets{};  // by `Role`
+    std::uint64_t served_bytes = 0;          // that the server has written
     std::uint64_t last_answered = 0;
     bool is_decoded = false;
   };
@@ -69,6 +74,9 @@ class Requests final : public Observer {
   void datagram_received(ProcessId process, const Endpoint& from, const Endpoint& to,
                          std::span<const std::byte> data) override;
 
+  using Unanswered = decltype(AttemptTraffic::unanswered)::iterator;
+
+  static void answered(Stream& stream, Unanswered request);
   AttemptTraffic* find(ProcessId process);
   Stream* find(const StreamEnd& end);
   static std::vector<sim::traffic::Message> decode(Stream& stream, Role from,

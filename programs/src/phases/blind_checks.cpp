@@ -11,9 +11,12 @@
 
 #include "checks/sights.hpp"
 #include "control_run.hpp"
+#include "health/client_errors.hpp"
 
 namespace piccolo::programs {
 namespace {
+
+using Observation = sim::RunTotals::Observation;
 
 // All but `full` have a third of the fault phase.
 enum class Comparison : std::uint8_t {
@@ -24,11 +27,13 @@ enum class Comparison : std::uint8_t {
   outage
 };
 
-sim::Observation observed(const sim::RunTotals& totals, std::string_view check, SightPart part) {
-  const std::string name = observation_name(check, part);
-  const auto found =
-      std::ranges::lower_bound(totals.observations, name, {}, &sim::Observation::name);
-  return found != totals.observations.end() && found->name == name ? *found : sim::Observation();
+Observation observed(const sim::RunTotals& totals, const std::string& name) {
+  const auto found = std::ranges::lower_bound(totals.observations, name, {}, &Observation::name);
+  return found != totals.observations.end() && found->name == name ? *found : Observation();
+}
+
+Observation observed(const sim::RunTotals& totals, std::string_view check, SightPart part) {
+  return observed(totals, observation_name(check, part));
 }
 
 std::string_view without_digest(std::string_view values) {
@@ -43,8 +48,8 @@ class BlindChecks {
 
   // Each returns what the check saw and the fix, or nothing.
   std::string of_final(const std::string& check, const CheckRow::Control& control) {
-    const sim::Observation values = observed(totals_, check, SightPart::values);
-    const sim::Observation count = observed(totals_, check, SightPart::count);
+    const Observation values = observed(totals_, check, SightPart::values);
+    const Observation count = observed(totals_, check, SightPart::count);
     if (control.fix_of_final.empty() || values.value.empty()) return {};
     if (control.compares_values ? count.varies : values.varies) return {};
     if (control.compares_values && !scenario_.programs.clients.empty()) {
@@ -60,12 +65,13 @@ class BlindChecks {
   }
 
   std::string of_clients(const std::string& check, const CheckRow::Control& control) {
-    const sim::Observation first = observed(totals_, check, SightPart::first_of_clients);
-    if (control.fix_of_clients.empty() || first.value.empty() || first.varies) return {};
+    const Observation first = observed(totals_, check, SightPart::first_of_clients);
+    if (control.fix_of_clients.empty() || first.value.empty()) return {};
     const std::string values = seen(Comparison::outage, check, SightPart::values_of_clients);
-    if (values.empty() ||
-        seen(Comparison::outage, check, SightPart::first_of_clients) != first.value)
-      return {};
+    if (values.empty()) return {};
+    const std::string usual =
+        first.varies ? seen(Comparison::brief, check, SightPart::first_of_clients) : first.value;
+    if (seen(Comparison::outage, check, SightPart::first_of_clients) != usual) return {};
     const std::string_view name = std::string_view(check).substr(check.find(' ') + 1);
     const auto is_of_check = [name](const sim::FailureGroup& group) {
       return group.quickest.violation->invariant == name;
@@ -74,6 +80,21 @@ class BlindChecks {
     return fmt::format(
         "still passes in a control run in which no connection succeeds, and sees {}; {}", values,
         control.fix_of_clients);
+  }
+
+  // An attempt that has ended with an error shows that the exit code means something.
+  std::string of_exit_code(const std::string& client) {
+    const auto attempts =
+        std::ranges::find(totals_.attempts, client, &sim::RunTotals::Attempts::command);
+    if (attempts == totals_.attempts.end() || attempts->failed + attempts->disturbed > 0) return {};
+    const std::string command =
+        observed(result_of(Comparison::outage).totals, unconnected_pass_of(client)).value;
+    if (command.empty()) return {};
+    return fmt::format(
+        "{} still exits with 0 in a control run in which no connection succeeds; make it exit with "
+        "the error of its tests, which a pipe such as `| tee` hides, or, if it is only a workload, "
+        "make it a `[client.NAME]` without `must_succeed`",
+        command);
   }
 
  private:
@@ -177,6 +198,11 @@ void find_blind_checks(const ControlWorlds& worlds, const sim::Scenario& scenari
     if (text.empty()) continue;
     totals.requirements.push_back(
         {fmt::format("`{}` {}", check.name, text), totals.runs, 0, campaign.seeds.first, true});
+  }
+  for (const sim::ProgramSection& client : scenario.programs.clients) {
+    std::string text = client.must_succeed ? blind.of_exit_code(client.name) : "";
+    if (!text.empty())
+      totals.requirements.push_back({std::move(text), totals.runs, 0, campaign.seeds.first, true});
   }
 }
 

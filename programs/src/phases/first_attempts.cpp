@@ -8,7 +8,7 @@
 namespace piccolo::programs {
 namespace {
 
-constexpr Duration longest_measured_test = std::chrono::minutes(30);
+constexpr Duration longest_measured_test = std::chrono::minutes(15);
 
 }  // namespace
 

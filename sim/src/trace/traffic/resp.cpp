@@ -24,6 +24,15 @@ std::optional<std::int64_t> length_in(std::string_view digits) {
   return length;
 }
 
+// Other errors, such as `LOADING`, can mean an outage.
+bool blames_command(std::string_view error) {
+  constexpr std::array<std::string_view, 8> starts{"ERR unknown ",     "ERR Unknown ", "ERR syntax",
+                                                   "ERR wrong number", "WRONGTYPE",    "NOSCRIPT",
+                                                   "NOPROTO",          "BUSYGROUP"};
+  return std::ranges::any_of(starts,
+                             [error](std::string_view each) { return error.starts_with(each); });
+}
+
 // One command or reply, built element by element.
 class RespValue {
  public:
@@ -112,7 +121,11 @@ class RespValue {
     separate();
     if (!message.content.empty()) message.content += ' ';
     message.content += bytes;
-    message.is_error |= type == '-' || type == '!';
+    if (type == '-' || type == '!') {
+      message.is_client_error =
+          (message.is_client_error || !message.is_error) && blames_command(bytes);
+      message.is_error = true;
+    }
     // Statuses, errors, counts and nil stay.
     const bool is_data = std::string_view("$=(,").contains(type) ||
                          (type == '+' && bytes != "OK" && bytes != "QUEUED");
