@@ -94,8 +94,8 @@ Benchmarks of finding and shrinking bugs:
   bench zoo [BUG...]       seeds until each bug of the zoo is found, by task order and swarm testing
   bench shrink [BUG...]    how small each failure of the zoo becomes, and how long shrinking takes
   bench explanations [CASE...]
-                           how many explanations of known bugs name the cause and blame nothing else;
-                           --bin DIR measures another build
+                           how many explanations of known bugs name the cause and blame nothing
+                           else; --bin DIR measures another build
   bench edits [CASE...]    how many repro files still fail after edits that fix nothing; a CASE can
                            also be a group: gallery, zoo or races
 

@@ -96,7 +96,7 @@ class Verified(unittest.TestCase):
     def test_each_slice_of_the_project_has_a_line_and_a_function(self):
         checkout = SCRIPT.parents[1]
         source = (checkout / "tests/long_commands.sh").read_text()
-        slices, others = (re.search(rf"(?m)^{name}=\((.*)\)$", source)[1].split() for name in ("slices", "beyond_ci"))
+        slices, others = (re.search(rf"(?m)^{name}=\(([^)]*)\)$", source)[1].split() for name in ("slices", "beyond_ci"))
         self.assertCountEqual(re.findall(r"(?m)^(\w\S*) ", (checkout / ".ci/verified").read_text()), ["lint", *slices])
         self.assertCountEqual(re.findall(r"(?m)^long_(\w+)\(\)", source), [name.replace("-", "_") for name in slices + others])
 
