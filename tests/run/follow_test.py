@@ -157,6 +157,13 @@ while (my $client = $listener->accept) {
         output = self.expect(1, ONE, "`7` is short, so some of these steps may be about something else")
         self.assertIn("shop -> db: GET /pay/7 ", self.path_in(output)[0])
 
+    def test_the_only_fault_is_left_out_unless_it_has_met_the_value(self):
+        self.system(PAY.format("sync"), "echo @fail gone: order-4711", "2s power off other, back in 100ms")
+        self.write("piccolo.toml", Path("piccolo.toml").read_text() + '[node.other]\nrun = "sleep 1000"\n')
+        steps = self.path_in(self.expect(1, ONE))
+        self.assertIn("db: writes it to `ledger` (synced at T)", steps)
+        self.assertNotIn("fault", " ".join(steps))
+
     def test_a_failed_sync_is_told_with_its_fault(self):
         steps = self.steps_on_disk("touch data; sync; sleep 0.5; echo order-4711 > data; sync data",
                                    "500ms pause db for 10ms", "1.3s fail syncs on db for 500ms", POWER_LOSS)

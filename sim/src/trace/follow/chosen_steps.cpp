@@ -67,8 +67,8 @@ void rank_stored_repetitions(StepLog& log) {
 }
 
 // A short value such as `3` is also in counts and versions. If a client has printed a check with
-// it, that client's messages come first, and the replies to others are left out. Returns whether
-// so.
+// it, that client's messages come first, and the replies to others are left out. So are the lines
+// of processes that have not handled it. Returns whether so.
 bool rank_short_value(StepLog& log) {
   constexpr std::size_t short_bytes_max = 3;
   std::set<ProcessId> printers;
@@ -86,6 +86,15 @@ bool rank_short_value(StepLog& log) {
       step.rank = step.is_from_server ? StepRank::unrelated : std::max(step.rank, StepRank::useful);
     }
   }
+  std::set<ProcessId> involved = printers;
+  for (const LoggedStep& step : log.steps) {
+    if (step.kind == StepKind::output || step.rank == StepRank::unrelated) continue;
+    involved.insert({step.process, step.receiver.value_or(step.process)});
+  }
+  for (LoggedStep& step : log.steps) {
+    if (step.kind == StepKind::output && !involved.contains(step.process))
+      step.rank = StepRank::unrelated;
+  }
   return true;
 }
 
@@ -97,8 +106,8 @@ std::string disk_remark(const RunFault& fault, const StepLog::Hit& hit) {
          (fault.disk_changes > 1 ? fmt::format(", and {} more", fault.disk_changes - 1) : "");
 }
 
-// One for each fault of the run, in their order. The only fault can have several parts, as a power
-// loss of all hosts has.
+// One for each fault of the run, in their order. The only fault is never omitted if it has met the
+// value. It can have several parts, as a power loss of all hosts has.
 std::deque<LoggedStep> fault_steps(StepLog& log, bool is_shrunk) {
   const std::deque<RunFault>& faults = log.faults.all();
   const bool is_only = std::ranges::all_of(faults, [&faults](const RunFault& each) {
@@ -106,8 +115,8 @@ std::deque<LoggedStep> fault_steps(StepLog& log, bool is_shrunk) {
   });
   std::deque<LoggedStep> steps;
   for (const RunFault& fault : faults) {
-    const StepLog::Hit& hit =
-        log.hit(fault, is_shrunk || is_only ? StepRank::needed : StepRank::unrelated);
+    const bool is_needed = is_shrunk || (is_only && log.hits.contains(fault.number));
+    const StepLog::Hit& hit = log.hit(fault, is_needed ? StepRank::needed : StepRank::unrelated);
     LoggedStep& step = steps.emplace_back();
     step.kind = StepKind::fault;
     step.at = fault.at;
