@@ -15,6 +15,7 @@ from workspace import RunTest
 ONE = ["--seeds", "1..1", "--shard", "none", "--jobs", "1"]
 HEAD = 'duration = "1s"\n{}\n[faults]\nkinds = "none"\n'
 ON_MACHINE = '[node.db]\nimage = ""\nrun = "sh node.sh; sleep 1000"\n[client.c]\nrun = "sh client.sh"'
+PLAIN = ON_MACHINE.replace('image = ""\n', "")
 # Each of its words would show a leak, however the others are escaped.
 AWKWARD = """Zq7xKa"Wm3vTb'Yp5uRc\\Hn2sLd<Gk9wMe&Jf4tNg/é%41 Vb6rPh"""
 WORDS = re.findall(r"[A-Z]\w{5}", AWKWARD)
@@ -114,7 +115,7 @@ class Origins(SecretsTest):
     def test_compose_secrets_and_split_commands(self):
         self.write("key.txt", "first-made-up-1\nsecond-made-up-2\n")
         self.write(".env", "WORDS=--key made-up-3\nQUOTED=\"made-up-4'made-up-5\"\n")
-        self.in_image("""command: "sh -c 'cat /run/secrets/key /run/secrets/pin >/dev/null; cat /run/secrets/key; sleep 99' $WORDS",
+        self.in_image("""command: "sh -c 'cat /run/secrets/key /run/secrets/pin >/dev/null;cat /run/secrets/key; sleep 9' $WORDS",
                       healthcheck: {test: [CMD, sh, -c, ':', "$QUOTED"], interval: 1s}, secrets: [key, pin]""",
                       "secrets: {key: {file: key.txt}, pin: {environment: PIN}}")
         self.campaign(PIN="42")
@@ -126,7 +127,8 @@ class Origins(SecretsTest):
         node = tomllib.loads(shown.out)["node"]["db"]
         self.assertEqual(node["command"][-2:], ["--key", "made-up-3"])
         self.assertEqual(node["ready"], r"sh -c : 'made-up-4'\''made-up-5'")
-        self.assertEqual(tomllib.loads(Path(self.repro).read_text())["node"]["db"]["files"], {"/run/secrets/pin": "${secret.PIN}"})
+        files = tomllib.loads(Path(self.repro).read_text())["node"]["db"]["files"]
+        self.assertEqual(files, {"/run/secrets/pin": "${secret.PIN}"})
 
     def test_files_that_programs_read_themselves(self):
         self.write("piccolo.toml", HEAD.format(ON_MACHINE.replace('image = ""\n', "")))
@@ -170,8 +172,112 @@ class Origins(SecretsTest):
         self.assertIn(b"WORD=*****", Path("../out/pcapng").read_bytes())
         self.expect(0, ["diff", "../out/trace", "1", "--scenario", self.repro])
 
+    def test_passwords_within_values(self):
+        self.write("piccolo.toml", HEAD.format(PLAIN))
+        self.write(".env", "".join(f"V{at}='{value}'\n" for at, value in enumerate((
+            "app:Alpha-made-up@tcp(db:3306)/shop", "host=db password=Bravo-made-up dbname=shop",
+            "Server=db;Pwd=Golf made-up;Uid=app",
+            "jdbc:pg://db/shop?user=app&password=Charlie-made-up&ssl=true", "pg://app:Delta%40made-up@db/shop",
+            r'{"user":"app","seed":"Echo\/made-up"}', "Bearer Foxtrot-made-up", "http://db/hook/Hotel-made-up"))))
+        self.write("node.sh", ". ./.env; echo shop $V7; cat printed | tr _ -")
+        self.write("printed", "Alpha_made_up Bravo_made_up Charlie_made_up "
+                   "Delta@made_up Echo/made_up Foxtrot_made_up Golf made_up\n")
+        self.campaign()
+        self.assert_nowhere("made-up")
+        self.assertIn("shop ${secret.V7}", self.page_data()["lines"]["texts"])
+
+    def test_an_assignment_of_a_variable_of_the_caller(self):
+        for value in ("swordfish", AWKWARD):
+            shutil.rmtree("../out", ignore_errors=True)
+            test = ["env", f"GIVEN={value}", "OWN=literal-7", "false"]
+            self.console = self.expect(1, ["stress", "--jobs", "1", "--seeds", "1..1", "--out", "../out", "--", *test],
+                                       "OWN=literal-7", env=os.environ | {"GIVEN": value, "OWN": "literal"})
+            self.replays(str(next((self.top / "out").glob("*/bundle.tar.zst"))), GIVEN=value)
+            self.assert_nowhere("swordfish", *WORDS)
+
+    def test_the_files_of_services_that_do_not_run(self):
+        self.write("left.vars", "LEFT=made-up-1111\n")
+        self.write("idle.vars", "made-up-2222 'is no variable\n")
+        self.compose("", "  left: {image: x, env_file: [absent.vars, left.vars]}\n"
+                     "  idle: {image: x, profiles: [p], env_file: idle.vars}\n", ON_MACHINE + "\n[node.left]\ncount = 0")
+        self.write("node.sh", "cat left.vars idle.vars")
+        self.campaign()
+        self.replays(self.repro)
+        self.assert_nowhere("made-up")
+
+
+class Transformed(SecretsTest):
+    """Piccolo takes texts apart before it writes them."""
+
+    def setUp(self):
+        super().setUp()
+        self.write("piccolo.toml", HEAD.format(PLAIN))
+        self.write(".env", "A=Sunflower-Meadow-77\nB2='Tr0ub4dor!Kx9pw'\nC='Gx7&Lantern=Quartz 9'\nD=Walnut.db.Orchid\n")
+
+    def test_the_words_of_error_lines(self):
+        self.write("node.sh", '. ./.env; echo "error: cannot log in with $A today"')
+        self.write("client.sh", "sleep 100")
+        self.assertEqual(re.findall(r'"words": ?"(.*?)"', self.expect(0, [*ONE, "--json"])), ["error cannot log in with today"])
+
+    def test_signatures(self):
+        self.write("piccolo.toml", HEAD.format('[node.db]\nrun = "cd api && sh node.sh"'))
+        os.renames(".env", "api/.env")
+        self.write("api/node.sh", '. ./.env; echo "fatal: 5 times $A $B2 $D" >&2; exit 1')
+        self.console = piccolo(*ONE, "--json").out
+        self.assertRegex(self.console, r'"signature".*' + re.escape("fatal: # times ${secret.A} ${secret.B2} ${secret.D}"))
+        self.assert_nowhere("Sunflower", "Orchid")
+
+    def test_paths_and_masked_fields(self):
+        self.write("node.sh", "busybox nc -l -p 80")
+        self.write("client.sh", '. ./.env; sleep 0.1; echo "LOGIN $B2 order-17 password=$C" | busybox nc db 80; '
+                   'echo "@fail login: $B2 was refused for order-17"')
+        self.campaign()
+        self.assertIn("c -> db: LOGIN ${secret.B2} order-17 password=***\n", self.console)
+        self.assert_nowhere("Tr0ub4dor", "Kx9pw", "Lantern", "Quartz")
+
+    def test_the_names_of_steps_and_patterns_of_files(self):
+        start = "log: the server has accepted its very first client and the key"
+        faults = ['0s kill db, restart in 1ms when "log: got Sunflower Meadow today"',
+                  f'0s kill db, restart in 1ms when "{start} Sunflower"',
+                  "2s flip a bit in a file of db #0 in files Sunflower-Meadow-*"]
+        self.write("piccolo.toml", f"{PLAIN}\n[faults]\nlist = {json.dumps(faults)}\n".replace("Sunflower", "Sunfl\\u006fwer"))
+        self.write("node.sh", ". ./.env; sleep 0.3; echo got $A today")
+        self.write("client.sh", "sleep 5; echo @fail bug: found")
+        self.console = self.expect(1, ["replay", "1"], "log: got ${secret.A} today")
+        self.assert_nowhere("Sunflower")
+
 
 class Harmless(SecretsTest):
+    def test_values_that_the_project_has_itself(self):
+        self.write(".env", "TABLE=invoices\nADDRESS=db:7000\nPAY=api.pay.example\nREGION=eu-west-1\nQUEUE=order_events\n"
+                   "TZ=Europe/Berlin\nPEERS=http://db:2380/v1?sync=full,0.0.0.0:8080\nSTOCK=warehouse\n")
+        self.write("helper.sh", "echo order_events warehouse")
+        self.write("client.sh", '. ./.env; sleep 0.1; echo $PEERS $TZ $ADDRESS "$1"; sh helper.sh; '
+                   'echo "@fail invoices: api.pay.example"')
+        for with_compose in (False, True):
+            programs = ON_MACHINE.replace("sh client.sh", "sh client.sh eu-west-1")
+            self.write("piccolo.toml", HEAD.format(programs.replace('image = ""\n', "")))
+            if with_compose:
+                self.compose("env_file: .env", programs=programs)
+            self.campaign()
+            self.replays(self.repro)
+            self.assertNotIn("secret.", Path(self.repro).read_text() + self.console + (self.found / "output/c.log").read_text())
+            self.assertEqual(re.findall(r"left out .*/(.*)", (self.found / "bundle.txt").read_text()), [".env (secret)"])
+
+    def test_a_script_publishes_no_password(self):
+        self.write("piccolo.toml", HEAD.format(PLAIN))
+        self.write(".env", "DB_PASSWORD=swordfish\nWORD=made-up-1111\nUNSEEN=marigold\n")
+        self.write("node.sh", ". ./.env; echo swordfish made-up-1111 $UNSEEN")
+        self.campaign()
+        self.assert_nowhere("swordfish", "made-up", "marigold")
+
+    def test_variables_of_the_login(self):
+        self.compose("environment: [USER, LC_TIME]")
+        self.campaign("--client", 'echo "@fail bug: $LOGNAME $TZ"', USER="made-up-user", LOGNAME="made-up-login",
+                      TZ="Europe/Berlin", LC_TIME="de_CH.ISO-8859-1")
+        self.assertNotIn("secret.", Path(self.repro).read_text() + self.console)
+        self.replays(self.bundle, USER="other", LOGNAME="other")
+
     def test_settings_garble_nothing_and_need_not_be_supplied(self):
         settings = {"A": "1", "B": "true", "C": "db", "D": "5432", "E": "programs", "F": "failed", "G": "localhost",
                     "H": "100ms", "I": "node.sh", "J": "default", "K": os.getcwd(), "L": "", "M": "user7"}
@@ -206,7 +312,8 @@ class Supplying(SecretsTest):
         self.campaign(TOKEN="made-up-3333")
         self.assertIn("the bundle needs the secrets `TOKEN`, `WORD`", self.console)
         self.leave()
-        self.refuse(["replay", self.bundle], "bundle.tar.zst: needs the secrets `TOKEN` (from the environment), `WORD` (from `.env`)",
+        self.refuse(["replay", self.bundle],
+                    "bundle.tar.zst: needs the secrets `TOKEN` (from the environment), `WORD` (from `.env`)",
                     "set `TOKEN=... WORD=...`", "--bundle-include TOKEN")
         self.replays(self.bundle, TOKEN="made-up-3333", WORD="made-up-1111")
         self.assert_nowhere("made-up")
@@ -218,6 +325,26 @@ class Supplying(SecretsTest):
         self.assert_nowhere("made-up-2222")
         self.leave()
         self.replays(self.bundle)
+        self.assertNotIn("made-up", self.console)
+
+    def test_the_secrets_in_a_bundle_stay_there(self):
+        self.write("client.sh", ". ./.env; echo @fail bug: $IDLE")
+        # Without protection, it writes a bundle as earlier releases did.
+        for words, variables in ((["--bundle-include", ".env"], {}), ([], {"PICCOLO_SHOW_SECRETS": "1"})):
+            os.chdir(self.top / "project")
+            self.campaign(*words, **variables)
+            os.replace(self.bundle, "../first.tar.zst")
+            shutil.rmtree("../out")
+            self.leave()
+            self.console = self.expect(0, ["shrink", "../first.tar.zst", "--jobs", "1", "--out", "../out"],
+                                       "/.env`, with secrets")
+            self.replays("../first.tar.zst")
+            os.replace(next((self.top / "out").glob("*/bundle.tar.zst")), "../second.tar.zst")
+            self.replays("../second.tar.zst")
+            self.assert_nowhere("made-up")
+            self.expect(0, ["shrink", "../first.tar.zst", "--jobs", "1", "--out", "../out", "--bundle-exclude", ".env"])
+            self.assert_nowhere("made-up")
+            os.rename("../checkout", "../project")
 
     def test_shrink_and_show_refer_to_them_too(self):
         self.expect(0, ["shrink", "1", "--jobs", "1", "-o", "repro.toml"])

@@ -148,6 +148,11 @@ Selection selection_of(const sim::ChosenWorld& chosen) {
         selection.search_path.emplace_back(std::string_view(entry));
     }
   }
+  if (const BundleTree* const tree = open_tree()) {
+    for (const std::string& path : tree->bundle().files.contents | std::views::keys) {
+      if (!tree->overlaid(path)) selection.inherited.insert(path);
+    }
+  }
   return selection;
 }
 
@@ -159,6 +164,12 @@ std::string warnings_of(const Selected& selected) {
         "{}\n",
         one_line(selected.left_private.front()),
         count > 1 ? fmt::format(" and {} more", count - 1) : "", count > 1 ? "them" : "it");
+  }
+  for (const std::string& each : selected.kept_secret) {
+    text += fmt::format(
+        "  warning: like the bundle that it is made from, it contains `{}`, with secrets; "
+        "--bundle-exclude PATTERN leaves it out\n",
+        one_line(each));
   }
   for (const std::string& each : selected.unused_patterns)
     text += fmt::format("  warning: --bundle-exclude `{}` matches no file that was read\n",
@@ -191,11 +202,12 @@ std::string needed_secrets(const std::vector<std::string>& names, const Selected
                     fmt::join(files, "`, `"));
 }
 
-// Where its programs can find `.env` and the like, or have found it. The project's directory is the
-// first.
+// Where its programs can find `.env` and the like, or have found it.
 std::vector<std::string> places_of_secrets(const sim::Scenario& scenario,
-                                           const sim::Project& project) {
-  std::vector<std::string> paths{project.directory, project.root};
+                                           const ProjectFiles& files) {
+  const sim::Project& project = files.project;
+  std::vector<std::string> paths = named_directories(scenario.programs, files);
+  paths.insert(paths.end(), {project.directory, project.root});
   sim::Programs programs = scenario.programs;
   for (sim::ProgramSection* const each : programs.sections()) {
     paths.push_back(programs::real_directory(each->directory));
@@ -259,7 +271,7 @@ class BundleExtension final : public programs::ProgramsExtension {
     if (!chosen.is_bundle) {
       use_pins_for(flags);
       ProgramsExtension::apply_flags(flags, chosen);
-      add_secrets_of_inputs(chosen.scenario);
+      add_secrets_of_machine(chosen.scenario, chosen.file.value_or(""));
       return import_images(chosen.scenario.programs);
     }
     const BundleTree& tree = *open_tree();
@@ -276,7 +288,8 @@ class BundleExtension final : public programs::ProgramsExtension {
     expect_images_in(tree, chosen.scenario.programs);
     std::vector<std::string> sources;
     for (const Overlay& each : tree.overlays()) sources.push_back(each.source);
-    add_secrets_in(sources, chosen.scenario);
+    add_secrets_in(sources, chosen.scenario,
+                   {tree.bundle().project, tree.bundle().programs_file, &tree});
     chosen.warnings += tree.kept_files();
     chosen.file.reset();  // it is no path of the bundle
     for (const std::string& each : overlays)
@@ -285,8 +298,7 @@ class BundleExtension final : public programs::ProgramsExtension {
   }
 
   void add_secrets_of_inputs(const sim::Scenario& scenario) const override {
-    if (open_tree() == nullptr && !scenario.programs.nodes.empty())
-      add_secrets_in(places_of_secrets(scenario, project_of(scenario)), scenario);
+    if (open_tree() == nullptr) add_secrets_of_machine(scenario, "");
   }
 
   std::optional<programs::ComposeServices> read_compose(
@@ -383,6 +395,14 @@ class BundleExtension final : public programs::ProgramsExtension {
     const BundleTree* const tree = open_tree();
     return tree != nullptr ? tree->missing_inputs(os::current_frozen_tree()->index())
                            : sim::MissingInputs();
+  }
+
+ private:
+  void add_secrets_of_machine(const sim::Scenario& scenario,
+                              const std::string& programs_file) const {
+    if (scenario.programs.nodes.empty()) return;
+    const ProjectFiles files{project_of(scenario), programs_file};
+    add_secrets_in(places_of_secrets(scenario, files), scenario, files);
   }
 };
 

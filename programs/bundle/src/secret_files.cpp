@@ -9,8 +9,8 @@
 
 #include "piccolo/compose/services.hpp"
 #include "piccolo/os/image_paths.hpp"
-#include "piccolo/sim/scenario_file.hpp"
 #include "secret_keys.hpp"
+#include "secrets/credentials.hpp"
 #include "secrets/secret_texts.hpp"
 #include "trace/traffic/secrets.hpp"
 
@@ -61,8 +61,9 @@ std::vector<std::string> credentials_in(const std::string& path, std::string_vie
   return credentials;
 }
 
-void add_credential_store(const std::filesystem::path& path, std::vector<sim::Secret>& secrets) {
-  const std::optional<std::string> text = programs::read_secret_file(path);
+void add_credential_store(const std::filesystem::path& path, const ProjectFiles& from,
+                          std::vector<sim::Secret>& secrets) {
+  const std::optional<std::string> text = from.read(path);
   if (!text) return;
   sim::add_secret_file(path);
   std::vector<std::string> credentials = credentials_in(path, *text);
@@ -74,26 +75,47 @@ void add_credential_store(const std::filesystem::path& path, std::vector<sim::Se
 }
 
 // A checkout can keep its token in a file that `.git/config` includes.
-void add_included_git_files(const std::filesystem::path& config,
+void add_included_git_files(const std::filesystem::path& config, const ProjectFiles& from,
                             std::vector<sim::Secret>& secrets) {
-  const std::string text = programs::read_secret_file(config).value_or("");
+  const std::string text = from.read(config).value_or("");
   for (const std::string_view line : sim::fields_between(text, "\r\n")) {
     const std::size_t equals = line.find('=');
     if (equals == std::string_view::npos || sim::without_quoting(line.substr(0, equals)) != "path")
       continue;
-    add_credential_store(config.parent_path() / sim::without_quoting(line.substr(equals + 1)),
-                         secrets);
+    const std::filesystem::path path =
+        config.parent_path() / sim::without_quoting(line.substr(equals + 1));
+    add_credential_store(from.bundle != nullptr ? path.lexically_normal() : path, from, secrets);
   }
 }
 
 // If it is not in the format of Compose, all its lines are secret.
-void add_dotenv_file(const std::string& path, std::vector<sim::Secret>& secrets) {
-  const std::optional<std::string> text = programs::read_secret_file(path);
+void add_dotenv_file(const std::string& path, const ProjectFiles& from,
+                     std::vector<sim::Secret>& secrets) {
+  const std::optional<std::string> text = from.read(path);
   if (!text) return;
   sim::add_secret_file(path);
-  const auto variables = compose::read_variables({.file = path});
+  const auto variables = compose::read_variables({.file = from.real_file(path)});
   if (!variables) return secrets.push_back({"env", *text, {.file = path}});
   for (const auto& [name, value] : *variables) secrets.push_back({name, value, {name, path}});
+}
+
+void add_file_of_secrets(const std::filesystem::path& path, const ProjectFiles& from,
+                         std::vector<sim::Secret>& secrets) {
+  if (is_dotenv_file(path)) add_dotenv_file(path, from, secrets);
+  if (is_credential_store(path)) add_credential_store(path, from, secrets);
+  if (path.native().ends_with("/.git/config")) add_included_git_files(path, from, secrets);
+}
+
+// Earlier releases have put these files into bundles, and so does --bundle-include.
+std::vector<sim::Secret> secrets_in_bundle(const ProjectFiles& project) {
+  std::vector<sim::Secret> secrets;
+  if (project.bundle == nullptr) return secrets;
+  for (const auto& [path, content] : project.bundle->bundle().files.contents) {
+    if (holds_secrets(path) && !project.bundle->overlaid(path))
+      add_file_of_secrets(path, project, secrets);
+  }
+  for (sim::Secret& each : secrets) each.is_in_bundle = true;
+  return secrets;
 }
 
 }  // namespace
@@ -104,7 +126,8 @@ bool holds_secrets(const std::string& path) {
           (!os::image_of_path(path) && (is_dotenv_file(path) || is_credential_store(path))));
 }
 
-void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& scenario) {
+void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& scenario,
+                    const ProjectFiles& project) {
   std::set<std::filesystem::path> files;
   for (const std::filesystem::path path : paths) {
     files.insert(path);
@@ -115,16 +138,10 @@ void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& 
       if (is_dotenv_file(each->path())) files.insert(each->path());
     }
   }
-  std::vector<sim::Secret> secrets;
-  for (const std::filesystem::path& each : files) {
-    if (is_dotenv_file(each)) add_dotenv_file(each, secrets);
-    if (is_credential_store(each)) add_credential_store(each, secrets);
-    if (each.native().ends_with("/.git/config")) add_included_git_files(each, secrets);
-  }
-  if (secrets.empty()) return;
-  sim::add_secrets(
-      std::move(secrets),
-      {sim::to_toml(scenario, ""), programs::public_names_of(scenario.programs), paths.front()});
+  std::vector<sim::Secret> secrets = secrets_in_bundle(project);
+  for (const std::filesystem::path& each : files) add_file_of_secrets(each, {}, secrets);
+  if (secrets.empty() && sim::known_secrets().empty()) return;
+  sim::add_secrets(std::move(secrets), public_texts_of(scenario.programs, project));
 }
 
 }  // namespace piccolo::bundle

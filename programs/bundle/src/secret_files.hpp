@@ -7,13 +7,16 @@
 #include <vector>
 
 #include "piccolo/sim/scenario.hpp"
+#include "project_texts.hpp"
 
 namespace piccolo::bundle {
 
 // Whether the path is that of such a file, or of a known secret.
 bool holds_secrets(const std::string& path);
 
-// Adds the secrets of such files, for those among these real paths and in these directories.
-void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& scenario);
+// Adds the secrets of such files: of those among these real paths, in these directories, and in the
+// bundle of `project`.
+void add_secrets_in(const std::vector<std::string>& paths, const sim::Scenario& scenario,
+                    const ProjectFiles& project);
 
 }  // namespace piccolo::bundle

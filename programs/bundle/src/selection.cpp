@@ -18,6 +18,7 @@
 #include "secret_keys.hpp"
 #include "secrets/masking.hpp"
 #include "secrets/secret_texts.hpp"
+#include "secrets/settings.hpp"
 
 namespace piccolo::bundle {
 namespace {
@@ -137,7 +138,7 @@ class SecretCopies {
       const sim::Secret& secret = sim::known_secrets()[match.found->secret];
       if (match.found->kind == sim::SecretText::Kind::value &&
           (secret.is_declared || !sim::is_word_or_number(match.found->text)) &&
-          !is_included(secret, selection_, project_))
+          !sim::looks_like_setting(secret) && !is_included(secret, selection_, project_))
         return secret.name;
     }
     return {};
@@ -153,10 +154,12 @@ class SecretCopies {
 
 bool is_included(const sim::Secret& secret, const Selection& selection,
                  const sim::Project& project) {
-  return std::ranges::any_of(selection.included, [&](const std::string& pattern) {
+  const auto is_match = [&](const std::string& pattern) {
     return pattern == secret.name ||
            (!secret.source.file.empty() && matches(pattern, secret.source.file, project));
-  });
+  };
+  return std::ranges::any_of(selection.included, is_match) ||
+         (secret.is_in_bundle && std::ranges::none_of(selection.excluded, is_match));
 }
 
 Selected select_files(Bundle& bundle, const Selection& selection) {
@@ -182,7 +185,9 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
     };
     if (reason.empty() && std::ranges::none_of(selection.included, is_match) &&
         std::ranges::none_of(sim::known_secrets(), is_in_file)) {
-      if (privacy.is_private(path)) {
+      if (selection.inherited.contains(path)) {
+        if (holds_secrets(path)) selected.kept_secret.push_back(path);
+      } else if (privacy.is_private(path)) {
         reason = "private";
         selected.left_private.push_back(path);
       } else if (holds_secrets(path)) {

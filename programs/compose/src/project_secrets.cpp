@@ -14,10 +14,13 @@
 namespace piccolo::compose {
 namespace {
 
+bool is_complete(const Value* value) {
+  return value != nullptr && !value->scalar.text.empty() && value->scalar.unset.empty();
+}
+
 const Value* complete_text(const Value& mapping, std::string_view key) {
   const Value* const value = mapping.kind == Value::Kind::mapping ? mapping.find(key) : nullptr;
-  return value != nullptr && !value->scalar.text.empty() && value->scalar.unset.empty() ? value
-                                                                                        : nullptr;
+  return is_complete(value) ? value : nullptr;
 }
 
 // These choose files and services, which messages must be able to name.
@@ -44,6 +47,38 @@ void add_declared_secrets(const Project& project, std::vector<sim::Secret>& secr
   }
 }
 
+// Of the services that do not run. Their files need not exist or be valid.
+void add_unread_env_files(const Project& project, std::vector<sim::Secret>& secrets) {
+  const auto is_read = [&project](const std::string& path) {
+    return std::ranges::any_of(project.env_files(), [&path](const Project::EnvFile& each) {
+      return each.source.file == path;
+    });
+  };
+  for (const Value& service : project.root().entries_of("services")) {
+    const Value* const files = service.find("env_file");
+    if (files == nullptr) continue;
+    for (const Value& each : files->items) {
+      const Value* const path = each.kind == Value::Kind::mapping ? each.find("path") : &each;
+      if (!is_complete(path) ||
+          (path->text().starts_with('~') && !project.variables().contains("HOME")) ||
+          is_read(path->path()))
+        continue;
+      sim::SecretSource source{.file = path->path(),
+                               .context = project.variable_files(),
+                               .is_raw = complete_text(each, "format") != nullptr};
+      const auto variables = read_variables(source);
+      const std::string text =
+          variables ? "" : programs::read_secret_file(source.file).value_or("");
+      secrets.push_back({"env", text, {.file = source.file}});
+      if (!variables) continue;
+      for (const auto& [name, value] : *variables) {
+        source.variable = name;
+        secrets.push_back({name, value, source});
+      }
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<sim::Secret> secrets_of(const Project& project,
@@ -65,6 +100,7 @@ std::vector<sim::Secret> secrets_of(const Project& project,
     unused.push_back({"", "", file.source});  // the file is secret, even if it has only comments
   }
   std::ranges::move(unused, std::back_inserter(secrets));
+  add_unread_env_files(project, secrets);
   add_declared_secrets(project, secrets);
   return secrets;
 }

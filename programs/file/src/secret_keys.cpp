@@ -10,6 +10,7 @@
 #include <set>
 #include <utility>
 
+#include "compose_keys.hpp"
 #include "file_extension.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/base_tree.hpp"
@@ -17,6 +18,8 @@
 #include "project_paths.hpp"
 #include "scenario/keys.hpp"
 #include "secrets/references.hpp"
+#include "secrets/secret_texts.hpp"
+#include "secrets/spelling.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -49,6 +52,8 @@ sim::SecretSource read_secret_source(const TomlValue& entry, Problems& problems)
       source.file = each.text;
     } else if (each.key == "raw" && each.type == Type::boolean) {
       source.is_raw = each.boolean;
+    } else if (each.key == "value" && each.type == Type::string) {
+      continue;  // `resolve_secrets` takes it
     } else if (each.key == "context" && each.type == Type::list) {
       for (const TomlValue& path : each.items) source.context.push_back(path.text);
     } else {
@@ -120,6 +125,37 @@ void change_texts(TomlValue& value, const Change& change) {
       *lacking.begin())));
 }
 
+// The end of the word `NAME=VALUE` that begins at `at`, however it is quoted; 0 if there is none.
+std::size_t end_of_assignment(std::string_view command, std::size_t at, std::string_view name,
+                              std::string_view value) {
+  const auto separates = [command](std::size_t index) {
+    return index >= command.size() || std::string_view(" \t\n;&|()=\\'\"").contains(command[index]);
+  };
+  const std::size_t start = command.find_first_not_of("\\'\"", at + name.size() + 1);
+  if (start == std::string_view::npos || (at > 0 && !separates(at - 1))) return 0;
+  const sim::Spelling spelling = sim::spelling_at(command, start, value);
+  return spelling.bytes == value.size() && separates(spelling.end) ? spelling.end : 0;
+}
+
+// The caller's shell has put its own value into `env TOKEN=$TOKEN`. Returns the rest of the
+// command.
+std::string take_assigned_variables(std::string command, std::vector<sim::Secret>& secrets) {
+  for (const std::string& variable : user_environment()) {
+    const std::string name = variable.substr(0, variable.find('='));
+    const std::string value = variable_of_caller(name).value_or("");
+    const std::string_view bare = sim::without_quoting(value);
+    if (bare.empty()) continue;
+    for (std::size_t at = command.find(name + "="); at != std::string::npos;
+         at = command.find(name + "=", at + 1)) {
+      const std::size_t end = end_of_assignment(command, at, name, bare);
+      if (end == 0) continue;
+      command.erase(at, end - at);
+      secrets.push_back({name, value, {name}});
+    }
+  }
+  return command;
+}
+
 // All its keys and strings, each on a line.
 std::string words_of_file(const TomlValue& root) {
   std::string text = root.key + "\n" + root.text + "\n";
@@ -143,8 +179,9 @@ std::string public_names_of(sim::Programs programs) {
 void add_secrets_of_services(const ComposeServices& services, const TomlValue& root,
                              const sim::Programs& programs) {
   if (services.secrets.empty()) return;
-  sim::add_secrets(services.secrets, {services.shown.files + words_of_file(root),
-                                      public_names_of(programs), services.shown.directory});
+  sim::add_secrets(services.secrets,
+                   {services.shown.files + words_of_file(root),
+                    services.shown.names + public_names_of(programs), services.shown.directory});
 }
 
 void add_passed_variables(const sim::Programs& programs) {
@@ -152,8 +189,8 @@ void add_passed_variables(const sim::Programs& programs) {
   sim::PublicTexts shown{.names = public_names_of(programs)};
   for (const auto* const group : {&programs.nodes, &programs.clients}) {
     for (const sim::ProgramSection& program : *group) {
-      shown.files += program.run.text + "\n";
       if (!program.run.place.starts_with("--")) continue;
+      shown.scripts += take_assigned_variables(program.run.text, secrets) + "\n";
       for (const std::string& each : program.environment) {
         const std::string name = each.substr(0, each.find('='));
         if (auto value = variable_of_caller(name)) secrets.push_back({name, *value, {name}});
@@ -180,8 +217,11 @@ void FileExtension::resolve_secrets(TomlValue& root, std::string_view file,
     const auto& source = sources[entry.key] = read_secret_source(entry, reading.problems);
     const sim::SecretSource absolute = source_from(source, directory);
     if (!absolute.file.empty()) sim::add_secret_file(absolute.file);
-    if (auto value = find_secret_value(*this, entry.key, source, directory))
+    if (const TomlValue* const included = entry.find("value")) {
+      secrets.push_back({entry.key, included->text, absolute, true, {}, true});
+    } else if (auto value = find_secret_value(*this, entry.key, source, directory)) {
       secrets.push_back({entry.key, std::move(*value), absolute, true});
+    }
   }
   root.items.erase(section);
   const std::string words = words_of_file(root);

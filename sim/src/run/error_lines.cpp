@@ -8,6 +8,7 @@
 #include "faults/patterns.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/error_words.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::detail {
 
@@ -40,7 +41,9 @@ void ErrorLines::printed(std::string_view node, std::string_view line) {
   constexpr std::size_t per_run_max = 100;
   constexpr std::size_t characters_max = 300;
   if (examples_.size() == per_run_max || !mentions_error(line.substr(0, characters_max))) return;
-  const auto [found, is_new] = examples_.try_emplace(line_pattern(line));
+  std::string blanked(line);  // the writer of the outputs would not recognise a secret's words
+  blank_secrets(blanked);
+  const auto [found, is_new] = examples_.try_emplace(line_pattern(blanked));
   if (is_new) found->second = std::string(node) + ": " + printable(line, characters_max);
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "piccolo/core/endpoint.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -122,7 +123,9 @@ std::vector<std::string> failure_words(std::string_view message, const World& wo
         words.emplace_back(word);
     }
   };
-  message = message.substr(0, examined_max);
+  std::string blanked(message);  // a path would show the pieces of a secret
+  blank_secrets(blanked);
+  message = std::string_view(blanked).substr(0, examined_max);
   const std::string_view line = message.substr(0, message.find('\n'));
   add(line, false);
   const std::size_t quote = line.find('`');

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "run/error_lines.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -82,9 +83,13 @@ void limit_seeded_warnings(std::vector<RunWarning>& warnings) {
     warnings.erase(std::ranges::max_element(warnings, {}, order));
 }
 
-// Appends `line` with `#` instead of numbers and times.
+// Appends `line` with `#` instead of numbers and times. The names of secrets keep their digits.
 std::string without_numbers(std::string text, std::string_view line) {
   while (!line.empty() && text.size() < signature_max) {
+    if (line.starts_with(secret_reference_start) && line.contains('}')) {
+      text += line.substr(0, line.find('}'));
+      line.remove_prefix(line.find('}'));
+    }
     const std::size_t number = number_length(line);
     text += number > 0 ? '#' : line.front();
     line.remove_prefix(std::max<std::size_t>(number, 1));
@@ -151,7 +156,8 @@ std::string signature(const Violation& violation) {
     return failure.group + (failure.needs_strict_posix ? " (only with strict POSIX)" : "");
   if (violation.cause == violation.invariant) return violation.invariant;
   if (!violation.cause.empty()) return violation.invariant + ": " + violation.cause;
-  const std::string& detail = violation.detail;
+  // Without its numbers, a secret could not be recognised any more.
+  const std::string detail = without_secrets(violation.detail);
   const std::string_view line = std::string_view(detail).substr(0, detail.find('\n'));
   return without_numbers(violation.invariant + (line.empty() ? "" : ": "), line);
 }

@@ -13,10 +13,15 @@ namespace {
 // Of a secret that `...` has cut off: less is more likely the end of another word.
 constexpr std::size_t remnant_bytes_min = 6;
 constexpr std::size_t tail_bytes_max = 256;  // that a shortened text keeps after its `...`
+constexpr std::string_view step_characters =
+    " abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+constexpr std::size_t line_pattern_max = 60;  // `line_pattern` adds no word from here on
 
 std::optional<SecretMatch> secret_at(std::string_view text, std::size_t at, bool with_arguments) {
   for (const SecretText* const each : secret_texts_with_start(text[at])) {
-    if (each->kind == SecretText::Kind::argument && !with_arguments) continue;
+    if (each->kind == SecretText::Kind::logged ||
+        (each->kind == SecretText::Kind::argument && !with_arguments))
+      continue;
     const Spelling spelling = spelling_at(text, at, each->text);
     if (spelling.bytes < std::min(each->text.size(), remnant_bytes_min)) continue;
     if (!each->needs_own_word || is_own_word(text, at, spelling.end))
@@ -27,7 +32,9 @@ std::optional<SecretMatch> secret_at(std::string_view text, std::size_t at, bool
 
 std::optional<SecretMatch> tail_of_secret_at(std::string_view text, std::size_t at) {
   for (const SecretText& each : secret_texts()) {
-    if (each.kind == SecretText::Kind::argument || each.needs_own_word) continue;
+    if (each.kind == SecretText::Kind::argument || each.kind == SecretText::Kind::logged ||
+        each.needs_own_word)
+      continue;
     const std::string_view whole = each.text;
     for (std::size_t bytes = std::min(whole.size(), tail_bytes_max); bytes >= remnant_bytes_min;
          --bytes) {
@@ -36,6 +43,18 @@ std::optional<SecretMatch> tail_of_secret_at(std::string_view text, std::size_t 
       const Spelling spelling = spelling_at(text, at, tail);
       if (spelling.bytes == bytes) return SecretMatch{at, spelling.end, &each};
     }
+  }
+  return std::nullopt;
+}
+
+// A step such as `log: bad password correct horse` has the first words of a line. `words` are its
+// rest, from `at` on.
+std::optional<SecretMatch> logged_secret_at(std::string_view words, std::size_t at, bool is_cut) {
+  for (const SecretText* const each : secret_texts_with_start(words.front())) {
+    if (each->kind != SecretText::Kind::logged) continue;
+    if (words.starts_with(each->text)) return SecretMatch{at, at + each->text.size(), each};
+    if (is_cut && each->text.starts_with(std::string(words) + " "))
+      return SecretMatch{at, at + words.size(), each};
   }
   return std::nullopt;
 }
@@ -80,12 +99,21 @@ class OwnNumbers {
 std::vector<SecretMatch> find_secrets(std::string_view text, bool with_arguments) {
   std::vector<SecretMatch> matches;
   if (secret_texts().empty()) return matches;
+  std::string_view step;  // the words of the last `log:` step
+  std::size_t step_end = 0;
   for (std::size_t at = 0; at < text.size();) {
     if (const std::size_t length = text[at] == '$' ? length_of_own_reference(text.substr(at)) : 0) {
       at += length;
       continue;
     }
     std::optional<SecretMatch> match = secret_at(text, at, with_arguments);
+    if (text[at] == ':' && text.substr(0, at).ends_with("log")) {
+      step = text.substr(at + 1);
+      step = step.substr(0, step.find_first_not_of(step_characters));
+      step_end = at + 1 + step.size();
+    } else if (!match && at < step_end && text[at - 1] == ' ') {
+      match = logged_secret_at(text.substr(at, step_end - at), at, step.size() > line_pattern_max);
+    }
     if (!match && at > 0 && text[at - 1] == '.' && text.substr(0, at).ends_with("..."))
       match = tail_of_secret_at(text, at);
     if (!match) match = fragment_at(text, at, matches.empty() ? 0 : matches.back().end);

@@ -70,21 +70,30 @@ class ReferenceWriter {
     std::string section;
     std::vector<std::string> names;
     for (const Secret& each : known_secrets()) {
-      const bool is_needed = referred_.contains(each.name);
-      if (is_needed) names.push_back(each.name);
-      if (is_needed || (each.source.variable.empty() && each.credentials.empty()))
-        section += fmt::format("{} = {{ {} }}\n", each.name, source_text(each.source));
+      const bool is_referred = referred_.contains(each.name);
+      const bool has_value = is_referred && stays_ && stays_(each);
+      if (is_referred && !has_value) names.push_back(each.name);
+      if (!is_referred && !needs_listing(each, text)) continue;
+      section += fmt::format("{} = {{ {}{} }}\n", each.name, source_text(each.source),
+                             has_value ? ", value = " + toml_string(each.value) : "");
     }
     if (!section.empty()) text += "\n[secrets]\n" + section;
     return {std::move(text), std::move(names)};
   }
 
  private:
-  bool is_hidden(const Secret& secret) const { return !stays_ || !stays_(secret); }
+  // A replay finds credential stores and `.env` by their names. Another file of variables only
+  // matters if a program has read it, so that it has a digest.
+  bool needs_listing(const Secret& secret, std::string_view toml) const {
+    const std::filesystem::path file = secret.source.file;
+    if (secret.source.variable.empty()) return secret.credentials.empty();
+    return !file.empty() && file.filename() != ".env" &&
+           toml.contains("\n" + path_text(file) + " = ");
+  }
 
   std::string refer(std::string_view text, std::string_view key) {
     for (const Secret& each : known_secrets()) {  // however short it is
-      if (key != "files" || !each.is_declared || each.value != text || !is_hidden(each)) continue;
+      if (key != "files" || !each.is_declared || each.value != text) continue;
       referred_.insert(each.name);
       return reference_to(each, text);
     }
@@ -92,7 +101,7 @@ class ReferenceWriter {
     std::size_t copied = 0;
     for (SecretMatch match : find_secrets(text, key == "command" || key == "entrypoint")) {
       const Secret& secret = known_secrets()[match.found->secret];
-      if (!is_hidden(secret) || match.begin < copied) continue;
+      if (match.begin < copied) continue;
       // With the quotes and blanks at the ends of the value.
       const std::size_t before = secret.value.find(match.found->text);
       if (before <= match.begin - copied &&

@@ -19,8 +19,8 @@ struct ReferringText {
 };
 
 // `toml` is from `to_toml`, perhaps after comments. Unlike with `without_secrets`, the values give
-// the same scenario again. Paths become relative to `directory`, unless it is empty. The secrets
-// for which `stays` holds stay in the text.
+// the same scenario again. Paths become relative to `directory`, unless it is empty. The section
+// has the values of the secrets for which `stays` holds.
 ReferringText with_references(std::string_view toml, const std::string& directory,
                               const std::function<bool(const Secret&)>& stays = {});
 

@@ -9,8 +9,11 @@
 #include <fstream>
 #include <span>
 
+#include "faults/patterns.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/core/time.hpp"
+#include "secrets/credentials.hpp"
+#include "secrets/settings.hpp"
 #include "secrets/spelling.hpp"
 
 namespace piccolo::sim {
@@ -18,7 +21,6 @@ namespace {
 
 constexpr std::size_t secret_bytes_min = 4;
 constexpr std::ptrdiff_t secret_digits_min = 6;  // more than a port has
-constexpr std::size_t distinct_bytes_min = 8;    // from here on, no other word has it by chance
 
 bool is_decimal_digit(char each) { return each >= '0' && each <= '9'; }
 bool is_ascii_letter(char each) { return is_letter_or_digit(each) && !is_decimal_digit(each); }
@@ -54,7 +56,7 @@ std::size_t find_in_long_text(std::string_view text, std::string_view part, std:
 }
 
 bool has_as_own_word(std::string_view text, std::string_view word) {
-  if (text.empty()) return false;
+  if (text.empty() || word.empty()) return false;
   for (std::size_t at = find_in_long_text(text, word, 0); at != std::string_view::npos;
        at = find_in_long_text(text, word, at + 1)) {
     if (is_own_word(text, at, at + word.size())) return true;
@@ -81,8 +83,9 @@ bool is_harmless(std::string_view text, bool is_declared, const PublicTexts& sho
   if (text.size() < secret_bytes_min || is_quantity(text) || has_as_own_word(shown.names, text) ||
       has_as_own_word(own_constants(), text))
     return true;
-  return !is_declared && (is_existing_path(text, shown.directory) ||
-                          (is_word_or_number(text) && has_as_own_word(shown.files, text)));
+  return !is_declared &&
+         (is_existing_path(text, shown.directory) || has_as_own_word(shown.files, text) ||
+          is_simulated_address(text, shown.names));
 }
 
 // The characters that depend only on these bytes, if `skipped` more come before a multiple of 3.
@@ -113,8 +116,10 @@ class SecretTextList {
 
   bool add(std::string_view text, SecretText::Kind kind, bool is_declared) {
     text = without_quoting(text);
-    if (std::ranges::count(texts_, text, &SecretText::text) > 0 ||
-        is_harmless(text, is_declared, shown_))
+    const auto is_same = [text](const SecretText& each) {
+      return each.text == text && each.kind != SecretText::Kind::logged;
+    };
+    if (std::ranges::any_of(texts_, is_same) || is_harmless(text, is_declared, shown_))
       return false;
     const bool needs_own_word =
         text.size() < distinct_bytes_min || !has_letter(text) ||
@@ -123,51 +128,69 @@ class SecretTextList {
     return true;
   }
 
-  bool add_with_base64(std::string_view text, bool is_declared) {
+  // Also as programs encode it, and as it would be in the names of steps and patterns of files.
+  bool add_with_forms(std::string_view text, bool is_declared) {
     if (!add(text, SecretText::Kind::value, is_declared)) return false;
-    for (std::size_t skipped = 0; skipped < 3; ++skipped) {
-      std::string encoded = base64_within(without_quoting(text), skipped);
-      if (encoded.size() >= distinct_bytes_min)
-        texts_.push_back({.text = std::move(encoded), .kind = SecretText::Kind::part});
-    }
+    text = without_quoting(text);
+    for (std::size_t skipped = 0; skipped < 3; ++skipped)
+      add_form(base64_within(text, skipped), SecretText::Kind::part);
+    if (std::string pattern = file_pattern(text); pattern.contains('*'))
+      add_form(std::move(pattern), SecretText::Kind::part);
+    if (std::string words = line_pattern(text); words != text)
+      add_form(std::move(words), SecretText::Kind::logged);
     return true;
+  }
+
+  // Also as it is once a URL, a form or a quoted string has been decoded.
+  void add_credential(std::string_view text, bool is_declared) {
+    for (const char* const starts : {"", "%", "%+", "\\"})
+      add_with_forms(without_escapes(text, starts), is_declared);
   }
 
   std::vector<SecretText> take() { return std::move(texts_); }
 
  private:
+  void add_form(std::string text, SecretText::Kind kind) {
+    if (text.size() >= distinct_bytes_min)
+      texts_.push_back({.text = std::move(text), .kind = kind});
+  }
+
   const PublicTexts& shown_;
   std::vector<SecretText> texts_;
 };
 
 }  // namespace
 
+bool is_published(const Secret& secret, const PublicTexts& shown) {
+  const std::string_view text = without_quoting(secret.value);
+  return !secret.is_declared &&
+         (has_as_own_word(shown.files, text) ||
+          (looks_like_setting(secret) && has_as_own_word(shown.scripts, text)));
+}
+
 std::vector<SecretText> texts_of_secret(const Secret& secret, const PublicTexts& shown) {
+  if (is_published(secret, shown) || (!secret.is_declared && is_standard_variable(secret.source)))
+    return {};
   SecretTextList list(shown);
-  for (const std::string& each : secret.credentials) list.add_with_base64(each, true);
-  if (!secret.credentials.empty() || !list.add_with_base64(secret.value, secret.is_declared))
+  for (const std::string& each : secret.credentials) list.add_credential(each, true);
+  if (!secret.credentials.empty() || !list.add_with_forms(secret.value, secret.is_declared))
     return list.take();
+  for (const std::string_view each : credentials_within(secret.value))
+    list.add_credential(each, false);
   for (const std::string_view line : fields_between(secret.value, "\r\n")) {
     list.add(line, SecretText::Kind::part, false);
-    list.add_with_base64(credential_of_url(line), false);
     if (secret.source.variable.empty()) list.add(assigned_in(line), SecretText::Kind::part, false);
+  }
+  for (const std::string_view each : strings_of_json(secret.value)) {
+    const std::string decoded = without_escapes(each, "\\");
+    for (const std::string_view line : fields_between(decoded, "\r\n")) {
+      if (line.size() >= distinct_bytes_min) list.add(line, SecretText::Kind::part, false);
+    }
   }
   if (secret.source.variable.empty()) return list.take();
   for (const std::string_view word : fields_between(secret.value, " \t\r\n'\"\\"))
     list.add(word, SecretText::Kind::argument, false);
   return list.take();
-}
-
-std::string_view credential_of_url(std::string_view text) {
-  const std::size_t scheme_end = text.find("://");
-  if (scheme_end == std::string_view::npos) return {};
-  std::string_view user = text.substr(scheme_end + 3);
-  user = user.substr(0, user.find_first_of("/ \t"));
-  if (!user.contains('@')) return {};
-  user = user.substr(0, user.rfind('@'));
-  if (user.contains(':')) return user.substr(user.find(':') + 1);
-  const std::string_view before = text.substr(0, scheme_end);
-  return before.ends_with("http") || before.ends_with("https") ? user : std::string_view();
 }
 
 std::vector<std::string_view> fields_between(std::string_view text, std::string_view separators) {

@@ -3,6 +3,7 @@
 // Which texts reveal a secret. Replacing a harmless one, such as `1`, `true` or the name of a host,
 // would garble the outputs and protect nothing.
 
+#include <cstddef>
 #include <string_view>
 #include <vector>
 
@@ -10,11 +11,14 @@
 
 namespace piccolo::sim {
 
+// From this length on, no other word has a text by chance.
+inline constexpr std::size_t distinct_bytes_min = 8;
+
+// Whether the user has also written this value where everybody can read it.
+bool is_published(const Secret& secret, const PublicTexts& shown);
 // Nothing if the value is harmless.
 std::vector<SecretText> texts_of_secret(const Secret& secret, const PublicTexts& shown);
 
-// The password of the first URL in the text, or else the user of an HTTP URL, which can be a token.
-std::string_view credential_of_url(std::string_view text);
 // The runs of other characters than the separators.
 std::vector<std::string_view> fields_between(std::string_view text, std::string_view separators);
 // Without blanks, quotes and backslashes at its ends, which the syntax around it also has.

@@ -40,6 +40,15 @@ std::string take_secret_name(std::string wanted, std::set<std::string>& taken) {
   return name;
 }
 
+void forget_published(SecretRegistry& registry, const PublicTexts& shown) {
+  for (std::size_t index = registry.secrets.size(); index-- > 0;) {
+    if (!is_published(registry.secrets[index], shown)) continue;
+    registry.secrets.erase(registry.secrets.begin() + static_cast<std::ptrdiff_t>(index));
+    std::erase_if(registry.texts, [index](const SecretText& each) { return each.secret == index; });
+    for (SecretText& each : registry.texts) each.secret -= each.secret > index ? 1U : 0U;
+  }
+}
+
 void index_secret_texts(SecretRegistry& registry) {
   std::ranges::sort(registry.texts, {}, [](const SecretText& each) {
     return std::pair(-std::ssize(each.text), each.secret);
@@ -65,8 +74,9 @@ bool shows_secrets() {
 }
 
 void add_secrets(std::vector<Secret> secrets, PublicTexts shown) {
-  if (shows_secrets() || secrets.empty()) return;
+  if (shows_secrets() || (secrets.empty() && known_secrets().empty())) return;
   SecretRegistry& registry = secret_registry();
+  forget_published(registry, shown);
   std::error_code ignored;
   shown.names += "\n" + shown.directory + "\n" + std::filesystem::current_path(ignored).native();
   for (Secret& each : secrets) {

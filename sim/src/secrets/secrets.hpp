@@ -28,13 +28,16 @@ struct Secret {
   bool is_declared = false;
   // If there are any, only these parts of the value are secret.
   std::vector<std::string> credentials = {};
+  // The bundle of this command contains it, so a bundle that is made from that one does too.
+  bool is_in_bundle = false;
 };
 
 // What outputs show anyway.
 struct PublicTexts {
-  std::string files = {};      // the project's descriptions of its programs
-  std::string names = {};      // of hosts, images and directories
+  std::string files = {};      // piccolo.toml and the Compose files, as the user wrote them
+  std::string names = {};      // of hosts, images and directories, each on a line
   std::string directory = {};  // of the project
+  std::string scripts = {};    // commands and their scripts, which can have a copy of a secret
 };
 
 // A text that no output may have.
@@ -43,6 +46,7 @@ struct SecretText {
     value,
     part,      // a line of the value, or its encoding
     argument,  // a word of the value, which only counts in a command that was split into words
+    logged,    // the words of the value, which only count in the name of a `log:` step
   };
 
   std::string text;
@@ -51,7 +55,8 @@ struct SecretText {
   bool needs_own_word = false;  // within a longer word, it would be a coincidence
 };
 
-// These two do nothing with PICCOLO_SHOW_SECRETS=1. A name is changed if it is taken.
+// These two do nothing with PICCOLO_SHOW_SECRETS=1. A name is changed if it is taken. An earlier
+// secret ceases to be one if `shown` publishes it.
 void add_secrets(std::vector<Secret> secrets, PublicTexts shown);
 void add_secret_file(const std::string& path);
 

@@ -84,10 +84,20 @@ Unescaped unescaped_start(std::string_view text, bool follows_backslash) {
                                           : escaped_byte(text, 0, 3, 8);
 }
 
-// A shell's `'\''`, or only the quote.
+// A shell writes a quote as `'\''`, and does the same to each of those quotes at the next level.
+// 0 if the text has no quote of this level at `at`.
+std::size_t end_of_nested_quote(std::string_view text, std::size_t at, int level) {
+  if (level == 0) return text.substr(at).starts_with('\'') ? at + 1 : 0;
+  const std::size_t first = end_of_nested_quote(text, at, level - 1);
+  if (first == 0 || !text.substr(first).starts_with('\\')) return 0;
+  const std::size_t next = std::min(text.find_first_not_of('\\', first), text.size());
+  const std::size_t second = end_of_nested_quote(text, next, level - 1);
+  return second == 0 ? 0 : end_of_nested_quote(text, second, level - 1);
+}
+
+// A replay command quotes the command of `stress`, which has quoted its words.
 std::size_t end_of_quote(std::string_view text, std::size_t at) {
-  const std::size_t next = std::min(text.find_first_not_of('\\', at + 1), text.size());
-  return next > at + 1 && text.substr(next).starts_with("''") ? next + 2 : at + 1;
+  return std::max({at + 1, end_of_nested_quote(text, at, 1), end_of_nested_quote(text, at, 2)});
 }
 
 // Advances over one character that is no letter or digit. Each level of escaping adds backslashes.
@@ -156,6 +166,23 @@ bool is_own_word(std::string_view text, std::size_t begin, std::size_t end) {
     return false;
   return begin == 0 || !is_letter_or_digit(text[begin - 1]) || !is_letter_or_digit(text[begin]) ||
          ends_with_escape(text.substr(0, begin));
+}
+
+std::string without_escapes(std::string_view text, std::string_view starts) {
+  std::string result;
+  while (!text.empty()) {
+    Unescaped next;
+    if (starts.contains(text.front()) && text.front() != '\\') {
+      next = unescaped_start(text, false);
+    } else if (starts.contains(text.front()) && text.size() > 1) {
+      text.remove_prefix(1);
+      if (is_letter_or_digit(text.front())) next = unescaped_start(text, true);
+    }
+    if (next.length == 0) next = {{text.front()}, 1};
+    result += next.bytes;
+    text.remove_prefix(std::min(next.length, text.size()));
+  }
+  return result;
 }
 
 // `%25` can be an escape, or a part of what is wanted.

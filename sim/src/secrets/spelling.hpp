@@ -4,6 +4,7 @@
 // for several of these at once.
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace piccolo::sim {
@@ -18,6 +19,9 @@ constexpr bool is_letter_or_digit(char each) noexcept {
 
 // Whether no letter or digit continues this range of the text, and no number has it as a fraction.
 bool is_own_word(std::string_view text, std::size_t begin, std::size_t end);
+
+// Decodes the escapes that begin with one of these characters: `%`, `+`, `&` or a backslash.
+std::string without_escapes(std::string_view text, std::string_view starts);
 
 struct Spelling {
   std::size_t end = 0;    // in the text

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 #include <vector>
 
+#include "secrets/masking.hpp"
 #include "trace/traffic/words.hpp"
 
 namespace piccolo::sim::traffic {
@@ -120,8 +122,21 @@ std::vector<Secret> secrets_in(std::string_view text, bool is_cut) {
   return secrets;
 }
 
+// A mask in a secret of the project would leave pieces of it that nobody recognises.
+void widen_over_known(std::string_view text, std::vector<Secret>& secrets) {
+  if (secrets.empty()) return;
+  for (const SecretMatch& known : find_secrets(text)) {
+    for (Secret& each : secrets) {
+      if (known.begin >= each.end || each.begin >= known.end) continue;
+      each.begin = std::min(each.begin, known.begin);
+      each.end = std::max(each.end, known.end);
+    }
+  }
+}
+
 // The text from `from` on.
-std::string without(std::string_view text, const std::vector<Secret>& secrets, std::size_t from) {
+std::string without(std::string_view text, std::vector<Secret> secrets, std::size_t from) {
+  widen_over_known(text, secrets);
   std::string shown;
   std::size_t at = from;
   for (const Secret& secret : secrets) {
@@ -230,7 +245,7 @@ std::string masked_sql(std::string_view statement, SqlDialect dialect) {
       at = literal ? literal->end + (literal->begin - at) : at + 1;
     }
   }
-  return masked(without(statement, literals, 0));
+  return masked(without(statement, std::move(literals), 0));
 }
 
 bool is_secret_sql(std::string_view statement, SqlDialect dialect) {
