@@ -73,6 +73,15 @@ exec sleep 1000""")
                          ["left " + group])
         self.assertEqual(len(self.groups('[node.n1]\nrun = "sh node index"\n[node.n2]\nrun = "sh node journal"')), 2)
 
+    def test_replicas_can_name_their_peers(self):
+        def count_groups(arguments):
+            return len(self.groups("".join(f'[node.{own}]\nrun = "sh node index {arguments.format(own=own, peer=peer)}"\n'
+                                           for own, peer in (("east", "west"), ("west", "east")))))
+
+        for arguments in ("--peer {peer}:7000", "--name={own} --all http://{own}/,tcp://{peer}:80"):
+            self.assertEqual(count_groups(arguments), 1)
+        self.assertEqual(count_groups("./{own}"), 2)
+
     def test_known_matches_the_error_and_the_last_line(self):
         for pattern in ("code was 1, after `fatal: index is damaged`: not", "code was 1, after `goodbye from n`: not"):
             self.assertEqual(self.groups('[node.n]\nrun = "sh node index"', [pattern]), [])

@@ -4,7 +4,10 @@
 #include <map>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
+
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -39,29 +42,44 @@ std::string with_shared_names(std::string_view text, const SharedNames& names) {
   return result;
 }
 
-// Its command without numbers, and without its own name as an argument.
-auto program_of_section(const ProgramSection& section) {
+// "--peer \n:7000" for "--peer west:7000". In `./west` or `west.sh`, a name says what the program
+// is.
+std::string without_host_argument(std::string command, const std::string& host) {
+  for (auto at = command.find(host, 1); at != std::string::npos; at = command.find(host, at + 1)) {
+    const bool is_in_url = std::string_view(command).substr(0, at).ends_with("://");
+    const char next = at + host.size() < command.size() ? command[at + host.size()] : ' ';
+    if ((is_in_url || std::string_view(" =,;@'\"").contains(command[at - 1])) &&
+        (std::string_view(" =,;:'\"").contains(next) || (is_in_url && next == '/')))
+      command.replace(at, host.size(), "\n");
+  }
+  return command;
+}
+
+// Its command without numbers, and without the names of hosts as arguments: replicas name
+// themselves and their peers.
+auto program_of_section(const ProgramSection& section, const std::vector<ProgramSection>& peers) {
   std::string command = section.run.text;
   for (const auto* const words : {&section.container.entrypoint, &section.container.command}) {
     for (const std::string& word : words->value_or(std::vector<std::string>()))
       command += " " + word;
   }
-  command += ' ';
-  for (const char* const before : {" ", "="}) {
-    const std::string argument = before + section.name + " ";
-    for (auto at = command.find(argument); at != std::string::npos; at = command.find(argument))
-      command.replace(at + 1, section.name.size(), "\n");
+  for (const ProgramSection& peer : peers) {
+    std::vector<std::string> hosts = peer.numbered_names();
+    hosts.push_back(peer.name);
+    hosts.insert(hosts.end(), peer.aliases.begin(), peer.aliases.end());
+    for (const std::string& host : hosts) command = without_host_argument(std::move(command), host);
   }
   return std::tuple(with_hashes_for_digits(command), section.container.image.text,
                     section.directory);
 }
 
 void add_shared_names(SharedNames& names, const std::vector<ProgramSection>& sections) {
+  std::map<std::tuple<std::string, std::string, std::string>, std::string> first_names;
   for (const ProgramSection& section : sections) {
-    const ProgramSection& first =
-        *std::ranges::find(sections, program_of_section(section), program_of_section);
-    for (const std::string& name : section.numbered_names())
-      names[name] = with_hashes_for_digits(first.numbered_names().front());
+    const std::vector<std::string> own = section.numbered_names();
+    const auto first =
+        first_names.emplace(program_of_section(section, sections), own.front()).first;
+    for (const std::string& name : own) names[name] = with_hashes_for_digits(first->second);
   }
 }
 
@@ -75,8 +93,8 @@ std::string group_of_replicas(const Violation& violation, const World& world,
     names[world.process_name(id)] = with_hashes_for_digits(world.process_name(id));
   add_shared_names(names, programs.nodes);
   add_shared_names(names, programs.clients);
-  const std::string_view message = violation.failure.message;
-  return signature({with_shared_names(violation.invariant, names),
+  const std::string message = without_secrets(violation.failure.message);
+  return signature({with_shared_names(without_secrets(violation.invariant), names),
                     with_shared_names(message.substr(0, message.find('\n')), names)});
 }
 
