@@ -259,6 +259,10 @@ class TestCommands(SectionTest):
             with self.subTest(argument):
                 self.commands(singleton_driver_a=f'sleep 1; "$ANTITHESIS_STOP_FAULTS" {argument}; {check}')
                 self.run_file(code, db, text, words=words)
+        self.commands(singleton_driver_a='"$ANTITHESIS_STOP_FAULTS" 99; wget -qO- http://db/')
+        named = ["--seeds", "1..2", "--shard", "none", "--faults", "partition"]
+        self.run_file(0, db, "warning: partition had no effect", "the tests have stopped the faults", words=named)
+        self.run_file(6, db, "FAILED: partition had no effect", words=[*named, "--strict"])
 
     def test_a_template_needs_a_driver(self):
         self.commands(first_a="true")

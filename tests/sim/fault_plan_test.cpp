@@ -349,7 +349,7 @@ TEST_CASE("every form of every kind of fault is drawn by some seed") {
       if (kind == FaultKind::hup && form < 2) continue;
       // Which losses there are is only known after a run.
       if (kind == FaultKind::power_loss && form > 0) continue;
-      const std::string_view line = fault_lines(kind)[static_cast<std::size_t>(form)];
+      const std::string line = fault_lines(kind)[static_cast<std::size_t>(form)];
       // These come with the network of a seed, and not with its plan.
       if (line.contains("all links")) continue;
       INFO(line);

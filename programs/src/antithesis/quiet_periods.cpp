@@ -6,6 +6,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/config/quantities.hpp"
+#include "results/verdict.hpp"
 #include "run/run_facts.hpp"
 
 namespace piccolo::programs {
@@ -23,6 +24,8 @@ void QuietPeriods::program_wrote(ProcessId process, const ProgramLine& line) {
         fmt::format("{} called `$ANTITHESIS_STOP_FAULTS` with `{}`; pass a number of seconds",
                     world.process_name(process), printable(seconds, 40)));
   }
+  if (count_++ == 0)
+    simulation_.counter(std::string(sim::quiet_periods_counter), [this] { return count_; });
   // Longer than any run, and still far from an overflow.
   const Duration quiet = std::min<Duration>(*time, std::chrono::days(1000));
   world.at(world.now(), [this, quiet] { simulation_.facts().pause_faults(quiet); });

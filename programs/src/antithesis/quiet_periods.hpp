@@ -3,6 +3,8 @@
 // Obeys the program of `ANTITHESIS_STOP_FAULTS` (phases/commands.cpp): it ends all faults, and none
 // begins for as many seconds as its argument says.
 
+#include <cstdint>
+
 #include "piccolo/sim/simulation.hpp"
 
 namespace piccolo::programs {
@@ -18,6 +20,7 @@ class QuietPeriods final : public Observer {
   void program_wrote(ProcessId process, const ProgramLine& line) override;
 
   sim::Simulation& simulation_;
+  std::uint64_t count_ = 0;
 };
 
 }  // namespace piccolo::programs

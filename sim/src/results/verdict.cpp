@@ -130,6 +130,8 @@ Shortfall shortfall_of(FaultKind kind, const RunTotals& totals, bool fails) {
 void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to) {
   const CampaignHead& head = report.head;
   const RunTotals& totals = report.result.totals;
+  const bool has_quiet_periods =
+      std::ranges::count(totals.counters, quiet_periods_counter, &NamedCount::name) > 0;
   std::vector<FaultKind> ineffective;
   for (const FaultKind kind : without_effect(head, totals)) {
     const bool demanded = head.demanded.has(kind);
@@ -139,7 +141,10 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
       continue;
     // A program that never reads the wall clock has passed that test.
     if (kind == FaultKind::clock_step && !demanded) continue;
-    if (head.strict || (demanded && is_whole(report))) {
+    if (demanded && has_quiet_periods) {
+      to.push_back(shortfall_of(kind, totals, head.strict));
+      to.back().text += "; the tests have stopped the faults, so let them do that less often";
+    } else if (head.strict || (demanded && is_whole(report))) {
       to.push_back(shortfall_of(kind, totals, true));
     } else if (demanded || report.result.planned > 0) {
       // A single run rarely uses all random kinds, so there is no warning about them.

@@ -1,10 +1,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "results/report.hpp"
 
 namespace piccolo::sim {
+
+// Of the times that a program has asked for a period without faults.
+inline constexpr std::string_view quiet_periods_counter = "periods without faults";
 
 // Why seeds are missing, if any are, and then one line that agrees with the exit code.
 std::string verdict(const Report& report);
