@@ -50,4 +50,17 @@ FailingCases with_fewer_points(const FailingCase& from) {
   return cases;
 }
 
+FailingCases with_faults_ahead(const FailingCase& from) {
+  FailingCase ahead = with_points(from, {});
+  if (ahead.plan.empty() || ahead.plan.size() == from.plan.size()) return {};
+  for (Fault& each : ahead.plan) {
+    Duration delay{0};
+    for (const Fault& other : from.plan) {
+      if (other.kind == FaultKind::preempt && other.at <= each.at) delay += other.by;
+    }
+    each.at -= std::min(each.at, delay);
+  }
+  return {ahead};
+}
+
 }  // namespace piccolo::sim

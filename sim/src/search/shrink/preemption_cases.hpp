@@ -20,4 +20,8 @@ void limit_random_preemptions(Scenario& scenario, bool was_preempted);
 // follows.
 FailingCases with_fewer_points(const FailingCase& from);
 
+// Without preemptions, and with the other faults earlier by their time. That fails too if they
+// have only delayed a program, so that a fault met it at the right moment.
+FailingCases with_faults_ahead(const FailingCase& from);
+
 }  // namespace piccolo::sim

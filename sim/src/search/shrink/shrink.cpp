@@ -7,16 +7,15 @@
 #include <utility>
 
 #include "faults/stable_sort.hpp"
-#include "results/simulator_limits.hpp"
 #include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/world_extension.hpp"
 #include "search/shrink/fewer_faults.hpp"
 #include "search/shrink/last_run.hpp"
 #include "search/shrink/nearby.hpp"
 #include "search/shrink/preemption_cases.hpp"
+#include "search/shrink/refusals.hpp"
 #include "search/shrink/simpler_faults.hpp"
 #include "search/shrink/simpler_worlds.hpp"
 #include "search/shrink/trials.hpp"
@@ -69,7 +68,7 @@ class Shrinker {
   // Those that make runs cheaper and remove most come first.
   bool run_passes(Stage stage) {
     using enum Stage;
-    static constexpr std::array<Pass, 22> passes{{
+    static constexpr std::array<Pass, 23> passes{{
         {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
         {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
         {first, "duration", &Shrinker::halve_duration, Use::few_runs},
@@ -91,7 +90,8 @@ class Shrinker {
         {polishing, "each fault", &Shrinker::simpler_faults},
         {last, "events", &Shrinker::name_events},
         {last, "network", &Shrinker::faster_network},
-        {last, "faults", &Shrinker::drop_needless_faults, Use::few_runs},
+        {last, "preemptions", &Shrinker::drop_late_start},
+        {last, "faults", &Shrinker::drop_needless_faults},
     }};
     bool changed = false;
     for (const Pass& pass : passes) {
@@ -299,6 +299,8 @@ class Shrinker {
     return is_listed;
   }
 
+  bool drop_late_start() { return take(with_faults_ahead(now_)); }
+
   // ---- everything else ----
 
   bool smaller_parameters() {
@@ -475,24 +477,8 @@ std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
   });
   const RunReply& first = trials.run_original();
   const RunResult& original = first.result;
-  if (!original.violation && original.totals.runs_with_known > 0) {
-    return std::unexpected(fmt::format(
-        "seed {} has only known failures; to shrink one, remove its pattern from `known`", seed));
-  }
-  if (!original.violation) {
-    return std::unexpected(
-        fmt::format("seed {} passes; use a seed that fails{}", seed,
-                    from ? ", or a nearby run, which `replay --as-test` finds" : ""));
-  }
-  if (original.is_wrong_setup || is_unfinished(original)) {
-    const std::string& detail = original.violation->detail;
-    return std::unexpected(detail.substr(0, detail.find('\n')));
-  }
-  if (from && from->invariant != invariant_in(*from, *original.violation)) {
-    return std::unexpected(
-        fmt::format("the run no longer fails `{}`, but `{}`; change the name in the file",
-                    from->invariant, original.violation->invariant));
-  }
+  if (auto refusal = why_not_shrinkable(original, seed, from))
+    return std::unexpected(std::move(*refusal));
   // A run that has ended its worker has no trace hash, and has not told its plan.
   FailingCase start =
       case_of(world, wanted, seed, options.fork, original.trace_hash != 0 ? &first.plan : nullptr);
