@@ -13,17 +13,14 @@
 #include "antithesis/test_composer.hpp"
 #include "antithesis/test_plan.hpp"
 #include "checks/checks.hpp"
-#include "command/world_flags.hpp"
 #include "health/certificate_dates.hpp"
 #include "health/client_errors.hpp"
 #include "health/program_errors.hpp"
 #include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
 #include "output/line_patterns.hpp"
-#include "phases/blind_checks.hpp"
 #include "phases/commands.hpp"
 #include "phases/control_kinds.hpp"
-#include "phases/control_run.hpp"
 #include "phases/first_start.hpp"
 #include "phases/host_names.hpp"
 #include "phases/image_defaults.hpp"
@@ -425,8 +422,10 @@ class Builder {
   std::set<std::string> names_;
 };
 
-void build(sim::Simulation& sim, std::optional<ControlKind> control,
-           std::optional<std::size_t> test_variant = {}) {
+}  // namespace
+
+void build_programs(sim::Simulation& sim, std::optional<ControlKind> control,
+                    std::optional<std::size_t> test_variant) {
   const sim::Scenario& scenario = sim.scenario();
   if (scenario.programs.nodes.empty() && scenario.repro)
     return sim.refuse("the repro file has no programs; add `--node NAME=COMMAND`, and the clients");
@@ -445,83 +444,13 @@ void build(sim::Simulation& sim, std::optional<ControlKind> control,
   }
 }
 
-}  // namespace
-
-const MeasuredTests& ProgramsExtension::measure(const sim::WorldDescription& world,
-                                                const sim::Scenario& scenario,
-                                                Duration patience) const {
-  if (measured_ && measured_->first == scenario.programs) return measured_->second;
-  const bool has_test =
-      std::ranges::any_of(scenario.programs.clients, &ProgramSection::must_succeed);
-  const std::size_t variants =
-      std::max<std::size_t>(count_test_variants(world, scenario), has_test ? 1 : 0);
-  const auto build_variant = [](sim::Simulation& sim, std::size_t each) {
-    build(sim, std::nullopt, each);
-  };
-  return measured_
-      .emplace(scenario.programs, measure_tests(world, scenario, variants, patience, build_variant))
-      .second;
-}
-
-// A repro file has the timeout of its campaign.
-std::string ProgramsExtension::measure_deadlines(sim::ChosenWorld& chosen,
-                                                 Duration patience) const {
-  sim::Scenario& scenario = chosen.scenario;
-  if (scenario.recovery_timeout || scenario.repro || is_stress_test(scenario)) return {};
-  const Duration timeout = measure(*chosen.world, scenario, patience).recovery_timeout();
-  if (timeout > default_recovery_timeout) scenario.recovery_timeout = timeout;
-  return " --recovery-timeout " + format_duration(timeout);
-}
-
-sim::RunPolicy ProgramsExtension::policy() const {
-  sim::RunPolicy own = FileExtension::policy();
-  own.guards_user_code = false;
-  own.can_keep_state = false;
-  own.can_read_faults = false;
-  return own;
-}
-
-void ProgramsExtension::fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const {
-  FileExtension::fit_policy(scenario, to);
-  to.warns_of_idle_programs = !is_stress_test(scenario);
-}
-
-void ProgramsExtension::test_checks(const sim::WorldDescription& world,
-                                    const sim::Scenario& scenario,
-                                    const sim::CampaignOptions& options,
-                                    sim::RunTotals& totals) const {
-  run_tests_undisturbed(world, scenario, options, totals);
-  // The seeds need not have chosen each test command.
-  if (count_test_variants(world, scenario) > 0) {
-    if (const auto& failure = measure(world, scenario, options.seed_patience).failure) {
-      totals.requirements.push_back(
-          {fmt::format("when each test command runs once without faults, `{}` fails: {}",
-                       failure->invariant, failure->detail.substr(0, failure->detail.find('\n'))),
-           totals.runs, 0, options.seeds.first, false});
-    }
-  }
-  const ControlWorlds worlds = [&world](ControlKind kind) {
-    sim::WorldDescription control = world;
-    control.build = [kind](sim::Simulation& sim) { build(sim, kind); };
-    return control;
-  };
-  run_control(worlds(ControlKind::data_loss), scenario, options, totals);
-  find_blind_checks(worlds, scenario, options, totals);
-}
-
-std::string ProgramsExtension::explain_failures(const sim::WorldDescription& world,
-                                                const sim::Scenario& scenario,
-                                                const sim::CampaignOptions& options) const {
-  return is_stress_test(scenario) ? explain_broken_test(world, scenario, options) : "";
-}
-
 sim::WorldDescription programs_world(const ProgramsExtension& extension) {
   sim::WorldDescription world;
   world.name = "programs";
   world.about = "the programs of piccolo.toml, or of --node and --client";
   world.storage = true;
   world.extension = &extension;
-  world.build = [](sim::Simulation& sim) { build(sim, std::nullopt); };
+  world.build = [](sim::Simulation& sim) { build_programs(sim, std::nullopt); };
   return world;
 }
 

@@ -2,11 +2,13 @@
 
 // The world of `piccolo run`: the programs of piccolo.toml, from their setup to `final`.
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "file_extension.hpp"
+#include "phases/control_kinds.hpp"
 #include "phases/first_attempts.hpp"
 #include "piccolo/sim/world_description.hpp"
 
@@ -29,6 +31,10 @@ class ProgramsExtension : public FileExtension {
   // A command can ask several times.
   mutable std::optional<std::pair<sim::Programs, MeasuredTests>> measured_;
 };
+
+// The `build` function of the world, of a control run, or of a run that measures the tests.
+void build_programs(sim::Simulation& sim, std::optional<ControlKind> control,
+                    std::optional<std::size_t> test_variant = {});
 
 // The extension must outlive the world.
 sim::WorldDescription programs_world(const ProgramsExtension& extension);

@@ -194,7 +194,8 @@ class Network(AttemptsTest):
         self.expect(0, ["shrink", seed, *words, "-o", "repro.toml"])
         self.assertEqual(re.findall(r'^  "0s (\w+ all links)', Path("repro.toml").read_text(), re.M), ["delay all links"])
         self.expect(1, ["replay", "repro.toml"], "failed `late`", "fault: delay all links")
-        self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"], " 0 failed, 0 disturbed")
+        self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"],
+                    " 0 failed, 0 disturbed")
 
 
 class Panics(AttemptsTest):

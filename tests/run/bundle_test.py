@@ -93,7 +93,8 @@ class Using(BundleTest):
         os.remove("checkout/conf/fast")
         for overlay in ("checkout", f"checkout/conf:{deleted.parent}"):
             self.expect(1, ["replay", bundle, "--with", overlay], f"the new code lacks `{deleted}`", f"`--with :{deleted}`")
-        self.assertNotIn("lacks", self.expect(0, ["replay", bundle, "--with", "checkout", "--with", f":{deleted}"], "no longer fails"))
+        output = self.expect(0, ["replay", bundle, "--with", "checkout", "--with", f":{deleted}"], "no longer fails")
+        self.assertNotIn("lacks", output)
         self.write("fix/conf/base", "")
         self.assertNotIn("lacks", self.expect(1, ["replay", bundle, "--with", "fix"]))
         self.refuse(["replay", bundle, "--with", ":/no/file"], "has no `/no/file` to remove")

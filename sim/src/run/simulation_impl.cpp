@@ -381,53 +381,6 @@ void Simulation::Impl::reached(ProcessId process, std::string_view name) {
   if (schedule) schedule->reached(process, name);
 }
 
-void Simulation::Impl::record(const Fault& fault, TimePoint until) {
-  const FaultScene known = scene();
-  std::vector<HostId> named;
-  named.reserve(fault.subjects.size());
-  for (const std::uint32_t subject : fault.subjects)
-    named.push_back(host_of_subject(subject, fault, known));
-  const bool is_of_link = named.size() == 2 && has_value(fault, "{end}");
-  facts.faults.push_back({fault.kind, describe(fault, known), the_world->now(), until,
-                          std::move(named), is_of_link, is_of_all_links(fault),
-                          the_world->fault_counts()[fault.kind].observed});
-}
-
-void Simulation::Impl::pause_faults(Duration time) {
-  if (!schedule || phase >= RunPhase::recovery) return;
-  const TimePoint now = the_world->now();
-  note(fmt::format("a program has asked for {} without faults", format_duration(time)));
-  schedule->pause_until(now + time);
-  for (piccolo::detail::BegunFault& each : facts.faults) each.until = std::min(each.until, now);
-}
-
-void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
-  if (!policy.has_fast_network || !is_of_all_links(fault)) depth.fault_began();
-  if (policy.keeps_fault_history) record(fault, until);
-  if (policy.keeps_fault_history || output.has_programs())
-    begun_faults_.began(fault, the_world->now(), until);
-  if (fault.kind == FaultKind::pause)
-    pauses.push_back({fault.subjects.front(), the_world->now(), until});
-  if (fault.kind == FaultKind::suspend) {
-    for (const ProcessId process : processes) {
-      if (the_world->process_host(process) == fault.subjects.front())
-        pauses.push_back({process, the_world->now(), until});
-    }
-  }
-  if (fault.kind == FaultKind::upgrade && the_world->running(fault.subjects.front()))
-    stopping.insert(fault.subjects.front());
-  if (is_logging()) watcher->fault_began(fault, scene(), until);
-}
-
-void Simulation::Impl::fault_ended(const Fault& fault) {
-  if (is_logging()) watcher->fault_ended(fault, scene());
-}
-
-void Simulation::Impl::fault_skipped(const SkippedFault& skipped) {
-  if (!is_logging()) return;
-  note(fmt::format("skipped `{}`, because {}", describe(skipped.fault, scene()), skipped.why));
-}
-
 void Simulation::Impl::program_printed(ProcessId process, std::string_view line) {
   output.printed(process, line, the_world->now());
   if (process < nodes && !output.is_client(process) && phase < RunPhase::shutdown)

@@ -26,7 +26,7 @@ struct DecodedMessage {
   std::uint64_t exchange = 0;
   bool needs_reply = false;
   bool is_error = false;
-  bool is_client_error = false;  // the error answers the request, as 404 does, and is no outage
+  bool is_client_error = false;   // the error answers the request, as 404 does, and is no outage
   std::uint64_t transaction = 0;  // counts those of the connection; 0: outside of them
   bool ends_transaction = false;
 };
