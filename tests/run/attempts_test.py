@@ -203,7 +203,7 @@ class Panics(AttemptsTest):
         server = "import socket; s = socket.create_server(('', 80)); s.accept(); s.accept()"
         self.write("piccolo.toml", f'duration = "3s"\n[node.web]\nrun = """python3 -c "{server}" """\n')
         faults = ["1s restart web with its port taken for 500ms"]
-        self.assertNotIn("panicked", self.seed(0, faults, "web ended with exit code 1", more=["--verbose"]))
+        self.assertNotIn("warning: web panicked", self.seed(0, faults, "note: web panicked when faults hit it"))
 
 
 class ExitsOfNodes(AttemptsTest):

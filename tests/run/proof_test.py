@@ -101,6 +101,13 @@ class ErrorsOfNodes(ProofTest):
         self.campaign(1, node + "may_panic = false\n", "failed `panic`",
                       "db: AssertionError: no log", "fault: kill db", more=KILL)
 
+    def test_one_that_the_node_survives_after_a_fault_is_only_a_note(self):
+        panic = in_start(2, "redis-server --protected-mode no & sleep 0.7; echo 'http: panic serving a: reset'; wait")
+        node = client("sleep 0.2; redis-cli -h db BLPOP q 0.4; true")
+        node += section("node.db", panic + "; exec redis-server --protected-mode no")
+        output = self.campaign(0, node, "note: db panicked when faults hit it", more=KILL)
+        self.assertNotIn("warning: db panicked", output)
+
 
 class Progress(ProofTest):
     def test_clients_that_get_nowhere_do_not_pass(self):

@@ -59,6 +59,9 @@ class Excuses final : public Observer {
   // its way because of one.
   bool is_held_up(HostId host, TimePoint since) const;
 
+  // Whether a node waits for a reply, or has lost a request or failed to connect since that time.
+  bool has_missed_reply(TimePoint since) const;
+
   // The node has exited for a good reason. Until it starts again, that counts as a fault.
   void node_went_down(ProcessId node);
 
@@ -71,7 +74,6 @@ class Excuses final : public Observer {
   Faults current(HostId host, TimePoint began, const Proof& proof, bool is_outage) const;
   bool is_unproven(const BegunFault& fault, const std::vector<HostPair>& links,
                    const Proof& proof) const;
-  bool has_missed_reply(TimePoint since) const;
   bool has_interrupted_work(const BegunFault& fault) const;
   bool is_met(const BegunFault& fault, TimePoint began, bool is_outage) const;
   bool has_hit_cluster(const BegunFault& fault) const;

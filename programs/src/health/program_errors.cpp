@@ -32,7 +32,9 @@ ProgramErrors::ProgramErrors(sim::Simulation& simulation, HealthFacts& facts, co
 
 void ProgramErrors::program_started(ProcessId process) {
   stopping_.erase(process);
-  if (process < outputs_.size()) outputs_[process] = {};
+  if (process >= outputs_.size()) return;
+  outputs_[process] = {};
+  outputs_[process].started_at = world_.now();
 }
 
 void ProgramErrors::program_printed(ProcessId process, std::string_view line) {
@@ -40,7 +42,7 @@ void ProgramErrors::program_printed(ProcessId process, std::string_view line) {
   NodeOutput& output = outputs_[process];
   std::optional<Panic> panic = output.scanner.scan(line);
   if (!panic) return;
-  if (!panic->needs_exit) report_panic(processes_.nodes[process], panic->message);
+  if (!panic->needs_exit) report_panic(processes_.nodes[process], panic->message, true);
   output.panic = std::move(panic->message);
   output.panic_at = world_.now();
   output.panic_printer = output.printer;
@@ -87,7 +89,7 @@ void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
   const bool has_panicked =
       may_have_died && !output.panic.empty() && world_.now() - output.panic_at <= recently;
   if (excuses_.excuses_exit(world_.process_host(node.run))) {
-    if (has_panicked) report_panic(node, output.panic);
+    if (has_panicked) report_panic(node, output.panic, false);
     if (!may_have_died) return;
     excuses_.node_went_down(node.run);
     if (excused_exits_++ == 0)
@@ -154,19 +156,32 @@ void ProgramErrors::node_ended(const RunProcesses::Node& node) {
   }
 }
 
-void ProgramErrors::report_panic(const RunProcesses::Node& node, const std::string& message) {
+void ProgramErrors::report_panic(const RunProcesses::Node& node, const std::string& message,
+                                 bool is_survived) {
   constexpr std::size_t listed_max = 10;
   const std::string& name = world_.process_name(node.run);
   if (!node.section->may_panic)
     return simulation_.violated("panic", fmt::format("{}: {}", name, message));
-  // Most programs end with a stack trace if they cannot start, as when their port is taken.
-  const HostId host = world_.process_host(node.run);
-  if (!traffic_.of(node.run).start.has_served &&
-      !excuses_.of_link({host, host}, world_.now()).empty())
-    return;
+  if (is_ordinary_panic(node, is_survived)) {
+    if (!with_ordinary_panics_.insert(node.run).second) return;
+    return simulation_.remark([name] {
+      return name +
+             " panicked when faults hit it or what it uses; `may_panic = false` makes this a "
+             "failure";
+    });
+  }
   const std::string text = fmt::format("{} panicked: `{}`", name, message);
   if (panics_.size() < listed_max && panics_.insert(sim::signature({"panic", text})).second)
     simulation_.warn_with_seed(text + "; `may_panic = false` makes this a failure");
+}
+
+// Servers log the errors of single requests in this form, and many programs end in this way if
+// their port is taken or their database is down.
+bool ProgramErrors::is_ordinary_panic(const RunProcesses::Node& node, bool is_survived) const {
+  const HostId host = world_.process_host(node.run);
+  if (std::ranges::all_of(excuses_.so_far(host), &BegunFault::is_of_all_links)) return false;
+  return is_survived || excuses_.is_held_up(host, world_.now()) ||
+         excuses_.has_missed_reply(outputs_[node.run].started_at);
 }
 
 }  // namespace piccolo::programs

@@ -29,6 +29,7 @@ class ProgramErrors final : public Observer {
 
  private:
   struct NodeOutput {
+    TimePoint started_at;
     bool has_seen_client_pass = false;
     PanicScanner scanner;
     std::string panic;  // the last one of this start
@@ -54,7 +55,8 @@ class ProgramErrors final : public Observer {
   void node_ended(const RunProcesses::Node& node);  // with 0, and without a fault
   void node_died(const RunProcesses::Node& node, const std::string& exit);
   bool is_past_start_up(const RunProcesses::Node& node) const;
-  void report_panic(const RunProcesses::Node& node, const std::string& message);
+  void report_panic(const RunProcesses::Node& node, const std::string& message, bool is_survived);
+  bool is_ordinary_panic(const RunProcesses::Node& node, bool is_survived) const;
 
   sim::Simulation& simulation_;
   World& world_;
@@ -68,6 +70,7 @@ class ProgramErrors final : public Observer {
   std::vector<NodeOutput> outputs_;  // by process
   std::set<ProcessId> succeeded_;
   std::set<ProcessId> stopping_;
+  std::set<ProcessId> with_ordinary_panics_;
   std::vector<Failure> deferred_;
   std::set<std::string> panics_;  // that were listed, without their numbers
 };
