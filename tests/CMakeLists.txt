@@ -126,9 +126,9 @@ macro(piccolo_test_by_file target)
     endif()
   endforeach()
   # Fails if the tests above miss a case. Only Catch2 3 reports an error if no case matches.
-  piccolo_command_test("${folder}:no other cases" COMMAND ${target} --filenames-as-tags "${others}"
+  piccolo_command_test("${folder}:no other cases in ${target}" COMMAND ${target} --filenames-as-tags "${others}"
     EXIT_CODE $<VERSION_GREATER_EQUAL:${Catch2_VERSION},3> OUTPUT "No tests ran")
-  set_tests_properties("${folder}:no other cases" PROPERTIES ${properties})
+  set_tests_properties("${folder}:no other cases in ${target}" PROPERTIES ${properties})
 endmacro()
 
 # Part of piccolo_test_by_file. Catch2 2 reports no error if no case matches.
