@@ -18,6 +18,7 @@
 #include "piccolo/net_sim/program_events.hpp"
 #include "process/crash.hpp"
 #include "process/deadlock.hpp"
+#include "process/outside_waits.hpp"
 #include "process/process_tree.hpp"
 #include "process/signal_delivery.hpp"
 #include "scheduler/computation.hpp"
@@ -32,9 +33,11 @@ bool is_alive(const Process& process, const Thread& thread) noexcept {
 SysResult attempt_call(Process& process, Thread& thread) {
   process.table.caller = {&process, &thread};
   if (debug_hooks != nullptr) debug_hooks->thread_runs(process, thread);
+  if (thread.is_repeated) note_end_of_wait(process, thread);
   const SysResult result = make_call(process, thread);
-  if (result == call_waits && (thread.has_deadline() || thread.cpu.rax == SYS_clock_nanosleep))
-    process.has_slept = true;
+  if (result != call_waits) return result;
+  process.has_slept |= thread.has_deadline() || thread.cpu.rax == SYS_clock_nanosleep;
+  note_wait(process, thread);
   return result;
 }
 

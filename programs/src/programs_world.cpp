@@ -169,14 +169,15 @@ class Builder {
   Program server(const Instance& node, const ShellCommand& command, ProcessId process) {
     posix::Executable found = commands_.server(node, command);
     found.next_start = delays_of_node(sim_.world(), recovery_timeout_, states_.of(process));
-    if (node.section->ready) {
-      found.writes_output = [&errors = errors_, process](int child, bool is_piped) {
-        errors->writes_output(process, child, is_piped);
-      };
-      found.process_ended = [&errors = errors_, process](int child, int code) {
-        errors->child_ended(process, child, code);
-      };
-    }
+    found.writes_output = [&errors = errors_, process](int child, bool is_piped) {
+      if (errors) errors->writes_output(process, child, is_piped);
+    };
+    found.process_ended = [&errors = errors_, process](int child, int code) {
+      if (errors) errors->child_ended(process, child, code);
+    };
+    found.goes_on = [&errors = errors_, process](int child) {
+      if (errors) errors->goes_on(process, child);
+    };
     return posix::executable(std::move(found));
   }
 
@@ -201,6 +202,9 @@ class Builder {
     program.request_ended = [&clients = clients_, &errors = client_errors_, process](int code) {
       if (clients) clients->request_ended(process, code);
       if (errors) errors->request_ended(process, code);
+    };
+    program.waited_in_vain = [&clients = clients_, process] {
+      if (clients) clients->waited_in_vain(process);
     };
     const bool has_own_host = section.on.empty();
     if (has_own_host) {

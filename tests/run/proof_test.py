@@ -77,6 +77,21 @@ class ErrorsOfNodes(ProofTest):
             with self.subTest(command):
                 self.campaign(0, IDLE + section("node.job", "sleep 1; " + command, 'ready = "true"'))
 
+    def test_time_does_not_decide_whether_a_panic_was_fatal(self):
+        busy = "dd if=/dev/zero of=f bs=1 count=100 oflag=sync status=none"
+        self.campaign(1, IDLE + section("node.worker", f"sleep 1; perl -e 'die 7'; {busy}", 'ready = "true"'),
+                      "failed `worker keeps running`", "was 0, after `7 at -e line 1.`", more=["--duration", "60s"])
+        for command in ("perl -e 'die 7'; sleep 0.001", "ls missing 2>&1 | cat; perl -e 'warn 7'"):
+            with self.subTest(command):
+                self.campaign(0, IDLE + section("node.job", "sleep 1; " + command, 'ready = "true"'))
+
+    def test_after_a_fault_only_a_panic_that_ended_the_node_counts(self):
+        for code, command in ((0, "exec perl -e 'warn 7; select undef, undef, undef, 0.001; exit 1'"),
+                              (1, "perl -e 'die 7'; sleep 2.2; exit 1")):
+            node = section("node.db", in_start(2, command) + "; exec redis-server", "may_panic = false")
+            with self.subTest(command):
+                self.campaign(code, node, *["failed `panic`"][:code], more=KILL)
+
     def test_a_job_may_log_an_error(self):
         self.campaign(0, IDLE + section("node.job", "perl -e 'sleep 1; warn 7'"), more=["--strict"])
 
@@ -130,6 +145,19 @@ class Progress(ProofTest):
             with self.subTest(command):
                 self.campaign(0, REDIS + client(command), "warning: only crashes and recovery were tested")
         self.campaign(6, REDIS + client(command), "only crashes and recovery were tested", more=["--strict"])
+
+    def test_a_request_that_gives_up_waiting_was_not_refused(self):
+        script = ("import socket; s = socket.create_connection(('db', 6379), 0.2); "
+                  "s.send(b'SUBSCRIBE a\\\\n'); s.recv(99); %s")
+        loop = 'while :; do python3 -S -c "%s"; sleep 0.5; done'
+        self.campaign(0, REDIS + client(loop % script % "s.recv(99)"))
+        self.campaign(6, REDIS + client(loop % script % "1 / 0"), "every request command failed")
+
+    def test_a_run_without_faults_decides_about_a_client_that_only_failed(self):
+        self.campaign(0, REDIS + client("redis-cli -h db BLPOP q 0"), more=KILL)
+        self.campaign(6, REDIS + client("redis-cli -h db BLPOP q 11; exit 1"), "the client c only failed",
+                      more=["--duration", "13s"])
+        self.campaign(6, REDIS + client("redis-cli -h db BLPOP q 1; exit 1"), "the client c only failed", more=KILL)
 
     def test_servers_stop_after_the_clients(self):
         command = "trap 'sleep 2; redis-cli -e -h db PING && echo @fail reached; exit' TERM; sleep 1000 & wait"

@@ -125,11 +125,12 @@ Process* ProcessTree::find(int id) noexcept {
   return found == processes_.end() ? nullptr : &*found;
 }
 
-void ProcessTree::note_write(Process& process, File& file) const {
+void ProcessTree::note_write(Process& process, const Thread& thread, File& file) const {
   if (&file != process.files.find(STDOUT_FILENO) && &file != process.files.find(STDERR_FILENO))
     return;
   const Pipe* const pipe = pipe_of(file);
   if (pipe == nullptr) return;
+  process.last_writer = thread.id;
   const auto is_this = [pipe](const std::weak_ptr<Pipe>& each) {
     return each.lock().get() == pipe;
   };

@@ -37,8 +37,8 @@ class ProcessTree {
   void start(Process& process, Thread& thread) { running_->spawn(run_thread_(&process, &thread)); }
   // For the last thread of a process; destroys the process.
   Task<void> end(Process* process);
-  // The process is about to write to this file. For `Executable::writes_output`.
-  void note_write(Process& process, File& file) const;
+  // The thread is about to write to this file. For `Executable::writes_output`.
+  void note_write(Process& process, const Thread& thread, File& file) const;
   Process* find(int id) noexcept;
   std::list<Process>& processes() noexcept { return processes_; }
   bool is_first(const Process& process) const noexcept { return process.id == first_id_; }

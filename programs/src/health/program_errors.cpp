@@ -10,8 +10,6 @@
 
 namespace piccolo::programs {
 
-using namespace std::chrono_literals;
-
 ProgramErrors::ProgramErrors(sim::Simulation& simulation, HealthFacts& facts, const Checks& checks)
     : simulation_(simulation),
       world_(simulation.world()),
@@ -44,7 +42,8 @@ void ProgramErrors::program_printed(ProcessId process, std::string_view line) {
   if (!panic) return;
   if (!panic->needs_exit) report_panic(processes_.nodes[process], panic->message, true);
   output.panic = std::move(panic->message);
-  output.panic_at = world_.now();
+  output.has_gone_on = false;
+  output.is_fatal = output.has_piped_error;
   output.panic_printer = output.printer;
 }
 
@@ -64,8 +63,27 @@ void ProgramErrors::child_ended(ProcessId node, int process, int code) {
   constexpr int reader_has_ended = 128 + SIGPIPE;  // as in `yes | head`
   if (node >= outputs_.size()) return;
   NodeOutput& output = outputs_[node];
-  const bool may_have_panicked = output.piped.erase(process) > 0 || process == output.panic_printer;
-  if (may_have_panicked && code != 0 && code != reader_has_ended) output.error_at = world_.now();
+  const bool is_piped = output.piped.erase(process) > 0;
+  if (process == output.printer) output.has_piped_error = false;
+  if (code == 0 || code == reader_has_ended) return;
+  output.has_piped_error |= is_piped;
+  output.is_fatal |= !output.has_gone_on && (is_piped || process == output.panic_printer);
+}
+
+void ProgramErrors::goes_on(ProcessId node, int process) {
+  if (node >= outputs_.size()) return;
+  NodeOutput& output = outputs_[node];
+  const bool passes_lines_on =
+      process == output.printer && (output.has_piped_error || !output.piped.empty());
+  if (passes_lines_on) return;
+  output.has_gone_on = true;
+  output.has_piped_error = false;
+}
+
+void ProgramErrors::serves(ProcessId process) {
+  if (process >= outputs_.size()) return;
+  outputs_[process].panic.clear();
+  outputs_[process].has_piped_error = false;
 }
 
 void ProgramErrors::program_exited(ProcessId process, int code) {
@@ -83,11 +101,12 @@ void ProgramErrors::node_exited(const RunProcesses::Node& node, int code) {
   const NodeOutput& output = outputs_[node.run];
   const ProgramTraffic::Start& traffic = traffic_.of(node.run).start;
   const ProgramState& program = states_.of(node.run);
-  const Duration recently = code == 0 ? 100ms : 2s;
-  const bool hides_error = output.error_at && output.panic_at - *output.error_at <= recently;
+  // A supervisor may wait a while before it gives up.
+  const bool ends_with_panic =
+      !output.panic.empty() && (!output.has_gone_on || (code != 0 && output.is_fatal));
+  const bool hides_error = node.ready && ends_with_panic && output.is_fatal;
   const bool may_have_died = code != 0 || traffic.is_listening || hides_error;
-  const bool has_panicked =
-      may_have_died && !output.panic.empty() && world_.now() - output.panic_at <= recently;
+  const bool has_panicked = may_have_died && ends_with_panic;
   if (excuses_.excuses_exit(world_.process_host(node.run))) {
     if (has_panicked) report_panic(node, output.panic, false);
     if (!may_have_died) return;

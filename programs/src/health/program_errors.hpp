@@ -3,7 +3,6 @@
 // Judges the exits of nodes. A node that dies after it was up fails the seed, unless a fault has
 // had an effect on it or on what it depends on. Later panics of nodes are listed.
 
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -23,22 +22,25 @@ class ProgramErrors final : public Observer {
   // The references must outlive this.
   ProgramErrors(sim::Simulation& simulation, HealthFacts& facts, const Checks& checks);
 
-  // The events of `posix::Executable`, for a node with `ready`.
+  // The events of `posix::Executable`.
   void writes_output(ProcessId node, int process, bool is_piped);
   void child_ended(ProcessId node, int process, int code);
+  void goes_on(ProcessId node, int process);
 
  private:
   struct NodeOutput {
     TimePoint started_at;
     bool has_seen_client_pass = false;
     PanicScanner scanner;
-    std::string panic;  // the last one of this start
-    TimePoint panic_at;
+    std::string panic;         // the last one since it began to listen or accepted a connection
+    bool has_gone_on = false;  // since `panic`
+    bool is_fatal = false;     // the process that `panic` came from has failed
     // Processes of the node:
     int printer = 0;  // wrote its output last
     int panic_printer = 0;
-    std::set<int> piped;                // these run, and have written into a pipe
-    std::optional<TimePoint> error_at;  // when one failed that may be the source of `panic`
+    std::set<int> piped;  // these run, and have written into a pipe
+    bool has_piped_error =
+        false;  // one of these has failed, and its lines may still be on their way
   };
   struct Failure {
     TimePoint at;
@@ -48,9 +50,12 @@ class ProgramErrors final : public Observer {
 
   void program_started(ProcessId process) override;
   void program_printed(ProcessId process, std::string_view line) override;
+  void listening(ProcessId process, const Endpoint& /*local*/) override { serves(process); }
+  void accepted(const StreamEnd& end) override { serves(end.process); }
   void process_asked_to_stop(ProcessId process) override { stopping_.insert(process); }
   void program_exited(ProcessId process, int code) override;
 
+  void serves(ProcessId process);
   void node_exited(const RunProcesses::Node& node, int code);
   void node_ended(const RunProcesses::Node& node);  // with 0, and without a fault
   void node_died(const RunProcesses::Node& node, const std::string& exit);

@@ -71,9 +71,7 @@ void Traffic::datagram_received(ProcessId process, const Endpoint& from, const E
 
 void Traffic::received(ProcessId process) {
   ProgramTraffic& program = programs_[process];
-  if (!std::exchange(program.start.waiting_since, std::nullopt)) return;
-  ++program.replies;
-  program.last_reply_at = world_.now();
+  if (std::exchange(program.start.waiting_since, std::nullopt)) ++program.replies;
 }
 
 }  // namespace piccolo::programs

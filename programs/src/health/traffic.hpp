@@ -25,7 +25,6 @@ struct ProgramTraffic {
   bool has_tried = false;  // to reach a peer
   bool has_reached_peer = false;
   std::uint64_t replies = 0;  // reads that followed a write
-  TimePoint last_reply_at;
 };
 
 // Create it after all processes, and before the observers that read it.

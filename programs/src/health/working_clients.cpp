@@ -10,7 +10,6 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& f
                                const Checks& checks)
     : simulation_(simulation),
       processes_(facts.processes),
-      states_(facts.states),
       traffic_(facts.traffic),
       excuses_(facts.excuses),
       checks_(checks) {
@@ -27,12 +26,12 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& f
     const Client& client = clients_[each.run];
     if (each.must_succeed) continue;
     simulation.require_in_some_run(
-        fmt::format("the client {} only failed; correct its command, or let `ready` wait for what "
-                    "it needs",
-                    world.process_name(each.run)),
+        fmt::format("the client {}{}", world.process_name(each.run), only_failed_complaint),
         [this, &client, process = each.run] {
+          const bool has_failed = client.has_failed || (client.has_failed_alone &&
+                                                        !traffic_.of(process).has_reached_peer);
           return client.has_worked || checks_.has_reported(process) ||
-                 (simulation_.healed() && !client.has_failed);
+                 (simulation_.healed() && !has_failed);
         });
   }
   simulation.expect_in_some_run(
@@ -59,12 +58,15 @@ void WorkingClients::request_ended(ProcessId process, int code) {
   const bool is_killed = code >= first_signal_code && code <= last_signal_code;
   if (code == 0 || !traffic.has_reached_peer) return;
   ++client.failed_requests;
-  const bool has_lingered =
-      simulation_.world().now() - traffic.last_reply_at > std::chrono::milliseconds(400);
+  const bool has_lingered = client.replies_at_timeout == traffic.replies;
   if (client.has_unexcused_request || ((is_killed || has_lingered) && traffic.replies > 0)) return;
   // A slow network does not make a server refuse a request.
   client.has_unexcused_request = std::ranges::all_of(
       excuses_.so_far(simulation_.world().process_host(process)), &BegunFault::is_of_all_links);
+}
+
+void WorkingClients::waited_in_vain(ProcessId process) {
+  clients_.at(process).replies_at_timeout = traffic_.of(process).replies;
 }
 
 void WorkingClients::program_printed(ProcessId process, std::string_view line) {
@@ -78,17 +80,15 @@ void WorkingClients::process_asked_to_stop(ProcessId process) {
     found->second.is_stopping = true;
 }
 
-// One that works until a fault hits it never exits with 0.
 void WorkingClients::program_exited(ProcessId process, int code) {
-  constexpr Duration long_run = std::chrono::seconds(10);
   const auto found = clients_.find(process);
   if (found == clients_.end()) return;
   Client& client = found->second;
   client.has_succeeded |= code == 0 && !client.is_stopping;
   if (simulation_.healed()) return;
-  const auto& exit = states_.of(process).last_exit;
-  client.has_worked |= code == 0 || (exit && exit->uptime > long_run);
-  client.has_failed |= code != 0;
+  client.has_worked |= code == 0;
+  if (code != 0)
+    (traffic_.of(process).has_reached_peer ? client.has_failed : client.has_failed_alone) = true;
 }
 
 WorkingClients::Progress WorkingClients::progress_of_connections(ProcessId process) const {

@@ -13,13 +13,18 @@
 
 namespace piccolo::programs {
 
+// How the complaint about a client that has done nothing but fail ends.
+inline constexpr std::string_view only_failed_complaint =
+    " only failed; correct its command, or let `ready` wait for what it needs";
+
 class WorkingClients final : public Observer {
  public:
   // The references must outlive this.
   WorkingClients(sim::Simulation& simulation, const HealthFacts& facts, const Checks& checks);
 
-  // See `Executable::request_ended`.
+  // The events of `posix::Executable`.
   void request_ended(ProcessId process, int code);
+  void waited_in_vain(ProcessId process);
 
  private:
   struct Client {
@@ -27,12 +32,14 @@ class WorkingClients final : public Observer {
     bool has_succeeded = false;
     // During the faults:
     bool has_failed = false;
+    bool has_failed_alone = false;  // before it had reached any peer
     bool has_worked = false;
     // Of its commands:
     bool lacks_command = false;
     bool has_good_request = false;
     bool has_unexcused_request = false;  // it failed before any fault had an effect
     std::uint64_t failed_requests = 0;
+    std::uint64_t replies_at_timeout = 0;  // when one last waited in vain
   };
   // What one run shows about a client. Of several clients, the highest counts.
   enum class Progress : std::uint8_t {
@@ -54,7 +61,6 @@ class WorkingClients final : public Observer {
 
   sim::Simulation& simulation_;
   const RunProcesses& processes_;
-  const ProgramStates& states_;
   const Traffic& traffic_;
   const Excuses& excuses_;
   const Checks& checks_;

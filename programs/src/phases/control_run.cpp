@@ -10,6 +10,7 @@
 #include "checks/check_table.hpp"
 #include "data_loss.hpp"
 #include "health/program_errors.hpp"
+#include "health/working_clients.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
@@ -70,6 +71,10 @@ std::string blind_check_warning(const StoredDataCheck& of) {
                      of.check->name, of.data.fix);
 }
 
+bool has_only_failed(const sim::Requirement& each) {
+  return each.met == 0 && each.complaint.ends_with(only_failed_complaint);
+}
+
 }  // namespace
 
 sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
@@ -91,11 +96,21 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
       std::ranges::any_of(scenario.programs.clients, &sim::ProgramSection::must_succeed);
   const bool has_excused_exits =
       std::ranges::count(totals.counters, excused_exits_counter, &sim::NamedCount::name) > 0;
-  if ((!has_test && !has_excused_exits) || scenario.listed || scenario.faults.empty()) return;
+  const bool may_hide_failure =
+      (has_test || has_excused_exits) && !scenario.listed && !scenario.faults.empty();
+  const bool may_hide_work =
+      std::ranges::any_of(totals.requirements, has_only_failed) &&
+      std::ranges::any_of(totals.attempts, [](const auto& each) { return each.disturbed > 0; });
+  if (!may_hide_failure && !may_hide_work) return;
   const std::uint64_t seed = campaign.seeds.first;
   const sim::CampaignResult result =
       run_without_faults(world, sim::settled(world, scenario, seed), campaign, 0);
-  if (result.groups.empty()) return;
+  for (sim::Requirement& each : totals.requirements) {
+    const auto calm =
+        std::ranges::find(result.totals.requirements, each.complaint, &sim::Requirement::complaint);
+    if (has_only_failed(each) && calm != result.totals.requirements.end()) each.met = calm->met;
+  }
+  if (!may_hide_failure || result.groups.empty()) return;
   const sim::Violation& failure = *result.groups.front().quickest.violation;
   totals.requirements.push_back(
       {fmt::format("the faults hide a failure: with `--faults none`, seed {} fails `{}`: {}", seed,

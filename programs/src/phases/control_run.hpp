@@ -13,7 +13,8 @@ sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::
                                        const sim::CampaignOptions& campaign, std::uint64_t index);
 
 // Random faults may begin early in every seed, and excuse a `must_succeed` client or a node that is
-// simply broken. So this runs one seed without them, which must pass.
+// simply broken. So this runs one seed without them, which must pass. It also clears a client
+// that has only failed in the campaign, because it works until a fault hits it.
 void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenario& scenario,
                            const sim::CampaignOptions& campaign, sim::RunTotals& totals);
 

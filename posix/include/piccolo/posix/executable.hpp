@@ -125,6 +125,12 @@ struct Executable {
   std::function<void(int process, bool is_piped)> writes_output = {};
   // Called when one of its processes ends, with `code` as for `request_ended`.
   std::function<void(int process, int code)> process_ended = {};
+  // Called when one of its processes begins to wait for the network or for a time: at its first
+  // such wait, and whenever the thread that wrote its last output gets to one.
+  std::function<void(int process)> goes_on = {};
+  // Called when such a wait of a request command (see `request_ended`) ends with its timeout or a
+  // signal.
+  std::function<void()> waited_in_vain = {};
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

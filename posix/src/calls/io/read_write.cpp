@@ -123,7 +123,8 @@ SysResult write_step(const Call& call, File& file, const GuestBuffers& from, std
   }
   if (call.process.tree.settings.line_buffered && done == 0)
     report_late_lines(call.process, file, data);
-  if (call.process.tree.settings.writes_output) call.process.tree.note_write(call.process, file);
+  if (call.process.tree.settings.writes_output)
+    call.process.tree.note_write(call.process, call.thread, file);
   const std::optional<std::uint64_t> offset = how.offset_after(done);
   return offset ? file.write_at(*offset, data) : file.write(data);
 }
