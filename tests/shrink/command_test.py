@@ -5,6 +5,7 @@ import re
 import subprocess
 import sys
 import tempfile
+import tomllib
 import unittest
 from pathlib import Path
 
@@ -122,6 +123,32 @@ class Shrink(unittest.TestCase):
         with open(scenario, "w", encoding="utf-8") as file:
             file.write('world = "register.stale-read"\n')
         self.refuse(["replay", scenario], "`[repro]`", "--scenario")
+
+
+class OnlyTheCause(unittest.TestCase):
+    def shrink(self, world, seed, *faults):
+        """Returns the summary, and the faults that are left."""
+        listed = [word for fault in faults for word in ("--fault", fault)]
+        code, out, err = zoo("shrink", str(seed), "--world", world, *listed)
+        self.assertEqual(code, 0, err)
+        return err, tomllib.loads(out)["faults"]["list"]
+
+    def first_failing(self, world, *more):
+        _, out, _ = zoo("sim", "--world", world, "--seeds", "1..300", "--max-failures", "1", "--shard", "none", *more)
+        return re.search(r"replay (\d+) ", out)[1]
+
+    def test_a_fault_that_only_brings_about_the_moment_for_another_is_dropped(self):
+        world = "storage.unsynced-rename"
+        faults = ["100ms kill counter, restart in 1ms", "200ms power off counter, back in 1ms, losing unsynced data"]
+        seed = self.first_failing(world, "--fault", faults[0], "--fault", faults[1])
+        _, left = self.shrink(world, seed, *faults)
+        self.assertEqual(["power off" in line for line in left], [True], left)
+
+    def test_a_buggify_that_fires_is_named(self):
+        world = "locks.paused-holder"
+        summary, left = self.shrink(world, self.first_failing(world, "--fault", "1s pause store for 1ms"), "1s pause store for 1ms")
+        self.assertEqual(left, [])
+        self.assertIn("`buggify` fires in it: a worker stalls before it writes\n", summary)
 
 
 if __name__ == "__main__":

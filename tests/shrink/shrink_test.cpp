@@ -7,6 +7,7 @@
 #include "catch.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
+#include "piccolo/sim/simulation.hpp"
 #include "variants.hpp"
 
 namespace piccolo::test {
@@ -158,6 +159,20 @@ TEST_CASE("a seed that passes, and a repro that no longer fails, cannot be shrun
   const auto wrong = shrink(plain(), other, fickle_seed(), options());
   REQUIRE_FALSE(wrong.has_value());
   CHECK_THAT(wrong.error(), contains_text("no longer fails `another`, but `gives up`"));
+}
+
+TEST_CASE("a parameter is not reduced until it takes the place of the faults") {
+  WorldDescription world = plain();
+  world.parameters.push_back(Parameter::count("patience", "Failed calls in a row", 3, 0, 9));
+  world.build = [](Simulation& sim) {
+    impatient(Since::nothing, static_cast<int>(sim.parameters().count("patience"))).build(sim);
+  };
+  Scenario scenario(world);
+  scenario.listed.emplace().push_back({"test", "3s n1 refuses connections for 2s"});
+  const auto result = shrink(world, scenario, 1, options());
+  REQUIRE(result.has_value());
+  CHECK(result->after.faults == 1);
+  CHECK(result->scenario.parameters.count("callers") == 0);
 }
 
 TEST_CASE("a period of refused connects shrinks to one refused connect") {

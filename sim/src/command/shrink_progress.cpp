@@ -79,6 +79,10 @@ std::string shrink_summary(const ShrinkResult& result) {
   const ShrinkSize& before = result.before;
   const ShrinkSize& after = result.after;
   const auto milliseconds = result.wall_time / std::chrono::milliseconds(1);
+  std::string fired;
+  for (const SiteCount& each : result.sites) {
+    if (each.fired > 0) fired += fmt::format("`buggify` fires in it: {}\n", each.site);
+  }
   return row("", "before", "after") + row("faults", grouped(before.faults), grouped(after.faults)) +
          row("hosts", grouped(before.hosts), grouped(after.hosts)) +
          row("duration", format_duration(before.duration), format_duration(after.duration)) +
@@ -89,7 +93,8 @@ std::string shrink_summary(const ShrinkResult& result) {
                                                   : end_text(result.end)) +
          (result.others == 0 ? ""
                              : fmt::format("the result fails with {} of {} other seeds\n",
-                                           result.others_broken, result.others));
+                                           result.others_broken, result.others)) +
+         fired;
 }
 
 }  // namespace piccolo::sim

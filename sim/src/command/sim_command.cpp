@@ -331,7 +331,8 @@ void add_campaign_flags(args::Command& command, SimFlags& flags,
       "CPU time per job that --out spends shrinking each group", "TIME", flags.shrink_budget);
   command.add_flag("--strict", flags.strict,
                    "Exit with 6 if there is no check or the checks cannot fail, a named fault kind "
-                   "had no effect, a `sometimes` condition never held, or a program used an "
+                   "(in a C++ world, any kind) had no effect, a `sometimes` condition never held, "
+                   "or a program used an "
                    "unsimulated feature");
   const auto warn = [] {
     fmt::print(stderr, "warning: --isolate is deprecated: worker processes are the default\n");

@@ -171,6 +171,28 @@ ShrinkSize FailingCase::size() const {
   return {network.size() + plan.size(), scene.node_hosts(), scene.duration, 0};
 }
 
+FailingCases instead_of(const FailingCase& from, std::size_t index,
+                        const std::vector<Fault>& others) {
+  FailingCases cases;
+  cases.reserve(others.size());
+  for (const Fault& other : others) cases.emplace_back(from).plan[index] = other;
+  return cases;
+}
+
+std::vector<Duration> moments_of_change(const FailingCase& of, Duration fails_at) {
+  constexpr std::size_t checkpoints_max = 3;
+  std::set<Duration> times;
+  for (const Fault& each : of.plan) {
+    if (each.kind != FaultKind::preempt && each.at <= fails_at) times.insert(each.at);
+  }
+  std::vector<Duration> moments{Duration(0)};
+  const std::size_t stride = times.size() / checkpoints_max + 1;
+  for (std::size_t index = 0; const Duration time : times) {
+    if (index++ % stride == 0 && time.count() > 0) moments.push_back(time);
+  }
+  return moments;
+}
+
 FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                     bool fork, const std::vector<std::string>* plan) {
   FaultPlan faults = plan_of(world, scenario, seed, fork, plan);

@@ -27,6 +27,14 @@ struct FailingCase {
 
 using FailingCases = std::vector<FailingCase>;
 
+// The case with each of these faults in place of the one at `index`.
+FailingCases instead_of(const FailingCase& from, std::size_t index,
+                        const std::vector<Fault>& others);
+
+// A few times up to which simpler cases may share their past: they change the world, or else the
+// faults from one of them on. Sorted.
+std::vector<Duration> moments_of_change(const FailingCase& of, Duration fails_at);
+
 // The run of a seed, with everything that the seed chooses. If its faults wait until the system
 // works, this runs the seed until then: in a worker process, if `fork`, and unless `plan` has
 // `RunReply::plan` already. Throws the exceptions of

@@ -15,6 +15,12 @@ FailingCase with_faults(const FailingCase& from, std::size_t begin, std::size_t 
   return part;
 }
 
+FailingCase without_faults(FailingCase from) {
+  from.plan.clear();
+  from.network.clear();
+  return from;
+}
+
 FailingCases parts_of(const FailingCase& from, std::size_t count) {
   FailingCases cases;
   const std::size_t size = from.plan.size();

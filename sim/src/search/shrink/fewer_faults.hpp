@@ -11,6 +11,7 @@ namespace piccolo::sim {
 
 // With the faults from index `begin` up to `end`; or, unless `inside`, with all others.
 FailingCase with_faults(const FailingCase& from, std::size_t begin, std::size_t end, bool inside);
+FailingCase without_faults(FailingCase from);
 // The plan split into `count` parts: each part alone, then everything except each part.
 FailingCases parts_of(const FailingCase& from, std::size_t count);
 // With only the kinds of faults that most failures need, if these are few.

@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <chrono>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -230,6 +231,12 @@ class Variation {
 // Clients take a while to start, which most runs can share, too.
 constexpr Duration clients_started = std::chrono::milliseconds(250);
 
+void postpone(FailingCase& of, Duration delay) {
+  for (Fault& each : of.plan) each.at += delay;
+  of.scenario.duration = of.scene.duration =
+      rounded_up(of.scene.duration + delay, std::chrono::seconds(1));
+}
+
 std::uint64_t setup_of(std::uint64_t number) noexcept {
   return 1 + (number - 1) % NearbyRuns::setups_max;
 }
@@ -285,6 +292,30 @@ std::vector<std::string> NearbyRuns::required_probes() const {
       probes.push_back(each.moment->name);
   }
   return probes;
+}
+
+FailingCases nearby_with_fewer_kinds(const FailingCase& from, const Repro& limits,
+                                     Duration delay_max, std::uint64_t count) {
+  std::set<FaultKind> kinds;
+  for (const Fault& each : from.plan) kinds.insert(each.kind);
+  for (const Fault& each : from.network) kinds.insert(each.kind);
+  if (kinds.size() < 2) return {};
+  // A listed preemption only fits its own run.
+  if (kinds.contains(FaultKind::preempt)) kinds = {FaultKind::preempt};
+  FailingCases cases;
+  Draws draws = Random(limits.seed).stream("later faults");
+  for (std::uint64_t number = 1; number <= count / kinds.size(); ++number) {
+    for (const FaultKind kind : kinds) {
+      FailingCase fewer = from;
+      for (FaultPlan* const plan : {&fewer.plan, &fewer.network})
+        std::erase_if(*plan, [kind](const Fault& each) { return each.kind == kind; });
+      if (fewer.plan.empty()) continue;
+      fewer = Variation(std::move(fewer), limits, "fewer kinds", number).with_other_faults(false);
+      if (draws.chance(1, 2)) postpone(fewer, draws.between(Duration(0), delay_max));
+      if (fewer.size().faults <= from.size().faults) cases.push_back(std::move(fewer));
+    }
+  }
+  return cases;
 }
 
 // A system can be correct within the limits of its campaign, and fail beyond them.

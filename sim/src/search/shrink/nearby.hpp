@@ -40,6 +40,12 @@ class NearbyRuns {
   std::uint64_t jitter_percent_max_;
 };
 
+// Up to `count` cases, each without one of the kinds of faults. The other faults are near their old
+// places, or up to `delay_max` later. None if the case has only one kind. `limits` has the seed,
+// and what `keep_limits` sets.
+FailingCases nearby_with_fewer_kinds(const FailingCase& from, const Repro& limits,
+                                     Duration delay_max, std::uint64_t count);
+
 // Sets the limits of `repro` for its nearby runs.
 void keep_limits(const Scenario& campaign, Repro& repro);
 

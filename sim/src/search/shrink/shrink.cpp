@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "faults/stable_sort.hpp"
@@ -25,9 +26,10 @@ namespace {
 
 class Shrinker {
  public:
-  Shrinker(const WorldDescription& world, FailingCase start, std::uint64_t seed,
+  Shrinker(const WorldDescription& world, FailingCase start, const Repro& limits,
            const RunResult& original, const ShrinkOptions& options, Trials& trials)
-      : origin_{world, seed},
+      : origin_{world, limits.seed},
+        limits_(limits),
         options_(options),
         trials_(trials),
         now_(std::move(start)),
@@ -42,10 +44,12 @@ class Shrinker {
 
   // Nothing if the case does not fail as its seed did.
   std::optional<ShrinkResult> shrink() {
-    expect_changes();
+    trials_.expect_changes_at(moments_of_change(now_, violation_.at));
     run_passes(Stage::first);
     if (!has_run_case_ && !take({now_}) && !trials_.over()) return std::nullopt;
     polish();
+    constexpr int kinds_dropped_max = 3;  // polishing can bring one back, as a simpler fault
+    for (int dropped = 0; dropped < kinds_dropped_max && fewer_kinds(); ++dropped) polish();
     guards_min_.reset();  // a path blames all faults, so none may stay only for other seeds
     run_passes(Stage::last);
     return result();
@@ -142,21 +146,6 @@ class Shrinker {
     has_skipped_polishing_ = true;
   }
 
-  // Candidates change the world, or else the faults from one of them on.
-  void expect_changes() {
-    constexpr std::size_t checkpoints_max = 3;
-    std::set<Duration> times;
-    for (const Fault& each : now_.plan) {
-      if (each.kind != FaultKind::preempt && each.at <= violation_.at) times.insert(each.at);
-    }
-    std::vector<Duration> moments{Duration(0)};
-    const std::size_t stride = times.size() / checkpoints_max + 1;
-    for (std::size_t index = 0; const Duration time : times) {
-      if (index++ % stride == 0 && time.count() > 0) moments.push_back(time);
-    }
-    trials_.expect_changes_at(std::move(moments));
-  }
-
   bool take(FailingCases candidates) { return take_index(std::move(candidates)).has_value(); }
 
   // Continues with the first candidate that fails, if any.
@@ -174,7 +163,7 @@ class Shrinker {
     if (had_several_faults && last_run_ != UINT64_MAX) limit_runs();
     violation_ = run_.violation.value_or(violation_);
     has_run_case_ = true;
-    expect_changes();
+    trials_.expect_changes_at(moments_of_change(now_, violation_.at));
     trials_.report();
     return hit->index;
   }
@@ -247,6 +236,17 @@ class Shrinker {
     return changed;
   }
 
+  // One fault often only brings about the moment for another, which could also begin elsewhere.
+  bool fewer_kinds() {
+    step_ = "kinds of faults";
+    guards_min_.reset();
+    limit_runs();
+    const std::uint64_t runs = std::min({affordable_runs(), policy_.nearby_runs_max,
+                                         policy_.nearby_events / (run_.totals.events + 1)});
+    return !hangs() && !is_preempted_at_random() &&
+           take(nearby_with_fewer_kinds(now_, limits_, before_.duration, runs));
+  }
+
   bool keep_likely_kinds() { return take(with_likely_kinds(now_)); }
 
   // Tries each chunk once, the latest first, and then chunks of half the size. Unlike ddmin, it
@@ -306,9 +306,21 @@ class Shrinker {
   bool smaller_parameters() {
     bool changed = false;
     for (std::size_t index = 0; index < now_.scenario.parameters.all().size(); ++index) {
-      changed = take(smaller_parameter(origin_, now_, index)) || changed;
+      const auto larger = std::tuple(now_, run_, violation_);
+      if (!take(smaller_parameter(origin_, now_, index))) continue;
+      // The parameter has taken the place of the faults, so this is the failure of another system.
+      if (trials_.first({without_faults(now_).whole()}) && needs_faults(std::get<0>(larger))) {
+        std::tie(now_, run_, violation_) = larger;
+      } else {
+        changed = true;
+      }
     }
     return changed;
+  }
+
+  bool needs_faults(const FailingCase& of) {
+    const Scenario calm = without_faults(of).whole();
+    return !trials_.first({calm}) && trials_.guards_broken(calm) == 0;
   }
 
   // Up to its new end, each of these runs is the same as the current one.
@@ -327,15 +339,9 @@ class Shrinker {
 
   bool shorter_run() {
     bool changed = false;
-    // Without a fault that it needs, a shorter run only repeats what is known.
-    const auto with_all_faults = [this](FailingCases cases) {
-      std::erase_if(
-          cases, [this](const FailingCase& each) { return each.plan.size() < now_.plan.size(); });
-      return cases;
-    };
     if (take(earliest(now_))) changed = true;
     while (take(earlier(now_))) changed = true;
-    while (take(with_all_faults(shorter(now_, violation_.at)))) changed = true;
+    while (take(shorter(now_, violation_.at))) changed = true;
     return changed;
   }
 
@@ -349,15 +355,16 @@ class Shrinker {
     bool changed = false;
     for (std::size_t index = 0; index < now_.plan.size(); ++index) {
       changed =
-          take(instead_of(index, at_named_probes(now_.plan[index], run_.fault_probes))) || changed;
-      while (take(instead_of(index, simpler_than(now_.plan[index], now_.scene)))) {
+          take(instead_of(now_, index, at_named_probes(now_.plan[index], run_.fault_probes))) ||
+          changed;
+      while (take(instead_of(now_, index, simpler_than(now_.plan[index], now_.scene)))) {
         changed = true;
       }
-      if (take(instead_of(index, single_refusals(now_.plan[index], now_.scene)))) {
+      if (take(instead_of(now_, index, single_refusals(now_.plan[index], now_.scene)))) {
         changed = true;
       }
       while (now_.scenario.storage &&
-             take(instead_of(index, smaller_losses(now_.plan[index], run_.lost_files)))) {
+             take(instead_of(now_, index, smaller_losses(now_.plan[index], run_.lost_files)))) {
         changed = true;
       }
     }
@@ -383,7 +390,7 @@ class Shrinker {
       std::optional<FailingCase> best;
       unsigned most = 0;
       for (FailingCase& each :
-           instead_of(index, at_events(now_.plan[index], now_.scene, moments))) {
+           instead_of(now_, index, at_events(now_.plan[index], now_.scene, moments))) {
         if (trials_.runs() >= last_run_ || !trials_.first({each.whole()})) continue;
         const unsigned failing = seeds_failing(each);
         if (best && failing <= most) continue;
@@ -403,16 +410,6 @@ class Shrinker {
     return trials_.try_others(candidate.whole(), other_seeds()).broken;
   }
   bool hangs() const { return is_from(violation_, Failure::Origin::worker_hang); }
-
-  FailingCases instead_of(std::size_t index, const std::vector<Fault>& others) const {
-    FailingCases cases;
-    cases.reserve(others.size());
-    for (const Fault& other : others) {
-      cases.push_back(now_);
-      cases.back().plan[index] = other;
-    }
-    return cases;
-  }
 
   // ---- progress and result ----
 
@@ -435,6 +432,7 @@ class Shrinker {
     const Trials::Others others = trials_.try_others(now_.whole(), other_seeds());
     ShrinkResult result{now_.whole(), violation_, before_, size_now()};
     result.program_files = run_.program_files;
+    result.sites = run_.totals.sites;
     result.runs = trials_.runs();
     result.end = trials_.end();
     result.has_skipped_polishing = has_skipped_polishing_ && !trials_.over();
@@ -447,6 +445,7 @@ class Shrinker {
   }
 
   const Origin origin_;
+  const Repro limits_;  // of nearby runs
   const ShrinkOptions& options_;
   Trials& trials_;
   FailingCase now_;
@@ -482,8 +481,11 @@ std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
   // A run that has ended its worker has no trace hash, and has not told its plan.
   FailingCase start =
       case_of(world, wanted, seed, options.fork, original.trace_hash != 0 ? &first.plan : nullptr);
+  Repro limits;
+  limits.seed = seed;
+  keep_limits(scenario, limits);
   std::optional<ShrinkResult> result =
-      Shrinker(world, std::move(start), seed, original, options, trials).shrink();
+      Shrinker(world, std::move(start), limits, original, options, trials).shrink();
   if (!result) {
     return std::unexpected(fmt::format(
         "seed {} fails, but not when it runs again; `sim --seeds {}..{} --check all` tells why",

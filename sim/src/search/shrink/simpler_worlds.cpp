@@ -143,6 +143,8 @@ FailingCases shorter(const FailingCase& from, Duration broke_at) {
     if (shorter_one >= duration) break;
     cases.push_back(from);
     cut_to(cases.back(), shorter_one);
+    // Without a fault that it needs, a shorter run only repeats what is known.
+    if (cases.back().plan.size() < from.plan.size()) cases.pop_back();
   }
   return cases;
 }

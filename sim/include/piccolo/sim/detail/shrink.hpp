@@ -80,6 +80,7 @@ struct ShrinkResult {
   std::vector<std::string> program_files = {};  // of the reduced run, as in `RunResult`
   // With `smallest`: no fault can be dropped, but the rest was only simplified for some runs.
   bool has_skipped_polishing = false;
+  std::vector<SiteCount> sites = {};  // of `buggify`, in the reduced run
 };
 
 // A candidate counts as failing if it has the same failure (`is_same_failure`). Candidates that the
