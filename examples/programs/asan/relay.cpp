@@ -46,6 +46,9 @@ std::string ask(const char* host, const std::string& request) {
 
 void serve(int connection, const char* name, const char* next) {
   std::string line = read_line(connection);
+  // A name can lead to the wrong host, and the request would then circle until no descriptor is
+  // left.
+  if (line.find(std::string(" ") + name) != std::string::npos) line.clear();
   if (!line.empty()) line = next == nullptr ? line + " " + name : ask(next, line + " " + name);
   if (!line.empty()) write_line(connection, line);
   close(connection);
