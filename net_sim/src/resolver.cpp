@@ -134,7 +134,11 @@ class Lookup final : public Timer {
   void ask() {
     ++attempts_;
     auto answer = ask_name_server(world_, holder_.host.id, operation_.host(), operation_.port());
-    if (answer) expect(std::move(*answer));
+    if (answer) {
+      expect(std::move(*answer));
+    } else {
+      world_.observe([&](Observer& observer) { observer.lookup_unanswered(holder_.process.id); });
+    }
     const TimePoint patient_until = saturating_add(holder_.clock.now(), attempt_patience);
     holder_.clock.arm(*this, std::min(answered_at_, patient_until));
   }

@@ -113,6 +113,10 @@ class WrongAnswers(AttemptsTest):
         self.seed(6, self.FAULT, quote, more=["--strict", "--jsonl", "log"])
         self.expect(6, ["merge", "log"], quote, "1 disturbed")
 
+    def test_a_lookup_without_an_answer_is_none(self):
+        self.project(self.node("web", "200"), "perl client.pl / && sleep 1 && getent hosts web", "must_succeed = true\n")
+        self.assertNotIn("got a reply", self.seed(0, ["500ms isolate web for 25s"], "1 disturbed", more=["--duration", "30s"]))
+
     def test_an_outage_is_none(self):
         self.service(503)
         self.seed(0, self.FAULT, "1 disturbed", more=["--strict"])

@@ -64,6 +64,10 @@ void Requests::connect_failed(ProcessId process, const Endpoint& remote,
   }
 }
 
+void Requests::lookup_unanswered(ProcessId process) {
+  if (AttemptTraffic* const attempt = find(process)) attempt->has_broken_connection = true;
+}
+
 void Requests::connected(const StreamEnd& end) {
   AttemptTraffic* const attempt = find(end.process);
   if (attempt == nullptr) return;

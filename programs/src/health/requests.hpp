@@ -25,12 +25,12 @@ struct SentRequest {
 };
 
 struct AttemptTraffic {
-  std::uint64_t replies = 0;       // in protocols that are decoded
-  std::uint64_t text_replies = 0;  // in other protocols of text
-  bool has_broken_connection = false;
-  bool has_server_error = false;   // in a reply
-  bool is_opaque = false;          // some replies cannot be judged
-  std::string last_exchange = {};  // "GET /a => 404 Not Found"
+  std::uint64_t replies = 0;           // in protocols that are decoded
+  std::uint64_t text_replies = 0;      // in other protocols of text
+  bool has_broken_connection = false;  // or a lookup without an answer
+  bool has_server_error = false;       // in a reply
+  bool is_opaque = false;              // some replies cannot be judged
+  std::string last_exchange = {};      // "GET /a => 404 Not Found"
   // By connection and exchange. In a protocol that is not decoded, the last write is a request.
   std::map<std::pair<ConnectionId, std::uint64_t>, SentRequest> unanswered = {};
   std::vector<SentRequest> connects = {};  // that have not succeeded
@@ -66,6 +66,7 @@ class Requests final : public Observer {
   void connecting(ProcessId process, const Endpoint& remote) override;
   void connect_failed(ProcessId process, const Endpoint& remote,
                       const std::error_code& error) override;
+  void lookup_unanswered(ProcessId process) override;
   void connected(const StreamEnd& end) override;
   void wrote(const StreamEnd& end, std::span<const std::byte> data) override;
   void read(const StreamEnd& end, std::span<const std::byte> data) override;

@@ -119,6 +119,8 @@ class Observer {
   virtual void write_shortened(const StreamEnd&, std::span<const std::byte> /*offered*/) {}
   // A lookup failed because the world has no such name, and not because of a fault.
   virtual void name_unknown(ProcessId, std::string_view /*name*/) {}
+  // Because of a fault, the name server will not answer this question of a lookup.
+  virtual void lookup_unanswered(ProcessId) {}
   // A refusal of an optional feature that real kernels or containers often lack, such as io_uring.
   virtual void program_probed(ProcessId process, std::string_view call) {
     program_refused(process, call);
