@@ -9,8 +9,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +21,7 @@
 #include "memory/layout.hpp"
 #include "memory/map.hpp"
 #include "memory/turns/address_range.hpp"
+#include "memory/turns/turn_plan.hpp"
 
 namespace piccolo::posix {
 
@@ -115,7 +116,7 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
   // stay in place while they take turns.
   void share_low_constants(const FileVersion& file);
   // See `CallStubs::add_call`.
-  std::uint64_t add_call(std::uint32_t number) noexcept { return stubs_.add_call(number); }
+  std::uint64_t add_call(std::uint32_t number) { return own_stubs().add_call(number); }
   // Fills the unused part of the stack with zeros.
   void clear_stack_below(std::uint64_t pointer);
 
@@ -170,11 +171,21 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
   void clear_sparse_areas();
   bool join_ranges(Extent addresses);
   AddressRange& range_of(std::uint64_t address) const noexcept;
+  TurnPlan& plan_for(const AddressRange& range);
   void exchange(AddressRange& range);
-  void swap_small_runs(AddressRange& range);
-  void park(AddressRange& range);
-  void unpark(Extent wanted, bool (*is_needed)(Area&) noexcept = nullptr);
+  static void exchange_commons(AddressRange& range, const TurnPlan& plan);
+  // Whether it may get real pages that others have used, which spoils an exact account.
+  bool may_share_pages() const noexcept;
+  void unpark(const AreaRun& run);
+  void unpark(Extent wanted);
+  void unpark_at_fault(Entry& entry);
+
+  // ---- copies.cpp ----
   void make_own(Entry& entry);
+  CallStubs& own_stubs();
+  void split_stack();
+  const std::vector<Extent>& content_of(std::uint64_t begin, const Area& area);
+  void add_parked_copy(const AreaRun& original, bool may_reuse);
   void hand_back_to(AddressSpace& parent);
   void free_pages(AddressRange& range) noexcept;
 
@@ -183,14 +194,15 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
   std::vector<std::shared_ptr<AddressRange>> ranges_;  // that it has pages in; first its home
   std::weak_ptr<AddressSpace> parent_;                 // that it was forked from
   Areas areas_;
+  std::map<const AddressRange*, TurnPlan> plans_;
   Extent heap_;
   CallStubs stubs_;
   CallStubs low_stubs_;
   std::uint64_t breakpoint_version_ = 0;  // 0: it has set none
   std::uint64_t known_code_changes_ = 0;
-  bool has_sparse_areas_ = false;               // that are accessible, but have no pages yet
-  int inspections_left_ = 16;                   // see `inspect_code`
-  std::optional<std::vector<Extent>> content_;  // for `start_copy`: the pages that are not zero
+  bool has_sparse_areas_ = false;  // that are accessible, but have no pages yet
+  int inspections_left_ = 16;      // see `inspect_code`
+  std::map<std::uint64_t, std::vector<Extent>> content_;  // see `content_of`
 };
 
 }  // namespace piccolo::posix

@@ -50,9 +50,15 @@ bool Area::is_away() const noexcept {
   return parked != 0 || (common != nullptr && common->is_parked());
 }
 
+bool Area::is_plain_data() const noexcept {
+  return pages == Pages::anonymous && common == nullptr &&
+         real_protection() == (PROT_READ | PROT_WRITE);
+}
+
 Area& Areas::add(std::uint64_t begin, Area area) {
   PICCOLO_ASSERT(begin < area.end, "an area is empty");
   PICCOLO_ASSERT(in({begin, area.end}).empty(), "an area overlaps another");
+  note_change();
   return map_.emplace(begin, std::move(area)).first->second;
 }
 
@@ -61,6 +67,7 @@ void Areas::remove(Extent addresses) {
   PICCOLO_ASSERT(removed.empty() || (removed.front().first >= addresses.begin &&
                                      removed.back().second.end <= addresses.end),
                  "an area is removed in part");
+  note_change();
   map_.erase(removed.begin(), removed.end());
 }
 

@@ -1,9 +1,10 @@
 #pragma once
 
 // What a process has mapped, by address: the kernel's list of its memory. An area that has pages
-// lies in one `AddressRange` and in one mapping of the real kernel, because mremap(2) moves one at
-// a time. So neighbours are never merged, although programs see them as one mapping.
+// lies in one `AddressRange`. Neighbours are never merged, although programs see them as one
+// mapping.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -45,15 +46,24 @@ class UseInTurns {
     --turns_in_place_;
     return true;
   }
+  // Only a fault changes the prediction.
+  bool is_idle() const noexcept { return turns_in_place_ == 0 && turns_away_ == 2; }
   void note_fault() noexcept {
-    constexpr std::uint8_t turns_after_use = 15;
-    turns_in_place_ = turns_away_ <= 1 ? turns_after_use : 0;
+    constexpr unsigned turns_min = 15;
+    constexpr unsigned turns_max = 255;
+    const unsigned longer = std::clamp(2U * last_stay_ + 1, turns_min, turns_max);
+    turns_in_place_ = last_stay_ = static_cast<std::uint8_t>(turns_away_ <= 1 ? longer : 0);
     turns_away_ = 0;
   }
+  // A fork and an exit use the data of all libraries.
+  void note_fork() noexcept { turns_in_place_ = std::max(turns_in_place_, turns_after_fork); }
 
  private:
-  // Until it is left away, to see if it is still used. Most forked processes end before that.
-  std::uint8_t turns_in_place_ = 4;
+  static constexpr std::uint8_t turns_after_fork = 4;  // most forked processes end before that
+
+  // Until it is left away, to see if it is still used.
+  std::uint8_t turns_in_place_ = turns_after_fork;
+  std::uint8_t last_stay_ = 0;
   std::uint8_t turns_away_ = 0;  // since its last use, up to 2
 };
 
@@ -66,10 +76,19 @@ struct Area : Mapping {
     shared,
   };
 
+  enum class Part : std::uint8_t {
+    any,
+    stubs,           // only the simulator writes them
+    depth_of_stack,  // does not move with the top of the main stack
+  };
+
   // Whether programs see one mapping if this area follows `before`, which begins at `begin`.
   bool continues(std::uint64_t begin, const Area& before) const noexcept;
   int real_protection() const noexcept;
   bool is_away() const noexcept;
+  // Its own anonymous pages, which can be read and written.
+  bool is_plain_data() const noexcept;
+  bool has_own_pages() const noexcept { return pages != Pages::none && common == nullptr; }
 
   std::uint64_t end = 0;
   std::uint64_t offset = 0;  // in the object
@@ -79,6 +98,7 @@ struct Area : Mapping {
   std::uint64_t parked = 0;                       // the address of its pages, if they are away
   std::shared_ptr<CommonPages> common = nullptr;  // exactly its pages, if others have them too
   UseInTurns use = {};
+  Part part = Part::any;
 };
 
 class Areas {
@@ -105,8 +125,14 @@ class Areas {
 
   const Map& map() const noexcept { return map_; }
 
+  // Rises with each of the changes above. Call `note_change` for one of an area's pages or
+  // permissions, apart from the moves of a turn.
+  std::uint64_t version() const noexcept { return version_; }
+  void note_change() noexcept { ++version_; }
+
  private:
   Map map_;
+  std::uint64_t version_ = 1;
 };
 
 }  // namespace piccolo::posix

@@ -9,6 +9,7 @@
 #include <array>
 #include <bit>
 #include <cerrno>
+#include <cstring>
 #include <system_error>
 
 #include "machine/debug_hooks.hpp"
@@ -106,10 +107,21 @@ std::int64_t reserve_free_pages(std::uint64_t address, std::uint64_t size) noexc
       ::mmap(pointer(address), size, PROT_NONE, reserved | MAP_FIXED_NOREPLACE, -1, 0));
 }
 
+bool is_zero_page(std::uint64_t address) noexcept {
+  static constexpr std::array<std::byte, page_bytes> zeros{};
+  return std::memcmp(pointer(address), zeros.data(), page_bytes) == 0;
+}
+
 std::int64_t move_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept {
   before_change(from, size);
   before_change(to, size);
-  return result_of(::mremap(pointer(from), size, size, MREMAP_MAYMOVE | MREMAP_FIXED, pointer(to)));
+  const std::int64_t moved =
+      result_of(::mremap(pointer(from), size, size, MREMAP_MAYMOVE | MREMAP_FIXED, pointer(to)));
+  if (moved != -EFAULT || size == page_bytes) return moved;
+  // Before Linux 6.17, one call moves only one mapping.
+  const std::uint64_t half = whole_pages(size / 2);
+  const std::int64_t second = move_pages(from + half, size - half, to + half);
+  return second < 0 ? second : move_pages(from, half, to);
 }
 
 std::int64_t share_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept {

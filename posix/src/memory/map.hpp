@@ -37,7 +37,10 @@ std::int64_t reserve_pages(std::uint64_t address, std::uint64_t size) noexcept;
 // Fails if something is there.
 std::int64_t reserve_free_pages(std::uint64_t address, std::uint64_t size) noexcept;
 
-// Moves memory, in place of what was there. Before Linux 6.17 it must be of one real mapping.
+// The page must be readable.
+bool is_zero_page(std::uint64_t address) noexcept;
+
+// Moves memory, in place of what was there.
 std::int64_t move_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept;
 // Maps shared memory a second time.
 std::int64_t share_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept;

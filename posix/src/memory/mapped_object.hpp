@@ -51,6 +51,9 @@ class MappedObject {
   std::string host_path() const;
   // Whether it is a file of the simulation.
   bool can_change() const noexcept { return descriptor_ >= 0; }
+  bool is_view_of_same_file(const MappedObject& other) const noexcept {
+    return descriptor_ >= 0 && descriptor_ == other.descriptor_;
+  }
   const std::shared_ptr<void>& pages() const noexcept { return pages_; }
 
   const Kind kind;

@@ -101,6 +101,7 @@ AddressSpace::AddressSpace(std::shared_ptr<AddressRange> home) : ranges_{std::mo
   heap_ = {begin + layout::heap, begin + layout::heap};
   repair_faults_with(&repair);
   add_stubs({begin + layout::stubs, begin + layout::stubs + layout::stubs_bytes});
+  areas_.find(begin + layout::stubs)->second.part = Area::Part::stubs;
   stubs_ = CallStubs(bytes_at(begin + layout::stubs, layout::stubs_bytes));
 }
 
@@ -113,7 +114,11 @@ std::int64_t AddressSpace::map_anonymous(Extent addresses, int protection) {
     return protect_pages(addresses.begin, addresses.size(), protection);
   }
   spare.forget(addresses);
-  return map_pages(addresses.begin, addresses.size(), protection, MAP_PRIVATE | MAP_ANONYMOUS);
+  const std::int64_t mapped =
+      map_pages(addresses.begin, addresses.size(), protection, MAP_PRIVATE | MAP_ANONYMOUS);
+  // Allocators align their memory by mapping more, and unmapping both ends.
+  if (mapped >= 0 && protection == read_write && !account.is_exact) spare.reuse_within(addresses);
+  return mapped;
 }
 
 std::int64_t AddressSpace::map_code(Entry& entry) {
@@ -134,7 +139,7 @@ std::int64_t AddressSpace::map_code(Entry& entry) {
     constexpr std::size_t many = 20;
     if (sites.calls.size() > many)
       copy_at_once(begin + sites.calls.front().at, begin + sites.calls.back().at);
-    (begin < layout::low_end ? low_stubs_ : stubs_).patch(code, sites);
+    (begin < layout::low_end ? low_stubs_ : own_stubs()).patch(code, sites);
   }
   return mapped < 0 ? mapped : protect_pages(begin, size, area.real_protection());
 }
@@ -142,6 +147,7 @@ std::int64_t AddressSpace::map_code(Entry& entry) {
 // Fresh ones, in place of those that it has.
 std::int64_t AddressSpace::provide_pages(Entry& entry) {
   auto& [begin, area] = entry;
+  areas_.note_change();
   if (area.object == nullptr) {
     const std::int64_t mapped = map_anonymous({begin, area.end}, area.real_protection());
     if (mapped >= 0) area.pages = Area::Pages::anonymous;

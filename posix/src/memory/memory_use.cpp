@@ -3,8 +3,6 @@
 #include <sys/mman.h>
 
 #include <algorithm>
-#include <array>
-#include <cstring>
 #include <string_view>
 
 namespace piccolo::posix {
@@ -30,12 +28,9 @@ Extent real_extent(std::uint64_t begin, const Area& area) noexcept {
 }
 
 void drop_zeros_in(Extent pages) noexcept {
-  static constexpr std::array<std::byte, page_bytes> zeros{};
   std::uint64_t first = pages.begin;
   for (std::uint64_t at = pages.begin; at <= pages.end; at += page_bytes) {
-    if (at < pages.end &&
-        std::memcmp(bytes_at(at, page_bytes).data(), zeros.data(), page_bytes) == 0)
-      continue;
+    if (at < pages.end && is_zero_page(at)) continue;
     if (at > first) advise_pages(first, at - first, MADV_DONTNEED);
     first = at + page_bytes;
   }
@@ -57,7 +52,8 @@ std::uint64_t private_bytes(const AddressSpace& memory) {
   std::uint64_t bytes = 0;
   Extent run;  // a heap has thousands of adjacent areas
   for (const auto& [begin, area] : memory.areas().map()) {
-    if (!has_private_pages(area) || area.common != nullptr) continue;
+    if (!has_private_pages(area) || area.common != nullptr || area.part == Area::Part::stubs)
+      continue;
     const Extent pages = real_extent(begin, area);
     if (pages.begin != run.end) bytes += written_bytes(std::exchange(run, pages));
     run.end = pages.end;

@@ -16,8 +16,7 @@ bool AddressSpace::repair(const PageFault& fault) noexcept {
     Entry* const found = current->areas_.find(fault.address);
     if (found == nullptr) return current->grow_down(fault.address);
     if (found->second.is_away()) {
-      found->second.use.note_fault();
-      current->unpark({found->first, found->second.end});
+      current->unpark_at_fault(*found);
       return true;
     }
     if (found->second.pages == Area::Pages::none) return current->first_use(fault.address, *found);

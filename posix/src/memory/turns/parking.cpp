@@ -1,8 +1,14 @@
 #include "memory/turns/parking.hpp"
 
+#include <sys/mman.h>
+
+#include <algorithm>
 #include <iterator>
 #include <map>
 #include <mutex>
+#include <optional>
+#include <utility>
+#include <vector>
 
 #include "memory/layout.hpp"
 #include "memory/machine_limits.hpp"
@@ -23,11 +29,24 @@ struct Parking {
 
   std::mutex mutex;
   std::map<std::uint64_t, std::uint64_t> free{{layout::parking, layout::wide}};  // begin and end
+  std::multimap<std::uint64_t, std::uint64_t> kept;  // addresses by size, the latest first
+  std::uint64_t kept_bytes = 0;
 };
 
 Parking& parking() {
   static Parking all;
   return all;
+}
+
+std::optional<Extent> take_kept(std::uint64_t size) {
+  Parking& all = parking();
+  const std::scoped_lock lock(all.mutex);
+  const auto found = all.kept.lower_bound(size);
+  if (found == all.kept.end() || found->first >= 2 * size) return std::nullopt;
+  const Extent kept{found->second, found->second + found->first};
+  all.kept_bytes -= kept.size();
+  all.kept.erase(found);
+  return kept;
 }
 
 }  // namespace
@@ -68,6 +87,50 @@ void return_parking(std::uint64_t address, std::uint64_t size) noexcept {
     std::prev(next)->second = end;
   } else {
     all.free.emplace_hint(next, address, end);
+  }
+}
+
+std::uint64_t take_parked_pages(Extent pages) {
+  const std::uint64_t size = pages.size();
+  if (const std::optional<Extent> kept = take_kept(size)) {
+    if (kept->size() > size) free_parked({{kept->begin + size, kept->end}});
+    return kept->begin;
+  }
+  const std::uint64_t at = take_parking(pages);
+  require_pages(
+      map_pages(at, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE));
+  return at;
+}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): only if this machine is out of memory
+void keep_parked_pages(Extent parked) noexcept {
+  constexpr std::uint64_t kept_bytes_max = 128 * layout::mebibyte;
+  constexpr std::size_t kept_max = 2048;  // each is a real mapping
+  if (parked.size() > largest_reused || reached_limit != MachineLimit::none)
+    return free_parked({parked});
+  std::vector<Extent> unused;
+  {
+    Parking& all = parking();
+    const std::scoped_lock lock(all.mutex);
+    // It has filled up with sizes that nobody asks for.
+    if (all.kept_bytes + parked.size() > kept_bytes_max || all.kept.size() == kept_max) {
+      for (const auto& [size, at] : std::exchange(all.kept, {})) unused.push_back({at, at + size});
+      all.kept_bytes = 0;
+    }
+    all.kept.emplace_hint(all.kept.lower_bound(parked.size()), parked.size(), parked.begin);
+    all.kept_bytes += parked.size();
+  }
+  free_parked(std::move(unused));
+}
+
+// Neighbours need only one system call.
+void free_parked(std::vector<Extent> all) noexcept {
+  std::ranges::sort(all, {}, &Extent::begin);
+  for (auto next = all.begin(); next != all.end();) {
+    Extent joined = *next++;
+    while (next != all.end() && next->begin == joined.end) joined.end = (next++)->end;
+    unmap_pages(joined.begin, joined.size());
+    return_parking(joined.begin, joined.size());
   }
 }
 

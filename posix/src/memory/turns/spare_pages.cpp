@@ -3,10 +3,10 @@
 #include <sys/mman.h>
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <cstring>
 #include <iterator>
+#include <utility>
 
 #include "memory/layout.hpp"
 #include "memory/turns/parking.hpp"
@@ -25,20 +25,25 @@ std::atomic<std::uint64_t> spare_bytes = 0;
 // What a program has only read is one page of the kernel, which is always in the caches. A write
 // would replace it.
 void clear(Extent pages) noexcept {
-  static constexpr std::array<std::byte, page_bytes> zeros{};
   for (std::uint64_t page = pages.begin; page < pages.end; page += page_bytes) {
-    std::byte* const bytes = bytes_at(page, page_bytes).data();
-    if (std::memcmp(bytes, zeros.data(), page_bytes) != 0) std::memset(bytes, 0, page_bytes);
+    if (!is_zero_page(page)) std::memset(bytes_at(page, page_bytes).data(), 0, page_bytes);
   }
+}
+
+void clear_used(Extent pages) {
+  constexpr std::uint64_t faster_than_asking = 4 * page_bytes;
+  if (pages.size() <= faster_than_asking) return clear(pages);
+  std::ranges::for_each(used_pages(pages.begin, pages.size()), &clear);
 }
 
 }  // namespace
 
 // NOLINTNEXTLINE(bugprone-exception-escape): it only removes entries
-SparePages::~SparePages() { forget({0, layout::highest}); }
+SparePages::~SparePages() { remove({0, layout::highest}, true); }
 
 void SparePages::keep(Extent pages, int protection) {
   const std::uint64_t size = pages.size();
+  remove(pages, true);
   Kept kept{pages.end};
   bool is_kept = size <= largest_spare && spare_bytes + size <= most_spare;
   if (is_kept && size >= smallest_parked && protection == accessible) {
@@ -61,22 +66,44 @@ bool SparePages::reuse(Extent pages) {
       kept.parked != 0 ? move_pages(kept.parked + pages.begin - begin, pages.size(), pages.begin)
                        : protect_pages(pages.begin, pages.size(), accessible);
   if (result < 0) return false;
-  forget(pages);
-  constexpr std::uint64_t faster_than_asking = 4 * page_bytes;
-  if (pages.size() <= faster_than_asking) {
-    clear(pages);
-  } else {
-    std::ranges::for_each(used_pages(pages.begin, pages.size()), &clear);
-  }
+  remove(pages, true);
+  clear_used(pages);
   return true;
 }
 
-void SparePages::forget(Extent pages) {
+void SparePages::reuse_within(Extent pages) {
+  for (auto each = kept_.lower_bound(pages.begin);
+       each != kept_.end() && each->second.end <= pages.end;) {
+    const Extent piece{each->first, each->second.end};
+    const std::uint64_t parked = each++->second.parked;
+    if (parked == 0 || move_pages(parked, piece.size(), piece.begin) < 0) continue;
+    remove(piece, true);
+    clear_used(piece);
+  }
+}
+
+std::vector<Extent> SparePages::take_open(const std::function<bool(Extent)>& is_wanted) {
+  std::vector<Extent> wanted;
+  for (const Extent each : std::exchange(open_, {})) {
+    is_wanted(each) ? wanted.push_back(each) : keep(each, accessible);
+  }
+  return wanted;
+}
+
+void SparePages::close() {
+  for (const Extent each : std::exchange(open_, {})) keep(each, accessible);
+}
+
+void SparePages::remove(Extent pages, bool also_parked) {
   auto each = kept_.lower_bound(pages.begin);
   if (each != kept_.begin() && std::prev(each)->second.end > pages.begin) --each;
   while (each != kept_.end() && each->first < pages.end) {
     const std::uint64_t begin = each->first;
     const Kept kept = each->second;
+    if (kept.parked != 0 && !also_parked) {
+      ++each;
+      continue;
+    }
     const auto parked_at = [&](std::uint64_t address) {
       return kept.parked == 0 ? 0 : kept.parked + address - begin;
     };
