@@ -1,0 +1,128 @@
+// Forked processes have the same addresses, and each must keep its own memory there.
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <cstring>
+#include <random>
+#include <span>
+#include <vector>
+
+#include "memory.hpp"
+
+using namespace memory_test;
+
+namespace {
+
+std::array<char, 3 * page> in_bss;
+
+// One byte of each page of some memory, and what it must be.
+struct Marks {
+  Marks(char* at, std::size_t pages) : first(at), expected(pages) {
+    for (std::size_t index = 0; index < pages; ++index) first[index * page] = 0;
+  }
+  bool check_and_change(std::minstd_rand& random) {
+    const std::size_t index = random() % expected.size();
+    const bool is_right = first[index * page] == expected[index];
+    first[index * page] = expected[index] = static_cast<char>(random());
+    return is_right;
+  }
+
+  char* first;
+  std::vector<char> expected;
+};
+
+// Uses some memory in each turn, and other memory seldom. Now and then, its mappings change.
+bool take_turn(std::vector<Marks>& all, std::minstd_rand& random) {
+  bool is_right = true;
+  for (std::size_t index = 0; index < all.size(); ++index) {
+    if (random() % (1 + index * index) == 0) is_right &= all[index].check_and_change(random);
+  }
+  const Marks& any = all[random() % all.size()];
+  char* const whole_page = any.first + (page - reinterpret_cast<std::size_t>(any.first) % page);
+  if (random() % 40 == 0 && any.expected.size() > 3 && &any != &all.back()) {
+    is_right &= mprotect(whole_page, page, PROT_READ) == 0;
+    is_right &= std::strcmp(access_to(whole_page), "r") == 0;
+    is_right &= mprotect(whole_page, page, read_write) == 0;
+  }
+  if (random() % 100 == 0) all.emplace(all.begin() + 1, map(2), 2);
+  if (random() % 100 == 0) {
+    const pid_t child = fork();
+    if (child == 0) {
+      const auto is_copied = [&random](Marks& each) { return each.check_and_change(random); };
+      _exit(std::ranges::all_of(all, is_copied) ? 0 : 1);
+    }
+    int status = -1;
+    is_right &= waitpid(child, &status, 0) == child && status == 0;
+  }
+  return is_right;
+}
+
+// A byte goes round a ring of new processes. Returns how many of them have found wrong memory.
+template <class Member>
+int wrong_in_ring(int members, int rounds, Member make_member) {
+  std::vector<std::array<int, 2>> pipes(static_cast<std::size_t>(members));
+  for (auto& each : pipes) pipe(each.data());
+  for (std::size_t own_pipe = 0; own_pipe < pipes.size(); ++own_pipe) {
+    if (fork() != 0) continue;
+    auto turn = make_member(own_pipe);
+    bool is_right = true;
+    char token = 0;
+    for (int round = 0; round < rounds && read(pipes[own_pipe][0], &token, 1) == 1; ++round) {
+      is_right &= turn();
+      write(pipes[(own_pipe + 1) % pipes.size()][1], &token, 1);
+    }
+    _exit(is_right ? 0 : 1);
+  }
+  write(pipes[0][1], "", 1);
+  int wrong = 0;
+  for (int status = 0; wait(&status) > 0;) wrong += status != 0 ? 1 : 0;
+  return wrong;
+}
+
+}  // namespace
+
+CASE(siblings_keep_their_memory) {
+  std::vector<Marks> all;
+  for (const std::size_t pages : {1U, 20U, 300U, 2U, 70U, 1000U})
+    all.emplace_back(map(pages), pages);
+  all.emplace_back(in_bss.data(), 3);
+  all.emplace_back(static_cast<char*>(sbrk(40 * page)), 40);
+  for (unsigned generation = 1; generation <= 2; ++generation) {
+    SHOW(wrong_in_ring(3, 400, [&](std::size_t member) {
+      return [all, random = std::minstd_rand(10 * generation + member)]() mutable {
+        return take_turn(all, random);
+      };
+    }));
+  }
+}
+
+CASE(parents_keep_their_deep_stacks) {
+  const auto is_kept_during = [](std::size_t member, auto wait_for_turn) {
+    std::array<char, 100 * page> deep{};
+    deep.fill(static_cast<char>(member));
+    wait_for_turn();
+    return std::ranges::count(deep, static_cast<char>(member)) == std::ssize(deep);
+  };
+  SHOW(wrong_in_ring(3, 3, [&](std::size_t member) {
+    return [=] {
+      return is_kept_during(member + 1, [&] { in_child([&] { is_kept_during(9, [] {}); }); });
+    };
+  }));
+}
+
+CASE(siblings_keep_their_views_of_files) {
+  const std::array files{memfd_create("even", 0), memfd_create("odd", 0)};
+  for (const int each : files) ftruncate(each, 2 * page);
+  // Two have the same view, one another offset, and one another file.
+  SHOW(wrong_in_ring(4, 30, [&](std::size_t member) {
+    const int file = files[member == 3 ? 1 : 0];
+    const off_t offset = member == 2 ? page : 0;
+    return [=, view = map(1, read_write, MAP_SHARED, file, offset)] {
+      char in_file = 0;
+      ++view[member];
+      return pread(file, &in_file, 1, offset + static_cast<off_t>(member)) == 1 && in_file != 0 &&
+             in_file == view[member];
+    };
+  }));
+}
