@@ -99,6 +99,7 @@ struct Area : Mapping {
   std::shared_ptr<CommonPages> common = nullptr;  // exactly its pages, if others have them too
   UseInTurns use = {};
   Part part = Part::any;
+  bool begins_real_mapping = false;  // as a move has found; only a hint
 };
 
 class Areas {

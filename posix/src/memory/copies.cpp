@@ -136,6 +136,7 @@ std::shared_ptr<AddressSpace> AddressSpace::fork() {
     Area& copy = forked->areas_.add(begin, area);
     copy.is_locked = false;
     copy.use = {};
+    copy.begins_real_mapping = false;
     if (area.is_wiped_on_fork) {
       copy.common = nullptr;
       forked->has_sparse_areas_ = true;

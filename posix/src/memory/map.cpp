@@ -112,13 +112,15 @@ bool is_zero_page(std::uint64_t address) noexcept {
   return std::memcmp(pointer(address), zeros.data(), page_bytes) == 0;
 }
 
-std::int64_t move_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept {
+std::int64_t move_mapping(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept {
   before_change(from, size);
   before_change(to, size);
-  const std::int64_t moved =
-      result_of(::mremap(pointer(from), size, size, MREMAP_MAYMOVE | MREMAP_FIXED, pointer(to)));
+  return result_of(::mremap(pointer(from), size, size, MREMAP_MAYMOVE | MREMAP_FIXED, pointer(to)));
+}
+
+std::int64_t move_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept {
+  const std::int64_t moved = move_mapping(from, size, to);
   if (moved != -EFAULT || size == page_bytes) return moved;
-  // Before Linux 6.17, one call moves only one mapping.
   const std::uint64_t half = whole_pages(size / 2);
   const std::int64_t second = move_pages(from + half, size - half, to + half);
   return second < 0 ? second : move_pages(from, half, to);

@@ -42,6 +42,9 @@ bool is_zero_page(std::uint64_t address) noexcept;
 
 // Moves memory, in place of what was there.
 std::int64_t move_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept;
+// The same with one system call. Before Linux 6.17, it fails with -EFAULT for several real
+// mappings.
+std::int64_t move_mapping(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept;
 // Maps shared memory a second time.
 std::int64_t share_pages(std::uint64_t from, std::uint64_t size, std::uint64_t to) noexcept;
 

@@ -20,7 +20,7 @@ namespace {
 
 void park_run(const AreaRun& run) {
   const std::uint64_t to = take_parking(run.addresses);
-  require_pages(move_pages(run.addresses.begin, run.addresses.size(), to));
+  run.move(run.addresses.begin, to);
   run.set_parked(to);
 }
 
@@ -162,7 +162,7 @@ bool AddressSpace::may_share_pages() const noexcept {
 void AddressSpace::unpark(const AreaRun& run) {
   const std::uint64_t from = run.parked();
   home()->spare.forget(run.addresses);
-  require_pages(move_pages(from, run.addresses.size(), run.addresses.begin));
+  run.move(from, run.addresses.begin);
   return_parking(from, run.addresses.size());
   run.set_parked(0);
 }

@@ -2,6 +2,7 @@
 
 #include <sys/mman.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "machine/debug_hooks.hpp"
@@ -25,7 +26,35 @@ AreaRun run_from(Areas::Map::iterator first, Areas::Map::iterator end) {
   return {{first, next}, {first->first, last->second.end}};
 }
 
+// Returns whether one call was enough. Old kernels need one for each real mapping, so this looks
+// for their borders.
+bool move_areas(Areas::Map::iterator first, Areas::Map::iterator end, std::uint64_t from,
+                std::uint64_t to) {
+  const std::uint64_t size = std::prev(end)->second.end - first->first;
+  if (move_mapping(from, size, to) >= 0) return true;
+  const auto middle = std::next(first, std::distance(first, end) / 2);
+  if (middle == first) {
+    require_pages(move_pages(from, size, to));
+    return false;
+  }
+  const std::uint64_t skipped = middle->first - first->first;
+  const bool is_first_whole = move_areas(first, middle, from, to);
+  const bool is_second_whole = move_areas(middle, end, from + skipped, to + skipped);
+  middle->second.begins_real_mapping = is_first_whole && is_second_whole;
+  return false;
+}
+
 }  // namespace
+
+void AreaRun::move(std::uint64_t from, std::uint64_t to) const {
+  for (auto first = areas.begin(); first != areas.end();) {
+    const auto end = std::find_if(std::next(first), areas.end(),
+                                  [](const auto& each) { return each.second.begins_real_mapping; });
+    const std::uint64_t skipped = first->first - addresses.begin;
+    move_areas(first, end, from + skipped, to + skipped);
+    first = end;
+  }
+}
 
 void AreaRun::set_parked(std::uint64_t at) const noexcept {
   for (auto& [begin, area] : areas) area.parked = at == 0 ? 0 : at + begin - addresses.begin;

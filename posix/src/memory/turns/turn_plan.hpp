@@ -18,6 +18,8 @@ struct AreaRun {
   Area& first() const noexcept { return areas.front().second; }
   std::uint64_t parked() const noexcept { return first().parked; }
   void set_parked(std::uint64_t at) const noexcept;  // 0: it is in place
+  // Throws std::system_error if the real kernel refuses.
+  void move(std::uint64_t from, std::uint64_t to) const;
   bool is_plain_data() const noexcept { return first().is_plain_data(); }
 
   std::ranges::subrange<Areas::Map::iterator> areas;
