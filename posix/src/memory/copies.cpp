@@ -53,8 +53,8 @@ Area::Pages copy_pages(const Area& area, Extent from, std::uint64_t to) {
   return maps_file ? Area::Pages::file : Area::Pages::anonymous;
 }
 
-// Then it is cheaper to copy all of it into pages that exist than to get new ones for the rest.
-bool is_mostly_used(Extent pages) {
+// Copying everything into reused pages is cheaper than page faults, unless few pages are in use.
+bool is_worth_copying_whole(Extent pages) {
   if (pages.size() <= largest_swapped) return true;
   if (pages.size() > largest_reused) return false;
   std::uint64_t used = 0;
@@ -154,7 +154,7 @@ std::shared_ptr<AddressSpace> AddressSpace::fork() {
 void AddressSpace::add_parked_copy(const AreaRun& original, bool may_reuse) {
   const Extent all = original.addresses;
   const bool is_whole = std::ranges::all_of(original.areas, &is_copied_by_fork);
-  if (is_whole && may_reuse && original.is_plain_data() && is_mostly_used(all)) {
+  if (is_whole && may_reuse && original.is_plain_data() && is_worth_copying_whole(all)) {
     const AreaRun copy{areas_.in(all), all};
     copy.set_parked(take_parked_pages(all));
     copy_all(all.begin, {copy.parked(), copy.parked() + all.size()});

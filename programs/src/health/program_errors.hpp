@@ -39,8 +39,8 @@ class ProgramErrors final : public Observer {
     int printer = 0;  // wrote its output last
     int panic_printer = 0;
     std::set<int> piped;  // these run, and have written into a pipe
-    bool has_piped_error =
-        false;  // one of these has failed, and its lines may still be on their way
+    // One of these has failed, and its lines may still be on their way.
+    bool has_piped_error = false;
   };
   struct Failure {
     TimePoint at;

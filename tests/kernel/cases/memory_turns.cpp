@@ -88,7 +88,7 @@ CASE(siblings_keep_their_memory) {
     all.emplace_back(map(pages), pages);
   all.emplace_back(in_bss.data(), 3);
   all.emplace_back(static_cast<char*>(sbrk(40 * page)), 40);
-  for (unsigned generation = 1; generation <= 2; ++generation) {
+  for (std::size_t generation = 1; generation <= 2; ++generation) {
     SHOW(wrong_in_ring(3, 400, [&](std::size_t member) {
       return [all, random = std::minstd_rand(10 * generation + member)]() mutable {
         return take_turn(all, random);

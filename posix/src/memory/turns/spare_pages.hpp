@@ -2,7 +2,7 @@
 
 // Anonymous memory of a process that has ended, kept for the next start at the same addresses.
 // Clearing a page costs a fraction of freeing it and taking a fault for a new one. The memory is
-// inaccessible until it is reused, or at least for the next process at these addresses.
+// inaccessible until it is reused, except for that of `keep_open`.
 
 #include <cstdint>
 #include <functional>

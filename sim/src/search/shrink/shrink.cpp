@@ -236,7 +236,7 @@ class Shrinker {
     return changed;
   }
 
-  // One fault often only brings about the moment for another, which could also begin elsewhere.
+  // One fault often only creates the opportunity for another, which may also work elsewhere.
   bool fewer_kinds() {
     step_ = "kinds of faults";
     guards_min_.reset();
