@@ -153,6 +153,16 @@ class Progress(ProofTest):
         self.campaign(0, REDIS + client(loop % script % "s.recv(99)"))
         self.campaign(6, REDIS + client(loop % script % "1 / 0"), "every request command failed")
 
+    def test_a_run_without_faults_decides_about_requests_that_only_failed(self):
+        script = ("import socket, time; s = socket.create_connection(('db', 6379))\n"
+                  "for _ in range(%d):\n"
+                  "  t = time.time(); s.send(b'PING\\n'); s.recv(99); assert time.time() < t + 0.05; time.sleep(0.01)\n"
+                  "exit(1)")
+        loop = 'while :; do python3 -S -c "%s"; sleep 0.1; done'
+        self.campaign(6, REDIS + client(loop % script % 40), "every request command failed")
+        self.campaign(0, REDIS + client(loop % script % 4000),
+                      more=["--fault", "0s delay all links by 100ms for 3s", "--faults-max", "preempt=0"])
+
     def test_a_run_without_faults_decides_about_a_client_that_only_failed(self):
         self.campaign(0, REDIS + client("redis-cli -h db BLPOP q 0"), more=KILL)
         self.campaign(6, REDIS + client("redis-cli -h db BLPOP q 11; exit 1"), "the client c only failed",

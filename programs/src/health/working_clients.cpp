@@ -40,8 +40,7 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& f
   simulation.at_end("clients make progress", [this] {
     require_progress(&WorkingClients::progress_of_connections,
                      "no connection succeeded; check the command, host and port");
-    require_progress(&WorkingClients::progress_of_requests,
-                     "every request command failed; `replay` shows the errors");
+    require_progress(&WorkingClients::progress_of_requests, failed_requests_complaint);
     return std::string();
   });
 }
@@ -98,15 +97,12 @@ WorkingClients::Progress WorkingClients::progress_of_connections(ProcessId proce
   return traffic.has_tried || lacks_command ? Progress::nowhere : Progress::untried;
 }
 
-// A load generator fails at each fault, but gets many replies in between. A refused request gets
-// at most those of its handshake.
 WorkingClients::Progress WorkingClients::progress_of_requests(ProcessId process) const {
-  constexpr std::uint64_t handshake_replies_max = 16;
   const Client& client = clients_.at(process);
   const ProgramTraffic& traffic = traffic_.of(process);
   if (!traffic.has_reached_peer) return Progress::untried;
   if (checks_.has_reported(process) || client.has_good_request ||
-      traffic.replies > handshake_replies_max * (client.failed_requests + 1))
+      (traffic.replies > 0 && client.failed_requests == 0))
     return Progress::some;
   return client.has_unexcused_request && client.failed_requests > 1 ? Progress::nowhere
                                                                     : Progress::unclear;

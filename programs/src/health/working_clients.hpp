@@ -16,6 +16,9 @@ namespace piccolo::programs {
 // How the complaint about a client that has done nothing but fail ends.
 inline constexpr std::string_view only_failed_complaint =
     " only failed; correct its command, or let `ready` wait for what it needs";
+// The same for one whose request commands have all failed.
+inline constexpr std::string_view failed_requests_complaint =
+    "every request command failed; `replay` shows the errors";
 
 class WorkingClients final : public Observer {
  public:

@@ -75,6 +75,10 @@ bool has_only_failed(const sim::Requirement& each) {
   return each.met == 0 && each.complaint.ends_with(only_failed_complaint);
 }
 
+bool has_only_failed_requests(const sim::Requirement& each) {
+  return each.met == 0 && each.complaint.ends_with(failed_requests_complaint);
+}
+
 }  // namespace
 
 sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
@@ -99,8 +103,9 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
   const bool may_hide_failure =
       (has_test || has_excused_exits) && !scenario.listed && !scenario.faults.empty();
   const bool may_hide_work =
-      std::ranges::any_of(totals.requirements, has_only_failed) &&
-      std::ranges::any_of(totals.attempts, [](const auto& each) { return each.disturbed > 0; });
+      std::ranges::any_of(totals.requirements, has_only_failed_requests) ||
+      (std::ranges::any_of(totals.requirements, has_only_failed) &&
+       std::ranges::any_of(totals.attempts, [](const auto& each) { return each.disturbed > 0; }));
   if (!may_hide_failure && !may_hide_work) return;
   const std::uint64_t seed = campaign.seeds.first;
   const sim::CampaignResult result =
@@ -108,7 +113,8 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
   for (sim::Requirement& each : totals.requirements) {
     const auto calm =
         std::ranges::find(result.totals.requirements, each.complaint, &sim::Requirement::complaint);
-    if (has_only_failed(each) && calm != result.totals.requirements.end()) each.met = calm->met;
+    const bool is_about_failures = has_only_failed(each) || has_only_failed_requests(each);
+    if (is_about_failures && calm != result.totals.requirements.end()) each.met = calm->met;
   }
   if (!may_hide_failure || result.groups.empty()) return;
   const sim::Violation& failure = *result.groups.front().quickest.violation;
