@@ -153,6 +153,7 @@ Scenario any_scenario(const WorldDescription& world) {
   for (int line = 0; line < broken; ++line) scenario.broken.push_back({"elsewhere", any_line()});
   scenario.layout_drawn = *rc::gen::arbitrary<bool>();
   scenario.usual_kernels = *rc::gen::arbitrary<bool>();
+  if (*rc::gen::arbitrary<bool>()) scenario.saved_starts = *rc::gen::arbitrary<bool>();
   if (*rc::gen::arbitrary<bool>()) {
     scenario.repro =
         Repro{*rc::gen::arbitrary<std::uint64_t>(), "i" + any_line(), *rc::gen::arbitrary<bool>()};

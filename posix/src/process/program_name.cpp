@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
 namespace piccolo::posix {
 namespace {
@@ -10,14 +11,15 @@ std::string_view without_directory(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-bool is_interpreter(std::string_view path) {
-  constexpr std::array<std::string_view, 13> interpreters{
-      "bash", "dash",   "lua",  "luajit", "node",  "nodejs", "perl",
-      "php",  "python", "ruby", "sh",     "tclsh", "zsh"};
+bool is_one_of(std::span<const std::string_view> names, std::string_view path) {
   const std::string_view name = without_directory(path);
   const std::string_view without_version = name.substr(0, name.find_last_not_of("0123456789.") + 1);
-  return std::ranges::find(interpreters, without_version) != interpreters.end();
+  return std::ranges::find(names, without_version) != names.end();
 }
+
+constexpr std::array<std::string_view, 4> shells{"bash", "dash", "sh", "zsh"};
+constexpr std::array<std::string_view, 9> module_loaders{"lua", "luajit", "node", "nodejs", "perl",
+                                                         "php", "python", "ruby", "tclsh"};
 
 // Messages have several lines, and no name may add one.
 std::string with_escaped_breaks(std::string_view name) {
@@ -29,11 +31,15 @@ std::string with_escaped_breaks(std::string_view name) {
 }  // namespace
 
 std::string_view script_of(const StartInfo& program) {
-  if (!is_interpreter(program.path)) return {};
+  if (!is_one_of(shells, program.path) && !is_one_of(module_loaders, program.path)) return {};
   for (std::size_t index = 1; index < program.arguments.size(); ++index) {
     if (!program.arguments[index].starts_with('-')) return program.arguments[index];
   }
   return {};
+}
+
+std::string_view module_loader_of(const StartInfo& program) {
+  return is_one_of(module_loaders, program.path) ? without_directory(program.path) : "";
 }
 
 std::string program_name(const StartInfo& program) {

@@ -165,6 +165,13 @@ constexpr std::array of_top{
            },
            "random or default", "random",
            "default: Linux defaults for TCP; random: each seed chooses the settings"},
+    TopKey{"", "starts", R"("cold")",
+           [](const ConfigValue& value, Scenario& scenario) {
+             const auto choice = one_of(value, start_names, start_names);
+             if (choice) scenario.saved_starts = *choice == 1;
+           },
+           "cold or saved", "",
+           "saved: interpreters continue from saved starts; if not set, each seed chooses"},
     TopKey{"", "order", R"("mixed")", read_order, "mixed, fifo, random or pct(D), D from 1 to 16",
            "mixed", "order in which ready tasks run; mixed: each seed chooses one"},
     TopKey{"", "buggify", "true",

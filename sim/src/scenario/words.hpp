@@ -12,8 +12,10 @@ inline constexpr std::array<std::string_view, 3> heal_names{"drawn", "all", "cor
 // For `Scenario::layout_drawn` and `usual_kernels`: the second word means true.
 inline constexpr std::array<std::string_view, 2> layout_names{"named", "drawn"};
 inline constexpr std::array<std::string_view, 2> kernel_names{"drawn", "usual"};
-// The same three, as help and messages have them. Files are read with either word, and written with
-// the one above, which earlier releases know.
+// For `Scenario::saved_starts`.
+inline constexpr std::array<std::string_view, 2> start_names{"cold", "saved"};
+// The first three, as help and messages have them. Files are read with either word, and written
+// with the one above, which earlier releases know.
 inline constexpr std::array<std::string_view, 3> heal_terms{"random", "all", "subset"};
 inline constexpr std::array<std::string_view, 2> layout_terms{"named", "random"};
 inline constexpr std::array<std::string_view, 2> kernel_terms{"random", "default"};

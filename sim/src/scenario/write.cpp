@@ -47,6 +47,8 @@ void write_top(TomlWriter& out, const Scenario& scenario, std::string_view world
   if (!scenario.broken.empty()) write_lines(out, "broken", scenario.broken);
   if (scenario.layout_drawn) out.line("layout", toml_string(layout_names[1]));
   if (scenario.usual_kernels) out.line("kernels", toml_string(kernel_names[1]));
+  if (scenario.saved_starts)
+    out.line("starts", toml_string(start_names[*scenario.saved_starts ? 1 : 0]));
   out.line("order", toml_string(scenario.order ? ready_order_name(*scenario.order) : mixed_order));
   out.line("buggify", scenario.buggify ? "true" : "false");
   std::vector<ListedFault> branches;

@@ -66,7 +66,8 @@ SysResult check_open(const Credentials& user, const Dentry& file, Opening how) {
 // ---- regular files ----
 
 FilePtr make_regular_file(const Call& call, const DentryPtr& file, Opening how) {
-  auto opened = std::make_shared<RegularFile>(file, how.kept_flags(), call.process.is_linking());
+  auto opened =
+      std::make_shared<RegularFile>(file, how.kept_flags(), call.process.leaves_no_trace());
   if (opened->is_for_writing()) opened->in_use = count_file_in_use(call.process.env);
   return opened;
 }
@@ -148,10 +149,25 @@ SysResult open_named_pipe(const Call& call, const DentryPtr& file, Opening how) 
   return wait_for_peer(call, how);
 }
 
+// Whether the file can be read without the disk, and without anyone noticing it.
+bool suits_saved_start(const Dentry& file) {
+  Inode& inode = file.inode();
+  if (inode.is_directory())
+    return inode.watches.empty() &&
+           (file.parent() == nullptr || file.parent()->inode().watches.empty());
+  if (inode.stored() != nullptr)
+    return inode.type() == S_IFREG && inode.stored()->cache.is_original();
+  return inode.type() == S_IFREG || file.path() == "/dev/null";
+}
+
 SysResult open_existing(const Call& call, const DentryPtr& file, Opening how) {
   Inode& inode = file->inode();
   if (const SysResult error = check_open(call.process.credentials(), *file, how); error < 0)
     return error;
+  if (CallTape* const tape = call.process.tape) {
+    if (!suits_saved_start(*file)) return tape->end_start();
+    if (inode.stored() != nullptr) tape->note_fact(inode.stored()->node->number);
+  }
   if (inode.is_directory()) {
     call.process.can_be_prepared = false;  // each start must cause the event
     report_event(*file, IN_OPEN);

@@ -115,6 +115,9 @@ struct Scenario {
   std::string config;
   std::vector<Branch> branches;  // sorted by time
   std::optional<WallTime> date;  // of the hosts' clocks at the start; if not set, the world's
+  // Whether interpreters may continue from saved starts. If not set, they do in seven of eight
+  // seeds with random faults.
+  std::optional<bool> saved_starts;
 
   bool operator==(const Scenario&) const = default;
 };

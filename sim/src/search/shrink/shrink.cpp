@@ -1,7 +1,3 @@
-#include "piccolo/sim/detail/shrink.hpp"
-
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <tuple>
@@ -9,14 +5,13 @@
 
 #include "faults/stable_sort.hpp"
 #include "run/failure.hpp"
-#include "run/frameworks/assertion_trap.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/world_extension.hpp"
 #include "search/shrink/fewer_faults.hpp"
 #include "search/shrink/last_run.hpp"
 #include "search/shrink/nearby.hpp"
 #include "search/shrink/preemption_cases.hpp"
-#include "search/shrink/refusals.hpp"
+#include "search/shrink/shrink_case.hpp"
 #include "search/shrink/simpler_faults.hpp"
 #include "search/shrink/simpler_worlds.hpp"
 #include "search/shrink/trials.hpp"
@@ -72,7 +67,8 @@ class Shrinker {
   // Those that make runs cheaper and remove most come first.
   bool run_passes(Stage stage) {
     using enum Stage;
-    static constexpr std::array<Pass, 23> passes{{
+    static constexpr std::array<Pass, 25> passes{{
+        {first, "starts", &Shrinker::start_cold},
         {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
         {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
         {first, "duration", &Shrinker::halve_duration, Use::few_runs},
@@ -92,6 +88,7 @@ class Shrinker {
         {polishing, "duration", &Shrinker::shorter_run},
         {polishing, "world", &Shrinker::plainer_world},
         {polishing, "each fault", &Shrinker::simpler_faults},
+        {last, "starts", &Shrinker::start_cold},
         {last, "events", &Shrinker::name_events},
         {last, "network", &Shrinker::faster_network},
         {last, "preemptions", &Shrinker::drop_late_start},
@@ -299,6 +296,7 @@ class Shrinker {
     return is_listed;
   }
 
+  bool start_cold() { return take(with_cold_starts(now_)); }
   bool drop_late_start() { return take(with_faults_ahead(now_)); }
 
   // ---- everything else ----
@@ -463,36 +461,10 @@ class Shrinker {
 
 }  // namespace
 
-std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
-                                                const Scenario& scenario, std::uint64_t seed,
-                                                const ShrinkOptions& options) {
-  const TrapScope traps;
-  Scenario wanted = scenario;
-  const auto from = std::exchange(wanted.repro, std::nullopt);
-  Trials trials(world, wanted, seed, options);
-  trials.report_to([&options, &trials] {
-    if (options.progress)
-      options.progress({"first run", 0, {}, {}, trials.elapsed(), options.time_budget});
-  });
-  const RunReply& first = trials.run_original();
-  const RunResult& original = first.result;
-  if (auto refusal = why_not_shrinkable(original, seed, from))
-    return std::unexpected(std::move(*refusal));
-  // A run that has ended its worker has no trace hash, and has not told its plan.
-  FailingCase start =
-      case_of(world, wanted, seed, options.fork, original.trace_hash != 0 ? &first.plan : nullptr);
-  Repro limits;
-  limits.seed = seed;
-  keep_limits(scenario, limits);
-  std::optional<ShrinkResult> result =
-      Shrinker(world, std::move(start), limits, original, options, trials).shrink();
-  if (!result) {
-    return std::unexpected(fmt::format(
-        "seed {} fails, but not when it runs again; `sim --seeds {}..{} --check all` tells why",
-        seed, seed, seed));
-  }
-  if (result->scenario.repro) keep_limits(scenario, *result->scenario.repro);
-  return std::move(*result);
+std::optional<ShrinkResult> shrink_case(const WorldDescription& world, FailingCase start,
+                                        const Repro& limits, const RunResult& original,
+                                        const ShrinkOptions& options, Trials& trials) {
+  return Shrinker(world, std::move(start), limits, original, options, trials).shrink();
 }
 
 }  // namespace piccolo::sim
