@@ -91,6 +91,9 @@ exec sleep 1000""")
         for lines, error in (
                 ("TypeError: x is null|    at handleError (app.js:3:9)||Node.js v18.19.0", "TypeError: x is null"),
                 ("panic: no leader||goroutine 1 [running]:|main.onError(0x1)|exit status 2", "panic: no leader"),
+                ("Caused by: java.io.IOException: bad epoch|  ... 4 more|ERROR Exiting JVM with code 1",
+                 "Caused by: java.io.IOException: bad epoch"),
+                ("error: no disk|error: no journal, exiting", "error: no journal, exiting"),
                 ("cannot open the journal|shutting down", "cannot open the journal"),
                 ("warning: error log is off|the index has 3 rows", "the index has 3 rows"),
                 ("the index has 3 rows", "the index has 3 rows")):

@@ -31,6 +31,12 @@ bool is_only_warning(std::string_view line) {
   return detail::mentions_any(line, words);
 }
 
+// It announces the exit, and gives no reason.
+bool is_farewell(std::string_view line) {
+  constexpr std::array<std::string_view, 1> words{"exiting"};
+  return detail::mentions_any(line, words) && !line.contains(": ") && !tells_of_failure(line);
+}
+
 }  // namespace
 
 void LastError::started() {
@@ -77,7 +83,8 @@ std::string LastError::failed() {
     const bool is_error = detail::mentions_error(line) && (!has_panicked || line.contains(": "));
     if ((!is_error && !tells_of_failure(line)) || is_only_warning(line) || is_routine(line))
       continue;
-    if (is_error) error = printable(line, error_characters_max);
+    if (is_error && (error.empty() || !is_farewell(line)))
+      error = printable(line, error_characters_max);
     failure = line;
   }
   return error.empty() ? printable(failure, error_characters_max) : error;
