@@ -3,6 +3,8 @@
 import json
 import os
 import re
+import subprocess
+import zipfile
 from pathlib import Path
 
 from support import main, piccolo
@@ -63,6 +65,13 @@ class SameRuns(StartTest):
                              "if os.path.exists('/tmp/flag'): open('late.py').close()\nprint(key); time.sleep(1000)\n")
         self.assert_same_with_empty_cache("--faults", "none")
 
+    def test_a_rehearsal_leaves_no_trace_in_the_kernel(self):
+        for code in ("seen = open('/proc/sys/kernel/random/uuid').read()",
+                     "seen = os.stat('/tmp/d').st_atime_ns; os.listdir('/tmp/d')"):
+            with self.subTest(code):
+                self.project(code, "print(seen)", run="mkdir /tmp/d; sleep 0.5; exec python3 -uBS app.py")
+                self.expect(0, ["--seeds", "63..66", "--jobs", "1", "--shard", "none", "--check", "all", "--faults", "none"])
+
 
 class WhatProgramsSee(StartTest):
     def test_no_two_processes_share_random_numbers_or_ids(self):
@@ -86,6 +95,7 @@ class WhatProgramsSee(StartTest):
     def test_a_deadline_for_the_first_request_counts_from_the_true_time(self):
         self.project(run="python3 -uBS app.py $(date +%s%N)")
         self.write("app.py", f"import sys, time\n{IMPORTS}now = time.time_ns()\nimport encodings.idna\n"
+                             "for _ in range(40): open('piccolo.toml').close()\n"
                              "print('true', int(sys.argv[1]) <= now <= time.time_ns() < now + 10**8); time.sleep(1000)\n")
         self.assertEqual(self.printed(self.replay(2, *KILLS, starts=3), "true"), ["True"] * 3)
 
@@ -107,6 +117,12 @@ class WhatProgramsSee(StartTest):
         self.assertEqual(self.printed(self.replay(2, *KILLS, starts=3), "got"),
                          ["1 b'b' b'7\\n' True 23", "signal", "lock 1"] * 3)
 
+    def test_a_signal_only_comes_in_the_run(self):
+        self.project()
+        self.write("app.py", f"import os, signal, time\nsignal.signal(signal.SIGPIPE, lambda *_: print('got signal'))\n{IMPORTS}"
+                             "r, w = os.pipe(); os.close(r)\ntry: os.write(w, b'x')\nexcept OSError: time.sleep(0)\ntime.sleep(1000)\n")
+        self.assertEqual(self.printed(self.replay(2, "--faults", "none", starts=1), "got"), ["signal"])
+
     def test_a_file_that_the_run_has_written_ends_the_start(self):
         self.project("last = open('state').read() if os.path.exists('state') else 'none'",
                      "print('last', last); open('state', 'w').write('some')")
@@ -123,7 +139,14 @@ class TheSeed(StartTest):
                              [f"{seed} '{seed}'", str(seed)])
 
     def test_a_start_that_may_use_it_is_cold(self):
-        for code in ("seed = int(os.environ['PICCOLO_SEED'])",
+        with zipfile.ZipFile("code.zip", "w", zipfile.ZIP_DEFLATED) as archive:
+            archive.writestr("zipped.py", "import os; seed = int(os.environ['PICCOLO_SEED']) % 1000" + " " * 500)
+        self.write("native.c", '#include <stdlib.h>\nint seed(void) { return strtoull(getenv("PICCOLO_SEED"), 0, 10) % 1000; }\n')
+        subprocess.run(["gcc", "-shared", "-fPIC", "native.c", "-o", "native.so"], check=True)
+        for code in ("seed = int(os.environ['PICCOLO_SEED']) % 1000",
+                     "seed, = (int(value) for name, value in os.environ.items() if name.endswith('_SEED'))",
+                     "sys.path.append('code.zip'); from zipped import seed",
+                     "import ctypes; seed = ctypes.CDLL('./native.so').seed()",
                      "text = ' '.join(os.environ.values()).encode('utf-16'); seed = 2",
                      "text = ' '.join(os.environ.values()); seed = 2"):
             with self.subTest(code):

@@ -17,9 +17,12 @@ bool is_one_of(std::span<const std::string_view> names, std::string_view path) {
   return std::ranges::find(names, without_version) != names.end();
 }
 
-constexpr std::array<std::string_view, 4> shells{"bash", "dash", "sh", "zsh"};
-constexpr std::array<std::string_view, 9> module_loaders{"lua", "luajit", "node", "nodejs", "perl",
-                                                         "php", "python", "ruby", "tclsh"};
+bool is_interpreter(std::string_view path) {
+  constexpr std::array<std::string_view, 13> interpreters{
+      "bash", "dash",   "lua",  "luajit", "node",  "nodejs", "perl",
+      "php",  "python", "ruby", "sh",     "tclsh", "zsh"};
+  return is_one_of(interpreters, path);
+}
 
 // Messages have several lines, and no name may add one.
 std::string with_escaped_breaks(std::string_view name) {
@@ -31,7 +34,7 @@ std::string with_escaped_breaks(std::string_view name) {
 }  // namespace
 
 std::string_view script_of(const StartInfo& program) {
-  if (!is_one_of(shells, program.path) && !is_one_of(module_loaders, program.path)) return {};
+  if (!is_interpreter(program.path)) return {};
   for (std::size_t index = 1; index < program.arguments.size(); ++index) {
     if (!program.arguments[index].starts_with('-')) return program.arguments[index];
   }
@@ -39,7 +42,8 @@ std::string_view script_of(const StartInfo& program) {
 }
 
 std::string_view module_loader_of(const StartInfo& program) {
-  return is_one_of(module_loaders, program.path) ? without_directory(program.path) : "";
+  constexpr std::array<std::string_view, 3> loaders{"node", "nodejs", "python"};
+  return is_one_of(loaders, program.path) ? without_directory(program.path) : "";
 }
 
 std::string program_name(const StartInfo& program) {

@@ -3,7 +3,9 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <initializer_list>
 #include <list>
+#include <string_view>
 #include <utility>
 
 #include "fs/stored_inode.hpp"
@@ -15,15 +17,20 @@ namespace piccolo::posix {
 namespace {
 
 // A shorter start is not worth its memory.
-constexpr std::size_t files_min = 32;
-// Code that reads the clock before so few files is probably no longer loading modules. It may be
+constexpr std::size_t modules_min = 32;
+// Code that reads the clock before so few modules is probably no longer starting. It may be
 // setting a deadline for its first request, which needs the resolver and some codecs.
-constexpr std::size_t files_of_first_request = 16;
+constexpr std::size_t modules_of_first_request = 16;
 constexpr std::size_t calls_max = 500'000;
 constexpr std::size_t calls_per_turn = 1000;
 
 bool is_clock_reading(std::uint64_t call) noexcept {
   return call == SYS_clock_gettime || call == SYS_gettimeofday || call == SYS_time;
+}
+
+bool has_ending(std::string_view name, std::initializer_list<std::string_view> endings) noexcept {
+  return std::ranges::any_of(endings,
+                             [name](std::string_view each) { return name.ends_with(each); });
 }
 
 bool may_grow_memory(std::uint64_t call) noexcept {
@@ -33,7 +40,7 @@ bool may_grow_memory(std::uint64_t call) noexcept {
 // Threads run in turn, until none can go on without the outside or without time passing.
 class Rehearsal {
  public:
-  // Saves the process when it has opened so many files.
+  // Saves the process when it has opened so many modules.
   Rehearsal(Process& process, const StartWorld& world, std::size_t cut);
 
   void run(bool ends_at_cut);
@@ -57,6 +64,7 @@ class Rehearsal {
   void take_turn(Runner& runner);
   void attempt_call(Runner& runner);
   void note_call(std::uint64_t call, SysResult call_result);
+  void note_open(const Dentry& file);
   void save();
 
   Process& process_;
@@ -65,7 +73,7 @@ class Rehearsal {
   std::list<Runner> runners_;
   SeedMentions seed_mentions_;
   const std::size_t cut_;
-  std::vector<bool> has_read_clock_;  // after each file that it has opened
+  std::vector<bool> has_read_clock_;  // after each module that it has opened
   std::size_t calls_ = 0;
   bool ends_at_cut_ = false;
   bool is_at_cut_ = false;
@@ -156,8 +164,16 @@ void Rehearsal::note_call(std::uint64_t call, SysResult call_result) {
     runners_.emplace_back(process_, process_.threads().back());
   if (is_clock_reading(call) && !has_read_clock_.empty()) has_read_clock_.back() = true;
   if ((call != SYS_open && call != SYS_openat) || call_result < 0) return;
-  const Dentry* const name = process_.files.find(static_cast<int>(call_result))->dentry.get();
-  if (name == nullptr || name->inode().stored() == nullptr || name->inode().is_directory()) return;
+  if (const DentryPtr& file = process_.files.find(static_cast<int>(call_result))->dentry)
+    note_open(*file);
+}
+
+void Rehearsal::note_open(const Dentry& file) {
+  StoredInode* const stored = file.inode().stored();
+  if (stored == nullptr || stored->is_directory()) return;
+  seed_mentions_.search_opened(file.name(), *stored);
+  if (!has_ending(file.name(), {".py", ".pyc", ".so", ".js", ".cjs", ".mjs", ".ts", ".node"}))
+    return;
   has_read_clock_.push_back(false);
   is_at_cut_ = has_read_clock_.size() == cut_;
 }
@@ -178,30 +194,30 @@ void Rehearsal::save() {
   }
   saved.seed_copies = std::move(*seed_copies);
   saved.calls = result.calls.size();
-  saved.files = cut_;
+  saved.modules = cut_;
   saved.elapsed = process_.clocks.peek(ClockBase::monotonic) - world_.monotonic;
 }
 
 std::size_t Rehearsal::best_cut() const noexcept {
-  const std::size_t files = has_read_clock_.size();
-  if (files < files_min || seed_mentions_.has_found()) return 0;
-  std::size_t cut = files - files_of_first_request;
-  while (cut < files && !has_read_clock_[cut - 1]) ++cut;
+  const std::size_t modules = has_read_clock_.size();
+  if (modules < modules_min || seed_mentions_.has_found()) return 0;
+  std::size_t cut = modules - modules_of_first_request;
+  while (cut < modules && !has_read_clock_[cut - 1]) ++cut;
   return cut;
 }
 
 }  // namespace
 
-SavedStart rehearse_start(Process& process, const StartWorld& world, std::size_t likely_files) {
+SavedStart rehearse_start(Process& process, const StartWorld& world, std::size_t likely_modules) {
   SavedStart start;
   std::size_t cut = 0;
   {
-    Rehearsal whole(process, world, likely_files);
+    Rehearsal whole(process, world, likely_modules);
     whole.run(false);
     cut = whole.best_cut();
     start = std::move(whole.result);
   }
-  if (cut == likely_files) return start;
+  if (cut == likely_modules) return start;
   start.process.reset();
   if (cut == 0) return start;
   Rehearsal shorter(process, world, cut);

@@ -9,7 +9,7 @@
 namespace piccolo::posix {
 
 // The process has one thread, which has not run yet, and is unchanged afterwards. A right guess of
-// `SavedProcess::files` halves the work; the result does not depend on it.
-SavedStart rehearse_start(Process& process, const StartWorld& world, std::size_t likely_files);
+// `SavedProcess::modules` halves the work; the result does not depend on it.
+SavedStart rehearse_start(Process& process, const StartWorld& world, std::size_t likely_modules);
 
 }  // namespace piccolo::posix

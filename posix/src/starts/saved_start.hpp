@@ -55,9 +55,9 @@ struct SavedProcess {
   const std::shared_ptr<AddressSpace> memory;  // nothing runs in it
   std::vector<SavedThread> threads;            // in the order of their ids
   std::vector<SeedCopy> seed_copies;
-  std::size_t calls = 0;  // how many of the recorded ones it has made
-  std::size_t files = 0;  // that it has opened
-  Duration elapsed{0};    // on its clocks
+  std::size_t calls = 0;    // how many of the recorded ones it has made
+  std::size_t modules = 0;  // that it has opened
+  Duration elapsed{0};      // on its clocks
 };
 
 struct SavedStart {

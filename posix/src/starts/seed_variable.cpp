@@ -1,6 +1,7 @@
 #include "starts/seed_variable.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <span>
 
@@ -59,11 +60,19 @@ std::optional<SeedCopy> as_python_object(Process& process, std::uint64_t text_at
   return std::nullopt;
 }
 
-// The placeholder in UTF-16 or UTF-32.
-std::string wide_placeholder(std::size_t bytes_per_digit) {
-  std::string text;
-  for (const char digit : seed_placeholder) text.append(1, digit).append(bytes_per_digit - 1, '\0');
-  return text;
+// In UTF-16, in UTF-32, as a 64-bit number, and as the 30-bit digits of CPython's numbers.
+std::array<std::string, 4> converted_placeholders() {
+  std::array<std::string, 4> forms;
+  for (const char digit : seed_placeholder) {
+    forms[0].append(1, digit).append(1, '\0');
+    forms[1].append(1, digit).append(3, '\0');
+  }
+  const std::uint64_t number = std::stoull(std::string(seed_placeholder));
+  constexpr std::uint64_t digit_mask = (1U << 30U) - 1;
+  const std::uint64_t low_digits = (number & digit_mask) | (number >> 30U & digit_mask) << 32U;
+  forms[2].assign(reinterpret_cast<const char*>(&number), sizeof number);
+  forms[3].assign(reinterpret_cast<const char*>(&low_digits), sizeof low_digits);
+  return forms;
 }
 
 }  // namespace
@@ -75,6 +84,18 @@ void SeedMentions::search(std::string_view part) {
                ::memmem(part.data(), part.size(), seed_name.data(), seed_name.size()) != nullptr;
   if (part.size() > overlap) tail_ = part.substr(part.size() - overlap);
   tail_.erase(0, tail_.size() - std::min(tail_.size(), overlap));
+}
+
+void SeedMentions::search_opened(std::string_view name, StoredInode& file) {
+  for (const std::string_view archive : {".zip", ".pyz", ".egg", ".whl"})
+    has_found_ = has_found_ || name.ends_with(archive);  // it may be compressed
+  if (file.metadata.origin.is_installed || !(name.contains(".so") || name.ends_with(".node")))
+    return;
+  std::string part(std::size_t{1} << 20U, '\0');
+  for (std::uint64_t at = 0; at < file.cache.size(); at += part.size()) {
+    const std::int64_t got = file.cache.read(nullptr, at, std::as_writable_bytes(std::span(part)));
+    if (got > 0) search(std::string_view(part).substr(0, static_cast<std::size_t>(got)));
+  }
 }
 
 std::vector<std::string> without_seed(std::vector<std::string> environment) {
@@ -96,8 +117,8 @@ std::optional<std::vector<SeedCopy>> find_seed_copies(Process& process) {
     if (!copy) return std::nullopt;
     copies.push_back(*copy);
   }
-  for (const std::size_t width : {2U, 4U}) {
-    if (!find_in_data(*process.memory, wide_placeholder(width)).empty()) return std::nullopt;
+  for (const std::string& each : converted_placeholders()) {
+    if (!find_in_data(*process.memory, each).empty()) return std::nullopt;
   }
   return copies;
 }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "fs/stored_inode.hpp"
 #include "process/process.hpp"
 
 namespace piccolo::posix {
@@ -24,6 +25,8 @@ class SeedMentions {
  public:
   // Successive parts are one text.
   void search(std::string_view part);
+  // For code that the program does not read as text.
+  void search_opened(std::string_view name, StoredInode& file);
   bool has_found() const noexcept { return has_found_; }
 
  private:

@@ -60,11 +60,11 @@ void StartCache::keep(StartKey key, std::shared_ptr<const SavedStart> start) {
   entries_.erase(std::ranges::find_if(entries_, is_beyond_limits), entries_.end());
 }
 
-std::size_t StartCache::likely_files(const StartInfo& program) const {
+std::size_t StartCache::likely_modules(const StartInfo& program) const {
   const auto found = std::ranges::find_if(entries_, [&program](const Entry& each) {
     return each.start->process != nullptr && each.key.arguments == program.arguments;
   });
-  return found == entries_.end() ? 0 : found->start->process->files;
+  return found == entries_.end() ? 0 : found->start->process->modules;
 }
 
 }  // namespace piccolo::posix

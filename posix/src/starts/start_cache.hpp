@@ -42,7 +42,7 @@ class StartCache {
   // Replaces that with the same key, and drops those that were not used for longest.
   void keep(StartKey key, std::shared_ptr<const SavedStart> start);
   // Where the latest start with these arguments was cut, or 0.
-  std::size_t likely_files(const StartInfo& program) const;
+  std::size_t likely_modules(const StartInfo& program) const;
 
  private:
   struct Entry {

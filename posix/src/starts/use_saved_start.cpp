@@ -68,7 +68,7 @@ std::shared_ptr<const SavedStart> find_or_rehearse(Process& process, const Start
   std::shared_ptr<const SavedStart> start = cache.find(key);
   if (start != nullptr && still_holds(process, world, *start)) return start;
   start = std::make_shared<SavedStart>(
-      rehearse_start(process, world, cache.likely_files(process.started_with)));
+      rehearse_start(process, world, cache.likely_modules(process.started_with)));
   cache.keep(std::move(key), start);
   return start;
 }
@@ -124,8 +124,8 @@ void use_saved_start(Process& process) {
   continue_from(process, world, *start->process);
   ++run.used;
   ++run.used_by[owner];
-  process.env.log.debug("`{}` continues from a saved start, after {} files", name,
-                        start->process->files);
+  process.env.log.debug("`{}` continues from a saved start, after {} modules", name,
+                        start->process->modules);
 }
 
 }  // namespace piccolo::posix

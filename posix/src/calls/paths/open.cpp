@@ -1,8 +1,10 @@
 // open(2) and its relatives.
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -157,7 +159,14 @@ bool suits_saved_start(const Dentry& file) {
            (file.parent() == nullptr || file.parent()->inode().watches.empty());
   if (inode.stored() != nullptr)
     return inode.type() == S_IFREG && inode.stored()->cache.is_original();
-  return inode.type() == S_IFREG || file.path() == "/dev/null";
+  // Reading others can have an effect, as with /proc/sys/kernel/random/uuid.
+  constexpr std::array<std::string_view, 9> plain_in_proc{
+      "cgroup",  "cpuinfo",   "filesystems",       "fips_enabled", "maps",
+      "meminfo", "mountinfo", "overcommit_memory", "version"};
+  const std::string path = file.path();
+  if (path.starts_with("/dev/")) return path == "/dev/null";
+  return inode.type() == S_IFREG &&
+         (!path.starts_with("/proc/") || std::ranges::count(plain_in_proc, file.name()) > 0);
 }
 
 SysResult open_existing(const Call& call, const DentryPtr& file, Opening how) {
