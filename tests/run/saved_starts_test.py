@@ -120,7 +120,8 @@ class WhatProgramsSee(StartTest):
     def test_a_signal_only_comes_in_the_run(self):
         self.project()
         self.write("app.py", f"import os, signal, time\nsignal.signal(signal.SIGPIPE, lambda *_: print('got signal'))\n{IMPORTS}"
-                             "r, w = os.pipe(); os.close(r)\ntry: os.write(w, b'x')\nexcept OSError: time.sleep(0)\ntime.sleep(1000)\n")
+                             "r, w = os.pipe(); os.close(r)\ntry: os.write(w, b'x')\n"
+                             "except OSError: time.sleep(0)\ntime.sleep(1000)\n")
         self.assertEqual(self.printed(self.replay(2, "--faults", "none", starts=1), "got"), ["signal"])
 
     def test_a_file_that_the_run_has_written_ends_the_start(self):
@@ -141,7 +142,8 @@ class TheSeed(StartTest):
     def test_a_start_that_may_use_it_is_cold(self):
         with zipfile.ZipFile("code.zip", "w", zipfile.ZIP_DEFLATED) as archive:
             archive.writestr("zipped.py", "import os; seed = int(os.environ['PICCOLO_SEED']) % 1000" + " " * 500)
-        self.write("native.c", '#include <stdlib.h>\nint seed(void) { return strtoull(getenv("PICCOLO_SEED"), 0, 10) % 1000; }\n')
+        self.write("native.c", '#include <stdlib.h>\n'
+                               'int seed(void) { return strtoull(getenv("PICCOLO_SEED"), 0, 10) % 1000; }\n')
         subprocess.run(["gcc", "-shared", "-fPIC", "native.c", "-o", "native.so"], check=True)
         for code in ("seed = int(os.environ['PICCOLO_SEED']) % 1000",
                      "seed, = (int(value) for name, value in os.environ.items() if name.endswith('_SEED'))",

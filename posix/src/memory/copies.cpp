@@ -160,7 +160,7 @@ std::shared_ptr<AddressSpace> AddressSpace::snapshot() {
     area.is_forked = true;
     area.is_wiped_on_fork = false;
   }
-  const std::shared_ptr<AddressSpace> copy = fork();
+  const std::shared_ptr<AddressSpace> copy = this->fork();
   copy->parent_.reset();
   for (const auto& [addresses, before] : advised) {
     for (AddressSpace* const each : {this, copy.get()}) {
