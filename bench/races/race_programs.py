@@ -62,6 +62,14 @@ BUGS = (
     Bug("early_start.java", JAVA, "use before initialisation"),
     Bug("lock_file.py", PYTHON, "processes on a file (TOCTOU)"),
     Bug("dict_iteration.py", PYTHON, "iteration during modification"),
+    Bug("lock_and_channel.go", GO, "deadlock of a channel and a lock"),
+    Bug("missed_broadcast.go", GO, "missed broadcast"),
+    Bug("cancelled_handoff.go", GO, "handoff versus cancellation"),
+    Bug("late_add.go", GO, "late WaitGroup.Add"),
+    Bug("batch_rotation.go", GO, "late send on a closed channel"),
+    Bug("pool_exhaustion.c", C, "all of 8 workers hold and wait"),
+    Bug("soft_limit.c", C, "4 of 32 workers pass a check"),
+    Bug("last_one_out.c", C, "2 of 16 workers are last"),
 )
 
 
