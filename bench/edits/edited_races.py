@@ -35,7 +35,7 @@ def edited_sources(bug: Bug) -> dict[str, str]:
 
 def race_rows(program: Path, work: Path, is_wanted: Callable[[str], bool]) -> Iterator[Row]:
     for bug in BUGS:
-        if not is_wanted(bug.name):
+        if bug.is_held_out or not is_wanted(bug.name):
             continue
         project = work / bug.name
         project.mkdir()

@@ -23,6 +23,7 @@ class Bug(NamedTuple):
     source: str
     toolchain: Toolchain
     kind: str
+    is_held_out: bool = False
 
     @property
     def name(self) -> str:
@@ -70,6 +71,14 @@ BUGS = (
     Bug("pool_exhaustion.c", C, "all of 8 workers hold and wait"),
     Bug("soft_limit.c", C, "4 of 32 workers pass a check"),
     Bug("last_one_out.c", C, "2 of 16 workers are last"),
+    # Chosen at random from 15 new bugs, before any ran under Piccolo. Do not tune the scheduler with them.
+    Bug("read_lock_twice.go", GO, "recursive read lock", is_held_out=True),
+    Bug("dropped_stop.go", GO, "goroutine leak", is_held_out=True),
+    Bug("stale_timer.go", GO, "stale timer", is_held_out=True),
+    Bug("double_close.go", GO, "check-then-act on a channel", is_held_out=True),
+    Bug("lock_cycle.go", GO, "deadlock of three locks", is_held_out=True),
+    Bug("late_worker.c", C, "1 of 64 workers starts late", is_held_out=True),
+    Bug("scratch_ring.c", C, "1 of 100 workers is lapped", is_held_out=True),
 )
 
 
