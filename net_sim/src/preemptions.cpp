@@ -1,6 +1,8 @@
 #include "piccolo/net_sim/detail/preemptions.hpp"
 
+#include <algorithm>
 #include <array>
+#include <span>
 
 #include "process_instance.hpp"
 
@@ -11,19 +13,28 @@ ProcessInstance& holder_of(Env& env) noexcept {
   return static_cast<SimNetwork&>(env.network).holder();
 }
 
+PreemptionDepths::Turn turn_in(std::span<const PreemptionDepth> cycle,
+                               std::uint64_t seed) noexcept {
+  const std::size_t place = seed % cycle.size();
+  const auto count = [depth = cycle[place]](std::span<const PreemptionDepth> part) {
+    return static_cast<std::uint64_t>(std::ranges::count(part, depth));
+  };
+  return {cycle[place], seed / cycle.size() * count(cycle) + count(cycle.first(place))};
+}
+
 }  // namespace
 
 // In turn and not at random, so that a few consecutive seeds try each depth.
 PreemptionDepths PreemptionDepths::of_seed(std::uint64_t seed) noexcept {
   using enum PreemptionDepth;
   constexpr std::array of_campaigns{nothing, atomics, accesses, calls,
-                                    atomics, calls,   accesses, atomics};
-  constexpr std::array of_stress_tests{calls, atomics, accesses, accesses,
-                                       wakes, atomics, accesses, accesses};
-  return {of_campaigns[seed % of_campaigns.size()], of_stress_tests[seed % of_stress_tests.size()]};
+                                    point,   atomics, accesses, point};
+  constexpr std::array of_stress_tests{calls,   atomics, point,    accesses, wakes,
+                                       atomics, point,   accesses, point,    accesses};
+  return {turn_in(of_campaigns, seed), turn_in(of_stress_tests, seed)};
 }
 
-PreemptionDepth Preemptions::depth(std::uint64_t seed) const noexcept {
+PreemptionDepths::Turn Preemptions::turn(std::uint64_t seed) const noexcept {
   const PreemptionDepths chosen = depths.value_or(PreemptionDepths::of_seed(seed));
   return is_stress_test ? chosen.in_stress_test : chosen.in_campaign;
 }

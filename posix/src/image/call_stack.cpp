@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "image/goroutines.hpp"
+#include "machine/code_origin.hpp"
 #include "machine/guard.hpp"
 #include "piccolo/os/symbolizer.hpp"
 
@@ -118,7 +120,9 @@ class StackReader {
                  of_system);
     const bool is_of_rust =
         frame.path.starts_with("/rustc/") || frame.path.starts_with("/usr/src/rustc");
-    if (stack_.source_line.empty() && !of_system && !is_of_rust)
+    const bool is_of_go = (frame.path.ends_with(".go") || frame.path.ends_with("_amd64.s")) &&
+                          origin_of_go_function(frame.function) != CodeOrigin::own;
+    if (stack_.source_line.empty() && !of_system && !is_of_rust && !is_of_go)
       stack_.source_line = stack_.functions.back();
   }
 
@@ -156,6 +160,10 @@ CallStack call_stack(AddressSpace& memory, const CpuState& cpu) {
   if (dwfl_attach_state(session, nullptr, thread, &thread_callbacks, &target))
     dwfl_getthread_frames(session, thread, &add_frame, &reader);
   return std::move(reader).take();
+}
+
+std::optional<std::uint64_t> offset_of_goroutine_id(AddressSpace& memory, std::uint64_t address) {
+  return offset_of_goroutine_id(symbolizer_of(memory), address);
 }
 
 std::string name_of_data(AddressSpace& memory, std::uint64_t address) {

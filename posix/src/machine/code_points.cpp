@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <iterator>
 #include <utility>
 
 #include "machine/caches.hpp"
@@ -82,12 +83,21 @@ void sort_points(std::vector<CodePoint>& points) {
 
 CodePoints::CodePoints(int file)
     : content_(map_whole_file(file)), disassembler_(content_, file, 0) {
-  for (const FunctionRange& each : disassembler_.functions()) function_bytes_ += each.size;
-  digest_ = digest_for_cache(file, function_bytes_);
+  for (const FunctionRange& each : disassembler_.functions()) {
+    is_go_ = is_go_ || each.origin == CodeOrigin::primitive;
+    if (each.origin == CodeOrigin::own) own_bytes_ += each.size;
+    if (each.origin == CodeOrigin::library) library_bytes_ += each.size;
+  }
+  digest_ = digest_for_cache(file, own_bytes_ + library_bytes_);
 }
 
 CodePoints::~CodePoints() {
   if (!content_.empty()) ::munmap(std::bit_cast<void*>(content_.data()), content_.size());
+}
+
+CodeOrigin CodePoints::origin_at(std::uint64_t offset) const noexcept {
+  const FunctionRange* const function = disassembler_.function_at(offset);
+  return function == nullptr ? CodeOrigin::own : function->origin;
 }
 
 std::vector<CodePoint> CodePoints::decode(const FunctionRange& function) const {
@@ -97,8 +107,11 @@ std::vector<CodePoint> CodePoints::decode(const FunctionRange& function) const {
   for (const Instruction& each : disassembler_.instructions_of(function)) {
     if (each.access != Instruction::Access::none && each.begin >= free) {
       const auto key = static_cast<std::uint32_t>(mix(function.size, each.begin - function.begin));
-      points.push_back(
-          {static_cast<std::uint32_t>(each.begin), key, each.access, content_[each.begin]});
+      const CodeOrigin called = each.target ? origin_at(*each.target) : CodeOrigin::own;
+      const bool is_atomic = each.access == Instruction::Access::atomic;
+      points.push_back({static_cast<std::uint32_t>(each.begin), key, each.access,
+                        content_[each.begin], is_atomic || called == CodeOrigin::primitive,
+                        !is_atomic && (each.is_below_rbp || called == CodeOrigin::runtime)});
     }
     free = std::max(free,
                     each.kind == Instruction::Kind::emulated ? each.begin + jump_bytes : each.end);
@@ -131,31 +144,37 @@ void CodePoints::store(const std::string& what, const std::vector<CodePoint>& po
   os::DiskCache::of_user().store(fmt::format("{} of {}", what, *digest_), out.bytes);
 }
 
-const std::vector<CodePoint>& CodePoints::atomics() {
-  if (!atomics_) atomics_ = load("atomics");
-  if (atomics_) return *atomics_;
+const std::vector<CodePoint>& CodePoints::synchronisations() {
+  if (!synchronisations_) synchronisations_ = load("synchronisations");
+  if (synchronisations_) return *synchronisations_;
   std::vector<CodePoint> found;
   for (const FunctionRange& each : disassembler_.functions()) {
-    if (!may_have_atomics(content_, each.begin, disassembler_.end_of(each))) continue;
-    for (const CodePoint& point : decode(each)) {
-      if (point.access == Instruction::Access::atomic) found.push_back(point);
-    }
+    if (each.origin != CodeOrigin::own ||
+        (!is_go_ && !may_have_atomics(content_, each.begin, disassembler_.end_of(each))))
+      continue;
+    std::ranges::copy_if(decode(each), std::back_inserter(found), &CodePoint::synchronises);
   }
   sort_points(found);
-  store("atomics", found);
-  return atomics_.emplace(std::move(found));
+  store("synchronisations", found);
+  return synchronisations_.emplace(std::move(found));
 }
 
 // Later samples come more and more from `by_function_`, and would only fill the disk cache.
-std::vector<CodePoint> CodePoints::sample(std::uint64_t random, std::uint64_t bytes) {
-  const std::string what =
-      function_bytes_ <= bytes ? "all points" : fmt::format("sample {} {}", random, bytes);
-  if (auto loaded = has_decoded_sample_ ? std::nullopt : load(what)) return std::move(*loaded);
-  std::vector<CodePoint> found;
+const std::vector<CodePoint>& CodePoints::sample(std::uint64_t random, std::uint64_t bytes,
+                                                 bool with_libraries) {
+  const CodeOrigin last = with_libraries ? CodeOrigin::library : CodeOrigin::own;
+  const std::uint64_t all_bytes = own_bytes_ + (with_libraries ? library_bytes_ : 0);
+  const std::string what = all_bytes <= bytes
+                               ? fmt::format("all points {}", with_libraries)
+                               : fmt::format("sample {} {} {}", random, bytes, with_libraries);
+  auto& [name, found] = samples_[with_libraries ? 1 : 0];
+  if (std::exchange(name, what) == what) return found;
+  if (auto loaded = has_decoded_sample_ ? std::nullopt : load(what))
+    return found = std::move(*loaded);
+  found.clear();
   for (const FunctionRange& each : disassembler_.functions()) {
-    if (scale_to(mix(random, each.size), function_bytes_) >= bytes) continue;
-    const std::vector<CodePoint>& points = points_of(each);
-    found.insert(found.end(), points.begin(), points.end());
+    if (each.origin > last || scale_to(mix(random, each.size), all_bytes) >= bytes) continue;
+    std::ranges::remove_copy_if(points_of(each), std::back_inserter(found), &CodePoint::is_dull);
   }
   sort_points(found);
   if (!std::exchange(has_decoded_sample_, true)) store(what, found);

@@ -1,15 +1,17 @@
 #pragma once
 
 // The instructions of an executable or a library at which a thread can be preempted. A function is
-// decoded when its points are first needed. The atomic instructions of a real file, and the first
+// decoded when its points are first needed. The synchronisations of a real file, and the first
 // sample that a process takes of it, are also kept in the disk cache.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "machine/disassembler.hpp"
@@ -24,6 +26,8 @@ struct CodePoint {
   std::uint32_t key = 0;     // for random choices; a change to another function does not change it
   Instruction::Access access = Instruction::Access::none;
   std::byte first_byte{};
+  bool synchronises = false;  // it is atomic, or calls a `CodeOrigin::primitive`
+  bool is_dull = false;       // it probably uses a local variable, or calls a runtime
 };
 
 class CodePoints {
@@ -34,10 +38,16 @@ class CodePoints {
   CodePoints(const CodePoints&) = delete;
   CodePoints& operator=(const CodePoints&) = delete;
 
-  // All results are in ascending order.
-  const std::vector<CodePoint>& atomics();
-  // Those of random functions with about so many bytes together.
-  std::vector<CodePoint> sample(std::uint64_t random, std::uint64_t bytes);
+  bool is_go() const noexcept { return is_go_; }
+  std::uint64_t own_bytes() const noexcept { return own_bytes_; }  // see `CodeOrigin`
+  CodeOrigin origin_at(std::uint64_t offset) const noexcept;
+
+  // These two are in ascending order, and leave out runtimes and dull points.
+  const std::vector<CodePoint>& synchronisations();
+  // Those of random functions with about so many bytes together. The result is valid until the next
+  // call.
+  const std::vector<CodePoint>& sample(std::uint64_t random, std::uint64_t bytes,
+                                       bool with_libraries);
   std::optional<CodePoint> at(std::uint64_t offset);
   // How many bytes around the point are those around the middle of `copy`, apart from zeros.
   std::size_t common_bytes(const CodePoint& point, std::span<const std::byte> copy) const noexcept;
@@ -51,10 +61,14 @@ class CodePoints {
 
   std::span<const std::byte> content_;
   Disassembler disassembler_;
-  std::uint64_t function_bytes_ = 0;
+  bool is_go_ = false;
+  std::uint64_t own_bytes_ = 0;
+  std::uint64_t library_bytes_ = 0;
   std::optional<std::uint64_t> digest_;  // nothing: it does not use the disk cache
   bool has_decoded_sample_ = false;
-  std::optional<std::vector<CodePoint>> atomics_;
+  std::optional<std::vector<CodePoint>> synchronisations_;
+  // The last one, without and with libraries.
+  std::array<std::pair<std::string, std::vector<CodePoint>>, 2> samples_;
   std::unordered_map<std::uint64_t, std::vector<CodePoint>> by_function_;
 };
 

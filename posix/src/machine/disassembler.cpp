@@ -95,6 +95,7 @@ struct Shape {
   bool is_call = false;
   bool is_jump = false;
   bool is_relative_to_rip = false;
+  bool is_relative_to_rbp = false;
   Field displacement;
   Field distance;  // of a direct call or jump
 };
@@ -139,6 +140,8 @@ Shape decode_shape(std::span<const std::byte> code) noexcept {
       .is_jump = found.mnemonic == ZYDIS_MNEMONIC_JMP,
       .is_relative_to_rip =
           (found.attributes & ZYDIS_ATTRIB_HAS_MODRM) != 0 && modrm.mod == 0 && modrm.rm == 5,
+      .is_relative_to_rbp =
+          (modrm.mod == 1 || modrm.mod == 2) && modrm.rm == 5 && found.raw.rex.B == 0,
       .displacement = field_of(found.raw.disp),
       .distance = found.raw.imm[0].is_relative != 0 ? field_of(found.raw.imm[0]) : Shape::Field{}};
 }
@@ -217,9 +220,12 @@ const Shape& shape_at(std::span<const std::byte> code, std::size_t at) {
     return exists ? std::optional(end + value_of(code.subspan(at), field)) : std::nullopt;
   };
   const bool is_direct = shape.distance.bytes != 0;
+  const bool is_below_rbp =
+      shape.is_relative_to_rbp &&
+      static_cast<std::int64_t>(value_of(code.subspan(at), shape.displacement)) < 0;
   return {{at, at + shape.opcode, end, shape.kind, shape.access, shape.last_opcode,
            place(is_direct, shape.distance), place(shape.is_relative_to_rip, shape.displacement),
-           shape.is_relative_to_rip ? at + shape.displacement.at : 0},
+           shape.is_relative_to_rip ? at + shape.displacement.at : 0, is_below_rbp},
           shape.continues,
           shape.is_call,
           shape.is_jump && !is_direct && !shape.is_relative_to_rip};
@@ -401,7 +407,10 @@ Disassembler::Disassembler(std::span<const std::byte> code, int file, std::uint6
         each.size = std::max(each.size, last.begin + last.size - each.begin);
         each.has_landing_pads = each.has_landing_pads || last.has_landing_pads;
       }
-      if (each.begin == last.begin) functions_.pop_back();
+      if (each.begin == last.begin) {
+        each.origin = std::max(each.origin, last.origin);
+        functions_.pop_back();
+      }
     }
     functions_.push_back(each);
   }

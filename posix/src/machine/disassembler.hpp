@@ -39,6 +39,7 @@ struct Instruction {
   std::optional<std::size_t> target;     // of a direct call or jump
   std::optional<std::size_t> mentioned;  // by an operand that is relative to rip
   std::size_t displacement = 0;          // the four bytes of that operand
+  bool is_below_rbp = false;             // where code with frame pointers has its local variables
 };
 
 class Disassembler {

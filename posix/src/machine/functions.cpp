@@ -33,6 +33,13 @@ T value_in(FileBytes bytes, std::uint64_t offset) noexcept {
   return value;
 }
 
+// Up to a null byte or the end.
+std::string_view text_in(FileBytes bytes, std::uint64_t offset) noexcept {
+  const FileBytes part = part_of(bytes, offset);
+  const std::string_view rest(reinterpret_cast<const char*>(part.data()), part.size());
+  return rest.substr(0, rest.find('\0'));
+}
+
 // The size of a pointer in the unwind tables; 0 if it has a form that compilers do not use.
 std::size_t pointer_bytes(std::uint8_t encoding) noexcept {
   const unsigned size = encoding & 7U;
@@ -85,13 +92,15 @@ class FunctionFinder {
     std::string_view name;
     GElf_Shdr header;
     FileBytes bytes;
+    std::size_t index;
   };
 
   const Section* section(std::string_view name) const noexcept;
   FileBytes bytes_at(std::uint64_t address) const noexcept;  // to the end of their segment
   std::uint64_t pointer_at(std::uint64_t address) const noexcept;
-  void add(std::uint64_t address, std::uint64_t size, bool has_landing_pads = false);
-  void add_symbols(FileBytes table);
+  void add(std::uint64_t address, std::uint64_t size, CodeOrigin origin = CodeOrigin::own,
+           bool has_landing_pads = false);
+  void add_symbols(const Section& table);
   void add_unwind_tables();
   void add_frames(std::uint64_t address, FileBytes frames);
   void add_go_functions();
@@ -116,16 +125,15 @@ FunctionFinder::FunctionFinder(Elf* elf) {
     GElf_Shdr header{};
     if (gelf_getshdr(each, &header) == nullptr || header.sh_type == SHT_NOBITS) continue;
     const char* const name = elf_strptr(elf, names, header.sh_name);
-    sections_.push_back(
-        {name == nullptr ? "" : name, header, part_of(file_, header.sh_offset, header.sh_size)});
+    sections_.push_back({name == nullptr ? "" : name, header,
+                         part_of(file_, header.sh_offset, header.sh_size), elf_ndxscn(each)});
   }
 }
 
 std::vector<FunctionRange> FunctionFinder::find() && {
   if (const auto entry = value_in<Elf64_Ehdr>(file_, 0).e_entry; entry != 0) add(entry, 0);
   for (const Section& each : sections_) {
-    if (each.header.sh_type == SHT_SYMTAB || each.header.sh_type == SHT_DYNSYM)
-      add_symbols(each.bytes);
+    if (each.header.sh_type == SHT_SYMTAB || each.header.sh_type == SHT_DYNSYM) add_symbols(each);
   }
   add_unwind_tables();
   add_go_functions();
@@ -159,22 +167,28 @@ std::uint64_t FunctionFinder::pointer_at(std::uint64_t address) const noexcept {
   return 0;
 }
 
-void FunctionFinder::add(std::uint64_t address, std::uint64_t size, bool has_landing_pads) {
+void FunctionFinder::add(std::uint64_t address, std::uint64_t size, CodeOrigin origin,
+                         bool has_landing_pads) {
   for (const GElf_Phdr& each : segments_) {
     const std::uint64_t inside = address - each.p_vaddr;
     if (each.p_type != PT_LOAD || (each.p_flags & PF_X) == 0 || inside >= each.p_filesz) continue;
     if (size <= each.p_filesz - inside)
-      found_.push_back({each.p_offset + inside, size, has_landing_pads});
+      found_.push_back({each.p_offset + inside, size, has_landing_pads, origin});
     return;
   }
 }
 
-void FunctionFinder::add_symbols(FileBytes table) {
-  for (std::size_t at = 0; at < table.size(); at += sizeof(Elf64_Sym)) {
-    const auto symbol = value_in<Elf64_Sym>(table, at);
+void FunctionFinder::add_symbols(const Section& table) {
+  const auto strings = std::ranges::find(sections_, table.header.sh_link, &Section::index);
+  const FileBytes names = strings == sections_.end() ? FileBytes() : strings->bytes;
+  const std::string_view all_names(reinterpret_cast<const char*>(names.data()), names.size());
+  const auto origin_of =
+      all_names.contains("_ZN18InterpreterRuntime") ? &origin_in_jvm : &origin_of_symbol;
+  for (std::size_t at = 0; at < table.bytes.size(); at += sizeof(Elf64_Sym)) {
+    const auto symbol = value_in<Elf64_Sym>(table.bytes, at);
     const unsigned type = ELF64_ST_TYPE(symbol.st_info);
     if ((type == STT_FUNC || type == STT_GNU_IFUNC) && symbol.st_shndx != SHN_UNDEF)
-      add(symbol.st_value, symbol.st_size);
+      add(symbol.st_value, symbol.st_size, origin_of(text_in(names, symbol.st_name)));
   }
 }
 
@@ -213,7 +227,7 @@ void FunctionFinder::add_frames(std::uint64_t address, FileBytes frames) {
       begin += address + static_cast<std::uint64_t>(fields.data() - frames.data());
     const std::uint64_t size =
         encoded_value(part_of(fields, pointer_bytes(format.encoding)), format.encoding);
-    if (size != 0) add(begin, size, format.has_landing_pads);
+    if (size != 0) add(begin, size, CodeOrigin::own, format.has_landing_pads);
   }
 }
 
@@ -255,7 +269,16 @@ bool FunctionFinder::add_go_table(std::uint64_t address, FileBytes table) {
     const std::uint64_t at = entries + index * entry_bytes;
     return is_relative ? text + value_in<std::uint32_t>(table, at) : pointer_at(address + at);
   };
-  for (std::uint64_t i = 0; i < count; ++i) add(begin_of(i), begin_of(i + 1) - begin_of(i));
+  // The second half of an entry leads to a record, whose second field leads to the name.
+  const std::uint64_t records = is_relative || is_1_16 ? entries : 0;
+  const std::uint64_t names = is_relative ? word(4) : is_1_16 ? word(3) : 0;
+  const std::uint64_t half = entry_bytes / 2;
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const auto record = value_in<std::uint32_t>(table, entries + i * entry_bytes + half);
+    const auto name = value_in<std::uint32_t>(table, records + record + half);
+    add(begin_of(i), begin_of(i + 1) - begin_of(i),
+        origin_of_go_function(text_in(table, names + name)));
+  }
   return true;
 }
 

@@ -61,7 +61,7 @@ bool follows(std::span<const std::byte> code, std::size_t at, Pattern pattern) n
 bool may_be_call(std::span<const std::byte> code, std::size_t at) noexcept {
   const bool copies_register = at >= 2 && code[at - 2] == std::byte{0x89};
   return has(code, at, {0x0f, 0x05}) &&
-         (copies_register || follows(code, at, {0, 0}) || follows(code, at, {0x31, 0xc0}) ||
+         (copies_register || follows(code, at, {0, 0}) || follows(code, at, {0xff, 0xff}) || follows(code, at, {0x31, 0xc0}) ||
           follows(code, at, {0x24, 8}));
 }
 

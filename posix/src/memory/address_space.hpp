@@ -34,6 +34,7 @@ struct MemorySettings {
   int barriers = 0;                                  // registered with membarrier(2)
   // It has had a second thread, or memory that another process can write.
   bool is_concurrent = false;
+  bool has_shared_memory = false;  // the latter
 };
 
 class AddressSpace : public MemorySettings, public std::enable_shared_from_this<AddressSpace> {

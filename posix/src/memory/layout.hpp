@@ -19,12 +19,14 @@ inline constexpr std::uint64_t highest = 0x7fff'ffff'f000;  // TASK_SIZE
 // Programs without -pie, and MAP_32BIT. AddressSanitizer's shadow begins just above.
 inline constexpr std::uint64_t low_end = 0x7fff'0000;
 inline constexpr std::uint64_t low_mappings = gibibyte;
+// Go's race detector has its shadow memory here.
+inline constexpr std::uint64_t go_shadow = programs_begin;
 // Each process has a home, where its memory is unless it asks for other addresses.
-inline constexpr std::uint64_t homes = programs_begin;
+inline constexpr std::uint64_t homes = go_shadow + 4 * tebibyte;
 // The memory of a process is here while another one has its addresses.
 inline constexpr std::uint64_t parking = homes + 8 * tebibyte;
 // Mappings that do not fit into the home.
-inline constexpr std::uint64_t wide = parking + 8 * tebibyte;
+inline constexpr std::uint64_t wide = parking + 4 * tebibyte;
 inline constexpr std::uint64_t wide_end = programs_end;
 
 // ---- offsets in a home ----

@@ -214,7 +214,7 @@ std::int64_t AddressSpace::add(std::uint64_t begin, Area area) {
   if (has_pages && !join_ranges(addresses)) return -EBUSY;
   has_pages ? remove(addresses) : unmap(addresses);
   const bool is_sparse = !has_pages && area.protection != PROT_NONE;
-  is_concurrent = is_concurrent || (area.is_shared && area.may_write);
+  if (area.is_shared && area.may_write) is_concurrent = has_shared_memory = true;
   if (has_pages || is_sparse) account.granted += addresses.size();
   areas_.add(begin, std::move(area));
   if (is_sparse) clear_sparse_areas();

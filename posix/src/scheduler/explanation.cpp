@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "image/call_stack.hpp"
+#include "image/goroutines.hpp"
 #include "machine/debug_hooks.hpp"
 #include "process/process_table.hpp"
 #include "process/program_name.hpp"
@@ -52,13 +53,26 @@ std::uint64_t address_of(const Process& process, const MappedObject* file, std::
 }  // namespace
 
 // In gdb, a step takes a hundred times as long.
-Explanation::Explanation(Process& process, const Thread& thread,
+Explanation::Explanation(Process& process, const Thread& thread, bool is_in_go,
                          std::function<void(std::vector<std::string>)> publish)
-    : thread_(thread.id),
+    : process_(process.id),
+      thread_(thread.id),
+      offset_of_goroutine_id_(is_in_go ? offset_of_goroutine_id(*process.memory, thread.cpu.rip)
+                                       : std::nullopt),
       publish_(std::move(publish)),
-      stopped_(name_of(process, thread) + " was stopped" + place_at(process, thread.cpu).text),
       steps_left_(debug_hooks == nullptr ? steps_of_others : 0) {
+  const std::string place = place_at(process, thread.cpu).text;
+  const auto goroutine = goroutine_of(process, thread);
+  stopped_ =
+      fmt::format("{}{} was stopped{}", name_of(process, thread),
+                  goroutine ? fmt::format(", running goroutine {},", *goroutine) : "", place);
   this->publish();
+}
+
+std::optional<std::uint64_t> Explanation::goroutine_of(const Process& process,
+                                                       const Thread& thread) const {
+  if (!offset_of_goroutine_id_ || process.id != process_) return std::nullopt;
+  return posix::goroutine_of(thread.cpu, *offset_of_goroutine_id_);
 }
 
 void Explanation::publish() const {
@@ -108,7 +122,8 @@ void Explanation::note_instruction(Process& process, const Thread& thread,
       const auto& [begin, code] = *process.memory->areas().find(thread.cpu.rip);
       const std::uint64_t offset =
           thread.cpu.rip + (code.object != nullptr ? code.offset - begin : 0);
-      accesses_[{place.object, at}] = {thread.id, each.writes, code.object, offset};
+      accesses_[{place.object, at}] = {thread.id, goroutine_of(process, thread), each.writes,
+                                       code.object, offset};
     }
   }
 }
@@ -128,9 +143,13 @@ void Explanation::note_conflict(Process& process, const Thread& thread, const Me
   if (has_lines || conflicts_seen_.size() == most_conflicts) steps_left_ = 0;
   if (!has_lines && !conflict_.empty()) return;
   const auto verb = [](bool writes) { return writes ? "wrote" : "read"; };
-  conflict_ = {fmt::format("thread {} {} `{}`{}", other.thread, verb(other.writes),
+  const auto name = [](int id, std::optional<std::uint64_t> goroutine) {
+    return goroutine ? fmt::format("goroutine {}", *goroutine) : fmt::format("thread {}", id);
+  };
+  conflict_ = {fmt::format("{} {} `{}`{}", name(other.thread, other.goroutine), verb(other.writes),
                            name_of_data(*process.memory, own.address), there.text),
-               fmt::format("then thread {} {} it{}", thread.id, verb(own.writes), here.text)};
+               fmt::format("then {} {} it{}", name(thread.id, goroutine_of(process, thread)),
+                           verb(own.writes), here.text)};
   publish();
 }
 

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,7 +22,7 @@ namespace piccolo::posix {
 class Explanation {
  public:
   // `publish` gets all lines, whenever they change: the run can fail at any moment.
-  Explanation(Process& process, const Thread& thread,
+  Explanation(Process& process, const Thread& thread, bool is_in_go,
               std::function<void(std::vector<std::string>)> publish);
 
   // Call it before any thread of the host continues its code.
@@ -36,17 +37,21 @@ class Explanation {
  private:
   struct Access {
     int thread = 0;
+    std::optional<std::uint64_t> goroutine;
     bool writes = false;
     std::shared_ptr<const MappedObject> file;  // of the instruction; null for generated code
     std::uint64_t offset = 0;                  // in that file, or else the address
   };
   using Word = std::pair<const void*, std::uint64_t>;  // as in `AddressSpace::Place`
 
+  std::optional<std::uint64_t> goroutine_of(const Process& process, const Thread& thread) const;
   void note_conflict(Process& process, const Thread& thread, const MemoryAccess& own,
                      const Access& other);
   void publish() const;
 
+  const int process_;
   const int thread_;
+  const std::optional<std::uint64_t> offset_of_goroutine_id_;
   const std::function<void(std::vector<std::string>)> publish_;
   std::string stopped_;
   std::map<int, std::string> others_;  // by thread

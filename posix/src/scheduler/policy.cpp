@@ -23,11 +23,13 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
                                    const piccolo::detail::Preemptions& plan) noexcept {
   using Depth = piccolo::detail::PreemptionDepth;
   Draws random = Random(seed).stream("scheduling policy");
-  const Depth depth = plan.depth(seed);
+  const auto turn = plan.turn(seed);
+  const Depth depth = turn.depth;
   const bool is_stress_test = plan.is_stress_test;
   // Fewer kinds of points make it likelier that no other preemption undoes the one that matters.
   const auto rarity = [&](Depth of, std::uint64_t rarest) {
-    const bool is_used = depth == of || (depth > of && random.chance(1, 2));
+    const bool is_used =
+        depth == of || (depth > of && depth != Depth::point && random.chance(1, 2));
     return is_used ? power_of_two(random, 1, rarest) : 0;
   };
   at_calls = {rarity(Depth::calls, 6)};
@@ -38,14 +40,23 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
   spares_half = random.chance(1, 4) || depth == Depth::wakes;
   delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
   sampled_bytes = power_of_two(random, 19, 21);
-  samples_c_library = random.chance(1, 8);
+  // A server is often little more than its libraries, and a test of one has few points of its own.
+  samples_libraries = !is_stress_test || (depth != Depth::point && random.chance(1, 2));
+  samples_c_library = samples_libraries && depth != Depth::point && random.chance(1, 6);
   passes_per_point =
       depth == Depth::accesses ? power_of_two(random, 2, 6) : power_of_two(random, 5, 8);
-  const bool is_thorough = is_stress_test || depth == Depth::accesses;
-  passes = is_thorough ? power_of_two(random, 12, 14) : 1024;
-  calls_per_pass = is_thorough ? 16 : 128;
+  passes = is_stress_test             ? power_of_two(random, 12, 14)
+           : depth == Depth::accesses ? power_of_two(random, 11, 13)
+                                      : 1024;
+  calls_per_pass = is_stress_test ? 16 : 128;
   // Linux often runs the woken thread first, which shows what the waker has left unfinished.
   if (depth == Depth::wakes) at_wakes = {1, 256};
+  if (depth != Depth::point) return;
+  point_turn = turn.number;
+  point_rarity = 1;
+  at_accesses = {random.chance(1, 2) ? 1U : 2U, power_of_two(random, 0, 4)};
+  passes_per_point = power_of_two(random, 4, 10);
+  has_priorities = random.chance(1, 4);
 }
 
 bool PreemptionRate::preempts(Draws& random, std::uint64_t pass) const noexcept {
@@ -60,7 +71,7 @@ Duration SchedulingPolicy::length(Draws& random, Duration longest,
   const std::uint64_t halvings = delay_halvings + random.below(3);
   const Duration most =
       longest / (1U << (random.chance(1, 3) ? std::max<std::uint64_t>(halvings, 6) : halvings));
-  if (most < 2 * shortest_delay || (can_others_run && random.chance(1, 2)))
+  if (most < 2 * shortest_delay || (has_priorities && can_others_run && random.chance(1, 2)))
     return with_two_digits(random.between(Duration(1), shortest_delay - Duration(1)));
   return with_two_digits(random.between(most / 2, most));
 }

@@ -4,6 +4,7 @@
 // reasons.
 
 #include <cstdint>
+#include <optional>
 
 #include "piccolo/core/random.hpp"
 #include "piccolo/core/time.hpp"
@@ -31,15 +32,20 @@ struct SchedulingPolicy {
   static constexpr Duration shortest_delay = std::chrono::microseconds(1);
 
   PreemptionRate at_calls;
-  PreemptionRate at_wakes;  // after a call that has woken or created a thread
-  PreemptionRate at_atomics;
+  PreemptionRate at_wakes;         // after a call that has woken or created a thread
+  PreemptionRate at_atomics;       // and other points that synchronise
   PreemptionRate at_accesses;      // also at call instructions
   std::uint32_t point_rarity = 1;  // a window looks at one in so many of those points
   bool spares_half = false;        // of the threads
   unsigned delay_halvings = 0;     // how far delays stay below the longest
 
+  // If set, it preempts only at the point of this turn, at the rate of `at_accesses`.
+  std::optional<std::uint64_t> point_turn;
+  bool has_priorities = true;  // see `length`
+
   // What the breakpoints may cost.
   std::uint64_t sampled_bytes = 0;  // of the code of each file
+  bool samples_libraries = false;
   bool samples_c_library = false;
   std::uint32_t passes_per_point = 0;  // for each thread, in each window
   std::int64_t passes = 0;             // in all, at first

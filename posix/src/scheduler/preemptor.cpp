@@ -13,6 +13,7 @@
 #include "piccolo/net_sim/host_state.hpp"
 #include "process/process_tree.hpp"
 #include "scheduler/explanation.hpp"
+#include "scheduler/time_slice.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -57,14 +58,51 @@ void Preemptor::prepare_to_run() {
   }
   std::erase_if(host_->explanations, [](const auto& each) { return each.expired(); });
   for (const auto& each : host_->explanations) each.lock()->thread_runs(process_, thread_);
-  if (process_.memory->is_concurrent && !is_spared_ && scheduler_.advance(process_.env))
-    scheduler_.set_breakpoints(*process_.memory);
+  if (has_breakpoints()) scheduler_.set_breakpoints(*process_.memory);
+}
+
+// Such as `etcdctl`, whose threads are not under test. Processes with shared memory can be, as
+// those of `sqlite3` are.
+bool Preemptor::is_short_tool() const {
+  const std::string& path = process_.executable.content->path;
+  const Duration age = process_.env.clock.now() - process_.started_at;
+  return age < Scheduler::window_length && !process_.memory->has_shared_memory &&
+         !scheduler_.plan.is_stress_test &&
+         scheduler_.plan.clients.contains(Preemptions::process_of(process_.env)) &&
+         (path.starts_with("/usr/bin/") || path.starts_with("/bin/"));
+}
+
+// It holds for a whole window, or the count of a pass would not be exact.
+bool Preemptor::samples_code() {
+  if (std::exchange(judged_window_, scheduler_.window()) != scheduler_.window()) {
+    samples_code_ = !scheduler_.plan.trusted.contains(Preemptions::process_of(process_.env)) &&
+                    !is_short_tool();
+  }
+  return samples_code_;
+}
+
+bool Preemptor::has_breakpoints() {
+  return process_.memory->is_concurrent && !is_spared_ && scheduler_.advance(process_.env) &&
+         (samples_code() || scheduler_.listed.has_code_points());
 }
 
 const CodePoint* Preemptor::breakpoint() const noexcept {
   const auto* const code = process_.memory->areas().find(thread_.cpu.rip);
   if (code == nullptr || code->second.common == nullptr) return nullptr;
   return code->second.common->breakpoints.find(thread_.cpu.rip);
+}
+
+bool Preemptor::is_in_runtime() const {
+  const auto& [begin, code] = *process_.memory->areas().find(thread_.cpu.rip);
+  return code.object != nullptr &&
+         scheduler_.code_of(code.object).origin_at(thread_.cpu.rip - begin + code.offset) ==
+             CodeOrigin::runtime;
+}
+
+bool Preemptor::is_in_go() const {
+  const auto* const code = process_.memory->areas().find(thread_.cpu.rip);
+  return code != nullptr && code->second.object != nullptr &&
+         scheduler_.code_of(code->second.object).is_go();
 }
 
 // False if no explanation watches the next instruction.
@@ -77,8 +115,9 @@ bool Preemptor::note_instruction() {
     const std::optional<NextInstruction> next = NextInstruction::of(thread_.cpu);
     if (!next || !next->can_be_stepped() || !process_.memory->is_mapped(thread_.cpu.rip))
       return false;
-    explanation->note_instruction(
-        process_, thread_, next->accesses(thread_.cpu).value_or(std::vector<MemoryAccess>()));
+    const auto accesses = is_in_runtime() ? std::nullopt : next->accesses(thread_.cpu);
+    explanation->note_instruction(process_, thread_,
+                                  accesses.value_or(std::vector<MemoryAccess>()));
     is_watched = true;
   }
   return is_watched;
@@ -105,7 +144,7 @@ CpuStop Preemptor::step_slowly() {
 
 std::uint64_t Preemptor::count(std::uint64_t key) {
   if (std::exchange(window_, scheduler_.window()) != scheduler_.window()) counts_.clear();
-  return ++counts_[key];
+  return counts_.add(key);
 }
 
 bool Preemptor::is_listed(PointId point) {
@@ -146,7 +185,10 @@ bool Preemptor::is_chosen(PointId point, std::uint64_t key, PreemptionRate rate)
       (paid_until - scheduler_.now()) / (time_per_delay * delays_in_a_row) < longest;
   const Duration length =
       policy.length(random, can_delay ? longest / rate.shortening : Duration(0), has_rival(true));
-  host_->delays_paid_until = paid_until + time_per_delay * length;
+  // Delays that overlap count once.
+  const Duration delayed_until = std::max(host_->delayed_until, scheduler_.now());
+  host_->delayed_until = std::max(delayed_until, scheduler_.now() + length);
+  host_->delays_paid_until = paid_until + time_per_delay * (host_->delayed_until - delayed_until);
   due_ = {{Preemptions::process_of(process_.env),
            thread_.id,
            {},
@@ -178,7 +220,7 @@ bool Preemptor::stops_at_breakpoint() {
   const Area& code = process_.memory->areas().find(thread_.cpu.rip)->second;
   const CodePoint point = *breakpoint();
   const Breakpoints& all = code.common->breakpoints;
-  if (!process_.memory->is_concurrent || is_spared_ || !scheduler_.advance(process_.env)) {
+  if (!has_breakpoints()) {
     code.common->clear_breakpoints();  // they are those of another process with the same code
     return false;
   }
@@ -186,18 +228,17 @@ bool Preemptor::stops_at_breakpoint() {
   const std::string& file = scheduler_.name_of(code.object);
   const PointId id = PointId::in_file(file, point.offset);
   bool stops = is_listed(id);
-  if (scheduler_.is_sampled(code.object, point)) {
+  if (samples_code() && scheduler_.is_sampled(code.object, point)) {
     const SchedulingPolicy& policy = scheduler_.policy;
-    const bool is_atomic = point.access == Instruction::Access::atomic;
     const bool can_race = can_race_at(point);
     const PreemptionRate rate =
-        is_atomic && policy.at_atomics ? policy.at_atomics : policy.at_accesses;
+        point.synchronises && policy.at_atomics ? policy.at_atomics : policy.at_accesses;
     if (is_chosen(id, mix(id.name, point.key), can_race && !stops ? rate : PreemptionRate())) {
       due_.what.point = fmt::format("{}+{:#x}", file, point.offset);
       stops = true;
     }
     scheduler_.charge(id, last_count_);
-    if (!can_race && !is_atomic) scheduler_.drop(id);
+    if (!can_race && !point.synchronises) scheduler_.drop(id);
   }
   if (scheduler_.listed.waits_at(id) || scheduler_.is_sampled(code.object, point))
     all.put_back(point);
@@ -208,14 +249,17 @@ bool Preemptor::stops_at_breakpoint() {
 bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
   constexpr std::uint64_t most_calls = 512;
   if (is_spared_ || call >= most_calls) return false;
-  if (is_after) {
+  // Half of the calls of many servers read a clock, which Linux does without a system call.
+  const bool is_random = !reads_clock(call);
+  if (!is_random && scheduler_.plan.listed.empty()) return false;
+  if (is_after && is_random) {
     recent_calls_ = (recent_calls_ * most_calls + call) % (most_calls * most_calls * most_calls);
     scheduler_.count_call();
   }
   const SchedulingPolicy& policy = scheduler_.policy;
   const bool has_woken = is_after && policy.at_wakes && has_woken_thread(thread_, call);
   PreemptionRate rate = has_woken ? policy.at_wakes : policy.at_calls;
-  if (!scheduler_.has_random_left()) rate = {};
+  if (!is_random || !scheduler_.has_random_left()) rate = {};
   if ((!rate && scheduler_.plan.listed.empty()) || !scheduler_.advance(process_.env)) return false;
   const PointId id = PointId::of_call(call, is_after);
   const bool stops = is_listed(id);
@@ -238,9 +282,9 @@ std::size_t Preemptor::record() {
   if (index >= Preemptions::made_max) return index;
   plan.made.push_back(due_);
   if (due_.is_listed && plan.explains && plan.listed.size() <= most_explained) {
-    explanation_ = std::make_shared<Explanation>(process_, thread_, [&plan, index](auto lines) {
-      plan.made[index].explanation = std::move(lines);
-    });
+    explanation_ = std::make_shared<Explanation>(
+        process_, thread_, is_in_go(),
+        [&plan, index](auto lines) { plan.made[index].explanation = std::move(lines); });
     host_->explanations.push_back(explanation_);
   }
   return index;

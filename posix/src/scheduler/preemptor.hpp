@@ -6,11 +6,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <unordered_map>
 #include <vector>
 
 #include "piccolo/core/task.hpp"
 #include "process/process.hpp"
+#include "scheduler/pass_counts.hpp"
 #include "scheduler/scheduler.hpp"
 
 namespace piccolo::posix {
@@ -49,14 +49,20 @@ class Preemptor {
   // What the threads of a host share, until it reboots.
   struct Host {
     std::optional<Duration> began;  // ids of threads are unique from then on
+    Duration delayed_until{0};
     Duration delays_paid_until{0};
     std::uint64_t unobserved = 0;  // preemptions during which no other thread has run yet
     std::uint64_t observations = 0;
     std::vector<std::weak_ptr<Explanation>> explanations;
   };
 
+  bool is_short_tool() const;
+  bool samples_code();
+  bool has_breakpoints();
   const CodePoint* breakpoint() const noexcept;
   CpuStop step_slowly();
+  bool is_in_runtime() const;
+  bool is_in_go() const;
   bool note_instruction();
   bool can_race_at(const CodePoint& point) const;
   bool has_rival(bool must_be_runnable) const;
@@ -71,11 +77,13 @@ class Preemptor {
   const std::shared_ptr<Host> host_;
   const bool is_spared_;
 
+  Duration judged_window_{-1};
+  bool samples_code_ = false;  // in that window
   Duration window_{-1};
-  std::unordered_map<std::uint64_t, std::uint64_t> counts_;  // in that window
-  std::uint64_t last_count_ = 0;                             // of the last point
-  std::uint64_t recent_calls_ = 0;                           // the last three numbers
-  std::uint64_t resumes_at_ = 0;                             // a breakpoint that it has counted
+  PassCounts counts_;               // in that window
+  std::uint64_t last_count_ = 0;    // of the last point
+  std::uint64_t recent_calls_ = 0;  // the last three numbers
+  std::uint64_t resumes_at_ = 0;    // a breakpoint that it has counted
   piccolo::detail::Preemptions::Made due_;
   std::shared_ptr<Explanation> explanation_;  // of its last preemption
 };

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 
 #include "machine/guard.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/file_descriptor.hpp"
+#include "scheduler/chosen_points.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -92,29 +92,22 @@ Scheduler::File& Scheduler::file_of(const std::shared_ptr<const MappedObject>& o
   struct stat status{};
   if (object->can_change() || ::fstat(descriptor.get(), &status) != 0)
     return *(files_[object] = std::make_shared<File>(
-                 File{name, std::make_shared<CodePoints>(descriptor.get())}));
-  std::shared_ptr<File>& file = real_files_[{version_of(status), name}];
+                 File{name, object->name.path, std::make_shared<CodePoints>(descriptor.get())}));
+  std::shared_ptr<File>& file = real_files_[{version_of(status), object->name.path}];
   if (file == nullptr)
-    file =
-        std::make_shared<File>(File{name, code_of_real_file(descriptor.get(), version_of(status))});
+    file = std::make_shared<File>(
+        File{name, object->name.path, code_of_real_file(descriptor.get(), version_of(status))});
   return *(files_[object] = file);
 }
 
-// The C library would use up the credit, and its own races are not what users look for.
 const std::vector<CodePoint>& Scheduler::sample_of(File& file) const {
-  if (file.sample) return *file.sample;
-  std::vector<CodePoint> points;
-  const bool is_c_library = file.name.starts_with("libc.") || file.name.starts_with("ld-");
-  if (policy.at_accesses && (!is_c_library || policy.samples_c_library))
-    points = file.code->sample(mix(seed_, site_hash(file.name)), policy.sampled_bytes);
-  if (policy.at_atomics) std::ranges::copy(file.code->atomics(), std::back_inserter(points));
-  sort_points(points);
-  return file.sample.emplace(std::move(points));
+  if (!file.sample) file.sample = choose_points(*file.code, file.path, policy, seed_);
+  return *file.sample;
 }
 
 // A pass costs a signal, so it is cheaper to preempt often at few points than rarely at all.
 bool Scheduler::is_in_window(const CodePoint& point) const noexcept {
-  if (point.access == Instruction::Access::atomic && policy.at_atomics) return true;
+  if (point.synchronises && policy.at_atomics) return true;
   const auto window = static_cast<std::uint64_t>(window_.count());
   return scale_to(mix(seed_ + window, point.key), policy.point_rarity) == 0;
 }

@@ -39,6 +39,9 @@ class Scheduler {
 
   // ---- points in code ----
   void set_breakpoints(AddressSpace& memory);
+  const CodePoints& code_of(const std::shared_ptr<const MappedObject>& file) {
+    return *file_of(file).code;
+  }
   // As in fault lists.
   const std::string& name_of(const std::shared_ptr<const MappedObject>& file) {
     return file_of(file).name;
@@ -61,6 +64,7 @@ class Scheduler {
  private:
   struct File {
     std::string name;
+    std::string path;
     std::shared_ptr<CodePoints> code;
     std::optional<std::vector<CodePoint>> sample = {};
     std::vector<CodePoint> listed = {};  // so far

@@ -15,10 +15,6 @@ namespace {
 
 constexpr std::int64_t last_error_number = 4095;
 
-bool reads_clock(std::uint64_t call) noexcept {
-  return call == SYS_clock_gettime || call == SYS_gettimeofday;
-}
-
 // Errors that a fault causes for as long as it lasts.
 bool is_lack_of_resource(std::int64_t result) noexcept {
   return result == -EMFILE || result == -ENFILE || result == -ENOSPC || result == -EIO;

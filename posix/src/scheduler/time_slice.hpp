@@ -5,6 +5,8 @@
 // on: so a polling loop ends, and takes few iterations for each virtual second.
 // docs/internals/scheduler.md has the table.
 
+#include <sys/syscall.h>
+
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -12,6 +14,10 @@
 #include "piccolo/core/time.hpp"
 
 namespace piccolo::posix {
+
+constexpr bool reads_clock(std::uint64_t call) noexcept {
+  return call == SYS_clock_gettime || call == SYS_gettimeofday;
+}
 
 // Each is twice as long as the one before.
 class GrowingPause {

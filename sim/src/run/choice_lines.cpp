@@ -27,8 +27,12 @@ std::string size_lines(const Scenario& given, const Scenario& drawn) {
 
 std::string timing_lines(const Simulation::Impl& sim) {
   // In the order of `PreemptionDepth`.
-  constexpr std::array depths{"none", "after wake-ups", "at system calls", "at atomic instructions",
-                              "at memory accesses"};
+  constexpr std::array depths{"none",
+                              "after wake-ups",
+                              "at system calls",
+                              "at atomic instructions",
+                              "at memory accesses",
+                              "at one point in the code"};
   std::string lines;
   if (!sim.scenario.link && (sim.policy.has_fast_network || sim.options.link == sim.choices.link))
     lines += fmt::format("network: {}\n", describe(sim.options.link));
@@ -37,7 +41,7 @@ std::string timing_lines(const Simulation::Impl& sim) {
   if (!sim.scenario.order && sim.options.ready_order == sim.choices.order)
     lines += fmt::format("task order: {}\n", ready_order_name(sim.choices.order));
   if (sim.scene().runs_programs && has_random_preemptions(sim.scenario)) {
-    const auto depth = piccolo::detail::Preemptions::of(*sim.the_world).depth(sim.seed);
+    const auto depth = piccolo::detail::Preemptions::of(*sim.the_world).turn(sim.seed).depth;
     lines += fmt::format("preemptions: {}\n", depths[static_cast<std::size_t>(depth)]);
   }
   return lines;

@@ -59,7 +59,7 @@ class Run final : PausedRun {
     }
     piccolo::detail::Preemptions::of(world_).explains =
         sim_.watcher == nullptr || sim_.watcher->wants_explanation();
-    plan_preemptions(world_, sim_.scenario, sim_.listed, scene_,
+    plan_preemptions(world_, sim_.scenario, sim_.listed, scene_, sim_.cast.trusted,
                      sim_.is_logging() ? sim_.watcher : nullptr);
     if (control_.on_pause || !enabled_faults(sim_.scenario).empty())
       sim_.activity.watch(world_, scene_);

@@ -51,17 +51,20 @@ void log_preemptions(Preemptions& preemptions, const FaultScene& scene, RunObser
 }  // namespace
 
 void plan_preemptions(const World& world, const Scenario& scenario, const FaultPlan& listed,
-                      const FaultScene& scene, RunObserver* log) {
+                      const FaultScene& scene, std::span<const ProcessId> trusted,
+                      RunObserver* log) {
   Preemptions& preemptions = Preemptions::of(world);
   if (const auto& most = scenario.profile.of(FaultKind::preempt).count_max)
     preemptions.random_max = *most;
   for (const Fault& each : listed) {
     if (each.kind == FaultKind::preempt) preemptions.listed.push_back(as_preemption(each));
   }
-  // No fault is aimed at a helper.
-  for (std::size_t helper = scene.processes.size() + scene.clients; helper < world.process_count();
-       ++helper)
-    preemptions.spared.insert(static_cast<ProcessId>(helper));
+  preemptions.trusted.insert(trusted.begin(), trusted.end());
+  // Helpers follow the clients, and no fault is aimed at them.
+  for (std::size_t each = scene.processes.size(); each < world.process_count(); ++each) {
+    const bool is_client = each < scene.processes.size() + scene.clients;
+    (is_client ? preemptions.clients : preemptions.spared).insert(static_cast<ProcessId>(each));
+  }
   if (log != nullptr) log_preemptions(preemptions, scene, *log);
 }
 

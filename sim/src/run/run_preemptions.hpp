@@ -2,6 +2,7 @@
 
 // Translates between the faults of a run and the preemptions of the simulated kernel.
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@ namespace piccolo::sim {
 
 // Call it before the programs start. `log` is null unless the run is printed or recorded.
 void plan_preemptions(const World& world, const Scenario& scenario, const FaultPlan& listed,
-                      const FaultScene& scene, RunObserver* log);
+                      const FaultScene& scene, std::span<const ProcessId> trusted,
+                      RunObserver* log);
 void turn_off_random_preemptions(Scenario& scenario) noexcept;
 bool has_random_preemptions(const Scenario& scenario) noexcept;
 

@@ -67,7 +67,7 @@ std::uint64_t take_parking(Extent pages) {
     return at;
   }
   fail_at_simulator_limit(
-      "forked processes can map at most 8 TiB together; start fewer, or let them map less");
+      "forked processes can map at most 4 TiB together; start fewer, or let them map less");
 }
 
 // NOLINTNEXTLINE(bugprone-exception-escape): `take_parking` has created the list

@@ -28,13 +28,18 @@ struct Preemption {
 };
 
 // The finest kind of point at which a run preempts threads. See docs/internals/scheduler.md.
-enum class PreemptionDepth : std::uint8_t { nothing, wakes, calls, atomics, accesses };
+enum class PreemptionDepth : std::uint8_t { nothing, wakes, calls, atomics, accesses, point };
 
 struct PreemptionDepths {
   static PreemptionDepths of_seed(std::uint64_t seed) noexcept;
 
-  PreemptionDepth in_campaign = PreemptionDepth::nothing;
-  PreemptionDepth in_stress_test = PreemptionDepth::nothing;
+  struct Turn {
+    PreemptionDepth depth = PreemptionDepth::nothing;
+    std::uint64_t number = 0;  // of earlier seeds with that depth
+  };
+
+  Turn in_campaign;
+  Turn in_stress_test;
 };
 
 struct Preemptions {
@@ -52,6 +57,10 @@ struct Preemptions {
   std::optional<PreemptionDepths> depths;
   std::vector<Preemption> listed;
   std::set<ProcessId> spared;
+  // Random preemptions in code are costly, and spare these nodes, and the short tools of these
+  // clients.
+  std::set<ProcessId> trusted;
+  std::set<ProcessId> clients;
   // One program runs alone, and only its schedules are tested.
   bool is_stress_test = false;
   // Whether to explain listed preemptions, which is slow but does not change the run.
@@ -63,7 +72,7 @@ struct Preemptions {
   std::shared_ptr<void> scheduler;  // the kernel's state
 
   // One of `depths`, or of those of the seed if they are not set.
-  PreemptionDepth depth(std::uint64_t seed) const noexcept;
+  PreemptionDepths::Turn turn(std::uint64_t seed) const noexcept;
 
   static Preemptions& of(const World& world) noexcept;
   // For these, `env` must be that of a simulated process.
