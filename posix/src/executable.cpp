@@ -31,7 +31,6 @@ std::vector<std::string> environment_of(const Executable& what, std::vector<std:
   // What a sanitizer finds ends the run. To find leaks, it would have to stop the process from
   // outside.
   all.insert(all.end(), {"ASAN_OPTIONS=abort_on_error=1 detect_leaks=0",
-                         "GORACE=halt_on_error=1 abort_on_error=1",
                          "TSAN_OPTIONS=halt_on_error=1 abort_on_error=1",
                          "UBSAN_OPTIONS=halt_on_error=1 abort_on_error=1"});
   for (const std::string& variable : what.environment) {

@@ -16,6 +16,8 @@ static_assert(offsetof(piccolo::posix::CpuState, vectors) == 152);
 static_assert(offsetof(piccolo::posix::CpuState, rcx) == 664);
 static_assert(offsetof(piccolo::posix::CpuState, has_all_registers) == 688);
 static_assert(offsetof(piccolo::posix::CpuState, wide) == 696);
+static_assert(offsetof(piccolo::posix::CpuState, time_stamp) == 2304);
+static_assert(offsetof(piccolo::posix::CpuState, clock) == 2320);
 
 extern "C" void piccolo_posix_enter_program(piccolo::posix::CpuState* state);
 
@@ -159,6 +161,59 @@ piccolo_posix_leave_program:
   mov %r15, 96(%r11)
   mov %rsp, 104(%r11)
   mov %rcx, 112(%r11)
+  # FastClock. rdi becomes the clock, and rsi the address of the result.
+  cmp $228, %rax  # clock_gettime
+  je 5f
+  cmp $96, %rax  # gettimeofday
+  jne 4f
+  test %rsi, %rsi
+  jnz 4f
+  xchg %rdi, %rsi
+5:
+  cmp $1, %rdi
+  ja 4f
+  mov 2320(%r11), %rcx
+  cmp 2328(%r11), %rcx
+  je 4f
+  lea 128(%rsi), %rax
+  sub %rsp, %rax
+  cmp $4096, %rax
+  ja 4f
+  orq $0, (%rsi)  # after a fault, the signal handler continues at 4
+  orq $0, 8(%rsi)
+  movzwl (%rcx), %eax
+  addq $2, 2320(%r11)
+  add 2336(%r11), %rax
+  cmp 2344(%r11), %rax
+  cmovl 2344(%r11), %rax
+  mov %rax, 2336(%r11)
+  mov 2360(%r11), %rdx
+  add %rax, %rdx
+  cmp 2304(%r11), %rdx  # rdtsc is never behind the monotonic clock
+  cmovb 2304(%r11), %rdx
+  mov %rdx, 2304(%r11)
+  add 2352(%r11,%rdi,8), %rax
+  xor %edx, %edx
+  mov $1000000000, %ecx
+  div %rcx
+  mov %rax, (%rsi)
+  mov %edx, %eax
+  cmpq $96, 0(%r11)
+  jne 6f
+  xor %edx, %edx
+  mov $1000, %ecx
+  div %ecx
+6:
+  mov %rax, 8(%rsi)
+  mov 8(%r11), %rdi
+  mov 16(%r11), %rsi
+  mov 24(%r11), %rdx
+  mov 112(%r11), %rcx
+  mov $0x202, %r11d
+  xor %eax, %eax
+  jmp *%rcx
+.globl piccolo_posix_stop_at_call
+piccolo_posix_stop_at_call:
 4:
   stmxcsr 128(%r11)
   vmovups %ymm0, 152(%r11)
@@ -262,7 +317,9 @@ CpuStop run_one_instruction(CpuState& cpu) noexcept {
   running_cpu().is_stepping = true;
   piccolo_posix_is_stepping = 1;
   cpu.flags |= trap_flag;
-  const CpuStop stop = run_until_call(cpu);
+  const std::uint16_t* const step = cpu.clock.step;
+  CpuStop stop = run_until_call(cpu);
+  if (cpu.clock.step != step) stop.reason = CpuStop::Reason::stalled;
   cpu.flags &= ~trap_flag;
   piccolo_posix_is_stepping = 0;
   running_cpu().is_stepping = false;

@@ -37,6 +37,21 @@ inline constexpr std::uint64_t flags_of_programs = 0x40dd5;  // those that a pro
 // A thread yields at the `pause` after so many.
 inline constexpr std::uint32_t pauses_before_yield = 63;
 
+// The same for other emulated instructions.
+inline constexpr std::uint32_t emulations_before_yield = 4095;
+inline constexpr std::uint8_t cycles_of_rdtsc = 25;  // programs wait for two readings that differ
+
+// Answers clock_gettime(2) and gettimeofday(2) without leaving the program, as Linux's vDSO does,
+// if the result goes to the stack. Times are in nanoseconds.
+struct FastClock {
+  // How much later than `last` each reading is. After these, a reading stops the program.
+  const std::uint16_t* step = nullptr;
+  const std::uint16_t* steps_end = nullptr;
+  std::int64_t last = 0;
+  std::int64_t earliest = 0;
+  std::array<std::int64_t, 2> offsets{};  // that CLOCK_REALTIME and CLOCK_MONOTONIC add
+};
+
 // The registers of a thread of the program. Assembler code uses the offsets.
 struct CpuState {
   std::uint64_t rax = 0;  // the number of the system call, and then its result
@@ -70,11 +85,12 @@ struct CpuState {
 
   // Both begin anew at `CpuStop::Reason::yields`.
   std::uint32_t pauses_left = pauses_before_yield;
-  std::uint32_t emulated = 0;  // other instructions
+  std::uint32_t emulations_left = emulations_before_yield;
 
   // What instructions that are not the same in each run give instead.
   std::uint64_t time_stamp = 0;     // rdtsc
   std::uint64_t random_number = 0;  // rdrand and rdseed; each changes it
+  FastClock clock = {};
 
   // The x87 unit as `fnsave` stores it, unless it is in its initial state.
   bool uses_x87 = false;
@@ -106,7 +122,8 @@ struct CpuStop {
 
 // Continues the program until it stops. The thread must be guarded.
 CpuStop run_until_call(CpuState& cpu) noexcept;
-// The same for one instruction, which must not be emulated or read the flags register.
+// The same for one instruction, which must not be emulated or read the flags register. Gives
+// `stalled` if that was a jump to a reading of `FastClock`.
 CpuStop run_one_instruction(CpuState& cpu) noexcept;
 
 // ---- for the other files of this folder ----
@@ -114,6 +131,8 @@ CpuStop run_one_instruction(CpuState& cpu) noexcept;
 // Where programs go to make a system call, as if by the instruction: the number in rax, and the
 // address to return to in rcx.
 extern "C" void piccolo_posix_leave_program();
+// In that code: where a call that `FastClock` cannot answer continues.
+extern "C" void piccolo_posix_stop_at_call();
 // Returns from `run_until_call`. r11 points to the state, which lacks only the vectors.
 extern "C" void piccolo_posix_return_to_host();
 // For debuggers: 1 while SIGTRAP belongs to `run_one_instruction`.

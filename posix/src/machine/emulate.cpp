@@ -93,9 +93,8 @@ bool emulate(greg_t* registers, CpuState& cpu) noexcept {
   } else if (code[1] == 0x01 && code[2] == 0xd0) {  // xgetbv
     set_edx_eax(registers, simulated_state_components);
   } else if (is_rdtsc || is_rdtscp) {
-    constexpr std::uint64_t cycles_of_reading = 25;  // programs wait for two that differ
     set_edx_eax(registers, cpu.time_stamp);
-    cpu.time_stamp += cycles_of_reading;
+    cpu.time_stamp += cycles_of_rdtsc;
     if (is_rdtscp) registers[REG_RCX] = 0;  // the number of the processor
   } else if (code[1] == 0xc7 && code[2] >= 0xf0) {
     set_number(registers, prefixes, cpu);

@@ -108,15 +108,14 @@ PICCOLO_SIGNAL_SAFE void stop(greg_t* registers, RunningCpu& cpu, CpuStop::Reaso
 
 // False if the instruction is really invalid.
 PICCOLO_SIGNAL_SAFE bool emulate_and_count(greg_t* registers, RunningCpu& cpu) noexcept {
-  constexpr std::uint32_t most_emulated = 4096;
   if (emulate_pause(registers)) {
     if (cpu.pauses_left-- > 0) return true;
   } else if (!emulate(registers, *cpu.state)) {
     return false;
-  } else if (++cpu.state->emulated < most_emulated) {
+  } else if (cpu.state->emulations_left-- > 0) {
     return true;
   }
-  cpu.state->emulated = 0;
+  cpu.state->emulations_left = emulations_before_yield;
   cpu.pauses_left = pauses_before_yield;
   stop(registers, cpu, CpuStop::Reason::yields);
   return true;
@@ -161,6 +160,20 @@ void pass_on(int signal, const siginfo_t& info) {
   if (was_sent) static_cast<void>(::raise(signal));
 }
 
+// False unless the signal is from the code between a program and the simulator. Steps go on as long
+// as `FastClock` may return to the program.
+PICCOLO_SIGNAL_SAFE bool continues_leaving(greg_t* registers, bool is_step) noexcept {
+  const greg_t begin = address_of(piccolo_posix_leave_program);
+  const greg_t end = address_of(piccolo_posix_stop_at_call);
+  greg_t& place = registers[REG_RIP];
+  if (place < begin || place > end) return false;
+  if (!is_step) place = end;
+  const bool reads_clock =
+      registers[REG_RAX] == SYS_clock_gettime || registers[REG_RAX] == SYS_gettimeofday;
+  if (place == end || (place == begin && !reads_clock)) registers[REG_EFL] = initial_flags;
+  return true;
+}
+
 PICCOLO_SIGNAL_SAFE void on_fault(int signal, siginfo_t* info, void* context) {
   greg_t* const registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
   RunningCpu* const cpu = running_from_handler();
@@ -174,13 +187,9 @@ PICCOLO_SIGNAL_SAFE void on_fault(int signal, siginfo_t* info, void* context) {
   const bool is_on_host_stack = is_of_host(static_cast<std::uint64_t>(registers[REG_RSP]));
   if (cpu == nullptr || cpu->state == nullptr || is_on_host_stack) return pass_on(signal, *info);
   if (signal == SIGILL && emulate_and_count(registers, *cpu)) return;
-  if (signal == SIGTRAP && info->si_code == TRAP_TRACE) {
-    if (registers[REG_RIP] == address_of(piccolo_posix_leave_program)) {
-      registers[REG_EFL] = initial_flags;
-      return;
-    }
-    if (cpu->is_stepping) return stop(registers, *cpu, CpuStop::Reason::stepped);
-  }
+  const bool is_step = signal == SIGTRAP && info->si_code == TRAP_TRACE;
+  if (continues_leaving(registers, is_step)) return;
+  if (is_step && cpu->is_stepping) return stop(registers, *cpu, CpuStop::Reason::stepped);
   CpuFault& fault = cpu->stop.fault;
   fault.signal = signal;
   fault.code = info->si_code;

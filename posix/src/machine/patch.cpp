@@ -41,6 +41,32 @@ constexpr auto count_unpadded_pause = [] {
   return code;
 }();
 
+// Changes neither the flags nor the stack. It ends with `rdtsc`, which the signal handler emulates.
+static_assert(offsetof(CpuState, emulations_left) == 0x8fc &&
+              offsetof(CpuState, time_stamp) == 0x900);
+// clang-format off
+constexpr auto count_rdtsc = std::to_array<std::uint8_t>({
+    0x65, 0x48, 0x89, 0x0c, 0x25, 8, 0, 0, 0,  //    mov %rcx, %gs:8
+    0x65, 0x48, 0x8b, 0x14, 0x25, 0, 0, 0, 0,  //    mov %gs:0, %rdx
+    0x8b, 0x8a, 0xfc, 8, 0, 0,                 //    mov emulations_left(%rdx), %ecx
+    0xe3, 48,                                  //    jrcxz 1f
+    0x8d, 0x49, 0xff,                          //    lea -1(%rcx), %ecx
+    0x89, 0x8a, 0xfc, 8, 0, 0,                 //    mov %ecx, emulations_left(%rdx)
+    0x48, 0x8b, 0x82, 0, 9, 0, 0,              //    mov time_stamp(%rdx), %rax
+    0x48, 0x8d, 0x48, cycles_of_rdtsc,         //    lea cycles_of_rdtsc(%rax), %rcx
+    0x48, 0x89, 0x8a, 0, 9, 0, 0,              //    mov %rcx, time_stamp(%rdx)
+    0x48, 0x89, 0xc2,                          //    mov %rax, %rdx
+    0x48, 0x0f, 0xca,                          //    bswap %rdx
+    0x0f, 0xca,                                //    bswap %edx
+    0x89, 0xc0,                                //    mov %eax, %eax
+    0x65, 0x48, 0x8b, 0x0c, 0x25, 8, 0, 0, 0,  //    mov %gs:8, %rcx
+    short_jump, 11,                            //    jmp 2f
+    0x65, 0x48, 0x8b, 0x0c, 0x25, 8, 0, 0, 0,  // 1: mov %gs:8, %rcx
+    invalid_opcode, 0x31});                    // 2:
+// clang-format on
+constexpr std::array<std::uint8_t, 5> rest_of_rdtscp{0xb9, 0, 0, 0, 0};  // mov $0, %ecx
+constexpr std::size_t longest_emulation = count_rdtsc.size() + rest_of_rdtscp.size();
+
 template <class T>
 bool read_code(T& into, std::uint64_t address) noexcept {
   return copy_from_program(std::as_writable_bytes(std::span(&into, 1)), address);
@@ -53,6 +79,14 @@ std::uint64_t target_of_jump(std::uint64_t address, std::uint8_t opcode) noexcep
   Distance distance = 0;
   if (!read_code(found, address) || found != opcode || !read_code(distance, address + 1)) return 0;
   return address + 1 + sizeof distance + static_cast<std::uint64_t>(distance);
+}
+
+// The first byte is already `invalid_opcode`.
+bool is_pause(std::span<const std::byte> code, std::size_t at) noexcept {
+  return code[at + 1] == std::byte{0x90};
+}
+bool is_rdtscp(std::span<const std::byte> code, std::size_t at) noexcept {
+  return code[at + 1] == std::byte{0x01};
 }
 
 void write_distance(std::byte* at, const std::byte* to) noexcept {
@@ -103,11 +137,20 @@ void CallStubs::put_moved(std::span<std::byte> code, const CallSite& site) noexc
     write_distance(moved + each.in_stub, code.data() + each.to);
 }
 
-void CallStubs::add_unpadded_pause(std::span<std::byte> code, const CallSite& site) noexcept {
+void CallStubs::put_time_stamp(std::span<const std::byte> code, std::size_t at) noexcept {
+  put(count_rdtsc);
+  if (is_rdtscp(code, at)) put(rest_of_rdtscp);
+}
+
+void CallStubs::add_unpadded(std::span<std::byte> code, const CallSite& site) noexcept {
   const std::byte* const stub = left_.data();
-  put(count_unpadded_pause);
-  put(jmp);
-  put_distance(code.data() + site.at);
+  if (is_pause(code, site.at)) {
+    put(count_unpadded_pause);
+    put(jmp);
+    put_distance(code.data() + site.at);
+  } else {
+    put_time_stamp(code, site.at);
+  }
   put_moved(code, site);
   put(jmp);
   put_distance(code.data() + site.end);
@@ -127,11 +170,11 @@ void CallStubs::add(std::span<std::byte> code, const CallSite& site) noexcept {
   write_distance(&code[site.at + 1], stub);
 }
 
-void CallStubs::add(std::span<std::byte> code, const PauseSite& site) noexcept {
+void CallStubs::add(std::span<std::byte> code, const PaddedSite& site) noexcept {
   const std::byte* const stub = left_.data();
-  put(count_pause);
+  is_pause(code, site.at) ? put(count_pause) : put_time_stamp(code, site.at);
   put(jmp);
-  put_distance(code.data() + site.at + short_jump_bytes);
+  put_distance(code.data() + site.at + (is_rdtscp(code, site.at) ? 3 : 2));
   const auto jump = [code](std::size_t from, std::size_t to) {
     code[from] = std::byte{short_jump};
     code[from + 1] = static_cast<std::byte>(to - (from + short_jump_bytes));
@@ -169,11 +212,11 @@ void CallStubs::patch(std::span<std::byte> code, const PatchSites& sites) noexce
     if (fits(site, end_of_stub)) add(code, site);
   }
   for (const std::uint32_t at : sites.emulated) code[at] = std::byte{invalid_opcode};
-  for (const PauseSite& site : sites.pauses) {
-    if (left_.size() >= count_pause.size() + near_jump_bytes && is_near(site.at)) add(code, site);
+  for (const PaddedSite& site : sites.padded) {
+    if (left_.size() >= longest_emulation + near_jump_bytes && is_near(site.at)) add(code, site);
   }
-  for (const CallSite& site : sites.unpadded_pauses) {
-    if (fits(site, count_pause.size() + 2 * near_jump_bytes)) add_unpadded_pause(code, site);
+  for (const CallSite& site : sites.unpadded) {
+    if (fits(site, longest_emulation + 2 * near_jump_bytes)) add_unpadded(code, site);
   }
 }
 

@@ -13,8 +13,8 @@
 
 namespace piccolo::posix {
 
-// A system call, and the instructions before it that move to its stub; or a `pause`, and those
-// after it. Places are offsets in the code.
+// A system call, and the instructions before it that move to its stub; or a `pause`, `rdtsc` or
+// `rdtscp`, and those after it. Places are offsets in the code.
 struct CallSite {
   // Four bytes of `moved` that must lead to a place.
   struct Distance {
@@ -28,9 +28,9 @@ struct CallSite {
   std::vector<Distance> distances;
 };
 
-// A `pause` is too short for a jump to a stub. It can take a short one into a long `nop` or
+// These three are too short for a jump to a stub. They can take a short one into a long `nop` or
 // other padding, with which compilers align code.
-struct PauseSite {
+struct PaddedSite {
   std::uint32_t at = 0;
   std::uint32_t nop = 0;  // has at least seven bytes
   std::uint32_t nop_end = 0;
@@ -43,10 +43,10 @@ struct PatchSites {
   // this. Only some processors can stop at cpuid. Some virtual machines ignore PR_SET_TSC, and
   // elsewhere it also stops the clocks of this process and of all its children.
   std::vector<std::uint32_t> emulated;
-  // These are also in `emulated`. Without padding nearby, the jump replaces a `pause` and the next
+  // These are also in `emulated`. Without padding nearby, the jump replaces one and the next
   // instructions, if nothing jumps to those.
-  std::vector<PauseSite> pauses;
-  std::vector<CallSite> unpadded_pauses;
+  std::vector<PaddedSite> padded;
+  std::vector<CallSite> unpadded;
 };
 
 // `push %es`, which 64-bit code does not have. Unlike `ud2`, compilers never use it for a trap.
@@ -76,8 +76,8 @@ class CallStubs {
   // replaced instruction is as long as the jump, and the others are still there for code that jumps
   // to them. The code must be writable. Other system calls stay as they are, and work.
   //
-  // The stub of a `pause` counts it as the signal handler would, and only traps when the thread
-  // must yield.
+  // The stub of an emulated instruction does what the signal handler would, and only traps when the
+  // thread must yield.
   void patch(std::span<std::byte> code, const PatchSites& sites) noexcept;
   // Adds code that makes a system call, and returns its address. It uses only rax. The address to
   // return to is unknown.
@@ -85,8 +85,9 @@ class CallStubs {
 
  private:
   void add(std::span<std::byte> code, const CallSite& site) noexcept;
-  void add(std::span<std::byte> code, const PauseSite& site) noexcept;
-  void add_unpadded_pause(std::span<std::byte> code, const CallSite& site) noexcept;
+  void add(std::span<std::byte> code, const PaddedSite& site) noexcept;
+  void add_unpadded(std::span<std::byte> code, const CallSite& site) noexcept;
+  void put_time_stamp(std::span<const std::byte> code, std::size_t at) noexcept;
   void put_moved(std::span<std::byte> code, const CallSite& site) noexcept;
   void put(std::span<const std::uint8_t> bytes) noexcept;
   void put_distance(const std::byte* to) noexcept;  // from the end of the four bytes

@@ -61,8 +61,8 @@ bool follows(std::span<const std::byte> code, std::size_t at, Pattern pattern) n
 bool may_be_call(std::span<const std::byte> code, std::size_t at) noexcept {
   const bool copies_register = at >= 2 && code[at - 2] == std::byte{0x89};
   return has(code, at, {0x0f, 0x05}) &&
-         (copies_register || follows(code, at, {0, 0}) || follows(code, at, {0xff, 0xff}) || follows(code, at, {0x31, 0xc0}) ||
-          follows(code, at, {0x24, 8}));
+         (copies_register || follows(code, at, {0, 0}) || follows(code, at, {0xff, 0xff}) ||
+          follows(code, at, {0x31, 0xc0}) || follows(code, at, {0x24, 8}));
 }
 
 bool is_movable(const Instruction& instruction) noexcept {
@@ -118,11 +118,14 @@ bool is_query(std::span<const std::byte> code, std::size_t at) noexcept {
   return has(code, at, {0x0f, 0xa2}) || has(code, at, {0x0f, 0x01, 0xd0});  // cpuid, xgetbv
 }
 
+bool reads_time(std::span<const std::byte> code, std::size_t at) noexcept {
+  return has(code, at, {0x0f, 0x31}) || has(code, at, {0x0f, 0x01, 0xf9});  // rdtsc, rdtscp
+}
+
 bool may_be_emulated(std::span<const std::byte> code, std::size_t at) noexcept {
   // 0f c7 f0 to 0f c7 ff are rdrand, rdseed and rdpid, with the register in the last byte.
   if (has(code, at, {0x0f, 0xc7})) return at + 2 < code.size() && code[at + 2] >= std::byte{0xf0};
-  const bool reads_time = has(code, at, {0x0f, 0x31}) || has(code, at, {0x0f, 0x01, 0xf9});
-  return reads_time || is_query(code, at) || has(code, at, {0xf3, 0x90});  // pause
+  return reads_time(code, at) || is_query(code, at) || has(code, at, {0xf3, 0x90});  // pause
 }
 
 bool is_emulated_at(const std::optional<Instruction>& found, std::size_t at) noexcept {
@@ -149,25 +152,24 @@ std::size_t length_of_padding(std::span<const std::byte> code, std::size_t at) n
 
 // Looks for padding from `free` on. Most are never executed, so the instruction before one tells
 // where it begins.
-std::optional<PauseSite> site_of_pause(std::span<const std::byte> code, Disassembler& disassembler,
-                                       std::uint32_t at, std::uint32_t free) {
+std::optional<PaddedSite> padded_site(std::span<const std::byte> code, Disassembler& disassembler,
+                                      std::uint32_t at, std::uint32_t free) {
   constexpr std::uint32_t reach = 127;  // of a short jump
   for (std::uint32_t nop = std::max(free, at - std::min(at, reach)); nop <= at + reach; ++nop) {
     const auto length = static_cast<std::uint32_t>(length_of_padding(code, nop));
     if (length == 0) continue;
     const std::optional<Instruction> before = disassembler.in_function(nop - 1);
     const bool may_be_trap = before && has(code, nop, {0xcc}) && before->begin != nop - 1;
-    if (before && before->end == nop && !may_be_trap) return PauseSite{at, nop, nop + length};
+    if (before && before->end == nop && !may_be_trap) return PaddedSite{at, nop, nop + length};
   }
   return std::nullopt;
 }
 
 // `instructions` are those of its function.
-std::optional<CallSite> site_of_unpadded_pause(std::span<const std::byte> code,
-                                               std::span<const Instruction> instructions,
-                                               std::uint32_t at) {
+std::optional<CallSite> unpadded_site(std::span<const std::byte> code,
+                                      std::span<const Instruction> instructions, std::uint32_t at) {
   constexpr std::size_t jump_bytes = 5;
-  CallSite site{at, at + 2, {}, {}};
+  CallSite site{at, at + (has(code, at, {0x0f, 0x01}) ? 3 : 2), {}, {}};
   auto next =
       std::ranges::lower_bound(instructions, std::size_t{site.end}, {}, &Instruction::begin);
   for (; site.end < at + jump_bytes; ++next) {
@@ -183,20 +185,20 @@ std::optional<CallSite> site_of_unpadded_pause(std::span<const std::byte> code,
   return site;
 }
 
-void add_unpadded_pauses(std::span<const std::byte> code, const Disassembler& disassembler,
-                         std::span<const std::uint32_t> places, PatchSites& sites) {
+void add_unpadded(std::span<const std::byte> code, const Disassembler& disassembler,
+                  std::span<const std::uint32_t> places, PatchSites& sites) {
   const FunctionRange* decoded = nullptr;
   std::vector<Instruction> instructions;
   for (const std::uint32_t at : places) {
     const FunctionRange* const function = disassembler.function_at(at);
     if (std::exchange(decoded, function) != function)
       instructions = disassembler.instructions_of(*function);
-    auto site = site_of_unpadded_pause(code, instructions, at);
+    auto site = unpadded_site(code, instructions, at);
     const auto overlaps = [&](const CallSite& call) {
       return call.at < site->end && at < call.end;
     };
     if (site && std::ranges::none_of(sites.calls, overlaps))
-      sites.unpadded_pauses.push_back(std::move(*site));
+      sites.unpadded.push_back(std::move(*site));
   }
 }
 
@@ -236,12 +238,13 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
     if (!found) elsewhere.push_back(at);
     if (!is_emulated_at(found, at)) continue;
     sites.emulated.push_back(at);
-    if (found->begin != at || !has(code, at, {0xf3, 0x90})) continue;
-    const std::uint32_t free = sites.pauses.empty() ? 1 : sites.pauses.back().nop_end;
-    const auto site = site_of_pause(code, disassembler, at, free);
-    site ? sites.pauses.push_back(*site) : unpadded.push_back(at);
+    const bool has_stub = has(code, at, {0xf3, 0x90}) || reads_time(code, at);
+    if (found->begin != at || !has_stub) continue;
+    const std::uint32_t free = sites.padded.empty() ? 1 : sites.padded.back().nop_end;
+    const auto site = padded_site(code, disassembler, at, free);
+    site ? sites.padded.push_back(*site) : unpadded.push_back(at);
   }
-  add_unpadded_pauses(code, disassembler, unpadded, sites);
+  add_unpadded(code, disassembler, unpadded, sites);
   for (const Instruction& each : disassembler.after_jumps(elsewhere)) {
     if (each.kind == Instruction::Kind::emulated)
       sites.emulated.push_back(static_cast<std::uint32_t>(each.opcode));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 #include "machine/counting_loop.hpp"
@@ -57,6 +58,16 @@ bool skip_pause(CpuState& cpu) noexcept {
   return next != 0;
 }
 
+// Programs have the same offsets in each home.
+constexpr std::uint64_t offset_mask = (std::uint64_t{1} << 36U) - 1;
+thread_local std::unordered_map<std::uint64_t, std::size_t> known_lengths;
+
+void remember(std::span<const std::uint64_t> path) {
+  constexpr std::size_t addresses_max = 65'536;
+  if (known_lengths.size() > addresses_max) known_lengths.clear();
+  for (const std::uint64_t each : path) known_lengths[each & offset_mask] = path.size();
+}
+
 // Within a known cycle.
 void run_instructions(CpuState& cpu, std::size_t count) noexcept {
   for (std::size_t i = 0; i < count; ++i) {
@@ -66,12 +77,19 @@ void run_instructions(CpuState& cpu, std::size_t count) noexcept {
 
 }  // namespace
 
+std::size_t SpinLoop::known_length(std::uint64_t address) noexcept {
+  const auto found = known_lengths.find(address & offset_mask);
+  return found == known_lengths.end() ? 0 : found->second;
+}
+
 CpuStop SpinLoop::search(CpuState& cpu, std::size_t most, bool skips_pauses) {
   const CpuStop not_found{CpuStop::Reason::stalled, {}};
   if (cpu.has_all_registers == 0 || (cpu.flags & trap_flag) != 0) return not_found;
   const auto first = register_state(cpu);
   TouchedBytes touched;
+  std::vector<std::uint64_t> path;
   for (length_ = 1; length_ <= most; ++length_) {
+    path.push_back(cpu.rip);
     if (!skips_pauses || !skip_pause(cpu)) {
       if (!note_operands(cpu, touched)) break;
       const CpuStop stop = run_one_instruction(cpu);
@@ -81,6 +99,7 @@ CpuStop SpinLoop::search(CpuState& cpu, std::size_t most, bool skips_pauses) {
     ranges_ = ranges_of(touched);
     if (!std::ranges::equal(read_ranges(), touched, {}, {}, &TouchedBytes::value_type::second))
       continue;
+    remember(path);
     go_to_smallest_state(cpu);
     return {CpuStop::Reason::spins, {}};
   }
@@ -102,6 +121,7 @@ CpuStop SpinLoop::search_counting(CpuState& cpu, std::size_t most) {
   ranges_.clear();
   for (const MemoryAccess& each : loop.watched) ranges_.push_back({each.address, each.size});
   content_ = read_ranges();
+  remember(path);
   length_ = path.size();
   kind_ = Kind::counts;
   return loop.stop;

@@ -36,7 +36,10 @@ class SpinLoop {
   // The same for a loop that counts; see counting_loop.hpp.
   CpuStop search_counting(CpuState& cpu, std::size_t most);
 
-  std::size_t length() const noexcept { return length_; }  // in instructions
+  // The length in instructions of a loop that an earlier search has found at this address, in any
+  // run of this thread; otherwise 0. It is only a hint.
+  static std::size_t known_length(std::uint64_t address) noexcept;
+
   // The memory that the loop reads or writes.
   const std::vector<Range>& ranges() const noexcept { return ranges_; }
   // Whether the thread may leave the loop now.

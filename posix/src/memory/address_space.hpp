@@ -77,6 +77,7 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
                                  int protection) const noexcept;
   bool is_mapped(std::uint64_t address) const noexcept { return areas_.find(address) != nullptr; }
   bool is_free(Extent addresses) const noexcept { return areas_.in(addresses).empty(); }
+  bool has_go_shadow() const noexcept { return !is_free({layout::go_shadow, layout::homes}); }
   Place shared_place(std::uint64_t address) const noexcept;
   std::uint64_t mapped_bytes() const noexcept;
   std::uint64_t writable_bytes() const noexcept;  // of private mappings

@@ -51,9 +51,9 @@ void copy_at_once(std::uint64_t begin, std::uint64_t end) noexcept {
 
 template <class Packing, class Sites>
 void transfer_sites(Packing& packing, Sites& sites) {
-  auto& [calls, emulated, pauses, unpadded_pauses] = sites;
-  packing(emulated, pauses);
-  for (auto* const list : {&calls, &unpadded_pauses}) {
+  auto& [calls, emulated, padded, unpadded] = sites;
+  packing(emulated, padded);
+  for (auto* const list : {&calls, &unpadded}) {
     packing.length(*list);
     for (auto& [at, end, moved, distances] : *list) packing(at, end, moved, distances);
   }

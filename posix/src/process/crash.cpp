@@ -133,13 +133,16 @@ void report_crash(Process& process, const CrashOrigin& origin) {
                                                     : fmt::format("`{}` crashed with SIG{}", name,
                                                                   ::sigabbrev_np(origin.signal));
   const std::string at = origin.address ? fmt::format(" at address {:#x}", *origin.address) : "";
-  const std::string place = place_of(stack);
-  const std::string detail = what + at + place + lines_of(stack);
+  fail_as_crash(process, origin.cpu, {what, at, place_of(stack), lines_of(stack)});
+}
+
+void fail_as_crash(Process& process, const CpuState& cpu, const CrashText& text) {
+  const std::string detail = text.what + text.address + text.place + text.lines;
   // A program that stayed down would only cause other failures.
   const bool restarts = process.tree.settings.restarts_after.has_value();
   if (restarts && program_events::is_crash_tolerated(process.env, detail)) return;
-  note_failure(process, origin.cpu, what + at);
-  throw RuleFailed("crash", detail, what + place);
+  note_failure(process, cpu, text.what + text.address);
+  throw RuleFailed("crash", detail, text.what + text.place);
 }
 
 std::string place_and_stack(Process& process, const CpuState& cpu) {

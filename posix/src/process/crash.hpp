@@ -30,8 +30,16 @@ void note_end_of_handler(Process& process, Thread& thread, std::uint64_t frame);
 // Call it at each system call of a thread with a `crash_origin`.
 void forget_recovered_fault(Thread& thread) noexcept;
 
-// Only returns if an observer tolerates the crash.
+struct CrashText {
+  std::string what;     // "`cache` crashed with SIGSEGV"
+  std::string address;  // " at address 0x8"; it is not part of the cause
+  std::string place;    // " in insert at cache.cpp:12"
+  std::string lines;    // each after a line break
+};
+
+// These only return if an observer tolerates the crash.
 void report_crash(Process& process, const CrashOrigin& origin);
+void fail_as_crash(Process& process, const CpuState& cpu, const CrashText& text);
 
 // " in insert at cache.cpp:12", and the stack on further lines.
 std::string place_and_stack(Process& process, const CpuState& cpu);

@@ -167,6 +167,8 @@ class Process {
   bool has_gone_on = false;              // see `Executable::goes_on`
   int last_writer = 0;                   // a thread; 0 once it has gone on
   HeldInput held_input;
+  int race_reporter = 0;    // a thread; see race_report.hpp
+  std::string race_report;  // so far
   const TimePoint started_at = env.clock.now();
   ProcessOptions options;
   Identity identity;

@@ -98,6 +98,7 @@ class Timers {
     used_ += used;
     if (watches_cpu_) count(thread, used);
   }
+  bool watches_cpu() const noexcept { return watches_cpu_; }  // with a timer or a limit
   const CpuTime& used() const noexcept { return used_; }
   // Including the children that it has waited for. This is what wait4(2) reports of a child.
   CpuTime used_with_children() const noexcept { return CpuTime(used_) += children; }

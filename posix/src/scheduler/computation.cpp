@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <ctime>
 #include <fstream>
+#include <span>
 #include <stdexcept>
 #include <utility>
 
@@ -63,6 +64,7 @@ CpuStop Computation::run() {
   const AddressSpace::Account& account = process_.memory->account;
   if (account.granted != 0 || !account.is_open) process_.table.memory.update(process_);
   preemptor_.prepare_to_run();
+  offer_readings();
   CpuStop stop = run_to_stop();
   while (!process_.has_ended()) {
     if (preemptor_.is_breakpoint(stop)) {
@@ -72,10 +74,40 @@ CpuStop Computation::run() {
     }
     stop = is_preempted_ ? CpuStop{CpuStop::Reason::preempted, {}} : run_to_stop();
   }
+  count_readings();
   if (stop.reason == CpuStop::Reason::yields) stop = search_after_yield();
   if (stop.reason != CpuStop::Reason::yields) yields_ = 0;
   check_limits();
   return stop;
+}
+
+// A rehearsal, a timer of processor time and a listed preemption must each see every reading.
+void Computation::offer_readings() {
+  FastClock& clock = thread_.cpu.clock;
+  first_step_ = clock.step = clock.steps_end = nullptr;
+  if (process_.leaves_no_trace() || process_.timers.watches_cpu() || preemptor_.waits_at_clocks())
+    return;
+  const TimePoint now = process_.env.clock.now();
+  const std::span<const std::uint16_t> steps = slice_.next_readings(now);
+  first_step_ = clock.step = steps.data();
+  clock.steps_end = steps.data() + steps.size();
+  clock.earliest = now.time_since_epoch().count();
+  clock.last = process_.clocks.last_reading().time_since_epoch().count();
+  clock.offsets = {process_.clocks.offset(ClockBase::wall).count(),
+                   process_.clocks.offset(ClockBase::monotonic).count()};
+}
+
+// Each counts as a system call.
+void Computation::count_readings() {
+  FastClock& clock = thread_.cpu.clock;
+  const auto count = static_cast<std::uint32_t>(clock.step - first_step_);
+  clock.steps_end = clock.step;
+  if (count == 0) return;
+  process_.clocks.advance_to(ClockBase::monotonic, Duration(clock.last + clock.offsets[1]));
+  slice_.add_readings(count, process_.env.clock.now());
+  process_.timers.charge(thread_.id, thread_.cpu_time,
+                         {cost_of_call.user * count, cost_of_call.system * count});
+  yields_ = 0;
 }
 
 CpuStop Computation::run_to_stop() {
@@ -115,7 +147,9 @@ CpuStop Computation::search(std::size_t most) {
 // A thread that has just left a loop often enters the next one, and the timer takes milliseconds.
 CpuStop Computation::search_at_once() {
   has_spun_ = false;
-  constexpr std::size_t longest = 64;
+  constexpr std::size_t short_loop = 64;
+  const std::size_t longest =
+      std::max(short_loop, std::bit_ceil(SpinLoop::known_length(thread_.cpu.rip)));
   for (std::size_t most = 8; most <= longest && !has_debugger(); most *= 2) {
     const CpuStop stop = loop_.search(thread_.cpu, most);
     if (stop.reason != CpuStop::Reason::stalled) return stop;
@@ -137,7 +171,8 @@ CpuStop Computation::search_after_yield() {
 }
 
 CpuStop Computation::run_long() {
-  const Duration begin = real_processor_time();
+  Duration begin = real_processor_time();
+  const std::uint16_t* step = thread_.cpu.clock.step;
   // A debugger sees each step, which makes it a hundred times as slow.
   const Duration first_search = std::chrono::seconds(has_debugger() ? 2 : 0);
   Duration next_note = std::chrono::seconds(1);
@@ -146,13 +181,18 @@ CpuStop Computation::run_long() {
   while (stop.reason == CpuStop::Reason::stalled) {
     check_limits();
     if (process_.has_ended()) break;
+    // Reading a clock is a system call.
+    if (std::exchange(step, thread_.cpu.clock.step) != thread_.cpu.clock.step) {
+      begin = real_processor_time();
+      ticks = 0;
+    }
     const Duration used = real_processor_time() - begin;
     if (used >= next_note) {
       note_long_run(next_note);
       next_note *= 4;
     }
     if (used >= first_search)
-      stop = search(std::max(search_length(++ticks), std::exchange(last_loop_length_, 0)));
+      stop = search(std::max(search_length(++ticks), SpinLoop::known_length(thread_.cpu.rip)));
     if (stop.reason == CpuStop::Reason::stalled) stop = run_until_call(thread_.cpu);
   }
   return stop;
@@ -185,7 +225,6 @@ Task<void> Computation::let_others_run(CpuStop::Reason reason) {
   if (reason == CpuStop::Reason::spins) {
     co_await wait_for_memory();
     has_spun_ = true;
-    last_loop_length_ = loop_.length();
   } else {
     if (reason == CpuStop::Reason::yields) co_await pause(pauses_.next());
     slice_.resume(stopped_at, process_.env.clock.now());

@@ -52,6 +52,8 @@ class Computation {
     if (reached_limit != MachineLimit::none) report_reached_limit();
     process_.table.memory.enforce(process_);
   }
+  void offer_readings();
+  void count_readings();
   CpuStop run_to_stop();
   CpuStop search(std::size_t most);
   CpuStop search_at_once();
@@ -68,13 +70,11 @@ class Computation {
   Thread& thread_;
   Preemptor preemptor_;
   TimeSlice slice_;
+  const std::uint16_t* first_step_ = nullptr;  // of `FastClock`, when it was offered
   bool is_preempted_ = false;
   Duration end_of_slice_{0};  // the pause that is due
   SpinLoop loop_;
   bool has_spun_ = false;
-  // A thread often returns to its loop, and a long one would take many ticks to find again. Go's
-  // runtime interrupts a spinning thread every 100 microseconds.
-  std::size_t last_loop_length_ = 0;
   std::size_t yields_ = 0;  // in a row
   GrowingPause pauses_{first_pause};
 };

@@ -26,7 +26,10 @@ PointId PointId::in_file(std::string_view name, std::uint64_t offset) noexcept {
 }
 
 ListedPreemptions::ListedPreemptions(const std::vector<Preemption>& listed) {
-  for (const Preemption& each : listed) later_.push_back(&each);
+  for (const Preemption& each : listed) {
+    later_.push_back(&each);
+    if (each.point == "clock_gettime" || each.point == "gettimeofday") has_clock_points_ = true;
+  }
   std::ranges::sort(later_, std::greater(),
                     [](const Preemption* each) { return std::pair(each->from, each); });
 }

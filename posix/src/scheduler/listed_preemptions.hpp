@@ -30,6 +30,7 @@ class ListedPreemptions {
   bool advance(Duration now);
   bool empty() const noexcept { return counting_.empty(); }
   bool has_code_points() const noexcept { return has_code_points_; }
+  bool has_clock_points() const noexcept { return has_clock_points_; }  // at any time
   bool waits_at(PointId point) const { return counting_.contains(point); }
   std::vector<std::uint64_t> offsets_in(std::string_view file) const;
   // Counts a pass. Returns the preemption that it causes, or null.
@@ -45,6 +46,7 @@ class ListedPreemptions {
   std::vector<const piccolo::detail::Preemption*> later_;  // the earliest last
   std::multimap<PointId, Count> counting_;
   bool has_code_points_ = false;
+  bool has_clock_points_ = false;
 };
 
 }  // namespace piccolo::posix

@@ -251,7 +251,7 @@ bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
   if (is_spared_ || call >= most_calls) return false;
   // Half of the calls of many servers read a clock, which Linux does without a system call.
   const bool is_random = !reads_clock(call);
-  if (!is_random && scheduler_.plan.listed.empty()) return false;
+  if (!is_random && !waits_at_clocks()) return false;
   if (is_after && is_random) {
     recent_calls_ = (recent_calls_ * most_calls + call) % (most_calls * most_calls * most_calls);
     scheduler_.count_call();

@@ -40,6 +40,7 @@ class Preemptor {
            scheduler_.repair_copy(*process_.memory, thread_.cpu.rip);
   }
 
+  bool waits_at_clocks() const noexcept { return scheduler_.listed.has_clock_points(); }
   // These count a pass. If they return true, call `wait`.
   bool stops_at_breakpoint();
   bool stops_at_call(std::uint64_t call, bool is_after);

@@ -4,6 +4,7 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -14,6 +15,24 @@ namespace piccolo::posix {
 namespace {
 
 constexpr std::int64_t last_error_number = 4095;
+constexpr std::uint32_t calls_per_slice = 997;  // a prime, so pauses fall at all places of a loop
+constexpr std::uint64_t longest_calibration = 256;
+
+// By the number of the reading in a row. A calibration loop doubles its work until two readings are
+// a microsecond apart. It needs only dozens, and the clock must not get far ahead of the virtual
+// time.
+constexpr auto times_of_readings = [] {
+  constexpr unsigned shortest = 20;
+  constexpr std::uint64_t per_doubling = 4;
+  constexpr std::uint64_t most_doublings = 7;
+  std::array<std::uint16_t, longest_calibration + calls_per_slice> times{};
+  for (std::uint64_t i = 0; i < times.size(); ++i) {
+    const std::uint64_t doublings =
+        i > longest_calibration ? 0 : std::min(i / per_doubling, most_doublings);
+    times[i] = static_cast<std::uint16_t>(shortest << doublings);
+  }
+  return times;
+}();
 
 // Errors that a fault causes for as long as it lasts.
 bool is_lack_of_resource(std::int64_t result) noexcept {
@@ -35,16 +54,18 @@ void TimeSlice::begin_call(std::uint64_t call, TimePoint now) noexcept {
   if (call == SYS_sched_yield) yields_ = now == last_yield_ ? yields_ + 1 : 0;
 }
 
+void TimeSlice::note_time(TimePoint now) noexcept {
+  if (std::exchange(now_, now) == now) return;
+  last_wait_ = now;
+  calls_ = 0;
+  pauses_ = GrowingPause(slice);
+  error_ = 0;
+}
+
 Duration TimeSlice::end_call(std::uint64_t call, std::int64_t result, TimePoint now) noexcept {
-  constexpr std::uint32_t calls_per_slice = 997;  // a prime, so pauses fall at all places of a loop
   constexpr std::uint32_t free_failures = 100;
   constexpr Duration time_of_failure = std::chrono::milliseconds(1);
-  if (std::exchange(now_, now) != now) {
-    last_wait_ = now;
-    calls_ = 0;
-    pauses_ = GrowingPause(slice);
-    error_ = 0;
-  }
+  note_time(now);
   if (call == SYS_sched_yield) last_yield_ = now;
   if (result < 0 && result >= -last_error_number && result != -EAGAIN) {
     failed_call_ = call;
@@ -66,15 +87,20 @@ void TimeSlice::resume(TimePoint stopped_at, TimePoint now) noexcept {
   }
 }
 
-// A calibration loop doubles its work until two readings are a microsecond apart. It needs only
-// dozens, and the clock must not get far ahead of the virtual time.
 Duration TimeSlice::time_of_reading() const noexcept {
-  constexpr Duration shortest(20);
-  constexpr std::uint64_t per_doubling = 4;
-  constexpr std::uint64_t most_doublings = 7;
-  constexpr std::uint64_t longest_calibration = 256;
-  if (readings_ > longest_calibration) return shortest;
-  return shortest * (1U << std::min(readings_ / per_doubling, most_doublings));
+  return Duration(times_of_readings[std::min(readings_, longest_calibration + 1)]);
+}
+
+std::span<const std::uint16_t> TimeSlice::next_readings(TimePoint now) const noexcept {
+  const std::uint32_t calls = now == now_ ? calls_ : 0;
+  return std::span(times_of_readings)
+      .subspan(std::min(readings_, longest_calibration) + 1, calls_per_slice - 1 - calls);
+}
+
+void TimeSlice::add_readings(std::uint32_t count, TimePoint now) noexcept {
+  note_time(now);
+  readings_ += count;
+  calls_ += count;
 }
 
 Duration TimeSlice::time_of_yield() const noexcept {

@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string>
 
 #include "piccolo/core/time.hpp"
@@ -38,6 +39,12 @@ class TimeSlice {
   // The thread continues after a pause or a preemption, neither of which is a wait.
   void resume(TimePoint stopped_at, TimePoint now) noexcept;
 
+  // For `FastClock`: the result of `time_of_reading` for each next reading that needs no pause, in
+  // nanoseconds.
+  std::span<const std::uint16_t> next_readings(TimePoint now) const noexcept;
+  // Instead of `begin_call` and `end_call` for so many of them.
+  void add_readings(std::uint32_t count, TimePoint now) noexcept;
+
   // ---- for the current call ----
   Duration time_of_reading() const noexcept;
   Duration time_of_yield() const noexcept;
@@ -50,6 +57,8 @@ class TimeSlice {
 
  private:
   static constexpr Duration slice = std::chrono::microseconds(200);
+
+  void note_time(TimePoint now) noexcept;
 
   TimePoint now_;  // at the end of the last call or pause
   TimePoint last_wait_;

@@ -71,6 +71,14 @@ class Clocks {
   void advance_to(ClockBase base, Duration time) const noexcept {
     host_->last_reading = std::max(host_->last_reading, when(base, time));
   }
+  TimePoint last_reading() const noexcept { return host_->last_reading; }
+  // What this clock shows more than `Clock::now`.
+  Duration offset(ClockBase base) const noexcept {
+    if (base == ClockBase::monotonic) return monotonic_offset_;
+    if (own_wall_offset_) return base == ClockBase::wall ? *own_wall_offset_ : monotonic_offset_;
+    if (base == ClockBase::boot) return monotonic_offset_ + time_asleep();
+    return clock_->wall_now().time_since_epoch() - clock_->now().time_since_epoch();
+  }
   // From now on this handle shows these times, and its readings do not affect the host.
   void detach(Duration monotonic, Duration wall);
   WatchList& wall_stepped() const noexcept { return host_->wall_stepped; }
@@ -82,12 +90,6 @@ class Clocks {
     WatchList wall_stepped;
   };
 
-  Duration offset(ClockBase base) const noexcept {
-    if (base == ClockBase::monotonic) return monotonic_offset_;
-    if (own_wall_offset_) return base == ClockBase::wall ? *own_wall_offset_ : monotonic_offset_;
-    if (base == ClockBase::boot) return monotonic_offset_ + time_asleep();
-    return clock_->wall_now().time_since_epoch() - clock_->now().time_since_epoch();
-  }
   Duration time_asleep() const noexcept;
 
   Env* env_;

@@ -19,6 +19,7 @@
 #include "files/pipe.hpp"
 #include "process/buffered_lines.hpp"
 #include "process/process_tree.hpp"
+#include "process/race_report.hpp"
 #include "sockets/socket.hpp"
 
 namespace piccolo::posix {
@@ -202,6 +203,8 @@ SysResult sys_preadv2(const Call& call, Fd fd, GuestPtr<iovec> vectors, unsigned
 }
 
 SysResult sys_write(const Call& call, Fd fd, GuestPtr<const std::byte> data, std::size_t size) {
+  if (!call.thread.is_repeated)
+    watch_for_race_report(call.process, call.thread, data.address, size);
   return write_from(call, fd, GuestBuffers::one(data.address, size), {});
 }
 

@@ -24,10 +24,8 @@ bool follows_hint(const AddressSpace& memory, Extent wanted, int protection) noe
   if (wanted.begin < layout::lowest || wanted.end < wanted.begin || !memory.is_free(wanted))
     return false;
   const std::uint64_t end = (protection & PROT_EXEC) != 0 ? layout::low_end : layout::tebibyte;
-  if (!memory.is_near_home(wanted)) {
-    const bool has_go_shadow = !memory.is_free({layout::go_shadow, layout::homes});
-    return (protection != PROT_NONE || has_go_shadow) && wanted.end <= end;
-  }
+  if (!memory.is_near_home(wanted))
+    return (protection != PROT_NONE || memory.has_go_shadow()) && wanted.end <= end;
   // Every Go program tries the same addresses for its heap, of which some are in the wide window.
   return wanted.begin < layout::wide || wanted.size() >= layout::gibibyte ||
          !memory.is_free(AddressRange::extent_around(wanted.begin));
