@@ -41,4 +41,5 @@ test_services() {
     need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
     build_product piccolo-run
     PYTHONPATH=$PWD/tests/cli:$PWD/tests/run python3 -B tests/images/examples_test.py "$PWD/build/release/bin/piccolo-run"
+    PYTHONPATH=$PWD/tests/cli python3 -B tests/run/go_test.py "$PWD/build/release/bin/piccolo-run"
 }

@@ -81,6 +81,23 @@ class Processes(RunTest):
     def test_a_calibration_ends(self):
         self.passes(subject(), "calibrate")
 
+    def test_clock_readings_are_the_same_wherever_they_go(self):
+        logs = [self.expect(0, ["stress", "replay", "1", "--", subject(), "read-clocks", place]) for place in ("stack", "data")]
+        self.assertEqual(*(re.search(r"readings \d+ \d+", log)[0] for log in logs))
+
+    def test_a_stub_of_rdtsc_does_not_replace_the_target_of_a_jump(self):
+        self.passes(subject(), "cold-time-stamp", "fixed")
+
+    def test_a_signal_never_finds_a_thread_in_that_stub(self):
+        self.passes(subject(), "interrupt-time-stamps", seeds="1..10")
+
+    def test_a_report_of_the_race_detector_of_go_is_a_crash(self):
+        self.expect(1, ["stress", "replay", "1", "--", "sh", "-c", f"{subject()} report-race 2> log"], "failed `crash`",
+                    "`subject` has a data race in example.org/a.(*T).put at t.go:21\n  | Write at 0x10 by goroutine 7:\n")
+
+    def test_a_program_without_that_detector_may_print_such_a_report(self):
+        self.passes(subject(), "report-race", "fixed")
+
     def test_another_loop_is_a_limit_and_not_a_bug(self):
         self.expect(6, ["stress", "--seeds", "1..1", "--seed-timeout", "3s", "--", subject(), "hash"],
                     "simulator limit: seed 1 did not finish", "in hash at schedules.c:",

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -29,6 +30,7 @@ static void run_twice(void* (*work)(void*)) {
 static volatile long total;
 
 static void* add(void* unused) {
+  clock_gettime(CLOCK_MONOTONIC, &(struct timespec){});  // an explanation must go on after it
   for (int i = 0; i < rounds; ++i) {
     if (is_fixed) pthread_mutex_lock(&mutex);
     const long seen = total;  // reads
@@ -41,6 +43,28 @@ static void* add(void* unused) {
 static int plain(void) {
   run_twice(add);
   return total != 2 * rounds;
+}
+
+// It only shows while all workers are between their two stores.
+static volatile int is_filled, page_size, has_seen_gap;
+
+static void* fill(void* unused) {
+  is_filled = 1;
+  page_size = 4096;
+  return unused;
+}
+
+static void* read_filled(void* unused) {
+  has_seen_gap = is_filled && page_size == 0;
+  return unused;
+}
+
+static int all_workers(void) {
+  enum { workers = 24 };
+  pthread_t threads[workers + 1];
+  for (int i = 0; i <= workers; ++i) pthread_create(&threads[i], NULL, i < workers ? fill : read_filled, NULL);
+  for (int i = 0; i <= workers; ++i) pthread_join(threads[i], NULL);
+  return has_seen_gap;
 }
 
 static void* add_in_two_sections(void* unused) {
@@ -173,6 +197,66 @@ static long now(void) {
   return time.tv_sec * 1000000000 + time.tv_nsec;
 }
 
+// The simulator answers readings into the stack without leaving the program. They must cost and show
+// what the others do.
+static int read_clocks(const char* place) {
+  static struct timespec in_data;
+  struct timespec in_stack;
+  struct timespec* const time = strcmp(place, "stack") == 0 ? &in_stack : &in_data;
+  struct timeval day = {};
+  unsigned long sum = 0;
+  for (int i = 0; i < 5000; ++i) {
+    if (i % 700 == 0) getppid();
+    if (i == 3000) usleep(1);
+    if (i % 7 == 0) gettimeofday((struct timeval*)time, NULL);
+    if (i % 7 == 0) memcpy(&day, time, sizeof day);
+    clock_gettime(i % 3 == 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC, time);
+    sum = sum * 31 + time->tv_sec + time->tv_nsec + day.tv_usec + (i % 5 == 0 ? __builtin_ia32_rdtsc() : 0);
+  }
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, time);
+  printf("readings %lu %ld\n", sum, time->tv_nsec);
+  return 0;
+}
+
+// GCC moves a call of this out of the function, and jumps back from there to just after `rdtsc`.
+__attribute__((cold, noinline)) static unsigned no_time_stamp(void) { return puts("cold"); }
+
+__attribute__((optimize("O2"), noinline)) static int cold_time_stamp(void) {
+  unsigned time = 0;
+  __asm__ volatile(".rept 150; nop; .endr");
+  if (is_fixed) time = no_time_stamp();
+  else __asm__ volatile("rdtsc" : "=a"(time) : : "rdx");
+  page_size = time;
+  __asm__ volatile(".rept 150; nop; .endr");
+  return 0;
+}
+
+extern char __executable_start, etext;
+static volatile int is_in_program = -1;
+
+static void note_place(int signal, siginfo_t* info, void* context) {
+  const char* const place = (char*)((ucontext_t*)context)->uc_mcontext.gregs[REG_RIP];
+  is_in_program = place >= &__executable_start && place < &etext;
+}
+
+// Otherwise a handler could not unwind the stack.
+static int interrupt_time_stamps(void) {
+  sigaction(SIGALRM, &(struct sigaction){.sa_sigaction = note_place, .sa_flags = SA_SIGINFO}, NULL);
+  ualarm(1000, 0);
+  while (is_in_program < 0) total = __builtin_ia32_rdtsc();
+  return !is_in_program;
+}
+
+// As Go's race detector does.
+static int report_race(void) {
+  if (!is_fixed) mmap((void*)0x200000000000, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
+  const char* const parts[] = {"==================\n", "WARNING: DATA RACE", "\n", "Write at 0x10 by goroutine 7:\n",
+      "  runtime.mapassign()\n      /go/src/runtime/map.go:578 +0x0\n", "  example.org/a.(*T).put()\n      /src/my a/t.go:21 +0x3c\n",
+      "\n", "Goroutine 7 (running) created at:\n", "==================\n"};
+  for (size_t i = 0; i < sizeof parts / sizeof *parts; ++i) fputs(parts[i], stderr);
+  return 0;
+}
+
 static int calibrate(void) {
   for (long work = 16; work < 1 << 24; work *= 2) {
     const long before = now();
@@ -224,6 +308,7 @@ int main(int count, char** words) {
   is_fixed = count > 2;
   if (strcmp(name, "plain") == 0) return plain();
   if (strcmp(name, "sections") == 0) return sections();
+  if (strcmp(name, "all-workers") == 0) return all_workers();
   if (strcmp(name, "sleepers") == 0) return naps = 1, sections();
   if (strcmp(name, "processes") == 0) return processes();
   if (strcmp(name, "lost-signal") == 0) return lost_signal();
@@ -237,6 +322,10 @@ int main(int count, char** words) {
   if (strcmp(name, "spin") == 0) return stop_later(spin_without_padding);
   if (strcmp(name, "spin-with-calls") == 0) return stop_later(spin_with_calls);
   if (strcmp(name, "calibrate") == 0) return calibrate();
+  if (strcmp(name, "read-clocks") == 0) return read_clocks(words[2]);
+  if (strcmp(name, "cold-time-stamp") == 0) return cold_time_stamp();
+  if (strcmp(name, "interrupt-time-stamps") == 0) return interrupt_time_stamps();
+  if (strcmp(name, "report-race") == 0) return report_race();
   if (strcmp(name, "reserve") == 0) return reserve();
   if (strcmp(name, "raise") == 0) return raise_signal();
   return 2;

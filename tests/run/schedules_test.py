@@ -32,6 +32,9 @@ class Races(ScheduleTest):
                 with self.subTest(linking=linking, race=race):
                     self.first_failure(subject(linking), race)
 
+    def test_a_race_that_needs_all_workers_at_one_point(self):
+        self.first_failure(subject(), "all-workers")
+
     def test_their_fixes_pass(self):
         for linking in LINKINGS:
             for race in ("plain", "sections", "processes", "lost-signal"):
@@ -68,7 +71,7 @@ class Faults(ScheduleTest):
         worlds = {"stress": ["--stress", program], "run": ["--node", "a=sleep 1000", "--client", program, *CALM]}
         depths = {"stress": set(), "run": set()}
         for name, world in worlds.items():
-            for seed in range(1, 9):
+            for seed in range(1, 11):
                 log = self.expect(0, ["replay", str(seed), "--verbose", "--log-level", "trace", "--detail", "faults", *world])
                 depth = re.search(r"(?m)^  preemptions: (.*)$", log)[1]
                 points = re.findall(r"fault: preempt .* (?:before|after) (\S+)", log)
@@ -82,6 +85,45 @@ class Faults(ScheduleTest):
         self.assertLessEqual({("none", False), ("at system calls", False), ("at memory accesses", True)}, depths["run"])
         without = self.expect(0, ["replay", "1", "--verbose", "--faults-max", "preempt=0", *worlds["stress"]])
         self.assertNotIn("preemptions:", without)
+
+    def points_in_code(self, seed, *words):
+        log = self.expect(0, ["replay", str(seed), "--verbose", "--log-level", "trace", "--detail", "faults", *words])
+        return re.findall(r"fault: (preempt \S+ thread \d+ before (\S+\+0x\w+) #\d+ for \w+)", log), log
+
+    def test_later_seeds_of_one_point_do_not_repeat_it(self):
+        source = ("#include <pthread.h>\n#include <unistd.h>\n"
+                  f"void* work(void* unused) {{ {'getpid(); ' * 30} return unused; }}\n"
+                  "int main() { pthread_t other; pthread_create(&other, 0, work, 0); work(0); pthread_join(other, 0); }\n")
+        subprocess.run(["cc", "-pthread", "-xc", "-", "-o", "calls"], input=source, text=True, check=True)
+        # By then, the groups are single points. Every other one of these seeds takes only calls.
+        seeds = [tens + last for tens in range(1000, 1200, 10) for last in (2, 6, 8)][::2]
+        taken = []
+        for seed in seeds:
+            found, log = self.points_in_code(seed, "--stress", "./calls")
+            self.assertIn("preemptions: at one or a few points in the code", log)
+            points = {point for _, point in found}
+            self.assertLessEqual(len(points), 1)
+            taken += points
+        self.assertGreater(len(taken), 8)
+        self.assertEqual(len(set(taken)), len(taken))
+
+    def test_a_trusted_node_has_only_listed_ones_in_its_code(self):
+        node = f'[node.a]\nrun = "{subject()} plain fixed; sleep 1000"\n'
+        self.write("piccolo.toml", node)
+        seed, lines = next((seed, found) for seed in range(1, 17) if (found := self.points_in_code(seed, *CALM)[0]))
+        self.write("piccolo.toml", node + "trusted = true\n")
+        self.assertEqual(self.points_in_code(seed, *CALM)[0], [])
+        self.assertIn(lines[0], self.points_in_code(seed, "--duration", "3s", "--fault", f"0s {lines[0][0]}")[0])
+
+    def test_a_listed_one_gives_a_trusted_node_no_other_breakpoints(self):
+        # One in its loop would never be used up.
+        self.write("piccolo.toml", f'[node.a]\nrun = "{subject()} count-atomically; sleep 1000"\ntrusted = true\n')
+        for seed in range(1, 9):
+            self.points_in_code(seed, "--duration", "2s", "--fault", "0s preempt a thread 1 before subject+0x1 #1 for 1ms")
+
+    def test_a_listed_one_can_be_at_a_clock_reading(self):
+        line = "preempt test thread 1000 after clock_gettime #2 for 1ms"
+        self.expect(0, ["replay", "1", "--stress", f"{subject()} calibrate", "--fault", f"0s {line}"], f"fault: {line}")
 
     def test_a_race_shrinks_to_one_and_is_explained_by_two_lines(self):
         faults = self.shrunk(subject(), "plain")

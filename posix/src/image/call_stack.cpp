@@ -12,6 +12,7 @@
 #include "image/goroutines.hpp"
 #include "machine/code_origin.hpp"
 #include "machine/guard.hpp"
+#include "piccolo/core/function_name.hpp"
 #include "piccolo/os/symbolizer.hpp"
 
 namespace piccolo::posix {
@@ -167,8 +168,19 @@ std::optional<std::uint64_t> offset_of_goroutine_id(AddressSpace& memory, std::u
 }
 
 std::string name_of_data(AddressSpace& memory, std::uint64_t address) {
-  const os::Location location = symbolizer_of(memory).locate(address);
-  return location.file.empty() ? fmt::format("{:#x}", address) : symbol_of(location);
+  const os::Symbolizer symbolizer = symbolizer_of(memory);
+  const os::Location location = symbolizer.locate(address);
+  if (!location.file.empty()) return symbol_of(location);
+  // Variables that begin as zeros are in the mapping after those of their file.
+  const std::uint64_t before =
+      memory.is_mapped(address) ? memory.areas().mapping_around(address).begin - 1 : 0;
+  GElf_Off offset = 0;
+  GElf_Sym symbol{};
+  const char* const name =
+      dwfl_module_addrinfo(dwfl_addrmodule(symbolizer.session(), before), address, &offset, &symbol,
+                           nullptr, nullptr, nullptr);
+  if (name == nullptr || offset >= symbol.st_size) return fmt::format("{:#x}", address);
+  return std::string_view(name).starts_with("_Z") ? short_function_name(name) : name;
 }
 
 }  // namespace piccolo::posix

@@ -58,7 +58,9 @@ CodeOrigin origin_of_symbol(std::string_view name) noexcept {
   const bool is_of_runtime =
       starts_with_any(name, {"__tsan", "_ZN6__tsan", "_ZNK6__tsan", "_ZN6__asan",
                              "_ZN11__sanitizer", "_ZNK11__sanitizer", "_cgo_", "x_cgo_"});
-  return is_of_runtime ? CodeOrigin::runtime : CodeOrigin::own;
+  // The user's C functions are inlined into the wrappers that cgo writes.
+  const bool wraps_c = is_of_runtime && (name.contains("_Cfunc_") || name.contains("_C2func_"));
+  return is_of_runtime && !wraps_c ? CodeOrigin::runtime : CodeOrigin::own;
 }
 
 CodeOrigin origin_of_file(std::string_view path) noexcept {

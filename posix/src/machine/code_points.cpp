@@ -174,7 +174,8 @@ const std::vector<CodePoint>& CodePoints::sample(std::uint64_t random, std::uint
   found.clear();
   for (const FunctionRange& each : disassembler_.functions()) {
     if (each.origin > last || scale_to(mix(random, each.size), all_bytes) >= bytes) continue;
-    std::ranges::remove_copy_if(points_of(each), std::back_inserter(found), &CodePoint::is_dull);
+    std::ranges::remove_copy_if(points_of(each), std::back_inserter(found),
+                                &CodePoint::is_unlikely);
   }
   sort_points(found);
   if (!std::exchange(has_decoded_sample_, true)) store(what, found);

@@ -27,7 +27,7 @@ struct CodePoint {
   Instruction::Access access = Instruction::Access::none;
   std::byte first_byte{};
   bool synchronises = false;  // it is atomic, or calls a `CodeOrigin::primitive`
-  bool is_dull = false;       // it probably uses a local variable, or calls a runtime
+  bool is_unlikely = false;   // to race: it uses a local variable, or calls a runtime
 };
 
 class CodePoints {
@@ -42,7 +42,7 @@ class CodePoints {
   std::uint64_t own_bytes() const noexcept { return own_bytes_; }  // see `CodeOrigin`
   CodeOrigin origin_at(std::uint64_t offset) const noexcept;
 
-  // These two are in ascending order, and leave out runtimes and dull points.
+  // These two are in ascending order, and leave out runtimes and unlikely points.
   const std::vector<CodePoint>& synchronisations();
   // Those of random functions with about so many bytes together. The result is valid until the next
   // call.

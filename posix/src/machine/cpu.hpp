@@ -142,7 +142,7 @@ extern "C" volatile int piccolo_posix_is_stepping;
 // program.
 struct RunningCpu {
   CpuState* state = nullptr;  // at GS:0
-  // For the stubs of `pause` (patch.hpp).
+  // For the stubs of emulated instructions (patch.hpp).
   std::uint64_t saved_rcx = 0;
   std::uint32_t pauses_left = 0;  // of `state`, while it runs
   CpuStop stop;

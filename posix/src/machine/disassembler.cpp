@@ -46,7 +46,7 @@ Instruction::Kind kind_of(const ZydisDecodedInstruction& found) noexcept {
   constexpr std::array simple{ZYDIS_MNEMONIC_MOV, ZYDIS_MNEMONIC_MOVSXD, ZYDIS_MNEMONIC_LEA,
                               ZYDIS_MNEMONIC_XOR, ZYDIS_MNEMONIC_CMP,    ZYDIS_MNEMONIC_TEST,
                               ZYDIS_MNEMONIC_ADD, ZYDIS_MNEMONIC_SUB,    ZYDIS_MNEMONIC_INC,
-                              ZYDIS_MNEMONIC_DEC, ZYDIS_MNEMONIC_SHL,    ZYDIS_MNEMONIC_OR};
+                              ZYDIS_MNEMONIC_DEC};
   if (is_any(found.mnemonic, simple))
     return has_safe_operands(found) ? Instruction::Kind::movable : Instruction::Kind::other;
   if (found.mnemonic == ZYDIS_MNEMONIC_SYSCALL) return Instruction::Kind::system_call;

@@ -79,12 +79,23 @@ PICCOLO_SIGNAL_SAFE void set_description(greg_t* registers) noexcept {
   registers[REG_RDX] = leaf.edx;
 }
 
+// `code` is `invalid_opcode`, one more byte, and the distance.
+PICCOLO_SIGNAL_SAFE void jump(greg_t* registers, const std::uint8_t* code) noexcept {
+  std::int32_t distance = 0;
+  __builtin_memcpy(&distance, code + 2, sizeof distance);
+  registers[REG_RIP] = reinterpret_cast<greg_t>(code + 2 + sizeof distance) + distance;
+}
+
 }  // namespace
 
 bool emulate(greg_t* registers, CpuState& cpu) noexcept {
   const Prefixes prefixes = read_prefixes(std::bit_cast<const std::uint8_t*>(registers[REG_RIP]));
   const std::uint8_t* const code = prefixes.end;
   if (code[0] != invalid_opcode) return false;
+  if (code[1] == yield_at) {  // `emulations_left` is 0
+    jump(registers, code);
+    return true;
+  }
   const bool is_rdtsc = code[1] == 0x31;
   const bool is_rdtscp = code[1] == 0x01 && code[2] == 0xf9;
   const bool is_cpuid = code[1] == 0xa2;
@@ -109,13 +120,10 @@ bool emulate_pause(greg_t* registers) noexcept {
   const std::uint8_t* const code =
       read_prefixes(std::bit_cast<const std::uint8_t*>(registers[REG_RIP])).end;
   if (code[0] != invalid_opcode) return false;
-  const auto next = reinterpret_cast<greg_t>(code + 2);
   if (code[1] == 0x90) {
-    registers[REG_RIP] = next;
+    registers[REG_RIP] = reinterpret_cast<greg_t>(code + 2);
   } else if (code[1] == near_jump) {
-    std::int32_t distance = 0;
-    __builtin_memcpy(&distance, code + 2, sizeof distance);
-    registers[REG_RIP] = next + greg_t{sizeof distance} + distance;
+    jump(registers, code);
   } else {
     return false;
   }

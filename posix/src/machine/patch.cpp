@@ -41,15 +41,17 @@ constexpr auto count_unpadded_pause = [] {
   return code;
 }();
 
-// Changes neither the flags nor the stack. It ends with `rdtsc`, which the signal handler emulates.
+// Changes neither the flags nor the stack. The distance to the instruction follows, where the
+// signal handler lets the thread yield: a stub has no unwind table.
 static_assert(offsetof(CpuState, emulations_left) == 0x8fc &&
               offsetof(CpuState, time_stamp) == 0x900);
 // clang-format off
 constexpr auto count_rdtsc = std::to_array<std::uint8_t>({
     0x65, 0x48, 0x89, 0x0c, 0x25, 8, 0, 0, 0,  //    mov %rcx, %gs:8
+    0x65, 0x48, 0x8b, 0x0c, 0x25, 0, 0, 0, 0,  //    mov %gs:0, %rcx
+    0x8b, 0x89, 0xfc, 8, 0, 0,                 //    mov emulations_left(%rcx), %ecx
+    0xe3, 57,                                  //    jrcxz 1f
     0x65, 0x48, 0x8b, 0x14, 0x25, 0, 0, 0, 0,  //    mov %gs:0, %rdx
-    0x8b, 0x8a, 0xfc, 8, 0, 0,                 //    mov emulations_left(%rdx), %ecx
-    0xe3, 48,                                  //    jrcxz 1f
     0x8d, 0x49, 0xff,                          //    lea -1(%rcx), %ecx
     0x89, 0x8a, 0xfc, 8, 0, 0,                 //    mov %ecx, emulations_left(%rdx)
     0x48, 0x8b, 0x82, 0, 9, 0, 0,              //    mov time_stamp(%rdx), %rax
@@ -60,12 +62,13 @@ constexpr auto count_rdtsc = std::to_array<std::uint8_t>({
     0x0f, 0xca,                                //    bswap %edx
     0x89, 0xc0,                                //    mov %eax, %eax
     0x65, 0x48, 0x8b, 0x0c, 0x25, 8, 0, 0, 0,  //    mov %gs:8, %rcx
-    short_jump, 11,                            //    jmp 2f
+    short_jump, 15,                            //    jmp 2f, after that distance
     0x65, 0x48, 0x8b, 0x0c, 0x25, 8, 0, 0, 0,  // 1: mov %gs:8, %rcx
-    invalid_opcode, 0x31});                    // 2:
+    invalid_opcode, yield_at});
 // clang-format on
 constexpr std::array<std::uint8_t, 5> rest_of_rdtscp{0xb9, 0, 0, 0, 0};  // mov $0, %ecx
-constexpr std::size_t longest_emulation = count_rdtsc.size() + rest_of_rdtscp.size();
+constexpr std::size_t longest_emulation =
+    count_rdtsc.size() + sizeof(std::int32_t) + rest_of_rdtscp.size();
 
 template <class T>
 bool read_code(T& into, std::uint64_t address) noexcept {
@@ -79,6 +82,12 @@ std::uint64_t target_of_jump(std::uint64_t address, std::uint8_t opcode) noexcep
   Distance distance = 0;
   if (!read_code(found, address) || found != opcode || !read_code(distance, address + 1)) return 0;
   return address + 1 + sizeof distance + static_cast<std::uint64_t>(distance);
+}
+
+// Where an emulated instruction at this address would have its stub; 0 if there is no jump.
+std::uint64_t stub_of(std::uint64_t address) noexcept {
+  const std::uint64_t in_nop = target_of_jump<std::int8_t>(address, short_jump);
+  return target_of_jump<std::int32_t>(in_nop != 0 ? in_nop : address, near_jump);
 }
 
 // The first byte is already `invalid_opcode`.
@@ -96,14 +105,18 @@ void write_distance(std::byte* at, const std::byte* to) noexcept {
 
 }  // namespace
 
+bool is_patched_rdtsc(std::uint64_t address) noexcept {
+  const std::uint64_t stub = stub_of(address);
+  std::array<std::uint8_t, count_rdtsc.size()> found{};
+  return stub != 0 && read_code(found, stub) && found == count_rdtsc;
+}
+
 std::uint64_t after_patched_pause(std::uint64_t address) noexcept {
   std::array<std::uint8_t, 2> code{};
   if (!read_code(code, address)) return 0;
   const std::uint64_t next = address + code.size();
   if (code[0] == invalid_opcode) return code[1] == 0x90 ? next : 0;
-  const std::uint64_t in_nop = target_of_jump<std::int8_t>(address, short_jump);
-  const std::uint64_t stub =
-      target_of_jump<std::int32_t>(in_nop != 0 ? in_nop : address, near_jump);
+  const std::uint64_t stub = stub_of(address);
   std::array<std::uint8_t, count_pause.size()> found{};
   if (stub == 0 || !read_code(found, stub)) return 0;
   const std::uint64_t back = target_of_jump<std::int32_t>(stub + found.size(), near_jump);
@@ -139,6 +152,7 @@ void CallStubs::put_moved(std::span<std::byte> code, const CallSite& site) noexc
 
 void CallStubs::put_time_stamp(std::span<const std::byte> code, std::size_t at) noexcept {
   put(count_rdtsc);
+  put_distance(code.data() + at);
   if (is_rdtscp(code, at)) put(rest_of_rdtscp);
 }
 

@@ -52,9 +52,13 @@ struct PatchSites {
 // `push %es`, which 64-bit code does not have. Unlike `ud2`, compilers never use it for a trap.
 inline constexpr std::uint8_t invalid_opcode = 0x06;
 inline constexpr std::uint8_t near_jump = 0xe9;  // with a distance of four bytes
+// After `invalid_opcode`: the thread yields, and continues at the distance that follows.
+inline constexpr std::uint8_t yield_at = 0xe8;
 
 // Where a program continues if it had a `pause` at this address; otherwise 0.
 std::uint64_t after_patched_pause(std::uint64_t address) noexcept;
+// Whether a jump to a stub has replaced `rdtsc` or `rdtscp` there.
+bool is_patched_rdtsc(std::uint64_t address) noexcept;
 
 // `code` has the content of the open file from `offset` on.
 PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint64_t offset);

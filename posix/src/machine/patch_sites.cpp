@@ -61,8 +61,9 @@ bool follows(std::span<const std::byte> code, std::size_t at, Pattern pattern) n
 bool may_be_call(std::span<const std::byte> code, std::size_t at) noexcept {
   const bool copies_register = at >= 2 && code[at - 2] == std::byte{0x89};
   return has(code, at, {0x0f, 0x05}) &&
-         (copies_register || follows(code, at, {0, 0}) || follows(code, at, {0xff, 0xff}) ||
-          follows(code, at, {0x31, 0xc0}) || follows(code, at, {0x24, 8}));
+         (copies_register || follows(code, at, {0, 0}) ||
+          follows(code, at, {0xbf, 0x9c, 0xff, 0xff, 0xff}) || follows(code, at, {0x31, 0xc0}) ||
+          follows(code, at, {0x24, 8}));
 }
 
 bool is_movable(const Instruction& instruction) noexcept {
@@ -173,15 +174,22 @@ std::optional<CallSite> unpadded_site(std::span<const std::byte> code,
   auto next =
       std::ranges::lower_bound(instructions, std::size_t{site.end}, {}, &Instruction::begin);
   for (; site.end < at + jump_bytes; ++next) {
-    if (next == instructions.end() || next->begin != site.end || !is_movable(*next))
-      return std::nullopt;
+    if (next == instructions.end() || next->begin != site.end) return std::nullopt;
+    const bool shifts_high_half = has(code, site.end, {0x48, 0xc1, 0xe2, 0x20});  // shl $32, %rdx
+    if (!is_movable(*next) && !shifts_high_half) return std::nullopt;
     append_moved(site, code, *next);
     site.end = static_cast<std::uint32_t>(next->end);
   }
-  const auto enters = [at](const Instruction& each) {
-    return each.target && *each.target > at && *each.target < at + jump_bytes;
+  // A table of jumps can lead anywhere, and so can a jump back from the cold part of the function.
+  const auto may_enter = [&](const Instruction& each) {
+    const bool is_other =
+        each.kind == Instruction::Kind::other && each.access == Instruction::Access::none;
+    if (!each.target) return is_other && each.last_opcode == 0xff;
+    if (*each.target > at && *each.target < at + jump_bytes) return true;
+    return each.access != Instruction::Access::call &&
+           (*each.target < instructions.front().begin || *each.target >= instructions.back().end);
   };
-  if (std::ranges::any_of(instructions, enters)) return std::nullopt;
+  if (std::ranges::any_of(instructions, may_enter)) return std::nullopt;
   return site;
 }
 

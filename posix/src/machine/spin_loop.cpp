@@ -82,6 +82,10 @@ std::size_t SpinLoop::known_length(std::uint64_t address) noexcept {
   return found == known_lengths.end() ? 0 : found->second;
 }
 
+void SpinLoop::forget(std::size_t length) noexcept {
+  std::erase_if(known_lengths, [length](const auto& each) { return each.second == length; });
+}
+
 CpuStop SpinLoop::search(CpuState& cpu, std::size_t most, bool skips_pauses) {
   const CpuStop not_found{CpuStop::Reason::stalled, {}};
   if (cpu.has_all_registers == 0 || (cpu.flags & trap_flag) != 0) return not_found;
@@ -91,7 +95,7 @@ CpuStop SpinLoop::search(CpuState& cpu, std::size_t most, bool skips_pauses) {
   for (length_ = 1; length_ <= most; ++length_) {
     path.push_back(cpu.rip);
     if (!skips_pauses || !skip_pause(cpu)) {
-      if (!note_operands(cpu, touched)) break;
+      if (is_patched_rdtsc(cpu.rip) || !note_operands(cpu, touched)) break;
       const CpuStop stop = run_one_instruction(cpu);
       if (stop.reason != CpuStop::Reason::stepped) return stop;
     }

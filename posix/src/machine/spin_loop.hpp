@@ -39,6 +39,8 @@ class SpinLoop {
   // The length in instructions of a loop that an earlier search has found at this address, in any
   // run of this thread; otherwise 0. It is only a hint.
   static std::size_t known_length(std::uint64_t address) noexcept;
+  // Call it if the hint was wrong. Other code can use the functions of a loop.
+  static void forget(std::size_t length) noexcept;
 
   // The memory that the loop reads or writes.
   const std::vector<Range>& ranges() const noexcept { return ranges_; }

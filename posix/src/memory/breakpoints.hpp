@@ -14,7 +14,7 @@
 
 namespace piccolo::posix {
 
-// Rises when code is mapped or loses its breakpoints.
+// Rises when code is mapped, or its breakpoints change for another process.
 constinit inline thread_local std::uint64_t code_changes = 0;
 
 class Breakpoints {

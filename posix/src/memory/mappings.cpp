@@ -379,6 +379,7 @@ void AddressSpace::set_breakpoints(std::uint64_t version, const PointsOfFile& po
     unpark(addresses);
     if (area.common == nullptr)
       area.common = std::make_shared<CommonPages>(range_of(begin), addresses);
+    if (area.common.use_count() > 1) ++code_changes;  // the others may want another version
     area.common->breakpoints.set(addresses, area.offset, points_of(area.object));
     area.common->breakpoints.version = version;
   }

@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "machine/code_origin.hpp"
@@ -27,8 +28,9 @@ constexpr std::size_t report_bytes_max = 16 << 10;
 //   Previous write at 0x00c000012345 by goroutine 7:
 //     main.add()
 //         /src/main.go:21 +0x3c
-// Those of the program's own code are kept.
-std::pair<std::string, std::string> place_and_accesses(std::string_view report) {
+// The place is the same whichever access came first.
+std::pair<std::string, std::string> place_and_accesses(std::string_view report,
+                                                       CodeOrigin last_kept) {
   constexpr int frames_max = 4;
   std::string place;
   std::string accesses;
@@ -37,11 +39,11 @@ std::pair<std::string, std::string> place_and_accesses(std::string_view report) 
   for (const auto part : std::views::split(report.substr(0, report.find("\nGoroutine ")), '\n')) {
     const std::string_view line(part.begin(), part.end());
     if (line.starts_with("      ")) {
-      if (origin_of_go_function(function) != CodeOrigin::own || ++frames > frames_max) continue;
+      if (origin_of_go_function(function) > last_kept || ++frames > frames_max) continue;
       const std::string_view path = line.substr(0, line.rfind(" +0x"));
       const std::string frame =
           fmt::format("{} at {}", function, path.substr(path.find_last_of("/ ") + 1));
-      if (place.empty()) place = " in " + frame;
+      if (frames == 1 && (place.empty() || " in " + frame < place)) place = " in " + frame;
       accesses += "\n  " + frame;
     } else if (line.starts_with("  ")) {
       function = line.substr(2, line.rfind("()") - 2);
@@ -67,7 +69,10 @@ void watch_for_race_report(Process& process, const Thread& thread, std::uint64_t
     process.race_report += text.substr(0, report_bytes_max - process.race_report.size());
   } else {
     process.race_reporter = 0;
-    const auto [place, accesses] = place_and_accesses(std::exchange(process.race_report, {}));
+    const std::string report = std::exchange(process.race_report, {});
+    auto [place, accesses] = place_and_accesses(report, CodeOrigin::own);
+    if (place.empty())
+      std::tie(place, accesses) = place_and_accesses(report, CodeOrigin::primitive);
     const std::string what =
         fmt::format("`{}` has a data race", program_name(process.started_with));
     fail_as_crash(process, thread.cpu, {what, {}, place, accesses});

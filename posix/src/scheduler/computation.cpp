@@ -97,7 +97,7 @@ void Computation::offer_readings() {
                    process_.clocks.offset(ClockBase::monotonic).count()};
 }
 
-// Each counts as a system call.
+// Each is charged like a system call.
 void Computation::count_readings() {
   FastClock& clock = thread_.cpu.clock;
   const auto count = static_cast<std::uint32_t>(clock.step - first_step_);
@@ -181,7 +181,7 @@ CpuStop Computation::run_long() {
   while (stop.reason == CpuStop::Reason::stalled) {
     check_limits();
     if (process_.has_ended()) break;
-    // Reading a clock is a system call.
+    // A reading of `FastClock` ends a computation, as a system call does.
     if (std::exchange(step, thread_.cpu.clock.step) != thread_.cpu.clock.step) {
       begin = real_processor_time();
       ticks = 0;
@@ -191,8 +191,11 @@ CpuStop Computation::run_long() {
       note_long_run(next_note);
       next_note *= 4;
     }
-    if (used >= first_search)
-      stop = search(std::max(search_length(++ticks), SpinLoop::known_length(thread_.cpu.rip)));
+    if (used >= first_search) {
+      const std::size_t known = SpinLoop::known_length(thread_.cpu.rip);
+      stop = search(std::max(search_length(++ticks), known));
+      if (known != 0 && stop.reason == CpuStop::Reason::stalled) SpinLoop::forget(known);
+    }
     if (stop.reason == CpuStop::Reason::stalled) stop = run_until_call(thread_.cpu);
   }
   return stop;

@@ -96,8 +96,12 @@ void Explanation::resume(Process& process) {
   for (auto& [id, text] : others_) {
     const ThreadOfHost other = process.table.find_thread(id);
     const bool has_ended = other.thread == nullptr || other.process->has_ended();
-    text += has_ended ? " to its end"
-                      : ", and stopped" + place_at(*other.process, other.thread->cpu).text;
+    if (has_ended) {
+      text += " to its end";
+    } else if (const CodePlace place = place_at(*other.process, other.thread->cpu);
+               place.is_source_line || !offset_of_goroutine_id_) {
+      text += ", and stopped" + place.text;  // a thread of Go mostly waits in the runtime
+    }
   }
   publish();
 }

@@ -40,7 +40,8 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
   spares_half = random.chance(1, 4) || depth == Depth::wakes;
   delay_halvings = pick(std::array{0U, 0U, 3U, 7U}, Draws(random.next()));
   sampled_bytes = power_of_two(random, 19, 21);
-  // A server is often little more than its libraries, and a test of one has few points of its own.
+  // The races of a server can be in a library such as SQLite. In a test, libraries dilute its
+  // points.
   samples_libraries = !is_stress_test || (depth != Depth::point && random.chance(1, 2));
   samples_c_library = samples_libraries && depth != Depth::point && random.chance(1, 6);
   passes_per_point =

@@ -39,7 +39,7 @@ struct SchedulingPolicy {
   bool spares_half = false;        // of the threads
   unsigned delay_halvings = 0;     // how far delays stay below the longest
 
-  // If set, it preempts only at the point of this turn, at the rate of `at_accesses`.
+  // If set, it preempts only at the few points of this turn, at the rate of `at_accesses`.
   std::optional<std::uint64_t> point_turn;
   bool has_priorities = true;  // see `length`
 

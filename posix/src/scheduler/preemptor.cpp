@@ -58,7 +58,7 @@ void Preemptor::prepare_to_run() {
   }
   std::erase_if(host_->explanations, [](const auto& each) { return each.expired(); });
   for (const auto& each : host_->explanations) each.lock()->thread_runs(process_, thread_);
-  if (has_breakpoints()) scheduler_.set_breakpoints(*process_.memory);
+  if (has_breakpoints()) scheduler_.set_breakpoints(*process_.memory, samples_code());
 }
 
 // Such as `etcdctl`, whose threads are not under test. Processes with shared memory can be, as
@@ -135,8 +135,11 @@ CpuStop Preemptor::step_slowly() {
     stop = run_one_instruction(thread_.cpu);
     all.put_back(*point);
   }
-  while (stop.reason == CpuStop::Reason::stepped && note_instruction())
+  while (stop.reason == CpuStop::Reason::stepped && note_instruction()) {
     stop = run_one_instruction(thread_.cpu);
+    if (stop.reason == CpuStop::Reason::stalled)
+      stop.reason = CpuStop::Reason::stepped;  // it has read a clock
+  }
   return stop;
 }
 
@@ -240,7 +243,8 @@ bool Preemptor::stops_at_breakpoint() {
     scheduler_.charge(id, last_count_);
     if (!can_race && !point.synchronises) scheduler_.drop(id);
   }
-  if (scheduler_.listed.waits_at(id) || scheduler_.is_sampled(code.object, point))
+  if (scheduler_.listed.waits_at(id) ||
+      (samples_code() && scheduler_.is_sampled(code.object, point)))
     all.put_back(point);
   resumes_at_ = thread_.cpu.rip;
   return stops;
@@ -249,7 +253,7 @@ bool Preemptor::stops_at_breakpoint() {
 bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
   constexpr std::uint64_t most_calls = 512;
   if (is_spared_ || call >= most_calls) return false;
-  // Half of the calls of many servers read a clock, which Linux does without a system call.
+  // Most readings of a clock never come here; see `FastClock`.
   const bool is_random = !reads_clock(call);
   if (!is_random && !waits_at_clocks()) return false;
   if (is_after && is_random) {

@@ -72,14 +72,15 @@ void Scheduler::begin_window() {
 // Versions are unique in this thread, because code outlives a world.
 void Scheduler::change_version() noexcept {
   thread_local std::uint64_t last = 0;
-  version_ = samples_ || listed.has_code_points() ? ++last : 0;
+  version_ = samples_ || listed.has_code_points() ? (last += 2) : 0;
 }
 
-void Scheduler::set_breakpoints(AddressSpace& memory) {
+void Scheduler::set_breakpoints(AddressSpace& memory, bool samples) {
   if (version_ == 0) return memory.clear_breakpoints();
-  if (memory.has_breakpoints(version_)) return;
-  memory.set_breakpoints(version_, [this](const auto& object) -> const std::vector<CodePoint>& {
-    return points_of(file_of(object));
+  const std::uint64_t version = version_ + (samples ? 0 : 1);
+  if (memory.has_breakpoints(version)) return;
+  memory.set_breakpoints(version, [&](const auto& object) -> const std::vector<CodePoint>& {
+    return points_of(file_of(object), samples);
   });
 }
 
@@ -112,10 +113,11 @@ bool Scheduler::is_in_window(const CodePoint& point) const noexcept {
   return scale_to(mix(seed_ + window, point.key), policy.point_rarity) == 0;
 }
 
-const std::vector<CodePoint>& Scheduler::points_of(File& file) {
-  if (std::exchange(file.version, version_) == version_) return file.wanted;
+const std::vector<CodePoint>& Scheduler::points_of(File& file, bool samples) {
+  const std::uint64_t version = version_ + (samples ? 0 : 1);
+  if (std::exchange(file.version, version) == version) return file.wanted;
   file.wanted.clear();
-  if (samples_) {
+  if (samples && samples_) {
     const PointId first = PointId::in_file(file.name, 0);
     auto dropped = dropped_.lower_bound(first);
     for (const CodePoint& each : sample_of(file)) {

@@ -38,7 +38,8 @@ class Scheduler {
   void count_call() noexcept { credit_ = std::min(credit_ + 1, most_credit_); }
 
   // ---- points in code ----
-  void set_breakpoints(AddressSpace& memory);
+  // Without `samples`, it gets only those of listed preemptions.
+  void set_breakpoints(AddressSpace& memory, bool samples);
   const CodePoints& code_of(const std::shared_ptr<const MappedObject>& file) {
     return *file_of(file).code;
   }
@@ -77,13 +78,14 @@ class Scheduler {
   File& file_of(const std::shared_ptr<const MappedObject>& object);
   const std::vector<CodePoint>& sample_of(File& file) const;
   bool is_in_window(const CodePoint& point) const noexcept;
-  const std::vector<CodePoint>& points_of(File& file);
+  const std::vector<CodePoint>& points_of(File& file, bool samples);
 
   const std::uint64_t seed_;
   Duration now_{-1};
   Duration window_{-1};
-  bool samples_ = false;       // in the rest of this window
-  std::uint64_t version_ = 0;  // of the wanted points; 0: there are none
+  bool samples_ = false;  // in the rest of this window
+  std::uint64_t version_ =
+      0;  // of the wanted points, and 1 more without the samples; 0: there are none
   const std::int64_t most_credit_;
   std::int64_t credit_;                      // in system calls
   std::map<PointId, std::uint64_t> passes_;  // in this window

@@ -32,7 +32,7 @@ std::string timing_lines(const Simulation::Impl& sim) {
                               "at system calls",
                               "at atomic instructions",
                               "at memory accesses",
-                              "at one point in the code"};
+                              "at one or a few points in the code"};
   std::string lines;
   if (!sim.scenario.link && (sim.policy.has_fast_network || sim.options.link == sim.choices.link))
     lines += fmt::format("network: {}\n", describe(sim.options.link));

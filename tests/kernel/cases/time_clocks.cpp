@@ -1,14 +1,19 @@
 // Reading clocks and processor time, and sleeping.
 
+#include <alloca.h>
 #include <pthread.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/time.h>
 #include <sys/times.h>
 #include <sys/timex.h>
 #include <sys/wait.h>
 
+#include <array>
 #include <csignal>
+#include <cstdint>
 #include <ctime>
+#include <utility>
 
 #include "case.hpp"
 
@@ -38,6 +43,46 @@ void interrupt_sleeps() {
 }
 
 }  // namespace
+
+// The simulator writes such results itself, without a system call.
+CASE(clock_reading_into_read_only_stack) {
+  constexpr std::size_t page = 4096;
+  auto* const bytes = static_cast<char*>(alloca(2 * page));
+  char* const locked = bytes + (page - reinterpret_cast<std::uintptr_t>(bytes) % page) % page;
+  // So that the stack pointer is just below that page.
+  const auto call_below = [locked](long number, long first, void* second) {
+    asm volatile("mov %%rsp, %%rbx\n\tlea -64(%3), %%rsp\n\tsyscall\n\tmov %%rbx, %%rsp"
+                 : "+a"(number)
+                 : "D"(first), "S"(second), "d"(locked)
+                 : "rbx", "rcx", "r11", "memory");
+    return number;
+  };
+  mprotect(locked, page, PROT_READ);
+  const std::array results{call_below(SYS_clock_gettime, CLOCK_MONOTONIC, locked),
+                           call_below(SYS_gettimeofday, reinterpret_cast<long>(locked), nullptr)};
+  mprotect(locked, page, PROT_READ | PROT_WRITE);
+  for (const long result : results) SHOW(result == -EFAULT);
+  SHOW(call_below(SYS_clock_gettime, CLOCK_MONOTONIC, locked));
+}
+
+CASE(rdtsc_changes_only_its_registers) {
+  std::uint64_t last = 0;
+  int mistakes = 0;
+  for (int i = 0; i < 10'000; ++i) {  // the simulated thread yields in between
+    std::uint64_t low = UINT64_MAX;
+    std::uint64_t high = UINT64_MAX;
+    std::uint64_t kept = 42;
+    bool has_carry = false;
+    asm volatile("stc\n\trdtsc\n\tmov %%rax, %%rax\n\tsetc %3"
+                 : "+a"(low), "+d"(high), "+c"(kept), "=r"(has_carry)
+                 :
+                 : "cc");
+    const std::uint64_t now = high << 32U | low;
+    if (!has_carry || kept != 42 || (low | high) >> 32U != 0 || std::exchange(last, now) > now)
+      ++mistakes;
+  }
+  SHOW(mistakes);
+}
 
 CASE(clock_ids) {
   for (const clockid_t clock : {0, 1, 2, 3, 4, 5, 6, 7, 10, 11, 12, 99, -1}) {
