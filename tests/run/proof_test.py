@@ -156,7 +156,7 @@ class Progress(ProofTest):
     def test_a_run_without_faults_decides_about_requests_that_only_failed(self):
         script = ("import socket, time; s = socket.create_connection(('db', 6379))\n"
                   "for _ in range(%d):\n"
-                  "  t = time.time(); s.send(b'PING\\n'); s.recv(99); assert time.time() < t + 0.05; time.sleep(0.01)\n"
+                  "  time.sleep(0.01); t = time.time(); s.send(b'PING\\n'); s.recv(99); assert time.time() < t + 0.05\n"
                   "exit(1)")
         loop = 'while :; do python3 -S -c "%s"; sleep 0.1; done'
         self.campaign(6, REDIS + client(loop % script % 40), "every request command failed")
