@@ -30,7 +30,7 @@ PreemptionDepths PreemptionDepths::of_seed(std::uint64_t seed) noexcept {
   constexpr std::array of_campaigns{nothing, atomics, accesses, calls,
                                     point,   atomics, accesses, point};
   constexpr std::array of_stress_tests{calls,   atomics, point,    accesses, wakes,
-                                       atomics, point,   accesses, point,    accesses};
+                                       atomics, point,   accesses, point,    point};
   return {turn_in(of_campaigns, seed), turn_in(of_stress_tests, seed)};
 }
 

@@ -95,8 +95,9 @@ class Faults(ScheduleTest):
                   f"void* work(void* unused) {{ {'getpid(); ' * 30} return unused; }}\n"
                   "int main() { pthread_t other; pthread_create(&other, 0, work, 0); work(0); pthread_join(other, 0); }\n")
         subprocess.run(["cc", "-pthread", "-xc", "-", "-o", "calls"], input=source, text=True, check=True)
-        # By then, the groups are single points. Every other one of these seeds takes only calls.
-        seeds = [tens + last for tens in range(1000, 1200, 10) for last in (2, 6, 8)][::2]
+        # By then, the groups are single points. Every third one of these seeds takes more than calls.
+        all_seeds = [tens + last for tens in range(900, 1010, 10) for last in (2, 6, 8, 9)]
+        seeds = [seed for index, seed in enumerate(all_seeds) if index % 3 != 2]
         taken = []
         for seed in seeds:
             found, log = self.points_in_code(seed, "--stress", "./calls")

@@ -16,12 +16,13 @@ bool is_among(std::string_view name, Names all) noexcept {
   return std::ranges::find(all, name) != all.end();
 }
 
-// Not those that a failed check calls, such as `sync.fatal`.
+// Not `lockSlow` and the like, which are seldom called, and follow an atomic instruction.
 bool is_go_primitive(std::string_view name) noexcept {
-  return starts_with_any(
-      name, {"sync.(", "internal/sync.(", "sync/atomic.", "runtime.chan", "runtime.closechan",
-             "runtime.select", "runtime.newproc", "runtime.Gosched", "time.Sleep", "time.(*Timer)",
-             "time.(*Ticker)", "time.After", "time.NewTi", "context.With"});
+  return !name.ends_with("ockSlow") &&
+         starts_with_any(name, {"sync.(", "internal/sync.(", "sync/atomic.", "runtime.chan",
+                                "runtime.closechan", "runtime.select", "runtime.newproc",
+                                "runtime.Gosched", "time.Sleep", "time.(*Timer)", "time.(*Ticker)",
+                                "time.After", "time.NewTi", "context.With"});
 }
 
 }  // namespace

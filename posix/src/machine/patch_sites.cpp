@@ -8,6 +8,7 @@
 #include <bit>
 #include <cstring>
 #include <initializer_list>
+#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -180,17 +181,33 @@ std::optional<CallSite> unpadded_site(std::span<const std::byte> code,
     append_moved(site, code, *next);
     site.end = static_cast<std::uint32_t>(next->end);
   }
-  // A table of jumps can lead anywhere, and so can a jump back from the cold part of the function.
+  // A table of jumps can lead anywhere. But a `pause` that traps would make a spin loop too slow,
+  // and no case of a `switch` is likely to begin in the middle of one.
   const auto may_enter = [&](const Instruction& each) {
-    const bool is_other =
-        each.kind == Instruction::Kind::other && each.access == Instruction::Access::none;
-    if (!each.target) return is_other && each.last_opcode == 0xff;
-    if (*each.target > at && *each.target < at + jump_bytes) return true;
-    return each.access != Instruction::Access::call &&
-           (*each.target < instructions.front().begin || *each.target >= instructions.back().end);
+    if (each.target) return *each.target > at && *each.target < at + jump_bytes;
+    return reads_time(code, at) && each.last_opcode == 0xff &&
+           each.kind == Instruction::Kind::other && each.access == Instruction::Access::none;
   };
   if (std::ranges::any_of(instructions, may_enter)) return std::nullopt;
   return site;
+}
+
+// The cold part of a function is a function of its own, and jumps back. Other bytes may look like
+// such a jump, which only costs a stub.
+void remove_entered(std::span<const std::byte> code, std::vector<CallSite>& sites) {
+  constexpr std::size_t jump_bytes = 5;
+  for (std::size_t at = 1; !sites.empty() && at + jump_bytes <= code.size(); ++at) {
+    const auto opcode = std::to_integer<unsigned>(code[at]);
+    if (opcode != near_jump && ((opcode & 0xf0U) != 0x80U || code[at - 1] != std::byte{0x0f}))
+      continue;
+    std::int32_t distance = 0;
+    std::memcpy(&distance, &code[at + 1], sizeof distance);
+    const std::size_t target = at + jump_bytes + static_cast<std::size_t>(distance);
+    const auto next = std::ranges::lower_bound(
+        sites, target, {}, [](const CallSite& each) { return std::size_t{each.at}; });
+    if (next != sites.begin() && target < std::prev(next)->at + jump_bytes)
+      sites.erase(std::prev(next));
+  }
 }
 
 void add_unpadded(std::span<const std::byte> code, const Disassembler& disassembler,
@@ -208,6 +225,7 @@ void add_unpadded(std::span<const std::byte> code, const Disassembler& disassemb
     if (site && std::ranges::none_of(sites.calls, overlaps))
       sites.unpadded.push_back(std::move(*site));
   }
+  remove_entered(code, sites.unpadded);
 }
 
 // Whether the instruction that ends here puts the number of a leaf into this register.

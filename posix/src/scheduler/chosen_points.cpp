@@ -15,8 +15,9 @@ std::vector<CodePoint> points_of_turn(CodePoints& code, std::uint64_t turn) {
   constexpr std::uint64_t first_groups = 8;
   constexpr std::uint64_t groups_of_sample = 32;
   const std::uint64_t most_groups = code.own_bytes() <= sampled_bytes ? 1024 : groups_of_sample;
-  const bool wants_all = turn % 2 == 1;
-  turn /= 2;
+  // Every third turn takes all kinds of points, and counts by itself.
+  const bool wants_all = turn % 3 == 2;
+  turn = wants_all ? turn / 3 : turn - turn / 3;
   std::vector<CodePoint> points = code.sample(turn / groups_of_sample, sampled_bytes, false);
   // In other languages, the name of a function does not tell whether it synchronises.
   std::erase_if(points, [&](const CodePoint& each) {

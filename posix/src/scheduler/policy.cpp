@@ -46,6 +46,9 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
   samples_c_library = samples_libraries && depth != Depth::point && random.chance(1, 6);
   passes_per_point =
       depth == Depth::accesses ? power_of_two(random, 2, 6) : power_of_two(random, 5, 8);
+  // Go's libraries fill large maps before `main`.
+  if (is_stress_test && samples_libraries && depth == Depth::accesses)
+    passes_per_point = std::min(passes_per_point, 8U);
   passes = is_stress_test             ? power_of_two(random, 12, 14)
            : depth == Depth::accesses ? power_of_two(random, 11, 13)
                                       : 1024;
@@ -55,9 +58,10 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
   if (depth != Depth::point) return;
   point_turn = turn.number;
   point_rarity = 1;
-  at_accesses = {random.chance(1, 2) ? 1U : 2U, power_of_two(random, 0, 4)};
+  at_accesses = {1, power_of_two(random, 0, 4)};
+  spares_half = random.chance(1, 8);
   passes_per_point = power_of_two(random, 4, 10);
-  has_priorities = random.chance(1, 4);
+  has_priorities = random.chance(1, 8);
 }
 
 bool PreemptionRate::preempts(Draws& random, std::uint64_t pass) const noexcept {
