@@ -85,6 +85,11 @@ class Processes(RunTest):
         logs = [self.expect(0, ["stress", "replay", "1", "--", subject(), "read-clocks", place]) for place in ("stack", "data")]
         self.assertEqual(*(re.search(r"readings \d+ \d+", log)[0] for log in logs))
 
+    def test_clock_readings_into_the_stack_seldom_enter_the_simulator(self):
+        words = ["stress", "replay", "1", "--detail", "syscalls", "--", subject(), "read-clocks"]
+        self.assertGreaterEqual(self.expect(0, [*words, "data"]).count("clock_gettime"), 5000)
+        self.assertLess(self.expect(0, [*words, "stack"]).count("clock_gettime"), 50)
+
     def test_a_stub_of_rdtsc_does_not_replace_the_target_of_a_jump(self):
         self.passes(subject(), "cold-time-stamp", "fixed")
 

@@ -27,7 +27,7 @@ bool is_go_primitive(std::string_view name) noexcept {
 
 }  // namespace
 
-// The directories of the standard library have no dot, but neither has every module of a user.
+// Lists the standard library's directories, because a user's module path can also lack a domain.
 CodeOrigin origin_of_go_function(std::string_view name) noexcept {
   if (is_go_primitive(name)) return CodeOrigin::primitive;
   if (starts_with_any(name, {"runtime.map", "internal/runtime/maps."})) return CodeOrigin::library;

@@ -8,7 +8,7 @@
 
 namespace piccolo::posix {
 
-// Of two names of one function, the later value counts.
+// If a function has several names, the greatest of their origins counts.
 enum class CodeOrigin : std::uint8_t {
   own,
   library,    // can race on the data of its caller, as Go's maps do

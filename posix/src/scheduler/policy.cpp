@@ -46,7 +46,7 @@ SchedulingPolicy::SchedulingPolicy(std::uint64_t seed,
   samples_c_library = samples_libraries && depth != Depth::point && random.chance(1, 6);
   passes_per_point =
       depth == Depth::accesses ? power_of_two(random, 2, 6) : power_of_two(random, 5, 8);
-  // Go's libraries fill large maps before `main`.
+  // Limits the passes in libraries, because those of Go fill large maps before `main`.
   if (is_stress_test && samples_libraries && depth == Depth::accesses)
     passes_per_point = std::min(passes_per_point, 8U);
   passes = is_stress_test             ? power_of_two(random, 12, 14)
