@@ -48,6 +48,7 @@ class UseInTurns {
   }
   // Only a fault changes the prediction.
   bool is_idle() const noexcept { return turns_in_place_ == 0 && turns_away_ == 2; }
+  bool has_been_missed() const noexcept { return last_stay_ != 0; }  // in the turn after a use
   void note_fault() noexcept {
     constexpr unsigned turns_min = 15;
     constexpr unsigned turns_max = 255;
@@ -96,6 +97,7 @@ struct Area : Mapping {
   Pages pages = Pages::none;
   int withheld = 0;                               // permissions whose first use must be a fault
   std::uint64_t parked = 0;                       // the address of its pages, if they are away
+  std::uint64_t parked_in_watch = 0;              // see `Swapper`
   std::shared_ptr<CommonPages> common = nullptr;  // exactly its pages, if others have them too
   UseInTurns use = {};
   Part part = Part::any;

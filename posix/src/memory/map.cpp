@@ -15,6 +15,7 @@
 #include "machine/debug_hooks.hpp"
 #include "memory/layout.hpp"
 #include "memory/machine_limits.hpp"
+#include "memory/write_watch.hpp"
 #include "piccolo/os/shared_pages.hpp"
 
 namespace piccolo::posix {
@@ -27,6 +28,7 @@ constexpr int reserved = MAP_PRIVATE | MAP_ANONYMOUS;
 void* pointer(std::uint64_t address) noexcept { return std::bit_cast<void*>(address); }
 
 void before_change(std::uint64_t address, std::uint64_t size) noexcept {
+  WriteWatch::stop_all({address, address + size});
   if (debug_hooks != nullptr) debug_hooks->pages_change(address, size);
 }
 
@@ -84,10 +86,12 @@ std::int64_t map_pages(std::uint64_t address, std::uint64_t size, int protection
 }
 
 std::int64_t protect_pages(std::uint64_t address, std::uint64_t size, int protection) noexcept {
+  WriteWatch::stop_all({address, address + size});
   return ::mprotect(pointer(address), size, protection) == 0 ? 0 : real_error();
 }
 
 std::int64_t advise_pages(std::uint64_t address, std::uint64_t size, int advice) noexcept {
+  WriteWatch::stop_all({address, address + size});
   return ::madvise(pointer(address), size, advice) == 0 ? 0 : -errno;
 }
 

@@ -7,10 +7,12 @@
 
 #include "memory/address_space.hpp"
 #include "memory/machine_limits.hpp"
+#include "memory/write_watch.hpp"
 
 namespace piccolo::posix {
 
 bool AddressSpace::repair(const PageFault& fault) noexcept {
+  if (fault.access == PROT_WRITE && WriteWatch::repair(fault.address)) return true;
   if (current == nullptr || fault.address >= layout::highest) return false;
   try {
     Entry* const found = current->areas_.find(fault.address);

@@ -58,6 +58,26 @@ bool take_turn(std::vector<Marks>& all, std::minstd_rand& random) {
   return is_right;
 }
 
+// Changes a page that has been the same in all processes for many turns.
+bool change_quiet_page(char* at, char& expected, std::size_t way) {
+  const int zeros = way == 1 ? open("/dev/zero", O_RDONLY) : -1;
+  expected = way == 0 || way == 4 ? 'w' : char{0};
+  switch (way) {
+    case 0:
+      *at = expected;
+      return true;
+    case 1:
+      return read(zeros, at, 1) == 1 && close(zeros) == 0;
+    case 2:
+      return madvise(at, page, MADV_DONTNEED) == 0;
+    case 3:
+      return mmap(at, page, read_write, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == at;
+    default:
+      return mprotect(at, page, PROT_READ) == 0 && std::strcmp(access_to(at), "r") == 0 &&
+             mprotect(at, page, read_write) == 0 && change_quiet_page(at, expected, 0);
+  }
+}
+
 // A byte goes round a ring of new processes. Returns how many of them have found wrong memory.
 template <class Member>
 int wrong_in_ring(int members, int rounds, Member make_member) {
@@ -95,6 +115,38 @@ CASE(siblings_keep_their_memory) {
       };
     }));
   }
+}
+
+// The simulator stops comparing the pages that nobody writes.
+CASE(siblings_keep_memory_that_they_seldom_write) {
+  constexpr std::size_t pages = 60;
+  constexpr std::size_t quiet_rounds = 100;
+  char* const first = map(pages + 2, PROT_NONE) + page;
+  mprotect(first, pages * page, read_write);
+  std::memset(first, 'q', pages * page);
+  std::array<int, 2> wake{};
+  std::array<int, 2> answer{};
+  pipe(wake.data());
+  pipe(answer.data());
+  // This one differs in a page, and sleeps while the others take turns.
+  if (fork() == 0) {
+    char* const own = first + (pages - 1) * page;
+    *own = 's';
+    for (char more = 1; more != 0 && read(wake[0], &more, 1) == 1;) write(answer[1], own, 1);
+    _exit(0);
+  }
+  SHOW(wrong_in_ring(3, 10 * quiet_rounds + 1, [&](std::size_t member) {
+    return [=, expected = std::vector<char>(pages, 'q'), round = std::size_t{0}]() mutable {
+      bool is_right = true;
+      for (std::size_t i = 0; i < pages; ++i) is_right &= first[i * page] == expected[i];
+      *first = expected[0] = static_cast<char>(member + ++round);
+      const std::size_t step = round / quiet_rounds;
+      if (round % quiet_rounds != 0 || member != step % 3) return is_right;
+      char byte = step < 10 ? 1 : 0;
+      is_right &= write(wake[1], &byte, 1) == 1 && read(answer[0], &byte, 1) == 1 && byte == 's';
+      return change_quiet_page(first + step * page, expected[step], step % 5) && is_right;
+    };
+  }));
 }
 
 CASE(parents_keep_their_deep_stacks) {

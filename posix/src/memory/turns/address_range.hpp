@@ -16,6 +16,7 @@
 #include "memory/file_version.hpp"
 #include "memory/map.hpp"
 #include "memory/turns/spare_pages.hpp"
+#include "memory/turns/swapper.hpp"
 
 namespace piccolo::posix {
 
@@ -51,6 +52,7 @@ class AddressRange {
   AddressSpace* present = nullptr;
   std::set<CommonPages*> common_in_place;
   SparePages spare;
+  std::map<std::uint64_t, Swapper> swappers;  // by address
   // Of programs without -pie, by file and address.
   std::map<std::pair<FileVersion, std::uint64_t>, std::weak_ptr<CommonPages>> constants;
 

@@ -1,13 +1,12 @@
 // Processes with memory in the same `AddressRange` take turns at it. Moving memory changes the page
 // tables only, but costs about ten microseconds for each run of areas. So what is the same for both
 // processes stays in place (`CommonPages`), and what a process seldom uses stays parked until it
-// does (`UseInTurns`). If both have a small run at the same addresses, they swap its bytes instead.
+// does (`UseInTurns`). If both have a small run at the same addresses, they swap its bytes instead
+// (`Swapper`).
 
 #include <sys/mman.h>
 
 #include <algorithm>
-#include <array>
-#include <cstring>
 #include <utility>
 
 #include "machine/debug_hooks.hpp"
@@ -24,20 +23,6 @@ void park_run(const AreaRun& run) {
   run.set_parked(to);
 }
 
-// Most bytes are the same in processes of one program, and reading costs less than writing.
-void swap_bytes(std::uint64_t one, std::uint64_t other, std::uint64_t size) noexcept {
-  constexpr std::uint64_t piece = 1024;
-  std::array<std::byte, piece> saved;  // NOLINT(*-member-init): it is written first
-  for (std::uint64_t at = 0; at < size; at += piece) {
-    std::byte* const first = bytes_at(one + at, piece).data();
-    std::byte* const second = bytes_at(other + at, piece).data();
-    if (std::memcmp(first, second, piece) == 0) continue;
-    std::memcpy(saved.data(), first, piece);
-    std::memcpy(first, second, piece);
-    std::memcpy(second, saved.data(), piece);
-  }
-}
-
 // Each has mapped the same part of a file by itself, as the backends of PostgreSQL do.
 bool show_same_pages(const Area& one, const Area& other) noexcept {
   return one.is_shared && other.is_shared && one.offset == other.offset &&
@@ -47,20 +32,29 @@ bool show_same_pages(const Area& one, const Area& other) noexcept {
 
 // Gives `coming` the mapping of `leaving`, if that is cheaper than two moves. Like `SparePages`,
 // swapping leaves pages of zeros where a process has written nothing.
-bool take_over(const AreaRun& leaving, const AreaRun& coming, bool may_swap) noexcept {
-  if (leaving.addresses.end != coming.addresses.end) return false;
+bool take_over(AddressRange& range, const AreaRun& leaving, const AreaRun& coming, bool may_swap) {
+  const Extent pages = coming.addresses;
+  if (leaving.addresses.end != pages.end) return false;
+  std::uint64_t watch = 0;
   if (!show_same_pages(leaving.first(), coming.first())) {
-    const std::uint64_t size = coming.addresses.size();
-    if (!may_swap || size > largest_swapped || !leaving.is_plain_data() || !coming.is_plain_data())
+    if (!may_swap || pages.size() > Swapper::largest || !leaving.is_plain_data() ||
+        !coming.is_plain_data())
       return false;
-    swap_bytes(coming.addresses.begin, coming.parked(), size);
+    if (pages.size() < Swapper::smallest) {
+      swap_bytes(pages, coming.parked());
+    } else {
+      Swapper& swapper = range.swappers[pages.begin];
+      if (!swapper.swap(pages, coming.parked(), coming.was_parked_in(swapper.watch_number())))
+        return false;
+      watch = swapper.watch_number();
+    }
   }
-  leaving.set_parked(coming.parked());
+  leaving.set_parked(coming.parked(), watch);
   coming.set_parked(0);
   return true;
 }
 
-void give_way(TurnPlan& leaving, const TurnPlan& coming, bool may_swap) {
+void give_way(AddressRange& range, TurnPlan& leaving, const TurnPlan& coming, bool may_swap) {
   auto next = coming.steps.begin();
   for (const TurnPlan::Step& each : leaving.steps) {
     if (each.run.parked() != 0) continue;
@@ -68,7 +62,7 @@ void give_way(TurnPlan& leaving, const TurnPlan& coming, bool may_swap) {
     while (next != coming.steps.end() && next->run.addresses.begin < begin) ++next;
     const bool has_heir =
         next != coming.steps.end() && next->is_wanted && next->run.addresses.begin == begin;
-    if (!has_heir || !take_over(each.run, next->run, may_swap)) park_run(each.run);
+    if (!has_heir || !take_over(range, each.run, next->run, may_swap)) park_run(each.run);
   }
 }
 
@@ -125,12 +119,14 @@ void AddressSpace::exchange(AddressRange& range) {
   TurnPlan& plan = plan_for(range);
   for (TurnPlan::Step& each : plan.steps) {
     Area& area = each.run.first();
-    each.is_wanted = is_always_needed(area) || area.use.is_likely_in_new_turn();
+    // To find out whether it is still used would cost more than a hundred swaps.
+    const bool stays = each.run.addresses.size() <= 2 * page_bytes && area.use.has_been_missed();
+    each.is_wanted = stays || is_always_needed(area) || area.use.is_likely_in_new_turn();
   }
   bool has_same_commons = false;
   if (AddressSpace* const leaving = std::exchange(range.present, this)) {
     TurnPlan& other = leaving->plan_for(range);
-    give_way(other, plan, may_share_pages() && leaving->may_share_pages());
+    give_way(range, other, plan, may_share_pages() && leaving->may_share_pages());
     has_same_commons = other.commons == plan.commons;
   }
   if (!has_same_commons) exchange_commons(range, plan);

@@ -56,8 +56,16 @@ void AreaRun::move(std::uint64_t from, std::uint64_t to) const {
   }
 }
 
-void AreaRun::set_parked(std::uint64_t at) const noexcept {
-  for (auto& [begin, area] : areas) area.parked = at == 0 ? 0 : at + begin - addresses.begin;
+void AreaRun::set_parked(std::uint64_t at, std::uint64_t watch) const noexcept {
+  for (auto& [begin, area] : areas) {
+    area.parked = at == 0 ? 0 : at + begin - addresses.begin;
+    area.parked_in_watch = watch;
+  }
+}
+
+bool AreaRun::was_parked_in(std::uint64_t watch) const noexcept {
+  return std::ranges::all_of(
+      areas, [watch](const auto& each) { return each.second.parked_in_watch == watch; });
 }
 
 std::vector<AreaRun> runs_of(std::ranges::subrange<Areas::Map::iterator> areas) {

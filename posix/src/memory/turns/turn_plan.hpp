@@ -17,7 +17,9 @@ namespace piccolo::posix {
 struct AreaRun {
   Area& first() const noexcept { return areas.front().second; }
   std::uint64_t parked() const noexcept { return first().parked; }
-  void set_parked(std::uint64_t at) const noexcept;  // 0: it is in place
+  // At 0, it is in place. The watch is `Swapper::watch_number` after a swap.
+  void set_parked(std::uint64_t at, std::uint64_t watch = 0) const noexcept;
+  bool was_parked_in(std::uint64_t watch) const noexcept;
   // Throws std::system_error if the real kernel refuses.
   void move(std::uint64_t from, std::uint64_t to) const;
   bool is_plain_data() const noexcept { return first().is_plain_data(); }
