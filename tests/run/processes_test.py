@@ -62,6 +62,10 @@ class Processes(RunTest):
     def test_a_copy_of_code_with_breakpoints_runs(self):
         self.passes(subject(), "copy-code", seeds="1..16")
 
+    def test_instructions_with_breakpoints_do_the_same(self):
+        subprocess.run([subject(), "use-instructions"], check=True)
+        self.passes(subject(), "use-instructions", seeds="1..40")
+
     def test_what_is_reserved_can_be_used(self):
         self.passes(subject(), "reserve")
 

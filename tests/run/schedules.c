@@ -284,6 +284,45 @@ static void* spin_with_calls(void* unused) {
   return unused;
 }
 
+// ---- instructions at breakpoints ----
+
+long operand[2] __attribute__((aligned(16))) = {3, 4};
+int (*pointer_to_call)(void) = getpid;
+static void* volatile fault_at;
+static volatile int wrong_faults;
+
+// Skips the instruction, which has six bytes.
+static void skip_fault(int signal, siginfo_t* info, void* context) {
+  greg_t* const registers = ((ucontext_t*)context)->uc_mcontext.gregs;
+  wrong_faults += (void*)registers[REG_RIP] != fault_at || registers[REG_RBX] != 11 ||
+                  (signal == SIGFPE && info->si_addr != fault_at);
+  registers[REG_RIP] = (greg_t)fault_at + 6;
+}
+
+// Most forms in which code reaches memory. Each must do the same after a breakpoint.
+static int use_instructions(void) {
+  static const long constant = 5;
+  const struct sigaction action = {.sa_sigaction = skip_fault, .sa_flags = SA_SIGINFO};
+  sigaction(SIGSEGV, &action, NULL);
+  sigaction(SIGFPE, &action, NULL);
+  pthread_t rival;
+  pthread_create(&rival, NULL, (void* (*)(void*))pause, NULL);
+  long b = 1, s = 2, d = 3, a = 0, high = 0;
+  __asm__ volatile("add operand(%%rip), %0; add operand(%%rip), %1; add operand(%%rip), %2; add operand(%%rip), %%bh\n"
+                   "vmovq operand+8(%%rip), %%xmm0; vpaddq operand(%%rip), %%xmm0, %%xmm9; vmovq %%xmm9, %3\n"
+                   ".byte 0x49, 0x03, 0x05; .long operand - . - 4; lock addq $1, operand(%%rip)"
+                   : "+b"(b), "+S"(s), "+D"(d), "+a"(a) : : "xmm0", "xmm9", "memory", "cc");
+  if (b != 0x304 || s != 5 || d != 6 || a != 10) return 1;
+  a = high = 4;
+  __asm__ volatile("lock cmpxchg16b operand(%%rip)" : "+a"(a), "+d"(high) : "b"(0L), "c"(8L) : "memory", "cc");
+  if (operand[0] != 0 || operand[1] != 8) return 2;
+  __asm__ volatile("lea 1f(%%rip), %%rax; mov %%rax, %0; 1: divl operand(%%rip)\n"
+                   "lea 2f(%%rip), %%rax; mov %%rax, %0; 2: mov %%eax, %2"
+                   : "=m"(fault_at) : "b"(11L), "m"(constant) : "rax", "rdx", "memory", "cc");
+  __asm__ volatile("call *pointer_to_call(%%rip)" : "=a"(a) : : "rcx", "r11", "memory", "cc");
+  return wrong_faults != 0 ? 3 : (int)a != getpid() ? 4 : 0;
+}
+
 // ---- processes ----
 
 static int reserve(void) {
@@ -326,6 +365,7 @@ int main(int count, char** words) {
   if (strcmp(name, "cold-time-stamp") == 0) return cold_time_stamp();
   if (strcmp(name, "interrupt-time-stamps") == 0) return interrupt_time_stamps();
   if (strcmp(name, "report-race") == 0) return report_race();
+  if (strcmp(name, "use-instructions") == 0) return use_instructions();
   if (strcmp(name, "reserve") == 0) return reserve();
   if (strcmp(name, "raise") == 0) return raise_signal();
   return 2;

@@ -18,8 +18,9 @@
 
 namespace piccolo::posix {
 
-// `pop %es`, which 64-bit code does not have. It raises SIGILL, which leaves `int3` to gdb.
-inline constexpr std::byte breakpoint_opcode{0x07};
+// `sti`, which only a kernel may use. It raises SIGSEGV, which leaves `int3` to gdb. An invalid
+// opcode would take half as long again in a virtual machine, whose hypervisor looks at each one.
+inline constexpr std::byte breakpoint_opcode{0xfb};
 
 struct CodePoint {
   std::uint32_t offset = 0;  // in the file

@@ -16,14 +16,15 @@ std::optional<std::size_t> number_of(ZydisRegister name) noexcept {
 }
 
 std::optional<NextInstruction> NextInstruction::of(const CpuState& cpu) noexcept {
-  std::array<std::byte, ZYDIS_MAX_INSTRUCTION_LENGTH> code{};
+  NextInstruction next;
+  Bytes& code = next.bytes_;
   std::size_t size = code.size();
   while (size > 0 && !copy_from_program(std::span(code).first(size), cpu.rip)) --size;
   ZydisDecoder decoder{};
   ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-  NextInstruction next;
   if (ZydisDecoderDecodeFull(&decoder, code.data(), size, &next.decoded_, next.operands_.data()) !=
-      ZYAN_STATUS_SUCCESS) {
+          ZYAN_STATUS_SUCCESS ||
+      next.decoded_.mnemonic == ZYDIS_MNEMONIC_STI) {
     return std::nullopt;
   }
   return next;

@@ -24,9 +24,13 @@ struct MemoryAccess {
 
 class NextInstruction {
  public:
-  // Empty for an invalid instruction, such as one that the loader has patched.
+  using Bytes = std::array<std::byte, ZYDIS_MAX_INSTRUCTION_LENGTH>;
+
+  // Empty for an invalid instruction, such as one that the loader has patched, and for a
+  // breakpoint.
   static std::optional<NextInstruction> of(const CpuState& cpu) noexcept;
 
+  const Bytes& bytes() const noexcept { return bytes_; }  // and those after it
   const ZydisDecodedInstruction& decoded() const noexcept { return decoded_; }
   std::span<const ZydisDecodedOperand> operands() const noexcept {
     return std::span(operands_).first(decoded_.operand_count);
@@ -38,6 +42,7 @@ class NextInstruction {
   MemoryAccess access_of(const ZydisDecodedOperand& operand, const CpuState& cpu) const noexcept;
 
  private:
+  Bytes bytes_{};
   ZydisDecodedInstruction decoded_{};
   std::array<ZydisDecodedOperand, ZYDIS_MAX_OPERAND_COUNT> operands_{};
 };

@@ -126,13 +126,16 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
 
   // ---- for the scheduler; the memory must be moved in ----
   // Unless they have this version, gives each mapping of code the breakpoints for its file.
+  // Outside of `running`, the first ones are deferred.
   using PointsOfFile =
       std::function<const std::vector<CodePoint>&(const std::shared_ptr<const MappedObject>&)>;
-  void set_breakpoints(std::uint64_t version, const PointsOfFile& points_of);
+  void set_breakpoints(std::uint64_t version, const PointsOfFile& points_of, Extent running);
   bool has_breakpoints(std::uint64_t version) const noexcept {
     return breakpoint_version_ == version && known_code_changes_ == code_changes;
   }
   void clear_breakpoints() noexcept;
+  // Also if only other processes have set them.
+  void clear_common_breakpoints() noexcept;
   // Whatever the permissions of this mapped address are. False if its file is read-only.
   bool overwrite_code(std::uint64_t address, std::byte value);
 

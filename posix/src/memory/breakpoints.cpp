@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "machine/debug_hooks.hpp"
 
@@ -22,7 +23,8 @@ void Breakpoints::set(Extent pages, std::uint64_t offset, const std::vector<Code
   const auto end = std::ranges::lower_bound(points, offset + pages.size(), {}, &CodePoint::offset);
   if (first == end) return clear(pages.begin);
   if (debug_hooks != nullptr) debug_hooks->pages_change(pages.begin, pages.size());
-  if (empty())
+  is_deferred_ = false;
+  if (points_.empty())
     require_pages(protect_pages(pages.begin, pages.size(), PROT_READ | PROT_WRITE | PROT_EXEC));
   lift_all(pages.begin);
   pages_ = pages;
@@ -30,12 +32,19 @@ void Breakpoints::set(Extent pages, std::uint64_t offset, const std::vector<Code
   for (const CodePoint& each : std::span(first, end)) {
     if (byte_of(each, pages.begin) == each.first_byte) put_back(points_.emplace_back(each));
   }
-  if (empty()) require_pages(protect_pages(pages.begin, pages.size(), PROT_READ | PROT_EXEC));
+  if (points_.empty())
+    require_pages(protect_pages(pages.begin, pages.size(), PROT_READ | PROT_EXEC));
+}
+
+void Breakpoints::defer(Extent pages) {
+  pages_ = pages;
+  if (!std::exchange(is_deferred_, true))
+    require_pages(protect_pages(pages.begin, pages.size(), PROT_READ));
 }
 
 void Breakpoints::clear(std::uint64_t begin) noexcept {
   version = 0;
-  if (empty()) return;
+  if (!std::exchange(is_deferred_, false) && points_.empty()) return;
   ++code_changes;
   if (debug_hooks != nullptr) debug_hooks->pages_change(begin, pages_.size());
   lift_all(begin);

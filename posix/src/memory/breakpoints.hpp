@@ -22,9 +22,12 @@ class Breakpoints {
   // Replaces all. The pages begin with this offset of the file, and are writable until `clear`.
   // Points outside of them, and those that the loader has patched, are left out.
   void set(Extent pages, std::uint64_t offset, const std::vector<CodePoint>& points);
+  // Instead, for pages that have none: they cannot be executed until `set` or `clear`. Most
+  // libraries of a process never run, and need no points.
+  void defer(Extent pages);
+  bool is_deferred() const noexcept { return is_deferred_; }
   // The pages may have moved to `begin`.
   void clear(std::uint64_t begin) noexcept;
-  bool empty() const noexcept { return points_.empty(); }
 
   // For these three, the pages must be where they were at `set`.
   // Null unless the processor stops at this address because of a breakpoint.
@@ -42,6 +45,7 @@ class Breakpoints {
   Extent pages_;
   std::uint64_t offset_ = 0;
   std::vector<CodePoint> points_;
+  bool is_deferred_ = false;
 };
 
 }  // namespace piccolo::posix

@@ -370,18 +370,27 @@ bool AddressSpace::set_heap_end(std::uint64_t end) {
 
 // ---- for the scheduler ----
 
-void AddressSpace::set_breakpoints(std::uint64_t version, const PointsOfFile& points_of) {
+void AddressSpace::set_breakpoints(std::uint64_t version, const PointsOfFile& points_of,
+                                   Extent running) {
   for (auto& [begin, area] : areas_.in({0, layout::highest})) {
     if (area.object == nullptr || area.is_shared || area.protection != (PROT_READ | PROT_EXEC))
       continue;
-    if (area.common != nullptr && area.common->breakpoints.version == version) continue;
+    const bool runs = running.begin < area.end && begin < running.end;
+    if (area.common != nullptr && area.common->breakpoints.version == version &&
+        !(runs && area.common->breakpoints.is_deferred()))
+      continue;
     const Extent addresses{begin, area.end};
     unpark(addresses);
     if (area.common == nullptr)
       area.common = std::make_shared<CommonPages>(range_of(begin), addresses);
     if (area.common.use_count() > 1) ++code_changes;  // the others may want another version
-    area.common->breakpoints.set(addresses, area.offset, points_of(area.object));
-    area.common->breakpoints.version = version;
+    Breakpoints& all = area.common->breakpoints;
+    if (!runs && (all.version == 0 || all.is_deferred())) {
+      all.defer(addresses);
+    } else {
+      all.set(addresses, area.offset, points_of(area.object));
+    }
+    all.version = version;
   }
   breakpoint_version_ = version;
   known_code_changes_ = code_changes;
@@ -389,7 +398,11 @@ void AddressSpace::set_breakpoints(std::uint64_t version, const PointsOfFile& po
 
 // A prepared program that shares the code must not keep them for a later run.
 void AddressSpace::clear_breakpoints() noexcept {
-  if (std::exchange(breakpoint_version_, 0) == 0) return;
+  if (breakpoint_version_ != 0) clear_common_breakpoints();
+}
+
+void AddressSpace::clear_common_breakpoints() noexcept {
+  breakpoint_version_ = 0;
   for (const auto& [begin, area] : areas_.map()) {
     if (area.common != nullptr) area.common->clear_breakpoints();
   }

@@ -34,6 +34,7 @@ std::vector<CodePoint> points_of_turn(CodePoints& code, std::uint64_t turn) {
                     [](const CodePoint& each) { return std::pair(each.key, each.offset); });
   std::vector<CodePoint> group;
   for (std::size_t i = turn % groups; i < points.size(); i += groups) group.push_back(points[i]);
+  sort_points(group);
   return group;
 }
 
@@ -52,9 +53,11 @@ std::vector<CodePoint> choose_points(CodePoints& code, std::string_view path,
                  ? points_of_turn(code, *policy.point_turn)
                  : code.sample(mix(seed, site_hash(name)), policy.sampled_bytes, with_libraries);
   }
-  if (policy.at_atomics) std::ranges::copy(code.synchronisations(), std::back_inserter(points));
-  sort_points(points);
-  return points;
+  if (!policy.at_atomics) return points;
+  std::vector<CodePoint> all;
+  std::ranges::set_union(points, code.synchronisations(), std::back_inserter(all), {},
+                         &CodePoint::offset, &CodePoint::offset);
+  return all;
 }
 
 }  // namespace piccolo::posix

@@ -165,7 +165,7 @@ CpuStop Computation::search_after_yield() {
   if (++yields_ == 1) pauses_ = GrowingPause(first_pause);
   if (yields_ < first_search || !std::has_single_bit(yields_)) return yields;
   const std::size_t most = std::min(yields_ * per_yield, SpinLoop::longest);
-  process_.memory->clear_breakpoints();  // or the result would depend on them
+  process_.memory->clear_common_breakpoints();  // or the result would depend on them
   const CpuStop stop = loop_.search(thread_.cpu, most, true);
   return stop.reason == CpuStop::Reason::stalled ? yields : stop;
 }
@@ -276,7 +276,7 @@ Task<void> Computation::wait_for_memory() {
       }
       process_.env.log.warn("{}", text.substr(0, text.find('\n')));
     }
-    if (loop_.needs_turns()) process_.memory->clear_breakpoints();
+    if (loop_.needs_turns()) process_.memory->clear_common_breakpoints();
     loop_.turn(thread_.cpu);
   }
 }

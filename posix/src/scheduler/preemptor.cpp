@@ -10,6 +10,7 @@
 #include "machine/call_names.hpp"
 #include "machine/debug_hooks.hpp"
 #include "machine/next_instruction.hpp"
+#include "machine/out_of_line.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "process/process_tree.hpp"
 #include "scheduler/explanation.hpp"
@@ -58,7 +59,20 @@ void Preemptor::prepare_to_run() {
   }
   std::erase_if(host_->explanations, [](const auto& each) { return each.expired(); });
   for (const auto& each : host_->explanations) each.lock()->thread_runs(process_, thread_);
-  if (has_breakpoints()) scheduler_.set_breakpoints(*process_.memory, samples_code());
+  if (has_breakpoints() && !scheduler_.has_breakpoints(*process_.memory, samples_code()))
+    scheduler_.set_breakpoints(*process_.memory, samples_code(), thread_.cpu.rip);
+}
+
+bool Preemptor::repairs(const CpuFault& fault) {
+  if (fault.signal != SIGSEGV) return false;
+  if (fault.code == SI_KERNEL) return scheduler_.repair_copy(*process_.memory, thread_.cpu.rip);
+  const auto* const code = process_.memory->areas().find(fault.address);
+  CommonPages* const pages = code != nullptr ? code->second.common.get() : nullptr;
+  if (pages == nullptr || !pages->breakpoints.is_deferred()) return false;
+  if (has_breakpoints())
+    scheduler_.set_breakpoints(*process_.memory, samples_code(), fault.address);
+  if (pages->breakpoints.is_deferred()) pages->clear_breakpoints();  // another process wants them
+  return true;
 }
 
 // Such as `etcdctl`, whose threads are not under test. Processes with shared memory can be, as
@@ -131,6 +145,12 @@ CpuStop Preemptor::step_slowly() {
     const Breakpoints& all =
         process_.memory->areas().find(thread_.cpu.rip)->second.common->breakpoints;
     all.lift(*point);
+    const bool needs_step = !host_->explanations.empty() || debug_hooks != nullptr;
+    if (const auto next = needs_step ? std::nullopt : NextInstruction::of(thread_.cpu)) {
+      all.put_back(*point);
+      if (const std::optional<CpuStop> later = run_out_of_line(thread_.cpu, *next)) return *later;
+      all.lift(*point);
+    }
     note_instruction();
     stop = run_one_instruction(thread_.cpu);
     all.put_back(*point);

@@ -32,12 +32,13 @@ class Preemptor {
     return step_slowly();
   }
   bool is_breakpoint(const CpuStop& stop) const noexcept {
-    return stop.reason == CpuStop::Reason::fault && breakpoint() != nullptr;
+    return stop.reason == CpuStop::Reason::fault && stop.fault.code == SI_KERNEL &&
+           breakpoint() != nullptr;
   }
-  // True if the thread has stopped at a copy of a breakpoint, which is now gone.
+  // True if the thread has stopped at code with deferred breakpoints, or at a copy of a breakpoint,
+  // and can now continue.
   bool repairs(const CpuStop& stop) {
-    return stop.reason == CpuStop::Reason::fault && stop.fault.signal == SIGILL &&
-           scheduler_.repair_copy(*process_.memory, thread_.cpu.rip);
+    return stop.reason == CpuStop::Reason::fault && repairs(stop.fault);
   }
 
   bool waits_at_clocks() const noexcept { return scheduler_.listed.has_clock_points(); }
@@ -61,6 +62,7 @@ class Preemptor {
   bool samples_code();
   bool has_breakpoints();
   const CodePoint* breakpoint() const noexcept;
+  bool repairs(const CpuFault& fault);
   CpuStop step_slowly();
   bool is_in_runtime() const;
   bool is_in_go() const;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "machine/debug_hooks.hpp"
 #include "machine/guard.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/os/disk_cache.hpp"
@@ -75,13 +76,15 @@ void Scheduler::change_version() noexcept {
   version_ = samples_ || listed.has_code_points() ? (last += 2) : 0;
 }
 
-void Scheduler::set_breakpoints(AddressSpace& memory, bool samples) {
+void Scheduler::set_breakpoints(AddressSpace& memory, bool samples, std::uint64_t running) {
   if (version_ == 0) return memory.clear_breakpoints();
-  const std::uint64_t version = version_ + (samples ? 0 : 1);
-  if (memory.has_breakpoints(version)) return;
-  memory.set_breakpoints(version, [&](const auto& object) -> const std::vector<CodePoint>& {
+  const auto wanted = [&](const auto& object) -> const std::vector<CodePoint>& {
     return points_of(file_of(object), samples);
-  });
+  };
+  // An explanation or a debugger would see the fault at deferred code.
+  const bool defers = plan.listed.empty() && debug_hooks == nullptr;
+  memory.set_breakpoints(version_for(samples), wanted,
+                         defers ? Extent{running, running + 1} : Extent{0, layout::highest});
 }
 
 Scheduler::File& Scheduler::file_of(const std::shared_ptr<const MappedObject>& object) {
@@ -114,7 +117,7 @@ bool Scheduler::is_in_window(const CodePoint& point) const noexcept {
 }
 
 const std::vector<CodePoint>& Scheduler::points_of(File& file, bool samples) {
-  const std::uint64_t version = version_ + (samples ? 0 : 1);
+  const std::uint64_t version = version_for(samples);
   if (std::exchange(file.version, version) == version) return file.wanted;
   file.wanted.clear();
   if (samples && samples_) {
@@ -127,7 +130,9 @@ const std::vector<CodePoint>& Scheduler::points_of(File& file, bool samples) {
       if (dropped == dropped_.end() || *dropped != point) file.wanted.push_back(each);
     }
   }
-  for (const std::uint64_t offset : listed.offsets_in(file.name)) {
+  const std::vector<std::uint64_t> offsets = listed.offsets_in(file.name);
+  if (offsets.empty()) return file.wanted;
+  for (const std::uint64_t offset : offsets) {
     const std::optional<CodePoint> point = file.code->at(offset);
     if (!point) continue;
     file.wanted.push_back(*point);

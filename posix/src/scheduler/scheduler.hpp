@@ -38,8 +38,12 @@ class Scheduler {
   void count_call() noexcept { credit_ = std::min(credit_ + 1, most_credit_); }
 
   // ---- points in code ----
-  // Without `samples`, it gets only those of listed preemptions.
-  void set_breakpoints(AddressSpace& memory, bool samples);
+  // Without `samples`, it gets only those of listed preemptions. The code at `running` gets
+  // them at once, and other code can defer them.
+  void set_breakpoints(AddressSpace& memory, bool samples, std::uint64_t running);
+  bool has_breakpoints(const AddressSpace& memory, bool samples) const noexcept {
+    return version_ != 0 && memory.has_breakpoints(version_for(samples));
+  }
   const CodePoints& code_of(const std::shared_ptr<const MappedObject>& file) {
     return *file_of(file).code;
   }
@@ -73,6 +77,7 @@ class Scheduler {
     std::uint64_t version = 0;  // of `wanted`
   };
 
+  std::uint64_t version_for(bool samples) const noexcept { return version_ + (samples ? 0 : 1); }
   void begin_window();
   void change_version() noexcept;
   File& file_of(const std::shared_ptr<const MappedObject>& object);
