@@ -159,26 +159,48 @@ const std::vector<CodePoint>& CodePoints::synchronisations() {
   return synchronisations_.emplace(std::move(found));
 }
 
-// Later samples come more and more from `by_function_`, and would only fill the disk cache.
-const std::vector<CodePoint>& CodePoints::sample(std::uint64_t random, std::uint64_t bytes,
-                                                 bool with_libraries) {
-  const CodeOrigin last = with_libraries ? CodeOrigin::library : CodeOrigin::own;
-  const std::uint64_t all_bytes = own_bytes_ + (with_libraries ? library_bytes_ : 0);
-  const std::string what = all_bytes <= bytes
-                               ? fmt::format("all points {}", with_libraries)
-                               : fmt::format("sample {} {} {}", random, bytes, with_libraries);
-  auto& [name, found] = samples_[with_libraries ? 1 : 0];
-  if (std::exchange(name, what) == what) return found;
-  if (auto loaded = has_decoded_sample_ ? std::nullopt : load(what))
-    return found = std::move(*loaded);
-  found.clear();
+std::vector<CodePoint> CodePoints::decode_sample(const std::string& what, bool uses_disk,
+                                                 const IsTaken& is_taken) {
+  if (auto loaded = uses_disk ? load(what) : std::nullopt) return std::move(*loaded);
+  std::vector<CodePoint> found;
   for (const FunctionRange& each : disassembler_.functions()) {
-    if (each.origin > last || scale_to(mix(random, each.size), all_bytes) >= bytes) continue;
-    std::ranges::remove_copy_if(points_of(each), std::back_inserter(found),
-                                &CodePoint::is_unlikely);
+    if (is_taken(each))
+      std::ranges::remove_copy_if(points_of(each), std::back_inserter(found),
+                                  &CodePoint::is_unlikely);
   }
   sort_points(found);
-  if (!std::exchange(has_decoded_sample_, true)) store(what, found);
+  if (uses_disk) store(what, found);
+  has_decoded_sample_ = true;
+  return found;
+}
+
+const std::vector<CodePoint>& CodePoints::sample(std::uint64_t random, std::uint64_t bytes,
+                                                 bool with_libraries) {
+  constexpr std::uint64_t decoded_whole = 3 << 20;  // a few seeds would decode most of it anyway
+  const CodeOrigin last = with_libraries ? CodeOrigin::library : CodeOrigin::own;
+  const std::uint64_t all_bytes = own_bytes_ + (with_libraries ? library_bytes_ : 0);
+  const auto is_taken = [&](const FunctionRange& each) {
+    return each.origin <= last && scale_to(mix(random, each.size), all_bytes) < bytes;
+  };
+  auto& [all, name, found] = samples_[with_libraries ? 1 : 0];
+  if (!all && all_bytes <= std::max(bytes, decoded_whole)) {
+    all = decode_sample(fmt::format("all points {}", with_libraries), true,
+                        [last](const FunctionRange& each) { return each.origin <= last; });
+  }
+  if (all_bytes <= bytes) return *all;
+  const std::string what = fmt::format("sample {} {} {}", random, bytes, with_libraries);
+  if (std::exchange(name, what) == what) return found;
+  // Later samples come more and more from `by_function_`, and would only fill the disk cache.
+  if (all_bytes > decoded_whole) return found = decode_sample(what, !has_decoded_sample_, is_taken);
+  found.clear();
+  auto next = all->begin();
+  for (const FunctionRange& each : disassembler_.functions()) {
+    if (!is_taken(each)) continue;
+    next = std::ranges::lower_bound(next, all->end(), each.begin, {}, &CodePoint::offset);
+    for (const std::size_t end = disassembler_.end_of(each);
+         next != all->end() && next->offset < end;)
+      found.push_back(*next++);
+  }
   return found;
 }
 

@@ -1,17 +1,17 @@
 #pragma once
 
 // The instructions of an executable or a library at which a thread can be preempted. A function is
-// decoded when its points are first needed. The synchronisations of a real file, and the first
-// sample that a process takes of it, are also kept in the disk cache.
+// decoded when its points are first needed. The disk cache keeps the synchronisations of a real
+// file, and all its points or, if it is large, the first sample that a process takes of it.
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
-#include <utility>
 #include <vector>
 
 #include "machine/disassembler.hpp"
@@ -54,6 +54,15 @@ class CodePoints {
   std::size_t common_bytes(const CodePoint& point, std::span<const std::byte> copy) const noexcept;
 
  private:
+  struct Samples {
+    std::optional<std::vector<CodePoint>> all;
+    std::string last_name;
+    std::vector<CodePoint> last;
+  };
+  using IsTaken = std::function<bool(const FunctionRange&)>;
+
+  std::vector<CodePoint> decode_sample(const std::string& what, bool uses_disk,
+                                       const IsTaken& is_taken);
   const std::vector<CodePoint>& points_of(const FunctionRange& function);
   std::vector<CodePoint> decode(const FunctionRange& function) const;
   // `what` identifies the points among those of this file.
@@ -68,8 +77,7 @@ class CodePoints {
   std::optional<std::uint64_t> digest_;  // nothing: it does not use the disk cache
   bool has_decoded_sample_ = false;
   std::optional<std::vector<CodePoint>> synchronisations_;
-  // The last one, without and with libraries.
-  std::array<std::pair<std::string, std::vector<CodePoint>>, 2> samples_;
+  std::array<Samples, 2> samples_;  // without and with libraries
   std::unordered_map<std::uint64_t, std::vector<CodePoint>> by_function_;
 };
 
