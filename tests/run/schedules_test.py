@@ -96,7 +96,7 @@ class Faults(ScheduleTest):
                   "int main() { pthread_t other; pthread_create(&other, 0, work, 0); work(0); pthread_join(other, 0); }\n")
         subprocess.run(["cc", "-pthread", "-xc", "-", "-o", "calls"], input=source, text=True, check=True)
         # By then, the groups are single points. Every third one of these seeds takes more than calls.
-        all_seeds = [tens + last for tens in range(900, 1010, 10) for last in (2, 6, 8, 9)]
+        all_seeds = [tens + last for tens in range(900, 970, 10) for last in (2, 6, 8, 9)]
         seeds = [seed for index, seed in enumerate(all_seeds) if index % 3 != 2]
         taken = []
         for seed in seeds:

@@ -10,14 +10,11 @@ namespace {
 
 // Turns go through the points in rounds. Most points of a large program are never passed, so a turn
 // takes a group of them. Each round has twice as many groups, down to single points.
-std::vector<CodePoint> points_of_turn(CodePoints& code, std::uint64_t turn) {
+std::vector<CodePoint> group_of_turn(CodePoints& code, std::uint64_t turn, bool wants_all) {
   constexpr std::uint64_t sampled_bytes = 512 << 10;
   constexpr std::uint64_t first_groups = 8;
   constexpr std::uint64_t groups_of_sample = 32;
   const std::uint64_t most_groups = code.own_bytes() <= sampled_bytes ? 1024 : groups_of_sample;
-  // Every third turn takes all kinds of points, and counts by itself.
-  const bool wants_all = turn % 3 == 2;
-  turn = wants_all ? turn / 3 : turn - turn / 3;
   std::vector<CodePoint> points = code.sample(turn / groups_of_sample, sampled_bytes, false);
   // In other languages, the name of a function does not tell whether it synchronises.
   std::erase_if(points, [&](const CodePoint& each) {
@@ -34,8 +31,16 @@ std::vector<CodePoint> points_of_turn(CodePoints& code, std::uint64_t turn) {
                     [](const CodePoint& each) { return std::pair(each.key, each.offset); });
   std::vector<CodePoint> group;
   for (std::size_t i = turn % groups; i < points.size(); i += groups) group.push_back(points[i]);
-  sort_points(group);
   return group;
+}
+
+// Each takes synchronisations. Every third one also takes a group of all kinds of points.
+std::vector<CodePoint> points_of_turn(CodePoints& code, std::uint64_t turn) {
+  std::vector<CodePoint> points = group_of_turn(code, turn, false);
+  if (turn % 3 == 2)
+    std::ranges::copy(group_of_turn(code, turn / 3, true), std::back_inserter(points));
+  sort_points(points);
+  return points;
 }
 
 }  // namespace
