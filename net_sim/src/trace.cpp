@@ -39,6 +39,12 @@ std::string_view event_kind_name(EventKind kind) noexcept {
   return event_names[static_cast<std::size_t>(kind)];
 }
 
+void Trace::tell_sink() const noexcept {
+  TraceEvent event = ring_[count_ % ring_size];
+  event.at = since_origin(event.at);
+  sink_->recorded(count_, event);
+}
+
 std::vector<TraceEvent> Trace::last_events() const {
   const std::uint64_t kept = std::min<std::uint64_t>(count_, ring_size);
   std::vector<TraceEvent> events;

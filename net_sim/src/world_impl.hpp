@@ -208,8 +208,8 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   void schedule(Event& event, TimePoint at, std::uint64_t tie_key) {
     queue.schedule(event, {at, tie_key});
   }
-  void record(EventKind kind, std::uint64_t subject, std::uint64_t a = 0, std::uint64_t b = 0,
-              std::uint64_t c = 0) noexcept {
+  [[gnu::always_inline]] void record(EventKind kind, std::uint64_t subject, std::uint64_t a = 0,
+                                     std::uint64_t b = 0, std::uint64_t c = 0) noexcept {
     trace.record(now, kind, subject, a, b, c);
   }
   void at(TimePoint when, std::function<void()> action);

@@ -22,8 +22,9 @@ void RetransmissionTimeout::measure(Duration round_trip, const TcpOptions& optio
 
 Duration RetransmissionTimeout::next(Duration longest) const noexcept {
   constexpr std::uint32_t doublings_max = 16;  // enough for any useful maximum, without overflow
-  const std::int64_t factor = std::int64_t{1} << std::min(doublings_, doublings_max);
-  return timeout_ > longest / factor ? longest : timeout_ * factor;
+  const std::uint32_t shift = std::min(doublings_, doublings_max);
+  return timeout_.count() > longest.count() >> shift ? longest
+                                                     : Duration(timeout_.count() << shift);
 }
 
 Duration RetransmissionTimeout::round_up(Duration tick) noexcept {

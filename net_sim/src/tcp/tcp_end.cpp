@@ -24,7 +24,12 @@ std::string_view state_name(TcpEnd::State state) {
 }  // namespace
 
 TcpEnd::TcpEnd(Connection& connection, Role role) noexcept
-    : connection_(connection), role_(role), timer_(*this), ack_timer_(*this), wake_timer_(*this) {
+    : world_(connection.world),
+      connection_(connection),
+      role_(role),
+      timer_(*this),
+      ack_timer_(*this),
+      wake_timer_(*this) {
   reseed();
 }
 
@@ -39,8 +44,6 @@ TcpEnd::~TcpEnd() {
   world().queue.forget(wake_timer_);
   detach();
 }
-
-WorldImpl& TcpEnd::world() const noexcept { return connection_.world; }
 
 TcpEnd& TcpEnd::peer() const noexcept {
   return connection_.end(role_ == Role::client ? Role::server : Role::client);
@@ -111,29 +114,36 @@ void TcpEnd::wake_reader() noexcept {
 
 void TcpEnd::serve_reader() noexcept {
   if (holder_->holds_back()) return;
-  if (const auto result = read_now(reading()->buffer(), false)) complete_read(*result);
+  if (readable() > 0) return complete_read(read_bytes(reading()->buffer(), false));
+  if (input_has_ended()) complete_read(read_end(false));
 }
 
 std::optional<Result<std::size_t>> TcpEnd::read_now(std::span<std::byte> buffer,
                                                     bool peek) noexcept {
-  std::uint64_t length = std::min<std::uint64_t>(buffer.size(), readable());
-  length = shortened(length, site_hash("short read"), read_);
-  if (length > 0) {
-    const auto bytes = buffer.first(length);
-    peer().outgoing_.copy_out(read_, bytes);
-    if (peek) return bytes.size();
-    read_ += length;
-    peer().outgoing_.discard_before(std::min(peer().outstanding_.acknowledged(), read_));
-    report_read(bytes);
-    acknowledge_read();
-    return bytes.size();
-  }
+  if (readable() > 0 && !buffer.empty()) return read_bytes(buffer, peek);
+  if (input_has_ended()) return read_end(peek);
+  return std::nullopt;
+}
+
+std::size_t TcpEnd::read_bytes(std::span<std::byte> buffer, bool peek) noexcept {
+  constexpr std::uint64_t site = site_hash("short read");
+  const auto bytes =
+      buffer.first(shortened(std::min<std::uint64_t>(buffer.size(), readable()), site, read_));
+  peer().outgoing_.copy_out(read_, bytes);
+  if (peek) return bytes.size();
+  read_ += bytes.size();
+  peer().outgoing_.discard_before(std::min(peer().outstanding_.acknowledged(), read_));
+  report_read(bytes);
+  acknowledge_read();
+  return bytes.size();
+}
+
+Result<std::size_t> TcpEnd::read_end(bool peek) noexcept {
   if (error_ && !fin_received_) {
     const std::error_code code = take_error();
     report_failed(code);
     return failure(code);
   }
-  if (!fin_received_ && state_ != State::dead) return std::nullopt;
   // After the FIN, tcp_recvmsg() always returns 0, also after a reset (SOCK_DONE).
   notice_hang_up();
   if (!peek) report_read({});
@@ -142,21 +152,28 @@ std::optional<Result<std::size_t>> TcpEnd::read_now(std::span<std::byte> buffer,
 
 void TcpEnd::serve_writer() noexcept {
   if (holder_->holds_back()) return;
-  if (const auto result = write_now(writing()->data())) complete_write(*result);
+  if (output_has_ended()) return complete_write(fail_write());
+  if (may_write()) complete_write(write_bytes(writing()->data()));
 }
 
 std::optional<Result<std::size_t>> TcpEnd::write_now(std::span<const std::byte> data) noexcept {
-  if (error_ || state_ == State::dead || fin_queued_) {
-    std::error_code code = take_error();
-    if (!code) code = std::make_error_code(std::errc::broken_pipe);
-    report_failed(code);
-    return failure(code);
-  }
-  const std::uint64_t held = outgoing_.end() - outstanding_.acknowledged();
-  if (held >= tcp().send_buffer || state_ == State::syn_sent) return std::nullopt;
-  const std::uint64_t room = tcp().send_buffer - held;
-  const auto taken = data.first(shortened(std::min<std::uint64_t>(room, data.size()),
-                                          site_hash("short write"), outgoing_.end()));
+  if (output_has_ended()) return fail_write();
+  if (may_write()) return write_bytes(data);
+  return std::nullopt;
+}
+
+Result<std::size_t> TcpEnd::fail_write() noexcept {
+  std::error_code code = take_error();
+  if (!code) code = std::make_error_code(std::errc::broken_pipe);
+  report_failed(code);
+  return failure(code);
+}
+
+std::size_t TcpEnd::write_bytes(std::span<const std::byte> data) noexcept {
+  constexpr std::uint64_t site = site_hash("short write");
+  const std::uint64_t room = tcp().send_buffer - unacknowledged();
+  const auto taken =
+      data.first(shortened(std::min<std::uint64_t>(room, data.size()), site, outgoing_.end()));
   outgoing_.append(taken);
   world().record(EventKind::write, connection_.id, static_cast<std::uint64_t>(role_), taken.size(),
                  hash_bytes(taken));
@@ -170,7 +187,7 @@ std::optional<Result<std::size_t>> TcpEnd::write_now(std::span<const std::byte> 
 
 // sk_stream_is_writeable(): a third of the send buffer must be free.
 Readiness TcpEnd::ready() const noexcept {
-  const std::uint64_t held = outgoing_.end() - outstanding_.acknowledged();
+  const std::uint64_t held = unacknowledged();
   Readiness now;
   now.ended = fin_received_ || state_ == State::dead;
   now.closed = state_ == State::dead || (fin_received_ && fin_queued_);

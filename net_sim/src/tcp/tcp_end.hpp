@@ -167,7 +167,7 @@ class TcpEnd final : public StreamBackend {
   };
   using Cause = ReadinessWatcher::Cause;
 
-  WorldImpl& world() const noexcept;
+  WorldImpl& world() const noexcept { return world_; }
   TcpEnd& peer() const noexcept;
   const TcpOptions& tcp() const noexcept { return *tcp_; }
 
@@ -196,6 +196,19 @@ class TcpEnd final : public StreamBackend {
   void wake_reader() noexcept;
   void serve_reader() noexcept;
   void serve_writer() noexcept;
+  bool input_has_ended() const noexcept { return error_ || fin_received_ || state_ == State::dead; }
+  std::size_t read_bytes(std::span<std::byte> buffer, bool peek) noexcept;  // at least one
+  Result<std::size_t> read_end(bool peek) noexcept;                         // 0 or an error
+  bool output_has_ended() const noexcept { return error_ || fin_queued_ || state_ == State::dead; }
+  // The bytes in the send buffer.
+  std::uint64_t unacknowledged() const noexcept {
+    return outgoing_.end() - outstanding_.acknowledged();
+  }
+  bool may_write() const noexcept {
+    return unacknowledged() < tcp().send_buffer && state_ != State::syn_sent;
+  }
+  std::size_t write_bytes(std::span<const std::byte> data) noexcept;
+  Result<std::size_t> fail_write() noexcept;
   void readiness_changed(Cause cause) noexcept {
     if (watcher_ != nullptr) tell_watcher(cause);
   }
@@ -270,6 +283,7 @@ class TcpEnd final : public StreamBackend {
   void settle_tail_probe(const Segment& segment, bool advanced) noexcept;
 
   // The members that every segment and every call use come first (see `Event::will_read`).
+  WorldImpl& world_;
   Connection& connection_;
   Host* host_ = nullptr;
   ProcessInstance* holder_ = nullptr;  // while the program connects or holds the stream

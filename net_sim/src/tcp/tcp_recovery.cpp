@@ -62,9 +62,9 @@ void TcpEnd::timer_fired() noexcept {
 
 // `sent_more`: new data was just sent.
 void TcpEnd::arm_for_outstanding(bool sent_more) noexcept {
-  const bool unacknowledged =
+  const bool in_flight =
       outstanding_.acknowledged() < outstanding_.next() || (fin_sent_ && !fin_acknowledged_);
-  if (unacknowledged) {
+  if (in_flight) {
     const bool anew = !waits_for_acknowledgement();
     const bool later = sent_more && (waiting_ == Waiting::probe || probed_up_to_ > 0);
     if ((anew || later) && may_probe_tail()) {

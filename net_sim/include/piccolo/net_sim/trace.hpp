@@ -106,12 +106,13 @@ class Trace {
  public:
   static constexpr std::size_t ring_size = 256;
 
-  void record(TimePoint at, EventKind kind, std::uint64_t subject, std::uint64_t a, std::uint64_t b,
-              std::uint64_t c) noexcept {
+  // Always inlined, because most callers pass constants, whose part of the hash is then constant.
+  [[gnu::always_inline]] void record(TimePoint at, EventKind kind, std::uint64_t subject,
+                                     std::uint64_t a, std::uint64_t b, std::uint64_t c) noexcept {
     fold(at, kind, subject, a, b, c);
     ring_[count_ % ring_size].assign(at, kind, subject, a, b, c);
     if (sink_ != nullptr) [[unlikely]]
-      sink_->recorded(count_, TraceEvent{since_origin(at), kind, subject, a, b, c});
+      tell_sink();
     ++count_;
   }
 
@@ -132,10 +133,12 @@ class Trace {
   std::vector<TraceEvent> last_events() const;
 
  private:
+  [[gnu::cold]] void tell_sink() const noexcept;  // about the event that is being recorded
+
   // The hash depends on every bit and on the order of events. The parts of an event are combined
   // first, so that only the last step has to wait for the previous event.
-  void fold(TimePoint at, EventKind kind, std::uint64_t subject, std::uint64_t a, std::uint64_t b,
-            std::uint64_t c) noexcept {
+  [[gnu::always_inline]] void fold(TimePoint at, EventKind kind, std::uint64_t subject,
+                                   std::uint64_t a, std::uint64_t b, std::uint64_t c) noexcept {
     const auto time = static_cast<std::uint64_t>(at.time_since_epoch().count());
     const std::uint64_t when =
         detail::blend(time ^ (static_cast<std::uint64_t>(kind) << 56U), subject);
