@@ -65,7 +65,8 @@ inline constexpr std::uint16_t unreachable_tag = 0x4000;
 
 // A fragment of a datagram, or the ICMP message that the port is unreachable.
 struct DatagramPacket final : Packet {
-  void deliver() noexcept override;
+  void fire() noexcept override;
+  void deliver() noexcept;
   void recycle() noexcept override;
   Packet& duplicate() override;
   void show(PacketView& view, std::vector<std::byte>& payload) const override;

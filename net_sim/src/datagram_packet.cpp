@@ -71,6 +71,12 @@ bool Datagram::complete_with(std::uint32_t index, TimePoint now, std::uint64_t b
   return true;
 }
 
+void DatagramPacket::fire() noexcept {
+  if (!link->arrives(*this)) return;
+  deliver();
+  recycle();
+}
+
 void DatagramPacket::deliver() noexcept {
   WorldImpl& world = body->owner->world();
   Host& host = world.hosts[link->to];

@@ -54,13 +54,13 @@ class EventQueue {
   }
 
   // Replaces the previous time of the event, if it had one.
-  void schedule(Event& event, const TimerKey& due) {
+  void schedule(Event& event, TimerKey due) {
     event.due_ = due;
     if (event.slot_ != Event::no_slot) {
       if (!(due < event.entered_)) return;
       forget(event);
     }
-    enter(event);
+    enter(event, due);
   }
   static void call_off(Event& event) noexcept { event.due_ = Event::off; }
   // Must be called before the event is destroyed.
@@ -75,17 +75,17 @@ class EventQueue {
   // The next event, or null.
   Event* next() {
     while (!keys_.empty()) {
-      const KeyEntry first = keys_.top();
+      const KeyEntry& first = keys_.top();
       Event* const event = events_[first.slot];
       if (event != nullptr && event->due_ == first.key) return event;
-      keys_.pop();
       free_.push_back(first.slot);
+      keys_.pop();
       if (event == nullptr) {
         --gone_;
         continue;
       }
       event->slot_ = Event::no_slot;
-      if (event->armed()) enter(*event);
+      if (event->armed()) enter(*event, event->due_);
     }
     return nullptr;
   }
@@ -121,23 +121,22 @@ class EventQueue {
   static constexpr Duration soon = std::chrono::seconds(1);
   static constexpr std::size_t gone_min = 64;  // a purge is not worthwhile for fewer entries
 
-  void enter(Event& event) {
-    event.entered_ = event.due_;
-    event.slot_ = new_slot();
-    events_[event.slot_] = &event;
-    keys_.push({event.due_, event.slot_}, event.due_.at > saturating_add(last_, soon));
-  }
-  std::uint32_t new_slot() {
-    if (free_.empty()) {
-      events_.push_back(nullptr);
-      free_.reserve(events_.capacity());  // so that returning a slot never allocates
-      return static_cast<std::uint32_t>(events_.size() - 1);
-    }
+  // Takes the key in registers: reading `due_` as a whole would wait for the writes of its halves.
+  [[gnu::noinline, gnu::flatten]] void enter(Event& event, TimerKey due) {
+    if (free_.empty()) add_slot();
     const std::uint32_t slot = free_.back();
     free_.pop_back();
-    return slot;
+    events_[slot] = &event;
+    event.entered_ = due;
+    event.slot_ = slot;
+    keys_.push(due, slot, due.at > saturating_add(last_, soon));
   }
-  void purge() noexcept {
+  [[gnu::noinline]] void add_slot() {
+    events_.push_back(nullptr);
+    free_.reserve(events_.capacity());  // so that returning a slot never allocates
+    free_.push_back(static_cast<std::uint32_t>(events_.size() - 1));
+  }
+  [[gnu::noinline]] void purge() noexcept {
     keys_.purge([this](std::uint32_t slot) {
       if (events_[slot] != nullptr) return false;
       free_.push_back(slot);

@@ -25,16 +25,16 @@ class KeyHeap {
   // The entry with the smallest key. The heap must not be empty.
   const KeyEntry& top() const noexcept { return entries_.front(); }
 
-  void push(const KeyEntry& entry) {
-    entries_.push_back(entry);
+  [[gnu::noinline]] void push(TimerKey key, std::uint32_t slot) {
+    entries_.emplace_back();
     std::size_t at = entries_.size() - 1;
     while (at > 0) {
       const std::size_t parent = (at - 1) / 4;
-      if (!(entry.key < entries_[parent].key)) break;
+      if (!(key < entries_[parent].key)) break;
       entries_[at] = entries_[parent];
       at = parent;
     }
-    entries_[at] = entry;
+    entries_[at] = {key, slot};
   }
 
   void pop() noexcept {

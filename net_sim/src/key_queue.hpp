@@ -31,13 +31,12 @@ class KeyQueue {
   }
 
   // `late`: the entry is due much later than most.
-  void push(const KeyEntry& entry, bool late) {
-    if (!(entry.key < bound_)) return (late ? late_ : soon_).push(entry);
-    if (count_ == next_.size()) put_back();
-    if (!(entry.key < bound_)) return soon_.push(entry);
+  void push(TimerKey key, std::uint32_t slot, bool late) {
+    if (!(key < bound_)) return (late ? late_ : soon_).push(key, slot);
+    if (count_ == next_.size()) return push_to_full_list(key, slot);
     std::size_t at = count_++;
-    for (; at > 0 && next_[at - 1].key < entry.key; --at) next_[at] = next_[at - 1];
-    next_[at] = entry;
+    for (; at > 0 && next_[at - 1].key < key; --at) next_[at] = next_[at - 1];
+    next_[at] = {key, slot};
   }
 
   // Removes all entries for which `gone(slot)` is true.
@@ -69,13 +68,14 @@ class KeyQueue {
     set_bound();
   }
 
-  // The list is full: moves the later half of it to the heap.
-  void put_back() {
+  // First moves the later half of the list to the heap.
+  [[gnu::noinline]] void push_to_full_list(TimerKey key, std::uint32_t slot) {
     constexpr std::size_t half = list_size / 2;
-    for (std::size_t at = 0; at < half; ++at) soon_.push(next_[at]);
+    for (std::size_t at = 0; at < half; ++at) soon_.push(next_[at].key, next_[at].slot);
     std::copy(next_.begin() + half, next_.end(), next_.begin());
     count_ -= half;
     set_bound();
+    push(key, slot, false);
   }
 
   static constexpr std::size_t list_size = 16;

@@ -9,12 +9,23 @@
 
 namespace piccolo {
 
-void Packet::fire() noexcept { link->arrived(*this); }
+Link::Link(WorldImpl& world, HostId source, HostId target, const LinkOptions& options,
+           std::uint64_t draws) noexcept
+    : from(source),
+      to(target),
+      model(options),
+      world_(world),
+      target_(world.hosts[target]),
+      draws_(draws) {}
 
 void Link::send(Packet& packet) noexcept {
   packet.link = this;
   record(EventKind::packet_sent, PacketStep::sent, packet);
-  if (holds_ == 0) return travel(packet);
+  if (holds_ > 0) return keep(packet);
+  travel(packet);
+}
+
+void Link::keep(Packet& packet) noexcept {
   if (!collects_ && !is_suspended_) ++world_.faults[FaultKind::hold].observed;
   held_.push_back(&packet);
 }
@@ -32,19 +43,22 @@ bool Link::begin_collecting() noexcept {
 // and waiting behind it would delay all packets of a busy connection.
 void Link::deliver_collected() noexcept {
   std::size_t next = 0;
-  while (next < held_.size()) arrived(*held_[next++]);  // answers join the list
+  while (next < held_.size()) held_[next++]->fire();  // answers join the list
   held_.clear();
   holds_ = 0;
   collects_ = false;
 }
 
 void Link::travel(Packet& packet) noexcept {
+  if (!model.is_plain()) return travel_through_model(packet);
   Draws draws(packet.coordinate ^ draws_);
-  if (model.is_plain()) {
-    packet.in_order = true;
-    const TimePoint arrival = saturating_add(world_.now, model.options().latency.draw(draws));
-    return schedule(packet, std::max(arrival, packet.flow->at));
-  }
+  packet.in_order = true;
+  const TimePoint arrival = saturating_add(world_.now, model.options().latency.draw(draws));
+  schedule(packet, std::max(arrival, packet.flow->at));
+}
+
+void Link::travel_through_model(Packet& packet) noexcept {
+  Draws draws(packet.coordinate ^ draws_);
   const PacketFate fate = model.send(world_.now, packet.wire_bytes, packet.flow->at, draws);
   count(fate);
   if (fate.copies == 0) return lose(packet, fate.loss);
@@ -76,15 +90,15 @@ void Link::schedule_copy(Packet& packet, TimePoint at) noexcept {
   schedule(copy, at);
 }
 
-void Link::arrived(Packet& packet) noexcept {
+bool Link::arrives(Packet& packet) noexcept {
   queued_.erase(packet);
-  if (model.is_cut()) return lose(packet, PacketFate::Loss::cut);
-  if (!world_.hosts[to].takes_all) [[unlikely]] {
-    if (is_stopped_on_arrival(world_, packet)) return lose(packet, PacketFate::Loss::none);
+  const bool is_cut = model.is_cut();
+  if (is_cut || (!target_.takes_all && is_stopped_on_arrival(world_, packet))) [[unlikely]] {
+    lose(packet, is_cut ? PacketFate::Loss::cut : PacketFate::Loss::none);
+    return false;
   }
   record(EventKind::packet_arrived, PacketStep::arrived, packet);
-  packet.deliver();
-  packet.recycle();
+  return true;
 }
 
 void Link::count_cut() noexcept {

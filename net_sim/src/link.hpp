@@ -16,16 +16,17 @@
 namespace piccolo {
 
 class WorldImpl;
+struct Host;
 
 class Link {
  public:
   Link(WorldImpl& world, HostId source, HostId target, const LinkOptions& options,
-       std::uint64_t draws) noexcept
-      : from(source), to(target), model(options), world_(world), draws_(draws) {}
+       std::uint64_t draws) noexcept;
 
   // Takes ownership of the packet, delivers or loses it, and recycles it.
   void send(Packet& packet) noexcept;
-  void arrived(Packet& packet) noexcept;
+  // The packet is at the end of the link. Returns false if it is lost there, and so recycled.
+  bool arrives(Packet& packet) noexcept;
 
   void count_cut() noexcept;  // counts a loss because the link is cut
 
@@ -62,16 +63,19 @@ class Link {
   std::uint32_t swizzled = 0;  // how many of the model's cuts belong to a swizzle
 
  private:
+  [[gnu::noinline]] void keep(Packet& packet) noexcept;  // while the link is held
   void travel(Packet& packet) noexcept;
+  [[gnu::noinline]] void travel_through_model(Packet& packet) noexcept;
   void schedule(Packet& packet, TimePoint at) noexcept;
   void schedule_copy(Packet& packet, TimePoint at) noexcept;
-  void lose(Packet& packet, PacketFate::Loss why) noexcept;
+  [[gnu::noinline]] void lose(Packet& packet, PacketFate::Loss why) noexcept;
   void record(EventKind kind, PacketStep step, const Packet& packet) noexcept;
-  void show(PacketStep step, const Packet& packet) noexcept;
+  [[gnu::noinline]] void show(PacketStep step, const Packet& packet) noexcept;
   void count(const PacketFate& fate) noexcept;
   void redistribute();  // after a change of the rate: new times for the packets in the queue
 
   WorldImpl& world_;
+  const Host& target_;
   std::uint64_t draws_;  // the key of its random draws; their other coordinate is the packet
   std::uint32_t holds_ = 0;
   bool collects_ = false;        // the only hold is that of `begin_collecting`

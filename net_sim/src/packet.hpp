@@ -1,7 +1,8 @@
 #pragma once
 
 // A packet on a link. While it is in flight, it is an event in the world's queue. TCP segments and
-// datagrams come from pools of the world, and `recycle` returns them.
+// datagrams come from pools of the world, and `recycle` returns them. `fire` delivers and recycles
+// the packet if `Link::arrives` says so.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,10 +18,6 @@ class Link;
 struct Packet : Event {
   static constexpr std::size_t nowhere_queued = static_cast<std::size_t>(-1);
 
-  void fire() noexcept final;
-  // The packet has reached its host. Called at most once, before `recycle`, and only if the host
-  // has power.
-  virtual void deliver() noexcept = 0;
   virtual void recycle() noexcept = 0;
   // A new packet with the same contents, for a link that duplicates packets.
   virtual Packet& duplicate() = 0;

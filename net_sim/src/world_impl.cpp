@@ -175,7 +175,7 @@ bool WorldImpl::run_until(TimePoint until, bool to_the_end) {
     if (key.at > now) resumed = 0;
     now = key.at;
     if (++events == options.events_max) {
-      fail("endless", fmt::format("the run did not end after {} iterations\n{}", events, tasks()));
+      fail_as_endless();
       break;
     }
     record(EventKind::event, key.tie);
@@ -187,6 +187,15 @@ bool WorldImpl::run_until(TimePoint until, bool to_the_end) {
   }
   if (!failure && !interrupted && !to_the_end) now = std::max(now, until);
   return !failure;
+}
+
+void WorldImpl::fail_as_endless() {
+  fail("endless", fmt::format("the run did not end after {} iterations\n{}", events, tasks()));
+}
+
+void WorldImpl::fail_as_spinning(const ProcessInstance& instance) {
+  fail("spin", fmt::format("{} resumed tasks {} times without waiting\n{}", instance.process.name,
+                           options.spin_limit, instance.executor.task_tree()));
 }
 
 std::string WorldImpl::tasks() const {
@@ -218,9 +227,7 @@ void WorldImpl::drain() {
       resumed += ran;
       if (resumed <= options.spin_limit) continue;
       code.is_running = 0;
-      return fail("spin", fmt::format("{} resumed tasks {} times without waiting\n{}",
-                                      instance.process.name, options.spin_limit,
-                                      instance.executor.task_tree()));
+      return fail_as_spinning(instance);
     }
     code.is_running = 0;
     if (instance.root->empty()) end(instance.process, false);
@@ -382,15 +389,17 @@ Connection& WorldImpl::new_connection(ConnectionId id) {
 }
 
 Segment& WorldImpl::new_segment(Connection& connection) {
-  if (free_segments == nullptr) {
-    segments.push_back(std::make_unique<Segment>());
-    free_segments = segments.back().get();
-  }
+  if (free_segments == nullptr) add_free_segment();
   Segment& segment = *std::exchange(free_segments, free_segments->next_free);
   segment.connection = &connection;
   segment.subject = connection.id;
   ++connection.in_flight;
   return segment;
+}
+
+void WorldImpl::add_free_segment() {
+  segments.push_back(std::make_unique<Segment>());
+  free_segments = segments.back().get();
 }
 
 void WorldImpl::recycle(Segment& segment) noexcept {
@@ -427,7 +436,10 @@ void WorldImpl::answer_syn(TcpEnd& server, const Segment& syn) {
 }
 
 void WorldImpl::note_reapable(Connection& connection) {
-  if (connection.reap_listed || !connection.finished()) return;
+  if (!connection.reap_listed && connection.finished()) list_for_reaping(connection);
+}
+
+void WorldImpl::list_for_reaping(Connection& connection) {
   connection.reap_listed = true;
   maybe_finished.push_back(&connection);
 }

@@ -213,7 +213,8 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
     trace.record(now, kind, subject, a, b, c);
   }
   void at(TimePoint when, std::function<void()> action);
-  bool run_until(TimePoint until, bool to_the_end);
+  // Inlines all that it calls, except for the rare steps that are marked `noinline`.
+  [[gnu::flatten]] bool run_until(TimePoint until, bool to_the_end);
   // set_up.cpp
   bool is_setting_up() const noexcept { return trace.origin() == TimePoint::max(); }
   void at_since_origin(TimePoint when, std::function<void()> action);
@@ -221,6 +222,8 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   void settle();
   std::string tasks() const;  // of all running processes
   void drain();
+  [[gnu::noinline]] void fail_as_endless();
+  [[gnu::noinline]] void fail_as_spinning(const ProcessInstance& instance);
   std::uint64_t turns_left() const noexcept;
   void fail(std::string_view rule, std::string detail, std::string cause = {});
 
@@ -265,10 +268,12 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   Segment& new_segment(Connection& connection);  // counts as in flight until `recycle`
   bool is_refused(HostId from, HostId to, const Connection& connection) const;
   void answer_syn(TcpEnd& server, const Segment& syn);
+  [[gnu::noinline]] void add_free_segment();
   void recycle(Segment& segment) noexcept;
   HostId host_of(const Address& address, HostId seen_from) const;
   void note_reapable(Connection& connection);
-  void reap();
+  [[gnu::noinline]] void list_for_reaping(Connection& connection);
+  [[gnu::noinline]] void reap();
   Connection& new_connection(ConnectionId id);
 
   // ---- hosts and processes ----
@@ -278,7 +283,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   void boot(Host& host);  // switches it on, and starts its processes
   void wake(Host& host);  // no effect unless it is suspended
   void start(Process& process);
-  void end(Process& process, bool killed);
+  [[gnu::noinline]] void end(Process& process, bool killed);
   void close_sockets(Process& process);
   // faults/addresses.cpp: the next addresses that are not fixed ones of other hosts.
   void move_to_next_network(Host& host);
@@ -304,12 +309,15 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   // For events of a stream. Describes the stream once for all observers.
   template <class Call>
   void observe(const TcpEnd& of, Call call) {
-    if (observers.empty()) return;
+    if (!observers.empty()) observe_stream(of, call);
+  }
+  template <class Call>
+  [[gnu::noinline]] void observe_stream(const TcpEnd& of, const Call& call) {
     const StreamEnd end = of.describe();
     observe([&](Observer& observer) { call(observer, end); });
   }
   // Call it while the exception is handled.
-  [[gnu::cold]] void observer_threw(const Observer& observer);
+  [[gnu::cold, gnu::noinline]] void observer_threw(const Observer& observer);
 
   std::uint64_t seed;
   WorldOptions options;

@@ -9,7 +9,7 @@ namespace piccolo {
 class WorldImpl;
 
 // Only needed unless `Host::takes_all`. Counts the fault, and sends its answer.
-bool is_stopped_on_arrival(WorldImpl& world, Packet& packet);
+[[gnu::noinline]] bool is_stopped_on_arrival(WorldImpl& world, Packet& packet);
 
 // Answers with "port unreachable", like the target REJECT of iptables.
 void refuse_packet(Packet& packet, const PacketView& view);

@@ -16,12 +16,14 @@ constexpr std::size_t smallest_ring = 64;
 
 void ByteRing::append(std::span<const std::byte> bytes) {
   if (bytes.empty()) return;
-  reserve(static_cast<std::size_t>(end_ - begin_) + bytes.size());
+  const std::size_t needed = static_cast<std::size_t>(end_ - begin_) + bytes.size();
+  if (needed > storage_.size()) grow_to(needed);
   const std::size_t mask = storage_.size() - 1;
   const std::size_t at = static_cast<std::size_t>(end_) & mask;
   const std::size_t first = std::min(bytes.size(), storage_.size() - at);
   std::memcpy(storage_.data() + at, bytes.data(), first);
-  std::memcpy(storage_.data(), bytes.data() + first, bytes.size() - first);
+  if (first < bytes.size())
+    std::memcpy(storage_.data(), bytes.data() + first, bytes.size() - first);
   end_ += bytes.size();
 }
 
@@ -33,15 +35,14 @@ void ByteRing::copy_out(std::uint64_t offset, std::span<std::byte> to) const noe
   const std::size_t at = static_cast<std::size_t>(offset) & mask;
   const std::size_t first = std::min(to.size(), storage_.size() - at);
   std::memcpy(to.data(), storage_.data() + at, first);
-  std::memcpy(to.data() + first, storage_.data(), to.size() - first);
+  if (first < to.size()) std::memcpy(to.data() + first, storage_.data(), to.size() - first);
 }
 
 void ByteRing::discard_before(std::uint64_t offset) noexcept {
   begin_ = std::max(begin_, std::min(offset, end_));
 }
 
-void ByteRing::reserve(std::size_t bytes) {
-  if (bytes <= storage_.size()) return;
+void ByteRing::grow_to(std::size_t bytes) {
   ByteBuffer larger(std::bit_ceil(std::max(bytes, smallest_ring)));
   const auto used = static_cast<std::size_t>(end_ - begin_);
   const std::size_t at = static_cast<std::size_t>(begin_) & (larger.size() - 1);

@@ -23,7 +23,7 @@ class ByteRing {
   void discard_before(std::uint64_t offset) noexcept;
 
  private:
-  void reserve(std::size_t bytes);
+  [[gnu::noinline]] void grow_to(std::size_t bytes);
 
   ByteBuffer storage_;  // its size is a power of two or zero
   std::uint64_t begin_ = 0;

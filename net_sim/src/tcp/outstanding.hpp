@@ -59,10 +59,10 @@ class Outstanding {
   // The number of segments that the peer has received so far.
   std::uint64_t delivered() const noexcept;
   // Called after each acknowledgement. Returns true if the first missing segment was lost again.
-  bool go_on_recovering(std::uint64_t newly_delivered, bool advanced, Duration round_trip,
-                        TimePoint now) noexcept;
+  [[gnu::noinline]] bool go_on_recovering(std::uint64_t newly_delivered, bool advanced,
+                                          Duration round_trip, TimePoint now) noexcept;
   // The first missing range that was already sent again. It is now sent once more. May be empty.
-  Range take_head(std::uint64_t end_of_data, TimePoint now) noexcept;
+  [[gnu::noinline]] Range take_head(std::uint64_t end_of_data, TimePoint now) noexcept;
   // The next lost range that was not sent again yet. May be empty.
   Range next_lost(std::uint64_t end_of_data) const noexcept;
   void resent(std::uint64_t up_to) noexcept;
@@ -77,7 +77,7 @@ class Outstanding {
 
  private:
   void presume_lost(std::uint64_t up_to, TimePoint now) noexcept;
-  std::uint64_t selected_within(const Range& window) const noexcept;
+  [[gnu::noinline]] std::uint64_t selected_within(const Range& window) const noexcept;
   std::uint64_t in_flight() const noexcept;
 
   std::uint64_t acknowledged_ = 0;

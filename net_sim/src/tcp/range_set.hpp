@@ -21,7 +21,7 @@ class RangeSet {
   const std::vector<Range>& ranges() const noexcept { return ranges_; }
 
   // Returns the range that now contains the inserted one.
-  Range insert(Range range) {
+  [[gnu::noinline]] Range insert(Range range) {
     const auto first = std::find_if(ranges_.begin(), ranges_.end(),
                                     [&](const Range& each) { return each.end >= range.begin; });
     auto last = first;
@@ -32,14 +32,14 @@ class RangeSet {
     ranges_.insert(ranges_.erase(first, last), range);
     return range;
   }
-  void discard_before(std::uint64_t offset) noexcept {
+  [[gnu::noinline]] void discard_before(std::uint64_t offset) noexcept {
     std::erase_if(ranges_, [&](const Range& each) { return each.end <= offset; });
     if (!ranges_.empty()) ranges_.front().begin = std::max(ranges_.front().begin, offset);
   }
   void clear() noexcept { ranges_.clear(); }
 
   // The first gap at or after `offset`, up to the next range or UINT64_MAX. Never empty.
-  Range gap_after(std::uint64_t offset) const noexcept {
+  [[gnu::noinline]] Range gap_after(std::uint64_t offset) const noexcept {
     for (const Range& each : ranges_) {
       if (offset < each.begin) return {offset, each.begin};
       if (offset < each.end) offset = each.end;

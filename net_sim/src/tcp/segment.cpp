@@ -5,12 +5,14 @@
 
 namespace piccolo {
 
-void Segment::deliver() noexcept {
+void Segment::fire() noexcept {
+  if (!link->arrives(*this)) return;
   if (connection->severed) {
     connection->end(to == Role::client ? Role::server : Role::client).answer_severed(*this);
   } else {
     connection->end(to).arrive(*this);
   }
+  recycle();
 }
 
 void Segment::recycle() noexcept { connection->world.recycle(*this); }

@@ -29,7 +29,7 @@ struct Segment final : Packet {
   static constexpr std::uint8_t probe = 16;   // asks for an acknowledgement
   static constexpr std::uint8_t forged = 32;  // a reset of a gateway, which no filter stops
 
-  void deliver() noexcept override;
+  [[gnu::flatten]] void fire() noexcept override;
   void recycle() noexcept override;
   Packet& duplicate() override;
   void show(PacketView& view, std::vector<std::byte>& payload) const override;

@@ -23,9 +23,10 @@ std::string_view state_name(TcpEnd::State state) {
 
 }  // namespace
 
-TcpEnd::TcpEnd(Connection& connection, Role role) noexcept
+TcpEnd::TcpEnd(Connection& connection, Role role, TcpEnd& peer) noexcept
     : world_(connection.world),
       connection_(connection),
+      peer_(peer),
       role_(role),
       timer_(*this),
       ack_timer_(*this),
@@ -43,10 +44,6 @@ TcpEnd::~TcpEnd() {
   world().queue.forget(ack_timer_);
   world().queue.forget(wake_timer_);
   detach();
-}
-
-TcpEnd& TcpEnd::peer() const noexcept {
-  return connection_.end(role_ == Role::client ? Role::server : Role::client);
 }
 
 bool TcpEnd::finished() const noexcept {

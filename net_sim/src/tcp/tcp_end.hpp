@@ -4,6 +4,9 @@
 // retransmission, FIN and RST, by the rules of Linux. The parts that do not need the world are
 // separate classes: `Reassembly`, `Outstanding`, `CongestionWindow`, `RetransmissionTimeout`,
 // `DelayedAck`.
+//
+// For speed, `Segment::fire`, `serve_reader`, `serve_writer` and `emit` are flattened: the compiler
+// inlines all that they call. So mark a function `noinline` if they call it only in rare cases.
 
 #include <cstdint>
 #include <memory>
@@ -45,7 +48,7 @@ class TcpEnd final : public StreamBackend {
     dead,  // the connection no longer exists: segments are answered with RST
   };
 
-  TcpEnd(Connection& connection, Role role) noexcept;
+  TcpEnd(Connection& connection, Role role, TcpEnd& peer) noexcept;
   ~TcpEnd();
 
   // ---- StreamBackend ----
@@ -68,7 +71,7 @@ class TcpEnd final : public StreamBackend {
   Stream hand_to_program(ProcessInstance& holder);
   void arrive(const Segment& segment);
   // The peer no longer knows the connection. `segment` is one that this end sent to it.
-  void answer_severed(const Segment& segment) noexcept;
+  [[gnu::noinline]] void answer_severed(const Segment& segment) noexcept;
   // Answers with a reset: there is no listener or no connection.
   void refuse(Link& back, const Segment& segment) noexcept;
   // Called when a SYN with the same addresses and ports arrives. Returns true if it must be sent
@@ -168,11 +171,11 @@ class TcpEnd final : public StreamBackend {
   using Cause = ReadinessWatcher::Cause;
 
   WorldImpl& world() const noexcept { return world_; }
-  TcpEnd& peer() const noexcept;
+  TcpEnd& peer() const noexcept { return peer_; }
   const TcpOptions& tcp() const noexcept { return *tcp_; }
 
   // ---- tcp_settings.cpp ----
-  bool holds_short_segment() noexcept;
+  [[gnu::noinline]] bool holds_short_segment() noexcept;
   bool defers_accept(const Segment& segment) const noexcept;
   std::optional<Duration> user_timeout() const noexcept {
     return tuning_ == nullptr ? std::nullopt : tuning_->settings.user_timeout;
@@ -183,7 +186,7 @@ class TcpEnd final : public StreamBackend {
   // ---- tcp_handshake.cpp ----
   void attach(Host& host, const Endpoint& local, const Endpoint& remote);
   void send_first_syn();
-  void arrive_in_handshake(const Segment& segment);
+  [[gnu::noinline]] void arrive_in_handshake(const Segment& segment);
   void become_established(const Segment& segment);
   void fail_connect(std::errc why) noexcept;
   void hurry_successor() noexcept;
@@ -194,11 +197,11 @@ class TcpEnd final : public StreamBackend {
   bool outcome_must_wait();
   void close_unclaimed() noexcept;
   void wake_reader() noexcept;
-  void serve_reader() noexcept;
-  void serve_writer() noexcept;
+  [[gnu::noinline, gnu::flatten]] void serve_reader() noexcept;
+  [[gnu::noinline, gnu::flatten]] void serve_writer() noexcept;
   bool input_has_ended() const noexcept { return error_ || fin_received_ || state_ == State::dead; }
   std::size_t read_bytes(std::span<std::byte> buffer, bool peek) noexcept;  // at least one
-  Result<std::size_t> read_end(bool peek) noexcept;                         // 0 or an error
+  [[gnu::noinline]] Result<std::size_t> read_end(bool peek) noexcept;       // 0 or an error
   bool output_has_ended() const noexcept { return error_ || fin_queued_ || state_ == State::dead; }
   // The bytes in the send buffer.
   std::uint64_t unacknowledged() const noexcept {
@@ -208,26 +211,27 @@ class TcpEnd final : public StreamBackend {
     return unacknowledged() < tcp().send_buffer && state_ != State::syn_sent;
   }
   std::size_t write_bytes(std::span<const std::byte> data) noexcept;
-  Result<std::size_t> fail_write() noexcept;
+  [[gnu::noinline]] Result<std::size_t> fail_write() noexcept;
   void readiness_changed(Cause cause) noexcept {
     if (watcher_ != nullptr) tell_watcher(cause);
   }
-  void tell_watcher(Cause cause) noexcept;
+  [[gnu::noinline]] void tell_watcher(Cause cause) noexcept;
   std::uint64_t shortened(std::uint64_t length, std::uint64_t site, std::uint64_t offset) noexcept;
   void report_read(std::span<const std::byte> bytes) noexcept;
   void report_failed(const std::error_code& code) noexcept;
   void notice_hang_up() noexcept;
   void close() noexcept;
   void finish_if_done() noexcept;
-  void reset_by_peer() noexcept;
-  void die(std::error_code error) noexcept;
+  [[gnu::noinline]] void reset_by_peer() noexcept;
+  [[gnu::noinline]] void die(std::error_code error) noexcept;
   void detach() noexcept;
 
   // ---- faults/hup.cpp ----
   // True if a fault has ended the stream inside this segment.
-  bool cuts_message(const Segment& segment) noexcept;
+  [[gnu::noinline]] bool cuts_message(const Segment& segment) noexcept;
 
   // ---- tcp_transfer.cpp: receiving ----
+  [[gnu::noinline]] void arrive_without_connection(const Segment& segment);
   void arrive_established(const Segment& segment);
   void take_acknowledgement(const Segment& segment) noexcept;
   void take_news(TimePoint echo, std::uint64_t acknowledged) noexcept;
@@ -249,8 +253,9 @@ class TcpEnd final : public StreamBackend {
   bool transmit_new() noexcept;
   void send_new_segment() noexcept;
   std::uint64_t segment_room() const noexcept;  // for data in the next segment
-  void emit(std::uint8_t flags, std::uint64_t sequence, std::uint32_t length) noexcept;
-  void emit_data(const Range& data) noexcept;  // as much as fits into a segment
+  [[gnu::noinline, gnu::flatten]] void emit(std::uint8_t flags, std::uint64_t sequence,
+                                            std::uint32_t length) noexcept;
+  [[gnu::noinline]] void emit_data(const Range& data) noexcept;  // as much as fits into a segment
   void emit_ack() noexcept { emit(Segment::ack, outstanding_.next(), 0); }
   void emit_reset() noexcept { emit(Segment::rst, outstanding_.next(), 0); }
   void measure_round_trip(TimePoint sent) noexcept;
@@ -273,18 +278,19 @@ class TcpEnd final : public StreamBackend {
   void probe_window() noexcept;
   void keep_alive() noexcept;
   bool resend_lost() noexcept;
-  void note_selective(const Segment& segment) noexcept;
+  [[gnu::noinline]] void note_selective(const Segment& segment) noexcept;
   void give_gap_time() noexcept;
   void recover_from_gap() noexcept;
   bool may_probe_tail() const noexcept;
   void schedule_tail_probe(bool anew) noexcept;
   void tail_probe_due() noexcept;
   void send_tail_probe() noexcept;
-  void settle_tail_probe(const Segment& segment, bool advanced) noexcept;
+  [[gnu::noinline]] void settle_tail_probe(const Segment& segment, bool advanced) noexcept;
 
   // The members that every segment and every call use come first (see `Event::will_read`).
   WorldImpl& world_;
   Connection& connection_;
+  TcpEnd& peer_;
   Host* host_ = nullptr;
   ProcessInstance* holder_ = nullptr;  // while the program connects or holds the stream
   Link* link_ = nullptr;
@@ -359,7 +365,10 @@ class TcpEnd final : public StreamBackend {
 class Connection {
  public:
   Connection(WorldImpl& in, ConnectionId named) noexcept
-      : world(in), id(named), client(*this, Role::client), server(*this, Role::server) {}
+      : world(in),
+        id(named),
+        client(*this, Role::client, server),
+        server(*this, Role::server, client) {}
 
   static void* operator new(std::size_t bytes) { return block_pool::allocate(bytes); }
   static void operator delete(void* memory, std::size_t bytes) noexcept {

@@ -19,11 +19,7 @@ constexpr std::uint32_t selective_bytes(std::size_t ranges) noexcept {
 
 void TcpEnd::arrive(const Segment& segment) {
   if (state_ == State::dead || (state_ == State::none && !segment.has(Segment::syn))) {
-    if (segment.has(Segment::rst)) return;
-    if (lost_power_) ++world().faults[FaultKind::power_loss].observed;
-    refuse(world().link(segment.link->to, segment.link->from), segment);
-    if (host_ != nullptr) hurry_successor();
-    return;
+    return arrive_without_connection(segment);
   }
   if (!segment.has(Segment::rst)) {
     limit_ = std::max(limit_, segment.limit);
@@ -37,6 +33,13 @@ void TcpEnd::arrive(const Segment& segment) {
   } else {
     arrive_in_handshake(segment);
   }
+}
+
+void TcpEnd::arrive_without_connection(const Segment& segment) {
+  if (segment.has(Segment::rst)) return;
+  if (lost_power_) ++world().faults[FaultKind::power_loss].observed;
+  refuse(world().link(segment.link->to, segment.link->from), segment);
+  if (host_ != nullptr) hurry_successor();
 }
 
 void TcpEnd::arrive_established(const Segment& segment) {
