@@ -38,6 +38,23 @@ std::uint64_t Executor::order_base(std::uint64_t fiber_id) const noexcept {
   return mix(seed_, fiber_id);
 }
 
+void Executor::enqueue(Fiber& fiber) noexcept {
+  const bool was_idle = ready_.empty();
+  if (was_idle) resumed_ = 0;
+  ready_.push(ready_key(fiber), fiber);
+  if (was_idle && hook_ != nullptr) hook_->became_runnable(*this);
+}
+
+std::uint64_t Executor::ready_key(Fiber& fiber) noexcept {
+  ++posted_;
+  ++fiber.times_ready_;
+  if (order_.policy == ReadyOrder::Policy::fifo) return posted_;
+  if (order_.policy == ReadyOrder::Policy::random) {
+    return mix64(fiber.order_base_ + golden_gamma * fiber.times_ready_);
+  }
+  return pct_key(fiber);
+}
+
 // Only used with pct.
 std::uint64_t Executor::pct_key(const Fiber& fiber) const noexcept {
   if (resumed_ >= starvation_limit) return late | posted_;

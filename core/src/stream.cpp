@@ -5,7 +5,7 @@
 
 namespace piccolo {
 
-void ReadOperation::start() {
+void ReadOperation::start_with_checks() {
   if (backend_ == nullptr) return finish(failure(std::errc::bad_file_descriptor));
   if (backend_->reading_ != nullptr) return refuse(Errc::concurrent_read, *backend_->reading_);
   if (buffer_.empty()) return finish(0);
@@ -16,12 +16,10 @@ void ReadOperation::start() {
   backend_->start_read();
 }
 
-void WriteOperation::start() {
+void WriteOperation::finish_at_once() noexcept {
   if (backend_ == nullptr) return finish(failure(std::errc::bad_file_descriptor));
   if (backend_->writing_ != nullptr) return refuse(Errc::concurrent_write, *backend_->writing_);
-  if (data_.empty()) return finish(0);
-  backend_->writing_ = this;
-  backend_->start_write();
+  finish(0);
 }
 
 Result<void> Stream::shutdown_send() noexcept {

@@ -103,7 +103,7 @@ class Executor {
   friend class Scope;
 
   static std::string place_of(const Fiber& fiber);  // the innermost task and its line
-  void enqueue(Fiber& fiber) noexcept;
+  [[gnu::noinline]] void enqueue(Fiber& fiber) noexcept;
   std::uint64_t ready_key(Fiber& fiber) noexcept;
   std::uint64_t pct_key(const Fiber& fiber) const noexcept;
   std::uint64_t order_base(std::uint64_t fiber_id) const noexcept;
@@ -139,13 +139,6 @@ class Executor {
   std::size_t live_fibers_ = 0;
 };
 
-inline void Executor::enqueue(Fiber& fiber) noexcept {
-  const bool was_idle = ready_.empty();
-  if (was_idle) resumed_ = 0;
-  ready_.push(ready_key(fiber), fiber);
-  if (was_idle && hook_ != nullptr) hook_->became_runnable(*this);
-}
-
 inline void Executor::post(Fiber& fiber) noexcept {
   if (&fiber == starting_ && may_continue_directly()) {
     completed_ = true;
@@ -155,16 +148,6 @@ inline void Executor::post(Fiber& fiber) noexcept {
   // first.
   if (std::exchange(completed_, false)) enqueue(*std::exchange(starting_, nullptr));
   enqueue(fiber);
-}
-
-inline std::uint64_t Executor::ready_key(Fiber& fiber) noexcept {
-  ++posted_;
-  ++fiber.times_ready_;
-  if (order_.policy == ReadyOrder::Policy::fifo) return posted_;
-  if (order_.policy == ReadyOrder::Policy::random) {
-    return mix64(fiber.order_base_ + golden_gamma * fiber.times_ready_);
-  }
-  return pct_key(fiber);
 }
 
 // Counts a direct resumption as if the fiber had gone through the empty queue.

@@ -153,6 +153,8 @@ class ReadOperation final : public BasicOperation<ReadOperation, std::size_t> {
   void forget() noexcept { backend_->reading_ = nullptr; }
 
  private:
+  [[gnu::noinline]] void start_with_checks();
+
   StreamBackend* backend_;
   std::span<std::byte> buffer_;
 };
@@ -167,6 +169,8 @@ class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> 
   void forget() noexcept { backend_->writing_ = nullptr; }
 
  private:
+  [[gnu::noinline]] void finish_at_once() noexcept;  // without the backend
+
   StreamBackend* backend_;
   std::span<const std::byte> data_;
 };
@@ -196,6 +200,21 @@ inline ReadOperation::ReadOperation(const Stream::ReadSome& description) noexcep
 
 inline WriteOperation::WriteOperation(const Stream::WriteSome& description) noexcept
     : backend_(description.backend), data_(description.data) {}
+
+inline void ReadOperation::start() {
+  const bool is_plain = backend_ != nullptr && backend_->reading_ == nullptr &&
+                        backend_->read_ahead_ == nullptr && !buffer_.empty();
+  if (!is_plain) return start_with_checks();
+  backend_->reading_ = this;
+  backend_->start_read();
+}
+
+inline void WriteOperation::start() {
+  if (backend_ == nullptr || backend_->writing_ != nullptr || data_.empty())
+    return finish_at_once();
+  backend_->writing_ = this;
+  backend_->start_write();
+}
 
 inline Stream::ReadSome Stream::read_some(std::span<std::byte> buffer) noexcept {
   return ReadSome{backend_, buffer};
