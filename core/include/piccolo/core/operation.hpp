@@ -79,7 +79,7 @@ class BasicOperation : public Operation {
     return !executor.continue_directly();
   }
 
-  Result<T> await_resume() noexcept { return std::move(result_); }
+  Result<T> await_resume() noexcept { return detail::move_out(result_); }
 
   // Called by the backend, once. The operation may be destroyed soon after.
   void finish(Result<T> result) noexcept {

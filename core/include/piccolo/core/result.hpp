@@ -4,6 +4,8 @@
 
 #include <expected>
 #include <system_error>
+#include <type_traits>
+#include <utility>
 
 namespace piccolo {
 
@@ -17,5 +19,26 @@ inline std::unexpected<std::error_code> failure(std::errc code) noexcept {
 inline std::unexpected<std::error_code> failure(std::error_code code) noexcept {
   return std::unexpected(code);
 }
+
+namespace detail {
+
+template <class T>
+T move_out(T& value) {
+  return std::move(value);
+}
+
+// Moves only the part that is in use. Copying the whole result would read recent small writes with
+// large loads, which must wait for them.
+template <class T>
+Result<T> move_out(Result<T>& result) {
+  if (!result.has_value()) return std::unexpected(result.error());
+  if constexpr (std::is_void_v<T>) {
+    return {};
+  } else {
+    return Result<T>(std::in_place, std::move(*result));
+  }
+}
+
+}  // namespace detail
 
 }  // namespace piccolo

@@ -20,6 +20,7 @@
 #include "piccolo/core/executor.hpp"
 #include "piccolo/core/fiber.hpp"
 #include "piccolo/core/frame_pool.hpp"
+#include "piccolo/core/result.hpp"
 
 namespace piccolo {
 
@@ -129,7 +130,7 @@ struct TaskPromise : TaskPromiseBase {
   }
   T take() {
     if (exception) std::rethrow_exception(exception);
-    return std::move(*value);
+    return detail::move_out(*value);
   }
   std::optional<T> value;
 };
