@@ -11,13 +11,20 @@
 // front, or when more than half of all entries are obsolete.
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "key_queue.hpp"
 #include "piccolo/core/block_pool.hpp"
+#include "piccolo/core/random.hpp"
 #include "piccolo/core/timer.hpp"
 
 namespace piccolo {
+
+// A tie that is greater than those of scripted actions, which come first.
+constexpr std::uint64_t ordinary_tie(std::uint64_t number) noexcept {
+  return (std::uint64_t{1} << 63U) | number;
+}
 
 // Cannot be copied, because the queue stores its address.
 class Event {
@@ -28,7 +35,7 @@ class Event {
 
   virtual void fire() noexcept = 0;
 
-  bool armed() const noexcept { return !(due_ == off); }
+  bool armed() const noexcept { return due_.at != off; }
   const TimerKey& due() const noexcept { return due_; }  // valid while it is armed
   // A large object that `fire` will read. The queue prefetches it.
   void will_read(const void* object) noexcept { reads_ = object; }
@@ -38,12 +45,14 @@ class Event {
 
  private:
   friend class EventQueue;
-  static constexpr TimerKey off{TimePoint::min(), 0};
+  static constexpr TimePoint off = TimePoint::min();
   static constexpr std::uint32_t no_slot = UINT32_MAX;
   const void* reads_ = nullptr;
-  TimerKey due_ = off;
+  TimerKey due_{off, 0};
   TimerKey entered_;              // the key of its entry, if it has one
   std::uint32_t slot_ = no_slot;  // the slot of its entry
+  bool is_unmixed_ = false;       // its tie is yet to be mixed from `due_.tie` and `subject_`
+  std::uint64_t subject_ = 0;
 };
 
 class EventQueue {
@@ -56,13 +65,24 @@ class EventQueue {
   // Replaces the previous time of the event, if it had one.
   void schedule(Event& event, TimerKey due) {
     event.due_ = due;
+    event.is_unmixed_ = false;
     if (event.slot_ != Event::no_slot) {
       if (!(due < event.entered_)) return;
       forget(event);
     }
     enter(event, due);
   }
-  static void call_off(Event& event) noexcept { event.due_ = Event::off; }
+  // The same with the tie `ordinary_tie(mix(key, subject))`. If this postpones the event, the tie
+  // is only computed when the old entry reaches the front.
+  void schedule_mixed(Event& event, TimePoint at, std::uint64_t key, std::uint64_t subject) {
+    if (event.slot_ == Event::no_slot || at <= event.entered_.at) {
+      return schedule(event, {at, ordinary_tie(mix(key, subject))});
+    }
+    event.due_ = {at, key};
+    event.subject_ = subject;
+    event.is_unmixed_ = true;
+  }
+  static void call_off(Event& event) noexcept { event.due_.at = Event::off; }
   // Must be called before the event is destroyed.
   void forget(Event& event) noexcept {
     if (event.slot_ == Event::no_slot) return;
@@ -85,7 +105,7 @@ class EventQueue {
         continue;
       }
       event->slot_ = Event::no_slot;
-      if (event->armed()) enter(*event, event->due_);
+      if (event->armed()) enter_again(*event);
     }
     return nullptr;
   }
@@ -95,7 +115,7 @@ class EventQueue {
     keys_.pop();
     free_.push_back(event.slot_);
     event.slot_ = Event::no_slot;
-    event.due_ = Event::off;
+    call_off(event);
   }
 
   // In worlds that are larger than the CPU caches, the memory for the next event is fetched while
@@ -130,6 +150,12 @@ class EventQueue {
     event.entered_ = due;
     event.slot_ = slot;
     keys_.push(due, slot, due.at > saturating_add(last_, soon));
+  }
+  void enter_again(Event& event) {
+    if (std::exchange(event.is_unmixed_, false)) {
+      event.due_.tie = ordinary_tie(mix(event.due_.tie, event.subject_));
+    }
+    enter(event, event.due_);
   }
   [[gnu::noinline]] void add_slot() {
     events_.push_back(nullptr);

@@ -127,10 +127,7 @@ WorldImpl::~WorldImpl() {
 }
 
 std::uint64_t WorldImpl::tie(std::uint64_t coordinate) noexcept {
-  // Greater than the ties of scripted actions, which come first.
-  constexpr std::uint64_t ordinary = std::uint64_t{1} << 63U;
-  if (options.ready_order == ReadyOrder::fifo) return ordinary | ++sequence;
-  return ordinary | coordinate;
+  return ordinary_tie(options.ready_order == ReadyOrder::fifo ? ++sequence : coordinate);
 }
 
 void WorldImpl::fail(std::string_view rule, std::string detail, std::string cause) {

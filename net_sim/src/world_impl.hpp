@@ -208,6 +208,11 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   void schedule(Event& event, TimePoint at, std::uint64_t tie_key) {
     queue.schedule(event, {at, tie_key});
   }
+  // The same with `tie(mix(key, subject))`, for a timer that is usually set again before it fires.
+  void schedule_mixed(Event& event, TimePoint at, std::uint64_t key, std::uint64_t subject) {
+    if (options.ready_order == ReadyOrder::fifo) return schedule(event, at, tie(0));
+    queue.schedule_mixed(event, at, key, subject);
+  }
   [[gnu::always_inline]] void record(EventKind kind, std::uint64_t subject, std::uint64_t a = 0,
                                      std::uint64_t b = 0, std::uint64_t c = 0) noexcept {
     trace.record(now, kind, subject, a, b, c);

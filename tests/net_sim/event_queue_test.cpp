@@ -92,6 +92,37 @@ TEST_CASE("events occur in the order of their keys, even if they are postponed o
   });
 }
 
+// With so few different times, the ties decide the order of most events.
+TEST_CASE("a tie that is mixed later gives the same order as one that is mixed at once") {
+  constexpr std::size_t count = 20;
+  EventQueue queue;
+  Model model(count);
+  std::vector<Noted> events(count);
+  Draws draws = Random(1).stream("events");
+  TimePoint now;
+  for (std::uint64_t step = 0; step < 20'000; ++step) {
+    const std::size_t which = draws.below(count);
+    const TimePoint at = now + draws.between(Duration(0), Duration(3));
+    const TimerKey due{at, ordinary_tie(mix(which, step))};
+    const std::uint64_t what = draws.below(5);
+    if (what < 2) {
+      queue.schedule_mixed(events[which], at, which, step);
+      model.schedule(which, due);
+    } else if (what == 2) {
+      queue.schedule(events[which], due);
+      model.schedule(which, due);
+    } else if (what == 3) {
+      EventQueue::call_off(events[which]);
+      model.call_off(which);
+    } else if (Event* const next = queue.next()) {
+      now = next->due().at;
+      REQUIRE(next == &events[model.take()]);
+      queue.take(*next);
+    }
+  }
+  for (Noted& event : events) queue.forget(event);
+}
+
 // Enough events to fill every part of the queue, half of which are canceled.
 TEST_CASE("hundreds of events occur in the order of their keys unless canceled") {
   constexpr std::size_t count = 300;

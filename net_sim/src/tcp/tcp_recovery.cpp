@@ -21,7 +21,7 @@ constexpr Duration least_tail_wait = std::chrono::milliseconds(2);  // TCP_TIMEO
 void TcpEnd::arm(Waiting what, Duration after) noexcept {
   waiting_ = what;
   timer_at_ = saturating_add(world().now, after);
-  world().schedule(timer_, timer_at_, world().tie(mix(draws_, emitted_)));
+  world().schedule_mixed(timer_, timer_at_, draws_, emitted_);
 }
 
 void TcpEnd::disarm() noexcept {

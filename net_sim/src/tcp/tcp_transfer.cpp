@@ -148,7 +148,7 @@ void TcpEnd::acknowledge(const Segment& segment, bool news, bool had_gap) noexce
     emit_ack();
   } else if (!ack_timer_.armed()) {
     const TimePoint at = saturating_add(world().now, delayed_ack_.patience(timeout_.round_trip()));
-    world().schedule(ack_timer_, at, world().tie(mix(draws_, ~received_in_order())));
+    world().schedule_mixed(ack_timer_, at, draws_, ~received_in_order());
   }
 }
 
