@@ -95,7 +95,9 @@ Stream TcpEnd::hand_to_program(ProcessInstance& holder) {
 }
 
 void TcpEnd::start_read() {
-  if (!wake_timer_.armed()) serve_reader();
+  if (wake_timer_.armed()) return;
+  // Most reads have to wait. During a pause, `serve_reader` counts the effect of the fault.
+  if (readable() > 0 || input_has_ended() || holder_->paused) serve_reader();
 }
 
 void TcpEnd::start_write() { serve_writer(); }
