@@ -84,7 +84,7 @@ std::uint64_t Executor::run(std::uint64_t most) {
   fiber.resume_at_.resume();
   run_max_ = 0;
   current_ = nullptr;
-  if (current_finished_) {
+  if (current_finished_) [[unlikely]] {
     current_finished_ = false;
     fiber.owner_.fiber_finished(fiber);
   }

@@ -93,7 +93,8 @@ void ProcessInstance::reseed() {
 void ProcessInstance::became_runnable(Executor&) noexcept {
   if (TraceSink* const sink = world.trace.sink()) [[unlikely]]
     sink->woke(process.id, executor);
-  if (!paused) world.runnable.push_back(this);
+  if (!paused) [[likely]]
+    world.runnable.push_back(this);
 }
 
 void ProcessInstance::misused(std::string_view what) noexcept {

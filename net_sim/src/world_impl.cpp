@@ -222,14 +222,17 @@ void WorldImpl::drain() {
     while (!instance.paused && !instance.executor.idle()) {
       const std::uint64_t ran = instance.executor.run(turns_left());
       resumed += ran;
-      if (resumed <= options.spin_limit) continue;
+      if (resumed <= options.spin_limit) [[likely]]
+        continue;
       code.is_running = 0;
       return fail_as_spinning(instance);
     }
     code.is_running = 0;
-    if (instance.root->empty()) end(instance.process, false);
+    if (instance.root->empty()) [[unlikely]]
+      end(instance.process, false);
   }
-  if (!maybe_finished.empty()) reap();
+  if (!maybe_finished.empty()) [[unlikely]]
+    reap();
   if (stirred) settle();
 }
 

@@ -26,7 +26,8 @@ void ProcessInstance::freeze() noexcept {
 }
 
 bool ProcessInstance::holds_back() noexcept {
-  if (!paused) return false;
+  if (!paused) [[likely]]
+    return false;
   ++world.faults[has_pause ? FaultKind::pause : FaultKind::suspend].observed;
   return true;
 }

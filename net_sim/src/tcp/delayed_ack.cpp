@@ -15,7 +15,8 @@ constexpr Duration delayed_answer_max = std::chrono::milliseconds(200);  // TCP_
 void DelayedAck::data_arrived(TimePoint now, std::uint64_t length, std::uint64_t segment_bytes,
                               const Limits& limits) noexcept {
   owed_ = true;
-  if (segment_bytes_ == 0) segment_bytes_ = std::min(segment_bytes_at_first, segment_bytes);
+  if (segment_bytes_ == 0) [[unlikely]]
+    segment_bytes_ = std::min(segment_bytes_at_first, segment_bytes);
   if (length >= segment_bytes_) {
     segment_bytes_ = length;
   } else if (pushed_ < 2) {

@@ -82,7 +82,8 @@ Range Outstanding::take_head(std::uint64_t end_of_data, TimePoint now) noexcept 
 }
 
 Range Outstanding::next_lost(std::uint64_t end_of_data) const noexcept {
-  if (!recovering()) return {};
+  if (!recovering()) [[likely]]
+    return {};
   const Range gap = selective_.gap_after(std::max(resent_before_, acknowledged_));
   const std::uint64_t end = std::min({gap.end, lost_before_, end_of_data});
   return gap.begin < end ? Range{gap.begin, end} : Range{};
@@ -112,7 +113,8 @@ std::uint64_t Outstanding::selected_within(const Range& window) const noexcept {
 
 std::uint64_t Outstanding::in_flight() const noexcept {
   std::uint64_t segments = sent_.size();
-  if (selective_.empty() && !recovering()) return segments;
+  if (selective_.empty() && !recovering()) [[likely]]
+    return segments;
   segments -= selected_within({acknowledged_, next_});
   const std::uint64_t from = std::max(resent_before_, acknowledged_);
   if (recovering() && from < lost_before_) {

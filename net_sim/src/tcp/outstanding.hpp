@@ -72,7 +72,8 @@ class Outstanding {
   bool allows_segment(std::uint64_t window) const noexcept;
   // Called for each segment that is sent.
   void spend_allowance() noexcept {
-    if (allowance_ != UINT64_MAX && allowance_ > 0) --allowance_;
+    if (allowance_ != UINT64_MAX && allowance_ > 0) [[unlikely]]
+      --allowance_;
   }
 
  private:

@@ -25,7 +25,8 @@ class Reassembly {
       return false;
     }
     received_ = end;
-    if (out_of_order_.empty()) return true;
+    if (out_of_order_.empty()) [[likely]]
+      return true;
     out_of_order_.discard_before(received_);
     if (!out_of_order_.empty() && out_of_order_.ranges().front().begin == received_) {
       received_ = out_of_order_.ranges().front().end;

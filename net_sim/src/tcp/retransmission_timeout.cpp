@@ -7,7 +7,7 @@ namespace piccolo {
 
 // RFC 6298, section 2, with alpha = 1/8 and beta = 1/4.
 void RetransmissionTimeout::measure(Duration round_trip, const TcpOptions& options) noexcept {
-  if (smoothed_.count() == 0) {
+  if (smoothed_.count() == 0) [[unlikely]] {
     smoothed_ = round_trip;
     variation_ = round_trip / 2;
   } else {

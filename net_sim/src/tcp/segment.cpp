@@ -7,7 +7,7 @@ namespace piccolo {
 
 void Segment::fire() noexcept {
   if (!link->arrives(*this)) return;
-  if (connection->severed) {
+  if (connection->severed) [[unlikely]] {
     connection->end(to == Role::client ? Role::server : Role::client).answer_severed(*this);
   } else {
     connection->end(to).arrive(*this);

@@ -104,7 +104,8 @@ void TcpEnd::start_write() { serve_writer(); }
 
 void TcpEnd::wake_reader() noexcept {
   const auto most = static_cast<std::uint64_t>(tcp().wake_delay_max.count());
-  if (most == 0) return serve_reader();
+  if (most == 0) [[likely]]
+    return serve_reader();
   if (wake_timer_.armed()) return;
   const std::uint64_t drawn = mix64(mix(draws_, incoming_.received()));
   const Duration delay(static_cast<std::int64_t>(scale_to(drawn, most + 1)));
@@ -151,13 +152,17 @@ Result<std::size_t> TcpEnd::read_end(bool peek) noexcept {
 
 void TcpEnd::serve_writer() noexcept {
   if (holder_->holds_back()) return;
-  if (output_has_ended()) return complete_write(fail_write());
-  if (may_write()) complete_write(write_bytes(writing()->data()));
+  if (output_has_ended()) [[unlikely]]
+    return complete_write(fail_write());
+  if (may_write()) [[likely]]
+    complete_write(write_bytes(writing()->data()));
 }
 
 std::optional<Result<std::size_t>> TcpEnd::write_now(std::span<const std::byte> data) noexcept {
-  if (output_has_ended()) return fail_write();
-  if (may_write()) return write_bytes(data);
+  if (output_has_ended()) [[unlikely]]
+    return fail_write();
+  if (may_write()) [[likely]]
+    return write_bytes(data);
   return std::nullopt;
 }
 
@@ -210,7 +215,8 @@ void TcpEnd::serve_operations() noexcept {
 // The random length depends on the end of the stream, the direction and the offset.
 std::uint64_t TcpEnd::shortened(std::uint64_t length, std::uint64_t site,
                                 std::uint64_t offset) noexcept {
-  if (host_->short_io == 0 || length == 0) return length;
+  if (host_->short_io == 0 || length == 0) [[likely]]
+    return length;
   Draws draws(mix(mix(draws_, site), offset));
   const std::uint64_t less = 1 + draws.below(length);
   if (less < length) ++world().faults[FaultKind::short_io].observed;
@@ -324,7 +330,8 @@ void TcpEnd::close_unclaimed() noexcept {
 }
 
 void TcpEnd::finish_if_done() noexcept {
-  if (state_ != State::established || !fin_acknowledged_) return;
+  if (state_ != State::established || !fin_acknowledged_) [[likely]]
+    return;
   if (!fin_received_) {
     // FIN_WAIT2 without a program: the peer has `fin_timeout` to end its side.
     if (closed_ && waiting_ == Waiting::nothing) {

@@ -18,7 +18,7 @@ constexpr std::uint32_t selective_bytes(std::size_t ranges) noexcept {
 }  // namespace
 
 void TcpEnd::arrive(const Segment& segment) {
-  if (state_ == State::dead || (state_ == State::none && !segment.has(Segment::syn))) {
+  if (state_ == State::dead || (state_ == State::none && !segment.has(Segment::syn))) [[unlikely]] {
     return arrive_without_connection(segment);
   }
   if (!segment.has(Segment::rst)) {
@@ -69,8 +69,10 @@ void TcpEnd::take_acknowledgement(const Segment& segment) noexcept {
   const bool advanced = data > outstanding_.acknowledged();
   if (advanced || fin_news) {
     take_news(segment.echo, data);
-    if (fin_news) fin_sent_ = fin_acknowledged_ = true;
-    if (writing() != nullptr) serve_writer();
+    if (fin_news) [[unlikely]]
+      fin_sent_ = fin_acknowledged_ = true;
+    if (writing() != nullptr) [[unlikely]]
+      serve_writer();
     readiness_changed(fin_news ? Cause::state : Cause::room);
   } else if (waiting_ == Waiting::window) {
     // The peer is alive, and may keep its window closed indefinitely. tcp_ack_probe() resets the
@@ -78,9 +80,11 @@ void TcpEnd::take_acknowledgement(const Segment& segment) noexcept {
     tries_ = 0;
     if (outstanding_.next() < limit_) timeout_.reset_backoff();
   }
-  if (probed_up_to_ > 0) settle_tail_probe(segment, advanced || fin_news);
-  if (segment.selective_count > 0 || outstanding_.has_gap()) note_selective(segment);
-  if (was_recovering) {
+  if (probed_up_to_ > 0) [[unlikely]]
+    settle_tail_probe(segment, advanced || fin_news);
+  if (segment.selective_count > 0 || outstanding_.has_gap()) [[unlikely]]
+    note_selective(segment);
+  if (was_recovering) [[unlikely]] {
     const std::uint64_t newly = outstanding_.delivered() - delivered_before;
     if (outstanding_.go_on_recovering(newly, advanced, timeout_.round_trip(), world().now)) {
       emit_data(outstanding_.take_head(outgoing_.end(), world().now));
@@ -112,7 +116,8 @@ void TcpEnd::take_payload(const Segment& segment) noexcept {
     die({});
     return;
   }
-  if (!host_->message_cuts.empty() && cuts_message(segment)) return;
+  if (!host_->message_cuts.empty() && cuts_message(segment)) [[unlikely]]
+    return;
   const bool had_gap = incoming_.has_gap();
   const bool bytes = incoming_.take(segment.sequence, segment.length);
   const bool fin = take_fin(segment);
@@ -127,7 +132,8 @@ void TcpEnd::take_payload(const Segment& segment) noexcept {
 
 bool TcpEnd::take_fin(const Segment& segment) noexcept {
   if (segment.has(Segment::fin)) fin_at_ = segment.sequence + segment.length;
-  if (fin_at_ != incoming_.received() || fin_received_) return false;
+  if (fin_at_ != incoming_.received() || fin_received_) [[likely]]
+    return false;
   fin_received_ = true;
   peer_ended_first_ = !fin_queued_;
   return true;
@@ -189,7 +195,8 @@ DelayedAck::Limits TcpEnd::delayed_ack_limits() const noexcept {
 
 void TcpEnd::transmit() noexcept {
   const Duration idle = world().now - last_sent_;
-  if (outstanding_.none() && idle > timeout_.first()) window_.idle(idle, timeout_.first());
+  if (outstanding_.none() && idle > timeout_.first()) [[unlikely]]
+    window_.idle(idle, timeout_.first());
   while (resend_lost()) {
   }
   const bool may_go_on = !outstanding_.recovering() || outstanding_.all_resent();
@@ -201,11 +208,12 @@ bool TcpEnd::transmit_new() noexcept {
   const std::uint64_t before = outstanding_.next();
   while (outstanding_.next() < outgoing_.end() && outstanding_.next() < limit_ &&
          outstanding_.allows_segment(window_.segments())) {
-    if (tuning_ != nullptr && holds_short_segment()) break;
+    if (tuning_ != nullptr && holds_short_segment()) [[unlikely]]
+      break;
     outstanding_.spend_allowance();
     send_new_segment();
   }
-  if (fin_queued_ && !fin_sent_ && outstanding_.next() == outgoing_.end()) {
+  if (fin_queued_ && !fin_sent_ && outstanding_.next() == outgoing_.end()) [[unlikely]] {
     emit(Segment::fin | Segment::ack, outstanding_.next(), 0);
     fin_sent_ = true;
     return true;
@@ -222,7 +230,8 @@ void TcpEnd::send_new_segment() noexcept {
 
 // tcp_current_mss(): the option for selective acknowledgements reduces the room for data.
 std::uint64_t TcpEnd::segment_room() const noexcept {
-  if (!incoming_.has_gap()) return segment_bytes_;
+  if (!incoming_.has_gap()) [[likely]]
+    return segment_bytes_;
   const std::uint32_t headers = local_.address.is_v4() ? header_bytes_v4 : header_bytes_v6;
   constexpr std::uint32_t selective_most =
       selective_bytes(std::tuple_size_v<decltype(Segment::selective)>);
@@ -246,7 +255,7 @@ void TcpEnd::emit(std::uint8_t flags, std::uint64_t sequence, std::uint32_t leng
   segment.sent = last_sent_ = world().now;
   segment.echo = recent_;
   segment.selective_count = 0;
-  if (incoming_.has_gap()) {
+  if (incoming_.has_gap()) [[unlikely]] {
     segment.selective_count = incoming_.report(segment.selective);
     segment.wire_bytes += selective_bytes(segment.selective_count);
   }

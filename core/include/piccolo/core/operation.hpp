@@ -66,7 +66,7 @@ class BasicOperation : public Operation {
     Executor& executor = fiber.executor();
     this->suspend(fiber, at);
     executor.operation_starts(fiber);
-    if (fiber.cancel_requested()) {
+    if (fiber.cancel_requested()) [[unlikely]] {
       finish(failure(std::errc::operation_canceled));
     } else {
       try {
@@ -101,7 +101,8 @@ class BasicOperation : public Operation {
   }
 
   void abandon() noexcept {
-    if (!this->pending()) return;
+    if (!this->pending()) [[likely]]
+      return;
     derived().forget();
     this->drop();
   }

@@ -31,7 +31,8 @@ T move_out(T& value) {
 // large loads, which must wait for them.
 template <class T>
 Result<T> move_out(Result<T>& result) {
-  if (!result.has_value()) return std::unexpected(result.error());
+  if (!result.has_value()) [[unlikely]]
+    return std::unexpected(result.error());
   if constexpr (std::is_void_v<T>) {
     return {};
   } else {

@@ -204,13 +204,14 @@ inline WriteOperation::WriteOperation(const Stream::WriteSome& description) noex
 inline void ReadOperation::start() {
   const bool is_plain = backend_ != nullptr && backend_->reading_ == nullptr &&
                         backend_->read_ahead_ == nullptr && !buffer_.empty();
-  if (!is_plain) return start_with_checks();
+  if (!is_plain) [[unlikely]]
+    return start_with_checks();
   backend_->reading_ = this;
   backend_->start_read();
 }
 
 inline void WriteOperation::start() {
-  if (backend_ == nullptr || backend_->writing_ != nullptr || data_.empty())
+  if (backend_ == nullptr || backend_->writing_ != nullptr || data_.empty()) [[unlikely]]
     return finish_at_once();
   backend_->writing_ = this;
   backend_->start_write();

@@ -28,7 +28,7 @@ using WallTime = std::chrono::time_point<WallClockTag, Duration>;
 // `at + by`, limited to the range of `TimePoint` instead of overflowing.
 constexpr TimePoint saturating_add(TimePoint at, Duration by) noexcept {
   std::int64_t sum = 0;
-  if (__builtin_add_overflow(at.time_since_epoch().count(), by.count(), &sum)) {
+  if (__builtin_add_overflow(at.time_since_epoch().count(), by.count(), &sum)) [[unlikely]] {
     return by.count() > 0 ? TimePoint::max() : TimePoint::min();
   }
   return TimePoint(Duration(sum));
