@@ -118,8 +118,10 @@ class EventQueue {
     call_off(event);
   }
 
-  // In worlds that are larger than the CPU caches, the memory for the next event is fetched while
-  // the current one is processed: first the event itself, then the object that it will read.
+  // Whether the world may be larger than the CPU caches.
+  bool is_large() const noexcept { return events_.size() >= large; }
+  // In large worlds, the memory for the next event is fetched while the current one is processed:
+  // first the event itself, then the object that it will read.
   void prefetch_next() const noexcept {
     if (const KeyEntry* const entry = keys_.likely_next()) __builtin_prefetch(events_[entry->slot]);
   }
@@ -139,6 +141,7 @@ class EventQueue {
  private:
   // Round trips and most waits of programs are shorter. TIME_WAIT lasts longer.
   static constexpr Duration soon = std::chrono::seconds(1);
+  static constexpr std::size_t large = 128;    // slots
   static constexpr std::size_t gone_min = 64;  // a purge is not worthwhile for fewer entries
 
   // Takes the key in registers: reading `due_` as a whole would wait for the writes of its halves.
