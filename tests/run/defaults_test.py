@@ -156,6 +156,18 @@ class Defaults(RunTest):
         self.expect(0, ["replay", "1", "--fault", "2.5s kill a, restart in 1s"], "known failure `needs crash: ^steady$`")
         self.expect(1, ["replay", "1", "--fault", "2.5s step the wall clock of a by -1h"], "failed `steady`")
 
+    def test_known_does_not_hide_a_failure_that_occurs_without_its_kind(self):
+        self.write("piccolo.toml", 'known = ["needs crash: ^steady$"]\n' + TWO_CAUSES)
+        faults = ["--fault", "2.5s step the wall clock of a by -1h", "--fault", "0.1s kill a, restart in 1ms"]
+        for command in (["replay", "1"], [*FEW, "--check", "all"]):
+            output = self.expect(1, [*command, *faults], "failed `steady`", "also occurs without `crash`, so it is not known")
+            self.assertNotIn("matched no failure", output)
+
+    def test_known_warns_if_another_failure_hides_whether_it_needs_its_kind(self):
+        self.write("piccolo.toml", 'known = ["needs crash: ^steady$"]\n[node.a]\nchecks = true\n'
+                                   'run = "test -e a || { touch a; sleep 2; echo @fail other; }; echo @fail steady; sleep 99"')
+        self.expect(0, ["replay", "1", "--fault", "1s kill a, restart in 1s"], "a seed fails `other` without `crash`")
+
     def test_a_passing_campaign_lists_rare_error_lines(self):
         node = "a=echo error: no peers yet; test $PICCOLO_SEED = 17 && echo FATAL: page 7 is torn; sleep 99"
         output = self.expect(0, ["--seeds", "1..20", "--node", node, *CALM],

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "faults/rules.hpp"
+#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/failure.hpp"
 #include "run/real_calls/real_call_guard.hpp"
@@ -195,11 +196,18 @@ void add_wrong_answers(const Report& report, std::vector<Shortfall>& to) {
   }
 }
 
+// By the warning of run/needed_faults.hpp.
+bool was_refuted(std::string_view pattern, const RunTotals& totals) {
+  const std::string begin = fmt::format("a failure that looks like `{}`", printable(pattern, 200));
+  return std::ranges::any_of(totals.warnings,
+                             [&](const RunWarning& each) { return each.text.starts_with(begin); });
+}
+
 void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
   const RunTotals& totals = report.result.totals;
   if (report.result.planned == 0) return;  // a single run
   for (const KnownCount& each : totals.known) {
-    if (each.runs > 0) continue;
+    if (each.runs > 0 || was_refuted(each.pattern, totals)) continue;
     to.push_back(
         {fmt::format("known {} occurs", each.pattern),
          fmt::format(

@@ -19,7 +19,7 @@ KnownFailures::KnownFailures(std::span<const std::string> patterns, std::uint64_
 }
 
 // If a word after `needs` is not a kind of fault, the whole text is the regular expression.
-KnownFailures::Known KnownFailures::compile(std::string_view text) {
+KnownText split_known(std::string_view text) {
   constexpr std::string_view keyword = "needs ";
   std::vector<FaultKind> needs;
   const std::size_t colon = text.find(": ");
@@ -30,7 +30,12 @@ KnownFailures::Known KnownFailures::compile(std::string_view text) {
     }
     if (!needs.empty()) text.remove_prefix(colon + 2);
   }
-  auto pattern = Pattern::parse(std::string(text));
+  return {text, std::move(needs)};
+}
+
+KnownFailures::Known KnownFailures::compile(std::string_view entry) {
+  auto [text, needs] = split_known(entry);
+  auto pattern = Pattern::parse(text);
   if (!pattern) throw std::invalid_argument("known: " + pattern.error());
   return {std::move(*pattern), std::move(needs)};
 }

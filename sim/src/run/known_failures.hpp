@@ -12,13 +12,21 @@
 
 namespace piccolo::sim {
 
+// An entry of `Scenario::known`. The pattern is a part of its text.
+struct KnownText {
+  std::string_view pattern;
+  std::vector<FaultKind> needs;  // from `needs KIND,…: `
+};
+KnownText split_known(std::string_view text);
+
 class KnownFailures {
  public:
   KnownFailures(std::span<const std::string> patterns, std::uint64_t seed);
 
   // Whether a pattern matches `invariant: text`, or the invariant alone. The failure then counts
   // for each such pattern. One that begins with `needs KIND,…: ` only matches if the run has had
-  // faults of these kinds. Throws `std::invalid_argument` for a pattern that is not valid.
+  // faults of these kinds; see also needed_faults.hpp. Throws `std::invalid_argument` for a pattern
+  // that is not valid.
   bool recognise(std::string_view invariant, std::string_view text, Duration at,
                  const FaultCounts& faults);
   void add_to(RunTotals& of_run, bool has_ended_run) const;
@@ -29,7 +37,7 @@ class KnownFailures {
     std::vector<FaultKind> needs;
   };
 
-  static Known compile(std::string_view text);
+  static Known compile(std::string_view entry);
   bool matches(const Pattern& pattern, std::string_view text);
 
   std::vector<KnownCount> counts_;

@@ -15,6 +15,7 @@
 #include "run/core_liveness.hpp"
 #include "run/failure.hpp"
 #include "run/frameworks/assertion_trap.hpp"
+#include "run/needed_faults.hpp"
 #include "run/run_moments.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
@@ -424,15 +425,8 @@ RunResult run_built(Simulation::Impl& simulation, const Scenario& given,
   return simulation.result(std::move(measured));
 }
 
-}  // namespace
-
-std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
-  const SeedChoices choices = choices_of(scenario, seed);
-  return std::string(choices.enabled.empty() ? "" : choices.theme->name);
-}
-
-RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                     const RunControl& control) {
+RunResult run_once(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                   const RunControl& control) {
   const std::int64_t before = frame_pool::live_blocks();
   RunResult result;
   std::shared_ptr<std::optional<FailedAssertion>> assertion;
@@ -462,6 +456,25 @@ RunResult run_phases(const WorldDescription& world, const Scenario& scenario, st
          fmt::format("{} coroutine frames outlived the world", left));
   }
   return result;
+}
+
+}  // namespace
+
+std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
+  const SeedChoices choices = choices_of(scenario, seed);
+  return std::string(choices.enabled.empty() ? "" : choices.theme->name);
+}
+
+RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
+                     const RunControl& control) {
+  if (!has_known_with_needs(scenario)) return run_once(world, scenario, seed, control);
+  RunControl own = control;
+  own.on_pause = nullptr;  // a copy of this process would continue with another scenario
+  own.pauses = {};
+  const auto repeat = [&](const Scenario& other) {
+    return run_once(world, other, seed, {nullptr, control.until, control.notes_moments});
+  };
+  return with_needs_confirmed(run_once(world, scenario, seed, own), scenario, repeat);
 }
 
 }  // namespace piccolo::sim
