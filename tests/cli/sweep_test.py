@@ -84,7 +84,7 @@ class Json(CliTest):
         for key in ("events", "virtual_ns", "wall_ns"):
             self.assertIsInstance(found[key], int)
             self.assertGreater(found[key], 0, key)
-        self.assertEqual(sorted(found["faults"]), sorted(KINDS + DISK_KINDS + BY_NAME + ["upgrade", "preempt"]))
+        self.assertEqual(sorted(found["faults"]), sorted(KINDS + DISK_KINDS + BY_NAME + ["upgrade", "preempt", "stop", "action"]))
         for kind, counts in found["faults"].items():
             self.assertGreaterEqual(counts["injected"], 0, kind)
             self.assertGreaterEqual(counts["observed"], 0, kind)

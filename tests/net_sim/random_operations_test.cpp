@@ -88,12 +88,13 @@ class Adversary {
 
   InstantFault instant_fault() {
     const std::uint64_t pick = draws_.next();
-    return any<InstantFault>({HupAny{HangUp::reset, pick}, HupAny{HangUp::end_of_stream, pick},
-                              Hup{a_, b_, HangUp::end_of_stream, pick}, BitFlip{process_, pick},
-                              RefuseConnect{a_, b_, 1 + pick % 20}, ClockStep{a_, seconds(5)},
-                              Swizzle{{a_, b_}, milliseconds(300), pick},
-                              ResetFlows{a_, b_, {}, pick % 2 == 0},
-                              ForgetFlows{a_, b_, {.idle = milliseconds(500)}}});
+    return any<InstantFault>(
+        {HupAny{HangUp::reset, pick}, HupAny{HangUp::end_of_stream, pick},
+         Hup{a_, b_, HangUp::end_of_stream, pick}, BitFlip{process_, pick},
+         RefuseConnect{a_, b_, 1 + pick % 20}, ClockStep{a_, seconds(5)},
+         Swizzle{{a_, b_}, milliseconds(300), pick}, ResetFlows{a_, b_, {}, pick % 2 == 0},
+         ForgetFlows{a_, b_, {.idle = milliseconds(500)}},
+         piccolo::detail::Action{process_, static_cast<ProcessId>(pick % processes)}});
   }
 
   LastingFault network_fault() {
@@ -137,6 +138,7 @@ class Adversary {
                               IgnoredSyncs{a_},
                               ReadError{a_},
                               Upgrade{process_, [] {}},
+                              piccolo::detail::Stop{process_},
                               StalledDisk{a_, "*"},
                               Suspend{a_},
                               Suspend{b_},

@@ -206,7 +206,7 @@ TEST_CASE("scenario errors: unknown kinds of faults") {
   std::string many;
   for (int index = 0; index < 100'000; ++index) many += "'hup',";
   CHECK(error("[faults]\nkinds = [" + many + "]") ==
-        "2:9: `kinds` has 100000 entries, but there are only 35 kinds of faults; name each once");
+        "2:9: `kinds` has 100000 entries, but there are only 37 kinds of faults; name each once");
   CHECK(error("[faults]\nkinds = 4") ==
         "2:9: `kinds` must be a string, or a list of strings, not an integer; for example `kinds = "
         "\"all,-hup\"`");

@@ -206,7 +206,7 @@ TEST_CASE("a fault begins at the probe of its client, of a named process, or of 
 TEST_CASE("random faults of every kind can begin just after a probe") {
   const Toy toy = rotating(
       "kinds = 'all,damage,new-disk,ignored-sync,read-error,dead-flow,new-address,suspend,"
-      "recreate'\nwhen = 'locked'\nupgrade.when = 'locked'",
+      "recreate,stop'\nwhen = 'locked'\nupgrade.when = 'locked'",
       {.is_upgradable = true,
        .more = [](Simulation& sim) { sim.world().allow_recreation(0, {}); }});
   std::set<FaultKind> kinds;
@@ -219,8 +219,9 @@ TEST_CASE("random faults of every kind can begin just after a probe") {
       CHECK(std::min(probe % milliseconds(700), probe % milliseconds(1100)) == Duration(0));
     }
   }
-  // Tearing is part of the power losses, and only existing programs are preempted.
-  CHECK(kinds.size() == fault_kinds - 2);
+  // Tearing is part of the power losses, only existing programs are preempted, and no node has
+  // actions.
+  CHECK(kinds.size() == fault_kinds - 3);
 }
 
 TEST_CASE("random faults hit roles by default, and clients or all nodes only on request") {

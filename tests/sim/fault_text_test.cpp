@@ -99,6 +99,8 @@ constexpr std::array examples{
     "8s suspend n1 for 1s",
     "8s recreate n1, back in 1s",
     "9s upgrade n1, restart in 1s",
+    "9s stop n1, restart in 1s",
+    "9s run action #2 of n1",
     "9s preempt n1 thread 1001 before counter+0x1160 #1 for 1ms",
     "9s preempt n1 thread 1000 after munmap #2 for 8ms",
     "9s kill leader, restart in 1s",
@@ -116,6 +118,7 @@ TEST_CASE("the examples in the documentation are parsed and printed unchanged") 
   scene.roles = {"leader"};
   scene.upgradable = {0};
   scene.recreatable = {0};
+  scene.actions = {0, 0};
   std::array<bool, fault_kinds> seen{};
   for (const char* const line : examples) {
     INFO(line);

@@ -58,7 +58,7 @@ bool Excuses::was_observed(const BegunFault& fault) const {
 Excuses::Faults Excuses::effective() const {
   Faults faults;
   std::ranges::copy_if(begun_, std::back_inserter(faults), [this](const BegunFault& each) {
-    return !acts_when_observed(each.kind) || was_observed(each);
+    return each.kind != FaultKind::action && (!acts_when_observed(each.kind) || was_observed(each));
   });
   return faults;
 }
@@ -140,7 +140,7 @@ Excuses::Faults Excuses::candidates(HostId host, TimePoint began, const Proof& p
                                     bool is_outage) const {
   Faults faults = current(host, began, proof, is_outage);
   std::ranges::copy_if(begun_, std::back_inserter(faults), [&](const BegunFault& each) {
-    return is_outage && has_interrupted_work(each);
+    return is_outage && each.kind != FaultKind::action && has_interrupted_work(each);
   });
   return faults;
 }

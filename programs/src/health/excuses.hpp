@@ -10,6 +10,7 @@
 //     other with timers of their own, such as for an election, so this can be at any later time;
 //   * the attempt met an outage, and the fault killed a node in the middle of a request for which
 //     it had called another one. It may have left a lock there.
+// An action excuses nothing: a reload or a compaction should not disturb anyone.
 
 #include <map>
 #include <optional>

@@ -88,9 +88,8 @@ void ProgramStates::program_exited(ProcessId process, int code) {
   using enum sim::ProgramSection::Restart;
   const auto found = policies_.find(process);
   if (found == policies_.end() || found->second.restart == always) return;
-  Policy& policy = found->second;
-  const bool was_stopped = std::exchange(policy.is_stopping, false);
-  program.has_finished = code == 0 && !policy.is_server && !was_stopped;
+  const Policy& policy = found->second;
+  program.has_finished = code == 0 && !policy.is_server && !program.is_stopping;
   program.is_held = !program.has_finished && !is_recovering_ && (code == 0 || policy.restart == no);
 }
 
@@ -115,18 +114,16 @@ void ProgramStates::listening(ProcessId process, const Endpoint& /*local*/) {
 }
 
 void ProgramStates::process_asked_to_stop(ProcessId process) {
-  if (const auto found = policies_.find(process); found != policies_.end())
-    found->second.is_stopping = true;
+  if (policies_.contains(process)) states_.at(process).is_stopping = true;
 }
 
-// A success before a crash says nothing about the files that the next start finds.
+// A success before a crash says nothing about the files that the next start finds, and a node
+// that was asked to stop may end in any way.
 void ProgramStates::process_ended(ProcessId process, bool killed) {
   if (killed) errors_[process].killed();
   ProgramState& program = states_.at(process);
   program.running_since.reset();
-  if (const auto found = policies_.find(process); found != policies_.end())
-    found->second.is_stopping = false;
-  if (!program.has_failed()) program.last_exit.reset();
+  if (std::exchange(program.is_stopping, false) || !program.has_failed()) program.last_exit.reset();
 }
 
 }  // namespace piccolo::programs

@@ -33,6 +33,7 @@ struct ProgramState {
   // What `restart` has decided after its last exit:
   bool has_finished = false;  // for good
   bool is_held = false;       // until the recovery, or the next fault that restarts it
+  bool is_stopping = false;   // it is a node that was asked to, and still runs
 
   bool has_failed() const noexcept { return last_exit && last_exit->code != 0; }
   // Whether a shell has exited because it could not find or execute a program.
@@ -69,7 +70,6 @@ class ProgramStates final : public Observer {
   struct Policy {
     sim::ProgramSection::Restart restart = sim::ProgramSection::Restart::always;
     bool is_server = false;  // it has `ready`, or has listened
-    bool is_stopping = false;
   };
 
   void find_error(ProcessId process);

@@ -61,6 +61,11 @@ void Recovery::require_success(ProcessId process, std::string invariant) {
 
 void Recovery::program_started(ProcessId process) {
   if (deadline_ && process < processes_.nodes.size()) check_again_at(stable_from(process));
+  if (!restarting_.contains(process)) return;
+  world_.at(world_.now(), [this, process] {
+    if (restarting_.erase(process) > 0) ask_if_ready(processes_.nodes[process]);
+    advance();
+  });
 }
 
 void Recovery::program_exited(ProcessId process, int code) {
@@ -98,11 +103,16 @@ void Recovery::begin() {
     const ProgramState& program = states_.of(node.run);
     if (program.is_held) world_.restart(node.run);
     if (program.running_since) check_again_at(stable_from(node.run));
-    if (!node.ready) continue;
-    world_.start(*node.ready);
-    limit_attempt(*node.ready, timeout_ / 6);
+    if (program.is_stopping) restarting_.insert(node.run);
+    if (!program.is_stopping) ask_if_ready(node);
   }
   if (!checks_.requests().is_waiting()) stop_clients();
+}
+
+void Recovery::ask_if_ready(const RunProcesses::Node& node) {
+  if (!node.ready) return;
+  world_.start(*node.ready);
+  limit_attempt(*node.ready, timeout_ / 6);
 }
 
 // All clients run until no request is awaited, because one may need another to finish.
@@ -115,7 +125,7 @@ void Recovery::stop_clients() {
 
 // `final` waits until the clients have ended, so that it sees all that they were promised.
 void Recovery::advance() {
-  if (!processes_.final || has_final_begun_ || awaited_.size() > 1 ||
+  if (!processes_.final || has_final_begun_ || awaited_.size() > 1 || !restarting_.empty() ||
       checks_.requests().is_waiting())
     return;
   for (const RunProcesses::Client& client : processes_.clients) {
@@ -160,6 +170,7 @@ bool Recovery::is_out_of_time() const { return deadline_ && world_.now() >= *dea
 
 bool Recovery::is_up(ProcessId node) const {
   const ProgramState& program = states_.of(node);
+  if (restarting_.contains(node)) return false;
   if (program.has_finished || (program.last_exit && program.last_exit->code == 0)) return true;
   if (!program.running_since) return false;
   return world_.now() >= stable_from(node) || (is_out_of_time() && errors_of(node) <= 1);
@@ -193,6 +204,8 @@ std::string Recovery::describe_node_of(ProcessId ready) const {
 
 std::string Recovery::describe(ProcessId process) const {
   const ProgramState& program = states_.of(process);
+  if (restarting_.contains(process))
+    return "it is still stopping; make its `stop_timeout` shorter than `recovery_timeout`";
   if (program.starts == 0) return "it has not started, because clients are still running";
   std::string text =
       program.has_failed() ? "its last exit code was " + program.describe_exit() : "";

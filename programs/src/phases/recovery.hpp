@@ -36,6 +36,7 @@ class Recovery final : public Observer {
   void require_running(ProcessId node);
   void require_success(ProcessId process, std::string invariant);
   void begin();
+  void ask_if_ready(const RunProcesses::Node& node);
   void stop_clients();
   void advance();
   void limit_attempt(ProcessId ready, Duration limit);
@@ -57,6 +58,7 @@ class Recovery final : public Observer {
   std::function<void()> before_final_;
   std::optional<TimePoint> deadline_;     // once the recovery has begun
   std::set<ProcessId> awaited_;           // must still exit with 0 in the recovery
+  std::set<ProcessId> restarting_;        // nodes whose `stop` has outlasted the faults
   std::map<ProcessId, unsigned> errors_;  // exits with an error in the recovery
   bool has_final_begun_ = false;
 };

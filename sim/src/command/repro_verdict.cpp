@@ -99,7 +99,7 @@ std::string commands_for(const CampaignHead& head, const ChosenWorld& chosen,
 bool had_effect(FaultKind kind, const FaultCounts& counts) {
   using enum FaultKind;
   if (kind == preempt || kind == torn_write || kind == clock_step) return true;
-  const bool stops_process = kind == crash || kind == power_loss || kind == upgrade;
+  const bool stops_process = kind == crash || kind == power_loss || kind == upgrade || kind == stop;
   return counts[kind].observed > 0 || (stops_process && counts[kind].injected > 0);
 }
 

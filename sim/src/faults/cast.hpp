@@ -19,6 +19,7 @@ struct Cast {
 
   std::vector<NamedRole> roles;
   std::map<ProcessId, std::function<void()>> upgrades;  // each switches the version of its node
+  std::map<ProcessId, std::vector<ProcessId>> actions;  // the helpers of each node
   std::vector<ProcessId> trusted;                       // see trusted_nodes.hpp
 };
 

@@ -109,6 +109,26 @@ Moment draw_moment_at(const std::string& probe, const Fault& fault, const FaultS
   return moment;
 }
 
+// Stops all nodes, one after the other, as a deployment does.
+void add_rolling_restart(const FaultScene& scene, const KindProfile& profile, Draws draws,
+                         std::vector<Fault>& faults) {
+  const auto window = window_of(profile, scene);
+  if (!window || scene.processes.size() < 2 || !happens(random_faults.restarts_all, draws)) return;
+  Duration at = draws.between(window->first, window->first + window->length() / 2);
+  const std::uint64_t first = draws.below(scene.processes.size());
+  for (std::size_t step = 0; step < scene.processes.size(); ++step) {
+    Fault fault;
+    fault.kind = FaultKind::stop;
+    fault.at = at;
+    fault.lasting = draw_magnitude(random_faults.down_min, random_faults.down_max, draws);
+    fault.subjects = {static_cast<std::uint32_t>((first + step) % scene.processes.size())};
+    if (fault.lasting > scene.duration - at) return;
+    at += fault.lasting + draws.between(Duration(0), random_faults.gap_max);
+    const auto collides = [&](const Fault& other) { return contradict(other, fault, scene); };
+    if (std::ranges::none_of(faults, collides)) faults.push_back(std::move(fault));
+  }
+}
+
 // Omits faults that contradict an earlier one. They still use their random numbers, so the others
 // do not depend on them.
 void draw_kind(const FaultScene& scene, const RandomKind& chosen, const FaultProfile& profile,
@@ -130,6 +150,8 @@ void draw_kind(const FaultScene& scene, const RandomKind& chosen, const FaultPro
                           FaultTargets(kind, aim.targets, scene),
                           wanted_forms(kind, of_kind.form)};
   if (choice.targets.empty()) return;
+  if (kind == FaultKind::stop && of_kind == KindProfile() && aim == FaultAim())
+    add_rolling_restart(scene, of_kind, subject.stream("rolling restart"), faults);
   for (std::uint64_t number = 0; number < count; ++number) {
     std::optional<Fault> drawn = draw_fault(scene, choice, subject.stream("fault", number));
     if (!drawn) continue;

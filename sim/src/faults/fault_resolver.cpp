@@ -174,8 +174,26 @@ bool FaultResolver::is_claimed(const Fault& fault, const FaultScene& scene) cons
 }
 
 Injected FaultResolver::inject(World& world, const Fault& fault) const {
+  if (fault.kind == FaultKind::action) {
+    const auto index = static_cast<std::size_t>(fault.amount - 1);
+    world.inject(detail::Action{fault.subjects[0], cast_.actions.at(fault.subjects[0]).at(index)});
+    return {};
+  }
   if (fault.kind != FaultKind::upgrade) return rules_of(fault.kind).inject(world, fault);
   return {world.inject(Upgrade{fault.subjects[0], cast_.upgrades.at(fault.subjects[0])})};
+}
+
+void FaultResolver::prolong(const Fault& fault, const Occasion& occasion) {
+  faulty_.admit(fault, occasion.scene, occasion.world.now().time_since_epoch(),
+                occasion.until.time_since_epoch());
+  claims_.push_back({fault.kind, fault.subjects.front(), occasion.until, true});
+}
+
+void FaultResolver::release(ProcessId node, HostId host, TimePoint until) {
+  faulty_.release(host, until.time_since_epoch());
+  std::erase_if(claims_, [&](const Claim& claim) {
+    return claim.kind == FaultKind::stop && claim.subject == node && claim.until == until;
+  });
 }
 
 bool FaultResolver::holds(ProcessId process, std::uint32_t role) const {

@@ -44,6 +44,10 @@ class FaultResolver {
   // node if it names `all`.
   std::expected<FaultPlan, const SkippedFault*> resolve(Fault&& fault, const Occasion& occasion);
   Injected inject(World& world, const Fault& fault) const;
+  // Its host stays faulty for longer than planned, and its node gets no other fault of this kind.
+  void prolong(const Fault& fault, const Occasion& occasion);
+  // Ends that for a `stop`, earlier than `until`.
+  void release(ProcessId node, HostId host, TimePoint until);
   bool holds(ProcessId process, std::uint32_t role) const;
   // Whether a client has the role now.
   bool is_of_clients(std::uint32_t role, const FaultScene& scene) const;

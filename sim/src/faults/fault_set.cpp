@@ -42,6 +42,10 @@ std::string mixed(std::string_view word, bool without) {
     return "upgrades are added to all other kinds; to exclude them, use `--faults-max upgrade=0`, "
            "or `max = 0` in `[faults.upgrade]`";
   }
+  if (without && word == fault_kind_name(FaultKind::action)) {
+    return "actions are added to all other kinds; to exclude them, use `--faults-max action=0`, "
+           "or `max = 0` in `[faults.action]`";
+  }
   if (without && word == fault_kind_name(FaultKind::preempt)) {
     return "threads are preempted whatever the other kinds are; to prevent that, use `--faults-max "
            "preempt=0`, or `max = 0` in `[faults.preempt]`";

@@ -24,6 +24,7 @@ HostSet node_hosts_in(std::uint32_t subject, const Fault& fault, const FaultScen
 std::vector<HostSet> hosts_to_blame(const Fault& fault, const FaultScene& scene) {
   if (fault.kind == FaultKind::partition && fault.form == PartitionForm::ring)
     return {node_hosts_in(all_nodes, fault, scene)};
+  if (fault.kind == FaultKind::action) return {HostSet()};
   if (fault.kind == FaultKind::names) return {node_hosts_in(fault.subjects[0], fault, scene)};
   std::vector<HostSet> sets;
   for (const std::uint32_t subject : fault.subjects) {
@@ -67,6 +68,10 @@ bool FaultyHosts::admit(const Fault& fault, const FaultScene& scene, Duration fr
     if (std::ranges::none_of(spans_, covers)) spans_.push_back({host, from, until});
   }
   return true;
+}
+
+void FaultyHosts::release(HostId host, Duration until) {
+  std::erase_if(spans_, [&](const Span& span) { return span.host == host && span.until == until; });
 }
 
 void FaultyHosts::forget_before(Duration time) {

@@ -21,6 +21,8 @@ class FaultyHosts {
 
   // Adds the fault if it stays within the limit. A role counts as a host of its own.
   bool admit(const Fault& fault, const FaultScene& scene, Duration from, Duration until);
+  // A fault of the host that was admitted until this time has ended.
+  void release(HostId host, Duration until);
   // No later fault begins before this time.
   void forget_before(Duration time);
 

@@ -62,7 +62,8 @@ struct FaultRules {
   // Chooses everything except `at` and `lasting`, which are already set. Null for `upgrade` and
   // `preempt`.
   void (*draw)(Fault& fault, const FaultScene& scene, Draws& draws);
-  // Null for the same two: an upgrade needs the `Cast`, and a preemption the simulated kernel.
+  // Null for the same two and `action`: a preemption needs the simulated kernel, and the others the
+  // `Cast`.
   Injected (*inject)(World& world, const Fault& fault);
   Traced traced = Traced::host;
   // Two faults of the kind must not be active at the same time if this returns the same value for
@@ -93,7 +94,7 @@ const FaultRules& rules_of(FaultKind kind) noexcept;
 
 // These come on top of the kinds that a scenario names, unless their `max` is 0.
 constexpr bool is_always_enabled(FaultKind kind) noexcept {
-  return kind == FaultKind::upgrade || kind == FaultKind::preempt;
+  return kind == FaultKind::upgrade || kind == FaultKind::preempt || kind == FaultKind::action;
 }
 
 inline std::string_view form_of(const Fault& fault) noexcept {

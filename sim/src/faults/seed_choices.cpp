@@ -53,6 +53,7 @@ std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const Faul
     if (comes_at_random_times(kind, choices, profile.of(kind))) add(kind);
   }
   if (adds_recreations(choices)) add(FaultKind::recreate);
+  if (!choices.enabled.empty()) add(FaultKind::action);
   return kinds;
 }
 
@@ -60,6 +61,7 @@ std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const Faul
 
 bool RandomKind::is_possible_in(const FaultScene& scene) const noexcept {
   return scene.hosts.size() >= rules_of(kind).hosts_min &&
+         (kind != FaultKind::action || !scene.actions.empty()) &&
          (kind != FaultKind::recreate || !scene.recreatable.empty());
 }
 

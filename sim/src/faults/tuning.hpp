@@ -71,7 +71,9 @@ inline constexpr struct RandomFaults {
   Duration stop_min = 1s, stop_max = 3s;  // until a node is upgraded or recreated
   Chance upgrades_all{1, 2};              // otherwise, versions can stay mixed
   std::int64_t upgrade_divisor = 2;       // a node is down for at most so much of its turn
-  std::uint64_t tears_one_in = 2;         // the other power losses test the loss of whole pages
+  Chance restarts_all{1, 2};              // once, if a seed stops nodes
+  Duration down_min = 10ms, down_max = 2s, gap_max = 2s;  // of each node in that rolling restart
+  std::uint64_t tears_one_in = 2;  // the other power losses test the loss of whole pages
   Chance skips_step{1, 2};
   Chance waits_for_anyone{1, 2};  // and not for a probe of its own target
 } random_faults;

@@ -20,7 +20,7 @@ bool destroys_state(FaultKind kind) {
   using enum FaultKind;
   return kind == crash || kind == power_loss || kind == torn_write || kind == disk_error ||
          kind == full_disk || kind == damage || kind == new_disk || kind == upgrade ||
-         kind == recreate;
+         kind == recreate || kind == stop || kind == action;
 }
 
 bool never_heals(FaultKind kind) {

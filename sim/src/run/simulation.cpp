@@ -167,6 +167,12 @@ void Simulation::upgradable(ProcessId node, std::function<void()> switch_version
       caught(impl_, "the function of `upgradable`", std::move(switch_version));
 }
 
+void Simulation::add_action(ProcessId node, ProcessId helper) {
+  PICCOLO_ASSERT(node < impl_.nodes, "only a node can have actions");
+  PICCOLO_ASSERT(std::ranges::count(impl_.helpers, helper) > 0, "an action must be a helper");
+  impl_.cast.actions[node].push_back(helper);
+}
+
 void Simulation::always(std::string name, Condition holds, State state) {
   PICCOLO_ASSERT(holds != nullptr, "an invariant needs a condition");
   impl_.claim_name(name);

@@ -47,11 +47,13 @@ void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
   }
   if (fault.kind == FaultKind::upgrade && the_world->running(fault.subjects.front()))
     stopping.insert(fault.subjects.front());
+  restarts.fault_began(fault, until);
   if (is_logging()) watcher->fault_began(fault, scene(), until);
 }
 
 void Simulation::Impl::fault_ended(const Fault& fault) {
   if (is_logging()) watcher->fault_ended(fault, scene());
+  restarts.fault_ended(fault);
 }
 
 void Simulation::Impl::fault_skipped(const SkippedFault& skipped) {

@@ -144,6 +144,8 @@ FaultScene Simulation::Impl::scene() const {
   scene.duration = *scenario.duration;
   for (const Cast::NamedRole& role : cast.roles) scene.roles.push_back(role.name);
   for (const auto& upgrade : cast.upgrades) scene.upgradable.push_back(upgrade.first);
+  for (const auto& [node, all] : cast.actions)
+    scene.actions.insert(scene.actions.end(), all.size(), node);
   const std::uint32_t most = scenario.profile.hosts_max;
   if (most == FaultProfile::minority && !hosts.empty()) scene.hosts_max = (hosts.size() - 1) / 2;
   if (most > 0 && most < hosts.size()) scene.hosts_max = most;
@@ -301,8 +303,14 @@ Duration Simulation::Impl::stop_timeout_of(ProcessId process) const {
 void Simulation::Impl::stop(ProcessId process) {
   if (!the_world->running(process) || !stopping.insert(process).second) return;
   the_world->stop(process);
-  the_world->at(the_world->now() + stop_timeout_of(process), [this, process] {
-    if (stopping.contains(process)) kill_unstopped(process);
+  limit_stop(process);
+}
+
+void Simulation::Impl::limit_stop(ProcessId process) {
+  const TimePoint deadline = kill_times[process] = the_world->now() + stop_timeout_of(process);
+  the_world->at(deadline, [this, process, deadline] {
+    const auto found = kill_times.find(process);
+    if (found != kill_times.end() && found->second == deadline) kill_unstopped(process);
   });
 }
 
@@ -354,12 +362,15 @@ void Simulation::Impl::scope_not_joined(ProcessId process, std::string_view what
 }
 
 void Simulation::Impl::process_started(ProcessId process) {
+  restarts.process_started(process);
   if (schedule) schedule->process_started(process);
 }
 
 // A program that ends by itself must have closed all its sockets.
 void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   stopping.erase(process);
+  kill_times.erase(process);
+  restarts.process_ended(process);
   if (killed) return output.killed(process);
   if (the_world->now() == TimePoint() && phase != RunPhase::setup &&
       policy.warns_of_idle_programs) {

@@ -18,6 +18,7 @@
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "run/address_hints.hpp"
+#include "run/clean_restarts.hpp"
 #include "run/error_lines.hpp"
 #include "run/failover_meter.hpp"
 #include "run/fault_history.hpp"
@@ -100,6 +101,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
     return Value();
   }
   Duration stop_timeout_of(ProcessId process) const;
+  void limit_stop(ProcessId process);  // kills it after that time
   void stop(ProcessId process);
   void kill_unstopped(ProcessId process);
   // Like `fail`, for a check whose failure leaves the world able to run. With
@@ -227,7 +229,9 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::optional<SetUp> set_up;
   std::uint64_t progress_of_setup = 0;  // does not show that the clients work
   std::map<ProcessId, Duration> stop_timeouts;
-  std::set<ProcessId> stopping;  // by `Simulation::stop`, and not ended yet
+  std::set<ProcessId> stopping;               // by `Simulation::stop`, and not ended yet
+  std::map<ProcessId, TimePoint> kill_times;  // of some of these
+  CleanRestarts restarts{*this};
   std::vector<Invariant> invariants;
   std::deque<Eventually> eventuals;
   std::deque<Sometimes> possibilities;

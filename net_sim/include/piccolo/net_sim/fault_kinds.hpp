@@ -47,7 +47,9 @@ namespace piccolo {
   KIND(new_address, "new-address")       \
   KIND(suspend, "suspend")               \
   KIND(preempt, "preempt")               \
-  KIND(recreate, "recreate")
+  KIND(recreate, "recreate")             \
+  KIND(stop, "stop")                     \
+  KIND(action, "action")
 
 #define PICCOLO_ENUMERATOR(kind, name) kind,
 enum class FaultKind : std::uint8_t { PICCOLO_FAULT_KINDS(PICCOLO_ENUMERATOR) };

@@ -17,6 +17,7 @@
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/core/time.hpp"
 #include "piccolo/net_sim/detail/all_links.hpp"
+#include "piccolo/net_sim/detail/operator_faults.hpp"
 #include "piccolo/net_sim/fault_kinds.hpp"
 #include "piccolo/net_sim/injected_fault.hpp"
 #include "piccolo/net_sim/observer.hpp"
@@ -484,10 +485,10 @@ using LastingFault =
                  ShortIo, NameTrouble, SlowDisk, StalledDisk, DiskError, FullDisk, TornWrites,
                  MisdirectedWrites, NewDisk, IgnoredSyncs, ReadError, Upgrade, Filter, DeadAddress,
                  NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate, detail::AllLinks,
-                 detail::HealableSwizzle>;
+                 detail::HealableSwizzle, detail::Stop>;
 
 // These are over at once, or end by themselves.
-using InstantFault =
-    std::variant<RefuseConnect, Hup, HupAny, Swizzle, ClockStep, BitFlip, ResetFlows, ForgetFlows>;
+using InstantFault = std::variant<RefuseConnect, Hup, HupAny, Swizzle, ClockStep, BitFlip,
+                                  ResetFlows, ForgetFlows, detail::Action>;
 
 }  // namespace piccolo

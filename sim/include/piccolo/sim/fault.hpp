@@ -88,6 +88,7 @@ struct FaultScene {
   Duration failover{0};  // how long the system made no progress after it had lost its leader
   std::vector<HostId> recreatable = {};      // see `World::allow_recreation`
   std::vector<HostId> fixed_addresses = {};  // see `World::fix_address`
+  std::vector<ProcessId> actions = {};       // a node for each of its actions
 
   std::size_t node_hosts() const noexcept { return hosts.size() - clients; }
   // These two also accept the process of a client.

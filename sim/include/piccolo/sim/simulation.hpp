@@ -115,6 +115,9 @@ class Simulation {
   // Allows rolling upgrades of a node. An upgrade stops it, calls `switch_version`, and starts it
   // again, at most once in a run. From then on, the node's `Program` must run the new version.
   void upgradable(ProcessId node, std::function<void()> switch_version);
+  // Lets faults start a helper while the node runs, such as one that makes it reload. They come on
+  // top of the other kinds: `run action #2 of n1` starts the second one of that node.
+  void add_action(ProcessId node, ProcessId helper);
 
   // Creates an object that lives until all programs have been destroyed. Programs and invariants
   // can share it, and it can be an observer for `world().add_observer`. A stream or task that a

@@ -166,6 +166,7 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
   }
   if (fault.kind == FaultKind::upgrade) {  // perhaps any restart does it
     faults.emplace_back(fault).kind = FaultKind::crash;
+    faults.emplace_back(fault).kind = FaultKind::stop;
   }
   if (fault.kind == FaultKind::new_address) faults.emplace_back(fault).kind = FaultKind::power_loss;
   if (fault.kind == FaultKind::suspend) {

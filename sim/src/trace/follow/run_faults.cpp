@@ -58,12 +58,13 @@ RunFault* RunFaults::latest_on(HostId host, const std::function<bool(const RunFa
   return nullptr;
 }
 
-// A recreation and an upgrade ask programs to stop, which takes time.
+// A stop, a recreation and an upgrade ask programs to stop, which takes time.
 const RunFault* RunFaults::process_ended(ProcessId process, bool killed) {
   const TimePoint now = world_.now();
   const HostId host = world_.process_host(process);
   RunFault* const fault = latest_on(host, [&](const RunFault& each) {
-    const bool asks_to_stop = each.kind == FaultKind::recreate || each.kind == FaultKind::upgrade;
+    const bool asks_to_stop = each.kind == FaultKind::recreate || each.kind == FaultKind::upgrade ||
+                              each.kind == FaultKind::stop;
     return asks_to_stop ? now <= each.until : killed && each.at == now;
   });
   if (fault == nullptr) return nullptr;
