@@ -61,6 +61,8 @@ def write_redis(directory: Path, baseline: Path) -> None:
 
 def write_etcd(directory: Path, _: Path) -> None:
     copy(ROOT / "examples/programs/etcd", Packages(debian=["etcd-server", "etcd-client"]), directory)
+    file = directory / "piccolo.toml"
+    file.write_text(file.read_text().partition("[node.n.log_checks]")[0])  # earlier releases lack this key
 
 
 def write_blind_case(directory: Path, _: Path) -> None:

@@ -10,6 +10,16 @@
 namespace piccolo {
 
 struct Pattern::Compiled {
+  bool search(std::string_view subject, boost::cmatch& match, boost::match_flag_type flags) const {
+    try {
+      return boost::regex_search(subject.data(), subject.data() + subject.size(), match, expression,
+                                 flags);
+    } catch (const std::runtime_error&) {
+      throw std::runtime_error(fmt::format(
+          "the regular expression `{}` takes too long; avoid nested quantifiers", printable(text)));
+    }
+  }
+
   std::string text;
   boost::regex expression;
 };
@@ -31,13 +41,16 @@ std::expected<Pattern, std::string> Pattern::parse(std::string_view text) {
 const std::string& Pattern::text() const noexcept { return compiled_->text; }
 
 bool Pattern::is_in(std::string_view subject) const {
-  try {
-    return boost::regex_search(subject.data(), subject.data() + subject.size(),
-                               compiled_->expression);
-  } catch (const std::runtime_error&) {
-    throw std::runtime_error(fmt::format(
-        "the regular expression `{}` takes too long; avoid nested quantifiers", printable(text())));
-  }
+  boost::cmatch match;
+  return compiled_->search(subject, match, boost::match_any);
 }
+
+std::vector<std::string> Pattern::groups_in(std::string_view subject) const {
+  boost::cmatch match;
+  if (!compiled_->search(subject, match, boost::match_default)) return {};
+  return {match.begin(), match.end()};
+}
+
+std::size_t Pattern::group_count() const noexcept { return compiled_->expression.mark_count(); }
 
 }  // namespace piccolo

@@ -19,6 +19,7 @@
 #include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
 #include "output/line_patterns.hpp"
+#include "phases/actions.hpp"
 #include "phases/commands.hpp"
 #include "phases/control_kinds.hpp"
 #include "phases/first_start.hpp"
@@ -60,6 +61,7 @@ class Builder {
         states_(simulation.keep<ProgramStates>(simulation)),
         patterns_(simulation.keep<LinePatterns>(simulation)),
         checks_(simulation.keep<Checks>(simulation)),
+        actions_(simulation.keep<Actions>(simulation, states_)),
         errors_(simulation.keep<std::optional<ProgramErrors>>()),
         client_errors_(simulation.keep<std::optional<ClientErrors>>()),
         clients_(simulation.keep<std::optional<WorkingClients>>()) {}
@@ -249,7 +251,8 @@ class Builder {
       return !each.read_only && each.kind != ProgramSection::Mount::Kind::tmpfs;
     };
     if (!section.container.image || section.init || section.checks || section.stateless ||
-        !may_start_alone(section) || std::ranges::none_of(section.mounts, keeps_data) ||
+        !section.log_checks.empty() || !may_start_alone(section) ||
+        std::ranges::none_of(section.mounts, keeps_data) ||
         std::ranges::count(nodes, node.host, &Instance::host) > 1)
       return;
     FirstStart programs{commands_.server(node, section.run), std::nullopt, section.never_prints};
@@ -275,6 +278,10 @@ class Builder {
           node.host, node.name + "-init", section.init,
           cached != cached_inits_.end() ? cached->second : tool(node, section.init, no_restart()));
     }
+    for (std::size_t index = 0; const ShellCommand& action : section.actions) {
+      const std::string name = fmt::format("{}-action{}", node.name, ++index);
+      actions_.add(to.run, add_helper(node.host, name, action, tool(node, action, no_restart())));
+    }
     if (!section.ready) return;
     const auto delays = [&sim = sim_, &section, next = delays_until_success()](int code) {
       return code != 0 && section.ready_interval && sim.is_setting_up() ? section.ready_interval
@@ -296,6 +303,7 @@ class Builder {
     const ProcessId process =
         add_helper(job.host, job.name, section.run, tool(job, section.run, delays));
     patterns_.add(process, section);
+    checks_.add_log(process, section);
     if (section.checks) checks_.add(process, Checks::Source::setup);
     processes_.companions.push_back({process, &section});
   }
@@ -398,6 +406,7 @@ class Builder {
   void watch(ProcessId process, const ProgramSection& section) {
     states_.add(process, section.run);
     patterns_.add(process, section);
+    checks_.add_log(process, section);
     if (section.stop_timeout) sim_.set_stop_timeout(process, *section.stop_timeout);
   }
 
@@ -415,6 +424,7 @@ class Builder {
   ProgramStates& states_;
   LinePatterns& patterns_;
   Checks& checks_;
+  Actions& actions_;
   std::optional<ProgramErrors>& errors_;  // this and the next two: once all processes exist
   std::optional<ClientErrors>& client_errors_;
   std::optional<WorkingClients>& clients_;

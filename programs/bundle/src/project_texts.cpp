@@ -23,10 +23,12 @@ std::vector<std::string_view> words_of_script(std::string_view text) {
 
 std::string commands_of_section(const sim::ProgramSection& section) {
   const std::vector<std::string> none;
-  return fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n", section.run.text, section.init.text,
-                     section.ready.text, section.upgrade.text,
-                     fmt::join(section.container.entrypoint.value_or(none), " "),
-                     fmt::join(section.container.command.value_or(none), " "));
+  std::string actions;
+  for (const sim::ShellCommand& each : section.actions) actions += each.text + '\n';
+  return actions + fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n", section.run.text, section.init.text,
+                               section.ready.text, section.upgrade.text,
+                               fmt::join(section.container.entrypoint.value_or(none), " "),
+                               fmt::join(section.container.command.value_or(none), " "));
 }
 
 // Empty unless it is in the project.

@@ -62,6 +62,7 @@ reply=$(timeout 2 redis-cli -e -h db SADD numbers $n) && echo @acked writes $n
 #   @enter NAME, @leave NAME      one client at a time
 #   @once NAME VALUE              no VALUE is printed twice
 #   @same NAME VALUE              all VALUEs are equal
+#   @agree NAME KEY VALUE         each KEY has one VALUE
 #   @begin NAME ID, @end NAME ID  each request ends after the faults at the latest
 #   @call ID write KEY VALUE, @call ID read KEY, @return ID [VALUE]
 #                                 the history is linearizable

@@ -1,5 +1,8 @@
 #include "key_values.hpp"
 
+#include <fmt/ranges.h>
+
+#include <ranges>
 #include <utility>
 
 #include "piccolo/config/find_name.hpp"
@@ -46,6 +49,50 @@ void CommandValue::read(const KeyInput& input, sim::ShellCommand& command) {
 
 std::string CommandValue::text(const sim::ShellCommand& command) {
   return sim::toml_string(command.text);
+}
+
+void CommandsValue::read(const KeyInput& input, std::vector<sim::ShellCommand>& commands) {
+  constexpr std::size_t commands_max = 32;
+  const ConfigValue& value = input.value;
+  if (value.value().type != TomlValue::Type::list) return value.wrong_type("a list");
+  if (value.value().items.size() > commands_max) {
+    return value.report(fmt::format("`{}` can have {} commands; let one script choose among more",
+                                    value.key(), commands_max));
+  }
+  for (const TomlValue& entry : value.value().items) {
+    CommandValue::read({ConfigValue(entry, value.key(), R"(["nginx -s reload"])", value.problems()),
+                        input.source_name},
+                       commands.emplace_back());
+  }
+}
+
+std::string CommandsValue::text(const std::vector<sim::ShellCommand>& commands) {
+  return fmt::format("[{}]",
+                     fmt::join(commands | std::views::transform(&CommandValue::text), ", "));
+}
+
+void LogChecksValue::read(const KeyInput& input, Checks& checks) {
+  const ConfigValue& value = input.value;
+  if (!value.value().is_section()) return value.wrong_type("a table");
+  for (const TomlValue& entry : value.value().items) {
+    auto pattern = Pattern::parse(entry.key);
+    if (!pattern) {
+      value.problems().report(entry.key_at, pattern.error());
+    } else if (entry.type != TomlValue::Type::string) {
+      value.problems().report(
+          entry.key_at,
+          fmt::format("write both the pattern and its check in quotes, {}", value.for_example()));
+    } else {
+      checks.push_back({std::move(*pattern), entry.text, place(input.source_name, entry.at)});
+    }
+  }
+}
+
+std::string LogChecksValue::text(const Checks& checks) {
+  const auto entry = [](const sim::ProgramSection::LogCheck& each) {
+    return sim::toml_string(each.pattern.text()) + " = " + sim::toml_string(each.check);
+  };
+  return fmt::format("{{ {} }}", fmt::join(checks | std::views::transform(entry), ", "));
 }
 
 void PatternValue::read(const KeyInput& input, std::optional<Pattern>& pattern) {

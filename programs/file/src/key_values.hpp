@@ -26,6 +26,20 @@ struct CommandValue {
   static std::string text(const sim::ShellCommand& command);
 };
 
+struct CommandsValue {
+  static constexpr std::string_view valid = "a list of commands";
+  static void read(const KeyInput& input, std::vector<sim::ShellCommand>& commands);
+  static std::string text(const std::vector<sim::ShellCommand>& commands);
+};
+
+// The world checks the checks, because only it knows their keywords.
+struct LogChecksValue {
+  using Checks = std::vector<sim::ProgramSection::LogCheck>;
+  static constexpr std::string_view valid = "a table of regular expressions and their checks";
+  static void read(const KeyInput& input, Checks& checks);
+  static std::string text(const Checks& checks);
+};
+
 struct PatternValue {
   static constexpr std::string_view valid = "a regular expression";
   static void read(const KeyInput& input, std::optional<Pattern>& pattern);

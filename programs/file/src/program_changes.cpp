@@ -33,6 +33,9 @@ std::vector<std::string> texts_of(sim::Programs programs) {
     for (const auto& words : {each->container.entrypoint, each->container.command}) {
       if (words) texts.insert(texts.end(), words->begin(), words->end());
     }
+    for (const sim::ShellCommand& action : each->actions) texts.push_back(action.text);
+    for (const auto& rule : each->log_checks)
+      texts.insert(texts.end(), {rule.pattern.text(), rule.check});
     texts.insert(texts.end(), each->environment.begin(), each->environment.end());
   }
   return texts;
@@ -42,6 +45,7 @@ std::vector<std::string> texts_of(sim::Programs programs) {
 std::vector<std::string> words_in(const sim::ProgramSection& program) {
   std::string text = fmt::format("{} {} {} {}", program.init.text, program.run.text,
                                  program.ready.text, program.upgrade.text);
+  for (const sim::ShellCommand& each : program.actions) text += " " + each.text;
   std::vector<std::string> words = split_simple_command(program.run.text, program.environment)
                                        .value_or(std::vector<std::string>());
   std::ranges::replace_if(

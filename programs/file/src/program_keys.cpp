@@ -152,6 +152,12 @@ constexpr auto of_nodes = with_shared_keys(std::array{
         "the node that printed a matching line last has the role `leader`"),
     key<CommandValue, &Section::upgrade>("upgrade", R"("./server-2 --port 80")", "",
                                          "replaces `run` at a random restart"),
+    key<CommandsValue, &Section::actions>(
+        "actions", R"(["nginx -s reload"])", "",
+        "commands that run on its hosts during the faults, at times that the seed chooses"),
+    key<LogChecksValue, &Section::log_checks>(
+        "log_checks", R"({ 'leader (\w+), term (\d+)' = "@agree leader $2 $1" })", "",
+        "each line that matches a pattern counts as its check; `$1` is the first group"),
     key<FlagValue, &Section::may_panic>(
         "may_panic", "false", "true",
         "a panic or an uncaught exception after a fault is listed, but is no failure"),

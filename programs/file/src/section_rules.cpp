@@ -69,6 +69,7 @@ FoundProblem check_keys(const ProgramSection& section) {
                    {{"init", static_cast<bool>(section.init)},
                     {"ready", section.ready && section.ready.text != "none"},
                     {"upgrade", static_cast<bool>(section.upgrade)},
+                    {"actions", !section.actions.empty()},
                     {"leader", section.leader.has_value()},
                     {"stress", section.stress}},
                    "does not apply to a job, which runs once; remove this key or `job`");

@@ -31,6 +31,13 @@ std::optional<std::string> take_quoted_field(std::string_view& text) {
   return std::nullopt;
 }
 
+std::string unknown_keyword(std::string_view word) {
+  return fmt::format("unknown check `{}`; {}", printable(word),
+                     suggestion(word.substr(0, check_name_bytes_max), check_keywords()));
+}
+
+}  // namespace
+
 std::optional<std::vector<std::string>> split_fields(std::string_view text) {
   std::vector<std::string> fields;
   for (text = without_blanks(text); !text.empty(); text = without_blanks(text)) {
@@ -45,13 +52,6 @@ std::optional<std::vector<std::string>> split_fields(std::string_view text) {
   }
   return fields;
 }
-
-std::string unknown_keyword(std::string_view word) {
-  return fmt::format("unknown check `{}`; {}", printable(word),
-                     suggestion(word.substr(0, check_name_bytes_max), check_keywords()));
-}
-
-}  // namespace
 
 std::string error_in_fields(std::span<const std::string> fields, const CheckForm& form) {
   if (fields.size() < form.fields_min || fields.front().empty())

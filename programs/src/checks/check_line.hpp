@@ -27,6 +27,9 @@ const std::vector<std::string_view>& check_keywords();
 // letter. As on a terminal, a carriage return begins a line.
 std::optional<std::string> check_text_of(std::string_view line);
 
+// Without their quotes. Nothing if a field begins with a quote, but does not end with one.
+std::optional<std::vector<std::string>> split_fields(std::string_view text);
+
 // `text` is from `check_text_of`. An error has the cause and the fix, and is safe to print.
 std::expected<CheckLine, std::string> parse_check_line(std::string_view text);
 

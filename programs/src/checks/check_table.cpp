@@ -4,6 +4,7 @@
 #include <array>
 
 #include "acked_values.hpp"
+#include "agreed_values.hpp"
 #include "call_histories.hpp"
 #include "equal_values.hpp"
 #include "holders.hpp"
@@ -120,6 +121,12 @@ constexpr auto check_table = std::to_array<CheckRow>({
                                  "if the value is meant to be constant, let `setup` print it, too",
                  .fix_of_clients = "print it only if the read has succeeded",
                  .takes_expected_value = true}},
+    {.keyword = "@agree",
+     .form = {"`@agree NAME KEY VALUE`", 3, 3},
+     .handler = judged_by<AgreedValues, &AgreedValues::agree>,
+     .shows = Shows::progress_of_client,
+     .ambiguity = Ambiguity::counts_with_a_field,
+     .warns_if_buffered = false},
     {.keyword = "@begin",
      .form = {"`@begin NAME ID`", 2, 2},
      .handler = judged_by<OpenRequests, &OpenRequests::begin>,

@@ -10,7 +10,7 @@
 
 #include "assertion_line.hpp"
 #include "buffered_lines.hpp"
-#include "fail_line.hpp"
+#include "log_checks.hpp"
 #include "ordinary_lines.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
@@ -97,6 +97,46 @@ void Checks::add(ProcessId process, Source source, const sim::ProgramSection* se
     simulation_.progress([this] { return acknowledged_; });
 }
 
+// Silence passes `@fail`, and only that.
+void Checks::add_log(ProcessId process, const sim::ProgramSection& section) {
+  for (const sim::ProgramSection::LogCheck& rule : section.log_checks) {
+    if (const std::string problem = problem_with(rule); !problem.empty())
+      return simulation_.refuse(fmt::format("{}: {}", rule.place, problem));
+    const auto [count, is_new] = matches_.try_emplace(&rule);
+    if (!is_new || parse_fail_line(rule.check)) continue;
+    judge_.require(
+        fmt::format("no line of {} matched `{}` of its `log_checks`; `replay` shows them",
+                    section.name, printable(rule.pattern.text(), 200)),
+        [&matches = count->second] { return matches > 0; });
+  }
+  if (!section.log_checks.empty()) logs_[process] = &section;
+}
+
+void Checks::take_logged(ProcessId process, std::string_view line) {
+  for (const sim::ProgramSection::LogCheck& rule : logs_.at(process)->log_checks) {
+    std::optional<LoggedCheck> check;
+    try {
+      check = check_for(line, rule);
+    } catch (const std::runtime_error& error) {
+      return simulation_.reject(fmt::format("{}: {}", rule.place, error.what()));
+    }
+    if (!check) continue;
+    ++matches_[&rule];
+    if (const auto* const failure = std::get_if<FailLine>(&*check)) {
+      fail(process, *failure);
+    } else {
+      take_check(process, {Source::log}, std::get<std::string>(*check));
+    }
+  }
+}
+
+void Checks::fail(ProcessId process, const FailLine& line) {
+  const std::string& who = judge_.who(process);
+  reporters_.insert(process);
+  judge_.fail(line.name, line.text.empty() ? who : who + ": " + line.text, std::nullopt,
+              acked_.value_in(line.text));
+}
+
 void Checks::program_started(ProcessId process) {
   const auto found = printers_.find(process);
   if (found == printers_.end()) return;
@@ -140,6 +180,9 @@ void Checks::program_wrote(ProcessId process, const ProgramLine& line) {
     simulation_.warn(
         judge_.who(process) +
         " printed a line of more than 4 MiB; it was truncated, so print shorter lines");
+  // A kill can cut a line short.
+  if (logs_.contains(process) && line.end == ProgramLine::End::newline && !line.is_in_checks_file)
+    take_logged(process, line.text);
   const auto found = printers_.find(process);
   if (found == printers_.end()) return warn_if_ignored(process, line);
   take_printed(process, found->second, line);
@@ -185,23 +228,22 @@ void Checks::process_asked_to_stop(ProcessId process) {
 // Only a success shows that a line without a newline is complete, and not `12` of `123`.
 void Checks::program_exited(ProcessId process, int code) {
   const auto found = printers_.find(process);
-  if (found == printers_.end()) return;
+  if (found == printers_.end()) return end(process);
   Printer& printer = found->second;
   if (printer.source == Source::final) postponed_.clear();
   if (code == 0 && !printer.is_stopping && !simulation_.world().failure()) {
     for (const std::string& text : printer.unfinished) take_check(process, printer, text);
     if (printer.source == Source::final) finish_attempt(process);
   }
-  end(process, printer);
+  end(process);
 }
 
-void Checks::process_ended(ProcessId process, bool /*killed*/) {
+void Checks::process_ended(ProcessId process, bool /*killed*/) { end(process); }
+
+void Checks::end(ProcessId process) {
   const auto found = printers_.find(process);
-  if (found != printers_.end()) end(process, found->second);
-}
-
-void Checks::end(ProcessId process, Printer& printer) {
-  printer.unfinished.clear();
+  if (found != printers_.end()) found->second.unfinished.clear();
+  if (found == printers_.end() && !logs_.contains(process)) return;
   for (const Instance& each : checks_) each.check->program_ended(process);
 }
 
@@ -233,7 +275,7 @@ void Checks::warn_if_ignored(ProcessId process, const ProgramLine& line) const {
   if (!parse_fail_line(*text) && !parse_check_line(*text)) return;
   simulation_.warn(fmt::format(
       "{} printed `{}`, which is ignored: only the checks of clients, `setup` and `final` count; "
-      "for a node, set `checks = true`, or use `never_prints` or an Antithesis assertion",
+      "for a node, set `checks = true`, or use `log_checks` or an Antithesis assertion",
       judge_.who(process), text->substr(0, text->find_first_of(" \t\r:"))));
 }
 
@@ -276,11 +318,7 @@ void Checks::take_printed(ProcessId process, Printer& printer, const ProgramLine
     acked_.printed(line.text);
     return sights_.printed(line.text);
   }
-  if (const auto failure = parse_fail_line(*text)) {
-    reporters_.insert(process);
-    return judge_.fail(failure->name, failure->text.empty() ? who : who + ": " + failure->text,
-                       std::nullopt, acked_.value_in(failure->text));
-  }
+  if (const auto failure = parse_fail_line(*text)) return fail(process, *failure);
   switch (line.end) {
     case ProgramLine::End::newline:
       return take_check(process, printer, *text);
@@ -308,7 +346,8 @@ void Checks::take_check(ProcessId process, const Printer& printer, std::string_v
     apply(origin, *line);
     note_progress(origin, printer.source, *line->row);
   } catch (const BadLine& error) {
-    reject(process, "printed", text, error.what());
+    reject(process, printer.source == Source::log ? "logged a line for" : "printed", text,
+           error.what());
   }
 }
 

@@ -17,6 +17,7 @@
 #include "assertions.hpp"
 #include "call_histories.hpp"
 #include "check_line.hpp"
+#include "fail_line.hpp"
 #include "judge.hpp"
 #include "open_requests.hpp"
 #include "piccolo/posix/executable.hpp"
@@ -28,7 +29,7 @@ namespace piccolo::programs {
 
 class Checks final : public Observer {
  public:
-  enum class Source : std::uint8_t { setup, client, final };
+  enum class Source : std::uint8_t { setup, client, final, log };
 
   enum class Mode : std::uint8_t {
     programs,  // of piccolo.toml
@@ -50,6 +51,8 @@ class Checks final : public Observer {
   // their users' data. A second call for a process does nothing. `section` is that of a
   // `[client.NAME]`, and must outlive the run.
   void add(ProcessId process, Source source, const sim::ProgramSection* section = nullptr);
+  // Applies the `log_checks` of the section, which must outlive the run, or refuses them.
+  void add_log(ProcessId process, const sim::ProgramSection& section);
   // Whether `final` must run again although it has exited with 0, because its values have not
   // converged yet.
   bool must_repeat_final() const noexcept { return !postponed_.empty(); }
@@ -94,6 +97,8 @@ class Checks final : public Observer {
   void count_output(ProcessId process, const ProgramLine& line);
   void take_assertion(ProcessId process, const ProgramLine& line);
   LineOrigin origin_of(ProcessId process) const;
+  void take_logged(ProcessId process, std::string_view line);
+  void fail(ProcessId process, const FailLine& line);
   void warn_if_ignored(ProcessId process, const ProgramLine& line) const;
   std::optional<std::string> check_in(ProcessId process, const ProgramLine& line);
   void take_printed(ProcessId process, Printer& printer, const ProgramLine& line);
@@ -101,7 +106,7 @@ class Checks final : public Observer {
   void apply(const LineOrigin& origin, const CheckLine& line);
   void finish_attempt(ProcessId final);
   void note_progress(const LineOrigin& origin, Source source, const CheckRow& row);
-  void end(ProcessId process, Printer& printer);
+  void end(ProcessId process);
   void reject(ProcessId process, std::string_view verb, std::string_view line,
               std::string_view why);
 
@@ -117,6 +122,8 @@ class Checks final : public Observer {
   TimedClients timed_clients_{simulation_};
   std::vector<CheckFailure> postponed_;  // of the last attempt of `final`
   std::map<ProcessId, Printer> printers_;
+  std::map<ProcessId, const sim::ProgramSection*> logs_;
+  std::map<const sim::ProgramSection::LogCheck*, std::uint64_t> matches_;
   std::map<ProcessId, Output> outputs_;
   std::set<ProcessId> reporters_;
   std::uint64_t acknowledged_ = 0;  // operations, after the set-up

@@ -77,7 +77,8 @@ posix::Executable Commands::server(const Instance& node, const ShellCommand& com
   posix::Executable found = find(node, command);
   found.may_daemonize = true;
   // A line that is judged must not wait in a buffer that is lost when its program is stopped.
-  found.line_buffered = node.section->never_prints || node.section->leader || node.section->checks;
+  found.line_buffered = node.section->never_prints || node.section->leader ||
+                        node.section->checks || !node.section->log_checks.empty();
   return found;
 }
 

@@ -63,7 +63,7 @@ void add_stress_test(sim::Simulation& simulation, posix::Executable test,
   const sim::ProgramSection& section = programs.nodes.front();
   if (programs.nodes.size() > 1 || section.count > 0 || !programs.clients.empty() ||
       programs.setup.run || programs.final.run || section.init || section.ready ||
-      section.upgrade) {
+      section.upgrade || !section.actions.empty()) {
     return simulation.refuse(
         "a stress test is one command that runs alone; remove `stress`, or the other commands");
   }

@@ -2,11 +2,13 @@
 
 // A regular expression of the user, in Perl's syntax. A value that is cheap to copy.
 
+#include <cstddef>
 #include <expected>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace piccolo {
 
@@ -19,6 +21,9 @@ class Pattern {
   // Whether it matches a part of `subject`, byte by byte. Throws `std::runtime_error` if that needs
   // an excessive amount of backtracking.
   bool is_in(std::string_view subject) const;
+  // The same, and gives the first match and then each group of it. Empty if there is no match.
+  std::vector<std::string> groups_in(std::string_view subject) const;
+  std::size_t group_count() const noexcept;
 
   bool operator==(const Pattern& other) const noexcept { return text() == other.text(); }
 

@@ -41,6 +41,16 @@ struct ProgramSection {
     on_failure,  // after an exit with 0, it has ended for good
     no,          // likewise; after an error, it stays down until the recovery
   };
+  // A line of the node that matches the pattern counts as the check, with groups for `$1` to `$9`.
+  struct LogCheck {
+    Pattern pattern;
+    std::string check;
+    std::string place = {};  // as in `ShellCommand`
+
+    bool operator==(const LogCheck& other) const {
+      return pattern == other.pattern && check == other.check;
+    }
+  };
   struct Mount {
     enum class Kind : std::uint8_t {
       volume,  // `source` is its name, or empty; a named one is the same on all hosts that have it
@@ -117,6 +127,9 @@ struct ProgramSection {
   Container container = {};
   std::vector<Mount> mounts = {};  // without an image, only volumes that have no name
   std::string stop_signal = {};    // "SIGINT"; empty: that of the image, or SIGTERM
+  // Only for nodes:
+  std::vector<ShellCommand> actions = {};  // run on its hosts, at times that the seed chooses
+  std::vector<LogCheck> log_checks = {};
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;
