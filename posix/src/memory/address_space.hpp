@@ -187,6 +187,11 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
   void unpark(Extent wanted);
   void unpark_at_fault(Entry& entry);
 
+  // ---- padded_heap.cpp ----
+  void pad_heap_in_time();
+  bool resize_padded_heap(std::uint64_t end, const Mapping& added);
+  void remove_padding(Extent addresses) noexcept;
+
   // ---- copies.cpp ----
   void make_own(Entry& entry);
   CallStubs& own_stubs();
@@ -203,6 +208,7 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
   Areas areas_;
   std::map<const AddressRange*, TurnPlan> plans_;
   Extent heap_;
+  std::uint64_t turns_without_padding_ = 0;
   CallStubs stubs_;
   CallStubs low_stubs_;
   std::uint64_t breakpoint_version_ = 0;  // 0: it has set none

@@ -95,9 +95,10 @@ struct Area : Mapping {
   std::uint64_t offset = 0;  // in the object
   bool is_populated = false;
   Pages pages = Pages::none;
-  int withheld = 0;                               // permissions whose first use must be a fault
-  std::uint64_t parked = 0;                       // the address of its pages, if they are away
-  std::uint64_t parked_in_watch = 0;              // see `Swapper`
+  int withheld = 0;                   // permissions whose first use must be a fault
+  std::uint64_t parked = 0;           // the address of its pages, if they are away
+  std::uint64_t padding = 0;          // inaccessible bytes that move with it; see padded_heap.cpp
+  std::uint64_t parked_in_watch = 0;  // see `Swapper`
   std::shared_ptr<CommonPages> common = nullptr;  // exactly its pages, if others have them too
   UseInTurns use = {};
   Part part = Part::any;

@@ -137,6 +137,7 @@ std::shared_ptr<AddressSpace> AddressSpace::fork() {
     copy.is_locked = false;
     copy.use = {};
     copy.begins_real_mapping = false;
+    copy.padding = 0;
     if (area.is_wiped_on_fork) {
       copy.common = nullptr;
       forked->has_sparse_areas_ = true;
@@ -295,6 +296,7 @@ void AddressSpace::hand_back_to(AddressSpace& parent) {
 // NOLINTNEXTLINE(bugprone-exception-escape): only if this machine is out of memory
 AddressSpace::~AddressSpace() {
   if (current == this) current = nullptr;
+  remove_padding(heap_);
   if (const std::shared_ptr<AddressSpace> parent = parent_.lock()) hand_back_to(*parent);
   clear_breakpoints();
   for (const auto& range : ranges_) {

@@ -11,6 +11,7 @@
 namespace piccolo::posix {
 
 inline constexpr std::uint64_t page_bytes = 4096;
+inline constexpr std::uint64_t page_table_bytes = 512 * page_bytes;  // what one of them maps
 
 constexpr std::uint64_t whole_pages(std::uint64_t size) noexcept {
   return (size + page_bytes - 1) / page_bytes * page_bytes;

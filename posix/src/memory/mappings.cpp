@@ -184,6 +184,7 @@ void AddressSpace::split_at_ranges(Extent addresses) {
 
 // Prepares the areas for a change.
 void AddressSpace::split(Extent addresses) {
+  remove_padding(addresses);
   unpark(addresses);
   for (const std::uint64_t border : {addresses.begin, addresses.end}) {
     Entry* const found = areas_.find(border);
@@ -358,11 +359,11 @@ bool AddressSpace::set_heap_end(std::uint64_t end) {
   if (end < heap_.begin || end > home()->extent.begin + layout::heap_end) return false;
   const std::uint64_t now = whole_pages(heap_.end);
   const std::uint64_t then = whole_pages(end);
-  if (then < now) unmap({then, now});
-  if (then > now) {
-    const Mapping heap{
-        .protection = read_write, .is_locked = locks_new_mappings, .label = "[heap]"};
-    if (!is_free({now, then + page_bytes}) || map({now, then}, heap) < 0) return false;
+  const Mapping heap{.protection = read_write, .is_locked = locks_new_mappings, .label = "[heap]"};
+  if (then > now && !is_free({now, then + page_bytes})) return false;
+  if (then != now && !resize_padded_heap(then, heap)) {
+    if (then < now) unmap({then, now});
+    if (then > now && map({now, then}, heap) < 0) return false;
   }
   heap_.end = end;
   return true;

@@ -78,6 +78,39 @@ bool change_quiet_page(char* at, char& expected, std::size_t way) {
   }
 }
 
+char* heap_end() { return static_cast<char*>(sbrk(0)); }
+
+// Uses the addresses at the end of the heap in one of several ways.
+bool change_heap_end(std::size_t way) {
+  constexpr long size = 3 * page;
+  constexpr int fixed = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+  char* const end = heap_end();
+  char* const beyond = end + size;
+  switch (way) {
+    case 0:
+    case 1:  // the same pages again
+      if (sbrk(size) != end || end[page] != 0) return false;
+      end[page] = 'h';
+      return way == 1 || sbrk(-size) == beyond;
+    case 2:
+      return mmap(beyond, page, read_write, fixed, -1, 0) == beyond && (*beyond = 'm') != 0 &&
+             munmap(beyond, page) == 0;
+    case 3:
+      return mremap(map(1), page, page, MREMAP_MAYMOVE | MREMAP_FIXED, beyond) == beyond &&
+             (*beyond = 'r') != 0;  // stays, for the next turns
+    case 4:
+      return *beyond == 'r' && munmap(beyond, page) == 0;
+    case 5:
+      return mprotect(end - page, page, PROT_READ) == 0 &&
+             std::strcmp(access_to(end - page), "r") == 0 &&
+             mprotect(end - page, page, read_write) == 0;
+    default:
+      int status = -1;
+      if (fork() == 0) _exit(change_heap_end(1) && change_heap_end(2) ? 0 : 1);
+      return wait(&status) > 0 && status == 0;
+  }
+}
+
 // A byte goes round a ring of new processes. Returns how many of them have found wrong memory.
 template <class Member>
 int wrong_in_ring(int members, int rounds, Member make_member) {
@@ -115,6 +148,23 @@ CASE(siblings_keep_their_memory) {
       };
     }));
   }
+}
+
+// The simulator maps more than the heap of a process that takes many turns.
+CASE(siblings_cannot_reach_beyond_their_heaps) {
+  constexpr std::size_t pages = 300;
+  constexpr std::size_t quiet_rounds = 250;
+  SHOW(wrong_in_ring(3, 7 * quiet_rounds + 20, [](std::size_t member) {
+    Marks marks(nullptr, 0);
+    marks.expected.resize(pages);
+    sbrk(static_cast<long>(page - reinterpret_cast<std::size_t>(heap_end()) % page));
+    marks.first = static_cast<char*>(sbrk(static_cast<long>((pages + member) * page)));
+    return [marks = std::move(marks), random = std::minstd_rand(member + 1),
+            round = std::size_t{0}]() mutable {
+      if (++round % quiet_rounds == 0 && !change_heap_end(round / quiet_rounds - 1)) return false;
+      return marks.check_and_change(random) && std::strcmp(access_to(heap_end()), "none") == 0;
+    };
+  }));
 }
 
 // The simulator stops comparing the pages that nobody writes.

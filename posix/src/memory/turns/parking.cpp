@@ -53,13 +53,12 @@ std::optional<Extent> take_kept(std::uint64_t size) {
 
 std::uint64_t take_parking(Extent pages) {
   // With the same alignment, the kernel moves whole page tables instead of their entries.
-  constexpr std::uint64_t page_table = 2 * layout::mebibyte;
   Parking& all = parking();
   const std::scoped_lock lock(all.mutex);
   for (auto each = all.free.begin(); each != all.free.end(); ++each) {
     const auto [begin, end] = *each;
     const std::uint64_t at =
-        pages.size() < page_table ? begin : begin + (pages.begin - begin) % page_table;
+        pages.size() < page_table_bytes ? begin : begin + (pages.begin - begin) % page_table_bytes;
     if (at + pages.size() > end) continue;
     if (at + pages.size() < end) all.free.emplace_hint(std::next(each), at + pages.size(), end);
     each->second = at;

@@ -18,7 +18,7 @@ namespace piccolo::posix {
 namespace {
 
 void park_run(const AreaRun& run) {
-  const std::uint64_t to = take_parking(run.addresses);
+  const std::uint64_t to = take_parking(run.with_padding());
   run.move(run.addresses.begin, to);
   run.set_parked(to);
 }
@@ -34,7 +34,8 @@ bool show_same_pages(const Area& one, const Area& other) noexcept {
 // swapping leaves pages of zeros where a process has written nothing.
 bool take_over(AddressRange& range, const AreaRun& leaving, const AreaRun& coming, bool may_swap) {
   const Extent pages = coming.addresses;
-  if (leaving.addresses.end != pages.end) return false;
+  if (leaving.addresses.end != pages.end || leaving.first().padding + coming.first().padding != 0)
+    return false;
   std::uint64_t watch = 0;
   if (!show_same_pages(leaving.first(), coming.first())) {
     if (!may_swap || pages.size() > Swapper::largest || !leaving.is_plain_data() ||
@@ -70,6 +71,7 @@ void give_way(AddressRange& range, TurnPlan& leaving, const TurnPlan& coming, bo
 
 void AddressSpace::take_turn() {
   current = nullptr;
+  if (home()->present != this) pad_heap_in_time();
   for (const auto& range : ranges_) {
     if (range->present != this) exchange(*range);
   }
@@ -157,9 +159,9 @@ bool AddressSpace::may_share_pages() const noexcept {
 
 void AddressSpace::unpark(const AreaRun& run) {
   const std::uint64_t from = run.parked();
-  home()->spare.forget(run.addresses);
+  home()->spare.forget(run.with_padding());
   run.move(from, run.addresses.begin);
-  return_parking(from, run.addresses.size());
+  return_parking(from, run.with_padding().size());
   run.set_parked(0);
 }
 

@@ -47,6 +47,7 @@ bool move_areas(Areas::Map::iterator first, Areas::Map::iterator end, std::uint6
 }  // namespace
 
 void AreaRun::move(std::uint64_t from, std::uint64_t to) const {
+  if (first().padding != 0) return require_pages(move_pages(from, with_padding().size(), to));
   for (auto first = areas.begin(); first != areas.end();) {
     const auto end = std::find_if(std::next(first), areas.end(),
                                   [](const auto& each) { return each.second.begins_real_mapping; });

@@ -17,6 +17,9 @@ namespace piccolo::posix {
 struct AreaRun {
   Area& first() const noexcept { return areas.front().second; }
   std::uint64_t parked() const noexcept { return first().parked; }
+  Extent with_padding() const noexcept {
+    return {addresses.begin, addresses.end + first().padding};
+  }
   // At 0, it is in place. The watch is `Swapper::watch_number` after a swap.
   void set_parked(std::uint64_t at, std::uint64_t watch = 0) const noexcept;
   bool was_parked_in(std::uint64_t watch) const noexcept;
