@@ -98,9 +98,12 @@ bench_planted() {
 bench_blind() {
     need "${build_packages[@]}" "${test_packages[@]}" sqlite3 libsqlite3-dev gunicorn python3-flask python3-psycopg2 python3-requests
     need_gallery
+    need_server nginx /usr/sbin/nginx nginx
     command -v npm >/dev/null || need nodejs npm
     build release --target piccolo-run piccolo_planted
-    python3 -B bench/blind/measure build/release/bin/{piccolo-run,piccolo_planted} "$@"
+    local root=$PWD
+    cd "$caller_directory" || exit
+    python3 -B "$root/bench/blind/measure" "$root"/build/release/bin/{piccolo-run,piccolo_planted} "$@"
 }
 
 # The benchmarks of single calls are `./dev bench posix_`.

@@ -1,5 +1,6 @@
 """bench/blind: the cases are valid and have no aiming, and the measurement counts only what it should."""
 
+import json
 import re
 import sys
 import tempfile
@@ -11,6 +12,7 @@ from scripts import ROOT, python
 
 sys.path[:0] = [str(ROOT / "bench/blind"), str(ROOT / "bench/planted")]
 from blind_cases import GALLERY, Missing, Subject, blind_file, read_cases, set_up  # noqa: E402
+from blind_rates import Count, gain, time_per_find  # noqa: E402
 from planting import read_bugs  # noqa: E402
 
 CASES = {case.name: case for case in read_cases()}
@@ -29,9 +31,11 @@ first = int(sys.argv[sys.argv.index("--seeds") + 1].split("..")[0])
 seeds = [seed for seed in failures if seed >= first]
 while not seeds and signal.SIGINT not in signal.sigpending():
     pass
-record = dict(record="failure", seed=seeds[0], invariant=failures[seeds[0]][0]) if seeds else dict(record="summary", seeds=9)
+seeds = seeds[:int(sys.argv[sys.argv.index("--max-failures") + 1])]
+records = [dict(record="failure", seed=seed, invariant=failures[seed][0]) for seed in seeds]
 with open(sys.argv[sys.argv.index("--jsonl") + 1], "w") as log:
-    print(json.dumps(record), file=log)
+    for record in [*records, dict(record="summary", seeds=seeds[-1] - first + 1 if seeds else 9)]:
+        print(json.dumps(record), file=log)
 """
 # A dpkg-query for which every package is installed.
 INSTALLED = "#!/bin/sh\nprintf installed\n"
@@ -77,7 +81,8 @@ class Cases(unittest.TestCase):
             blind = tomllib.loads(blind_file(subject))
             self.assertEqual(blind, expected)
             # A new key may be a new way to aim.
-            self.assertLessEqual(set(blind), {"node", "client", "setup", "final", "env", "path", "recovery_timeout"})
+            self.assertLessEqual(set(blind), {"node", "client", "setup", "final", "env", "path", "recovery_timeout", "has_waits",
+                                              "final_on"})
 
     def test_one_power_loss_differs_from_a_blackout(self):
         one = "  1.5  n1    power loss: a\n  1.5  n1    power loss: b\n"
@@ -91,6 +96,22 @@ class Cases(unittest.TestCase):
             set_up(Subject(source=GALLERY / "mosquitto", debian=["no-such-package"]), "x", Path(directory), Path())
 
 
+class Rates(unittest.TestCase):
+    def test_the_interval_is_that_of_a_poisson_count(self):
+        # The exact 90% limits of 10 events are 5.43 and 16.96, and the upper one of none is 3.00.
+        self.assertEqual(time_per_find(Count(10, 1000)), "100 (59 to 184)")
+        self.assertEqual(time_per_find(Count(0, 60)), "over 20")
+
+    def test_the_gain_is_a_geometric_mean(self):
+        same, ninefold, missed = (Count(9, 10), Count(9, 10)), (Count(4, 60), Count(0, 60)), (Count(0, 60), Count(0, 30))
+        self.assertAlmostEqual(gain([same, ninefold]).value, 3)
+        self.assertAlmostEqual(gain([missed, ninefold]).value, 3)
+
+    def test_luck_is_no_gain(self):
+        self.assertLess(gain([(Count(3, 60), Count(1, 60))]).low, 1)
+        self.assertGreater(gain([(Count(3, 60), Count(1, 60))] * 10).low, 1)
+
+
 class Measurement(unittest.TestCase):
     def measure(self, bug, twin, *words, query=INSTALLED, program=PROGRAM):
         """`bug` and `twin` give the invariant and the log of each seed that fails."""
@@ -99,12 +120,26 @@ class Measurement(unittest.TestCase):
                 Path(directory, name).write_text(text)
                 Path(directory, name).chmod(0o755)
             return python("bench/blind/measure", Path(directory, "run"), "unused", "in-place-edit", "--build", directory,
-                          "--twins", "0", *words, env={"PATH": directory})
+                          "--twins", "0", "--finds", "1", *words, env={"PATH": directory})
 
     def test_another_cause_does_not_count(self):
         done = self.measure({2: ("crash", CAUSE[1]), 3: (CAUSE[0], "no evidence"), 7: CAUSE}, {})
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertRegex(done.stdout, r"tuning +found +[0-9.]+ +7  seed 7 .*other causes: 1 `crash`, 1 `never_prints`\n")
+        self.assertRegex(done.stdout, r"tuning +found +[0-9.]+ +7 +1 .* seed 7 .*other causes: 1 `crash`, 1 `never_prints`\n")
+
+    def test_finds_are_counted_and_compared_with_a_baseline(self):
+        with tempfile.TemporaryDirectory() as directory:
+            saved, baseline = Path(directory, "saved.json"), Path(directory, "baseline.json")
+            baseline.write_text(json.dumps({"in-place-edit": {"finds": 1, "cpu_seconds": 1e6}}))
+            bug = {2: CAUSE, 3: ("crash", ""), 5: CAUSE, 8: CAUSE, 9: CAUSE}
+            done = self.measure(bug, {}, "--finds", "3", "--json", saved, "--baseline", baseline)
+            self.assertRegex(done.stdout, r"(?s)found +[0-9.]+ +9 +4 .*tuning: found 1 of 1 .*gain in 1 cases: [0-9]{6,} ")
+            self.assertEqual(json.loads(saved.read_text())["in-place-edit"]["finds"], 4)
+
+    def test_a_wrong_baseline_names_the_fix(self):
+        done = self.measure({}, {}, "--baseline", __file__)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("give a file that --json has written", done.stderr)
 
     def test_a_seed_that_fails_on_the_twin_is_a_false_alarm(self):
         done = self.measure({3: CAUSE}, {3: CAUSE}, "--seconds", "0.5")
