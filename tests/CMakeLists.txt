@@ -249,6 +249,10 @@ if(TARGET raft)
     raft_test(${repro} 1 "crashed with SIGSEGV")
   endforeach()
   raft_test(nothing-is-committed 3 "failed `numbers are acknowledged`")
+  piccolo_command_test("examples:raft: log_checks"
+    COMMAND env PATH=$<TARGET_FILE_DIR:numbers>:/usr/bin:/bin $<TARGET_FILE:piccolo-run> -f ${PROJECT_SOURCE_DIR}/examples/raft/piccolo.toml
+      --seeds 1..2 --duration 5s --faults none --shard none
+    EXIT_CODE 0 OUTPUT "`@agree applied`: evaluated [1-9]")
 endif()
 
 # The example of docs/guide/worlds.md.
