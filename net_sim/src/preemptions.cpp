@@ -58,4 +58,8 @@ void Preemptions::count_effects(Env& env, std::uint64_t effects) noexcept {
   holder_of(env).world.faults[FaultKind::preempt].observed += effects;
 }
 
+void Preemptions::count_stall(Env& env) noexcept {
+  ++holder_of(env).world.faults[FaultKind::pause].observed;
+}
+
 }  // namespace piccolo::detail

@@ -44,7 +44,7 @@ class Choices(CliTest):
 
     def test_the_log_has_the_same_network_start_and_broken_hosts(self):
         seen = set()
-        for seed in range(1, 13):
+        for seed in range(1, 25):
             text = self.replay(seed)
             choices = choices_in(text)
             self.assertRegex(text, rf"\* +{re.escape(choices['network'][0])}\n")

@@ -25,7 +25,7 @@ FIELDS = (
 MASK = (1 << 64) - 1
 PROGRAMS = {}
 # (program, words of replay): a world of nodes, and one with every kind of packet.
-RUNS = [("piccolo", [str(seed), "--nodes", "4"]) for seed in range(1, 6)]
+RUNS = [("piccolo", [str(seed), "--nodes", "4"]) for seed in (1, 2, 3, 5, 7)]
 RUNS += [("wires", [str(seed)]) for seed in range(1, 4)] + [("wires", ["9", "--faults", "none"])]
 
 

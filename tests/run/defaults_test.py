@@ -105,7 +105,7 @@ class Service(RunTest):
         self.write("piccolo.toml", 'recovery_timeout = "30s"\n' + (SERVICE % 12).replace('"10s"', '"30s"'))
         rest = "all,-partition,-hold,-pause,-filter,-loss,-delay,-throttle,-swizzle,-power-loss,-slow-disk"
         seed = self.result(1, ["--seeds", "1..200", "--max-failures", "1", "--faults", rest])["failures"][0]["examples"][0]
-        self.assertEqual(seed["theme"], "connections")
+        self.assertEqual(seed["theme"], "one kind")
         note = self.expect(0, ["shrink", str(seed["seed"]), "--faults", rest, "-o", "r.toml"],
                            "needs an unusual fault, a connection that dies silently")
         self.expect(0, ["replay", str(seed["seed"]), "--faults", re.search(r"use `--faults (\S+)`", note)[1]])

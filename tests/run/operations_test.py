@@ -69,6 +69,11 @@ class Stop(RunTest):
             with self.subTest(faults=faults):
                 self.assertEqual(self.starts(*faults)[1:], [7.0])
 
+    def test_it_restarts_a_node_that_a_power_loss_has_started_during_a_kill(self):
+        self.node("exit")
+        faults = ["1s kill n, restart in 9s", "2s power off n, back in 1s", "4s stop n, restart in 1s"]
+        self.assertEqual(self.starts(*faults)[1:], [3.0, 5.0])
+
     def test_a_server_that_cannot_start_after_a_clean_stop_is_found(self):
         self.write("piccolo.toml", """[node.n]
 run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sleep 0.1; done'''""")

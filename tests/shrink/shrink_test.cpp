@@ -26,12 +26,14 @@ const WorldDescription& plain() {
   return world;
 }
 
-// The first seed that fails in the original world, but not if another host comes first.
+// The first seed with many faults that fails in the original world, but not if another host comes
+// first.
 std::uint64_t fickle_seed() {
   static const std::uint64_t found = [] {
     const WorldDescription later = impatient(Since::a_host_in_front);
     for (std::uint64_t seed = 1; seed < 1000; ++seed) {
-      const bool now = gives_up(plain(), Scenario(plain()), seed);
+      const bool now = gives_up(plain(), Scenario(plain()), seed) &&
+                       spelled_out(plain(), Scenario(plain()), seed).listed->size() > 20;
       if (now && !gives_up(later, Scenario(later), seed)) return seed;
     }
     return std::uint64_t{0};

@@ -206,7 +206,7 @@ TEST_CASE("a fault begins at the probe of its client, of a named process, or of 
 TEST_CASE("random faults of every kind can begin just after a probe") {
   const Toy toy = rotating(
       "kinds = 'all,damage,new-disk,ignored-sync,read-error,dead-flow,new-address,suspend,"
-      "recreate,stop'\nwhen = 'locked'\nupgrade.when = 'locked'",
+      "recreate'\nwhen = 'locked'\nupgrade.when = 'locked'",
       {.is_upgradable = true,
        .more = [](Simulation& sim) { sim.world().allow_recreation(0, {}); }});
   std::set<FaultKind> kinds;

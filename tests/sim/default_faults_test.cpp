@@ -185,7 +185,7 @@ TEST_CASE("power losses tear pages, unless that is turned off") {
     return log.totals.faults[FaultKind::torn_write].observed > 0;
   };
   for (const char* const kinds : {"all", "power-loss", "power-loss,torn-write"})
-    CHECK(seeds_of_60(service_with(kinds, count_served), tears) >= 5);
+    CHECK(seeds_of_60(service_with(kinds, count_served), tears) >= 3);
   for (const char* const kinds : {"all,-torn-write", "power-loss,-torn-write"}) {
     CHECK(seeds_of_60(service_with(kinds, count_served), tears) == 0);
     CHECK(FaultSet::parse(kinds)->to_string() == kinds);

@@ -347,6 +347,8 @@ TEST_CASE("every form of every kind of fault is drawn by some seed") {
       if (kind == FaultKind::refuse && form == 1) continue;
       // A random hang-up selects any existing stream. Only lists name the hosts.
       if (kind == FaultKind::hup && form < 2) continue;
+      // Only themes stall a thread, and only that of an existing program.
+      if (kind == FaultKind::pause && form == 1) continue;
       // Which losses there are is only known after a run.
       if (kind == FaultKind::power_loss && form > 0) continue;
       const std::string line = fault_lines(kind)[static_cast<std::size_t>(form)];

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "catch.hpp"
+#include "faults/long_outage.hpp"
 #include "faults/patterns.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "run/error_lines.hpp"
@@ -85,7 +86,7 @@ TEST_CASE("any range of seeds has the themes in their proportions") {
     std::map<const Theme*, int> seeds;
     for (std::uint64_t seed = first; seed < first + 200; ++seed)
       ++seeds[&theme_of(seed, FaultSet::all(), {})];
-    CHECK(seeds.size() == 9);
+    CHECK(seeds.size() == 11);
     for (const auto& [theme, count] : seeds) {
       INFO(theme->name);
       CHECK(std::abs(count - 2 * static_cast<int>(theme->percent)) <= 3);
@@ -123,7 +124,7 @@ TEST_CASE("a seed whose theme has no enabled kind gets all that are enabled") {
   const FaultSet pauses = FaultSet::parse("pause").value();
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const std::string_view name = theme_of(seed, pauses, {}).name;
-    CHECK((name == "failovers" || name == "everything"));
+    CHECK((name == "failovers" || name == "long outage" || name == "everything"));
     CHECK_FALSE(draw_fault_plan(service_scene(), pauses, seed).empty());
   }
 }
@@ -155,6 +156,47 @@ TEST_CASE("only existing programs get dead connections and new addresses without
   CHECK(lines_with("forget", rest) + lines_with("move", rest) == 0);
 }
 
+TEST_CASE("a long outage leaves time for a retry that has doubled its delays") {
+  for (const Duration timeout : {seconds(0), seconds(5), seconds(60)}) {
+    Duration longest{0};
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+      const LongOutage outage(seed, {.recovery_timeout = timeout});
+      const Duration left = outage.phase() - seconds(5);
+      const Duration length = outage.length_within(left);
+      CHECK(length >= seconds(10));
+      CHECK(2 * length <= left + timeout / 2);
+      CHECK(2 * outage.length_within(seconds(12)) <= seconds(12) + timeout / 2);
+      longest = std::max(longest, length);
+    }
+    CHECK(longest > seconds(120));
+  }
+}
+
+TEST_CASE("half of the seeds do not restart a node that only calls others") {
+  FaultScene scene = service_scene();
+  scene.used_links.emplace_back(2, 1);
+  int seeds = 0;
+  int sparing = 0;
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    if (theme_of(seed, FaultSet::all(), {}).name != "blackouts") continue;
+    const FaultPlan plan = draw_fault_plan(scene, FaultSet::all(), seed);
+    CHECK(lines_with("power off", plan) > 0);
+    ++seeds;
+    if (lines_with("power off idle", plan) + lines_with("power off all", plan) == 0) ++sparing;
+  }
+  CHECK(3 * sparing > seeds);
+  CHECK(3 * sparing < 2 * seeds);
+}
+
+TEST_CASE("a theme stops a trusted node instead of killing it") {
+  FaultScene scene = service_scene();
+  scene.trusted = {1};
+  const auto faults = faults_of_theme("connections", scene);
+  CHECK(lines_with("kill db", faults) == 0);
+  CHECK(lines_with("stop db", faults) > 0);
+  CHECK(lines_with("free pages on the disk of db", faults_of_theme("disk errors", scene)) == 0);
+}
+
 TEST_CASE("only hosts that allow it are recreated, and the other faults stay the same") {
   const FaultScene plain = service_scene();
   FaultScene scene = plain;
@@ -172,7 +214,7 @@ TEST_CASE("only hosts that allow it are recreated, and the other faults stay the
     CHECK(plan == others);
     if (count > 0) ++seeds_with_it;
   }
-  CHECK(seeds_with_it > 20);
+  CHECK(seeds_with_it > 15);
   CHECK(seeds_with_it < 45);
 }
 

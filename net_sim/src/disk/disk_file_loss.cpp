@@ -36,7 +36,7 @@ void DiskFile::lose_power(std::string_view name, Undoing& undoing) {
                                        pages_[each.page]->data() + each.at, each.bytes) != 0;
   }
   for (auto& [number, page] : pages) page.cell = undoing.next_cell(page.changes);
-  Undoing::Cell size_cell = undoing.next_metadata_cell(sizes_.size());
+  Undoing::Cell size_cell = undoing.next_cell_of_size(sizes_.size());
   const std::uint64_t newest = size_;
   const std::uint64_t left = size_left(name, size_cell, undoing);
   find_limits(pages, sizes_.size() - size_cell.undone, undoing);

@@ -65,9 +65,10 @@ class Undoing {
   }
 
   bool is_chosen() const noexcept { return choose_ != nullptr; }
-  void choose_all(bool only_pages) noexcept {
+  void choose_all(bool keeps_names, bool keeps_sizes) noexcept {
     choice_ = Choice::all;
-    only_pages_ = only_pages;
+    keeps_names_ = keeps_names;
+    keeps_sizes_ = keeps_sizes;
     loses_whole_growth_ = true;
   }
   // Whether the following cells only lose what the file system's order of changes requires.
@@ -81,11 +82,11 @@ class Undoing {
       cell.undone = choice_ == Choice::all ? changes : drawn;
     return cell;
   }
-  // The same for the names, or the size of a file.
-  Cell next_metadata_cell(std::uint64_t changes) noexcept {
-    Cell cell = next_cell(changes);
-    if (only_pages_) cell.undone = 0;
-    return cell;
+  Cell next_cell_of_names(std::uint64_t changes) noexcept {
+    return next_unless(keeps_names_, changes);
+  }
+  Cell next_cell_of_size(std::uint64_t changes) noexcept {
+    return next_unless(keeps_sizes_, changes);
   }
   bool is_posix() const noexcept { return file_system_ == FileSystem::posix; }
   // Brings the loss within the limits, unless the file system is POSIX.
@@ -146,6 +147,11 @@ class Undoing {
   // Often all or nothing: a program that had just synced, or one that never does.
   enum class Choice : std::uint8_t { none, all, some, also_some };
 
+  Cell next_unless(bool is_kept, std::uint64_t changes) noexcept {
+    Cell cell = next_cell(changes);
+    if (is_kept) cell.undone = 0;
+    return cell;
+  }
   bool may_change(const Cell& cell) const noexcept {
     return !is_spared_ && (may_undo_ >> cell.number & 1U) != 0;
   }
@@ -154,7 +160,8 @@ class Undoing {
   Choice choice_;
   bool tears_;
   bool is_spared_ = false;
-  bool only_pages_ = false;
+  bool keeps_names_ = false;
+  bool keeps_sizes_ = false;
   bool loses_whole_growth_ = false;
   std::uint64_t may_undo_;
   FileSystem file_system_;

@@ -269,7 +269,7 @@ void Volume::undo_names(Undoing& undoing) {
     return change.stamp.order <= committed_ || undoing.is_written_back(change.stamp);
   };
   const auto recent = changes_.end() - std::ranges::partition_point(changes_, is_durable);
-  Undoing::Cell cell = undoing.next_metadata_cell(changes_.size());
+  Undoing::Cell cell = undoing.next_cell_of_names(changes_.size());
   undoing.limit(cell, {0, static_cast<std::uint64_t>(recent)});
   for (std::uint64_t left = cell.undone; left > 0; --left) {
     Change& last = changes_.back();

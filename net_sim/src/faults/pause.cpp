@@ -19,6 +19,15 @@ InjectedFault Pause::apply(WorldImpl& world) const {
   });
 }
 
+InjectedFault detail::Stall::apply(WorldImpl& world) const {
+  const Duration until = world.trace.since_origin(world.now).time_since_epoch() + longest;
+  if (!world.process(process).alive ||
+      !world.preemptions.stalls.try_emplace(process, nth, until).second)
+    return {};
+  return world.lasting_fault(kind, process, 0,
+                             [&world, id = process] { world.preemptions.stalls.erase(id); });
+}
+
 void ProcessInstance::freeze() noexcept {
   paused = true;
   executor.queue_next_resumption();

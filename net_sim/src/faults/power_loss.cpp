@@ -17,7 +17,8 @@ void lose_changes(WorldImpl& world, Process& process, const Host& host, const Po
   Undoing undoing(random, faults.tearing > 0, fault.may_undo, file_system,
                   faults.stalled > 0 ? faults.stalled_since : world.now);
   if (fault.extent != PowerLoss::Extent::random)
-    undoing.choose_all(fault.extent == PowerLoss::Extent::pages);
+    undoing.choose_all(fault.extent != PowerLoss::Extent::all,
+                       fault.extent == PowerLoss::Extent::pages);
   process.files->lose_power(undoing, fault.files);
   constexpr std::size_t most_lines = 20;
   for (const std::string& loss : undoing.posix_only) {

@@ -272,6 +272,8 @@ bool Preemptor::stops_at_breakpoint() {
 
 bool Preemptor::stops_at_call(std::uint64_t call, bool is_after) {
   constexpr std::uint64_t most_calls = 512;
+  if (is_after && !scheduler_.plan.stalls.empty() && !reads_clock(call) && begins_stall())
+    return true;
   if (is_spared_ || call >= most_calls) return false;
   // Most readings of a clock never come here; see `FastClock`.
   const bool is_random = !reads_clock(call);
@@ -314,8 +316,41 @@ std::size_t Preemptor::record() {
   return index;
 }
 
+bool Preemptor::begins_stall() {
+  const auto found = scheduler_.plan.stalls.find(Preemptions::process_of(process_.env));
+  if (found == scheduler_.plan.stalls.end() || found->second.calls_left == 0 ||
+      --found->second.calls_left != 0)
+    return false;
+  Preemptions::count_stall(process_.env);
+  return is_stalled_ = true;
+}
+
+Duration Preemptor::rest_of_stall() const {
+  const auto found = scheduler_.plan.stalls.find(Preemptions::process_of(process_.env));
+  if (found == scheduler_.plan.stalls.end() || found->second.calls_left != 0 ||
+      process_.has_ended() || thread_.ended)
+    return Duration(0);
+  return found->second.until - Preemptions::now(process_.env).value_or(found->second.until);
+}
+
 // No signal ends it, except one that ends the process.
+Task<void> Preemptor::sleep(Duration length) {
+  const TimePoint until = process_.env.clock.now() + length;
+  while (process_.env.clock.now() < until && !process_.has_ended() && !thread_.ended) {
+    thread_.end_wait();
+    thread_.wait_until(until);
+    const Result<void> woken = co_await thread_.park();
+    if (!woken) process_.exit(1);  // another thread has thrown an exception
+  }
+  thread_.end_wait();
+}
+
 Task<void> Preemptor::wait() {
+  if (std::exchange(is_stalled_, false)) {
+    constexpr Duration step = std::chrono::milliseconds(100);  // the fault can be healed early
+    while (rest_of_stall().count() > 0) co_await sleep(std::min(rest_of_stall(), step));
+    co_return;
+  }
   Preemptions& plan = scheduler_.plan;
   explanation_.reset();
   const std::size_t index = record();
@@ -330,14 +365,7 @@ Task<void> Preemptor::wait() {
   }
   const std::uint64_t observations = host_->observations;
   ++host_->unobserved;
-  const TimePoint until = process_.env.clock.now() + due_.what.length;
-  while (process_.env.clock.now() < until && !process_.has_ended() && !thread_.ended) {
-    thread_.end_wait();
-    thread_.wait_until(until);
-    const Result<void> woken = co_await thread_.park();
-    if (!woken) process_.exit(1);  // another thread has thrown an exception
-  }
-  thread_.end_wait();
+  co_await sleep(due_.what.length);
   if (host_->observations == observations) --host_->unobserved;
   if (explanation_ != nullptr && !process_.has_ended()) explanation_->resume(process_);
   if (plan.ended) plan.ended(made());

@@ -73,6 +73,9 @@ class Preemptor {
   bool is_listed(PointId point);
   bool is_chosen(PointId point, std::uint64_t key, PreemptionRate rate);
   std::size_t record();
+  bool begins_stall();
+  Duration rest_of_stall() const;
+  Task<void> sleep(Duration length);
 
   Process& process_;
   Thread& thread_;
@@ -87,6 +90,7 @@ class Preemptor {
   std::uint64_t last_count_ = 0;    // of the last point
   std::uint64_t recent_calls_ = 0;  // the last three numbers
   std::uint64_t resumes_at_ = 0;    // a breakpoint that it has counted
+  bool is_stalled_ = false;
   piccolo::detail::Preemptions::Made due_;
   std::shared_ptr<Explanation> explanation_;  // of its last preemption
 };

@@ -15,6 +15,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/posix/check_files.hpp"
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -360,6 +361,7 @@ void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
   }
   const auto instance = std::ranges::find(checks_, row.handler.create, &Instance::create);
   row.handler.take(*instance->check, origin, line.fields);
+  simulation_.facts().has_checked_data |= row.keyword != "@reached";
   timed_clients_.take(origin.process, line);
   if (mode_ == Mode::programs) sights_.take(origin, line);
 }

@@ -165,7 +165,7 @@ class BlindChecks {
     if (which == Comparison::full || which == Comparison::brief) kind = ControlKind::workload;
     if (which == Comparison::outage) kind = ControlKind::outage;
     const sim::WorldDescription world = worlds_(kind);
-    sim::Scenario scenario = sim::settled(world, scenario_, campaign_.seeds.first);
+    sim::Scenario scenario = with_usual_sizes(world, scenario_, campaign_.seeds.first);
     if (which != Comparison::full)
       scenario.duration = scenario.duration.value_or(world.duration) / brief_divisor;
     if (which == Comparison::without_clients_and_setup) scenario.programs.setup = {"setup"};

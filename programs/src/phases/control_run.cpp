@@ -81,6 +81,14 @@ bool has_only_failed_requests(const sim::Requirement& each) {
 
 }  // namespace
 
+sim::Scenario with_usual_sizes(const sim::WorldDescription& world, sim::Scenario scenario,
+                               std::uint64_t seed) {
+  const FaultSet kinds = std::exchange(scenario.faults, FaultSet::none());
+  scenario = sim::settled(world, std::move(scenario), seed);
+  scenario.faults = kinds;
+  return scenario;
+}
+
 sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
                                        const sim::CampaignOptions& campaign, std::uint64_t index) {
   scenario.listed.emplace();
@@ -110,7 +118,7 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
   if (!may_hide_failure && !may_hide_work) return;
   const std::uint64_t seed = campaign.seeds.first;
   const sim::CampaignResult result =
-      run_without_faults(world, sim::settled(world, scenario, seed), campaign, 0);
+      run_without_faults(world, with_usual_sizes(world, scenario, seed), campaign, 0);
   for (sim::Requirement& each : totals.requirements) {
     const auto calm =
         std::ranges::find(result.totals.requirements, each.complaint, &sim::Requirement::complaint);

@@ -8,6 +8,10 @@
 
 namespace piccolo::programs {
 
+// As `sim::settled`, but the theme of the seed does not change the duration.
+sim::Scenario with_usual_sizes(const sim::WorldDescription& world, sim::Scenario scenario,
+                               std::uint64_t seed);
+
 // One seed of the campaign, counted from its first.
 sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::Scenario scenario,
                                        const sim::CampaignOptions& campaign, std::uint64_t index);

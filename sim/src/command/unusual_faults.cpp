@@ -26,6 +26,8 @@ std::string_view what_is_unusual(const Fault& fault, const FaultScene& scene) {
   if (fault.kind == dead_flow) return "a connection that dies silently";
   if (fault.kind == new_address) return "a host that returns with a new address";
   if (fault.kind == recreate) return "a recreated host that loses the files outside its volumes";
+  if (fault.kind == stop && std::ranges::count(scene.trusted, fault.subjects.front()) > 0)
+    return "a clean restart of a trusted node";
   if (fault.kind == pause && hits_client(fault, scene)) return "a paused client";
   if (fault.kind == clock_step && hits_client(fault, scene)) return "a step of a client's clock";
   return {};

@@ -227,7 +227,7 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
         "FILE", "none");
   }
   add("--duration", flags.duration,
-      fmt::format("Virtual duration of the fault phase; each seed chooses up to {}",
+      fmt::format("Virtual duration of the fault phase; most seeds choose up to {}",
                   format_duration(worlds.front().duration)),
       "TIME", "random");
   add("--recovery-timeout", flags.recovery_timeout,

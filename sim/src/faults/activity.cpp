@@ -126,15 +126,35 @@ void Activity::datagram_received(ProcessId process, const Endpoint& from, const 
   if (is_client_host(peer)) step(process, steps::request);
 }
 
+void Activity::storage_begun(ProcessId process, const StorageRequest& request) {
+  constexpr std::size_t large_bytes_min = 16 << 10;
+  constexpr std::uint64_t times_usual = 3;
+  if (!is_node(process) || request.data.empty()) return;
+  Program& program = programs_[process];
+  const std::size_t bytes = request.data.size();
+  if (bytes >= large_bytes_min && bytes * program.writes >= times_usual * program.written_bytes)
+    step(process, steps::large_write);
+  ++program.writes;
+  program.written_bytes += bytes;
+}
+
 void Activity::storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
                             const std::error_code& error) {
   using Kind = StorageRequest::Kind;
   const bool changes_names = request.kind == Kind::rename || request.kind == Kind::remove;
-  if (!is_node(process) || error) return;
+  if (!is_node(process)) return;
+  if (error) {
+    if (error == std::errc::io_error || error == std::errc::no_space_on_device)
+      step(process, steps::disk_error);
+    return;
+  }
   if (!changes_names && !request.changes_content() && !request.is_sync()) return;
   Program& program = programs_[process];
   if (request.changes_content()) program.has_unsynced_data = true;
-  if (request.kind == Kind::sync || request.and_sync) program.has_unsynced_data = false;
+  if (request.kind == Kind::sync || request.and_sync) {
+    program.has_unsynced_data = false;
+    program.has_synced = true;
+  }
   if (program.is_recovering && world_->now() - program.started_at < recovery_time_max)
     step(process, steps::recovery);
   std::string file = file_pattern(path);

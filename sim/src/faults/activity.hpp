@@ -43,6 +43,7 @@ class Activity final : public Observer {
     if (process < programs_.size()) programs_[process].is_pausable = is_pausable;
   }
   bool is_pausable(ProcessId process) const { return programs_.at(process).is_pausable; }
+  bool has_synced(ProcessId node) const { return programs_.at(node).has_synced; }  // in any start
   std::uint64_t replies_to_clients() const noexcept { return replies_to_clients_; }
 
   void process_started(ProcessId process) override;
@@ -56,6 +57,7 @@ class Activity final : public Observer {
                      std::span<const std::byte>) override;
   void datagram_received(ProcessId process, const Endpoint& from, const Endpoint& to,
                          std::span<const std::byte>) override;
+  void storage_begun(ProcessId process, const StorageRequest& request) override;
   void storage_used(ProcessId process, std::string_view path, const StorageRequest& request,
                     const std::error_code& error) override;
   void program_wrote(ProcessId process, const ProgramLine& line) override;
@@ -69,6 +71,9 @@ class Activity final : public Observer {
     bool has_unsynced_data = false;
     bool has_lost_stream = false;
     bool is_pausable = true;
+    bool has_synced = false;
+    std::uint64_t writes = 0;
+    std::uint64_t written_bytes = 0;
     std::uint64_t load = 0;  // received messages; halves in each period
     std::int64_t load_period = 0;
   };

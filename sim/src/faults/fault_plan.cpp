@@ -196,11 +196,16 @@ std::vector<Fault> draw_upgrades(const FaultScene& scene, const KindProfile& pro
   return faults;
 }
 
-void tear_some_power_losses(std::vector<Fault>& faults) {
+// A journal usually commits names long before the contents of files are written back. Random
+// losses seldom leave that state.
+void vary_power_losses(std::vector<Fault>& faults, bool tears_pages, bool may_keep_names) {
   for (Fault& fault : faults) {
     if (fault.kind != FaultKind::power_loss) continue;
     const std::uint64_t key = mix(static_cast<std::uint64_t>(fault.at.count()), site_hash("tear"));
-    if (key % random_faults.tears_one_in == 0) fault.form = PowerLossForm::tearing_any;
+    if (may_keep_names && happens(random_faults.keeps_names, Draws(key)))
+      fault.form = PowerLossForm::undoing_contents;
+    if (tears_pages && key % random_faults.tears_one_in == 0)
+      fault.form = PowerLossForm::tearing_any;
   }
 }
 
@@ -208,7 +213,7 @@ void tear_some_power_losses(std::vector<Fault>& faults) {
 
 FaultPlan draw_fault_plan(const FaultScene& scene, const FaultSet& kinds, std::uint64_t seed,
                           const FaultProfile& profile) {
-  return draw_fault_plan(scene, SeedChoices(seed, kinds, profile, false), profile);
+  return draw_fault_plan(scene, SeedChoices(seed, kinds, profile, false, {}), profile);
 }
 
 FaultPlan draw_fault_plan(const FaultScene& scene, const SeedChoices& choices,
@@ -222,7 +227,9 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const SeedChoices& choices,
     if (each.is_possible_in(scene)) draw_kind(scene, each, profile, random, faults);
   }
   add_incidents(choices, scene, profile, faults);
-  if (choices.tears_pages) tear_some_power_losses(faults);
+  if (choices.theme->tears_pages)
+    vary_power_losses(faults, choices.tears_pages,
+                      scene.runs_programs && profile.of(FaultKind::power_loss).form.empty());
   if (!choices.enabled.empty()) {
     for (Fault& fault :
          draw_upgrades(scene, profile.of(FaultKind::upgrade), random.stream("upgrades")))

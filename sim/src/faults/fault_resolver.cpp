@@ -138,7 +138,9 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
   const bool is_of_all = is_aimed(fault);
   FaultPlan parts = is_of_all ? for_each_node(fault, scene) : FaultPlan();
   if (is_of_all && parts.empty()) return std::unexpected("the world has too few nodes for `all`");
-  const auto harms = [&](const Fault& part) { return harms_trusted(part, cast_.trusted, scene); };
+  const auto harms = [&](const Fault& part) {
+    return harms_trusted(part, cast_.trusted, scene) || may_lose_trusted_memory(part);
+  };
   std::erase_if(parts, harms);
   if (is_of_all ? parts.empty() : harms(fault)) return std::unexpected("the target is `trusted`");
   if (is_of_all ? std::ranges::all_of(parts, claimed) : claimed(fault)) {
@@ -162,6 +164,14 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
     ++part;
   }
   return parts;
+}
+
+// A trusted node that has never synced a file may hold its data only in memory.
+bool FaultResolver::may_lose_trusted_memory(const Fault& fault) const {
+  if (fault.kind != FaultKind::stop) return false;
+  const ProcessId node = fault.subjects.front();
+  return std::ranges::count(cast_.trusted, node) > 0 && !activity_.has_synced(node) &&
+         cast_.relies_on_data && cast_.relies_on_data();
 }
 
 // Faults that are not aimed were checked against each other before the run.

@@ -1,8 +1,6 @@
 #include "faults/incidents.hpp"
 
 #include <algorithm>
-#include <array>
-#include <chrono>
 #include <string>
 
 #include "faults/fault_strength.hpp"
@@ -22,17 +20,9 @@ Duration round_of(const FaultScene& scene) noexcept {
                     tuning::rounds.longest);
 }
 
-Duration draw_part_of(Duration round, tuning::OfRound range, Draws& draws) {
-  return draw_magnitude(round / range.least, round / range.most, draws);
-}
-
 // Whether themes pause clients and step their clocks. In a C++ world, they never do.
 bool can_disturb_clients(const FaultScene& scene) noexcept {
   return scene.runs_programs && scene.clients > 0;
-}
-
-Duration in_microseconds(Duration time) noexcept {
-  return std::chrono::ceil<std::chrono::microseconds>(time);
 }
 
 }  // namespace
@@ -46,8 +36,9 @@ Duration end_of_first_outage(const FaultScene& scene) noexcept {
   return scene.earliest + round_of(scene) / tuning::failovers.first_ends_divisor;
 }
 
-Incidents::Incidents(const FaultScene& scene, Magnitude tempo, Draws draws)
+Incidents::Incidents(const FaultScene& scene, Magnitude tempo, LongOutage outage, Draws draws)
     : scene_(scene),
+      outage_(outage),
       draws_(draws),
       round_(round_of(scene)),
       tempo_(guessed_tempo(scene, tempo)),
@@ -83,8 +74,6 @@ void Incidents::failovers() {
   }
 }
 
-void Incidents::blackouts() { repeat(&Incidents::blackout, tuning::blackouts.period); }
-
 void Incidents::broken_connections() {
   tempo_ /= tuning::connections.tempo_divisor;
   repeat(&Incidents::break_connection, tuning::connections.period);
@@ -93,7 +82,21 @@ void Incidents::broken_connections() {
   lose_connections();
 }
 
-void Incidents::disk_errors() { repeat(&Incidents::disk_trouble, tuning::disks.period); }
+void Incidents::dead_connections() {
+  for (const auto& [from, to] : scene_.used_links) {
+    now_ = draws_.between(scene_.earliest, (scene_.earliest + scene_.duration) / 2);
+    if (from >= scene_.node_hosts()) add(FaultKind::dead_flow, {from, to}, Duration(0));
+  }
+}
+
+void Incidents::deployments() { repeat(&Incidents::stop_node, tuning::deployments.period); }
+
+void Incidents::long_outage() {
+  const FaultKind kind = one_of(tuning::long_outages.kinds, draws_);
+  keep_away(kind, happens(tuning::long_outages.is_of_leader));
+}
+
+void Incidents::long_restart() { keep_away(FaultKind::crash, scene_.used_links.empty()); }
 
 void Incidents::restarts() { repeat(&Incidents::strike_at_rare_step, tuning::restarts.period); }
 
@@ -115,6 +118,20 @@ void Incidents::mixed() {
   }
 }
 
+void Incidents::finale() {
+  const auto& tuned = tuning::finales;
+  const Duration last_part =
+      std::min(round_, scene_.duration - scene_.earliest) / tuned.last_part_divisor;
+  now_ = scene_.duration - draws_.between(last_part / 2, last_part);
+  if (happens(tuned.loses_connections) && !scene_.used_links.empty()) {
+    const auto [from, to] = link();
+    if (from >= scene_.node_hosts()) add(FaultKind::dead_flow, {from, to}, Duration(0));
+  }
+  if (!happens(tuned.loses_power)) return;
+  tempo_ = std::min(tempo_, last_part / 2);
+  blackout();
+}
+
 // ---- incidents ----
 
 void Incidents::depose_leader(Duration lasting) {
@@ -124,41 +141,6 @@ void Incidents::depose_leader(Duration lasting) {
   Fault& fault = blow == Blow::kill ? add_outage(subject) : add(FaultKind::pause, {subject}, {});
   fault.lasting = lasting;
   if (blow == Blow::kill && happens(tuning::leaders.dies_at_step)) fault.moment = at_exposed_step();
-}
-
-// Replicas hide and repair the loss of one node, so all must lose their data at once. They return
-// at different times, so that those with the least data can form a majority.
-void Incidents::blackout() {
-  const auto& tuned = tuning::blackouts;
-  if (happens(tuned.slows_disk)) {
-    const std::array subjects{all_nodes, leader(), leader(), draw_host(scene_, draws_)};
-    const Duration by = in_microseconds(draw_part_of(round_, tuned.disk_delay, draws_));
-    const Duration lasting = tempos(tuned.slow_disk);
-    add(FaultKind::slow_disk, {subjects[draws_.below(subjects.size())]}, lasting).by = by;
-  }
-  const auto hosts = static_cast<HostId>(scene_.node_hosts());
-  const HostId last = draw_host(scene_, draws_);
-  if (hosts > 2 && happens(tuned.has_laggard)) {
-    const auto laggard = static_cast<HostId>((last + draws_.between(1, hosts - 1)) % hosts);
-    add(FaultKind::hold, {all_nodes, laggard}, tempos(tuned.lag));
-  }
-  now_ += tempos(tuned.lead);
-  std::optional<Moment> moment;
-  if (happens(tuned.at_step)) moment = at_exposed_step();
-  if (hosts == 1 || happens(tuned.is_one_outage)) {
-    Fault& fault = add_outage(all_nodes);
-    fault.moment = moment;
-    if (happens(tuning::outages.strikes_recovery)) strike_recovery(Fault(fault));
-    return;
-  }
-  if (moment) moment->of = anyone_word;
-  if (moment && moment->name.empty())
-    moment = at_step(steps::unsynced_send, tuning::moments.nth_max);
-  for (HostId host = 0; host < hosts; ++host) {
-    const Duration lasting = tempos(host == last ? tuned.last_outage : tuned.outage);
-    add(FaultKind::power_loss, {host}, lasting).moment = moment;
-  }
-  now_ += tempos(tuned.recovery);
 }
 
 // Between a request and its reply, the caller cannot know what has happened.
@@ -205,31 +187,24 @@ void Incidents::lose_connections() {
   }
 }
 
-void Incidents::disk_trouble() {
-  const auto& tuned = tuning::disks;
-  const Duration lasting = tempos(tuned.length);
-  const std::uint32_t subject = leader();
-  Fault& fault = add(one_of(tuned.kinds, draws_), {subject}, lasting);
-  if (fault.kind != FaultKind::full_disk) {
-    fault.form = happens(tuned.fails_syncs) ? DiskErrorForm::syncs : DiskErrorForm::writes;
-  } else if (happens(tuned.leaves_pages)) {
-    fault.form = FullDiskForm::some_pages;
-    fault.pick = draw_free_pages(draws_);
+void Incidents::keep_away(FaultKind kind, bool is_leader) {
+  now_ += draws_.between(Duration(0), std::min(tuning::long_outages.begins_within, round_ / 8));
+  std::uint32_t subject = leader();
+  if (!is_leader && scene_.hosts.size() > 1) {
+    const HostId called = link().second;
+    subject = kind == FaultKind::partition ? called : process_on(called);
   }
-  if (fault.kind == FaultKind::slow_disk) {
-    fault.form = SlowDiskForm::stalled;
-    fault.lasting = draw_part_of(round_, tuned.stall, draws_);
-  } else if (!scene_.used_files.empty() && happens(tuned.hits_used_disk)) {
-    const auto& [host, files] = scene_.used_files[draws_.below(scene_.used_files.size())];
-    fault.subjects = {happens(tuned.hits_all_disks) ? all_nodes : host};
-    if (rules_of(fault.kind).takes_files && happens(tuned.hits_used_files)) fault.files = files;
-  }
-  const Fault trouble = fault;
-  if (happens(tuned.deposes_leader)) depose_leader(tempos(tuning::failovers.length));
-  // Shows whether the program has relied on what its disk did not store.
-  now_ += trouble.lasting + (trouble.kind == FaultKind::slow_disk ? Duration(-1) : soon());
-  if (happens(tuned.skips_restart)) return;
-  add_outage(happens(tuned.restarts_all) ? all_nodes : trouble.subjects.front());
+  Fault& fault = add(kind, {subject}, outage_.length_within(scene_.duration - now_));
+  if (kind == FaultKind::partition) fault.form = PartitionForm::isolate;
+}
+
+void Incidents::stop_node() {
+  const auto& tuned = tuning::deployments;
+  const std::uint32_t subject = happens(tuned.is_of_leader) ? leader() : any_node;
+  const auto& limits = tuning::random_faults;
+  Fault& fault =
+      add(FaultKind::stop, {subject}, draw_magnitude(limits.down_min, limits.down_max, draws_));
+  if (happens(tuned.at_request)) fault.moment = at_step(steps::request, tuning::moments.nth_max);
 }
 
 void Incidents::strike_at_rare_step() {

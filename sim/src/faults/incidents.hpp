@@ -3,12 +3,15 @@
 // The aimed faults of each theme. They hit the leader or the busiest node, links and files that are
 // in use, and the steps at which a program is most exposed.
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "faults/fault_strength.hpp"
+#include "faults/long_outage.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/sim/fault_plan.hpp"
 
@@ -30,12 +33,16 @@ Duration guessed_tempo(const FaultScene& scene, Magnitude tempo) noexcept;
 // Only its later faults depend on `FaultScene::failover`, so a run can measure that meanwhile.
 Duration end_of_first_outage(const FaultScene& scene) noexcept;
 
+inline Duration in_microseconds(Duration time) noexcept {
+  return std::chrono::ceil<std::chrono::microseconds>(time);
+}
+
 // Knows nothing of the enabled kinds and the user's limits. Faults can also overlap, or come after
 // the fault phase.
 class Incidents {
  public:
   // `scene` must outlive this.
-  Incidents(const FaultScene& scene, Magnitude tempo, Draws draws);
+  Incidents(const FaultScene& scene, Magnitude tempo, LongOutage outage, Draws draws);
 
   void failovers();
   void blackouts();
@@ -43,7 +50,15 @@ class Incidents {
   void disk_errors();
   void restarts();
   void clocks();
+  void deployments();
+  void long_outage();
   void mixed();
+  // After one of these. Faults that only reveal damage hide nothing if they come last.
+  void finale();
+  // Only for the first round.
+  void full_disks();
+  void dead_connections();
+  void long_restart();
 
   std::vector<Fault> take() noexcept { return std::move(faults_); }
 
@@ -51,9 +66,13 @@ class Incidents {
   // ---- incidents, which begin at `now_` ----
   void depose_leader(Duration lasting);
   void blackout();
+  void lose_all_power(std::optional<Moment> moment, HostId last);
   void break_connection();
   void lose_connections();
   void disk_trouble();
+  void fill_disk();
+  void stop_node();
+  void keep_away(FaultKind kind, bool is_leader);
   void strike_at_rare_step();
   void strike_recovery(const Fault& restart);
   void step_clock();
@@ -61,6 +80,8 @@ class Incidents {
   // ---- their parts ----
   Fault& add(FaultKind kind, std::vector<std::uint32_t> subjects, Duration lasting);
   Fault& add_outage(std::uint32_t subject);
+  HostId add_laggard();
+  void wait_for_use(Fault& fault);
   void cut_off(std::uint32_t subject, Duration lasting);
   std::uint32_t leader();
   std::pair<HostId, HostId> link();
@@ -74,6 +95,7 @@ class Incidents {
   void repeat(void (Incidents::*incident)(), const tuning::Tempos& period);
 
   const FaultScene& scene_;
+  const LongOutage outage_;
   Draws draws_;  // at most one argument of a call may draw: compilers differ in their order
   const Duration round_;  // the fault phase, or a part of a long one
   Duration tempo_;        // about the time of a failover: measured, or else guessed

@@ -140,6 +140,9 @@ struct DelayForm {
 struct PartitionForm {
   enum : std::uint8_t { cut, pair, isolate, split, ring };
 };
+struct PauseForm {
+  enum : std::uint8_t { of_process, of_thread };
+};
 struct PowerLossForm {
   enum : std::uint8_t {
     undoing_any,
@@ -148,7 +151,8 @@ struct PowerLossForm {
     tearing_any,
     tearing_some,
     undoing_all,
-    undoing_pages
+    undoing_pages,
+    undoing_contents
   };
   static bool tears(std::uint8_t form) noexcept {
     return form == tearing_any || form == tearing_some;

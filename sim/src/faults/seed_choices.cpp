@@ -33,9 +33,14 @@ bool comes_at_random_times(FaultKind kind, const SeedChoices& choices, const Kin
 bool adds_recreations(const SeedChoices& choices) {
   constexpr FaultKind kind = FaultKind::recreate;
   return !choices.enabled.has(kind) && choices.enabled.implies_for_programs(kind) &&
+         choices.theme->phase == Theme::Phase::usual &&
          std::ranges::count(choices.theme->needs, FaultKind::crash) > 0 &&
          happens(tuning::seeds.recreates_hosts,
                  choices.random.stream("kind", static_cast<std::uint64_t>(kind)));
+}
+
+bool can_spare_callers(const Theme& theme) noexcept {
+  return theme.incidents != &Incidents::restarts && theme.incidents != &Incidents::deployments;
 }
 
 std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const FaultProfile& profile) {
@@ -46,6 +51,10 @@ std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const Faul
     if (!strength) return;
     if (choices.enabled.by_name() && !profile.of(kind).rate)
       strength->weight = rules_of(kind).weight;
+    if (choices.theme->phase == Theme::Phase::brief && profile.of(kind) == KindProfile()) {
+      strength->rate = tuning::first_round.rate;
+      strength->shortest = tuning::first_round.shortest_magnitude;
+    }
     kinds.push_back({kind, *strength});
   };
   for (std::size_t index = 0; index < fault_kinds; ++index) {
@@ -66,16 +75,20 @@ bool RandomKind::is_possible_in(const FaultScene& scene) const noexcept {
 }
 
 SeedChoices::SeedChoices(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
-                         bool has_disks)
+                         bool has_disks, const SystemTraits& traits)
     : link(sim::draw_link(Random(seed).child("network"))),
       order(draw_order(Random(seed).stream("ready order"))),
       preemption(detail::PreemptionDepths::of_seed(seed)),
       enabled(kinds),
-      theme(&theme_of(seed, kinds, profile)),
+      theme(&theme_of(seed, kinds, profile, traits)),
       faults_wait(
+          theme->phase != Theme::Phase::usual ||
           !happens(tuning::seeds.faults_from_start, Random(seed).stream("faults from the start"))),
       allows_damage(happens(tuning::seeds.allows_damage, Random(seed).stream("lasting damage"))),
       heals_subset(happens(tuning::seeds.heals_subset, Random(seed).stream("heal"))),
+      spares_callers(can_spare_callers(*theme) &&
+                     happens(tuning::seeds.spares_callers, Random(seed).stream("spared callers"))),
+      outage(seed, traits),
       random(Random(seed).child("fault plan")),
       of_incidents(random.stream("incidents")),
       tempo(Magnitude::draw(of_incidents)) {

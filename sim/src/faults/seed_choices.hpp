@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "faults/fault_strength.hpp"
+#include "faults/long_outage.hpp"
 #include "faults/themes.hpp"
 #include "piccolo/core/ready_order.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
@@ -24,7 +25,7 @@ struct RandomKind {
 struct SeedChoices {
   // With `has_disks`, power losses tear pages even if `kinds` only implies that.
   SeedChoices(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
-              bool has_disks);
+              bool has_disks, const SystemTraits& traits);
 
   LinkOptions link;
   ReadyOrder order;
@@ -37,6 +38,8 @@ struct SeedChoices {
   bool faults_wait;          // until the system works
   bool allows_damage;        // see run/damage_limit.hpp
   bool heals_subset;         // see run/core_liveness.hpp
+  bool spares_callers;       // see victims.hpp
+  LongOutage outage;
 
   // The random numbers of single faults, which depend on the world.
   Random random;

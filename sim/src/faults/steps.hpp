@@ -15,9 +15,12 @@ inline constexpr std::string_view unsynced_send = "unsynced send";  // after a w
 inline constexpr std::string_view unsynced_acknowledgement = "unsynced acknowledgement";
 inline constexpr std::string_view reconnection = "reconnection";  // after a stream was lost
 inline constexpr std::string_view recovery = "recovery";          // a restarted node changes a file
+// A node begins a write of several pages, which is much larger than its usual ones.
+inline constexpr std::string_view large_write = "large write";
+inline constexpr std::string_view disk_error = "disk error";  // a node gets EIO or ENOSPC
 
 inline constexpr std::array automatic{
-    request,      reply,   acknowledgement, unsynced_send, unsynced_acknowledgement,
-    reconnection, recovery};
+    request,      reply,    acknowledgement, unsynced_send, unsynced_acknowledgement,
+    reconnection, recovery, large_write,     disk_error};
 
 }  // namespace piccolo::steps

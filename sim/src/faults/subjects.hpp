@@ -36,12 +36,10 @@ inline bool is_aimed(const Fault& fault) noexcept {
   return !std::ranges::all_of(fault.subjects, is_id);
 }
 
-// Whether the fault waits for a step that many runs never have.
+// Whether the fault waits for a named step or a rare probe, which many runs never have.
 inline bool lies_in_wait(const Fault& fault) noexcept {
   if (!fault.moment) return false;
-  const std::string& name = fault.moment->name;
-  if (fault.moment->is_probe) return name.empty();
-  return name == start_step || std::ranges::count(steps::automatic, name) > 0;
+  return fault.moment->is_probe == fault.moment->name.empty();
 }
 
 // Whether the subjects of the fault are processes. Otherwise they are hosts.

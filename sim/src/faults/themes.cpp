@@ -3,11 +3,17 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <iterator>
+#include <utility>
 
 #include "faults/fault_strength.hpp"
 #include "faults/fault_targets.hpp"
+#include "faults/first_round.hpp"
+#include "faults/rules.hpp"
 #include "faults/seed_choices.hpp"
 #include "faults/subjects.hpp"
+#include "faults/tuning.hpp"
+#include "faults/victims.hpp"
 #include "piccolo/core/random.hpp"
 
 namespace piccolo {
@@ -15,6 +21,7 @@ namespace {
 namespace table {
 
 using enum FaultKind;
+using enum Theme::Target;
 
 constexpr auto every_kind = [] {
   std::array<FaultKind, fault_kinds> kinds{};
@@ -30,22 +37,32 @@ constexpr std::array streams{hup,       filter,         refuse,       short_io, 
                              loss,      delay,          dead_address, throttle, reorder,
                              duplicate, no_descriptors, port_taken};
 constexpr std::array clocks{clock_step, clock_drift};
+constexpr std::array stops{stop};
 
-// name, percent, needs, incidents, background, background_one_in
-constexpr Theme some_kinds{"some kinds", 8, every_kind, &Incidents::mixed, every_kind, 4};
+// name, percent, needs, incidents, background, background_one_in, target, phase
+constexpr Theme some_kinds{"some kinds", 6, every_kind, &Incidents::mixed, every_kind, 4, network};
 constexpr Theme everything{"everything", 6, every_kind, &Incidents::mixed, every_kind};
 // docs/reference/random-faults.md has the same table. With this order, seeds 1 to 4 have the four
 // most frequent themes, because a slow system gets few seeds.
 constexpr std::array themes{
-    Theme{"failovers", 26, deposing, &Incidents::failovers, lateness, 3},
-    Theme{"blackouts", 16, outages, &Incidents::blackouts},
-    Theme{"restarts", 8, outages, &Incidents::restarts, lateness, 4},
+    Theme{"failovers", 22, deposing, &Incidents::failovers, lateness, 3, network},
+    Theme{"long outage",
+          7,
+          deposing,
+          &Incidents::long_outage,
+          {},
+          1,
+          network,
+          Theme::Phase::of_long_outage},
+    Theme{"blackouts", 13, outages, &Incidents::blackouts, {}, 1, untrusted_node},
+    Theme{"restarts", 7, outages, &Incidents::restarts, lateness, 4, untrusted_node},
     some_kinds,
-    Theme{"schedules", 4},
-    Theme{"connections", 16, streams, &Incidents::broken_connections, streams, 4},
+    Theme{"deployments", 6, stops, &Incidents::deployments, stops},
+    Theme{"schedules", 2},
+    Theme{"connections", 15, streams, &Incidents::broken_connections, streams, 4, network},
     Theme{"clocks", 5, clocks, &Incidents::clocks, clocks},
     everything,
-    Theme{"disk errors", 11, disks, &Incidents::disk_errors},
+    Theme{"disk errors", 11, disks, &Incidents::disk_errors, {}, 1, untrusted_node},
 };
 constexpr Theme steady{.name = "steady",
                        .needs = every_kind,
@@ -62,17 +79,19 @@ constexpr Theme steady_swarm = [](Theme theme) {
   return theme;
 }(swarm);
 
-constexpr std::uint64_t all_percent = 100;
 constexpr std::uint64_t percent_of_seed_1 = 10;
 constexpr std::uint64_t aimed_everything_one_in = 3;  // of the seeds, if the user aims all kinds
 
 }  // namespace table
 
 // Multiples of the golden ratio spread evenly, also for every Nth seed, as in a shard.
-const Theme& theme_at(std::uint64_t seed) {
-  const std::uint64_t step = scale_to((seed - 1) * golden_gamma, table::all_percent);
-  std::uint64_t percent = (table::percent_of_seed_1 + step) % table::all_percent;
+const Theme& theme_at(std::uint64_t seed, const SystemTraits& traits) {
+  std::uint64_t sum = 0;
+  for (const Theme& theme : table::themes) sum += theme.can_affect(traits) ? theme.percent : 0;
+  const std::uint64_t step = scale_to((seed - 1) * golden_gamma, sum);
+  std::uint64_t percent = (table::percent_of_seed_1 + step) % sum;
   for (const Theme& theme : table::themes) {
+    if (!theme.can_affect(traits)) continue;
     if (percent < theme.percent) return theme;
     percent -= theme.percent;
   }
@@ -93,18 +112,53 @@ bool has_line(const Fault& fault, const FaultScene& scene) {
   });
 }
 
+// An error of a disk often shows only after a restart.
+bool belongs_to(const Theme& theme, FaultKind kind) {
+  const auto has = [](auto kinds, FaultKind each) { return std::ranges::count(kinds, each) > 0; };
+  return theme.phase != Theme::Phase::brief || has(theme.needs, kind) ||
+         (has(table::disks, theme.needs.front()) && has(table::outages, kind));
+}
+
+// Without random numbers, so that the other faults stay the same.
+void stall_instead_of_some_pauses(std::vector<Fault>& faults) {
+  for (Fault& fault : faults) {
+    const std::uint64_t key = mix(static_cast<std::uint64_t>(fault.at.count()), site_hash("stall"));
+    if (fault.kind != FaultKind::pause || key % tuning::stalls.one_in != 0) continue;
+    fault.form = PauseForm::of_thread;
+    fault.amount = static_cast<std::int64_t>(1 + mix64(key) % tuning::stalls.calls_max);
+    fault.lasting = std::max(fault.lasting, tuning::stalls.shortest);
+  }
+}
+
+std::vector<Fault> draw_incidents(const SeedChoices& choices, const FaultScene& scene) {
+  Incidents incidents(scene, choices.tempo, choices.outage, choices.of_incidents);
+  (incidents.*choices.theme->incidents)();
+  // A seed of existing programs is slow, mostly because they start.
+  if (scene.runs_programs && choices.theme->phase == Theme::Phase::usual) incidents.finale();
+  std::vector<Fault> faults = incidents.take();
+  if (choices.spares_callers) {
+    for (const Fault& each : std::exchange(faults, {}))
+      std::ranges::move(without_callers(each, scene), std::back_inserter(faults));
+  }
+  for (Fault& each : faults) avoid_trusted(each, scene);
+  if (scene.runs_programs) stall_instead_of_some_pauses(faults);
+  return faults;
+}
+
 }  // namespace
 
-const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile) {
+const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
+                      const SystemTraits& traits) {
   if (profile.swarm) return profile.steady ? table::steady_swarm : table::swarm;
   if (profile.steady) return table::steady;
-  const Theme& theme = theme_at(seed);
   // Incidents would not follow the user's aim.
   if (profile.aim != FaultAim()) {
     const bool uses_all =
         kinds.by_name() || !profile.aim.probe.empty() || seed % table::aimed_everything_one_in == 0;
     return uses_all ? table::everything : table::some_kinds;
   }
+  if (const Theme* const trial = theme_of_first_round(seed, kinds, traits)) return *trial;
+  const Theme& theme = theme_at(seed, traits);
   if (kinds.by_name() && (theme.needs.empty() || theme.name == table::some_kinds.name))
     return table::everything;
   const auto is_enabled = [&kinds](FaultKind kind) { return kinds.has(kind); };
@@ -112,18 +166,23 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
                                                                              : table::everything;
 }
 
+Duration longest_wait_for_work(const Theme& theme, const FaultScene& scene) noexcept {
+  const bool is_hurried = scene.runs_programs && theme.phase == Theme::Phase::of_long_outage;
+  return std::min(scene.duration / 3,
+                  is_hurried ? tuning::long_outages.waits_for_work : Duration::max());
+}
+
 void add_incidents(const SeedChoices& choices, const FaultScene& scene, const FaultProfile& profile,
                    std::vector<Fault>& faults) {
-  const auto add_all = choices.theme->incidents;
-  if (add_all == nullptr || scene.duration - 2 * shortest_fault < scene.earliest) return;
-  Incidents incidents(scene, choices.tempo, choices.of_incidents);
-  (incidents.*add_all)();
-  for (Fault& fault : incidents.take()) {
+  if (choices.theme->incidents == nullptr || scene.duration - 2 * shortest_fault < scene.earliest)
+    return;
+  for (Fault& fault : draw_incidents(choices, scene)) {
     const bool is_enabled =
         choices.enabled.has(fault.kind) ||
         (gets_unhealed_faults(scene) && choices.enabled.implies_for_programs(fault.kind));
     if (!is_enabled || !is_left_to_incidents(fault.kind, profile)) continue;
-    if (fault.at > scene.duration - shortest_fault) continue;
+    if (fault.at > scene.duration - shortest_fault || !belongs_to(*choices.theme, fault.kind))
+      continue;
     fault.lasting = std::min(fault.lasting, scene.duration - fault.at);
     // With a limit, it could take the place of one that is sure to begin.
     const bool is_limited = profile.count_max || profile.of(fault.kind).count_max;

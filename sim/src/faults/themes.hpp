@@ -9,12 +9,22 @@
 #include <vector>
 
 #include "faults/incidents.hpp"
+#include "faults/system_traits.hpp"
 #include "piccolo/sim/fault_profile.hpp"
 #include "piccolo/sim/fault_set.hpp"
 
 namespace piccolo {
 
 struct Theme {
+  enum class Target : std::uint8_t { anything, network, untrusted_node };
+  // A brief one has only the kind in `needs`.
+  enum class Phase : std::uint8_t { usual, brief, of_long_outage };
+
+  bool can_affect(const SystemTraits& traits) const noexcept {
+    return target == Target::network ? traits.has_network
+                                     : target == Target::anything || traits.has_untrusted_node;
+  }
+
   std::string_view name;
   std::uint32_t percent = 0;  // of the seeds; 0: only an option selects it
   // Unless one of these is enabled, the seed has the theme `everything`.
@@ -24,6 +34,8 @@ struct Theme {
   // The kinds that come at random times. Each seed uses one in `background_one_in` of them.
   std::span<const FaultKind> background = {};
   std::uint32_t background_one_in = 1;
+  Target target = Target::anything;  // without it, the seed has another theme
+  Phase phase = Phase::usual;
   // Faults can wait until the system works, and follow their steps as slowly as it responds.
   bool adapts = true;
   bool tears_pages = true;       // in some power losses, and not by faults of their own
@@ -34,7 +46,11 @@ struct SeedChoices;
 
 // Depends on nothing that a run or a world decides, so the theme of a crashed run is known, too.
 // Any range of seeds has the themes in about their proportions.
-const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile);
+const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
+                      const SystemTraits& traits = {});
+
+// The time from which faults can begin, even if the system does not work yet.
+Duration longest_wait_for_work(const Theme& theme, const FaultScene& scene) noexcept;
 
 // Adds those of the theme's aimed faults that are enabled, and whose kind the user has not aimed or
 // timed.

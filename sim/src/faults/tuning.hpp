@@ -53,7 +53,15 @@ inline constexpr struct Seeds {
   Chance recreates_hosts{1, 2};    // if its theme has crashes
   Chance allows_damage{1, 3};      // damage excuses a node that forgets, and so hides bugs
   Chance heals_subset{1, 2};
+  Chance spares_callers{1, 2};  // unless its theme is about restarts
 } seeds;
+
+inline constexpr struct FirstRound {
+  std::uint64_t first_seed = 2, period = 3;
+  Duration phase = 6s;
+  FaultRate rate{30, 1min};
+  std::uint64_t shortest_magnitude = 1;  // so that a fault meets some work
+} first_round;
 
 // ---- faults at random times ----
 
@@ -74,6 +82,7 @@ inline constexpr struct RandomFaults {
   Chance restarts_all{1, 2};              // once, if a seed stops nodes
   Duration down_min = 10ms, down_max = 2s, gap_max = 2s;  // of each node in that rolling restart
   std::uint64_t tears_one_in = 2;  // the other power losses test the loss of whole pages
+  Chance keeps_names{1, 2};        // of those others, for existing programs
   Chance skips_step{1, 2};
   Chance waits_for_anyone{1, 2};  // and not for a probe of its own target
 } random_faults;
@@ -141,13 +150,40 @@ inline constexpr struct Connections {
 inline constexpr struct Disks {
   using enum FaultKind;
   Tempos period{50, 250}, length{10, 200};
-  Weights<FaultKind, 3> kinds{{{disk_error, 2}, {full_disk, 1}, {slow_disk, 1}}};
+  Weights<FaultKind, 3> kinds{{{disk_error, 3}, {full_disk, 3}, {slow_disk, 2}}};
   Chance fails_syncs{2, 3}, leaves_pages{2, 3};
   OfRound stall{32, 2};
   Chance hits_used_disk{2, 3}, hits_all_disks{1, 4}, hits_used_files{1, 2};
   Chance deposes_leader{1, 4};  // so that it writes what it seldom writes
   Chance skips_restart{1, 3}, restarts_all{1, 2};
+  Chance loses_power_meanwhile{1, 2};  // before a later sync hides what was not stored
+  Chance waits_for_use{2, 3}, is_large_write{1, 2};
 } disks;
+
+inline constexpr struct Deployments {
+  Tempos period{100, 300};
+  Chance is_of_leader{1, 3}, at_request{1, 2};
+} deployments;
+
+inline constexpr struct LongOutages {
+  using enum FaultKind;
+  // An outage lasts up to twice as long. Clients keep working meanwhile, so long ones are rare.
+  Weights<Duration, 4> shortest{{{10s, 9}, {20s, 4}, {40s, 2}, {80s, 1}}};
+  Duration waits_for_work = 3s, begins_within = 2s, calm_min = 3s;
+  Weights<FaultKind, 4> kinds{{{crash, 4}, {stop, 2}, {partition, 2}, {pause, 1}}};
+  Chance is_of_leader{1, 2};  // otherwise of any host that is called
+} long_outages;
+
+inline constexpr struct Finales {
+  Chance loses_connections{1, 3}, loses_power{1, 3};
+  std::int64_t last_part_divisor = 6;  // of the round
+} finales;
+
+inline constexpr struct Stalls {
+  std::uint64_t one_in = 3;  // of the pauses in the incidents of existing programs
+  std::uint64_t calls_max = 32;
+  Duration shortest = 1s;
+} stalls;
 
 enum class Blow : std::uint8_t { cut_off, pause, kill, clock_step };
 inline constexpr struct Restarts {

@@ -3,8 +3,10 @@
 #include "results/report.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -164,6 +166,25 @@ std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
                         grouped(count.injected), grouped(count.observed), remark);
   }
   return text;
+}
+
+// A short campaign of existing programs has not got to all kinds.
+std::string tell_tried_kinds(const CampaignHead& head, const RunTotals& totals) {
+  if (!head.has_optional_faults || head.faults.by_name() || head.verbose) return {};
+  std::array<std::vector<std::string_view>, 2> names;
+  auto& [tried, untried] = names;
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const bool is_tried = totals.faults[kind].injected > 0;
+    if (is_tried || head.faults.has(kind))
+      (is_tried ? tried : untried).push_back(fault_kind_name(kind));
+  }
+  if (untried.empty()) return fmt::format("faults: tried all {} kinds\n", tried.size());
+  if (tried.size() < untried.size())
+    return fmt::format("faults: tried only {}\n",
+                       tried.empty() ? "timing" : fmt::to_string(fmt::join(tried, ", ")));
+  return fmt::format("faults: tried {} kinds, but not {}\n", tried.size(),
+                     fmt::join(untried, ", "));
 }
 
 std::string tell_progress(const Depth& depth) {
@@ -326,6 +347,8 @@ std::string text_of_findings(const Report& report) {
   std::string text = tell_groups(report) + tell_known(head, totals);
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
+  if (report.result.planned > 1 && report.result.failed == 0 && totals.runs > 0)
+    text += tell_tried_kinds(head, totals);
   text += tell_remarks(head, totals);
   return printable_lines(text + tell_rare_errors(report) + head.warnings + tell_shortfalls(report));
 }

@@ -49,8 +49,9 @@ std::string timing_lines(const Simulation::Impl& sim) {
 
 std::string theme_lines(const Simulation::Impl& sim) {
   const Theme& theme = *sim.choices.theme;
-  std::string lines =
-      fmt::format("theme: {}{}\n", theme.name, theme.percent == 0 ? " (set by the scenario)" : "");
+  std::string lines = fmt::format(
+      "theme: {}{}\n", theme.name,
+      theme.percent == 0 && theme.phase == Theme::Phase::usual ? " (set by the scenario)" : "");
   if (theme.needs.empty()) return lines;
   if (theme.incidents != nullptr) {
     const Duration tempo = guessed_tempo(sim.scene(), sim.choices.tempo);
@@ -88,8 +89,7 @@ std::string kind_lines(const Simulation::Impl& sim) {
     const std::string_view name = fault_kind_name(each.kind);
     if (choices.theme->varies_strength) {
       lines += fmt::format("at random times: {}{}\n", name, strength_text(each.strength, profile));
-    } else if (choices.theme->percent > 0 && !choices.enabled.by_name() &&
-               profile == KindProfile()) {
+    } else if (choices.theme->adapts && !choices.enabled.by_name() && profile == KindProfile()) {
       at_base_rate.append(at_base_rate.empty() ? "" : ", ").append(name);
     }
   }

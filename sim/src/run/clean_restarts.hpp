@@ -18,7 +18,10 @@ class CleanRestarts {
   // For all kinds, before the fault is injected or healed.
   void fault_began(const Fault& fault, TimePoint until);
   void fault_ended(const Fault& fault);
-  void process_started(ProcessId process) { stopped_.erase(process); }
+  void process_started(ProcessId process) {
+    stopped_.erase(process);
+    down_until_.erase(process);  // a kill does not start a process that has run since
+  }
   void process_ended(ProcessId process);
 
  private:

@@ -40,6 +40,10 @@ struct RunFacts {
     faults.push_back({FaultKind::crash, "the control", time, TimePoint::max(), {}});
   }
 
+  // ---- set by the world during the run ----
+
+  bool has_checked_data = false;  // a program has printed a check other than `@reached`
+
   // ---- set by the world, and called after the run ----
 
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;

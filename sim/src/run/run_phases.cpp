@@ -110,12 +110,11 @@ class Run final : PausedRun {
     return true;
   }
 
-  // Until the system works, but for at most a third of the fault phase.
   bool wait_for_work() {
     if (!sim_.faults_wait()) return true;
     if (sim_.set_up) sim_.progress_of_setup = sim_.depth.progress();
     if (sim_.is_working()) return true;
-    const TimePoint latest(*sim_.scenario.duration / 3);
+    const TimePoint latest(longest_wait_for_work(*sim_.choices.theme, scene_));
     sim_.phase = RunPhase::warm_up;
     while (world_.now() < latest && !sim_.is_working()) {
       if (!run_until(latest)) return false;

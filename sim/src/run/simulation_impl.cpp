@@ -22,6 +22,7 @@
 #include "run/printed_checks.hpp"
 #include "run/run_starts.hpp"
 #include "run/world_names.hpp"
+#include "scenario/traits_of.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -33,7 +34,7 @@ constexpr std::uint32_t site_on_ppm = 250'000;
 
 SeedChoices choices_of(const Scenario& scenario, std::uint64_t seed) {
   const FaultSet kinds = scenario.listed ? FaultSet::none() : enabled_faults(scenario);
-  return {seed, kinds, scenario.profile, scenario.storage};
+  return {seed, kinds, scenario.profile, scenario.storage, traits_of(scenario)};
 }
 
 std::string exception_text(std::string_view source) {
@@ -91,6 +92,9 @@ std::optional<std::string> Simulation::Impl::build() {
     if (std::ranges::count(policy.trusted_nodes, the_world->process_name(processes[node])) > 0)
       cast.trusted.push_back(processes[node]);
   }
+  cast.relies_on_data = [this] {
+    return facts.has_checked_data || scenario.programs.setup.run || scenario.programs.final.run;
+  };
   trap.on_first = [this] { fail_assertion(); };
   if (*trap.first) fail_assertion();
   if (has_build_thrown) return std::nullopt;
@@ -149,6 +153,7 @@ FaultScene Simulation::Impl::scene() const {
   const std::uint32_t most = scenario.profile.hosts_max;
   if (most == FaultProfile::minority && !hosts.empty()) scene.hosts_max = (hosts.size() - 1) / 2;
   if (most > 0 && most < hosts.size()) scene.hosts_max = most;
+  scene.trusted = cast.trusted;
   scene.runs_programs = policy.shares_client_probes;
   return scene;
 }

@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "faults/long_outage.hpp"
 #include "faults/rules.hpp"
+#include "faults/themes.hpp"
+#include "faults/tuning.hpp"
 #include "piccolo/core/random.hpp"
+#include "scenario/traits_of.hpp"
 
 namespace piccolo::sim {
 
@@ -12,6 +16,27 @@ bool draws_sizes(const Scenario& scenario) {
   const auto names_times = [](const KindProfile& profile) { return profile.from.count() > 0; };
   return !scenario.listed && scenario.links.empty() && scenario.broken.empty() &&
          std::ranges::none_of(scenario.profile.kinds, names_times);
+}
+
+SystemTraits traits_of(const Scenario& scenario) {
+  const Programs& programs = scenario.programs;
+  if (programs.nodes.empty())
+    return {.recovery_timeout = scenario.recovery_timeout.value_or(Duration(0))};
+  SystemTraits traits{
+      .runs_programs = true,
+      .has_untrusted_node = false,
+      .recovery_timeout = scenario.recovery_timeout.value_or(std::chrono::minutes(1))};
+  std::uint32_t hosts = 0;
+  for (const auto* const sections : {&programs.nodes, &programs.clients}) {
+    for (const ProgramSection& each : *sections) {
+      if (each.job) continue;
+      if (each.on.empty()) hosts += std::max(each.count, 1U);
+      // A client on the host of a node shares its faults.
+      traits.has_untrusted_node |= sections == &programs.nodes ? !each.trusted : !each.on.empty();
+    }
+  }
+  traits.has_network = hosts > 1;
+  return traits;
 }
 
 Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t seed) {
@@ -23,16 +48,30 @@ Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t
   // Most bugs appear early, and short runs are faster. Some bugs need a long run.
   const bool is_short = drawn && random.stream("duration").chance(3, 4);
   scenario.duration = is_short ? world.duration / 2 : world.duration;
+  if (!drawn) return scenario;
+  const SystemTraits traits = traits_of(scenario);
+  const Theme& theme = theme_of(seed, enabled_faults(scenario), scenario.profile, traits);
+  if (theme.phase == Theme::Phase::brief) scenario.duration = tuning::first_round.phase;
+  // A C++ world has said how long its runs may be.
+  if (theme.phase == Theme::Phase::of_long_outage)
+    scenario.duration = traits.runs_programs ? LongOutage(seed, traits).phase() : world.duration;
   return scenario;
 }
 
 namespace {
 
 // `all` means all kinds that can have an effect in the world.
-FaultSet usable(FaultSet kinds, bool storage) {
+FaultSet usable(const Scenario& scenario) {
+  FaultSet kinds = scenario.faults;
   if (kinds.by_name()) return kinds;
+  // Whoever has turned off or limited kills has nodes that may not survive a restart.
+  const auto is_default = [&scenario](FaultKind kind) {
+    return scenario.profile.of(kind) == KindProfile();
+  };
+  if (is_default(FaultKind::stop) && !(kinds.has(FaultKind::crash) && is_default(FaultKind::crash)))
+    kinds.remove(FaultKind::stop);
   if (!kinds.has(FaultKind::names)) kinds.remove(FaultKind::dead_address);
-  if (storage) return kinds;
+  if (scenario.storage) return kinds;
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     if (rules_of(kind).usual == Usual::with_storage) kinds.remove(kind);
@@ -43,7 +82,7 @@ FaultSet usable(FaultSet kinds, bool storage) {
 }  // namespace
 
 FaultSet enabled_faults(const Scenario& scenario) {
-  if (!scenario.listed) return usable(scenario.faults, scenario.storage);
+  if (!scenario.listed) return usable(scenario);
   FaultSet kinds;
   for (const ListedFault& fault : *scenario.listed) {
     if (const auto kind = fault_kind_of(fault.line)) kinds.add(*kind);

@@ -134,9 +134,10 @@ struct Crash {
 // numbers from 64 on begin again at 0.
 struct PowerLoss {
   enum class Extent : std::uint8_t {
-    random,  // the seed chooses
-    all,     // every change that can be undone
-    pages,   // likewise, but names and sizes stay, so new parts of a file read as zeros
+    random,    // the seed chooses
+    all,       // every change that can be undone
+    pages,     // likewise, but names and sizes stay, so new parts of a file read as zeros
+    contents,  // likewise, but only names stay, so a new file is empty
   };
 
   static constexpr FaultKind kind = FaultKind::power_loss;
@@ -485,7 +486,7 @@ using LastingFault =
                  ShortIo, NameTrouble, SlowDisk, StalledDisk, DiskError, FullDisk, TornWrites,
                  MisdirectedWrites, NewDisk, IgnoredSyncs, ReadError, Upgrade, Filter, DeadAddress,
                  NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate, detail::AllLinks,
-                 detail::HealableSwizzle, detail::Stop>;
+                 detail::HealableSwizzle, detail::Stop, detail::Stall>;
 
 // These are over at once, or end by themselves.
 using InstantFault = std::variant<RefuseConnect, Hup, HupAny, Swizzle, ClockStep, BitFlip,

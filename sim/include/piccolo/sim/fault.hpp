@@ -89,6 +89,7 @@ struct FaultScene {
   std::vector<HostId> recreatable = {};      // see `World::allow_recreation`
   std::vector<HostId> fixed_addresses = {};  // see `World::fix_address`
   std::vector<ProcessId> actions = {};       // a node for each of its actions
+  std::vector<ProcessId> trusted = {};       // nodes that no fault may make lose their data
 
   std::size_t node_hosts() const noexcept { return hosts.size() - clients; }
   // These two also accept the process of a client.

@@ -15,6 +15,7 @@ Injected inject_power_loss(World& world, const Fault& fault) {
     loss.may_undo = fault.pick;
   if (fault.form == PowerLossForm::undoing_all) loss.extent = PowerLoss::Extent::all;
   if (fault.form == PowerLossForm::undoing_pages) loss.extent = PowerLoss::Extent::pages;
+  if (fault.form == PowerLossForm::undoing_contents) loss.extent = PowerLoss::Extent::contents;
   return {world.inject(loss)};
 }
 
@@ -28,7 +29,8 @@ const FaultRules power_loss_rules{
               "power off {host}, back in {for}, tearing pages",
               "power off {host}, back in {for}, tearing pages, losing #{undo}",
               "power off {host}, back in {for}, losing unsynced data",
-              "power off {host}, back in {for}, losing unsynced pages"},
+              "power off {host}, back in {for}, losing unsynced pages",
+              "power off {host}, back in {for}, losing unsynced contents"},
     .draw = draw_one_host,
     .inject = inject_power_loss,
     .claims = first_subject};

@@ -10,7 +10,6 @@ const FaultRules stop_rules{.kind = FaultKind::stop,
                             .draw = draw_one_process,
                             .inject = inject_on_subject<detail::Stop>,
                             .traced = Traced::process,
-                            .claims = first_subject,
-                            .usual = Usual::by_name};
+                            .claims = first_subject};
 
 }  // namespace piccolo

@@ -176,6 +176,10 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
       faults.back().subjects = {process};
     }
   }
+  if (fault.kind == FaultKind::pause && fault.form == PauseForm::of_thread) {
+    faults.emplace_back(fault).form = PauseForm::of_process;
+    faults.back().amount = 0;
+  }
   if (fault.kind == FaultKind::full_disk && fault.form != 0) {
     faults.emplace_back(fault).form = 0;
     faults.back().pick = 0;
@@ -314,6 +318,7 @@ std::vector<Fault> smaller_losses(const Fault& fault, const std::vector<std::str
   if (fault.form != Form::undoing_all && fault.form != Form::undoing_pages) {
     add(Form::undoing_all, fault.files);
     add(Form::undoing_pages, fault.files);
+    if (fault.form != Form::undoing_contents) add(Form::undoing_contents, fault.files);
   }
   if (has_value(fault, "{undo}")) {  // from an earlier release
     add(Form::tears(fault.form) ? Form::tearing_any : Form::undoing_any, fault.files);

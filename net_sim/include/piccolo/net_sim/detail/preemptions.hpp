@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -68,6 +69,13 @@ struct Preemptions {
   std::function<void(const Made&)> began;
   std::function<void(const Made&)> ended;
 
+  // Of the faults `Stall` that are in place. Each removes its own.
+  struct Stalled {
+    std::uint64_t calls_left = 0;
+    Duration until{0};  // as `now` counts
+  };
+  std::map<ProcessId, Stalled> stalls;
+
   std::vector<Made> made;
   std::shared_ptr<void> scheduler;  // the kernel's state
 
@@ -84,6 +92,7 @@ struct Preemptions {
   // Count a preemption as injected, and as observed.
   static void count(Env& env, Duration length) noexcept;
   static void count_effects(Env& env, std::uint64_t effects) noexcept;
+  static void count_stall(Env& env) noexcept;
 };
 
 }  // namespace piccolo::detail

@@ -1,0 +1,16 @@
+#pragma once
+
+// What the scenario says about a system before any run, as far as the choice of a theme needs it.
+
+#include "piccolo/core/time.hpp"
+
+namespace piccolo {
+
+struct SystemTraits {
+  bool runs_programs = false;  // a seed is slow then, and a campaign has few
+  bool has_network = true;     // its programs are on several hosts
+  bool has_untrusted_node = true;
+  Duration recovery_timeout{0};  // 0 if it is not known
+};
+
+}  // namespace piccolo

@@ -1,0 +1,126 @@
+"""The default faults include what happens every day, and waste few seeds."""
+
+import re
+
+from support import main
+from workspace import RunTest
+
+SERVER = r"""
+use IO::Socket::INET;
+$SIG{PIPE} = "IGNORE";
+my $listener = IO::Socket::INET->new(LocalPort => 7, Listen => 9, ReuseAddr => 1) or die;
+while (1) {
+    my $peer = $listener->accept or select(undef, undef, undef, 0.1), next;
+    print $peer "ok\n" if <$peer>;
+}
+"""
+# Its argument is the number of refusals in a row after which it gives up.
+CLIENT = r"""
+use IO::Socket::INET;
+$| = 1;
+$SIG{PIPE} = "IGNORE";
+for (my $refused = 0;; select undef, undef, undef, 0.1) {
+    if (my $server = IO::Socket::INET->new(PeerAddr => "db:7", Timeout => 1)) {
+        $refused = 0;
+        print $server "ping\n";
+        print "\@reached served\n" if <$server>;
+    } elsif ($!{ECONNREFUSED} && ++$refused == $ARGV[0]) {
+        print "\@fail patient\n";
+    }
+}
+"""
+PAIR = """{top}
+[node.db]
+run = "perl server.pl"
+{keys}
+[client.app]
+run = "perl client.pl {refusals}"
+"""
+# Twenty small writes, then a large one.
+WRITER = r"""
+$| = 1;
+open my $file, ">", "data" or die;
+for my $size ((100) x 20, 40000) {
+    select undef, undef, undef, 0.1;
+    print "$size: ", syswrite($file, "x" x $size) // "error", "\n";
+}
+sleep;
+"""
+
+
+def seeds(last):
+    return ["--seeds", f"1..{last}", "--shard", "none", "--check", "none"]
+
+
+class Everyday(RunTest):
+    def pair(self, top="", keys="", refusals=0):
+        self.write("server.pl", SERVER)
+        self.write("client.pl", CLIENT)
+        self.write("piccolo.toml", PAIR.format(top=top, keys=keys, refusals=refusals))
+
+    def log_of(self, seed, *words):
+        return self.expect(0, ["replay", str(seed), "--verbose", "--detail", "faults", *words])
+
+    def test_a_server_that_cannot_start_after_a_clean_stop_fails(self):
+        self.write("piccolo.toml", """[node.n]
+run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sleep 0.5; done'''""")
+        self.expect(3, seeds(12), "failed `n keeps running`")
+        for without in ("all,-stop", "all,-crash"):
+            self.expect(0, [*seeds(12), "--faults", without])
+
+    def test_an_outage_outlasts_the_retries_of_a_client(self):
+        self.pair(refusals=100)
+        self.expect(1, seeds(16), "failed `patient`")
+        self.expect(0, [*seeds(16), "--duration", "12s"])
+
+    def test_a_campaign_says_which_kinds_it_has_tried(self):
+        self.pair()
+        self.assertRegex(self.expect(0, seeds(2)), r"(?m)^faults: tried only .*\bhup\b")
+        self.assertRegex(self.expect(0, seeds(14)), r"(?m)^faults: tried \d+ kinds, but not (?!.*\bstop\b)")
+
+    def test_the_first_seeds_try_one_kind_briefly(self):
+        self.pair()
+        log = self.log_of(2)
+        self.assertRegex(log, r"(?s)duration: 6s.*theme: one kind")
+        self.assertEqual(set(re.findall(r"fault: (?!ended)(\w+) (?!.*all links)", log)), {"hang"})
+
+    def test_a_trusted_node_gets_no_theme_of_lost_data(self):
+        self.pair(keys="trusted = true")
+        themes = {re.search(r"theme: (.*)", self.log_of(seed))[1] for seed in range(1, 20)}
+        self.assertGreaterEqual(themes, {"failovers", "connections", "long outage", "one kind"})
+        self.assertFalse(themes & {"blackouts", "restarts", "disk errors"})
+
+    def test_a_trusted_node_is_not_stopped_if_that_could_lose_checked_data(self):
+        stop = ["--duration", "3s", "--fault", "1s stop db, restart in 1s"]
+        self.pair(keys="trusted = true")
+        self.assertIn("fault: stop db", self.log_of(1, *stop))
+        self.pair(top='final = "true"', keys="trusted = true")
+        self.assertIn("because the target is `trusted`", self.log_of(1, *stop))
+        self.write("server.pl", 'use IO::Handle; open my $file, ">", "data"; print $file 1; $file->flush; $file->sync;' + SERVER)
+        self.assertIn("fault: stop db", self.log_of(1, *stop))
+
+    def test_one_thread_stalls_while_the_others_continue(self):
+        self.write("piccolo.toml", '[node.n]\nrun = """for name in a b; do\n'
+                   """perl -e '$| = 1; print "$ARGV[0]\\\\n" while select(undef, undef, undef, 0.25) + 1' $name & done; wait\"\"\"""")
+        log = self.expect(0, ["replay", "1", "--duration", "5s", "--fault", "1.1s stall a thread of n after call #1 for 3s"])
+        lines = [(float(time), name) for time, name in re.findall(r"(?m)^ *([\d.]+) +n +([ab])$", log)]
+        self.assertEqual(len({name for time, name in lines if 1.1 < time < 4.05}), 1)
+        self.assertEqual(len({name for time, name in lines if 4.05 < time < 4.9}), 2)
+
+    def test_the_disk_runs_full_at_a_large_write_and_the_power_fails_at_the_error(self):
+        self.write("writer.pl", WRITER)
+        replay = ["replay", "1", "--node", "n=perl writer.pl", "--duration", "5s", "--fault"]
+        log = self.expect(0, [*replay, "leave 2 free pages on the disk of n for 1s at its next large write"], "40000: 10288")
+        self.assertNotIn("error", log)
+        log = self.expect(0, [*replay, "1.05s fail writes to the disk of n for 1s",
+                              "--fault", "power off n, back in 3s at its next disk error"])
+        self.assertRegex(log, r"(?m)^ *1\.1\d+ .*fault: power off n")
+
+    def test_a_power_loss_can_keep_a_rename_and_lose_the_contents(self):
+        run = "n=wc -c f; echo old > f; sync; sleep 1; echo newer > g; mv g f; sleep 99"
+        fault = "2s power off n, back in 1ms, losing unsynced contents"
+        self.expect(0, ["replay", "1", "--node", run, "--duration", "2500ms", "--fault", fault], "0 f")
+
+
+if __name__ == "__main__":
+    main()
