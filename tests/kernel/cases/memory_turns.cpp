@@ -167,6 +167,21 @@ CASE(siblings_cannot_reach_beyond_their_heaps) {
   }));
 }
 
+CASE(siblings_map_where_their_heaps_have_been) {
+  constexpr long size = 5 << 20;
+  SHOW(wrong_in_ring(2, 500, [](std::size_t /*member*/) {
+    char* const far = heap_end() + size - page - reinterpret_cast<std::size_t>(heap_end()) % page;
+    sbrk(size);
+    return [far, round = 0]() mutable {
+      if (++round < 480) return (far[0] = 'h') != 0;
+      if (round > 480) return far[0] == 'm' && heap_end()[-1]++ >= 0;
+      constexpr int fixed = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+      sbrk(static_cast<long>(page) - size);
+      return mmap(far, page, read_write, fixed, -1, 0) == far && (far[0] = 'm') != 0;
+    };
+  }));
+}
+
 // The simulator stops comparing the pages that nobody writes.
 CASE(siblings_keep_memory_that_they_seldom_write) {
   constexpr std::size_t pages = 60;

@@ -90,11 +90,11 @@ bool AddressSpace::resize_padded_heap(std::uint64_t end, const Mapping& added) {
 
 // Before any other change of these addresses.
 void AddressSpace::remove_padding(Extent addresses) noexcept {
-  if (addresses.end < heap_.begin || addresses.begin > heap_.end + page_table_bytes + page_bytes)
-    return;
+  if (addresses.end < heap_.begin) return;
   Entry* const found = areas_.find(heap_.begin);
   if (found == nullptr || found->second.padding == 0) return;
   Area& heap = found->second;
+  if (addresses.begin > heap.end + heap.padding) return;
   const std::uint64_t padding = std::exchange(heap.padding, 0);
   if (heap.parked == 0) return static_cast<void>(reserve_pages(heap.end, padding));
   const std::uint64_t end = heap.parked + heap.end - found->first;
