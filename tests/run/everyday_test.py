@@ -94,14 +94,21 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
         stop = ["--duration", "3s", "--fault", "1s stop db, restart in 1s"]
         self.pair(keys="trusted = true")
         self.assertIn("fault: stop db", self.log_of(1, *stop))
-        self.pair(top='final = "true"', keys="trusted = true")
-        self.assertIn("because the target is `trusted`", self.log_of(1, *stop))
+        self.assertIn("because the target is `trusted`", self.log_of(1, "--fault", "0s stop db, restart in 1s"))
+        for top in ('final = "true"', '[node.migration]\nrun = "true"\njob = true'):
+            self.pair(top=top, keys="trusted = true")
+            self.assertIn("because the target is `trusted`", self.log_of(1, *stop))
         self.write("server.pl", 'use IO::Handle; open my $file, ">", "data"; print $file 1; $file->flush; $file->sync;' + SERVER)
         self.assertIn("fault: stop db", self.log_of(1, *stop))
 
+    def test_a_stateless_node_is_not_stopped_under_a_trusted_one(self):
+        self.write("piccolo.toml", '[node.app]\nrun = "sleep 99"\nstateless = true\n'
+                                   '[node.db]\nrun = "sleep 99"\non = "app"\ntrusted = true\n')
+        self.assertIn("because the target is `trusted`", self.log_of(1, "--fault", "1s stop app, restart in 1s"))
+
     def test_one_thread_stalls_while_the_others_continue(self):
-        self.write("piccolo.toml", '[node.n]\nrun = """for name in a b; do\n'
-                   """perl -e '$| = 1; print "$ARGV[0]\\\\n" while select(undef, undef, undef, 0.25) + 1' $name & done; wait\"\"\"""")
+        self.write("tick.pl", r'$| = 1; print "$ARGV[0]\n" while select(undef, undef, undef, 0.25) + 1')
+        self.write("piccolo.toml", '[node.n]\nrun = "perl tick.pl a & perl tick.pl b; wait"')
         log = self.expect(0, ["replay", "1", "--duration", "5s", "--fault", "1.1s stall a thread of n after call #1 for 3s"])
         lines = [(float(time), name) for time, name in re.findall(r"(?m)^ *([\d.]+) +n +([ab])$", log)]
         self.assertEqual(len({name for time, name in lines if 1.1 < time < 4.05}), 1)

@@ -172,6 +172,16 @@ TEST_CASE("a long outage leaves time for a retry that has doubled its delays") {
   }
 }
 
+TEST_CASE("a long outage has a kind that is enabled") {
+  const FaultSet kinds = FaultSet::parse("all,-crash,-stop").value();
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    if (theme_of(seed, kinds, {}).name != "long outage") continue;
+    const FaultPlan plan = draw_fault_plan(service_scene(), kinds, seed);
+    REQUIRE(plan.size() == 1);
+    CHECK(plan.front().lasting >= seconds(10));
+  }
+}
+
 TEST_CASE("half of the seeds do not restart a node that only calls others") {
   FaultScene scene = service_scene();
   scene.used_links.emplace_back(2, 1);

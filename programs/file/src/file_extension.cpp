@@ -45,8 +45,10 @@ void piccolo::programs::FileExtension::fit_policy(const sim::Scenario& scenario,
     // Each restart of a stateless node resets its host.
     const sim::ProgramSection* const owner = owner_of_hosts(scenario.programs, node);
     if (owner == nullptr || !owner->stateless) continue;
-    for (std::string& host : scenario.programs.hosts_of(node))
+    for (std::string& host : scenario.programs.hosts_of(node)) {
+      to.unstoppable_nodes.push_back(host);
       to.trusted_nodes.push_back(std::move(host));
+    }
   }
 }
 

@@ -361,7 +361,8 @@ void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
   }
   const auto instance = std::ranges::find(checks_, row.handler.create, &Instance::create);
   row.handler.take(*instance->check, origin, line.fields);
-  simulation_.facts().has_checked_data |= row.keyword != "@reached";
+  piccolo::detail::RunFacts& facts = simulation_.facts();
+  (row.keyword == "@reached" ? facts.has_reached_probe : facts.has_checked_data) = true;
   timed_clients_.take(origin.process, line);
   if (mode_ == Mode::programs) sights_.take(origin, line);
 }

@@ -139,7 +139,7 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
   FaultPlan parts = is_of_all ? for_each_node(fault, scene) : FaultPlan();
   if (is_of_all && parts.empty()) return std::unexpected("the world has too few nodes for `all`");
   const auto harms = [&](const Fault& part) {
-    return harms_trusted(part, cast_.trusted, scene) || may_lose_trusted_memory(part);
+    return harms_trusted(part, cast_.trusted, scene) || may_lose_trusted_data(part);
   };
   std::erase_if(parts, harms);
   if (is_of_all ? parts.empty() : harms(fault)) return std::unexpected("the target is `trusted`");
@@ -167,9 +167,10 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
 }
 
 // A trusted node that has never synced a file may hold its data only in memory.
-bool FaultResolver::may_lose_trusted_memory(const Fault& fault) const {
+bool FaultResolver::may_lose_trusted_data(const Fault& fault) const {
   if (fault.kind != FaultKind::stop) return false;
   const ProcessId node = fault.subjects.front();
+  if (std::ranges::count(cast_.unstoppable, node) > 0) return true;
   return std::ranges::count(cast_.trusted, node) > 0 && !activity_.has_synced(node) &&
          cast_.relies_on_data && cast_.relies_on_data();
 }

@@ -36,9 +36,11 @@ Duration end_of_first_outage(const FaultScene& scene) noexcept {
   return scene.earliest + round_of(scene) / tuning::failovers.first_ends_divisor;
 }
 
-Incidents::Incidents(const FaultScene& scene, Magnitude tempo, LongOutage outage, Draws draws)
+Incidents::Incidents(const FaultScene& scene, Magnitude tempo, LongOutage outage,
+                     const FaultSet& enabled, Draws draws)
     : scene_(scene),
       outage_(outage),
+      enabled_(enabled),
       draws_(draws),
       round_(round_of(scene)),
       tempo_(guessed_tempo(scene, tempo)),
@@ -92,7 +94,9 @@ void Incidents::dead_connections() {
 void Incidents::deployments() { repeat(&Incidents::stop_node, tuning::deployments.period); }
 
 void Incidents::long_outage() {
-  const FaultKind kind = one_of(tuning::long_outages.kinds, draws_);
+  auto kinds = tuning::long_outages.kinds;
+  for (auto& [kind, weight] : kinds) weight = enabled_.has(kind) ? weight : 0;
+  const FaultKind kind = one_of(kinds, draws_);
   keep_away(kind, happens(tuning::long_outages.is_of_leader));
 }
 

@@ -37,12 +37,13 @@ inline Duration in_microseconds(Duration time) noexcept {
   return std::chrono::ceil<std::chrono::microseconds>(time);
 }
 
-// Knows nothing of the enabled kinds and the user's limits. Faults can also overlap, or come after
+// Ignores the enabled kinds and the user's limits. Faults can also overlap, or come after
 // the fault phase.
 class Incidents {
  public:
   // `scene` must outlive this.
-  Incidents(const FaultScene& scene, Magnitude tempo, LongOutage outage, Draws draws);
+  Incidents(const FaultScene& scene, Magnitude tempo, LongOutage outage, const FaultSet& enabled,
+            Draws draws);
 
   void failovers();
   void blackouts();
@@ -96,6 +97,7 @@ class Incidents {
 
   const FaultScene& scene_;
   const LongOutage outage_;
+  const FaultSet enabled_;  // only for that one fault
   Draws draws_;  // at most one argument of a call may draw: compilers differ in their order
   const Duration round_;  // the fault phase, or a part of a long one
   Duration tempo_;        // about the time of a failover: measured, or else guessed

@@ -38,6 +38,7 @@ constexpr std::array streams{hup,       filter,         refuse,       short_io, 
                              duplicate, no_descriptors, port_taken};
 constexpr std::array clocks{clock_step, clock_drift};
 constexpr std::array stops{stop};
+constexpr std::array absences{crash, stop, partition, pause};  // as in `tuning::long_outages`
 
 // name, percent, needs, incidents, background, background_one_in, target, phase
 constexpr Theme some_kinds{"some kinds", 6, every_kind, &Incidents::mixed, every_kind, 4, network};
@@ -48,7 +49,7 @@ constexpr std::array themes{
     Theme{"failovers", 22, deposing, &Incidents::failovers, lateness, 3, network},
     Theme{"long outage",
           7,
-          deposing,
+          absences,
           &Incidents::long_outage,
           {},
           1,
@@ -131,7 +132,7 @@ void stall_instead_of_some_pauses(std::vector<Fault>& faults) {
 }
 
 std::vector<Fault> draw_incidents(const SeedChoices& choices, const FaultScene& scene) {
-  Incidents incidents(scene, choices.tempo, choices.outage, choices.of_incidents);
+  Incidents incidents(scene, choices.tempo, choices.outage, choices.enabled, choices.of_incidents);
   (incidents.*choices.theme->incidents)();
   // A seed of existing programs is slow, mostly because they start.
   if (scene.runs_programs && choices.theme->phase == Theme::Phase::usual) incidents.finale();

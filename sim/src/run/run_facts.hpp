@@ -42,7 +42,8 @@ struct RunFacts {
 
   // ---- set by the world during the run ----
 
-  bool has_checked_data = false;  // a program has printed a check other than `@reached`
+  bool has_reached_probe = false;  // a program has printed `@reached`
+  bool has_checked_data = false;   // or another check
 
   // ---- set by the world, and called after the run ----
 

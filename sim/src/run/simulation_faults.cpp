@@ -1,4 +1,4 @@
-// What a run records when a fault begins, ends or is skipped.
+// Whom the faults of a run spare, and what it records when one begins, ends or is skipped.
 
 #include <fmt/format.h>
 
@@ -11,6 +11,19 @@
 #include "run/simulation_impl.hpp"
 
 namespace piccolo::sim {
+
+void Simulation::Impl::cast_trusted_nodes() {
+  for (const ProcessId node : std::span(processes).first(nodes)) {
+    const std::string& name = the_world->process_name(node);
+    if (std::ranges::count(policy.trusted_nodes, name) > 0) cast.trusted.push_back(node);
+    if (std::ranges::count(policy.unstoppable_nodes, name) > 0) cast.unstoppable.push_back(node);
+  }
+  cast.relies_on_data = [this, &programs = scenario.programs] {
+    return programs.setup.run || programs.final.run || facts.has_checked_data ||
+           std::ranges::any_of(programs.nodes, &ProgramSection::job) ||
+           (!programs.clients.empty() && !facts.has_reached_probe);
+  };
+}
 
 void Simulation::Impl::record(const Fault& fault, TimePoint until) {
   const FaultScene known = scene();

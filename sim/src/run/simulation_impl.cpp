@@ -88,13 +88,7 @@ std::optional<std::string> Simulation::Impl::build() {
   if (refusal) return refusal;
   world();
   printed_checks().attach(face, nodes);
-  for (std::size_t node = 0; node < nodes; ++node) {
-    if (std::ranges::count(policy.trusted_nodes, the_world->process_name(processes[node])) > 0)
-      cast.trusted.push_back(processes[node]);
-  }
-  cast.relies_on_data = [this] {
-    return facts.has_checked_data || scenario.programs.setup.run || scenario.programs.final.run;
-  };
+  cast_trusted_nodes();
   trap.on_first = [this] { fail_assertion(); };
   if (*trap.first) fail_assertion();
   if (has_build_thrown) return std::nullopt;

@@ -269,6 +269,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
 
  private:
   void call_build();
+  void cast_trusted_nodes();
   void interrupt();
   void record(const Fault& fault, TimePoint until);
   void pause_faults(Duration time);
