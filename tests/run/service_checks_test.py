@@ -190,7 +190,8 @@ class Nodes(ServiceTest):
             self.write("piccolo.toml", text)
             self.expect(1, [*seeds, "--faults", kind, "--max-failures", "1"], "never_prints")
         self.write("piccolo.toml", text + "trusted = true\n")
-        self.expect(0, [*seeds, "--verbose", "--faults", "all,-stop"], "30 seeds passed", "faults skipped, because the target is `trusted`")
+        self.expect(0, [*seeds, "--verbose", "--faults", "all,-stop"], "30 seeds passed",
+                    "faults skipped, because the target is `trusted`")
         output = self.expect(0, ["replay", "1", "--fault", "1s power off all, back in 1s", "--fault", "3s pause db1 for 1s",
                                  "--fault", "5s kill db2, restart in 1s"],
                              "fault: power off app", "fault: pause db1", "did not begin, because the target is `trusted`")

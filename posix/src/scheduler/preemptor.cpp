@@ -318,9 +318,8 @@ std::size_t Preemptor::record() {
 
 bool Preemptor::begins_stall() {
   const auto found = scheduler_.plan.stalls.find(Preemptions::process_of(process_.env));
-  if (found == scheduler_.plan.stalls.end() || found->second.calls_left == 0 ||
-      --found->second.calls_left != 0)
-    return false;
+  if (found == scheduler_.plan.stalls.end() || found->second.calls_left == 0) return false;
+  if (--found->second.calls_left != 0) return false;
   Preemptions::count_stall(process_.env);
   return is_stalled_ = true;
 }

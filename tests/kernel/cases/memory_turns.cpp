@@ -161,7 +161,8 @@ CASE(siblings_cannot_reach_beyond_their_heaps) {
     marks.first = static_cast<char*>(sbrk(static_cast<long>((pages + member) * page)));
     return [marks = std::move(marks), random = std::minstd_rand(member + 1),
             round = std::size_t{0}]() mutable {
-      if (++round % quiet_rounds == 0 && !change_heap_end(round / quiet_rounds - 1)) return false;
+      ++round;
+      if (round % quiet_rounds == 0 && !change_heap_end(round / quiet_rounds - 1)) return false;
       return marks.check_and_change(random) && std::strcmp(access_to(heap_end()), "none") == 0;
     };
   }));
