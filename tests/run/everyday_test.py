@@ -76,7 +76,7 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
     def test_a_campaign_says_which_kinds_it_has_tried(self):
         self.pair()
         self.assertRegex(self.expect(0, seeds(2)), r"(?m)^faults: tried only .*\bhup\b")
-        self.assertRegex(self.expect(0, seeds(14)), r"(?m)^faults: tried \d+ kinds, but not (?!.*\bstop\b)")
+        self.assertRegex(self.expect(0, seeds(8)), r"(?m)^faults: tried \d+ kinds, but not (?!.*\bstop\b)")
 
     def test_the_first_seeds_try_one_kind_briefly(self):
         self.pair()
@@ -87,8 +87,25 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
     def test_a_trusted_node_gets_no_theme_of_lost_data(self):
         self.pair(keys="trusted = true")
         themes = {re.search(r"theme: (.*)", self.log_of(seed))[1] for seed in range(1, 20)}
-        self.assertGreaterEqual(themes, {"failovers", "connections", "long outage", "one kind"})
+        self.assertGreaterEqual(themes, {"deployments", "connections", "long outage", "one kind"})
         self.assertFalse(themes & {"blackouts", "restarts", "disk errors"})
+        self.assertEqual(set(re.findall(r"side theme: (.*)", "".join(map(self.log_of, range(1, 8))))), {"connections"})
+
+    def test_a_single_node_has_side_themes_instead_of_failovers(self):
+        self.pair()
+        logs = "".join(map(self.log_of, range(1, 8)))
+        self.assertNotIn("theme: failovers", logs)
+        self.assertRegex(logs, r"(?s)theme: blackouts\n  side theme: connections\n  side theme: disk errors\n"
+                               r"(?:(?!theme: ).)*fault: hang up")
+        self.assertNotIn("side theme", self.log_of(1, "--faults", "crash,hup"))
+        self.pair(top='[node.other]\nrun = "sleep 999"')
+        logs = "".join(map(self.log_of, range(1, 8)))
+        self.assertIn("theme: failovers", logs)
+        self.assertNotIn("side theme", logs)
+
+    def test_the_first_round_stalls_a_disk_for_long(self):
+        self.pair()
+        self.assertRegex(self.log_of(32), r"(?s)theme: long outage.*fault: stall the disk of db for (\d\d+[\d.]*s|\dm)")
 
     def test_a_trusted_node_is_not_stopped_if_that_could_lose_checked_data(self):
         stop = ["--duration", "3s", "--fault", "1s stop db, restart in 1s"]

@@ -23,22 +23,28 @@ constexpr Theme trial(Theme::Target target, void (Incidents::*incidents)() = nul
           .phase = Theme::Phase::brief};
 }
 
+template <FaultKind Kind>
+constexpr Theme long_trial(void (Incidents::*incidents)()) {
+  return {.name = "long outage",
+          .needs = just<Kind>,
+          .incidents = incidents,
+          .target = network,
+          .phase = Theme::Phase::of_long_outage};
+}
+
 // Those that have found the most bugs come first.
 constexpr std::array trials{
     trial<FaultKind::hup>(network, &Incidents::broken_connections),
     trial<FaultKind::full_disk>(untrusted_node, &Incidents::full_disks),
     trial<FaultKind::dead_flow>(network, &Incidents::dead_connections),
     trial<FaultKind::stop>(anything, &Incidents::deployments),
-    Theme{.name = "long outage",
-          .needs = just<FaultKind::crash>,
-          .incidents = &Incidents::long_restart,
-          .target = network,
-          .phase = Theme::Phase::of_long_outage},
+    long_trial<FaultKind::crash>(&Incidents::long_restart),
     trial<FaultKind::power_loss>(untrusted_node, &Incidents::blackouts),
     trial<FaultKind::disk_error>(untrusted_node, &Incidents::disk_errors),
     trial<FaultKind::crash>(untrusted_node, &Incidents::restarts),
     trial<FaultKind::pause>(anything, &Incidents::clocks),
     trial<FaultKind::partition>(network),
+    long_trial<FaultKind::slow_disk>(&Incidents::long_disk_stall),
     trial<FaultKind::slow_disk>(anything),
     trial<FaultKind::hold>(network),
     trial<FaultKind::refuse>(network),

@@ -95,12 +95,17 @@ void Incidents::deployments() { repeat(&Incidents::stop_node, tuning::deployment
 
 void Incidents::long_outage() {
   auto kinds = tuning::long_outages.kinds;
-  for (auto& [kind, weight] : kinds) weight = enabled_.has(kind) ? weight : 0;
+  const bool stalls_disks = scene_.runs_programs && !scene_.used_files.empty();
+  for (auto& [kind, weight] : kinds) {
+    if (!enabled_.has(kind) || (kind == FaultKind::slow_disk && !stalls_disks)) weight = 0;
+  }
   const FaultKind kind = one_of(kinds, draws_);
   keep_away(kind, happens(tuning::long_outages.is_of_leader));
 }
 
 void Incidents::long_restart() { keep_away(FaultKind::crash, scene_.used_links.empty()); }
+
+void Incidents::long_disk_stall() { keep_away(FaultKind::slow_disk, true); }
 
 void Incidents::restarts() { repeat(&Incidents::strike_at_rare_step, tuning::restarts.period); }
 
@@ -196,10 +201,12 @@ void Incidents::keep_away(FaultKind kind, bool is_leader) {
   std::uint32_t subject = leader();
   if (!is_leader && scene_.hosts.size() > 1) {
     const HostId called = link().second;
-    subject = kind == FaultKind::partition ? called : process_on(called);
+    const bool hits_host = kind == FaultKind::partition || kind == FaultKind::slow_disk;
+    subject = hits_host ? called : process_on(called);
   }
   Fault& fault = add(kind, {subject}, outage_.length_within(scene_.duration - now_));
   if (kind == FaultKind::partition) fault.form = PartitionForm::isolate;
+  if (kind == FaultKind::slow_disk) fault.form = SlowDiskForm::stalled;
 }
 
 void Incidents::stop_node() {

@@ -60,6 +60,7 @@ class Incidents {
   void full_disks();
   void dead_connections();
   void long_restart();
+  void long_disk_stall();
 
   std::vector<Fault> take() noexcept { return std::move(faults_); }
 

@@ -81,6 +81,7 @@ SeedChoices::SeedChoices(std::uint64_t seed, const FaultSet& kinds, const FaultP
       preemption(detail::PreemptionDepths::of_seed(seed)),
       enabled(kinds),
       theme(&theme_of(seed, kinds, profile, traits)),
+      side_themes(side_themes_of(*theme, kinds, profile, traits)),
       faults_wait(
           theme->phase != Theme::Phase::usual ||
           !happens(tuning::seeds.faults_from_start, Random(seed).stream("faults from the start"))),

@@ -33,6 +33,7 @@ struct SeedChoices {
 
   FaultSet enabled;
   const Theme* theme;
+  std::vector<const Theme*> side_themes;
   std::vector<RandomKind> random_kinds;
   bool tears_pages = false;  // in power losses, and not by faults of the kind `torn_write`
   bool faults_wait;          // until the system works

@@ -7,8 +7,9 @@
 namespace piccolo {
 
 struct SystemTraits {
-  bool runs_programs = false;  // a seed is slow then, and a campaign has few
-  bool has_network = true;     // its programs are on several hosts
+  bool runs_programs = false;     // a seed is slow then, and a campaign has few
+  bool has_network = true;        // its programs are on several hosts
+  bool has_several_nodes = true;  // assumed for a C++ world
   bool has_untrusted_node = true;
   Duration recovery_timeout{0};  // 0 if it is not known
 };

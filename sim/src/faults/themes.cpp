@@ -43,10 +43,14 @@ constexpr std::array absences{crash, stop, partition, pause};  // as in `tuning:
 // name, percent, needs, incidents, background, background_one_in, target, phase
 constexpr Theme some_kinds{"some kinds", 6, every_kind, &Incidents::mixed, every_kind, 4, network};
 constexpr Theme everything{"everything", 6, every_kind, &Incidents::mixed, every_kind};
+constexpr Theme connections{"connections", 15, streams, &Incidents::broken_connections,
+                            streams,       4,  network};
+constexpr Theme disk_errors{"disk errors", 11, disks, &Incidents::disk_errors, {}, 1,
+                            untrusted_node};
 // docs/reference/random-faults.md has the same table. With this order, seeds 1 to 4 have the four
 // most frequent themes, because a slow system gets few seeds.
 constexpr std::array themes{
-    Theme{"failovers", 22, deposing, &Incidents::failovers, lateness, 3, network},
+    Theme{"failovers", 22, deposing, &Incidents::failovers, lateness, 3, peers},
     Theme{"long outage",
           7,
           absences,
@@ -60,10 +64,10 @@ constexpr std::array themes{
     some_kinds,
     Theme{"deployments", 6, stops, &Incidents::deployments, stops},
     Theme{"schedules", 2},
-    Theme{"connections", 15, streams, &Incidents::broken_connections, streams, 4, network},
+    connections,
     Theme{"clocks", 5, clocks, &Incidents::clocks, clocks},
     everything,
-    Theme{"disk errors", 11, disks, &Incidents::disk_errors, {}, 1, untrusted_node},
+    disk_errors,
 };
 constexpr Theme steady{.name = "steady",
                        .needs = every_kind,
@@ -97,6 +101,11 @@ const Theme& theme_at(std::uint64_t seed, const SystemTraits& traits) {
     percent -= theme.percent;
   }
   return table::everything;
+}
+
+bool is_enabled(const Theme& theme, const FaultSet& kinds) {
+  return theme.needs.empty() ||
+         std::ranges::any_of(theme.needs, [&kinds](FaultKind each) { return kinds.has(each); });
 }
 
 bool is_left_to_incidents(FaultKind kind, const FaultProfile& profile) {
@@ -137,6 +146,12 @@ std::vector<Fault> draw_incidents(const SeedChoices& choices, const FaultScene& 
   // A seed of existing programs is slow, mostly because they start.
   if (scene.runs_programs && choices.theme->phase == Theme::Phase::usual) incidents.finale();
   std::vector<Fault> faults = incidents.take();
+  for (const Theme* const side : choices.side_themes) {
+    Incidents more(scene, choices.tempo, choices.outage, choices.enabled,
+                   choices.random.stream("side theme", site_hash(side->name)));
+    (more.*side->incidents)();
+    std::ranges::move(more.take(), std::back_inserter(faults));
+  }
   if (choices.spares_callers) {
     for (const Fault& each : std::exchange(faults, {}))
       std::ranges::move(without_callers(each, scene), std::back_inserter(faults));
@@ -162,9 +177,20 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
   const Theme& theme = theme_at(seed, traits);
   if (kinds.by_name() && (theme.needs.empty() || theme.name == table::some_kinds.name))
     return table::everything;
-  const auto is_enabled = [&kinds](FaultKind kind) { return kinds.has(kind); };
-  return theme.needs.empty() || std::ranges::any_of(theme.needs, is_enabled) ? theme
-                                                                             : table::everything;
+  return is_enabled(theme, kinds) ? theme : table::everything;
+}
+
+std::vector<const Theme*> side_themes_of(const Theme& theme, const FaultSet& kinds,
+                                         const FaultProfile& profile, const SystemTraits& traits) {
+  std::vector<const Theme*> sides;
+  if (traits.has_several_nodes || kinds.by_name() || profile.aim != FaultAim() ||
+      theme.incidents == nullptr || theme.phase != Theme::Phase::usual)
+    return sides;
+  for (const Theme* const each : {&table::connections, &table::disk_errors}) {
+    if (each->name != theme.name && each->can_affect(traits) && is_enabled(*each, kinds))
+      sides.push_back(each);
+  }
+  return sides;
 }
 
 Duration longest_wait_for_work(const Theme& theme, const FaultScene& scene) noexcept {
@@ -178,10 +204,10 @@ void add_incidents(const SeedChoices& choices, const FaultScene& scene, const Fa
   if (choices.theme->incidents == nullptr || scene.duration - 2 * shortest_fault < scene.earliest)
     return;
   for (Fault& fault : draw_incidents(choices, scene)) {
-    const bool is_enabled =
+    const bool is_wanted =
         choices.enabled.has(fault.kind) ||
         (gets_unhealed_faults(scene) && choices.enabled.implies_for_programs(fault.kind));
-    if (!is_enabled || !is_left_to_incidents(fault.kind, profile)) continue;
+    if (!is_wanted || !is_left_to_incidents(fault.kind, profile)) continue;
     if (fault.at > scene.duration - shortest_fault || !belongs_to(*choices.theme, fault.kind))
       continue;
     fault.lasting = std::min(fault.lasting, scene.duration - fault.at);

@@ -16,13 +16,14 @@
 namespace piccolo {
 
 struct Theme {
-  enum class Target : std::uint8_t { anything, network, untrusted_node };
+  enum class Target : std::uint8_t { anything, network, peers, untrusted_node };
   // A brief one has only the kind in `needs`.
   enum class Phase : std::uint8_t { usual, brief, of_long_outage };
 
   bool can_affect(const SystemTraits& traits) const noexcept {
-    return target == Target::network ? traits.has_network
-                                     : target == Target::anything || traits.has_untrusted_node;
+    if (target == Target::peers) return traits.has_network && traits.has_several_nodes;
+    if (target == Target::network) return traits.has_network;
+    return target == Target::anything || traits.has_untrusted_node;
   }
 
   std::string_view name;
@@ -48,6 +49,11 @@ struct SeedChoices;
 // Any range of seeds has the themes in about their proportions.
 const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
                       const SystemTraits& traits = {});
+
+// The themes whose aimed faults a seed has beside those of `theme`. They give a single node more
+// tries at little cost. Replicas get none: their bugs need a system that works between faults.
+std::vector<const Theme*> side_themes_of(const Theme& theme, const FaultSet& kinds,
+                                         const FaultProfile& profile, const SystemTraits& traits);
 
 // The time from which faults can begin, even if the system does not work yet.
 Duration longest_wait_for_work(const Theme& theme, const FaultScene& scene) noexcept;

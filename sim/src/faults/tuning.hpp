@@ -170,7 +170,7 @@ inline constexpr struct LongOutages {
   // An outage lasts up to twice as long. Clients keep working meanwhile, so long ones are rare.
   Weights<Duration, 4> shortest{{{10s, 9}, {20s, 4}, {40s, 2}, {80s, 1}}};
   Duration waits_for_work = 3s, begins_within = 2s, calm_min = 3s;
-  Weights<FaultKind, 4> kinds{{{crash, 4}, {stop, 2}, {partition, 2}, {pause, 1}}};
+  Weights<FaultKind, 5> kinds{{{crash, 4}, {stop, 2}, {partition, 2}, {pause, 1}, {slow_disk, 2}}};
   Chance is_of_leader{1, 2};  // otherwise of any host that is called
 } long_outages;
 

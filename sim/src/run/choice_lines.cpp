@@ -52,6 +52,8 @@ std::string theme_lines(const Simulation::Impl& sim) {
   std::string lines = fmt::format(
       "theme: {}{}\n", theme.name,
       theme.percent == 0 && theme.phase == Theme::Phase::usual ? " (set by the scenario)" : "");
+  for (const Theme* const side : sim.choices.side_themes)
+    lines += fmt::format("side theme: {}\n", side->name);
   if (theme.needs.empty()) return lines;
   if (theme.incidents != nullptr) {
     const Duration tempo = guessed_tempo(sim.scene(), sim.choices.tempo);

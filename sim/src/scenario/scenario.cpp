@@ -27,15 +27,18 @@ SystemTraits traits_of(const Scenario& scenario) {
       .has_untrusted_node = false,
       .recovery_timeout = scenario.recovery_timeout.value_or(std::chrono::minutes(1))};
   std::uint32_t hosts = 0;
+  std::uint32_t nodes = 0;
   for (const auto* const sections : {&programs.nodes, &programs.clients}) {
     for (const ProgramSection& each : *sections) {
       if (each.job) continue;
       if (each.on.empty()) hosts += std::max(each.count, 1U);
+      if (sections == &programs.nodes) nodes += std::max(each.count, 1U);
       // A client on the host of a node shares its faults.
       traits.has_untrusted_node |= sections == &programs.nodes ? !each.trusted : !each.on.empty();
     }
   }
   traits.has_network = hosts > 1;
+  traits.has_several_nodes = nodes > 1;
   return traits;
 }
 
