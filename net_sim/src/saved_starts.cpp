@@ -10,4 +10,8 @@ SavedStarts& SavedStarts::of(Env& env) noexcept {
   return static_cast<SimNetwork&>(env.network).holder().world.saved_starts;
 }
 
+FaultCounts& SavedStarts::fault_counts(Env& env) noexcept {
+  return static_cast<SimNetwork&>(env.network).holder().world.faults;
+}
+
 }  // namespace piccolo::detail

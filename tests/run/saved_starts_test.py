@@ -52,6 +52,13 @@ class SameRuns(StartTest):
                      "print(began, random.random(), os.urandom(4), os.fstat(r).st_ino, os.fstat(os.pipe()[0]).st_ino)")
         self.assert_same_with_empty_cache()
 
+    def test_a_rehearsal_does_not_count_as_the_effect_of_a_fault(self):
+        self.project("os.pipe(); time.time()", run="sleep 1; exec python3 -uBS app.py")
+        step = ["--fault", "100ms step the wall clock of a by 5s"]
+        cached = self.totals("2..4", *step)
+        self.assertEqual(cached["counters"]["saved starts"], 3)
+        self.assertEqual(cached["faults"], self.totals("2..4", *step, env={**os.environ, "PICCOLO_CACHES": "off"})["faults"])
+
     def test_a_start_is_not_used_after_a_result_has_changed(self):
         self.project("has_flag = os.path.exists('/tmp/flag')",
                      "assert has_flag == os.path.exists('/tmp/flag'); print(has_flag)",

@@ -116,7 +116,10 @@ void use_saved_start(Process& process) {
   const StartWorld world =
       world_of(process, mix(mix(*run.epoch, owner), site_hash(interpreter)), number);
   if (number >= SavedStarts::per_program_max || !can_start_in(process, world)) return;
+  // Whether a start is rehearsed depends on the cache, so the faults that it meets must not count.
+  const FaultCounts counts = SavedStarts::fault_counts(process.env);
   const std::shared_ptr<const SavedStart> start = find_or_rehearse(process, world, program.get());
+  SavedStarts::fault_counts(process.env) = counts;
   if (start->process == nullptr || !repeat_changes(process, world, *start)) {
     attempts.unsuitable.emplace(owner, name);
     return;

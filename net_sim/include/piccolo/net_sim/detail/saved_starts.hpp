@@ -26,6 +26,7 @@ struct SavedStarts {
   static SavedStarts& of(const World& world) noexcept;
   // `env` must be that of a simulated process.
   static SavedStarts& of(Env& env) noexcept;
+  static FaultCounts& fault_counts(Env& env) noexcept;
 };
 
 }  // namespace piccolo::detail
