@@ -164,6 +164,9 @@ TEST_CASE("a summary has the checks, the verdict and the next command, and the r
         "all 100 seeds passed (2.0 s, 50 seeds/s)\n"
         "next: bin/piccolo sim --seeds 101..1100 --nodes 3 --duration 30s --faults hup\n");
   CHECK_THAT(json_report(report), contains_text("c1 was refused"));
+  Report cut_short = report;  // by a time budget
+  cut_short.head.seeds.last = 100'000;
+  CHECK_THAT(text_report(cut_short), contains_text("--seeds 101..1100"));
   report.head.verbose = true;
   CHECK_THAT(text_report(report), contains_text("  expected: c1 was refused"));
 }

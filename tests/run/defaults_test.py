@@ -110,6 +110,14 @@ class Service(RunTest):
                            "needs an unusual fault, a connection that dies silently")
         self.expect(0, ["replay", str(seed["seed"]), "--faults", re.search(r"use `--faults (\S+)`", note)[1]])
 
+    def test_so_does_one_that_needs_a_large_step_of_a_clock(self):
+        self.write("piccolo.toml", """[node.n]
+run = 'while sleep 1; do test $(date +%Y) -ge 2026 || test $(date +%H%M) -gt 2350 || echo early; done'
+never_prints = "early"
+""")
+        seed = self.result(1, ["--seeds", "1..200", "--max-failures", "1"])["failures"][0]["examples"][0]["seed"]
+        self.expect(0, ["shrink", str(seed), "-o", "r.toml"], "a large step of a clock", "use `--faults all,-clock-step`")
+
 
 class Defaults(RunTest):
     def test_a_nearly_full_disk_makes_a_write_short(self):

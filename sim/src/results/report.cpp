@@ -291,10 +291,11 @@ std::string tell_rare_errors(const Report& report) {
   return text.empty() ? text : "rare error lines of nodes, which no check has judged:\n" + text;
 }
 
-// Ten times as many seeds, after those that have passed.
+// Ten times as many seeds, after those that have passed. A time budget can leave the rest unused.
 std::string more_seeds_command(const CampaignHead& head, std::uint64_t passed) {
   const std::uint64_t count = std::min<std::uint64_t>(passed, UINT32_MAX / 10) * 10;
-  const std::uint64_t last = head.seeds.last > UINT64_MAX - count ? 0 : head.seeds.last;
+  const std::uint64_t end = std::min(head.seeds.last, head.seeds.first + passed - 1);
+  const std::uint64_t last = end > UINT64_MAX - count ? 0 : end;
   return command_with(head, fmt::format("sim --seeds {}..{}", last + 1, last + count)) +
          (head.strict ? " --strict" : "");
 }
