@@ -59,10 +59,15 @@ def write_redis(directory: Path, baseline: Path) -> None:
     subprocess.run([baseline / "piccolo-run", "init"], cwd=directory, stdout=subprocess.DEVNULL, check=True)
 
 
+def remove_log_checks(directory: Path) -> None:
+    """Earlier releases lack this key. It must be the last table of the file."""
+    file = directory / "piccolo.toml"
+    file.write_text(file.read_text().partition("[node.n.log_checks]")[0])
+
+
 def write_etcd(directory: Path, _: Path) -> None:
     copy(ROOT / "examples/programs/etcd", Packages(debian=["etcd-server", "etcd-client"]), directory)
-    file = directory / "piccolo.toml"
-    file.write_text(file.read_text().partition("[node.n.log_checks]")[0])  # earlier releases lack this key
+    remove_log_checks(directory)
 
 
 def write_blind_case(directory: Path, _: Path) -> None:
@@ -73,6 +78,7 @@ def write_blind_case(directory: Path, _: Path) -> None:
 def write_store(directory: Path, baseline: Path) -> None:
     """Both sides simulate the same server: that of the baseline, without a planted bug."""
     write_blind_case(directory, baseline)
+    remove_log_checks(directory)
     shutil.copy(baseline / "piccolo", directory / "piccolo_planted")
 
 

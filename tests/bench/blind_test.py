@@ -82,7 +82,7 @@ class Cases(unittest.TestCase):
             self.assertEqual(blind, expected)
             # A new key may be a new way to aim.
             self.assertLessEqual(set(blind), {"node", "client", "setup", "final", "env", "path", "recovery_timeout", "has_waits",
-                                              "final_on"})
+                                              "final_on", "known"})
 
     def test_one_power_loss_differs_from_a_blackout(self):
         one = "  1.5  n1    power loss: a\n  1.5  n1    power loss: b\n"
