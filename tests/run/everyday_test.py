@@ -97,7 +97,8 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
         self.assertNotIn("theme: failovers", logs)
         self.assertRegex(logs, r"(?s)theme: blackouts\n  side theme: connections\n  side theme: disk errors\n"
                                r"(?:(?!theme: ).)*fault: hang up")
-        self.assertNotIn("side theme", self.log_of(1, "--faults", "crash,hup"))
+        self.assertIn("theme: failovers", self.log_of(1, "--faults", "crash,hup"))
+        self.assertNotIn("side theme", self.log_of(3, "--faults", "crash,power-loss,hup"))
         self.pair(top='[node.other]\nrun = "sleep 999"')
         logs = "".join(map(self.log_of, range(1, 8)))
         self.assertIn("theme: failovers", logs)

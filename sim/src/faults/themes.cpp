@@ -174,7 +174,10 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
     return uses_all ? table::everything : table::some_kinds;
   }
   if (const Theme* const trial = theme_of_first_round(seed, kinds, traits)) return *trial;
-  const Theme& theme = theme_at(seed, traits);
+  // Without side themes, a single node needs the many kills of `failovers`.
+  SystemTraits assumed = traits;
+  assumed.has_several_nodes |= kinds.by_name();
+  const Theme& theme = theme_at(seed, assumed);
   if (kinds.by_name() && (theme.needs.empty() || theme.name == table::some_kinds.name))
     return table::everything;
   return is_enabled(theme, kinds) ? theme : table::everything;
