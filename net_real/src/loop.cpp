@@ -34,7 +34,7 @@ void LoggedFailures::failed(const std::exception_ptr& exception) noexcept {
 // Asio needs no locks for the sockets, because they stay on the loop's thread. Other threads may
 // only post to the loop.
 Loop::Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTable& ports,
-           Resolver& resolver, DataFolder* folder, std::uint64_t seed)
+           Resolver& resolver, DataFolder* folder, WorkerPool& pool, std::uint64_t seed)
     : io_(BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO),
       work_(io_.get_executor()),
       executor_(ReadyOrder::fifo, seed),
@@ -44,7 +44,9 @@ Loop::Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTab
       random_(seed),
       logger_(name, level, sink, clock_),
       failures_(logger_, clock_),
-      env_{executor_, network_, storage_, clock_, random_, logger_, Probes(), &failures_} {}
+      workers_(io_, pool),
+      env_{executor_, network_, storage_,   clock_,   random_,
+           logger_,   Probes(), &failures_, &workers_} {}
 
 void Loop::start(RealWorld::Program program) {
   {

@@ -17,6 +17,7 @@
 #include "real_network.hpp"
 #include "real_storage.hpp"
 #include "spd_logger.hpp"
+#include "worker_pool.hpp"
 
 namespace piccolo::real {
 
@@ -38,7 +39,7 @@ class Loop {
   enum class Until : std::uint8_t { idle, canceled };
 
   Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTable& ports,
-       Resolver& resolver, DataFolder* folder, std::uint64_t seed);
+       Resolver& resolver, DataFolder* folder, WorkerPool& pool, std::uint64_t seed);
   Loop(const Loop&) = delete;
   Loop& operator=(const Loop&) = delete;
 
@@ -80,6 +81,7 @@ class Loop {
   Random random_;
   SpdLogger logger_;
   LoggedFailures failures_;
+  RealWorkers workers_;
   Env env_;
   Scope* programs_ = nullptr;  // while `run` is running
   bool canceled_ = false;

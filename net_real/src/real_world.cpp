@@ -17,6 +17,7 @@
 #include "port_table.hpp"
 #include "resolver.hpp"
 #include "signal_watch.hpp"
+#include "worker_pool.hpp"
 
 namespace piccolo {
 
@@ -27,6 +28,7 @@ class RealWorld::Impl {
   explicit Impl(const RealOptions& options);
   ~Impl() {
     if (folder_) folder_->stop();
+    pool_.stop();
     resolver_.close();
   }
   Impl(const Impl&) = delete;
@@ -45,6 +47,7 @@ class RealWorld::Impl {
 
   real::PortTable ports_;
   real::Resolver resolver_;
+  real::WorkerPool pool_;
   std::optional<real::DataFolder> folder_;
   std::vector<std::unique_ptr<Loop>> loops_;
   std::optional<real::SignalWatch> signals_;  // reported to loop 0
@@ -61,8 +64,9 @@ std::uint64_t system_seed() {
 
 }  // namespace
 
-RealWorld::Impl::Impl(const RealOptions& options) {
+RealWorld::Impl::Impl(const RealOptions& options) : pool_(options.workers) {
   PICCOLO_ASSERT(options.threads > 0, "`threads` must be at least 1");
+  PICCOLO_ASSERT(options.workers > 0, "`workers` must be at least 1");
   if (!options.folder.empty()) folder_.emplace(options.folder);
   real::DataFolder* const folder = folder_ ? &*folder_ : nullptr;
   const auto sink = real::make_log_sink();
@@ -71,7 +75,7 @@ RealWorld::Impl::Impl(const RealOptions& options) {
     auto name = options.name;
     if (index > 0) name += "/" + std::to_string(index);
     loops_.push_back(std::make_unique<Loop>(name, options.log_level, sink, ports_, resolver_,
-                                            folder, mix(seed, index)));
+                                            folder, pool_, mix(seed, index)));
   }
   if (!options.handle_signals) return;
   signals_.emplace(loops_[0]->io(), [this](int number) { signaled(number); });

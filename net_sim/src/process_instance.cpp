@@ -57,13 +57,15 @@ ProcessInstance::ProcessInstance(WorldImpl& in, Process& of, Host& on)
       log(in, of.id),
       probes(in, of.id, random.stream("probes").next()),
       executor(in.options.ready_order, random.stream("executor").next(), this),
-      env{executor, network, storage, clock, random, log, Probes(probes)},
+      workers(executor, clock, random),
+      env{executor, network, storage, clock, random, log, Probes(probes), nullptr, &workers},
       program(of.program) {
   root.emplace(executor);
 }
 
 ProcessInstance::~ProcessInstance() {
   root.reset();
+  workers.clear();
   PICCOLO_ASSERT(open_descriptors() == 0,
                  "a stream, listener, datagram socket or file outlived its world");
 }

@@ -6,6 +6,7 @@
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/scope.hpp"
 #include "ports.hpp"
+#include "sim_workers.hpp"
 #include "world_impl.hpp"
 
 namespace piccolo {
@@ -203,6 +204,7 @@ struct ProcessInstance final : ExecutorHook {
   SimLogger log;
   SimProbes probes;
   Executor executor;
+  SimWorkers workers;
   Env env;
   Program program;              // must outlive its coroutine, which may be a lambda's
   bool sockets_closed = false;  // by the kernel, when the process ends

@@ -26,6 +26,7 @@ void destroy_tasks(detail::ProgramCode& code, ProcessInstance& instance) noexcep
   const ProcessId killer = code.process;
   enter_program(code, instance);
   instance.root.reset();
+  instance.workers.clear();
   code.process = killer;
 }
 
@@ -112,6 +113,7 @@ void WorldImpl::end_programs() noexcept {
     for (SimDatagram* const socket : process.alive->datagram_sockets) socket->close();
     process.alive->sockets_closed = true;
     process.alive->root.reset();
+    process.alive->workers.clear();
   }
 }
 

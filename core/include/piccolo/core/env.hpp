@@ -14,6 +14,10 @@
 #include "piccolo/core/random.hpp"
 #include "piccolo/core/storage.hpp"
 
+namespace piccolo::detail {
+class Workers;
+}
+
 namespace piccolo {
 
 struct Env {
@@ -27,6 +31,7 @@ struct Env {
   // Handles exceptions in scopes whose children serve one connection or one peer each. Null in a
   // simulation: there, an exception ends the program, so that the bug is found.
   FailureHandler* failures = nullptr;
+  piccolo::detail::Workers* workers = nullptr;  // for `offload`
 };
 
 }  // namespace piccolo

@@ -26,6 +26,9 @@ struct RealOptions {
   // Where the programs keep their files (`Env::storage`), for all loops; empty: nowhere. It is
   // created if only its last part is missing, and no other process can use it meanwhile.
   std::string folder;
+  // Threads for `offload`, for all loops. They start with its first call. The destructor of the
+  // world waits for the work that has begun.
+  unsigned workers = 4;
 };
 
 // Blocks the signals that a RealWorld handles, on the calling thread. Call it first in `main`, so

@@ -169,7 +169,7 @@ void Subscriptions::enter(Subscriber& subscriber) {
   counters_.subscribers = subscribers_.size();
   if (subscribers_.size() > 1 || !follows_data_) return;
   database_.listen(this);
-  first_subscriber_.try_send(Wake());
+  first_subscriber_.notify();
 }
 
 void Subscriptions::leave(const Subscriber& subscriber) {
@@ -225,7 +225,7 @@ void Subscriptions::dismiss_all(std::string_view why) {
 Task<void> Subscriptions::watch(Clock& clock) {
   for (;;) {
     if (empty()) {
-      const auto woken = co_await first_subscriber_.receive();
+      const auto woken = co_await first_subscriber_.wait();
       if (!woken) co_return;
     }
     const auto slept = co_await clock.sleep_for(catch_up_interval);

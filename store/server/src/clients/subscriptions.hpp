@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "clients/event_filter.hpp"
-#include "piccolo/core/mailbox.hpp"
+#include "piccolo/core/changes.hpp"
 #include "piccolo/node/store/client_port.hpp"
 #include "piccolo/node/store/database.hpp"
 #include "piccolo/node/store/keyspace.hpp"
@@ -136,7 +136,6 @@ class Subscriptions final : private KeyspaceListener {
 
  private:
   friend class Subscriber;
-  struct Wake {};
 
   void changed(std::string_view event, std::string_view key) override;
   void flushed() override;
@@ -161,7 +160,7 @@ class Subscriptions final : private KeyspaceListener {
   std::map<std::string, std::size_t, std::less<>> patterns_;  // how many have each
   std::uint64_t messages_ = 0;
   std::string event_channel_;
-  Mailbox<Wake> first_subscriber_{1};
+  Changes first_subscriber_;
 };
 
 // Replaces the replies from `begin` on whose number of receivers is not 0. The database answers

@@ -17,7 +17,7 @@
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/fiber.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/core/with_grace.hpp"
 #include "piccolo/node/store/server_files.hpp"
 
 namespace piccolo::store {
@@ -97,11 +97,9 @@ Task<void> ServerFiles::mark_log_end() {
   Fiber* const fiber = co_await this_fiber();
   if (!log_.has_segments() || !fiber->cancel_requested()) co_return;
   // The server stops. Now the mark can be exact.
-  fiber->retract_cancel();
   const Result<void> written =
-      co_await with_timeout(env_.clock, mark_interval, write_mark(env_.storage, &file, &log_));
-  if (written) co_await with_timeout(env_.clock, mark_interval, file.sync());
-  fiber->request_cancel();
+      co_await with_grace(env_.clock, mark_interval, write_mark(env_.storage, &file, &log_));
+  if (written) co_await with_grace(env_.clock, mark_interval, file.sync());
 }
 
 }  // namespace piccolo::store

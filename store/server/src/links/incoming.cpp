@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "links/links_impl.hpp"
+#include "piccolo/core/detail/accept_loop.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/race.hpp"
@@ -19,35 +20,15 @@ using link::FrameKind;
 using link::Numbered;
 using link::WorkShare;
 
-namespace {
-
-// The wait after a failed accept, for example without free descriptors.
-constexpr Duration accept_pause = std::chrono::milliseconds(100);
-
-}  // namespace
-
 Task<void> Links::Impl::accept_forever(Listener listener) {
   Scope connections(env_.executor, env_.failures);
-  for (;;) {
-    try {
-      auto stream = co_await listener.accept();
-      if (stream) {
-        const std::size_t open = connections.size() - strangers_.leaving() - accepted_.leaving();
-        if (open >= options_.connections && !make_room()) continue;
-        connections.spawn(serve(std::move(*stream)));
-        continue;
-      }
-      if (is_canceled(stream.error())) break;
-      const LogLevel level = not_accepted_.count(env_.clock.now());
-      env_.log.log(level, "Accepting a peer connection failed: {} (failed so far: {})",
-                   in_words(stream.error()), not_accepted_.times());
-      const auto slept = co_await env_.clock.sleep_for(accept_pause);
-      if (!slept) break;
-    } catch (...) {
-      handle_failure(env_.failures, std::current_exception());
-    }
-  }
-  listener.close();
+  std::function<Duration(Stream)> accepted = [&](Stream stream) {
+    const std::size_t open = connections.size() - strangers_.leaving() - accepted_.leaving();
+    if (open < options_.connections || make_room()) connections.spawn(serve(std::move(stream)));
+    return Duration::zero();
+  };
+  co_await piccolo::detail::accept_until_canceled(env_, listener, "Accepting a peer connection",
+                                                  accepted);
   co_await connections.join();
 }
 

@@ -129,7 +129,6 @@ class Links::Impl {
   link::Work work_;
   RareLine unwelcome_{LogLevel::warn};
   RareLine crowded_{LogLevel::warn};
-  RareLine not_accepted_{LogLevel::error};
   RareLine too_large_{LogLevel::error};
 };
 

@@ -43,7 +43,7 @@ ForwardedWrites::ForwardedWrites(const ReplicaParts& parts, std::uint64_t origin
 void ForwardedWrites::Write::finish(ForwardResult what) {
   in.erase(number);
   result = std::move(what);
-  if (waiting != nullptr) waiting->try_send(Wake());
+  finished.notify();
 }
 
 Task<ForwardResult> ForwardedWrites::forward(std::string_view requests, std::size_t count,
@@ -63,10 +63,7 @@ Task<ForwardResult> ForwardedWrites::forward(std::string_view requests, std::siz
   if (answer.outcome != ForwardResult::Outcome::unknown) co_return answer;
   const Fiber* const fiber = co_await this_fiber();
   if (!write.result && !fiber->cancel_requested()) {
-    Mailbox<Wake> finished(1);
-    write.waiting = &finished;
-    co_await with_timeout(env_.clock, end - env_.clock.now(), finished.receive());
-    write.waiting = nullptr;
+    co_await with_timeout(env_.clock, end - env_.clock.now(), write.finished.wait());
   }
   if (!write.result) co_return answer;
   if (write.result->outcome == ForwardResult::Outcome::answered)

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "piccolo/core/mailbox.hpp"
+#include "piccolo/core/changes.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/node/store/keyspace.hpp"
 #include "replica/parts.hpp"
@@ -36,7 +36,6 @@ class ForwardedWrites {
   void skip();
 
  private:
-  struct Wake {};
   struct Write;
   using Writes = std::map<std::uint64_t, Write*>;  // by number, and so also by term
 
@@ -53,7 +52,7 @@ class ForwardedWrites {
     std::size_t count = 0;  // of the requests, which are other ones in the log if they are scripts
     int protocol = 2;
     std::optional<ForwardResult> result;
-    Mailbox<Wake>* waiting = nullptr;
+    Changes finished;
   };
 
   Env& env_;

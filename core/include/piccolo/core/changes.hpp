@@ -1,0 +1,70 @@
+#pragma once
+
+// Changes: lets the tasks of one node wait for a condition.
+//
+//   while (copied <= number) {                       copied = next;
+//     const auto waited = co_await changed.wait();   changed.notify();
+//     if (!waited) co_return;
+//   }
+//
+// A notification is not remembered, so test the condition before each wait. Tasks share one thread,
+// so nothing can change between that test and the wait.
+
+#include "piccolo/core/mailbox.hpp"
+#include "piccolo/core/operation.hpp"
+
+namespace piccolo {
+
+class Changes {
+ public:
+  class WaitOperation;
+  struct Wait {
+    using operation_type = WaitOperation;
+    Changes* changes;
+  };
+
+  Changes() noexcept = default;
+  // Tasks that still wait get `operation_canceled`.
+  ~Changes();
+  Changes(const Changes&) = delete;
+  Changes& operator=(const Changes&) = delete;
+
+  // `Result<void>`: fails only with `operation_canceled`.
+  [[nodiscard]] Wait wait() noexcept { return Wait{this}; }
+  // Wakes all tasks that wait now. They do not run before the caller waits.
+  void notify() noexcept;
+  // Wakes only the one that has waited longest.
+  void notify_one() noexcept;
+
+ private:
+  detail::WaitList<WaitOperation> waiting_;
+};
+
+class Changes::WaitOperation final : public BasicOperation<WaitOperation, void> {
+ public:
+  explicit WaitOperation(Wait description) noexcept : changes_(*description.changes) {}
+  ~WaitOperation() { abandon(); }
+
+  void start() noexcept { changes_.waiting_.push(*this); }
+  void forget() noexcept { changes_.waiting_.erase(*this); }
+
+  WaitOperation* previous = nullptr;
+  WaitOperation* next = nullptr;
+
+ private:
+  Changes& changes_;
+};
+
+inline Changes::~Changes() {
+  while (WaitOperation* const each = waiting_.front()) each->cancel();
+}
+
+inline void Changes::notify_one() noexcept {
+  if (WaitOperation* const first = waiting_.pop()) first->finish({});
+}
+
+inline void Changes::notify() noexcept {
+  while (WaitOperation* const each = waiting_.pop()) each->finish({});
+}
+
+}  // namespace piccolo

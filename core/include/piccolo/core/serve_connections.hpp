@@ -1,0 +1,26 @@
+#pragma once
+
+// serve_connections(env, local, serve): listens, and runs `serve(stream)` as a task of its own for
+// each connection.
+//
+// It logs errors of `listen` and `accept`, and tries again. While `connections_max` connections are
+// open, it closes new ones, so `serve` needs a timeout for peers that are silent. For real, an
+// exception only ends its connection; in a simulation, it fails the run.
+//
+// When it is canceled, it closes the port, cancels the tasks, and waits for them.
+
+#include <cstddef>
+#include <functional>
+
+#include "piccolo/core/env.hpp"
+#include "piccolo/core/task.hpp"
+
+namespace piccolo {
+
+Task<void> serve_connections(Env& env, Endpoint local, std::function<Task<void>(Stream)> serve,
+                             std::size_t connections_max = 1024);
+// The same for a port that is open already.
+Task<void> serve_connections(Env& env, Listener listener, std::function<Task<void>(Stream)> serve,
+                             std::size_t connections_max = 1024);
+
+}  // namespace piccolo
