@@ -70,7 +70,7 @@ include(cmake/components.cmake)
 include(cmake/add_test.cmake)
 include(lint/piccolo_lint.cmake)
 
-foreach(name IN ITEMS core config os net_real net_sim sim posix programs node)
+foreach(name IN ITEMS core config os rpc tls asio net_real net_sim sim posix programs node)
   piccolo_add_directory(${name} ${name})
 endforeach()
 piccolo_add_directory(programs/file program_file)

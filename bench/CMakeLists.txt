@@ -12,6 +12,7 @@ target_link_libraries(bench_work PUBLIC piccolo::node_world PRIVATE piccolo_opti
 add_executable(budget_work EXCLUDE_FROM_ALL budget/main.cpp)
 target_link_libraries(budget_work PRIVATE piccolo_options bench_work)
 add_subdirectory(planted)
+add_subdirectory(service)
 # The clients of store/measure.
 add_executable(store_load store/load.cpp store/protocols.cpp)
 piccolo_in_pieces(store_load)

@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind compare crashes detection edits explanations fidelity flame headers images memory planted posix races servers shrink store zoo"
+bench_words="blind compare crashes detection edits explanations fidelity flame headers images memory planted posix races servers service shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -86,6 +86,12 @@ bench_store() {
         etcds+=(--etcd "$conda/bin/etcd")
     fi
     bench/store/measure build/release/bin/piccolo "${etcds[@]}" "$@"
+}
+
+bench_service() {
+    need "${build_packages[@]}" libgrpc++-dev
+    build release --target service_rpc service_http service_grpc journal_world
+    python3 -B bench/service/measure build/release/bin "$@"
 }
 
 bench_planted() {

@@ -7,7 +7,7 @@ endif()
 target_include_directories(piccolo PRIVATE src)
 target_compile_definitions(piccolo PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 target_link_libraries(piccolo PRIVATE
-  piccolo_options piccolo::config piccolo::net_real piccolo::node_world piccolo::os piccolo::store
+  piccolo_options piccolo::config piccolo::net_real piccolo::node_world piccolo::os piccolo::store piccolo::tls
   nlohmann_json::nlohmann_json)
 piccolo_in_pieces(piccolo)
 # clang-tidy reports exceptions that leave main() if it sees where they come from.

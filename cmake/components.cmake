@@ -5,7 +5,7 @@ include(${CMAKE_CURRENT_LIST_DIR}/edited_sources.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/private_boost.cmake)
 
 # In the order of their dependencies.
-set(piccolo_libraries core config os net_real net_sim sim posix program_file compose programs image bundle node echo_world raft store node_world compat compat_sim)
+set(piccolo_libraries core config os rpc tls asio net_real net_sim sim posix program_file compose programs image bundle node echo_world raft store node_world compat compat_sim)
 set(piccolo_programs piccolo-run piccolo)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   list(REMOVE_ITEM piccolo_libraries posix programs image bundle)

@@ -26,7 +26,7 @@ endforeach()
 list(JOIN piccolo_libraries " " installed_libraries)
 list(JOIN piccolo_programs " " installed_programs)
 set(public_components ${piccolo_libraries} ${piccolo_programs})
-list(FILTER public_components INCLUDE REGEX "^(core|config|net_real|net_sim|sim|posix|programs|piccolo.*)$")
+list(FILTER public_components INCLUDE REGEX "^(core|config|rpc|tls|asio|net_real|net_sim|sim|posix|programs|piccolo.*)$")
 list(JOIN public_components ", " public_components)
 configure_file(cmake/piccolo-config.cmake.in piccolo-config.cmake @ONLY)
 # A program written against a release works with all later ones.

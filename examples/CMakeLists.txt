@@ -5,6 +5,7 @@ endif()
 add_subdirectory(counter)
 add_subdirectory(forgetful)
 add_subdirectory(hello)
+add_subdirectory(journal)
 add_subdirectory(tickets)
 add_subdirectory(zoo)
 # Programs with a sanitizer do not run in a simulation.
@@ -15,7 +16,7 @@ if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
 endif()
 
 # The worlds spend their time in the simulator. The programs under test keep their options, on which their repro files depend.
-foreach(target IN ITEMS counter hello tickets piccolo_zoo zoo asio raft)
+foreach(target IN ITEMS counter hello journal journal_node journal_pages journal_world tickets piccolo_zoo zoo asio raft)
   if(TARGET ${target} AND NOT PICCOLO_SANITIZE)
     piccolo_optimise_less(${target} RELEASE -Og)
   endif()

@@ -29,6 +29,8 @@ piccolo_component(sim
   BUILD_DEPENDS CLI11::CLI11 nlohmann_json::nlohmann_json)
 piccolo_use_boost(piccolo_sim)
 target_include_directories(piccolo_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+# The wire format is only headers, so a simulation need not link piccolo::rpc.
+target_include_directories(piccolo_sim PRIVATE ${PROJECT_SOURCE_DIR}/rpc/include)
 target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
 # The directories of each unit. Few units compile faster, as each instantiates the same templates.

@@ -137,7 +137,7 @@ macro(piccolo_test_of_cases target name cases)
   set_tests_properties("${name}" PROPERTIES ${properties} FAIL_REGULAR_EXPRESSION "No tests ran")
 endmacro()
 
-set(folders harness netns unit config os node raft store store_files store_fuzz store_links store_world net_sim conformance storage sim
+set(folders harness netns unit config os node raft store store_files store_fuzz store_links store_world net_sim conformance service storage sim
   formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients runners docs)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)

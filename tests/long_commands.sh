@@ -6,7 +6,7 @@
 slices=(sanitize-sim threads sanitize-core packages sanitize-store lint-all sanitize-programs campaigns fuzz linux upgrade services
     consensus store-faults)
 # These are too long for a slice. Only `./dev test-long` without a name runs them.
-beyond_ci=(debug-build clang sanitize-campaigns)
+beyond_ci=(debug-build clang sanitize-campaigns new-boost)
 
 # sanitize COMPONENT...
 sanitize() {
@@ -14,7 +14,7 @@ sanitize() {
     run_ctest asan -L "$(component_labels "$@")" -LE '^(slow|lint)$'
 }
 
-sanitized_core=(core config os net_sim net_real raft)
+sanitized_core=(core config os net_sim net_real raft service)
 sanitized_sim=(sim frameworks reports)
 sanitized_store=(node store store_world cli)
 
@@ -71,6 +71,19 @@ long_upgrade() {
 long_services() {
     (test_compose) # it changes the directory
     test_services
+}
+
+# The tests of the bridge with the newest Boost of conda-forge.
+long_new_boost() {
+    local boost=$PWD/build/packages/boost
+    command -v micromamba >/dev/null || die "'test-long new-boost' needs micromamba, for conda-forge's Boost"
+    need "${build_packages[@]}" "${harness_packages[@]}"
+    rm -rf "$boost"
+    micromamba create -y -q -c conda-forge -p "$boost" libboost-headers
+    grep '^#define BOOST_LIB_VERSION' "$boost/include/boost/version.hpp"
+    cmake --preset release "-DPICCOLO_OTHER_BOOST=$boost/include" >/dev/null
+    build release --target bridge_tests_with_other_boost
+    build/release/bin/bridge_tests_with_other_boost
 }
 
 # Each source by itself, with g++.

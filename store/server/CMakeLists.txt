@@ -1,4 +1,4 @@
-piccolo_component(store DEPENDS piccolo::core piccolo::node piccolo::raft PRIVATE_DEPENDS piccolo::config OpenSSL::SSL piccolo_lua
+piccolo_component(store DEPENDS piccolo::core piccolo::node piccolo::raft PRIVATE_DEPENDS piccolo::config piccolo::tls OpenSSL::SSL piccolo_lua
   BUILD_DEPENDS piccolo_xxhash)
 # These spend their time in OpenSSL or the kernel, or run rarely.
 file(GLOB less_optimised CONFIGURE_DEPENDS src/files/*.cpp src/monitoring/*.cpp src/tls/*.cpp)

@@ -40,12 +40,13 @@ constexpr auto mysql_new_login =
     "size-charset-and-filler.\x08\0\0\0"sv;
 constexpr auto mysql_ok = "\7\0\0\2\0\0\0\2\0\0\0"sv;
 
-constexpr std::array<Start, 11> starts{
+constexpr std::array<Start, 12> starts{
     {{},
      {"POST / HTTP/1.1\r\n"},
      {"GET / HTTP/1.1\r\n\r\n"},
      {"*1\r\n$"},
      {"\0\0\0\x09\0\3\0\0\0"sv},
+     {"\0\0\0\x18piccolo-rpc\1\0\0\0\0\0\0\0\0\0\0\0\0"sv},
      {http2_start},
      {http2_start, "", grpc_call, grpc_reply},
      {"GET / HTTP/1.1\r\n\r\n", "HTTP/1.1 101 \r\nUpgrade: h2c\r\n\r\n", http2_start},

@@ -26,9 +26,12 @@ _ROOMS = {
     "core": {"core"},
     "config": {"core", "config"},
     "os": {"core", "os"},
+    "rpc": {"core", "rpc"},
+    "tls": {"core", "config", "tls"},
+    "asio": {"core", "asio"},
     "net_real": {"core", "os", "net_real"},
     "net_sim": {"core", "net_sim"},
-    "sim": {"core", "config", "os", "net_sim", "sim"},
+    "sim": {"core", "config", "os", "rpc", "net_sim", "sim"},
     "posix": {"core", "os", "net_sim", "posix"},
     "programs": {"core", "config", "os", "net_sim", "sim", "posix", "programs"},
     "programs/compose": {"core", "config", "os", "sim", "programs/compose"},
@@ -38,10 +41,10 @@ _ROOMS = {
     "cli/run": {"programs/bundle"},
     "node": {"core", "config", "node"},
     "store/raft": {"store/raft"},
-    "store/server": {"core", "config", "node", "store/raft", "store/server"},
+    "store/server": {"core", "config", "tls", "node", "store/raft", "store/server"},
     "node/world": {"core", "config", "net_sim", "sim", "node", "node/world"},
-    "store/world": {"core", "config", "net_sim", "sim", "node", "node/world", "store/raft", "store/server", "store/world"},
-    "cli": {"core", "config", "os", "net_real", "net_sim", "sim", "node", "store/raft", "store/server", "store/world", "node/world", "cli"},
+    "store/world": {"core", "config", "tls", "net_sim", "sim", "node", "node/world", "store/raft", "store/server", "store/world"},
+    "cli": {"core", "config", "os", "tls", "net_real", "net_sim", "sim", "node", "store/raft", "store/server", "store/world", "node/world", "cli"},
 }
 # The store's headers keep their released include paths.
 _HEADER_ROOMS = {"node/raft/": "store/raft", "node/store/": "store/server", "node/world/store_world.hpp": "store/world"}
@@ -52,7 +55,7 @@ _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets"
 # The same for programs/src.
 _PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "phases", "antithesis", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent
-_DETERMINISTIC = ("core/", "config/", "net_sim/", "sim/", "node/", "store/", "compat/")
+_DETERMINISTIC = ("core/", "config/", "rpc/", "tls/", "asio/", "net_sim/", "sim/", "node/", "store/", "compat/")
 # (files, rules, reason why this is safe)
 _ALLOWED = [
     ("node/*", {"det-float"}, "the node does not use it for decisions"),
@@ -72,6 +75,11 @@ _ALLOWED = [
     ("compat/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run, and does not change them"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
+    ("rpc/*", {"det-float"}, "it only encodes the numbers of programs"),
+    ("tls/src/simulated.cpp", {"det-thread-local"}, "a cache whose content does not depend on earlier runs"),
+    ("asio/src/loop.cpp", {"det-thread-local"}, "set only while a handler runs"),
+    ("asio/*/steady_timer.hpp", {"det-clock"}, "the real clock is only for a real io_context"),
+    ("asio/*/websocket.hpp", {"det-random", "det-thread-local"}, "only for a real io_context"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
     ("store/server/src/scripts/frozen/replay.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
     ("core/*/frame_pool*", {"det-thread-local"}, "counts the frames of a thread to find leaks"),
@@ -87,9 +95,9 @@ _WRAPPED = re.compile(
     r"|(?:[^\w\s.>:&]|\breturn)\s*(?:v?fork|system|waitpid)|\b(?:popen|posix_spawnp?|dwfl_begin))\s*\("
 )
 # Where the rule applies, and the files there that need the calls themselves.
-_USES_OS = ("core/", "config/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
+_USES_OS = ("core/", "config/", "rpc/", "tls/", "asio/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
-_PRIVATE_BOOST = ("net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp")
+_PRIVATE_BOOST = ("asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp")
 # The second does not link `sim`.
 _USES_CLI11 = ("sim/src/command/args.cpp", "tests/storage/live/main.cpp")
 _FUNCTION_LINES = 70

@@ -1,4 +1,4 @@
-#include "piccolo/node/store/certificates.hpp"
+#include "piccolo/tls/detail/certificates.hpp"
 
 #include <fmt/format.h>
 #include <openssl/pem.h>
@@ -12,10 +12,9 @@
 #include <utility>
 
 #include "piccolo/core/endpoint.hpp"
-#include "tls/pem.hpp"
+#include "piccolo/tls/detail/pem.hpp"
 
-namespace piccolo::store {
-namespace ssl {
+namespace piccolo::tls::detail {
 namespace {
 
 constexpr std::size_t common_name_bytes_max = 64;  // RFC 5280
@@ -113,43 +112,42 @@ std::string host_of(const GENERAL_NAME* name) {
 }
 
 }  // namespace
-}  // namespace ssl
 
 std::expected<std::string, std::string> create_key(OSSL_LIB_CTX* library) {
-  const ssl::PrivateKey key(EVP_PKEY_Q_keygen(library, nullptr, "EC", "P-256"));
-  const ssl::Owned<BIO, BIO_free> output(BIO_new(BIO_s_mem()));
+  const PrivateKey key(EVP_PKEY_Q_keygen(library, nullptr, "EC", "P-256"));
+  const Owned<BIO, BIO_free> output(BIO_new(BIO_s_mem()));
   const bool is_done = key && output &&
                        PEM_write_bio_PrivateKey_ex(output.get(), key.get(), nullptr, nullptr, 0,
                                                    nullptr, nullptr, library, nullptr) == 1;
-  if (!is_done) return ssl::not_created("key");
-  return ssl::text_of(output.get());
+  if (!is_done) return not_created("key");
+  return text_of(output.get());
 }
 
 std::expected<std::string, std::string> create_certificate(const CertificateRequest& request,
                                                            OSSL_LIB_CTX* library) {
-  const auto key = ssl::read_key(request.key, nullptr, library);
+  const auto key = read_key(request.key, nullptr, library);
   if (!key) return std::unexpected(key.error());
   if (request.role == CertificateRole::authority) {
-    return ssl::sign(request, key->get(), nullptr, key->get(), library);
+    return sign(request, key->get(), nullptr, key->get(), library);
   }
-  const auto issuers = ssl::read_certificates(request.authority, library);
+  const auto issuers = read_certificates(request.authority, library);
   if (!issuers) return std::unexpected(issuers.error());
   X509* const issuer = issuers->front().get();
-  const auto issuer_key = ssl::read_key(request.authority_key, issuer, library);
+  const auto issuer_key = read_key(request.authority_key, issuer, library);
   if (!issuer_key) return std::unexpected(issuer_key.error());
-  return ssl::sign(request, key->get(), issuer, issuer_key->get(), library);
+  return sign(request, key->get(), issuer, issuer_key->get(), library);
 }
 
 std::expected<CertificateFacts, std::string> inspect_certificate(const PemFile& file) {
-  const auto certificates = ssl::read_certificates(file, nullptr);
+  const auto certificates = read_certificates(file, nullptr);
   if (!certificates) return std::unexpected(certificates.error());
   const X509* const certificate = certificates->front().get();
   CertificateFacts facts;
-  facts.until = ssl::time_of(X509_get0_notAfter(certificate));
-  const ssl::Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
+  facts.until = time_of(X509_get0_notAfter(certificate));
+  const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
       X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
   for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
-    std::string host = ssl::host_of(sk_GENERAL_NAME_value(names.get(), at));
+    std::string host = host_of(sk_GENERAL_NAME_value(names.get(), at));
     if (!host.empty()) facts.hosts.push_back(std::move(host));
   }
   return facts;
@@ -162,4 +160,4 @@ std::string date_of(WallTime time) {
                      static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()));
 }
 
-}  // namespace piccolo::store
+}  // namespace piccolo::tls::detail

@@ -1,4 +1,4 @@
-#include "tls/channel.hpp"
+#include "piccolo/tls/detail/channel.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,7 +9,7 @@
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/core/with_timeout.hpp"
 
-namespace piccolo::store::ssl {
+namespace piccolo::tls::detail {
 namespace {
 
 // Four full records. Writes wait while this much is not sent.
@@ -75,13 +75,24 @@ Task<Result<void>> Channel::drain() {
   co_return step;
 }
 
-Stream Channel::open(std::unique_ptr<Channel> channel, List& owner) {
+Stream Channel::open(std::unique_ptr<Channel> channel, Owner& owner) {
   Channel& self = *channel;
   self.reader_ = self.start(self.keep_reading(), 1);
   self.writer_ = self.start(self.keep_writing(), 2);
-  self.place_ = owner.insert(owner.end(), std::move(channel));
+  self.place_ = owner.channels.insert(owner.channels.end(), std::move(channel));
   self.owner_ = &owner;
   return Stream(self);
+}
+
+Task<Result<Stream>> Channel::secure(Env& env, Stream stream, SSL_CTX* context, Demand demand,
+                                     Owner& owner) {
+  auto channel = std::make_unique<Channel>(env, std::move(stream));
+  const Result<void> done = co_await channel->handshake(context, std::move(demand));
+  if (done) co_return open(std::move(channel), owner);
+  if (is_tls_error(done.error()) && done.error() != Error::not_tls) {
+    co_await channel->refuse(std::string_view());
+  }
+  co_return failure(done.error());
 }
 
 std::unique_ptr<Fiber> Channel::start(Task<void> task, std::uint64_t number) {
@@ -185,9 +196,10 @@ Result<void> Channel::shutdown_send() noexcept {
 
 void Channel::release() noexcept {
   if (!reader_) {
-    owner_->erase(place_);
+    owner_->channels.erase(place_);
     return;
   }
+  ++owner_->closing;
   is_released_ = is_shut_down_ = true;
   session_.finish();
   wake_writer();
@@ -198,7 +210,9 @@ void Channel::release() noexcept {
 // Before, a fiber ends only if a backend below has run out of memory.
 void Channel::fiber_finished(Fiber& /*fiber*/) noexcept {
   if (is_released_) {
-    owner_->erase(place_);
+    --owner_->closing;
+    owner_->ended.notify();
+    owner_->channels.erase(place_);
     return;
   }
   is_reader_idle_ = is_writer_idle_ = false;
@@ -209,4 +223,4 @@ void Channel::fiber_finished(Fiber& /*fiber*/) noexcept {
   try_write();
 }
 
-}  // namespace piccolo::store::ssl
+}  // namespace piccolo::tls::detail

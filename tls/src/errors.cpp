@@ -1,9 +1,9 @@
 #include <string>
 #include <system_error>
 
-#include "piccolo/node/store/tls.hpp"
+#include "piccolo/tls/error.hpp"
 
-namespace piccolo::store {
+namespace piccolo::tls {
 namespace {
 
 // The texts have no commas, because INFO shows them in a list.
@@ -11,35 +11,35 @@ class TlsCategory final : public std::error_category {
  public:
   const char* name() const noexcept override { return "tls"; }
   std::string message(int code) const override {
-    switch (static_cast<TlsError>(code)) {
-      case TlsError::not_tls:
+    switch (static_cast<Error>(code)) {
+      case Error::not_tls:
         return "the peer does not use TLS; use TLS on both sides or on neither";
-      case TlsError::failed:
+      case Error::failed:
         break;
-      case TlsError::no_certificate:
+      case Error::no_certificate:
         return "the peer has sent no certificate; give it one from `piccolo certs`";
-      case TlsError::expired:
+      case Error::expired:
         return "the peer's certificate has expired; renew it with `piccolo certs --renew`";
-      case TlsError::not_yet_valid:
+      case Error::not_yet_valid:
         return "the peer's certificate is not valid yet; fix the clock of this machine";
-      case TlsError::unknown_authority:
+      case Error::unknown_authority:
         return "the peer's certificate is from another CA; use the same one on both sides";
-      case TlsError::wrong_name:
+      case Error::wrong_name:
         return "the peer's certificate is for another host; use a name that it has or add this "
                "one with `piccolo certs --renew`";
-      case TlsError::not_a_member:
+      case Error::not_a_member:
         return "the peer's certificate is not a member certificate; a member needs one for its "
                "host from `piccolo certs`";
-      case TlsError::unsuitable:
+      case Error::unsuitable:
         return "the peer's certificate is damaged or weak or made for another use; replace it";
-      case TlsError::own_missing:
+      case Error::own_missing:
         return "the peer requires a client certificate; use one from `piccolo certs --client`";
-      case TlsError::own_expired:
+      case Error::own_expired:
         return "the peer says that our certificate has expired; renew it with `piccolo certs "
                "--renew`";
-      case TlsError::own_unknown_authority:
+      case Error::own_unknown_authority:
         return "the peer does not trust the CA of our certificate; use the same one on both sides";
-      case TlsError::own_refused:
+      case Error::own_refused:
         return "the peer rejects our certificate; check its host names and its role and the clocks";
     }
     return "TLS failed: damaged data or no cipher in common; the peer needs TLS 1.2 or later";
@@ -53,7 +53,7 @@ const std::error_category& tls_category() noexcept {
 
 }  // namespace
 
-std::error_code make_error_code(TlsError error) noexcept {
+std::error_code make_error_code(Error error) noexcept {
   return {static_cast<int>(error), tls_category()};
 }
 
@@ -61,4 +61,4 @@ bool is_tls_error(const std::error_code& code) noexcept {
   return code.category() == tls_category();
 }
 
-}  // namespace piccolo::store
+}  // namespace piccolo::tls

@@ -1,18 +1,22 @@
-#include "tls/pem.hpp"
+#include "piccolo/tls/detail/pem.hpp"
 
 #include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <ctime>
+#include <filesystem>
+#include <fstream>
 #include <new>
+#include <system_error>
 #include <utility>
 
 #include "piccolo/config/text_input.hpp"
 
-namespace piccolo::store::ssl {
+namespace piccolo::tls::detail {
 namespace {
 
 using Input = Owned<BIO, BIO_free>;
@@ -53,6 +57,31 @@ bool is_member(const X509& certificate) {
                                 static_cast<std::size_t>(ASN1_STRING_length(unit)));
     if (text == member_unit) return true;
   }
+}
+
+std::expected<std::string, std::string> read_pem_file(const std::string& path) {
+  constexpr std::size_t bytes_max = std::size_t{1} << 20U;
+  const auto unreadable = [&path](std::string_view why) {
+    return std::unexpected(
+        fmt::format("cannot read {}: {}; use a PEM file that this user can read", path, why));
+  };
+  // A node can read its files again and again, and a pipe would block it.
+  std::error_code error;
+  if (std::filesystem::is_other(path, error))
+    return std::unexpected(fmt::format("{}: not a regular file; use a PEM file", path));
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error == std::errc::no_such_file_or_directory) {
+    return std::unexpected(
+        fmt::format("no such file: {}; fix the path, or create it with `piccolo certs`", path));
+  }
+  if (error) return unreadable(error.message());
+  if (size > bytes_max) return unreadable("it is larger than 1 MiB");
+  std::ifstream file(path, std::ios::binary);
+  std::string text(size, '\0');
+  if (!file.is_open() || file.read(text.data(), static_cast<std::streamsize>(size)).bad())
+    return unreadable(std::generic_category().message(errno));
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  return text;
 }
 
 std::expected<std::vector<Certificate>, std::string> read_certificates(const PemFile& file,
@@ -123,4 +152,4 @@ std::string take_error() {
   return reason != nullptr ? reason : "unknown error";
 }
 
-}  // namespace piccolo::store::ssl
+}  // namespace piccolo::tls::detail

@@ -1,4 +1,4 @@
-#include "tls/session.hpp"
+#include "piccolo/tls/detail/session.hpp"
 
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
@@ -8,45 +8,49 @@
 #include <new>
 #include <utility>
 
-namespace piccolo::store::ssl {
+#include "piccolo/core/endpoint.hpp"
+
+namespace piccolo::tls::detail {
 namespace {
 
-TlsError error_of_certificate(int why) noexcept {
+Error error_of_certificate(int why) noexcept {
   switch (why) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return TlsError::expired;
+      return Error::expired;
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return TlsError::not_yet_valid;
+      return Error::not_yet_valid;
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return TlsError::unknown_authority;
+      return Error::unknown_authority;
     default:
-      return TlsError::unsuitable;
+      return Error::unsuitable;
   }
 }
 
-TlsError error_of_protocol(int reason) noexcept {
+Error error_of_protocol(int reason) noexcept {
   switch (reason) {
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
-      return TlsError::no_certificate;
+      return Error::no_certificate;
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
-      return TlsError::own_missing;
+      return Error::own_missing;
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-      return TlsError::own_expired;
+      return Error::own_expired;
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-      return TlsError::own_unknown_authority;
+      return Error::own_unknown_authority;
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
-      return TlsError::own_refused;
+      return Error::own_refused;
     default:
-      return TlsError::failed;
+      return Error::failed;
   }
 }
+
+void free_text(unsigned char* text) noexcept { OPENSSL_free(text); }
 
 }  // namespace
 
@@ -108,7 +112,7 @@ bool Session::add_output(const void* data, std::size_t bytes) noexcept {
   }
 }
 
-// The first frame of a member begins with its size, which is below 2^16.
+// The first frame of a store's member begins with its size, which is below 2^16.
 std::optional<bool> Session::peer_begins_tls() const noexcept {
   const std::byte* const first = input_.data();
   if (end_ > 0 && first[0] != std::byte{SSL3_RT_HANDSHAKE}) return false;
@@ -132,6 +136,10 @@ void Session::begin(SSL_CTX* context, Demand demand, WallTime now) {
   if (demand_.host.empty()) {
     SSL_set_accept_state(ssl_.get());
   } else {
+    // A server with several names needs this one. RFC 6066 allows no address, and no final dot.
+    std::string name = demand_.host.substr(0, demand_.host.find_last_not_of('.') + 1);
+    if (!Address::parse(name))
+      SSL_ctrl(ssl_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
     SSL_set_connect_state(ssl_.get());
   }
 }
@@ -146,18 +154,18 @@ int Session::verify(int is_valid, X509_STORE_CTX* check) {
     return 0;
   }
   if (X509_STORE_CTX_get_error_depth(check) > 0) return 1;
-  const std::optional<TlsError> refusal = session.check_peer(X509_STORE_CTX_get0_cert(check));
+  const std::optional<Error> refusal = session.check_peer(X509_STORE_CTX_get0_cert(check));
   if (!refusal) return 1;
   session.error_ = *refusal;
   X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REJECTED);
   return 0;
 }
 
-std::optional<TlsError> Session::check_peer(X509* certificate) const {
+std::optional<Error> Session::check_peer(X509* certificate) const {
   const bool belongs = is_member(*certificate);
-  if (demand_.peer == TlsPeer::member && !belongs) return TlsError::not_a_member;
-  if (demand_.host.empty() || (demand_.peer == TlsPeer::named_or_member && belongs)) return {};
-  if (!is_for_host(certificate, demand_.host)) return TlsError::wrong_name;
+  if (demand_.peer == Expected::member && !belongs) return Error::not_a_member;
+  if (demand_.host.empty() || (demand_.peer == Expected::named_or_member && belongs)) return {};
+  if (!is_for_host(certificate, demand_.host)) return Error::wrong_name;
   return {};
 }
 
@@ -165,7 +173,7 @@ std::unexpected<std::error_code> Session::fail() noexcept {
   const bool is_record = !first_byte_ || (*first_byte_ >= std::byte{SSL3_RT_CHANGE_CIPHER_SPEC} &&
                                           *first_byte_ <= std::byte{SSL3_RT_APPLICATION_DATA});
   if (!error_) {
-    error_ = is_record ? error_of_protocol(ERR_GET_REASON(ERR_peek_error())) : TlsError::not_tls;
+    error_ = is_record ? error_of_protocol(ERR_GET_REASON(ERR_peek_error())) : Error::not_tls;
   }
   ERR_clear_error();
   return std::unexpected(error_);
@@ -177,6 +185,20 @@ Result<bool> Session::handshake() noexcept {
   if (outcome == 1) return true;
   if (SSL_get_error(ssl_.get(), outcome) == SSL_ERROR_WANT_READ) return false;
   return fail();
+}
+
+std::string Session::peer_name() const {
+  const X509* const certificate = ssl_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr;
+  if (certificate == nullptr) return {};
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0) return {};
+  unsigned char* text = nullptr;
+  const int size =
+      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+  const Owned<unsigned char, free_text> owner(text);
+  if (size < 0) return {};
+  return {reinterpret_cast<const char*>(text), static_cast<std::size_t>(size)};
 }
 
 std::optional<Result<std::size_t>> Session::read(std::span<std::byte> into) noexcept {
@@ -215,4 +237,4 @@ void Session::finish() noexcept {
   if (SSL_shutdown(ssl_.get()) < 0) ERR_clear_error();
 }
 
-}  // namespace piccolo::store::ssl
+}  // namespace piccolo::tls::detail

@@ -23,9 +23,10 @@ struct Protocol {
   }
 };
 
-constexpr std::array<Protocol, 5> protocols{
+constexpr std::array<Protocol, 6> protocols{
     {{{&begins_http, nullptr}, &make_http_decoder},
      {{&begins_resp, nullptr}, &make_resp_decoder},
+     {{&begins_rpc, &begins_rpc}, &make_rpc_decoder},
      {{&begins_postgres, nullptr}, &make_postgres_decoder},
      {{nullptr, &begins_mysql_server}, &make_mysql_decoder},
      {{&begins_http2, &begins_http2_server}, &make_http2_decoder}}};

@@ -53,10 +53,12 @@ Match begins_postgres(std::string_view bytes);
 Match begins_http2(std::string_view bytes);
 Match begins_http2_server(std::string_view bytes);
 Match begins_mysql_server(std::string_view bytes);
+Match begins_rpc(std::string_view bytes);
 std::unique_ptr<Decoder> make_http_decoder();
 std::unique_ptr<Decoder> make_resp_decoder();
 std::unique_ptr<Decoder> make_postgres_decoder();
 std::unique_ptr<Decoder> make_mysql_decoder();
+std::unique_ptr<Decoder> make_rpc_decoder();
 std::unique_ptr<Decoder> make_http2_decoder();
 // After `Upgrade: h2c`. Stream 1 has the reply to that request, which was in this exchange.
 std::unique_ptr<Decoder> make_upgraded_http2_decoder(std::uint64_t exchange, bool is_reply_secret);

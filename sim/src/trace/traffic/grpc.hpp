@@ -28,6 +28,8 @@ class GrpcBody {
  public:
   // Adds each message that is now whole to the `body` and the `content` of `parts`.
   void add(std::string_view bytes, HttpParts& parts);
+  // The same for one message without its prefix.
+  void add_message(std::string_view bytes, bool is_compressed, HttpParts& parts);
   // Frees the message that is not whole yet, and shows it as its size.
   void skip_message(HttpParts& parts);
 
@@ -37,7 +39,6 @@ class GrpcBody {
   bool names_secret() const noexcept { return names_secret_; }
 
  private:
-  void add_message(std::string_view bytes, bool is_compressed, HttpParts& parts);
   void add_fields(std::string_view bytes, std::size_t depth, HttpParts& parts);
   void add_bytes(std::string_view bytes, std::size_t depth, HttpParts& parts);
 

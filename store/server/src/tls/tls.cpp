@@ -8,16 +8,58 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/rare_line.hpp"
-#include "tls/channel.hpp"
-#include "tls/context.hpp"
+#include "piccolo/node/store/certificates.hpp"
+#include "piccolo/tls/detail/channel.hpp"
+#include "piccolo/tls/detail/context.hpp"
 
 namespace piccolo::store {
 namespace ssl {
+
+using tls::detail::Channel;
+using tls::detail::Context;
+using tls::detail::Demand;
+using tls::detail::Expected;
+
+// The contents of the files; empty for those that are not configured.
+struct Files {
+  std::string authority;
+  std::string certificate;
+  std::string key;
+
+  bool operator==(const Files&) const = default;
+};
+
 namespace {
 
 constexpr Duration watch_interval = std::chrono::seconds(1);
 constexpr Duration expiry_notice = std::chrono::days(30);
 constexpr Duration expiry_warning_interval = std::chrono::days(1);
+
+std::expected<Files, std::string> read_files(const TlsConfig& config) {
+  if (!config.platform) return std::unexpected("TLS cannot read its files; set `tls.platform`");
+  Files files;
+  for (const auto& [path, text] :
+       {std::pair(&config.authority, &files.authority),
+        std::pair(&config.certificate, &files.certificate), std::pair(&config.key, &files.key)}) {
+    if (path->empty()) continue;
+    auto content = config.platform->read(*path);
+    if (!content) return std::unexpected(content.error());
+    *text = *std::move(content);
+  }
+  return files;
+}
+
+std::expected<Context, std::string> context_of(const TlsConfig& config, const Files& files,
+                                               WallTime now) {
+  const tls::detail::ContextFiles named{{config.authority, files.authority},
+                                        {config.certificate, files.certificate},
+                                        {config.key, files.key}};
+  auto context = create_context(named, config.platform->library(), now);
+  if (!context || config.members == TlsUse::off || config.certificate.empty()) return context;
+  const auto checked = check_as_member(*context, named, config.platform->library(), now);
+  if (!checked) return std::unexpected(checked.error());
+  return context;
+}
 
 }  // namespace
 
@@ -38,7 +80,7 @@ class Tls::Impl {
   Impl(Env& env, TlsConfig how) : config(std::move(how)), env_(env) {
     members.role = "member";
     members.use = config.members;
-    members.demand.peer = TlsPeer::member;
+    members.demand.peer = ssl::Expected::member;
     clients.role = "client";
     clients.use = config.clients;
     clients.demand.certificate = config.client_certificates;
@@ -53,7 +95,10 @@ class Tls::Impl {
   }
   Task<void> watch_files();
   void warn_of_other_host() const;
-  Task<Result<Stream>> connect(Stream stream, ssl::Demand demand);
+  Task<Result<Stream>> connect(Stream stream, ssl::Demand demand) {
+    return ssl::Channel::secure(env_, std::move(stream), context_.handle.get(), std::move(demand),
+                                channels_);
+  }
   Task<Result<Stream>> accept(Stream stream, ssl::Entrance* entrance);
 
   const TlsConfig config;
@@ -70,13 +115,13 @@ class Tls::Impl {
   ssl::Context context_;
   std::string problem_;  // with the files that are there now
   TimePoint next_warning_;
-  ssl::Channel::List channels_;
+  ssl::Channel::Owner channels_;
 };
 
 std::expected<void, std::string> Tls::Impl::use(
     const std::expected<ssl::Files, std::string>& files) {
   if (!files) return std::unexpected(files.error());
-  auto context = ssl::create_context(config, *files, env_.clock.wall_now());
+  auto context = ssl::context_of(config, *files, env_.clock.wall_now());
   if (!context) return std::unexpected(context.error());
   const bool replaces = context_.handle != nullptr;
   if (replaces && env_.clock.wall_now() < context->valid_from) {
@@ -104,7 +149,8 @@ void Tls::Impl::reload(const std::expected<ssl::Files, std::string>& files) {
 void Tls::Impl::warn_of_other_host() const {
   X509* const certificate =
       context_.handle ? SSL_CTX_get0_certificate(context_.handle.get()) : nullptr;
-  if (own_host.empty() || certificate == nullptr || ssl::is_for_host(certificate, own_host)) return;
+  if (own_host.empty() || certificate == nullptr || tls::detail::is_for_host(certificate, own_host))
+    return;
   env_.log.warn(
       "The certificate {} is not for {}, so the other members will refuse new connections. Install "
       "this member's certificate",
@@ -141,16 +187,6 @@ Task<void> Tls::Impl::watch_files() {
   }
 }
 
-Task<Result<Stream>> Tls::Impl::connect(Stream stream, ssl::Demand demand) {
-  auto channel = std::make_unique<ssl::Channel>(env_, std::move(stream));
-  const Result<void> done = co_await channel->handshake(context_.handle.get(), std::move(demand));
-  if (done) co_return ssl::Channel::open(std::move(channel), channels_);
-  if (is_tls_error(done.error()) && done.error() != TlsError::not_tls) {
-    co_await channel->refuse(std::string_view());
-  }
-  co_return failure(done.error());
-}
-
 Task<Result<Stream>> Tls::Impl::accept(Stream stream, ssl::Entrance* entrance) {
   if (entrance->use == TlsUse::off) co_return stream;
   const Endpoint from = stream.remote_endpoint();
@@ -175,6 +211,16 @@ Task<Result<Stream>> Tls::Impl::accept(Stream stream, ssl::Entrance* entrance) {
   co_return failure(done.error());
 }
 
+// The released enums are those of piccolo::tls under other names.
+static_assert(std::to_underlying(TlsError::own_refused) ==
+              std::to_underlying(tls::Error::own_refused));
+static_assert(std::to_underlying(TlsPeer::named_or_member) ==
+              std::to_underlying(ssl::Expected::named_or_member));
+
+std::error_code make_error_code(TlsError error) noexcept { return static_cast<tls::Error>(error); }
+
+bool is_tls_error(const std::error_code& code) noexcept { return tls::is_tls_error(code); }
+
 Tls::Tls(Env& env, TlsConfig config) : impl_(std::make_unique<Impl>(env, std::move(config))) {}
 Tls::~Tls() = default;
 
@@ -194,7 +240,7 @@ Task<void> Tls::watch_files() { return impl_->watch_files(); }
 Task<Result<Stream>> Tls::connect(Stream stream, std::string host, TlsPeer peer) {
   PICCOLO_ASSERT(!host.empty(), "a server is verified by its host");
   ssl::Demand demand;
-  demand.peer = peer;
+  demand.peer = static_cast<ssl::Expected>(peer);
   demand.host = std::move(host);
   return impl_->connect(std::move(stream), std::move(demand));
 }

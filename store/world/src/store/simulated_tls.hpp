@@ -11,8 +11,7 @@
 #include "piccolo/core/random.hpp"
 #include "piccolo/node/store/certificates.hpp"
 #include "piccolo/node/store/tls.hpp"
-
-struct ossl_provider_st;
+#include "piccolo/tls/detail/seeded_library.hpp"
 
 namespace piccolo::sim {
 
@@ -22,9 +21,6 @@ class SimulatedTls final : public store::TlsPlatform,
  public:
   // Creates the authority `ca.crt`.
   explicit SimulatedTls(Draws draws);
-  ~SimulatedTls() override;
-  SimulatedTls(const SimulatedTls&) = delete;
-  SimulatedTls& operator=(const SimulatedTls&) = delete;
 
   // Creates or replaces NAME.crt and NAME.key, and returns a configuration that uses them. NAME is
   // the first of the names.
@@ -32,17 +28,14 @@ class SimulatedTls final : public store::TlsPlatform,
                     WallTime until = WallTime::max());
 
   std::expected<std::string, std::string> read(const std::string& path) override;
-  ossl_lib_ctx_st* library() noexcept override { return library_; }
+  ossl_lib_ctx_st* library() noexcept override { return library_.get(); }
 
   std::map<std::string, std::string> files;
 
  private:
   void create(store::CertificateRole role, std::vector<std::string> names, WallTime until);
 
-  Draws draws_;
-  ossl_lib_ctx_st* library_;
-  ossl_provider_st* algorithms_ = nullptr;
-  ossl_provider_st* generator_ = nullptr;
+  tls::detail::SeededLibrary library_;
 };
 
 }  // namespace piccolo::sim

@@ -3,7 +3,7 @@
 // A `Session` as the backend of a `Stream`. One fiber reads from the stream below, and one writes.
 //
 // A write completes when its bytes are encrypted, not when they are sent. Otherwise a canceled
-// write could still arrive, and `Links` would take a command for not executed that was. So a
+// write could still arrive, and its sender would wrongly believe that it had no effect. So a
 // channel outlives its handle until the rest is sent, as a socket does.
 
 #include <cstdint>
@@ -14,18 +14,24 @@
 #include <string_view>
 #include <utility>
 
+#include "piccolo/core/changes.hpp"
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/fiber.hpp"
 #include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
-#include "tls/session.hpp"
+#include "piccolo/tls/detail/session.hpp"
 
-namespace piccolo::store::ssl {
+namespace piccolo::tls::detail {
 
 class Channel final : public StreamBackend, private FiberOwner {
  public:
   using List = std::list<std::unique_ptr<Channel>>;
+  struct Owner {
+    List channels;
+    std::size_t closing = 0;  // of those, the ones without a handle
+    Changes ended;
+  };
 
   Channel(Env& env, Stream below) : env_(env), below_(std::move(below)) {}
 
@@ -36,7 +42,12 @@ class Channel final : public StreamBackend, private FiberOwner {
   // because a reset could overtake them.
   Task<void> refuse(std::string_view text);
   // Without a handshake, the stream is not encrypted. The channel is in `owner` until it has ended.
-  static Stream open(std::unique_ptr<Channel> channel, List& owner);
+  static Stream open(std::unique_ptr<Channel> channel, Owner& owner);
+  // Returns the stream after the handshake, or refuses the peer.
+  static Task<Result<Stream>> secure(Env& env, Stream stream, SSL_CTX* context, Demand demand,
+                                     Owner& owner);
+
+  std::string peer_name() const { return session_.peer_name(); }
 
  private:
   struct Wake {};
@@ -75,11 +86,11 @@ class Channel final : public StreamBackend, private FiberOwner {
   Mailbox<Wake> writer_wake_{1};
   bool is_reader_idle_ = false;
   bool is_writer_idle_ = false;
-  List* owner_ = nullptr;
+  Owner* owner_ = nullptr;
   List::iterator place_;
   // Not in a `Scope`, which must be joined by the task that has opened it.
   std::unique_ptr<Fiber> reader_;
   std::unique_ptr<Fiber> writer_;
 };
 
-}  // namespace piccolo::store::ssl
+}  // namespace piccolo::tls::detail

@@ -1,24 +1,21 @@
 #pragma once
 
-// Turns the files of a `TlsConfig` into what OpenSSL needs for a handshake.
+// Turns PEM files into what OpenSSL needs for a handshake.
 
 #include <openssl/ssl.h>
 
 #include <expected>
 #include <string>
 
-#include "piccolo/node/config.hpp"
-#include "tls/pem.hpp"
+#include "piccolo/tls/detail/pem.hpp"
 
-namespace piccolo::store::ssl {
+namespace piccolo::tls::detail {
 
-// Their contents; empty for those that are not configured.
-struct Files {
-  std::string authority;
-  std::string certificate;
-  std::string key;
-
-  bool operator==(const Files&) const = default;
+// One without a name is not used.
+struct ContextFiles {
+  PemFile authority;
+  PemFile certificate;
+  PemFile key;
 };
 
 struct Context {
@@ -28,11 +25,13 @@ struct Context {
   WallTime valid_until = WallTime::max();
 };
 
-std::expected<Files, std::string> read_files(const TlsConfig& config);
-
-// Refuses a certificate that has expired, or that the other members would refuse. One that is not
-// valid yet is accepted, because the clock of a machine that has just started may be wrong.
-std::expected<Context, std::string> create_context(const TlsConfig& config, const Files& files,
+// Refuses a certificate that has expired. One that is not valid yet is accepted, because the clock
+// of a machine that has just started may be wrong.
+std::expected<Context, std::string> create_context(const ContextFiles& files, OSSL_LIB_CTX* library,
                                                    WallTime now);
 
-}  // namespace piccolo::store::ssl
+// What other members will check, except for the name. The context must have a certificate.
+std::expected<void, std::string> check_as_member(const Context& context, const ContextFiles& files,
+                                                 OSSL_LIB_CTX* library, WallTime at);
+
+}  // namespace piccolo::tls::detail

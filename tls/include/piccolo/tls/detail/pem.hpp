@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "piccolo/node/store/certificates.hpp"
+#include "piccolo/tls/detail/certificates.hpp"
 
-namespace piccolo::store::ssl {
+namespace piccolo::tls::detail {
 
 template <auto Free>
 struct Freeing {
@@ -35,6 +35,9 @@ using PrivateKey = Owned<EVP_PKEY, EVP_PKEY_free>;
 inline constexpr std::string_view member_unit = "piccolo-member";
 bool is_member(const X509& certificate);
 
+// A real file of at most 1 MiB.
+std::expected<std::string, std::string> read_pem_file(const std::string& path);
+
 // At least one.
 std::expected<std::vector<Certificate>, std::string> read_certificates(const PemFile& file,
                                                                        OSSL_LIB_CTX* library);
@@ -48,4 +51,4 @@ WallTime time_of(const ASN1_TIME* time) noexcept;
 // Empties OpenSSL's queue of errors, and returns the words for the first one.
 std::string take_error();
 
-}  // namespace piccolo::store::ssl
+}  // namespace piccolo::tls::detail

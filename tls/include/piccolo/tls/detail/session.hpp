@@ -5,24 +5,32 @@
 #include <openssl/ssl.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
 
 #include "piccolo/core/byte_buffer.hpp"
 #include "piccolo/core/result.hpp"
-#include "piccolo/node/store/tls.hpp"
-#include "tls/pem.hpp"
+#include "piccolo/tls/detail/pem.hpp"
+#include "piccolo/tls/error.hpp"
 
-namespace piccolo::store::ssl {
+namespace piccolo::tls::detail {
 
 bool is_for_host(X509* certificate, const std::string& host) noexcept;
+
+// What the peer's certificate must say, besides being signed by the authority.
+enum class Expected : std::uint8_t {
+  named,            // the host that was connected to, if any
+  member,           // that host, and that it belongs to a member
+  named_or_member,  // one of them
+};
 
 // What this side asks of the peer.
 struct Demand {
   Demand() = default;  // needed: g++ 12 miscompiles aggregates in awaits
   bool certificate = true;
-  TlsPeer peer = TlsPeer::named;
+  Expected peer = Expected::named;
   std::string host;  // that this side has connected to; empty if it accepts
 };
 
@@ -46,6 +54,9 @@ class Session {
   // False if it needs more bytes from the peer.
   Result<bool> handshake() noexcept;
 
+  // The common name in the peer's certificate, or empty.
+  std::string peer_name() const;
+
   // Nothing if it needs more bytes from the peer; 0 at the end.
   std::optional<Result<std::size_t>> read(std::span<std::byte> into) noexcept;
   // Takes all of it.
@@ -56,7 +67,7 @@ class Session {
  private:
   static const BIO_METHOD* buffers();
   static int verify(int is_valid, X509_STORE_CTX* check);
-  std::optional<TlsError> check_peer(X509* certificate) const;
+  std::optional<Error> check_peer(X509* certificate) const;
   std::size_t take_input(void* into, std::size_t bytes) noexcept;
   bool add_output(const void* data, std::size_t bytes) noexcept;
   std::unexpected<std::error_code> fail() noexcept;
@@ -75,4 +86,4 @@ class Session {
   Owned<SSL, SSL_free> ssl_;
 };
 
-}  // namespace piccolo::store::ssl
+}  // namespace piccolo::tls::detail

@@ -1,0 +1,66 @@
+#pragma once
+
+// Runs code for Boost.Asio's streams, such as Beast and `asio::ssl`, on an `Env`, and so both
+// simulated and for real: docs/guide/asio.md. It is the library piccolo::asio, and is compiled
+// against your Boost, 1.81 or later.
+//
+//   asio::awaitable<void> session(bridge::Socket socket);     // ordinary Beast code
+//   co_await bridge::serve(env, Endpoint(Address(), 8080), &session);
+//
+// It replaces `asio::steady_timer`, so it must come before Asio in every file of the program that
+// uses Asio. The CMake target sees to that. `asio::deadline_timer` is not available.
+
+// clang-format off
+#include "piccolo/asio/detail/boost.hpp"
+#include "piccolo/asio/detail/steady_timer.hpp"
+#include "piccolo/asio/detail/websocket.hpp"
+// clang-format on
+
+#include <cstddef>
+#include <functional>
+#include <utility>
+
+#include "piccolo/asio/context.hpp"
+#include "piccolo/asio/socket.hpp"
+#include "piccolo/core/in_words.hpp"
+#include "piccolo/core/rare_line.hpp"
+#include "piccolo/core/serve_connections.hpp"
+
+namespace piccolo::bridge {
+
+using Session = std::function<boost::asio::awaitable<void>(Socket)>;
+
+namespace detail {
+
+struct Sessions {
+  Task<void> serve(Stream stream) {
+    const Endpoint from = stream.remote_endpoint();
+    Socket socket(context.get_executor(), std::move(stream));
+    const Result<void> ended = co_await context.run(session(std::move(socket)));
+    if (ended) co_return;
+    const LogLevel level =
+        is_usual_end(ended.error()) ? LogLevel::debug : line.count(env.clock.now());
+    env.log.log(level, "Closed the connection from [{}]: {}", from, in_words(ended.error()));
+  }
+
+  Env& env;
+  const Session& session;
+  Context context{env};
+  RareLine line{LogLevel::warn};
+};
+
+}  // namespace detail
+
+// `serve_connections` for a coroutine of Asio. `where` is an `Endpoint` or a `Listener`. If the
+// session of a connection throws a `system_error`, that is logged. It needs a timeout for silent
+// peers, such as `Socket::expires_after`.
+template <class Where>
+Task<void> serve(Env& env, Where where, Session session, std::size_t connections_max = 1024) {
+  detail::Sessions sessions{env, session};
+  std::function<Task<void>(Stream)> each = [&sessions](Stream stream) {
+    return sessions.serve(std::move(stream));
+  };
+  co_await serve_connections(env, std::move(where), std::move(each), connections_max);
+}
+
+}  // namespace piccolo::bridge

@@ -1,0 +1,8 @@
+# The programs of `./dev bench service`.
+add_executable(service_rpc EXCLUDE_FROM_ALL rpc.cpp)
+target_link_libraries(service_rpc PRIVATE piccolo_options piccolo::net_real piccolo::rpc)
+add_executable(service_http EXCLUDE_FROM_ALL http.cpp)
+target_link_libraries(service_http PRIVATE piccolo_options piccolo::net_real piccolo::asio)
+# Only this program needs gRPC.
+add_executable(service_grpc EXCLUDE_FROM_ALL grpc.cpp)
+target_link_libraries(service_grpc PRIVATE piccolo_options grpc++ grpc gpr absl_synchronization)

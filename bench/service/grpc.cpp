@@ -1,0 +1,114 @@
+// Echoes with unary calls of gRPC, on one completion queue, which is its fastest interface. The
+// messages are plain bytes, so it is spared Protocol Buffers.
+
+#include <grpcpp/generic/generic_stub.h>
+#include <grpcpp/grpcpp.h>
+
+#include <chrono>
+#include <deque>
+#include <memory>
+#include <stdexcept>
+
+#include "roles.hpp"
+
+namespace piccolo::bench {
+namespace {
+
+constexpr const char* method = "/bench.Echo/Echo";
+
+// What protoc would generate.
+struct EchoService final : grpc::Service {
+  EchoService() {
+    AddMethod(new grpc::internal::RpcServiceMethod(method, grpc::internal::RpcMethod::NORMAL_RPC,
+                                                   nullptr));
+  }
+  using Service::RequestAsyncUnary;
+};
+
+struct Request {
+  grpc::ServerContext context;
+  grpc::ByteBuffer bytes;
+  grpc::ServerAsyncResponseWriter<grpc::ByteBuffer> writer{&context};
+  bool is_answered = false;
+};
+
+void serve() {
+  EchoService service;
+  grpc::ServerBuilder builder;
+  int port = 0;
+  builder.AddListeningPort("127.0.0.1:0", grpc::InsecureServerCredentials(), &port);
+  builder.RegisterService(&service);
+  const auto queue = builder.AddCompletionQueue();
+  const auto server = builder.BuildAndStart();
+  const auto expect = [&] {
+    auto* const next = new Request();
+    service.RequestAsyncUnary(0, &next->context, &next->bytes, &next->writer, queue.get(),
+                              queue.get(), next);
+  };
+  for (int each = 0; each < connections; ++each) expect();
+  announce(port);
+  void* tag = nullptr;
+  for (bool is_ok = false; queue->Next(&tag, &is_ok);) {
+    auto* const request = static_cast<Request*>(tag);
+    if (request->is_answered) {
+      delete request;
+      continue;
+    }
+    expect();
+    request->is_answered = true;
+    request->writer.Finish(request->bytes, grpc::Status::OK, request);
+  }
+}
+
+struct Client {
+  explicit Client(const std::shared_ptr<grpc::Channel>& channel) : stub(channel) {}
+
+  void call(grpc::CompletionQueue& queue) {
+    const grpc::Slice text(std::string(message_bytes, 'x'));
+    reader.reset();
+    context = std::make_unique<grpc::ClientContext>();
+    context->set_deadline(std::chrono::system_clock::now() + std::chrono::seconds(10));
+    reader = stub.PrepareUnaryCall(context.get(), method, grpc::ByteBuffer(&text, 1), &queue);
+    reader->StartCall();
+    reader->Finish(&reply, &status, this);
+  }
+
+  grpc::GenericStub stub;
+  std::unique_ptr<grpc::ClientContext> context;
+  std::unique_ptr<grpc::GenericClientAsyncResponseReader> reader;
+  grpc::ByteBuffer reply;
+  grpc::Status status;
+  int trips = 0;
+};
+
+void load(std::uint16_t port) {
+  grpc::CompletionQueue queue;
+  std::deque<Client> clients;
+  grpc::ChannelArguments arguments;
+  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // a connection for each channel
+  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  const std::string target = "ipv4:127.0.0.1:" + std::to_string(port);
+  for (int each = 0; each < connections; ++each)
+    clients.emplace_back(CreateCustomChannel(target, grpc::InsecureChannelCredentials(), arguments))
+        .call(queue);
+  for (int left = connections * trips_per_connection; left > 0; --left) {
+    void* tag = nullptr;
+    bool is_ok = false;
+    queue.Next(&tag, &is_ok);
+    Client& client = *static_cast<Client*>(tag);
+    if (!client.status.ok() || client.reply.Length() != message_bytes)
+      throw std::runtime_error("a wrong reply");
+    if (++client.trips < trips_per_connection) client.call(queue);
+  }
+}
+
+}  // namespace
+}  // namespace piccolo::bench
+
+int main(int argc, char** argv) try {
+  const piccolo::bench::Role role({argv, static_cast<std::size_t>(argc)});
+  role.port == 0 ? piccolo::bench::serve() : piccolo::bench::load(role.port);
+} catch (const std::exception& error) {
+  std::cerr << error.what() << '\n';
+  return 1;
+}

@@ -1,0 +1,29 @@
+#pragma once
+
+// Each program is a server or a load: `PROGRAM KIND` prints its port and serves until it is killed,
+// and `PROGRAM KIND PORT` makes the round trips.
+
+#include <cstddef>
+#include <cstdint>
+#include <iostream>
+#include <span>
+#include <string>
+
+namespace piccolo::bench {
+
+inline constexpr int connections = 64;
+inline constexpr int trips_per_connection = 500;  // `measure` knows the product
+inline constexpr std::size_t message_bytes = 64;
+
+struct Role {
+  explicit Role(std::span<char*> words)
+      : kind(words.size() > 1 ? words[1] : ""),
+        port(static_cast<std::uint16_t>(words.size() > 2 ? std::stoi(words[2]) : 0)) {}
+
+  std::string kind;
+  std::uint16_t port;  // 0: it is the server
+};
+
+inline void announce(int port) { std::cout << port << '\n' << std::flush; }
+
+}  // namespace piccolo::bench

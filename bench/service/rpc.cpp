@@ -1,0 +1,98 @@
+// Echoes with piccolo::rpc (`rpc`), or with a loop on `read_message` (`loop`). Also the load of the
+// HTTP servers (`http`).
+
+#include "piccolo/rpc/rpc.hpp"
+
+#include <stdexcept>
+
+#include "piccolo/core/scope.hpp"
+#include "piccolo/core/serve_connections.hpp"
+#include "piccolo/net_real/real_world.hpp"
+#include "roles.hpp"
+
+namespace piccolo::bench {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct Echo {
+  static constexpr std::string_view name = "Echo";
+  using Reply = std::string;
+  std::string text;
+  auto fields() { return std::tie(text); }
+};
+
+Task<void> echo_messages(Stream stream) {
+  for (;;) {
+    const auto request = co_await stream.read_message();
+    if (!request) co_return;
+    co_await stream.write_message(*request);
+  }
+}
+
+Task<void> serve(Env& env, bool uses_rpc) {
+  Listener listener = env.network.listen(Endpoint(Address::v4(127, 0, 0, 1), 0)).value();
+  announce(listener.local_endpoint().port);
+  rpc::Server server(env);
+  server.on<Echo>([](Echo request) { return std::move(request.text); });
+  if (uses_rpc) co_await server.run(std::move(listener), 0s);
+  if (!uses_rpc) co_await serve_connections(env, std::move(listener), &echo_messages);
+}
+
+Task<void> call(Env& env, std::uint16_t port) {
+  rpc::Peer peer(env, HostPort("127.0.0.1", port));
+  Scope scope(env.executor);
+  scope.spawn(peer.run());
+  const Echo request{std::string(message_bytes, 'x')};
+  for (int trip = 0; trip < trips_per_connection; ++trip) {
+    const auto reply = co_await peer.call(request, 10s);
+    if (reply != request.text) throw std::runtime_error("a wrong reply");
+  }
+  scope.cancel();
+  co_await scope.join();
+}
+
+Task<void> send_messages(Env& env, std::uint16_t port) {
+  auto stream = co_await env.network.connect("127.0.0.1", port);
+  const std::string request(message_bytes, 'x');
+  for (int trip = 0; trip < trips_per_connection; ++trip) {
+    co_await stream.value().write_message(request);
+    const auto reply = co_await stream->read_message();
+    if (reply != request) throw std::runtime_error("a wrong reply");
+  }
+}
+
+Task<void> get_pages(Env& env, std::uint16_t port) {
+  auto stream = co_await env.network.connect("127.0.0.1", port);
+  for (int trip = 0; trip < trips_per_connection; ++trip) {
+    co_await stream.value().write_text("GET /healthz HTTP/1.1\r\nHost: bench\r\n\r\n");
+    for (Result<std::string> line; line.value() != "ok";) line = co_await stream->read_line();
+  }
+}
+
+Task<void> load(Env& env, const Role& role) {
+  auto* const client = role.kind == "rpc"    ? &call
+                       : role.kind == "loop" ? &send_messages
+                                             : &get_pages;
+  Scope scope(env.executor);
+  for (int each = 0; each < connections; ++each) scope.spawn(client(env, role.port));
+  co_await scope.join();
+}
+
+}  // namespace
+}  // namespace piccolo::bench
+
+int main(int argc, char** argv) try {
+  using namespace piccolo;
+  const bench::Role role({argv, static_cast<std::size_t>(argc)});
+  RealOptions options;
+  options.log_level = LogLevel::error;
+  RealWorld world(options);
+  world.start(0, [&role](Env& env) {
+    return role.port == 0 ? bench::serve(env, role.kind == "rpc") : bench::load(env, role);
+  });
+  world.run();
+} catch (const std::exception& error) {
+  std::cerr << error.what() << '\n';
+  return 1;
+}

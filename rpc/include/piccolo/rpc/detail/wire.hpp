@@ -1,0 +1,161 @@
+#pragma once
+
+// The frames of the protocol: docs/reference/rpc-protocol.md. It has only inline functions, so that
+// reports can show messages without linking piccolo::rpc.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "piccolo/core/error.hpp"
+#include "piccolo/rpc/detail/cbor.hpp"
+
+namespace piccolo::rpc::detail {
+
+inline constexpr std::size_t length_bytes = 4;
+inline constexpr std::string_view protocol_name = "piccolo-rpc";
+inline constexpr std::uint8_t protocol_version = 1;
+inline constexpr std::size_t hello_bytes_max = 255;
+inline constexpr std::size_t name_bytes_max = 255;
+// Of a request: kind, id, timeout, and the name with its length.
+inline constexpr std::size_t header_bytes_max = 1 + 8 + 4 + 1 + name_bytes_max;
+
+// The first frame in each direction.
+struct Hello {
+  std::uint8_t version = protocol_version;
+  std::uint32_t silence_ms = 0;  // the sender closes a connection that is silent for so long
+  std::uint32_t message_bytes_max = 0;
+  std::uint32_t requests_max = 0;  // open ones on this connection; 0 from a client
+
+  bool operator==(const Hello&) const = default;
+};
+
+enum class Kind : std::uint8_t { request = 1, reply, error, cancel, heartbeat, goodbye };
+
+// Whose number `Frame::code` is.
+enum class Origin : std::uint8_t { rpc, posix, piccolo };
+
+struct Frame {
+  Kind kind = Kind::heartbeat;
+  std::uint64_t id = 0;          // goodbye: that of the last request that may be executed
+  std::uint32_t timeout_ms = 0;  // of a request; 0: none
+  std::string_view name = {};    // of a request
+  std::string_view body = {};    // of a request or reply
+  Origin origin = Origin::rpc;   // of an error
+  std::uint16_t code = 0;
+
+  bool operator==(const Frame&) const = default;
+};
+
+// The codes of `Origin::rpc`, and then the errors that never cross the network.
+inline constexpr std::uint16_t remote_codes = 6;
+inline constexpr std::array<std::string_view, 12> error_names{
+    "unknown_request", "bad_request",    "overloaded",       "shutting_down",
+    "handler_failed",  "reply_too_long", "request_too_long", "bad_reply",
+    "bad_protocol",    "other_version",  "peer_silent",      "peer_not_reading"};
+
+inline std::string_view rpc_error_name(int code) noexcept {
+  const auto index = static_cast<std::size_t>(code) - 1;
+  return index < error_names.size() ? error_names[index] : "unknown";
+}
+
+inline void append_hello(std::string& out, const Hello& hello) {
+  put_big_endian(out, protocol_name.size() + 1 + 3 * sizeof(std::uint32_t), length_bytes);
+  out.append(protocol_name).push_back(static_cast<char>(hello.version));
+  for (const std::uint32_t each : {hello.silence_ms, hello.message_bytes_max, hello.requests_max})
+    put_big_endian(out, each, sizeof each);
+}
+
+// Whether these first bytes of a stream, however few, can begin a hello.
+inline bool can_begin_hello(std::string_view bytes) noexcept {
+  const std::string_view name = bytes.size() > length_bytes ? bytes.substr(length_bytes) : "";
+  return big_endian(bytes.substr(0, length_bytes - 1)) == 0 &&
+         protocol_name.starts_with(name.substr(0, protocol_name.size()));
+}
+
+// These get a frame without its length. Of another version, a hello has only `version`.
+inline std::optional<Hello> parse_hello(std::string_view bytes) noexcept {
+  if (!bytes.starts_with(protocol_name) || bytes.size() == protocol_name.size()) return {};
+  Hello hello{.version = static_cast<std::uint8_t>(bytes[protocol_name.size()])};
+  bytes.remove_prefix(protocol_name.size() + 1);
+  if (hello.version != protocol_version) return hello;
+  for (std::uint32_t* each : {&hello.silence_ms, &hello.message_bytes_max, &hello.requests_max}) {
+    if (bytes.size() < sizeof *each) return {};
+    *each = static_cast<std::uint32_t>(big_endian(bytes.substr(0, sizeof *each)));
+    bytes.remove_prefix(sizeof *each);
+  }
+  return hello;
+}
+
+inline std::optional<Frame> parse_frame(std::string_view bytes) noexcept {
+  bool is_short = false;
+  const auto take = [&](std::size_t size) {
+    const std::string_view part = bytes.substr(0, size);
+    is_short = is_short || part.size() < size;
+    bytes.remove_prefix(part.size());
+    return part;
+  };
+  Frame frame{.kind = static_cast<Kind>(big_endian(take(1)))};
+  if (frame.kind < Kind::request || frame.kind > Kind::goodbye) return {};
+  if (frame.kind != Kind::heartbeat) frame.id = big_endian(take(sizeof frame.id));
+  if (frame.kind == Kind::request) {
+    frame.timeout_ms = static_cast<std::uint32_t>(big_endian(take(sizeof frame.timeout_ms)));
+    frame.name = take(big_endian(take(1)));
+  } else if (frame.kind == Kind::error) {
+    frame.origin = static_cast<Origin>(big_endian(take(1)));
+    frame.code = static_cast<std::uint16_t>(big_endian(take(sizeof frame.code)));
+  }
+  if (frame.kind == Kind::request || frame.kind == Kind::reply) frame.body = take(bytes.size());
+  if (is_short || !bytes.empty()) return {};
+  return frame;
+}
+
+// Changes nothing if it throws std::bad_alloc.
+inline void append_frame(std::string& out, const Frame& frame) {
+  std::size_t size = 1 + frame.body.size() + (frame.kind == Kind::heartbeat ? 0 : sizeof frame.id);
+  if (frame.kind == Kind::request) size += sizeof frame.timeout_ms + 1 + frame.name.size();
+  if (frame.kind == Kind::error) size += 1 + sizeof frame.code;
+  out.reserve(out.size() + length_bytes + size);
+  put_big_endian(out, size << 8U | static_cast<std::uint8_t>(frame.kind), length_bytes + 1);
+  if (frame.kind != Kind::heartbeat) put_big_endian(out, frame.id, sizeof frame.id);
+  if (frame.kind == Kind::request) {
+    put_big_endian(out, frame.timeout_ms, sizeof frame.timeout_ms);
+    put_big_endian(out, frame.name.size(), 1);
+    out += frame.name;
+  } else if (frame.kind == Kind::error) {
+    put_big_endian(out, static_cast<std::uint8_t>(frame.origin), 1);
+    put_big_endian(out, frame.code, sizeof frame.code);
+  }
+  out += frame.body;
+}
+
+inline std::string error_text(const Frame& frame) {
+  if (frame.origin == Origin::rpc) return std::string(rpc_error_name(frame.code));
+  const bool is_posix = frame.origin == Origin::posix;
+  return error_name({frame.code, is_posix ? std::generic_category() : piccolo_category()});
+}
+
+// For people. `body` is the text of its body.
+inline std::string frame_text(const Frame& frame, std::string_view body) {
+  std::string text = "#" + std::to_string(frame.id);
+  switch (frame.kind) {
+    case Kind::request:
+      return text.append(" ").append(frame.name).append(" ").append(body);
+    case Kind::reply:
+      return text.append(" reply ").append(body);
+    case Kind::error:
+      return text.append(" error ").append(error_text(frame));
+    case Kind::cancel:
+      return text.append(" cancel");
+    case Kind::goodbye:
+      return "goodbye after " + text;
+    case Kind::heartbeat:
+      break;
+  }
+  return "heartbeat";
+}
+
+}  // namespace piccolo::rpc::detail

@@ -1,0 +1,68 @@
+#pragma once
+
+// What `rpc::Peer` and `rpc::Server` have in common.
+
+#include <chrono>
+#include <concepts>
+#include <cstddef>
+#include <functional>
+#include <string_view>
+
+#include "piccolo/core/stream.hpp"
+#include "piccolo/core/task.hpp"
+#include "piccolo/core/time.hpp"
+
+namespace piccolo::rpc {
+
+// Makes a new connection secure: `Tls::connector(host)` or `Tls::acceptor()`. Null leaves it as it
+// is.
+using Wrap = std::function<Task<Result<Stream>>(Stream)>;
+
+// The two sides may have different ones. Constructors throw std::invalid_argument for a value
+// outside of its range.
+struct Options {
+  // A connection is closed if nothing arrives for so long, or if the other side takes nothing. Both
+  // send heartbeats. It also limits connecting and a handshake. From 100 ms to one day.
+  Duration silence_timeout = std::chrono::seconds(10);
+  // Of an encoded request or reply that this side receives. At most 1 GiB.
+  std::size_t message_bytes_max = std::size_t{1} << 20U;
+
+  // ---- a peer ----
+  // The pause before it connects again doubles from `retry` to `retry_max`, less up to half.
+  Duration retry = std::chrono::milliseconds(50);
+  Duration retry_max = std::chrono::seconds(2);
+
+  // ---- a server ----
+  std::size_t connections_max = 1024;  // it closes further ones
+  // Open requests. Further calls of a peer wait; beyond the total, they fail with `overloaded`.
+  std::size_t requests_per_connection_max = 128;
+  std::size_t requests_max = 4096;
+  // For encoded requests and replies; at least four times `message_bytes_max`. If open requests
+  // take half of it, new ones fail with `overloaded`. If all of it is used, the connection that has
+  // most is closed.
+  std::size_t memory_bytes_max = std::size_t{256} << 20U;
+};
+
+namespace detail {
+
+template <class Request>
+concept IsRequest = requires {
+  typename Request::Reply;
+  std::integral_constant<std::size_t, std::string_view(Request::name).size()>();
+};
+
+template <class Request>
+consteval bool check_request() {
+  static_assert(IsRequest<Request>,
+                "a request needs `static constexpr std::string_view name = \"...\";` and `using "
+                "Reply = ...;`, which can be void");
+  if constexpr (IsRequest<Request>) {
+    constexpr std::size_t size = std::string_view(Request::name).size();
+    static_assert(size >= 1 && size <= 255, "the name of a request must have 1 to 255 bytes");
+  }
+  return IsRequest<Request>;
+}
+
+}  // namespace detail
+
+}  // namespace piccolo::rpc

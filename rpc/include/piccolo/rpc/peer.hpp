@@ -1,0 +1,86 @@
+#pragma once
+
+// The calling side. A peer keeps one connection to a server, and many calls share it.
+//
+//   rpc::Peer peer(env, HostPort("n1", 7000));
+//   scope.spawn(peer.run());
+//   const Result<Put::Reply> reply = co_await peer.call(put, 2s);
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+#include "piccolo/core/env.hpp"
+#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/error.hpp"
+#include "piccolo/rpc/options.hpp"
+
+namespace piccolo::rpc {
+
+// Must outlive `run` and its calls.
+class Peer {
+ public:
+  Peer(Env& env, HostPort address, Wrap wrap = nullptr, const Options& options = {});
+  ~Peer();
+  Peer(const Peer&) = delete;
+  Peer& operator=(const Peer&) = delete;
+
+  // Connects, and again whenever the connection is lost, until it is canceled. Calls only work
+  // while it runs, so cancel it after the tasks that call.
+  Task<void> run();
+  // Whether the server has answered, and has not been lost or begun to shut down since.
+  bool is_connected() const noexcept;
+
+  // Returns `Task<Result<Request::Reply>>`. The request is encoded at once, and executed at most
+  // once. `timeout` includes the wait for a connection. At the timeout, or if this task is
+  // canceled, the server cancels the handler.
+  //
+  // Fails with `not_connected` if the request never reached the server; with `timed_out`,
+  // `connection_reset` or `operation_canceled` if it may have been executed; with an `rpc::Error`;
+  // or with the error of the handler. `may_have_been_executed` tells for each.
+  template <class Request>
+  [[nodiscard]] auto call(const Request& request, Duration timeout) {
+    return start(request, timeout, false);
+  }
+  // The same, at least once: tries again, with backoff, after `not_connected`, `timed_out`,
+  // `connection_reset`, `overloaded` and `shutting_down`. `timeout` is for each try. After a
+  // failure, an earlier try may have been executed.
+  template <class Request>
+  [[nodiscard]] auto insist(const Request& request, Duration timeout) {
+    return start(request, timeout, true);
+  }
+
+  class Impl;
+
+ private:
+  template <class Request>
+  auto start(const Request& request, Duration timeout, bool insists) {
+    if constexpr (detail::check_request<Request>()) {
+      return decoded<typename Request::Reply>(
+          exchange(Request::name, Codec<Request>::encode(request), timeout, insists));
+    } else {
+      return decoded<void>(exchange({}, {}, timeout, insists));
+    }
+  }
+  template <class Reply>
+  static Task<Result<Reply>> decoded(Task<Result<std::string>> exchanging) {
+    const Result<std::string> bytes = co_await std::move(exchanging);
+    if (!bytes) co_return failure(bytes.error());
+    if constexpr (std::is_void_v<Reply>) {
+      co_return Result<void>();
+    } else {
+      static_cast<void>(&Codec<Reply>::encode);  // reports a type without an encoding
+      Result<Reply> reply = Codec<Reply>::decode(*bytes);
+      if (!reply) co_return failure(make_error_code(Error::bad_reply));
+      co_return std::move(reply);
+    }
+  }
+  Task<Result<std::string>> exchange(std::string_view name, std::string body, Duration timeout,
+                                     bool insists);
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace piccolo::rpc

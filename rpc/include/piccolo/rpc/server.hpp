@@ -1,0 +1,145 @@
+#pragma once
+
+// The serving side.
+//
+//   rpc::Server server(env);
+//   server.on<Put>([&](const Put& put) { return store.put(put); });
+//   co_await server.run(Endpoint(Address(), 7000), 500ms);
+//
+// A client that sends garbage or too long a message, that is silent, or that does not read, loses
+// its connection. The log has the reason.
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+#include "piccolo/core/env.hpp"
+#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/error.hpp"
+#include "piccolo/rpc/options.hpp"
+
+namespace piccolo::rpc {
+
+// Valid until the handler has ended.
+struct Caller {
+  Endpoint address;
+  const Stream* stream = nullptr;  // for `tls::peer_name`; closed if the connection was lost
+};
+
+namespace detail {
+
+// `*is_decoded` tells a bad request from an error of the handler.
+using AnyHandler =
+    std::function<Task<Result<std::string>>(std::string body, const Caller&, bool* is_decoded)>;
+
+template <class Handler, class Request>
+  requires std::is_invocable_v<Handler&, Request> ||
+           std::is_invocable_v<Handler&, Request, const Caller&>
+auto call_handler(Handler& handler, Request& request, const Caller& caller) {
+  if constexpr (std::is_invocable_v<Handler&, Request>) {
+    return handler(std::move(request));
+  } else {
+    return handler(std::move(request), caller);
+  }
+}
+
+template <class Returned, class Reply>
+concept Answers =
+    std::is_same_v<Returned, Task<Result<Reply>>> || std::is_same_v<Returned, Task<Reply>> ||
+    std::is_same_v<Returned, Reply> || std::is_convertible_v<Returned, Result<Reply>>;
+
+template <class Handler, class Request>
+concept Handles = requires(Handler& handler, Request& request, const Caller& caller) {
+  { detail::call_handler(handler, request, caller) } -> Answers<typename Request::Reply>;
+};
+
+template <class Request, class Handler>
+Task<Result<std::string>> answer(Handler* handler, std::string body, const Caller* caller,
+                                 bool* is_decoded) {
+  using Reply = Request::Reply;
+  static_cast<void>(&Codec<Request>::encode);  // reports a type without an encoding
+  Result<Request> request = Codec<Request>::decode(body);
+  *is_decoded = request.has_value();
+  if (!request) co_return failure(request.error());
+  std::string().swap(body);
+  using Returned = decltype(detail::call_handler(*handler, *request, *caller));
+  Result<Reply> reply;
+  if constexpr (std::is_same_v<Returned, Task<void>>) {
+    co_await detail::call_handler(*handler, *request, *caller);
+  } else if constexpr (is_a<Returned, Task>) {
+    auto returned = co_await detail::call_handler(*handler, *request, *caller);
+    reply = std::move(returned);
+  } else if constexpr (std::is_void_v<Returned>) {
+    detail::call_handler(*handler, *request, *caller);
+  } else {
+    reply = detail::call_handler(*handler, *request, *caller);
+  }
+  if constexpr (std::is_same_v<Returned, Task<Reply>>) {  // it cannot say that it has given up
+    const Fiber* const fiber = co_await this_fiber();
+    if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
+  }
+  if (!reply) co_return failure(reply.error());
+  if constexpr (std::is_void_v<Reply>) {
+    co_return std::string();
+  } else {
+    co_return Codec<Reply>::encode(*reply);
+  }
+}
+
+}  // namespace detail
+
+// Must outlive `run`.
+class Server {
+ public:
+  explicit Server(Env& env, Wrap wrap = nullptr, const Options& options = {});
+  ~Server();
+  Server(const Server&) = delete;
+  Server& operator=(const Server&) = delete;
+
+  // `handler` takes the request, by value or as a constant reference that is valid until it has
+  // ended, and optionally a `const Caller&`. It returns `Task<Result<Reply>>`, `Task<Reply>`,
+  // `Result<Reply>` or `Reply`. Throws std::invalid_argument if the name has a handler already.
+  //
+  // Each request is a task of its own, so they run in any order. It is canceled when its caller
+  // gives up or is lost; protect work that must finish with `with_grace`. The caller gets the error
+  // of a handler if it is a `std::errc` or `piccolo::Errc`, and otherwise `handler_failed`. For
+  // real, an exception only fails its request; in a simulation, it fails the run.
+  template <class Request, class Handler>
+  void on(Handler handler) {
+    if constexpr (detail::check_request<Request>()) {
+      static_assert(detail::Handles<Handler, Request>,
+                    "a handler must take `const Request&`, and return "
+                    "`Task<Result<Request::Reply>>` or `Request::Reply`");
+      if constexpr (detail::Handles<Handler, Request>) {
+        add(Request::name, [kept = std::make_shared<Handler>(std::move(handler))](
+                               std::string body, const Caller& caller, bool* is_decoded) {
+          return detail::answer<Request>(kept.get(), std::move(body), &caller, is_decoded);
+        });
+      }
+    }
+  }
+
+  // Serves until it is canceled, and listens again after errors. Then it drains: it closes the
+  // port, refuses new requests with `shutting_down`, and gives open ones `grace` to finish and to
+  // send their replies. The rest are canceled, and awaited.
+  Task<void> run(Endpoint local, Duration grace);
+  // The same for a port that is open already.
+  Task<void> run(Listener listener, Duration grace);
+
+  // For metrics.
+  std::size_t connections() const noexcept;
+  std::size_t open_requests() const noexcept;
+  std::size_t memory_bytes() const noexcept;  // as for `Options::memory_bytes_max`
+
+  class Impl;
+
+ private:
+  void add(std::string_view name, detail::AnyHandler handler);
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace piccolo::rpc

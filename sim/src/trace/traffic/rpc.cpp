@@ -1,0 +1,114 @@
+// The protocol of piccolo::rpc: `#3 Put ["key", 7]`, and `#3 reply 12`.
+
+#include <fmt/format.h>
+
+#include <array>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "piccolo/rpc/detail/cbor_text.hpp"
+#include "piccolo/rpc/detail/wire.hpp"
+#include "trace/traffic/decoder.hpp"
+#include "trace/traffic/grpc.hpp"
+#include "trace/traffic/secrets.hpp"
+#include "trace/traffic/words.hpp"
+
+namespace piccolo::sim::traffic {
+namespace {
+
+namespace wire = rpc::detail;
+
+class RpcDecoder final : public Decoder {
+ public:
+  void decode(const Write& write, std::vector<Message>& messages) override {
+    Side& side = sides_[write.side()];
+    if (side.rest) return side.rest->decode(write, messages);
+    std::string_view unread = side.buffer.append(write.bytes);
+    while (!unread.empty()) {
+      const std::uint64_t begin = write.end() - unread.size();
+      const std::size_t size =
+          wire::length_bytes + wire::big_endian(unread.substr(0, wire::length_bytes));
+      if (size <= message_bytes_max && size > unread.size()) break;
+      Message message{.begin = begin, .end = begin + size};
+      if (size > message_bytes_max ||
+          !describe(unread.substr(wire::length_bytes, size - wire::length_bytes), message)) {
+        side.rest = make_binary_decoder();
+        side.rest->decode({write.from, begin, unread}, messages);
+        unread = {};
+      } else {
+        messages.push_back(std::move(message));
+        unread.remove_prefix(size);
+      }
+    }
+    side.buffer.erase(0, side.buffer.size() - unread.size());
+  }
+
+ private:
+  struct Side {
+    std::string buffer;
+    std::unique_ptr<Decoder> rest;  // after bytes that are not a frame
+  };
+
+  bool describe(std::string_view bytes, Message& message) {
+    if (message.begin == 0) {
+      const std::optional<wire::Hello> hello = wire::parse_hello(bytes);
+      if (hello) message.text = fmt::format("hello, piccolo-rpc {}", hello->version);
+      return hello.has_value();
+    }
+    const std::optional<wire::Frame> frame = wire::parse_frame(bytes);
+    if (!frame || !is_text(frame->name)) return false;
+    const bool is_request = frame->kind == wire::Kind::request;
+    const bool is_answer = frame->kind == wire::Kind::reply || frame->kind == wire::Kind::error;
+    // Fields have no names on the wire, so only the request can tell that they are credentials.
+    bool is_secret =
+        is_request ? is_grpc_login(fmt::format("/{}", frame->name)) || has_secret_name(frame->name)
+                   : is_answer && secret_requests_.erase(frame->id) > 0;
+    const std::string body = body_text(frame->body, is_secret, message);
+    if (is_request && is_secret) secret_requests_.insert(frame->id);
+    message.text = wire::frame_text(*frame, body);
+    message.text.erase(message.text.find_last_not_of(' ') + 1);
+    message.exchange = is_request || is_answer ? frame->id : 0;
+    message.needs_reply = is_request;
+    message.is_error = frame->kind == wire::Kind::error;
+    return true;
+  }
+
+  // Strings after one that names a secret are masked too.
+  static std::string body_text(std::string_view bytes, bool& is_secret, Message& message) {
+    if (bytes.empty()) return {};
+    const auto strings = [&](std::string_view each) {
+      message.content.append(each).append("\n");
+      message.is_binary = message.is_binary || !is_text(each);
+      if (std::exchange(is_secret, is_secret || is_secret_key(each))) return std::string(mask);
+      return is_text(each) ? fmt::format("\"{}\"", masked(each)) : size_text(each.size());
+    };
+    if (std::optional<std::string> text = wire::cbor_text(bytes, strings)) {
+      // For the numbers.
+      message.content += wire::cbor_text(bytes, [](std::string_view) { return ""; }).value_or("");
+      return *std::move(text);
+    }
+    HttpParts parts;
+    GrpcBody other;  // shows Protocol Buffers, text, or the size
+    other.add_message(bytes, false, parts);
+    message.content = std::move(parts.content);
+    message.is_binary = other.has_binary();
+    if (std::exchange(is_secret, is_secret || other.names_secret())) return std::string(mask);
+    return parts.body.substr(1);
+  }
+
+  std::array<Side, 2> sides_;  // by role
+  std::set<std::uint64_t> secret_requests_;
+};
+
+}  // namespace
+
+Match begins_rpc(std::string_view bytes) {
+  if (!wire::can_begin_hello(bytes)) return Match::no;
+  return bytes.size() < wire::length_bytes + wire::protocol_name.size() ? Match::needs_more
+                                                                        : Match::yes;
+}
+
+std::unique_ptr<Decoder> make_rpc_decoder() { return std::make_unique<RpcDecoder>(); }
+
+}  // namespace piccolo::sim::traffic

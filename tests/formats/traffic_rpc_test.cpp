@@ -1,0 +1,59 @@
+// The decoder of piccolo::rpc.
+
+#include <map>
+#include <string>
+#include <tuple>
+
+#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/detail/wire.hpp"
+#include "traffic_turns.hpp"
+
+namespace piccolo::sim::traffic::rpc_test {
+namespace {
+
+using rpc::detail::Kind;
+
+std::string hello() {
+  std::string bytes;
+  rpc::detail::append_hello(bytes, {});
+  return bytes;
+}
+std::string frame(Kind kind, std::uint64_t id, std::string_view name = {},
+                  std::string_view body = {}) {
+  std::string bytes;
+  rpc::detail::append_frame(bytes, {.kind = kind, .id = id, .name = name, .body = body, .code = 3});
+  return bytes;
+}
+template <class... Fields>
+std::string body(Fields... fields) {
+  return rpc::Codec<std::tuple<Fields...>>::encode({fields...});
+}
+
+TEST_CASE("RPC: requests show their names and fields, however the writes are split") {
+  const std::string text = "key";
+  const Turns turns{
+      hello() + frame(Kind::request, 1, "Put", body(text, -7, std::map<int, bool>{{1, true}})) +
+          frame(Kind::request, 2, "Proto", "\x0a\x03key\x10\x07") +
+          frame(Kind::request, 3, "Open", body()),
+      hello() + frame(Kind::reply, 1) + frame(Kind::error, 2) + frame(Kind::goodbye, 3)};
+  for (const std::size_t size : {1U, 7U, 1000U}) {
+    const Decoded all = decoded(turns, {size});
+    for (const char* each : {"#1 Put [\"key\", -7, {1: true}]", "#2 Proto {1: \"key\", 2: 7}",
+                             "#1 reply", "#2 error overloaded", "goodbye after #3"})
+      CHECK(all.shown.contains(each));
+    CHECK(all.outcomes == Texts{"ok", "error", "open"});
+  }
+}
+
+TEST_CASE("RPC: credentials are masked, and garbage is not decoded") {
+  const std::string secret = "hunter2";
+  const Decoded all =
+      decoded({hello() + frame(Kind::request, 1, "Login", body(secret)) +
+                   frame(Kind::request, 2, "Put", body(std::string("api_token"), secret)),
+               hello() + frame(Kind::reply, 1, {}, body(secret)) + std::string(4, '\0') + secret});
+  CHECK(all.shown.contains("#2 Put [\"api_token\", ***]"));
+  CHECK(!all.shown.contains(secret));
+}
+
+}  // namespace
+}  // namespace piccolo::sim::traffic::rpc_test

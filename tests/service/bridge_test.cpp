@@ -1,0 +1,235 @@
+// Ordinary code of Asio and Beast on the bridge.
+
+#include "piccolo/asio/bridge.hpp"
+// Boost comes after the bridge.
+#include <boost/asio/experimental/awaitable_operators.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/ssl.hpp>
+#include <boost/asio/strand.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/core.hpp>
+#include <boost/beast/http.hpp>
+#include <boost/beast/websocket.hpp>
+#include <boost/beast/websocket/ssl.hpp>
+
+#include "piccolo/sim.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "support.hpp"
+
+namespace asio = boost::asio;
+using namespace piccolo;  // which must not make `asio` ambiguous
+using namespace piccolo::service_test;
+namespace http = boost::beast::http;
+namespace websocket = boost::beast::websocket;
+using asio::use_awaitable;
+using boost::system::error_code;
+using Secure = asio::ssl::stream<bridge::Socket>;
+
+asio::ssl::context ssl_context(const tls::Identity& identity) {
+  asio::ssl::context context(asio::ssl::context::tls);
+  context.add_certificate_authority(asio::buffer(identity.authority));
+  context.use_certificate_chain(asio::buffer(identity.certificate));
+  context.use_private_key(asio::buffer(identity.key), asio::ssl::context::pem);
+  context.set_verify_mode(asio::ssl::verify_peer);
+  return context;
+}
+
+// Echoes bodies over HTTPS, and then messages of a WebSocket.
+asio::awaitable<void> session(bridge::Socket socket, asio::ssl::context& ssl) {
+  socket.expires_after(1h);
+  Secure stream(std::move(socket), ssl);
+  co_await stream.async_handshake(asio::ssl::stream_base::server, use_awaitable);
+  boost::beast::flat_buffer buffer;
+  http::request<http::string_body> request;
+  for (;; request = {}) {
+    co_await http::async_read(stream, buffer, request, use_awaitable);
+    if (websocket::is_upgrade(request)) break;
+    http::response<http::string_body> response(http::status::ok, 11, request.body());
+    response.prepare_payload();
+    co_await http::async_write(stream, response, use_awaitable);
+  }
+  websocket::stream<Secure> web(std::move(stream));
+  web.set_option(websocket::stream_base::timeout{30s, 300s, false});
+  co_await web.async_accept(request, use_awaitable);
+  for (;; buffer.clear()) {
+    co_await web.async_read(buffer, use_awaitable);
+    co_await web.async_write(buffer.data(), use_awaitable);
+  }
+}
+
+asio::awaitable<std::string> visit(HostPort server, asio::ssl::context& ssl, bool stays) {
+  const auto executor = co_await asio::this_coro::executor;
+  Secure stream(bridge::Socket(executor), ssl);
+  stream.set_verify_callback(asio::ssl::host_name_verification(server.host));
+  co_await stream.next_layer().async_connect(server.host, server.port, use_awaitable);
+  co_await stream.async_handshake(asio::ssl::stream_base::client, use_awaitable);
+  http::request<http::string_body> request(http::verb::post, "/", 11, std::string(50'000, 'x'));
+  request.prepare_payload();
+  co_await http::async_write(stream, request, use_awaitable);
+  boost::beast::flat_buffer buffer;
+  http::response<http::string_body> response;
+  co_await http::async_read(stream, buffer, response, use_awaitable);
+  websocket::stream<Secure> web(std::move(stream));
+  co_await web.async_handshake(server.host, "/", use_awaitable);
+  co_await web.async_write(asio::buffer("hello", 5), use_awaitable);
+  co_await web.async_read(buffer, use_awaitable);
+  if (stays) co_await web.async_read(buffer, use_awaitable);
+  co_await web.async_close(websocket::close_code::normal, use_awaitable);
+  co_return std::to_string(response.body().size()) + " " +
+      boost::beast::buffers_to_string(buffer.data());
+}
+
+template <class Where>
+Task<void> serve_web(Env& env, Where where, tls::Identity identity) {
+  asio::ssl::context ssl = ssl_context(identity);
+  const bridge::Session each = [&ssl](bridge::Socket socket) {
+    return session(std::move(socket), ssl);
+  };
+  co_await bridge::serve(env, std::move(where), each);
+}
+
+Task<void> visit_on_loopback(Env& env, bool stays) {
+  const tls::Identity identity = Authority().member("127.0.0.1");
+  Watched watched(env);
+  Listener listener = any_port(env);
+  const HostPort address("127.0.0.1", listener.local_endpoint().port);
+  Scope scope(env.executor);
+  scope.spawn(serve_web(watched.env, std::move(listener), identity));
+  auto garbage = co_await env.network.connect(address.host, address.port);
+  co_await garbage->write_line("this is not a handshake");
+  co_await watched.until_logged("warn: Closed the connection");
+  asio::ssl::context ssl = ssl_context(identity);
+  const TimePoint begin = env.clock.now();
+  const auto got = co_await bridge::run(env, visit(address, ssl, stays));
+  if (stays) CHECK((!got && (env.clock.now() - begin) / 1s == 300));
+  if (!stays) CHECK(got.value_or(outcome(got)) == "50000 hello");
+  co_await cancel_and_join(scope);
+}
+
+BOTH_WORLDS("HTTPS and WebSocket work, and garbage loses only its connection") {
+  co_await visit_on_loopback(env, false);
+}
+
+TEST_CASE("sim: the idle timeout of a WebSocket fires in virtual time") {
+  conformance::run(conformance::Backend::sim,
+                   [](Env& env) { return visit_on_loopback(env, true); });
+}
+
+Task<void> keep_visiting(Env& env, tls::Identity identity, int* visits) {
+  asio::ssl::context ssl = ssl_context(identity);
+  for (Result<void> slept; slept;) {
+    const auto got = co_await with_timeout(
+        env.clock, 5s, bridge::run(env, visit(HostPort("web", 443), ssl, false)));
+    if (got) ++*visits;
+    slept = co_await env.clock.sleep_for(1s);
+  }
+}
+
+TEST_CASE("under all faults, seeds with HTTPS and WebSocket pass and repeat") {
+  int visits = 0;
+  sim::WorldDescription world{
+      "web", "", {}, [&visits](sim::Simulation& sim) {
+        const tls::Identity identity = tls::simulated(sim, "web");
+        sim.add_node(sim.add_host("web"), "web",
+                     [=](Env& env) { return serve_web(env, Endpoint(Address(), 443), identity); });
+        sim.add_node(sim.add_host("c"), "c",
+                     [=, &visits](Env& env) { return keep_visiting(env, identity, &visits); });
+        sim.at_heal([&visits] { visits = 0; });
+        sim.eventually("visits again", 60s, [&visits] { return visits > 0; });
+      }};
+  world.duration = 5s;
+  std::vector<std::uint64_t> hashes;
+  for (std::uint64_t each = 0; each < 40; ++each) {
+    const auto run = sim::run_world(world, sim::Scenario(world), 1 + each % 20);
+    INFO(each << ": " << (run.violation ? run.violation->invariant + run.violation->detail : ""));
+    REQUIRE(!run.violation);
+    hashes.push_back(run.trace_hash);
+    CHECK(run.trace_hash == hashes[each % 20]);
+  }
+}
+
+asio::awaitable<std::string> use_timers() {
+  using namespace asio::experimental::awaitable_operators;
+  const auto executor = co_await asio::this_coro::executor;
+  std::string log;
+  const auto note = [&log](const char* name) {
+    return [&log, name](error_code error) {
+      log += std::string(name) + (error == asio::error::operation_aborted ? "-" : "+");
+    };
+  };
+  asio::steady_timer timer(asio::make_strand(executor), 1h);
+  timer.async_wait(note("a"));
+  timer.async_wait(note("b"));
+  log += std::to_string(timer.cancel_one());
+  asio::steady_timer moved = std::move(timer);
+  log += std::to_string(moved.expires_at(asio::steady_timer::clock_type::now() + 1ms));
+  asio::steady_timer never(executor, asio::steady_timer::time_point::max());
+  const auto first = co_await (never.async_wait(use_awaitable) || moved.async_wait(use_awaitable));
+  co_return log + std::to_string(first.index());
+}
+
+BOTH_WORLDS("a steady_timer behaves as Asio's own") {
+  const auto log = co_await bridge::run(env, use_timers());
+  CHECK(log == "11a-b-1");
+}
+
+TEST_CASE("a steady_timer of a real io_context is Asio's own") {
+  asio::io_context io;
+  std::string log;
+  asio::co_spawn(io, use_timers(),
+                 [&log](const std::exception_ptr&, std::string got) { log = std::move(got); });
+  io.run();
+  CHECK(log == "11a-b-1");
+}
+
+asio::awaitable<void> read_byte(bridge::Socket& socket) {
+  char byte = 0;
+  co_await asio::async_read(socket, asio::buffer(&byte, 1), use_awaitable);
+}
+
+BOTH_WORLDS("a read ends by a timeout, a deadline, or the end of the stream") {
+  conformance::Pair pair = co_await conformance::connected_pair(env);
+  bridge::Context context(env);
+  bridge::Socket socket(context.get_executor(), std::move(pair.server));
+  Result<void> got = co_await with_timeout(env.clock, 1ms, context.run(read_byte(socket)));
+  CHECK(outcome(got) == "timed_out");
+  socket.expires_after(1ms);
+  got = co_await context.run(read_byte(socket));
+  CHECK(outcome(got) == "timed_out");
+  socket.expires_never();
+  co_await pair.client.write_text("x");
+  pair.client.close();
+  got = co_await context.run(read_byte(socket));
+  CHECK(outcome(got) == "ok");
+  got = co_await context.run(read_byte(socket));
+  CHECK(outcome(got) == "end_of_stream");
+}
+
+BOTH_WORLDS("callbacks accept, cancel and call tasks, and their exception reaches run") {
+  bridge::Context context(env);
+  const asio::any_io_executor executor = context.get_executor();
+  bridge::Acceptor acceptor(executor, conformance::loopback(0));
+  const Stream client = co_await conformance::connect_or_throw(env, acceptor.local_endpoint());
+  std::optional<bridge::Socket> kept;
+  std::string log;
+  char byte = 0;
+  const auto aborted = [&log](error_code error, std::size_t) {
+    log += error == asio::error::operation_aborted ? "-" : "+";
+  };
+  acceptor.async_accept([&](error_code, bridge::Socket socket) {
+    kept.emplace(std::move(socket)).async_read_some(asio::buffer(&byte, 1), aborted);
+    bridge::async_run(executor, env.clock.sleep_for(1ms), [&](error_code) {
+      kept->cancel();
+      kept->async_read_some(asio::buffer(&byte, 1), aborted);
+      kept.reset();
+      asio::post(executor, [] { throw std::runtime_error("thrown"); });
+    });
+  });
+  try {
+    co_await context.run();
+  } catch (const std::runtime_error& error) {
+    log += error.what();
+  }
+  CHECK(log == "--thrown");
+}

@@ -1,0 +1,101 @@
+// The bytes of messages and frames: docs/reference/rpc-protocol.md.
+
+#include "piccolo/rpc/codec.hpp"
+
+#include "piccolo/rpc/detail/cbor_text.hpp"
+#include "piccolo/rpc/detail/wire.hpp"
+#include "property.hpp"
+#include "sample_message.hpp"
+
+namespace piccolo::service_test::codec {
+
+using namespace std::string_literals;
+using rpc::Codec;
+namespace wire = rpc::detail;
+
+template <class T>
+std::string hex_of(const T& value) {
+  std::string text;
+  for (const char each : Codec<T>::encode(value))
+    text += fmt::format("{:02x}", static_cast<unsigned char>(each));
+  return text;
+}
+
+TEST_CASE("values have the bytes of CBOR") {
+  CHECK(hex_of(23) == "17");
+  CHECK(hex_of(24) == "1818");
+  CHECK(hex_of(1'000'000) == "1a000f4240");
+  CHECK(hex_of(UINT64_MAX) == "1bffffffffffffffff");
+  CHECK(hex_of(-1000) == "3903e7");
+  CHECK(hex_of(INT64_MIN) == "3b7fffffffffffffff");
+  CHECK(hex_of(1.1) == "fb3ff199999999999a");
+  CHECK(hex_of(0.0) == "fb0000000000000000");
+  CHECK(hex_of(std::tuple(true, "ab"s, std::optional<int>())) == "83f542616280");
+  CHECK(hex_of(std::map<int, int>{{1, 2}, {3, 4}}) == "a201020304");
+  CHECK(hex_of(std::variant<int, std::monostate>(std::monostate())) == "8201f6");
+}
+
+TEST_CASE("a decoder takes more or fewer fields, but no other types") {
+  using Short = std::tuple<int>;
+  using Long = std::tuple<int, std::vector<std::string>>;
+  CHECK(Codec<Short>::decode(Codec<Long>::encode({1, {"a", "b"}})) == Short(1));
+  CHECK(Codec<Long>::decode(Codec<Short>::encode({1})) == Long(1, {}));
+  CHECK(Codec<std::int8_t>::decode(Codec<int>::encode(-128)) == -128);
+  CHECK(!Codec<std::int8_t>::decode(Codec<int>::encode(-129)));
+  CHECK(!Codec<std::int8_t>::decode(Codec<int>::encode(128)));
+  CHECK(!Codec<unsigned>::decode(Codec<int>::encode(-1)));
+  CHECK(!Codec<std::string>::decode(Codec<int>::encode(0)));
+  CHECK(!Codec<int>::decode("\1\1"));
+  CHECK(!Codec<std::vector<int>>::decode("\x9b\xff\xff\xff\xff\xff\xff\xff\xff"));
+  CHECK(Codec<Tree>::decode(std::string(99, '\x81') + "\x80").has_value());
+  CHECK(!Codec<Tree>::decode(std::string(999'999, '\x81') + "\x80"));
+}
+
+TEST_CASE("any message survives its encoding, and any bytes its decoding") {
+  rc::prop("messages", [](std::int64_t number, const std::string& text,
+                          const std::vector<bool>& flags, const std::set<std::uint64_t>& members,
+                          std::int8_t small, std::size_t place) {
+    Sample sample{number,
+                  text,
+                  flags,
+                  {{text, small}, {"none", {}}},
+                  members,
+                  static_cast<char>(small),
+                  {Sample::Colour::blue},
+                  std::chrono::milliseconds(number),
+                  {std::byte{1}},
+                  0.5F};
+    if (small % 2 == 0) sample.choice = Tree{{Tree(), Tree{{Tree()}}}};
+    std::string bytes = Codec<Sample>::encode(sample);
+    RC_ASSERT(Codec<Sample>::decode(bytes).value() == sample);
+    RC_ASSERT(!Codec<Sample>::decode(std::string_view(bytes).substr(0, place % bytes.size()))
+                   .has_value());
+    bytes[place % bytes.size()] = static_cast<char>(small);
+    const bool has_text = wire::cbor_text(bytes, [](std::string_view) { return ""; }).has_value();
+    RC_ASSERT(has_text || !Codec<Sample>::decode(bytes).has_value());
+  });
+}
+
+TEST_CASE("frames have the bytes of the protocol's page") {
+  std::string bytes;
+  wire::append_hello(bytes, {1, 10'000, 1U << 20U, 128});
+  CHECK(bytes == "\0\0\0\x18piccolo-rpc\1\0\0\x27\x10\0\x10\0\0\0\0\0\x80"s);
+  bytes.clear();
+  wire::append_frame(bytes, {wire::Kind::request, 1, 2000, "Put",
+                             Codec<std::tuple<std::string, int>>::encode({"k", 7})});
+  CHECK(bytes == "\0\0\0\x15\1\0\0\0\0\0\0\0\1\0\0\x07\xd0\3Put\x82\x41k\7"s);
+  rc::prop("a frame that parses has exactly these bytes",
+           [](std::uint8_t kind, std::uint64_t id, std::uint8_t size, std::string rest) {
+             std::string frame(1, static_cast<char>(kind % 8));
+             if (size % 4 > 0) wire::put_big_endian(frame, id, 8);
+             if (size % 4 > 1) frame += size % 4 == 2 ? "\1\0\2"s : "\0\0\0\1\1"s + std::move(rest);
+             const auto parsed = wire::parse_frame(frame);
+             if (!parsed) return;
+             std::string again;
+             wire::append_frame(again, *parsed);
+             RC_ASSERT(again.substr(4) == frame);
+             RC_ASSERT(wire::big_endian(again.substr(0, 4)) == frame.size());
+           });
+}
+
+}  // namespace piccolo::service_test::codec

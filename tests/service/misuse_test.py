@@ -1,0 +1,54 @@
+"""Misuse of the parts of a service gives one short error that names the cure: misuse_test.py COMPILER"""
+
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+COMPILER = sys.argv.pop(1)
+START = """
+#include <piccolo/core/offload.hpp>
+#include <piccolo/core/with_grace.hpp>
+#include <piccolo/rpc/rpc.hpp>
+using namespace piccolo;
+struct Named { static constexpr std::string_view name = "Named"; using Reply = int; };
+struct Good : Named { int number; auto fields() { return std::tie(number); } };
+struct Nameless { using Reply = int; };
+struct Pointer : Named { int* pointer; auto fields() { return std::tie(pointer); } };
+struct Copies : Named { int number; auto fields() { return std::tuple(number); } };
+Task<int> task();
+Task<void> use(Env& env, rpc::Peer& peer, rpc::Server& server) {
+  co_await peer.call(Good(), Duration());
+"""
+CURES = {
+    "co_await peer.call(Nameless(), Duration());": "a request needs `static constexpr std::string_view name",
+    "co_await peer.call(Pointer(), Duration());": "give it `auto fields()",
+    "co_await peer.call(Copies(), Duration());": "`fields()` must return references",
+    "server.on<Good>([](Good) { return std::string(); });": "a handler must take `const Request&`",
+    "co_await offload(env, 7);": "offload needs a function without parameters",
+    "co_await offload(env, &task);": "offload needs a plain function",
+    "co_await with_grace(env.clock, Duration(), &task);": "with_grace needs a Task or an operation",
+}
+
+
+def errors_of(source):
+    includes = [f"-I{ROOT / each}/include" for each in ("core", "rpc", "asio")]
+    compiled = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"],
+                              input=source, capture_output=True, text=True, check=False)
+    return [line for line in compiled.stderr.splitlines() if "error:" in line]
+
+
+class Misuse(unittest.TestCase):
+    def test_each_mistake_gives_one_error(self):
+        errors = errors_of(START + "\n".join(CURES) + "\n}")
+        self.assertEqual(len(errors), len(CURES), errors)
+        for cure in CURES.values():
+            self.assertTrue(any(cure in each for each in errors), cure)
+
+    def test_asio_before_the_bridge(self):
+        errors = errors_of("#include <boost/asio/detail/config.hpp>\n#include <piccolo/asio/detail/boost.hpp>\n")
+        self.assertIn("before Boost.Asio", errors[0])
+
+
+unittest.main()

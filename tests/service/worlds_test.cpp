@@ -1,0 +1,162 @@
+// What only a simulation can show, and what only real threads can.
+
+#include <future>
+#include <set>
+
+#include "piccolo/core/offload.hpp"
+#include "piccolo/sim.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "rpc_pair.hpp"
+
+namespace piccolo::service_test::worlds {
+
+sim::RunResult run_seed(std::uint64_t seed, FaultSet faults,
+                        std::function<void(sim::Simulation&)> build) {
+  sim::WorldDescription world{"test", "", {}, std::move(build)};
+  world.faults = faults;
+  return sim::run_world(world, sim::Scenario(world), seed);
+}
+
+Task<void> unblock(std::promise<void>* promise) {
+  promise->set_value();
+  co_return;
+}
+Task<void> block_a_worker(Env& env) {
+  std::promise<void> promise;
+  const auto wait = [future = promise.get_future().share()] { future.wait(); };
+  const auto abandoned = co_await with_timeout(env.clock, 1ms, offload(env, wait));
+  CHECK(outcome(abandoned) == "timed_out");
+  Scope scope(env.executor);
+  scope.spawn(unblock(&promise));
+  const auto waited = co_await offload(env, wait);
+  CHECK(outcome(waited) == "ok");
+  co_await scope.join();
+}
+
+TEST_CASE("real: offloaded work does not block the loop") {
+  conformance::run(conformance::Backend::real, block_a_worker);
+}
+
+Task<void> note_work(Env& env, char name, std::string* order) {
+  const auto work = [name, order] { *order += name; };
+  co_await offload(env, work);
+  *order += '.';
+}
+Task<void> offload_two(Env& env, std::string* order) {
+  Scope scope(env.executor);
+  for (const char name : {'a', 'b'}) scope.spawn(note_work(env, name, order));
+  co_await scope.join();
+}
+
+TEST_CASE("the seed chooses when offloaded work runs, and when it ends") {
+  std::set<std::string> orders;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    std::string order;
+    const auto run = run_seed(seed, FaultSet(), [&](sim::Simulation& sim) {
+      sim.add_node(sim.add_host("n"), "n", [&](Env& env) { return offload_two(env, &order); });
+    });
+    REQUIRE(!run.violation);
+    orders.insert(order);
+  }
+  CHECK(orders == std::set<std::string>{"ab..", "a.b.", "ba..", "b.a."});
+}
+
+struct Ledger {
+  std::map<std::size_t, int> executions;
+  std::set<std::size_t> never_executed;
+  std::set<std::string> outcomes;
+  std::uint64_t replies = 0;
+};
+
+Task<Result<std::string>> execute(Env& env, Fill request, Ledger* ledger) {
+  ++ledger->executions[request.bytes];
+  const auto work = [request] { return std::string(request.bytes, 'x'); };
+  co_return co_await offload(env, work);
+}
+Task<void> serve(Env& env, std::optional<tls::Identity> identity, Ledger* ledger) {
+  std::optional<tls::Tls> tls;
+  rpc::Server server(env, identity ? tls.emplace(env, *identity).acceptor() : nullptr);
+  server.on<Fill>([&](Fill request) { return execute(env, request, ledger); });
+  co_await server.run(Endpoint(Address(), 7000), 300ms);
+}
+Task<void> keep_calling(Env& env, rpc::Peer* peer, std::size_t first, Ledger* ledger) {
+  for (Fill request{first};; request.bytes += 3) {
+    const auto reply = co_await peer->call(request, env.random.between(1ms, 2s));
+    ledger->outcomes.insert(outcome(reply));
+    if (reply && reply->size() != request.bytes)
+      throw std::logic_error("the reply of another call");
+    if (reply) ++ledger->replies;
+    if (!reply && !rpc::may_have_been_executed(reply.error()))
+      ledger->never_executed.insert(request.bytes);
+    const auto slept = co_await env.clock.sleep_for(env.random.between(0ms, 100ms));
+    if (!slept) co_return;
+  }
+}
+Task<void> call(Env& env, std::optional<tls::Identity> identity, Ledger* ledger) {
+  std::optional<tls::Tls> tls;
+  rpc::Peer peer(env, HostPort("n", 7000),
+                 identity ? tls.emplace(env, *identity).connector("n") : nullptr);
+  Scope scope(env.executor);
+  scope.spawn(peer.run());
+  for (std::size_t first = 0; first < 3; ++first)
+    scope.spawn(keep_calling(env, &peer, first, ledger));
+  co_await scope.join();
+}
+Task<void> serve_nothing(Env& env) {
+  rpc::Server server(env);
+  co_await server.run(Endpoint(Address(), 7000), 300ms);
+}
+
+void build_calls(sim::Simulation& sim, bool uses_tls, Ledger* ledger) {
+  const auto identity = uses_tls ? std::optional(tls::simulated(sim, "n")) : std::nullopt;
+  sim.add_node(sim.add_host("n"), "n", [=](Env& env) { return serve(env, identity, ledger); });
+  sim.add_node(sim.add_host("other"), "other", &serve_nothing);  // for a stale name
+  sim.add_client("c", [=](Env& env) { return call(env, identity, ledger); });
+  auto& before = sim.keep<std::uint64_t>();
+  sim.at_heal([&before, ledger] { before = ledger->replies; });
+  sim.eventually("replies again", 60s, [&before, ledger] { return ledger->replies > before; });
+}
+
+TEST_CASE("under all faults, a call is executed at most once, and not if its error says so") {
+  std::set<std::string> outcomes;
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    Ledger ledger;
+    const auto run = run_seed(seed, FaultSet::all(),
+                              [&](auto& sim) { build_calls(sim, seed % 20 == 0, &ledger); });
+    INFO("seed " << seed << ": "
+                 << (run.violation ? run.violation->invariant + run.violation->detail : ""));
+    REQUIRE(!run.violation);
+    REQUIRE(std::ranges::none_of(ledger.executions, [&](const auto& each) {
+      return each.second > 1 || ledger.never_executed.contains(each.first);
+    }));
+    outcomes.merge(ledger.outcomes);
+  }
+  for (const char* each : {"ok", "not_connected", "timed_out", "connection_reset", "shutting_down"})
+    CHECK(outcomes.contains(each));
+}
+
+TEST_CASE("a seed with TLS does not depend on the seeds before it") {
+  const auto hash_of = [](std::uint64_t seed) {
+    Ledger ledger;
+    const auto run =
+        run_seed(seed, FaultSet::all(), [&](auto& sim) { build_calls(sim, true, &ledger); });
+    return ledger.replies > 0 ? run.trace_hash : 0;
+  };
+  const std::uint64_t first = std::async(std::launch::async, hash_of, 1).get();
+  CHECK(hash_of(2) != first);
+  CHECK(hash_of(1) == first);
+}
+
+Task<void> stay_idle(Env& env) {
+  RpcPair pair(env, {.silence_timeout = 100ms});
+  co_await pair.echo();
+  co_await env.clock.sleep_for(1min);
+  CHECK(!pair.log.text.contains("the connection"));
+  co_await pair.finish();
+}
+
+TEST_CASE("sim: heartbeats keep an idle connection, although the timeouts differ") {
+  conformance::run(conformance::Backend::sim, stay_idle);
+}
+
+}  // namespace piccolo::service_test::worlds

@@ -1,0 +1,133 @@
+#pragma once
+
+// TLS 1.2 and 1.3 on any `Stream`, with OpenSSL: docs/guide/tls.md. It is the library piccolo::tls.
+// The result of a handshake is an ordinary `Stream`.
+//
+//   tls::Tls secure(env, tls::read_identity("ca.crt", "n1.crt", "n1.key"));
+//   Result<Stream> stream = co_await secure.connect(std::move(plain), "n2");
+//   rpc::Server server(env, secure.acceptor());
+//
+// Certificates are valid or not by the wall clock of `Env`. Secrets never come from `Env::random`.
+// A read returns 0 also if the connection ends without TLS' own notice, so the protocol above must
+// know where its messages end.
+
+#include <cstdint>
+#include <expected>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "piccolo/core/env.hpp"
+#include "piccolo/core/stream.hpp"
+#include "piccolo/core/task.hpp"
+#include "piccolo/tls/error.hpp"
+
+namespace piccolo::tls {
+
+namespace detail {
+struct Context;
+}
+
+// Whom a node trusts, and who it is, as PEM text.
+struct Identity {
+  Identity() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+
+  // The certificates that peers must be signed by. Empty: a client trusts those of the system.
+  std::string authority;
+  // With its chain, if any. A client needs these only if its server asks for them.
+  std::string certificate;
+  std::string key;
+  // For errors.
+  std::string authority_name = "the authority";
+  std::string certificate_name = "the certificate";
+  std::string key_name = "the key";
+
+  // Set by `simulated`: finds the context that earlier runs have made of these texts.
+  std::expected<std::shared_ptr<detail::Context>, std::string> (*cache)(const Identity&,
+                                                                        WallTime) = nullptr;
+};
+
+// Reads real files, so call it outside of a node. An empty path is skipped. Throws
+// std::runtime_error with one line that has the file, the cause and the fix.
+Identity read_identity(const std::string& authority, const std::string& certificate = {},
+                       const std::string& key = {});
+
+// Who may connect.
+enum class Clients : std::uint8_t {
+  anyone,
+  certified,  // those with a certificate that the authority has signed
+  members,    // only those with one of `piccolo certs HOST`, and not of `piccolo certs --client`
+};
+
+// Must outlive its tasks and its streams. A handshake has no timeout of its own.
+class Tls {
+ public:
+  using Wrap = std::function<Task<Result<Stream>>(Stream)>;
+
+  // Throws std::runtime_error, as `read_identity` does, if a part is damaged, expired or missing.
+  Tls(Env& env, const Identity& identity, Clients clients = Clients::anyone);
+  ~Tls();
+  Tls(const Tls&) = delete;
+  Tls& operator=(const Tls&) = delete;
+
+  // The server's certificate must be for `host`, a name or an address. Fails with a `tls::Error`,
+  // whose `error_name` has the cause and the fix, or like a read. If the server refuses our
+  // certificate, only the first read may tell.
+  Task<Result<Stream>> connect(Stream stream, std::string host);
+  // The identity must have a certificate.
+  Task<Result<Stream>> accept(Stream stream);
+  // The same as functions, for `rpc::Peer` and `rpc::Server`.
+  Wrap connector(std::string host);
+  Wrap acceptor();
+
+  // Uses a renewed identity for new connections. After an error, the old one stays in use.
+  std::expected<void, std::string> replace(const Identity& identity);
+  // A stream that was closed has 10 seconds to send the rest of what it has taken, but only while
+  // this object exists. This waits for that. Fails only with `operation_canceled`.
+  Task<Result<void>> flush();
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+// The common name in the certificate of the peer of a stream. Empty if it has none, or if the
+// stream is closed or not one of `Tls`.
+std::string peer_name(const Stream& stream);
+
+namespace detail {
+
+// While one exists, this thread's default OpenSSL has random numbers from `draws`.
+class SimulatedRun {
+ public:
+  explicit SimulatedRun(Draws draws);
+  ~SimulatedRun();
+  SimulatedRun(const SimulatedRun&) = delete;
+  SimulatedRun& operator=(const SimulatedRun&) = delete;
+
+  static Identity identity_of(const std::vector<std::string>& names);
+};
+
+}  // namespace detail
+
+// For a world's `build`: the identity of a host with these names and addresses, the first of which
+// is its common name. All have one authority, never expire, and count as members. The keys are the
+// same in every run, and not secret.
+//
+// Until the run ends, OpenSSL's random numbers come from the seed and it issues no session tickets,
+// also for `asio::ssl` and other direct uses. So a seed repeats, with the same version and
+// configuration of OpenSSL.
+template <class Simulation>
+Identity simulated(Simulation& sim, const std::vector<std::string>& names) {
+  sim.template keep<detail::SimulatedRun>(sim.random().stream("tls"));
+  return detail::SimulatedRun::identity_of(names);
+}
+template <class Simulation, class Name>
+  requires std::is_constructible_v<std::string, const Name&>
+Identity simulated(Simulation& sim, const Name& host) {
+  return tls::simulated(sim, std::vector<std::string>{std::string(host)});
+}
+
+}  // namespace piccolo::tls

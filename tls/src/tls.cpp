@@ -1,0 +1,79 @@
+#include "piccolo/tls/tls.hpp"
+
+#include <stdexcept>
+#include <utility>
+
+#include "identity.hpp"
+#include "piccolo/tls/detail/channel.hpp"
+
+namespace piccolo::tls {
+
+struct Tls::Impl {
+  Task<Result<Stream>> secure(Stream stream, detail::Demand demand) {
+    if (!stream.is_open()) co_return failure(std::errc::bad_file_descriptor);
+    co_return co_await detail::Channel::secure(env, std::move(stream), context->handle.get(),
+                                               std::move(demand), channels);
+  }
+
+  Env& env;
+  Clients clients = Clients::anyone;
+  std::shared_ptr<detail::Context> context = nullptr;
+  detail::Channel::Owner channels = {};
+};
+
+Tls::Tls(Env& env, const Identity& identity, Clients clients) : impl_(new Impl{env, clients}) {
+  if (const auto used = replace(identity); !used) throw std::runtime_error(used.error());
+}
+
+Tls::~Tls() = default;
+
+std::expected<void, std::string> Tls::replace(const Identity& identity) {
+  if (impl_->clients != Clients::anyone && identity.authority.empty())
+    return std::unexpected("client certificates need an authority; give the TLS identity one");
+  const WallTime now = impl_->env.clock.wall_now();
+  auto context =
+      identity.cache != nullptr ? identity.cache(identity, now) : detail::context_of(identity, now);
+  if (!context) return std::unexpected(context.error());
+  impl_->context = *std::move(context);
+  return {};
+}
+
+Task<Result<Stream>> Tls::connect(Stream stream, std::string host) {
+  if (host.empty()) throw std::invalid_argument("Tls::connect needs the host that it must verify");
+  detail::Demand demand;
+  demand.host = std::move(host);
+  return impl_->secure(std::move(stream), std::move(demand));
+}
+
+Task<Result<Stream>> Tls::accept(Stream stream) {
+  if (SSL_CTX_get0_certificate(impl_->context->handle.get()) == nullptr)
+    throw std::invalid_argument("a TLS server needs an identity with a certificate and its key");
+  detail::Demand demand;
+  demand.certificate = impl_->clients != Clients::anyone;
+  if (impl_->clients == Clients::members) demand.peer = detail::Expected::member;
+  return impl_->secure(std::move(stream), std::move(demand));
+}
+
+// Both report misuse at once, and not for each connection.
+Tls::Wrap Tls::connector(std::string host) {
+  static_cast<void>(connect(Stream(), host));
+  return [this, host = std::move(host)](Stream stream) { return connect(std::move(stream), host); };
+}
+
+Tls::Wrap Tls::acceptor() {
+  static_cast<void>(accept(Stream()));
+  return [this](Stream stream) { return accept(std::move(stream)); };
+}
+
+Task<Result<void>> Tls::flush() {
+  Result<void> waited;
+  while (waited && impl_->channels.closing > 0) waited = co_await impl_->channels.ended.wait();
+  co_return waited;
+}
+
+std::string peer_name(const Stream& stream) {
+  const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());
+  return channel != nullptr ? channel->peer_name() : std::string();
+}
+
+}  // namespace piccolo::tls
