@@ -1,5 +1,6 @@
 #include "piccolo/asio/detail/loop.hpp"
 
+#include <chrono>
 #include <utility>
 
 #include "piccolo/core/with_grace.hpp"
@@ -10,6 +11,7 @@ namespace {
 
 // Then other tasks run, so that handlers which post each other starve nobody.
 constexpr unsigned handlers_in_turn = 16;
+constexpr Duration cancel_interval = std::chrono::milliseconds(10);
 
 constinit thread_local Loop* calling_loop = nullptr;
 
@@ -47,14 +49,20 @@ struct Loop::Runner {
     loop.runners_.push(*this);
     loop.has_work_.notify();
   }
-  ~Runner() { loop.runners_.erase(*this); }
+  // If its task is destroyed, the coroutine must not outlive what it refers to.
+  ~Runner() {
+    loop.runners_.erase(*this);
+    if (run != nullptr && !run->has_ended) loop.clear();
+  }
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
+  bool has_ended() const noexcept { return run != nullptr && run->has_ended; }
   Changes& changed() noexcept { return run != nullptr ? run->changed : failed; }
 
   Loop& loop;
   Run* run;
+  std::exception_ptr exception;
   Changes failed;
   Runner* previous = nullptr;
   Runner* next = nullptr;
@@ -67,7 +75,7 @@ Loop* Loop::current() noexcept { return calling_loop; }
 Task<void> Loop::dispatch() {
   for (unsigned called = 0;;) {
     Completion* const first = finished_.front();
-    if (first == nullptr || runners_.front() == nullptr || exception_) {
+    if (first == nullptr || runners_.front() == nullptr) {
       co_await has_work_.wait();
       called = 0;
       continue;
@@ -83,38 +91,53 @@ Task<void> Loop::dispatch() {
   }
 }
 
+// The exception cannot be traced to a coroutine, so a runner without one is the best to take it.
 void Loop::fail(std::exception_ptr exception) noexcept {
-  if (!exception_) exception_ = std::move(exception);
-  for (Runner* each = runners_.front(); each != nullptr; each = each->next)
-    each->changed().notify();
+  Runner* chosen = runners_.front();
+  for (Runner* each = chosen; each != nullptr; each = each->next) {
+    if (each->run == nullptr) chosen = each;
+  }
+  std::exception_ptr& kept = chosen != nullptr ? chosen->exception : exception_;
+  if (!kept) kept = std::move(exception);
+  if (chosen != nullptr) chosen->changed().notify();
 }
 
-Task<void> Loop::wait_for_end(Runner* runner) {
-  while (!exception_ && (runner->run == nullptr || !runner->run->has_ended)) {
+Task<void> Loop::wait_for_end(Runner* runner, bool ends_at_exception) {
+  while (!(ends_at_exception && runner->exception) && !runner->has_ended()) {
     const auto waited = co_await runner->changed().wait();
     if (!waited) co_return;
   }
 }
 
+// Asio forgets a cancellation that comes between two steps of an operation, so it is repeated.
 Task<void> Loop::call_handlers(std::shared_ptr<Run> run) {
   Runner runner(*this, run.get());
-  co_await wait_for_end(&runner);
-  if (run && !run->has_ended && !exception_) run->cancel();
-  while (run && !run->has_ended && !exception_)
-    co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner));
-  if (!exception_) co_return;
-  has_work_.notify();
-  std::rethrow_exception(std::exchange(exception_, nullptr));
+  runner.exception = std::exchange(exception_, nullptr);
+  co_await wait_for_end(&runner, true);
+  while (run && !run->has_ended) {
+    run->cancel();
+    Task<Result<void>> wait =
+        with_timeout(env.clock, cancel_interval, wait_for_end(&runner, false));
+    co_await with_grace(env.clock, Duration::max(), std::move(wait));
+  }
+  if (runner.exception) std::rethrow_exception(runner.exception);
 }
 
 // A destructor can post again.
 void Loop::clear() noexcept {
+  if (std::exchange(is_clearing_, true)) return;
   for (;;) {
     const Completion* const first =
         pending_.front() != nullptr ? pending_.front() : finished_.front();
     if (first == nullptr) break;
     delete first;
   }
+  for (const Runner* each = runners_.front(); each != nullptr; each = each->next) {
+    if (each->run == nullptr) continue;
+    each->run->has_ended = true;
+    each->run->changed.notify();
+  }
+  is_clearing_ = false;
 }
 
 }  // namespace piccolo::bridge::detail

@@ -84,6 +84,7 @@ void SocketState::cancel(std::errc why) noexcept {
     for (const auto* each = direction->transfers.front(); each != nullptr;)
       std::exchange(each, each->next)->operation->abort(why);
   }
+  ++cancellations_;
   if (user_ != nullptr) user_->request_cancel();
 }
 
@@ -99,8 +100,16 @@ void SocketState::fire() noexcept {
 }
 
 Task<Result<void>> SocketState::use(std::shared_ptr<SocketState> socket, Task<Result<void>> task) {
+  const std::uint64_t so_far = socket->cancellations_;
+  return use_since(so_far, std::move(socket), std::move(task));
+}
+
+Task<Result<void>> SocketState::use_since(std::uint64_t cancellations,
+                                          std::shared_ptr<SocketState> socket,
+                                          Task<Result<void>> task) {
   if (socket->user_ != nullptr) co_return failure(std::errc::connection_already_in_progress);
   if (socket->has_expired_) co_return failure(std::errc::timed_out);
+  if (socket->cancellations_ != cancellations) co_return failure(std::errc::operation_canceled);
   const auto forget = [](SocketState* state) { state->user_ = nullptr; };
   const std::unique_ptr<SocketState, decltype(forget)> in_use(socket.get());
   socket->user_ = co_await this_fiber();

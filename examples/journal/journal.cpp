@@ -60,6 +60,7 @@ class Journal {
 
  private:
   Task<Result<std::uint64_t>> submit(const Submit& request) {
+    if (request.text.size() > 1'000'000) co_return failure(Errc::message_too_long);  // for `Copy`
     const auto seal = co_await offload(env_, std::bind_front(seal_of, request.text));
     if (!seal) co_return failure(seal.error());
     if (!numbers_.contains(request.id)) add({request.id, *seal, request.text});

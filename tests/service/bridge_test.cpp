@@ -5,6 +5,7 @@
 #include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/read.hpp>
+#include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/asio/write.hpp>
@@ -232,4 +233,53 @@ BOTH_WORLDS("callbacks accept, cancel and call tasks, and their exception reache
     log += error.what();
   }
   CHECK(log == "--thrown");
+}
+
+asio::awaitable<void> forget_first_cancellation(std::shared_ptr<int> /*held*/) {
+  const auto executor = co_await asio::this_coro::executor;
+  auto timer = use_awaitable.as_default_on(asio::steady_timer(executor, 1h));
+  error_code ignored;
+  co_await timer.async_wait(asio::redirect_error(use_awaitable, ignored));
+  co_await asio::this_coro::reset_cancellation_state();
+  co_await timer.async_wait();
+}
+
+Task<void> run_holding(bridge::Context* context, std::shared_ptr<int> held) {
+  co_await context->run(forget_first_cancellation(std::move(held)));
+}
+
+BOTH_WORLDS("a coroutine ends with its task, however that ends") {
+  bridge::Context context(env);
+  const auto held = std::make_shared<int>();
+  const TimePoint begin = env.clock.now();
+  const auto late = co_await with_timeout(env.clock, 5ms, run_holding(&context, held));
+  CHECK(outcome(late) == "timed_out");
+  CHECK(env.clock.now() - begin < 1min);
+  for (const bool is_destroyed : {true, false}) {
+    try {
+      Scope scope(env.executor);
+      scope.spawn(run_holding(&context, held));
+      co_await env.clock.sleep_for(1ms);
+      if (is_destroyed) throw std::runtime_error("unwinds");
+      asio::post(context.get_executor(), [] { throw std::runtime_error("of another handler"); });
+      co_await scope.join();
+      FAIL("no exception");
+    } catch (const std::runtime_error&) {
+      CHECK(held.use_count() == 1);
+    }
+  }
+}
+
+BOTH_WORLDS("closing a socket at once aborts its connect") {
+  const Listener listener = any_port(env);
+  bridge::Context context(env);
+  bridge::Socket socket(context.get_executor());
+  Flag ended;
+  socket.async_connect("127.0.0.1", listener.local_endpoint().port, [&ended](error_code error) {
+    CHECK(error == asio::error::operation_aborted);
+    ended.set();
+  });
+  socket.close();
+  co_await race(env.executor, context.run(), ended.wait());
+  CHECK(!socket.is_open());
 }

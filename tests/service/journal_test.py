@@ -14,8 +14,7 @@ BIN = Path(sys.argv.pop(1))
 class Journal(unittest.TestCase):
     def setUp(self):
         self.directory = self.enterContext(tempfile.TemporaryDirectory())
-        for words in (["127.0.0.1"], ["--client", "app"]):
-            subprocess.run([BIN / "piccolo", "certs", *words, "-o", "tls"], cwd=self.directory, check=True, capture_output=True)
+        subprocess.run([BIN / "piccolo", "certs", "127.0.0.1", "-o", "tls"], cwd=self.directory, check=True, capture_output=True)
         self.rpc, self.http = ({name: self.reserve_port() for name in ("primary", "backup")} for _ in range(2))
         self.nodes = {}
         self.start("backup")

@@ -20,7 +20,8 @@ Task<void> send_after_hello(Result<Stream> stream, std::uint32_t requests, std::
   rpc::detail::append_hello(bytes, {1, 10'000, 1000, requests});
   // With its first bit, the input has its own hello.
   if (!input.empty() && (static_cast<unsigned char>(input.front()) & 1U) != 0) bytes.clear();
-  co_await stream->write_text(bytes.append(input.substr(input.empty() ? 0 : 1)));
+  if (!input.empty()) bytes += input.substr(1);
+  co_await stream->write_text(bytes);
   for (Result<std::string> got; got;) got = co_await stream->read_message();
 }
 

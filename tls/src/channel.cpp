@@ -113,6 +113,11 @@ void Channel::start_read() {
 // clients send none, and the protocols above know where their messages end.
 bool Channel::try_read() noexcept {
   if (reading() == nullptr) return true;
+  // OpenSSL answers some records by itself, also those of a peer that never reads.
+  if (session_.output().size() > 4 * unsent_bytes_max) {
+    complete_read(failure(std::errc::no_buffer_space));
+    return true;
+  }
   auto got = session_.read(reading()->buffer());
   wake_writer();
   if (!got && input_end_) got = *input_end_ ? Result<std::size_t>(failure(*input_end_)) : 0U;

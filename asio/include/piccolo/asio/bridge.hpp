@@ -24,6 +24,7 @@
 #include "piccolo/asio/socket.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/rare_line.hpp"
+#include "piccolo/core/scope.hpp"
 #include "piccolo/core/serve_connections.hpp"
 
 namespace piccolo::bridge {
@@ -43,6 +44,18 @@ struct Sessions {
     env.log.log(level, "Closed the connection from [{}]: {}", from, in_words(ended.error()));
   }
 
+  // For the handlers that sessions leave behind.
+  Task<void> call_handlers() {
+    const Fiber* const fiber = co_await this_fiber();
+    while (!fiber->cancel_requested()) {
+      try {
+        co_await context.run();
+      } catch (...) {
+        handle_failure(env.failures, std::current_exception());
+      }
+    }
+  }
+
   Env& env;
   const Session& session;
   Context context{env};
@@ -60,7 +73,10 @@ Task<void> serve(Env& env, Where where, Session session, std::size_t connections
   std::function<Task<void>(Stream)> each = [&sessions](Stream stream) {
     return sessions.serve(std::move(stream));
   };
+  Scope scope(env.executor);
+  scope.spawn(sessions.call_handlers());
   co_await serve_connections(env, std::move(where), std::move(each), connections_max);
+  co_await scope.join();
 }
 
 }  // namespace piccolo::bridge

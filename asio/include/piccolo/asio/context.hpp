@@ -76,7 +76,9 @@ class Context : public boost::asio::execution_context {
 
   // Runs a coroutine of Asio to its end. Several tasks may do so at once. Canceling the task, as
   // `with_timeout` does, cancels the coroutine and waits for it. A `system_error` of the coroutine
-  // becomes the result. Its other exceptions are rethrown, and so are those of any handler.
+  // becomes the result. Its other exceptions are rethrown, and so are those of other
+  // handlers, after the coroutine is canceled. If the task is destroyed, as by a crash, so are all
+  // handlers of the context.
   template <class T>
   Task<Result<T>> run(boost::asio::awaitable<T> work) {
     const auto spawned = std::make_shared<detail::Spawned<T>>(get_executor());
@@ -92,6 +94,7 @@ class Context : public boost::asio::execution_context {
     co_return std::move(spawned->result);
   }
   // For code with callbacks: calls handlers until the task is canceled, even if there are none.
+  // While it runs, it gets the exceptions of handlers.
   Task<void> run() { return loop_.call_handlers(nullptr); }
 
  private:

@@ -76,17 +76,17 @@ class Socket {
   void expires_never() { state_->set_deadline(TimePoint::max()); }
 
   // `void(error_code)`. `host` is a name or an address, as for `Network::connect`.
-  template <class Token>
-  auto async_connect(std::string host, int port, Token&& token) {
+  template <class Token = detail::DefaultToken>
+  auto async_connect(std::string host, int port, Token&& token = Token()) {
     return use(state_->connect(std::move(host), port), std::forward<Token>(token));
   }
   // `void(error_code, size_t)`
-  template <class Buffers, class Token>
-  auto async_read_some(const Buffers& buffers, Token&& token) {
+  template <class Buffers, class Token = detail::DefaultToken>
+  auto async_read_some(const Buffers& buffers, Token&& token = Token()) {
     return transfer<boost::asio::mutable_buffer>(buffers, std::forward<Token>(token));
   }
-  template <class Buffers, class Token>
-  auto async_write_some(const Buffers& buffers, Token&& token) {
+  template <class Buffers, class Token = detail::DefaultToken>
+  auto async_write_some(const Buffers& buffers, Token&& token = Token()) {
     return transfer<boost::asio::const_buffer>(buffers, std::forward<Token>(token));
   }
 
@@ -174,8 +174,8 @@ class Acceptor {
     if (listener_) listener_->close();
   }
   // `void(error_code, Socket)`; one at a time.
-  template <class Token>
-  auto async_accept(Token&& token) {
+  template <class Token = detail::DefaultToken>
+  auto async_accept(Token&& token = Token()) {
     return detail::initiate_task<Socket>(executor_, detail::accept(listener_),
                                          std::forward<Token>(token));
   }

@@ -11,8 +11,9 @@
 //
 // `work` must own all that it uses, and must not use `Env`. It begins when the task is awaited. A
 // cancellation ends the wait with `operation_canceled`, but not the work, whose result is then
-// dropped. Work that has not begun when the process ends is dropped too. An exception of `work` is
-// rethrown.
+// dropped. The queue has no limit, so a handler that clients can cancel should wait in
+// `with_grace`: then its work counts as an open request. Work that has not begun when the process
+// ends is dropped too. An exception of `work` is rethrown.
 
 #include <memory>
 #include <optional>

@@ -14,6 +14,7 @@ namespace piccolo::bridge::detail {
 
 namespace net = boost::asio;
 using ErrorCode = boost::system::error_code;
+using DefaultToken = net::default_completion_token<net::any_io_executor>::type;
 
 inline ErrorCode asio_error(const std::error_code& code) {
   if (!code) return {};
@@ -36,7 +37,7 @@ inline std::error_code piccolo_error(const ErrorCode& code) {
 class LoopService final : public net::execution_context::service {
  public:
   using key_type = LoopService;
-  static inline net::execution_context::id id;
+  static inline net::execution_context::id id;  // NOLINT(det-static): only its address counts
 
   explicit LoopService(net::execution_context& context) : service(context) {}
 

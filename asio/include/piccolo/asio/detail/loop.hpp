@@ -99,7 +99,7 @@ class Loop {
   Loop(const Loop&) = delete;
   Loop& operator=(const Loop&) = delete;
 
-  // Calls handlers until `run` has ended. A cancellation is passed on to it, once. Without `run`,
+  // Calls handlers until `run` has ended. A cancellation is passed on to it. Without `run`,
   // until it is canceled. Rethrows the exception of a handler.
   Task<void> call_handlers(std::shared_ptr<Run> run);
   void fail(std::exception_ptr exception) noexcept;
@@ -117,13 +117,14 @@ class Loop {
   struct Runner;
 
   Task<void> dispatch();
-  Task<void> wait_for_end(Runner* runner);
+  Task<void> wait_for_end(Runner* runner, bool ends_at_exception);
 
   piccolo::detail::WaitList<Completion> pending_;
   piccolo::detail::WaitList<Completion> finished_;
   piccolo::detail::WaitList<Runner> runners_;
   Changes has_work_;
-  std::exception_ptr exception_;
+  std::exception_ptr exception_;  // for the next runner
+  bool is_clearing_ = false;
 };
 
 }  // namespace piccolo::bridge::detail

@@ -3,6 +3,7 @@
 // The operations of the bridge, without their handlers, and so without Boost.
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
@@ -70,12 +71,15 @@ class SocketState final : private Timer {
   Stream stream;
 
  private:
+  static Task<Result<void>> use_since(std::uint64_t cancellations,
+                                      std::shared_ptr<SocketState> socket, Task<Result<void>> task);
   Task<void> serve(Direction* direction);
   void fire() noexcept override;
 
   Direction reading_;
   Direction writing_;
   Fiber* user_ = nullptr;
+  std::uint64_t cancellations_ = 0;
   bool has_expired_ = false;
 };
 

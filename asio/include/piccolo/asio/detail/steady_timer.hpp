@@ -63,6 +63,15 @@ class boost::asio::basic_waitable_timer<
       : basic_waitable_timer(executor_type(context.get_executor()), expiry...) {}
 
   basic_waitable_timer(basic_waitable_timer&&) noexcept = default;
+  template <std::convertible_to<Executor> Other>
+  // NOLINTNEXTLINE(google-explicit-constructor): as Asio's, for `as_default_on`
+  basic_waitable_timer(basic_waitable_timer<std::chrono::steady_clock, traits_type, Other>&& other)
+      : executor_(std::move(other.executor_)),
+        loop_(other.loop_),
+        expiry_(other.expiry_),
+        waits_(std::move(other.waits_)) {
+    if (other.real_) real_.emplace(std::move(*other.real_));
+  }
   basic_waitable_timer& operator=(basic_waitable_timer&& other) noexcept {
     if (this == &other) return *this;
     std::destroy_at(this);
@@ -116,6 +125,8 @@ class boost::asio::basic_waitable_timer<
   }
 
  private:
+  template <class, class, class>
+  friend class basic_waitable_timer;
   using Real = basic_waitable_timer<std::chrono::steady_clock,
                                     piccolo::bridge::detail::RealWaitTraits, Executor>;
 
