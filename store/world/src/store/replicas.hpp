@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,6 +47,10 @@ class StoreReplicas final : public Observer {
   std::size_t latest_leader() const noexcept;
   raft::Term latest_term() const noexcept;
   bool has_leader() const noexcept;
+  // The term in which the node was the leader after its last step, or 0.
+  raft::Term led_by(std::size_t node) const { return replicas_[node]->leads; }
+  // Whether the leader of this term has asked another member to lead.
+  bool was_handed_over(raft::Term term) const { return handed_over_.contains(term); }
   // Whether these nodes have a majority of the voters, whichever change of the members wins.
   bool have_majority(const std::vector<std::size_t>& nodes) const;
   // Whether the node has applied the last entry that any node has applied.
@@ -74,17 +79,26 @@ class StoreReplicas final : public Observer {
       if (all_.ledger_.on_scripts) all_.ledger_.on_scripts(requests, at, has_entry);
     }
     void opened(const raft::Raft& raft, const store::ServerFiles& files) override {
+      core = &raft;
+      leads = 0;
       checks.opened(raft, files);
     }
     void stepped(const raft::Event& event, const raft::Actions& actions) override {
+      leads = core->role() == raft::Role::leader ? core->term() : 0;
       checks.stepped(event, actions);
     }
-    void sent(const raft::Message& message) override { checks.sent(message); }
+    void sent(const raft::Message& message) override {
+      if (std::holds_alternative<raft::TimeoutNow>(message.body))
+        all_.handed_over_.insert(message.term);
+      checks.sent(message);
+    }
     void received(const raft::Message& message) override { checks.received(message); }
     void connects_to(std::span<const HostPort> members) override { checks.connects_to(members); }
 
     MemberChecks checks;
     raft::Index last = 0;
+    const raft::Raft* core = nullptr;  // only during the calls
+    raft::Term leads = 0;
 
    private:
     StoreReplicas& all_;
@@ -106,6 +120,7 @@ class StoreReplicas final : public Observer {
   DiskAudits audits_;
   std::vector<std::unique_ptr<Replica>> replicas_;
   std::map<raft::Term, std::size_t> leader_of_;
+  std::set<raft::Term> handed_over_;
   std::vector<Entry> entries_;  // from index 1 on
   std::uint64_t restarts_ = 0;
   std::uint64_t restored_ = 0;

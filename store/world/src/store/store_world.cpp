@@ -153,6 +153,7 @@ StoreService add_nodes(Simulation& sim, const StorePlan& plan, StoreMachines& ma
   const bool needs_all = plan.is_inspected || (plan.has_administrator && !plan.sees_steps);
   sim.core_of(needs_all ? count : count / 2 + 1);
   service.password = config.store.password;
+  service.is_sentinel = !config.store.sentinel_name.empty();
   service.request_timeout = config.store.request_timeout;
   service.login_timeout = config.store.login_timeout;
   service.served_within =
@@ -283,7 +284,8 @@ WorldDescription store_world() {
     for (const char* const name :
          {"leader elected", "voted", "log entries overwritten", "snapshot taken",
           "snapshot arriving", "snapshot installed", "snapshot not delivered",
-          "data version raised", "tick at a deadline", "read waits for a tick", "script paused"}) {
+          "data version raised", "tick at a deadline", "read waits for a tick", "script paused",
+          "contact lost"}) {
       sim.sometimes(name);
     }
     if (sim.parameters().count("administrators") == 0) return;

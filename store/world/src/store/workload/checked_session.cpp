@@ -29,6 +29,7 @@ Task<bool> CheckedSession::connect(std::size_t node, Duration timeout) {
   node_ = node;
   model_ = SessionModel(clients_.service.password);
   opened_at_ = env_.clock.now();
+  has_had_reply_ = false;
   const Result<void> opened =
       co_await connection_.open(clients_.service.nodes[node], timeout, &clients_.service.tls);
   co_return opened.has_value();
@@ -41,6 +42,11 @@ Task<PipelineOutcome> CheckedSession::exchange(const Pipeline* pipeline, Duratio
   progress_.seen = progress_.read = workload_.ledger.commit_index();
   if (pipeline->requests().empty()) co_return progress_.outcome;
   progress_.may_use_old_version = workload_.may_use_old_version();
+  // Before a reply, the node may not even know of the connection.
+  for (const Pipeline::Request& each : pipeline->requests()) {
+    if (each.write != nullptr && has_had_reply_ && clients_.service.is_sentinel)
+      each.write->only_in = workload_.replicas.led_by(node_);
+  }
   Task<Result<void>> work = converse(pipeline);
   const Result<void> done = co_await with_timeout(env_.clock, timeout, std::move(work));
   const std::vector<Pipeline::Request>& requests = pipeline->requests();
@@ -63,6 +69,7 @@ Task<Result<void>> CheckedSession::converse(const Pipeline* pipeline) {
     const Result<std::string> reply = co_await connection_.next_reply();
     if (!reply) co_return failure(reply.error());
     if (is_login_overdue(*reply)) co_return failure(Errc::end_of_stream);
+    has_had_reply_ = true;
     check(request, *reply);
     if (++progress_.replies == pipeline->requests().size())
       static_cast<void>(store::parse_reply(*reply, progress_.outcome.last_reply));

@@ -81,6 +81,7 @@ class CheckedSession {
   StoreConnection connection_;
   std::size_t node_ = 0;
   TimePoint opened_at_;
+  bool has_had_reply_ = false;
   SessionModel model_;
   Progress progress_;
 };

@@ -95,7 +95,7 @@ void StoreWorkload::execute(const LoggedEntry& entry) {
   const auto scripts = scripts_.find({entry.at.index, entry.at.term});
   const bool has_scripts = scripts != scripts_.end();
   execute(has_scripts ? scripts->second : *entry.entry.data,
-          {data, referee_, entry.at.index, has_scripts});
+          {data, referee_, entry.at.index, has_scripts, false, entry.at.term});
 }
 
 void StoreWorkload::execute(std::string_view requests, const Execution& on) {
@@ -129,6 +129,13 @@ void StoreWorkload::execute(std::string_view requests, const Execution& on) {
 }
 
 void StoreWorkload::execute(SentWrite& write, const Execution& on) {
+  if (write.only_in != 0 && on.term > write.only_in && !replicas.was_handed_over(write.only_in)) {
+    sim.violated(
+        "late_write",
+        fmt::format(
+            "entry {} of term {} has {}, which was sent to the leader of term {} before a failover",
+            on.entry, on.term, excerpt(write.words), write.only_in));
+  }
   write.entry = on.entry;
   write.order = ++executed_;
   if (on.data.is_full()) ++at_quota;

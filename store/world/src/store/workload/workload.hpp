@@ -47,6 +47,8 @@ struct SentWrite {
   Transaction transaction = {};  // if the words are EXEC
   TimePoint sent_at = {};
   bool is_refused = false;
+  // If it was sent to a leader that must close its connections at a failover: that one's term.
+  raft::Term only_in = 0;
   // When it is committed:
   raft::Index entry = 0;
   std::uint64_t order = 0;  // among all writes, from 1
@@ -91,6 +93,7 @@ class StoreWorkload {
     raft::Index entry = 0;
     bool has_scripts = false;
     bool is_unlogged = false;
+    raft::Term term = 0;  // of the entry, if there is one
   };
 
   void ran_scripts(std::string_view requests, raft::Position at, bool has_entry);
