@@ -62,8 +62,23 @@ void read_positive(const ConfigValue& value, Duration& into) {
   value.duration(into, Duration(1), longest_wait, "more than 0s, up to 24h");
 }
 
-void read_text(const ConfigValue& value, std::string& into) {
-  if (const std::string* const text = value.string()) into = *text;
+void read_passwords(const ConfigValue& value, StoreConfig& into) {
+  if (value.value().type != TomlValue::Type::list) {
+    if (const std::string* const text = value.string("a string or a list of strings"))
+      into.password = *text;
+    return;
+  }
+  const std::vector<TomlValue>& items = value.value().items;
+  const auto is_password = [](const TomlValue& each) {
+    return each.type == TomlValue::Type::string && !each.text.empty();
+  };
+  if (items.empty() || !std::ranges::all_of(items, is_password)) {
+    return value.report(
+        R"(a list of passwords needs at least one, and no empty ones; write `password = ["new", "old"]`)");
+  }
+  into.password = items.front().text;
+  for (const TomlValue& each : std::span(items).subspan(1))
+    into.other_passwords.push_back(each.text);
 }
 
 // Sentinel's events separate their fields by spaces.
@@ -176,7 +191,7 @@ constexpr std::array keys{
         [](const ConfigValue& value, NodeConfig& config) {
           value.integer(config.store.http_port.emplace(), 0, 65535);
         }},
-    Key{"store", "sentinel_name", R"("mymaster")",
+    Key{"store", "sentinel_name", R"("billing-locks")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_word(value, config.store.sentinel_name);
         }},
@@ -197,9 +212,7 @@ constexpr std::array keys{
           value.integer(config.store.announce_sentinel_port, 1, 65535);
         }},
     Key{"store", "password", R"("correct horse")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_text(value, config.store.password);
-        }},
+        [](const ConfigValue& value, NodeConfig& config) { read_passwords(value, config.store); }},
     Key{"store", "heartbeat", R"("50ms")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_positive(value, config.store.heartbeat);

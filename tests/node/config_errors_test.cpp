@@ -187,6 +187,12 @@ TEST_CASE("config errors: the leader must be heard in time") {
   CHECK(error("[store]\nheartbeat = \"250ms\"\n") == "no error");
 }
 
+TEST_CASE("config errors: a list of passwords has no empty ones") {
+  CHECK(error("[store]\ndirectory = \"d\"\npassword = [\"new\", \"old\"]\n") == "no error");
+  for (const std::string list : {"[]", R"(["new", ""])", "[7]"})
+    CHECK(key_error("store", "password = " + list).contains("a list of passwords needs"));
+}
+
 TEST_CASE("config errors: clients on other machines need a password") {
   CHECK(
       key_error("store", "client_host = \"0.0.0.0\"") ==

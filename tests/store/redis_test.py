@@ -23,9 +23,9 @@ PING a b
 ECHO
 ECHO 'it\'s'
 ECHO "a\x00\r\nb\"\\"
-SELECT 0
 SELECT 1
 SELECT x
+SELECT 0
 GET
 GET missing
 SET a
@@ -300,7 +300,7 @@ class ConnectionTest(unittest.TestCase):
         wrong = b"-WRONGPASS invalid username-password pair or user is disabled.\r\n"
         for lines, replies in [
             (b"GET a\r\nNOSUCH\r\nINFO\r\n", 3 * refused),
-            (b"AUTH wrong!\r\nAUTH secre\r\nAUTH secretsecret\r\nAUTH ''\r\nAUTH other secret\r\nGET a\r\n", 5 * wrong + refused),
+            (b"AUTH wrong!\r\nAUTH secre\r\nAUTH secretsecret\r\nAUTH ''\r\nAUTH secret other\r\nGET a\r\n", 5 * wrong + refused),
             (b"AUTH secret\r\nGET a\r\nRESET\r\nGET a\r\n", b"+OK\r\n$-1\r\n+RESET\r\n" + refused),
             (b"*11\r\n", b"-ERR Protocol error: invalid multibulk length: "
                          b"a command has at most 10 arguments before the login\r\n"),

@@ -13,7 +13,7 @@ from differential_test import SEEDS, Arguments
 DATA = """append copy decrby del exists expire get getdel getex getset incr mget mset msetnx persist pexpireat rename renamenx
           set setbit setex setnx setrange strlen unlink""".split()
 IN_TRANSACTIONS = [
-    *6 * ["MULTI", "EXEC", "WATCH a", "WATCH b c"], "DISCARD", "UNWATCH", "PING", "ECHO hello", "SELECT 1", "FLUSHALL", "NOSUCH",
+    *6 * ["MULTI", "EXEC", "WATCH a", "WATCH b c"], "DISCARD", "UNWATCH", "PING", "ECHO hello", "SELECT 0", "FLUSHALL", "NOSUCH",
     "GET", "WATCH", "MULTI now", "EXEC now", "DISCARD it", "CLIENT SETNAME me", "CLIENT GETNAME", "CLIENT NOSUCH", "CONFIG GET",
     "PUBLISH a b", "DBSIZE",
 ]  # fmt: skip

@@ -50,7 +50,8 @@ TEST_CASE("waiting commands: writes that a new leader replaces end with its firs
   std::string first;
   append_request(first, {"SET", "k4", "1"});
   waiting.reached({4, 1});
-  waiting.execute({4, 1}, first, keyspace);
+  ReplyBudget budget;
+  waiting.execute({4, 1}, first, keyspace, budget);
   world.settle();
   CHECK(lines == Lines{"k4: +OK\r\n"});
   waiting.reached({5, 2});
@@ -75,12 +76,13 @@ TEST_CASE("waiting commands: writes are collected while an entry is on its way")
   write("b");
   write("c");
   CHECK(owner.entries_wanted == 1);
-  waiting.execute({1, 1}, *first, keyspace);
+  ReplyBudget budget;
+  waiting.execute({1, 1}, *first, keyspace, budget);
   waiting.continue_writes();
   CHECK(owner.entries_wanted == 2);
   const auto second = waiting.take_writes();
   waiting.proposed({2, 1});
-  waiting.execute({2, 1}, *second, keyspace);
+  waiting.execute({2, 1}, *second, keyspace, budget);
   write("d");
   waiting.refuse_writes();
   world.settle();

@@ -9,6 +9,7 @@ piccolo_test(store_world_tests
     data_versions_test.cpp
     digests_test.cpp
     discovery_test.cpp
+    failover_test.cpp
     full_disks_test.cpp
     large_data_test.cpp
     lost_replies_test.cpp
@@ -19,6 +20,7 @@ piccolo_test(store_world_tests
     scripted_store.cpp
     survivor_test.cpp
     scripts_test.cpp
+    sessions_test.cpp
     snapshots_test.cpp
     stalls_test.cpp
     store_model_test.cpp

@@ -87,29 +87,30 @@ TEST_CASE("discovery: the `sentinel_port` needs no password, and gives away no d
   }
 }
 
-TEST_CASE("discovery: a member that is cut off names no master, and sends libraries away") {
+TEST_CASE("discovery: a member that is cut off names no master, and sends all clients away") {
   ScriptedStore store(3, like_sentinel());
   const HostId host = store.world.add_host("app");
-  ScriptedClient library(store, host, 0);
-  ScriptedClient script(store, host, 0);
-  ScriptedClient events(store, host, 0);
-  ScriptedClient all(store, host, 1);
-  REQUIRE(library.ask("CLIENT SETINFO lib-name any") == "OK");
+  ScriptedClient earlier(store, host, 0);
+  ScriptedClient events(store, host, 0, sentinel_port);
+  ScriptedClient all(store, host, 1, sentinel_port);
+  REQUIRE(earlier.ask("PING") == "PONG");
   REQUIRE(events.ask("SUBSCRIBE +switch-master") == "[subscribe +switch-master 1]");
   REQUIRE(all.ask("PSUBSCRIBE *") == "[psubscribe * 1]");
   {
     const InjectedFault first = store.world.inject(Partition{0, 1});
     const InjectedFault second = store.world.inject(Partition{0, 2});
     store.run_for(3s);
+    CHECK(earlier.next() == "closed");
+    ScriptedClient script(store, host, 0);
+    CHECK(script.ask("ROLE").starts_with("[slave"));
     CHECK(script.ask("SENTINEL GET-MASTER-ADDR-BY-NAME locks") == "nil");
     CHECK(script.ask("SENTINEL MASTER locks").contains("flags s_down,o_down,master"));
     CHECK(script.ask("CLUSTER SLOTS").starts_with("CLUSTERDOWN"));
-    CHECK(library.ask("GET a").starts_with("TRYAGAIN"));
-    CHECK(library.next() == "closed");
-    CHECK(script.ask("GET a; PING").ends_with("; PONG"));
+    CHECK(script.ask("GET a").starts_with("TRYAGAIN"));
+    CHECK(script.next() == "closed");
   }
   CHECK(events.next().starts_with("[message +switch-master "));
-  CHECK(all.ask("PING") == "[pong ]");
+  CHECK(all.next().starts_with("[pmessage * +switch-master "));
 }
 
 }  // namespace piccolo::test

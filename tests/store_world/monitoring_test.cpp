@@ -226,12 +226,11 @@ TEST_CASE("a peer that has not introduced itself is not taken for another versio
   CHECK(count_lines(store.logs[1], "upgrade") == 0);
 }
 
-TEST_CASE("a failed login is logged without a password, too") {
+TEST_CASE("without a password, any login works") {
   ScriptedStore store(1);
   CHECK(store.ask(0, {"AUTH", "default", "anything"}) == "OK");
-  CHECK(store.ask(0, {"AUTH", "somebody", "anything"}).starts_with("WRONGPASS"));
-  CHECK(count_lines(store.logs[0], "warn: Failed login") == 1);
-  CHECK(store.info_number(0, "acl_access_denied_auth") == 1);
+  CHECK(store.ask(0, {"AUTH", "somebody", "anything"}) == "OK");
+  CHECK(store.info_number(0, "acl_access_denied_auth") == 0);
 }
 
 }  // namespace piccolo::test

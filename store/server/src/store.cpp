@@ -152,6 +152,7 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   ClientOptions options;
   options.connections_max = config.limits.connections_max;
   options.password = config.store.password;
+  options.other_passwords = config.store.other_passwords;
   options.login_timeout = config.store.login_timeout;
   options.limits.bytes = config.store.request_bytes;
   options.sentinel_name = config.store.sentinel_name;

@@ -71,7 +71,8 @@ struct StoreConfig {
   std::string folder;                     // its files; empty: this node has no store
   std::string client_host = "127.0.0.1";  // another one than loopback needs a password
   std::uint16_t client_port = 6379;
-  std::string password;  // of clients; empty: none
+  std::string password;                        // of clients; empty: none
+  std::vector<std::string> other_passwords{};  // are accepted too, while the password is changed
   Duration heartbeat = std::chrono::milliseconds(50);
   // Without a word from the leader for this time, the others elect a new one.
   Duration leader_timeout = std::chrono::milliseconds(500);

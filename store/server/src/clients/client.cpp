@@ -82,6 +82,7 @@ Task<void> Client::converse() {
       end_read(got);
     }
     if (session_.subscriber.waiting() > 0) co_await deliver();
+    port_.database.check_contact();
     if (!is_served()) co_return;
     const Run run = connection_.next_run(2 * pace_.step() / Pace::work_per_request);
     port_.counters.commands += run.answered + run.count;
@@ -150,8 +151,7 @@ Task<void> Client::execute(const Run& run) {
 // The others may have a leader. A library that uses discovery finds it when it has to connect
 // again.
 void Client::leave_if_cut_off(std::string_view error) {
-  const bool is_library = !session_.library.empty() || session_.has_asked_role;
-  if (port_.options.sentinel_name.empty() || !is_library) return;
+  if (port_.options.sentinel_name.empty()) return;
   if (!error.starts_with("-TRYAGAIN") && !error.starts_with("-UNKNOWN")) return;
   if (leader_in(port_.database.topology()) == nullptr) session_.has_ended = true;
 }
@@ -168,6 +168,7 @@ Task<void> Client::do_errand() {
     if (!error.empty()) Reply(errand.answer).error(error);
     co_await deliver();
   }
+  port_.database.check_contact();
   if (!is_served()) co_return;
   if (!errand.request.empty() && errand.answer.empty()) {
     if (errand.access == Access::read) {
@@ -194,7 +195,7 @@ void Client::count_failed_logins(std::size_t count) {
     const TimePoint now = port_.env.clock.now();
     port_.logins.failed(session_.peer.address, now);
     const LogLevel level = port_.failed_login.count(now);
-    port_.env.log.log(level, "Failed login from [{}]: wrong user or password (failed so far: {})",
+    port_.env.log.log(level, "Failed login from [{}]: wrong password (failed so far: {})",
                       session_.peer, ++port_.counters.failed_logins);
   }
 }

@@ -14,6 +14,7 @@ namespace {
 
 Task<void> serve_client(Port& port, Stream stream) {
   Fiber* const fiber = co_await this_fiber();
+  const StaleConnections::Entry entry(port.stale, *fiber);
   Client client(port, std::move(stream), *fiber);
   co_await client.serve();
 }
@@ -25,6 +26,7 @@ Task<void> serve_clients(Env& env, Listener listener, Database& database, Client
   Scope tasks(env.executor);
   tasks.spawn(port.sessions.subscriptions.watch(env.clock));
   tasks.spawn(announce_leaders(port.sessions, env.clock));
+  if (!port.options.sentinel_name.empty()) tasks.spawn(port.stale.watch_backlog());
   std::function<Task<void>(Stream)> serve = [&port](Stream stream) {
     return serve_client(port, std::move(stream));
   };

@@ -37,7 +37,10 @@ void run_ping(Call& call) { answer_ping(call.request, call.replies); }
 void run_select(Call& call) { answer_select(call.request, call.replies); }
 void run_echo(Call& call) { call.replies.bulk(call.request[1]); }
 
-void serve_select(SessionCall& call) { answer_select(call.request, call.reply()); }
+void serve_select(SessionCall& call) {
+  call.session.has_other_database = call.request[1] != "0";
+  answer_select(call.request, call.reply());
+}
 void serve_echo(SessionCall& call) { call.reply().bulk(call.request[1]); }
 
 void serve_ping(SessionCall& call) {
@@ -62,15 +65,17 @@ bool is_secret(std::string_view guess, std::string_view secret) noexcept {
 }
 
 // Returns false after it has replied with an error, or if the handler must be called again.
-bool log_in(const SessionCall& call, std::string_view user, std::string_view guess) {
-  const std::string& password = call.session.context.options.password;
-  const bool can_fail = !password.empty() || user != "default";
-  if (can_fail && !call.errand.is_done) {
+// The store has no access rules, so the name of the user does not matter.
+bool log_in(const SessionCall& call, std::string_view guess) {
+  const ClientOptions& options = call.session.context.options;
+  if (!options.password.empty() && !call.errand.is_done) {
     call.errand.logs_in = true;
     return false;
   }
-  const bool is_right = password.empty() || is_secret(guess, password);
-  if (user == "default" && is_right) {
+  bool is_right = options.password.empty() || is_secret(guess, options.password);
+  for (const std::string& each : options.other_passwords)
+    is_right = is_secret(guess, each) || is_right;
+  if (is_right) {
     call.session.is_authenticated = true;
     return true;
   }
@@ -88,8 +93,7 @@ void serve_auth(SessionCall& call) {
         "ERR AUTH <password> called without any password configured for the default user. Are you "
         "sure your configuration is correct?");
   }
-  const std::string_view user = request.size() == 3 ? request[1] : "default";
-  if (log_in(call, user, request[request.size() - 1])) call.reply().ok();
+  if (log_in(call, request[request.size() - 1])) call.reply().ok();
 }
 
 void reply_greeting(Reply reply, const Session& session) {
@@ -127,7 +131,7 @@ void serve_hello(SessionCall& call) {
   for (std::size_t index = 2; index < request.size(); ++index) {
     const std::size_t more = request.size() - index - 1;
     if (is_word(request[index], "auth") && more >= 2) {
-      if (!log_in(call, request[index + 1], request[index + 2])) return;
+      if (!log_in(call, request[index + 2])) return;
       index += 2;
     } else if (is_word(request[index], "setname") && more >= 1) {
       name = request[++index];

@@ -15,16 +15,25 @@ namespace {
 void serve_role(SessionCall& call) {
   const SessionContext& context = call.session.context;
   Reply reply = call.reply();
-  call.session.has_asked_role = true;
   if (context.options.is_sentinel) {
     reply.array(2);
     reply.bulk("sentinel");
     reply.array(1);
     return reply.bulk(master_name(context));
   }
+  const Database::Topology topology = context.database.topology();
+  // As a replica without a master, so that a Sentinel client asks the sentinels again.
+  if (!context.options.sentinel_name.empty() && leader_in(topology) == nullptr) {
+    reply.array(5);
+    reply.bulk("slave");
+    reply.bulk("");
+    reply.integer(0);
+    reply.bulk("connect");
+    return reply.integer(-1);
+  }
   reply.array(3);
   reply.bulk("master");
-  reply.integer(static_cast<std::int64_t>(context.database.topology().applied_index));
+  reply.integer(static_cast<std::int64_t>(topology.applied_index));
   reply.array(0);
 }
 

@@ -9,6 +9,7 @@
 #include "clients/buffer_total.hpp"
 #include "clients/logins.hpp"
 #include "clients/session.hpp"
+#include "clients/stale_connections.hpp"
 #include "clients/turns.hpp"
 #include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/rare_line.hpp"
@@ -40,6 +41,8 @@ struct Port {
   BufferTotal buffers;
   Turns turns{database, env.clock};
   Logins logins;
+  StaleConnections stale{env.clock, database,
+                         !options.is_sentinel && !options.sentinel_name.empty()};
   // A connection pushes out only others of its own table.
   ConnectionTable strangers;
   ConnectionTable logged_in;

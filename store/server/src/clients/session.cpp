@@ -56,6 +56,16 @@ Session::Session(SessionContext& shared, Subscriber::Owner& owner, std::uint64_t
   context.sessions.emplace(id, this);
 }
 
+// Some libraries go on after a refused SELECT. Applications that Redis has kept apart would then
+// share their keys. In a transaction, a SELECT is only answered after the writes.
+bool Session::would_use_other_database(const RequestParser& request) const {
+  if (transaction.is_open && request.size() == 2 && is_word(request[0], "select") &&
+      request[1] != "0")
+    return true;
+  const Command* const command = has_other_database ? find_command(request[0]) : nullptr;
+  return command != nullptr && (command->access != Access::connection || command->name == "watch");
+}
+
 const Command* Session::admit(const RequestParser& request, Reply& reply) {
   if (!is_authenticated) {
     const Command* const command = find_command(request[0]);
@@ -76,6 +86,13 @@ const Command* Session::admit(const RequestParser& request, Reply& reply) {
         "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command");
     return nullptr;
   }
+  if (would_use_other_database(request)) {
+    transaction.refuse();
+    reply.error(
+        "ERR The store has only database 0, and this connection has asked for another one. Remove "
+        "the database number from the client's configuration, or send SELECT 0.");
+    return nullptr;
+  }
   if (transaction.is_open) return admit_to_transaction(*this, request, reply);
   if (only_listens()) return admit_while_listening(request, reply);
   return check_request(request, reply);
@@ -84,6 +101,7 @@ const Command* Session::admit(const RequestParser& request, Reply& reply) {
 void Session::reset() {
   name.clear();
   protocol = 2;
+  has_other_database = false;
   is_authenticated = starts_authenticated();
   transaction.discard();
   subscriber.clear();

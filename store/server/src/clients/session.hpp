@@ -47,6 +47,7 @@ struct Session {
   // twice.
   const Command* admit(const RequestParser& request, Reply& reply);
   void reset();
+  bool would_use_other_database(const RequestParser& request) const;
   bool starts_authenticated() const noexcept {
     return context.options.password.empty() || context.options.is_sentinel;
   }
@@ -61,8 +62,8 @@ struct Session {
   std::string library_version;
   int protocol = 2;
   bool is_authenticated;
-  bool has_asked_role = false;
-  bool has_ended = false;  // the connection must be closed, after the replies are sent
+  bool has_other_database = false;  // it has asked for one, and must not use database 0
+  bool has_ended = false;           // the connection must be closed, after the replies are sent
   Transaction transaction;
   Subscriber subscriber;
 };

@@ -205,6 +205,12 @@ void Call::reply_uncounted(std::optional<std::string_view> value) const {
     return replies.error("ERR too many long values: the command was executed without its reply");
   }
   if (origin == Origin::client || origin == Origin::transaction) {
+    if (value->size() > Entry::longest_short_value &&
+        replies.bytes().size() + value->size() > executor.values_end_) {
+      return replies.error(
+          "ERR too many long values: the command was executed, but the replies to all clients "
+          "would exceed `client_buffer_bytes`");
+    }
     if (replies.bytes().size() + value->size() > executor.part_end_) executor.is_put_off_ = true;
     if (executor.is_put_off_) return;
   }

@@ -29,6 +29,8 @@ class Executor {
 
   // Executes the first request, and removes it from `requests`.
   void execute_first(std::string_view& requests, Reply& replies, std::size_t replies_end);
+  // The replies to a client get no value that takes them beyond this size.
+  void set_values_end(std::size_t size) noexcept { values_end_ = size; }
   // Executes reads, and puts off those that would make the replies long.
   bool makes_parts() const noexcept;
   void execute_part(std::string_view requests, Reply& replies, std::size_t longest_replies);
@@ -98,6 +100,7 @@ class Executor {
   std::uint64_t work_before_entry_ = 0;
   std::uint64_t entry_reply_bytes_ = 0;  // see `Call::count_reply`
   std::uint64_t position_ = 0;
+  std::size_t values_end_ = SIZE_MAX;
 
   // During `execute_part`.
   bool is_in_part_ = false;

@@ -35,8 +35,12 @@ void Keyspace::execute(std::string_view requests, Reply& replies) {
   if (replies.allows_parts() && executor_->makes_parts()) {
     executor_->execute_part(requests, replies, longest_replies_);
   } else {
-    const std::size_t replies_end = replies.bytes().size() + longest_replies_;
+    const std::size_t begin = replies.bytes().size();
+    const std::size_t budget = std::max(replies.value_bytes(), replies_bytes_min);
+    const std::size_t replies_end = begin + std::min(longest_replies_, budget);
+    executor_->set_values_end(begin + std::min(budget, SIZE_MAX - begin));
     while (!requests.empty()) executor_->execute_first(requests, replies, replies_end);
+    executor_->set_values_end(SIZE_MAX);
   }
   replies.add_work(work() - work_before);
 }

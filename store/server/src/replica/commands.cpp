@@ -76,6 +76,9 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
     if (!slept) co_return;
     const auto has_leader =
         co_await with_timeout(env_.clock, end - env_.clock.now(), leader_known_.wait());
+    contact_->check_for_stall();
+    const Fiber* const fiber = co_await this_fiber();
+    if (fiber->cancel_requested()) co_return;
     if (!has_leader || env_.clock.now() >= end) co_return fail(not_executed, count, replies);
   }
 }

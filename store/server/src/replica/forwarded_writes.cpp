@@ -79,7 +79,7 @@ void ForwardedWrites::reached(raft::Term term) {
 
 // The leader has usually answered before. So the entry is searched, which is faster than parsing
 // it.
-bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace) {
+bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace, ReplyBudget& budget) {
   std::size_t executed = 0;
   for (std::size_t at = 0; !writes_.empty();) {
     at = entry.find(own_marks_, at);
@@ -96,7 +96,7 @@ bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace) {
     const std::string_view requests = first_requests(entry.substr(at), write.count);
     std::string text;
     Reply replies(text, write.protocol);
-    keyspace.execute(requests, replies);
+    budget.execute(keyspace, requests, replies);
     executed = at += requests.size();
     write.finish(ForwardResult(ForwardResult::Outcome::answered, std::move(text)));
   }

@@ -31,7 +31,7 @@ class ForwardedWrites {
   // An entry of this term is applied next.
   void reached(raft::Term term);
   // Executes the entry if it has writes that still wait. Otherwise false, and nothing has happened.
-  bool execute(std::string_view entry, Keyspace& keyspace);
+  bool execute(std::string_view entry, Keyspace& keyspace, ReplyBudget& budget);
   // A snapshot has replaced the data. It may contain any of them.
   void skip();
 

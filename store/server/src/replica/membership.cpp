@@ -21,7 +21,8 @@ Membership::Membership(const ReplicaParts& parts, Hello hello)
 
 void Membership::stepped() {
   if (raft_.leader() != 0) was_removed_ = false;
-  if (told_.cluster != files_.cluster() || (told_.fresh && !is_fresh())) introduce();
+  if (told_.cluster != files_.cluster() || told_.fresh != (is_fresh() && !files_.is_repairing()))
+    introduce();
   if (std::exchange(leader_, raft_.leader()) != raft_.leader()) look_for_members();
 }
 
@@ -91,6 +92,22 @@ void Membership::found_if_possible() {
   if (all.servers.empty()) return;
   steps_.post(raft::Found{std::move(all)});
   steps_.begin_election();
+}
+
+// A founder can lose its disk while its first entry is on the way. Its successor creates the store
+// again if this member says that it is empty. So it stops saying that before it waits for its own
+// disk, and takes no entry while such a successor may rely on it.
+std::uint64_t Membership::join(const raft::Event& event) {
+  const std::vector<MemberStatus> members = links_.members();
+  const auto is_empty = [](const MemberStatus& each) { return each.hello && each.hello->fresh; };
+  const auto* const receive = std::get_if<raft::Receive>(&event);
+  if (receive != nullptr && members.size() > 1 && std::ranges::all_of(members, is_empty)) {
+    const raft::ServerId founder = members.front().hello->server;
+    if (founder != raft_.self() && founder != receive->message.from) return 0;
+  }
+  const std::uint64_t cluster = cluster_of(event);
+  if (cluster != 0 && std::exchange(told_.fresh, false)) links_.set_hello(told_);
+  return cluster;
 }
 
 std::uint64_t Membership::cluster_of(const raft::Event& event) const {

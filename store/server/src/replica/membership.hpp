@@ -33,6 +33,9 @@ class Membership {
   void announce(const MemberHealth& health);
   // `LinkHandler::changed`.
   void changed(const MemberStatus& member);
+  // Before an event that `begins_log`: returns the cluster of the first entry, or 0 if the event
+  // must be ignored.
+  std::uint64_t join(const raft::Event& event);
   // After each step of the core.
   void stepped();
   // After each `LeaderTimeout`: the leader begins the next change, and others check whether they

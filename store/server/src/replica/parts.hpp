@@ -9,6 +9,7 @@
 #include "piccolo/node/store/links.hpp"
 #include "piccolo/node/store/server_files.hpp"
 #include "piccolo/node/store/store.hpp"
+#include "replica/reply_budget.hpp"
 #include "replica/sizes.hpp"
 
 namespace piccolo::store {
@@ -34,6 +35,7 @@ struct AppliedData {
   Keyspace keyspace;
   raft::Index index = 0;    // it is the result of the entries up to here
   bool is_loading = false;  // it comes from the snapshot on disk, and is not complete yet
+  ReplyBudget replies = {};
 };
 
 struct ReplicaParts {

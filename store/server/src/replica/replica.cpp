@@ -82,6 +82,7 @@ Task<Result<void>> Replica::open(Tls* tls, const Hello::Announced& announced) {
       parts,
       Proposals::Neighbours{waiting_, timers_, *scripts_, *abilities_, *snapshots_, *health_},
       known_version_);
+  contact_.emplace(parts);
   membership_->use_configuration();
   abilities_->review();
   co_return Result<void>();

@@ -25,6 +25,7 @@
 #include "piccolo/node/store/server_files.hpp"
 #include "piccolo/node/store/store.hpp"
 #include "replica/abilities.hpp"
+#include "replica/contact.hpp"
 #include "replica/digest_check.hpp"
 #include "replica/event_log.hpp"
 #include "replica/forwarded_writes.hpp"
@@ -74,6 +75,8 @@ class Replica final : public Database,
   }
   Topology topology() const override;
   Task<Result<void>> next_leader(std::uint64_t term) override;
+  void watch_contact(const std::function<void()>& lost) override { contact_->set_listener(lost); }
+  void check_contact() override { contact_->check_for_stall(); }
   void report_contention(Contention here) override { health_->report_contention(here); }
   Contention contention_elsewhere() const override { return health_->contention_elsewhere(); }
 
@@ -164,6 +167,7 @@ class Replica final : public Database,
   std::optional<Snapshots> snapshots_;
   std::optional<Health> health_;
   std::optional<Proposals> proposals_;
+  std::optional<Contact> contact_;
 
   Scope* tasks_ = nullptr;  // while it runs
   Result<void> outcome_;

@@ -79,16 +79,17 @@ Task<Result<void>> Replica::step(raft::Event event) {
   std::shared_ptr<SnapshotWriter> content;
   if (body_of<raft::InstallSnapshot>(event) != nullptr) content = transfer_->take_received();
   Result<void> done;
-  if (files_.cluster() == 0 && Membership::begins_log(event)) {
-    const std::uint64_t cluster = membership_->cluster_of(event);
-    if (cluster == 0) co_return done;  // the sender has gone, and sends it again
-    done = co_await files_.set_cluster(cluster);
+  if ((files_.cluster() == 0 || membership_->is_fresh()) && Membership::begins_log(event)) {
+    const std::uint64_t cluster = membership_->join(event);
+    if (cluster == 0) co_return done;  // if the sender is still there, it sends it again
+    if (files_.cluster() == 0) done = co_await files_.set_cluster(cluster);
     if (!done) co_return done;
   }
   const bool is_proposal = std::holds_alternative<raft::Propose>(event);
   const bool is_leader_timeout = std::holds_alternative<raft::LeaderTimeout>(event);
   const raft::Actions actions = raft_->step(event);
   if (observer_ != nullptr) observer_->stepped(event, actions);
+  contact_->stepped(event, actions);
   mark_probes(event, actions);
   if (is_proposal) proposals_->proposed(actions.proposed);
   const raft::Index unchanged = raft_->log().last_index() - actions.appended;
@@ -203,6 +204,7 @@ Result<void> Replica::apply_committed() {
   PICCOLO_ASSERT(data_.index >= log.base().index, "entries were dropped before they were applied");
   PICCOLO_ASSERT(data_.index <= raft_->commit_index(),
                  "an entry was applied that is not committed");
+  data_.replies.begin_step(config_.store.client_buffer_bytes, statistics_.clients.buffer_bytes);
   std::vector<std::string_view> keys;
   // A short entry can be much work: a tick, or a script.
   const std::uint64_t work_before = data_.keyspace.work();
@@ -232,8 +234,8 @@ void Replica::apply(raft::Index index) {
   waiting_.reached(at);
   forwarded_->reached(at.term);
   if (entry.kind == raft::Entry::Kind::command &&
-      !forwarded_->execute(*entry.data, data_.keyspace)) {
-    waiting_.execute(at, *entry.data, data_.keyspace);
+      !forwarded_->execute(*entry.data, data_.keyspace, data_.replies)) {
+    waiting_.execute(at, *entry.data, data_.keyspace, data_.replies);
   }
   if (entry.kind == raft::Entry::Kind::configuration) membership_->introduce();
   proposals_->applied(index);

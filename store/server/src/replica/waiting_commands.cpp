@@ -155,26 +155,29 @@ void WaitingCommands::reached(raft::Position at) {
   }
 }
 
-void WaitingCommands::execute(raft::Position at, const std::string& requests, Keyspace& keyspace) {
+// If memory runs out, each operation that has not finished is still in its batch.
+void WaitingCommands::execute(raft::Position at, const std::string& requests, Keyspace& keyspace,
+                              ReplyBudget& budget) {
   if (proposed_.empty() || proposed_.front()->at != at) return keyspace.execute(requests);
-  const std::unique_ptr<WriteBatch> batch = std::move(proposed_.front());
-  proposed_.pop_front();
-  PICCOLO_ASSERT(batch->requests->size() == requests.size(),
+  WriteBatch& batch = *proposed_.front();
+  PICCOLO_ASSERT(batch.requests->size() == requests.size(),
                  "writes would get the replies of another entry");
   std::string_view rest = requests;
-  if (batch->header_bytes > 0) keyspace.execute(rest.substr(0, batch->header_bytes));
-  rest.remove_prefix(batch->header_bytes);
-  for (WriteBatch::Part& part : batch->parts) {
-    CommandsOperation* const operation = std::exchange(part.operation, nullptr);
-    if (operation == nullptr || operation->drafted_) {
+  if (batch.header_bytes > 0) keyspace.execute(rest.substr(0, batch.header_bytes));
+  rest.remove_prefix(batch.header_bytes);
+  for (WriteBatch::Part& part : batch.parts) {
+    if (part.operation == nullptr || part.operation->drafted_) {
       keyspace.execute(rest.substr(0, part.bytes));
-      if (operation != nullptr) answer_drafted(*operation);
+      if (part.operation != nullptr) answer_drafted(*part.operation);
     } else {
-      keyspace.execute(rest.substr(0, part.bytes), *operation->commands_.replies);
-      operation->finish(Outcome::answered);
+      budget.execute(keyspace, rest.substr(0, part.bytes), *part.operation->commands_.replies);
+      // A listener of the keyspace can have closed its connection.
+      if (part.operation != nullptr) part.operation->finish(Outcome::answered);
     }
+    part.operation = nullptr;
     rest.remove_prefix(part.bytes);
   }
+  proposed_.pop_front();
 }
 
 void WaitingCommands::skip(raft::Index through) {
@@ -211,6 +214,7 @@ bool WaitingCommands::take_reads() {
 void WaitingCommands::confirmed(raft::Index index) {
   if (index == 0) finish(confirming_, Outcome::not_executed);
   while (CommandsOperation* const read = confirming_.pop()) {
+    read->list_ = nullptr;
     if (read->drafted_) {
       answer_drafted(*read);
       continue;
@@ -230,6 +234,7 @@ void WaitingCommands::execute_reads(raft::Index applied, Keyspace& keyspace,
                                     TimePoint arrived_before) {
   while (has_reads_up_to(applied) && confirmed_.front()->since_ < arrived_before) {
     CommandsOperation* const read = confirmed_.pop();
+    read->list_ = nullptr;
     keyspace.execute(read->commands_.requests, *read->commands_.replies);
     read->finish(Outcome::answered);
   }

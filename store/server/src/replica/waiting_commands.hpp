@@ -18,6 +18,7 @@
 #include "piccolo/node/store/keyspace.hpp"
 #include "piccolo/node/store/link_messages.hpp"
 #include "piccolo/node/store/resp.hpp"
+#include "replica/reply_budget.hpp"
 
 namespace piccolo::store {
 
@@ -129,7 +130,8 @@ class WaitingCommands {
   // have replaced them.
   void reached(raft::Position at);
   // Executes an entry. Who waits for it gets the replies.
-  void execute(raft::Position at, const std::string& requests, Keyspace& keyspace);
+  void execute(raft::Position at, const std::string& requests, Keyspace& keyspace,
+               ReplyBudget& budget);
   // The entries up to this one are not executed here, because a snapshot contains them.
   void skip(raft::Index through);
 

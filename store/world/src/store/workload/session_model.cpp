@@ -30,8 +30,6 @@ constexpr auto stateless_examples = std::to_array<Example>({
     {"ECHO a\r\nb", "$4\r\na\r\nb\r\n"},
     {"ECHO", wrong_count},
     {"SELECT 0", resp_okay},
-    {"SELECT 1", "-ERR DB index is out of range\r\n"},
-    {"SELECT x", bad_number},
     {"CLIENT id", ":"},
     {"CLIENT ID x", wrong_count},
     {"CLIENT GETNAME x", wrong_count},
@@ -84,7 +82,7 @@ constexpr auto stateless_examples = std::to_array<Example>({
     {"DISCARD", "-ERR DISCARD without MULTI\r\n"},
     {"PUBSUB NUMPAT", ":"},
     {"FUNCTION", wrong_count},
-    {"ROLE", "*3\r\n$6\r\nmaster\r\n"},
+    {"ROLE", "*"},
     {"SENTINEL MASTERS", "*1\r\n"},
     {"SENTINEL REPLICAS mymaster", "*0\r\n"},
     {"SENTINEL MASTER other", "-ERR No such master "},
@@ -198,7 +196,8 @@ KnownRequest SessionModel::draw_login(Draws& draws) {
           {"AUTH", guess},
           std::string(password_.empty() ? "-ERR AUTH <password> called without" : bad_password)};
     case 1:
-      return {{"AUTH", "root", password_}, std::string(bad_password)};
+      is_authenticated_ = true;
+      return {{"AUTH", "root", password_}, resp_okay};
     case 2:
       return hello(protocol, &guess);
     case 3: {

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
@@ -40,7 +41,8 @@ struct ClientOptions {
   // Requests that a client can send while it reads no replies. Beyond this, it has 30 seconds to
   // read them, or loses its connection.
   std::size_t backlog_bytes = std::size_t{64} << 20U;
-  std::string password;  // for the user `default`; empty: clients need none
+  std::string password;                      // for any user name; empty: clients need none
+  std::vector<std::string> other_passwords;  // are accepted too
   Duration login_timeout = std::chrono::seconds(10);
   // For the requests, transactions, replies and subscriptions of all clients. Beyond this, the
   // client that has the most is disconnected.

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -67,6 +68,11 @@ class Database {
   virtual Task<Result<void>> next_leader(std::uint64_t /*term*/) {
     co_return failure(std::errc::operation_not_supported);
   }
+
+  // From now on, calls `lost`, unless it is null, whenever this member may have missed a failover.
+  // `check_contact` calls it if that is due.
+  virtual void watch_contact(const std::function<void()>& /*lost*/) {}
+  virtual void check_contact() {}
 
   // All members execute a write, and the leader every read. So a client of one member can delay
   // those of the others. A report is valid for half a second.

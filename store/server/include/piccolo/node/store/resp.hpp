@@ -111,6 +111,11 @@ class Reply {
   void allow_parts() noexcept { allows_parts_ = true; }
   bool allows_parts() const noexcept { return allows_parts_; }
 
+  // A keyspace puts about so many bytes of long values into the replies of one call, and errors in
+  // place of further ones.
+  void limit_values(std::size_t bytes) noexcept { value_bytes_ = bytes; }
+  std::size_t value_bytes() const noexcept { return value_bytes_; }
+
   // The `Keyspace::work` that was done for these replies, so that the owner can throttle its
   // client.
   void add_work(std::uint64_t work) noexcept { work_ += work; }
@@ -140,6 +145,7 @@ class Reply {
   std::string& to_;
   int protocol_;
   bool allows_parts_ = false;
+  std::size_t value_bytes_ = SIZE_MAX;
   std::uint64_t work_ = 0;
 };
 
