@@ -35,8 +35,11 @@ Task<void> serve(Env& env, bool uses_rpc) {
   announce(listener.local_endpoint().port);
   rpc::Server server(env);
   server.on<Echo>([](Echo request) { return std::move(request.text); });
-  if (uses_rpc) co_await server.run(std::move(listener), 0s);
-  if (!uses_rpc) co_await serve_connections(env, std::move(listener), &echo_messages);
+  if (uses_rpc) {
+    co_await server.run(std::move(listener), 0s);
+  } else {
+    co_await serve_connections(env, std::move(listener), &echo_messages);
+  }
 }
 
 Task<void> call(Env& env, std::uint16_t port) {

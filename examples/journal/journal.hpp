@@ -25,4 +25,4 @@ struct Settings {
 using Count = std::function<std::uint64_t()>;
 // These run until they are canceled.
 piccolo::Task<void> run_journal(piccolo::Env& env, const Settings& settings);
-piccolo::Task<void> serve_pages(piccolo::Env& env, piccolo::Endpoint local, Count records);
+piccolo::Task<void> serve_pages(piccolo::Env& env, piccolo::Endpoint local, const Count& records);

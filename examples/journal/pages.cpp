@@ -25,6 +25,6 @@ boost::asio::awaitable<void> answer(bridge::Socket socket, Count records) {
   }
 }
 
-Task<void> serve_pages(Env& env, Endpoint local, Count records) {
+Task<void> serve_pages(Env& env, Endpoint local, const Count& records) {
   return bridge::serve(env, local, [=](auto socket) { return answer(std::move(socket), records); });
 }

@@ -36,7 +36,7 @@ std::string quoted_for_log(std::string_view bytes) { return fmt::format("{:?}", 
 
 }  // namespace
 
-const Options& checked(const Options& options) {
+Options checked(const Options& options) {
   require(options.silence_timeout >= shortest_silence && options.silence_timeout <= 24h,
           "`silence_timeout` must be from 100 ms to one day");
   require(options.message_bytes_max >= 1 && options.message_bytes_max <= std::size_t{1} << 30U,

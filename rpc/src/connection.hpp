@@ -16,7 +16,7 @@
 namespace piccolo::rpc::detail {
 
 // Throws std::invalid_argument.
-const Options& checked(const Options& options);
+Options checked(const Options& options);
 // Rounded up, and at least 1. 0 if it is too long.
 std::uint32_t whole_milliseconds(Duration time) noexcept;
 

@@ -112,7 +112,7 @@ Server::Server(Env& env, Wrap wrap, const Options& options)
 Server::~Server() = default;
 
 void Server::add(std::string_view name, detail::AnyHandler handler) {
-  if (impl_->served.handlers.try_emplace(std::string(name), std::move(handler)).second) return;
+  if (impl_->served.handlers.emplace(std::string(name), std::move(handler)).second) return;
   throw std::invalid_argument(fmt::format(
       "rpc::Server has two handlers for `{}`: give each request a name of its own", name));
 }

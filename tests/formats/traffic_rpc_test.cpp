@@ -25,7 +25,7 @@ std::string frame(Kind kind, std::uint64_t id, std::string_view name = {},
   return bytes;
 }
 template <class... Fields>
-std::string body(Fields... fields) {
+std::string body(const Fields&... fields) {
   return rpc::Codec<std::tuple<Fields...>>::encode({fields...});
 }
 

@@ -85,10 +85,10 @@ TEST_CASE("frames have the bytes of the protocol's page") {
                              Codec<std::tuple<std::string, int>>::encode({"k", 7})});
   CHECK(bytes == "\0\0\0\x15\1\0\0\0\0\0\0\0\1\0\0\x07\xd0\3Put\x82\x41k\7"s);
   rc::prop("a frame that parses has exactly these bytes",
-           [](std::uint8_t kind, std::uint64_t id, std::uint8_t size, std::string rest) {
+           [](std::uint8_t kind, std::uint64_t id, std::uint8_t size, const std::string& rest) {
              std::string frame(1, static_cast<char>(kind % 8));
              if (size % 4 > 0) wire::put_big_endian(frame, id, 8);
-             if (size % 4 > 1) frame += size % 4 == 2 ? "\1\0\2"s : "\0\0\0\1\1"s + std::move(rest);
+             if (size % 4 > 1) frame += size % 4 == 2 ? "\1\0\2"s : "\0\0\0\1\1"s + rest;
              const auto parsed = wire::parse_frame(frame);
              if (!parsed) return;
              std::string again;

@@ -42,7 +42,7 @@ class boost::asio::basic_waitable_timer<
   using time_point = clock_type::time_point;
   using traits_type = wait_traits<std::chrono::steady_clock>;
   template <class Other>
-  struct rebind_executor {
+  struct rebind_executor {  // NOLINT(readability-identifier-naming): Asio's name
     using other = basic_waitable_timer<std::chrono::steady_clock, traits_type, Other>;
   };
 
