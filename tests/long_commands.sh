@@ -73,17 +73,21 @@ long_services() {
     test_services
 }
 
-# The tests of the bridge with the newest Boost of conda-forge.
+# The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge.
 long_new_boost() {
     local boost=$PWD/build/packages/boost
     command -v micromamba >/dev/null || die "'test-long new-boost' needs micromamba, for conda-forge's Boost"
     need "${build_packages[@]}" "${harness_packages[@]}"
     rm -rf "$boost"
-    micromamba create -y -q -c conda-forge -p "$boost" libboost-headers
+    micromamba create -y -q -c conda-forge -p "$boost" libboost-headers openssl=3
     grep '^#define BOOST_LIB_VERSION' "$boost/include/boost/version.hpp"
     cmake --preset release "-DPICCOLO_OTHER_BOOST=$boost/include" >/dev/null
-    build release --target bridge_tests_with_other_boost
-    build/release/bin/bridge_tests_with_other_boost
+    build release --target bridge_tests_with_other_boost service_tests
+    "$boost/bin/openssl" version
+    mkdir "$boost/openssl" # without the package's other libraries
+    ln -s "$boost"/lib/lib{ssl,crypto}.so.3 "$boost/openssl"
+    LD_LIBRARY_PATH=$boost/openssl build/release/bin/bridge_tests_with_other_boost
+    LD_LIBRARY_PATH=$boost/openssl build/release/bin/service_tests
 }
 
 # Each source by itself, with g++.

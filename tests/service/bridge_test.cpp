@@ -71,6 +71,7 @@ asio::awaitable<std::string> visit(HostPort server, asio::ssl::context& ssl, boo
   boost::beast::flat_buffer buffer;
   http::response<http::string_body> response;
   co_await http::async_read(stream, buffer, response, use_awaitable);
+  const bool has_ticket = SSL_SESSION_has_ticket(SSL_get_session(stream.native_handle())) == 1;
   websocket::stream<Secure> web(std::move(stream));
   co_await web.async_handshake(server.host, "/", use_awaitable);
   co_await web.async_write(asio::buffer("hello", 5), use_awaitable);
@@ -78,7 +79,7 @@ asio::awaitable<std::string> visit(HostPort server, asio::ssl::context& ssl, boo
   if (stays) co_await web.async_read(buffer, use_awaitable);
   co_await web.async_close(websocket::close_code::normal, use_awaitable);
   co_return std::to_string(response.body().size()) + " " +
-      boost::beast::buffers_to_string(buffer.data());
+      boost::beast::buffers_to_string(buffer.data()) + (has_ticket ? " ticket" : "");
 }
 
 template <class Where>
@@ -104,7 +105,7 @@ Task<void> visit_on_loopback(Env& env, bool stays) {
   const TimePoint begin = env.clock.now();
   const auto got = co_await bridge::run(env, visit(address, ssl, stays));
   if (stays) CHECK((!got && (env.clock.now() - begin) / 1s == 300));
-  if (!stays) CHECK(got.value_or(outcome(got)) == "50000 hello");
+  if (!stays) CHECK(got.value_or(outcome(got)) == "50000 hello ticket");
   co_await cancel_and_join(scope);
 }
 
@@ -123,6 +124,7 @@ Task<void> keep_visiting(Env& env, tls::Identity identity, int* visits) {
     const auto got = co_await with_timeout(
         env.clock, 5s, bridge::run(env, visit(HostPort("web", 443), ssl, false)));
     if (got) ++*visits;
+    if (got) CHECK(*got == "50000 hello");  // a ticket would contain the real time
     slept = co_await env.clock.sleep_for(1s);
   }
 }

@@ -105,12 +105,15 @@ std::expected<std::shared_ptr<Context>, std::string> cached_context(const Identi
   return contexts[texts] = *context;
 }
 
-// Called for each new `SSL`. Tickets contain the real time, and sessions expire by it.
+int is_not_resumable(SSL* server, int /*is_forward_secure*/) {
+  SSL_set_num_tickets(server, 0);  // TLS 1.3 would still send them
+  return 1;
+}
+
+// Called for each new `SSL_CTX`, which is not complete yet. Tickets contain the real time, and
+// sessions expire by it.
 void forbid_resumption(void* created, void*, CRYPTO_EX_DATA*, int, long, void*) {
-  if (runs == 0) return;
-  SSL* const ssl = static_cast<SSL*>(created);
-  SSL_set_options(ssl, SSL_OP_NO_TICKET);
-  SSL_set_num_tickets(ssl, 0);
+  SSL_CTX_set_not_resumable_session_callback(static_cast<SSL_CTX*>(created), is_not_resumable);
 }
 
 }  // namespace
@@ -120,7 +123,8 @@ SimulatedRun::SimulatedRun(Draws draws) {
   ThreadCache& cache = thread_cache();
   if (runs++ == 0) real_library = OSSL_LIB_CTX_set0_default(cache.library.get());
   if (cache.authority.empty()) {
-    CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL, 0, nullptr, forbid_resumption, nullptr, nullptr);
+    CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL_CTX, 0, nullptr, forbid_resumption, nullptr,
+                            nullptr);
     std::tie(cache.authority, cache.authority_key) =
         certify(CertificateRole::authority, {"simulated"});
   }
