@@ -84,7 +84,7 @@ Benchmarks of speed:
                            CPU time of campaigns, shrinking and regression tests, compared with the
                            release whose programs are in the directory BIN; --help has the options
   bench images             cost of importing an image, and of seeds that use it
-  bench service            CPU time of RPC, of HTTP on the bridge and of simulated TLS; --turns COUNT
+  bench service            CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT
   bench store              compare the store with etcd and Redis, and measure its longest pause
 
 Benchmarks of finding and shrinking bugs:

@@ -18,6 +18,8 @@ class DemoTest(StoreTest):
         port, pid = demo.nodes[demo.leader]
         others = [each for each in ports if each != port]
         os.kill(pid, signal.SIGKILL)
+        # The demo has a `sentinel_name`, so a member that loses its leader closes its connections.
+        self.wait_until(lambda: all(redis(each, "GET", "color") for each in others), "the others answer")
         self.assertEqual([redis(each, "GET", "color") for each in others], ["green"] * 2)
         demo.read_until(f"{demo.leader} (process {pid}) was killed by SIGKILL. It restarts in 3 s.")
         status = piccolo("status", f"127.0.0.1:{others[0]}")

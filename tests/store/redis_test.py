@@ -122,14 +122,12 @@ COMMAND NOSUCH
 COMMAND COUNT x
 AUTH x
 AUTH default x
-AUTH other x
 AUTH a b c
 HELLO 1
 HELLO x
 HELLO 3 NOSUCH
 HELLO 3 SETNAME
 HELLO 3 SETNAME "a b"
-HELLO 3 AUTH other x
 HELLO 3 AUTH default
 RESET x
 """.strip()
@@ -302,6 +300,7 @@ class ConnectionTest(unittest.TestCase):
             (b"GET a\r\nNOSUCH\r\nINFO\r\n", 3 * refused),
             (b"AUTH wrong!\r\nAUTH secre\r\nAUTH secretsecret\r\nAUTH ''\r\nAUTH secret other\r\nGET a\r\n", 5 * wrong + refused),
             (b"AUTH secret\r\nGET a\r\nRESET\r\nGET a\r\n", b"+OK\r\n$-1\r\n+RESET\r\n" + refused),
+            (b"AUTH anyone secret\r\nGET a\r\n", b"+OK\r\n$-1\r\n"),  # unlike Redis: the store has no users
             (b"*11\r\n", b"-ERR Protocol error: invalid multibulk length: "
                          b"a command has at most 10 arguments before the login\r\n"),
         ]:
