@@ -20,8 +20,8 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr std::array<std::string_view, 8> sections{"parameters", "link",  "links", "disk",
-                                                   "faults",     "repro", "node",  "client"};
+constexpr std::array<std::string_view, 8> top_sections{"parameters", "link",  "links", "disk",
+                                                       "faults",     "repro", "node",  "client"};
 constexpr std::int64_t numbered_hosts_max = 64;
 constexpr std::string_view config_example = R"('discovery.hosts = ["a:19919", "b:19919"]')";
 
@@ -349,7 +349,7 @@ void read_entry(const TomlValue& entry, const TomlValue& root, const WorldDescri
       if (key.section.empty()) names.emplace_back(key.name);
     }
   }
-  names.insert(names.end(), sections.begin(), sections.end());
+  names.insert(names.end(), top_sections.begin(), top_sections.end());
   report_stray(entry, "", names, reading);
 }
 
