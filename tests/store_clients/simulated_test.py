@@ -52,7 +52,7 @@ class Simulated(StoreTest):
         code, text = self.simulate("--seeds", "1..40", "--max-failures", "1", path=f"{self.folder}/redis:")
         self.assertEqual(code, 1, text)
         self.assertRegex(text, "failed `(holder|lock)`")
-        code, text = self.simulate("--seeds", "1..20", path=f"{self.folder}/store:")
+        code, text = self.simulate("--seeds", "1..40", path=f"{self.folder}/store:")
         self.assertEqual(code, 0, text)
 
 
