@@ -1,6 +1,6 @@
-// Health and metrics over HTTP, with ordinary Boost.Beast. Linking piccolo::asio includes the
-// bridge.
-
+// Health and metrics over HTTP, with ordinary Boost.Beast.
+#include "piccolo/asio/bridge.hpp"
+// Boost comes after the bridge.
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http.hpp>
 

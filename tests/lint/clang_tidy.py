@@ -42,10 +42,10 @@ class Command:
         return Path(self.directory, self.arguments[self.arguments.index("-o") + 1]).resolve()
 
     def preprocessor_flags(self) -> list[str]:
-        """The macros, include directories and forced includes, each as one argument."""
+        """The macros and include directories, each as one argument."""
         flags = []
         for argument, following in zip(self.arguments, self.arguments[1:]):
-            if argument in ("-isystem", "-include"):
+            if argument == "-isystem":
                 flags.append(argument + following)
             elif argument.startswith(("-I", "-D")):
                 flags.append(argument)
