@@ -1,5 +1,6 @@
 piccolo_component(store DEPENDS piccolo::core piccolo::node piccolo::raft PRIVATE_DEPENDS piccolo::config piccolo::tls OpenSSL::SSL piccolo_lua
   BUILD_DEPENDS piccolo_xxhash)
+piccolo_use_boost(piccolo_store)
 # These spend their time in OpenSSL or the kernel, or run rarely.
 file(GLOB less_optimised CONFIGURE_DEPENDS src/files/*.cpp src/monitoring/*.cpp src/tls/*.cpp)
 file(GLOB_RECURSE script_sources CONFIGURE_DEPENDS src/scripts/*.cpp)

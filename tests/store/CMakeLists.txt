@@ -4,11 +4,13 @@ piccolo_test(store_tests
     command_parts_test.cpp
     connection_test.cpp
     entry_work_test.cpp
+    indexed_test.cpp
     keyspace_test.cpp
     keyspace_versions_test.cpp
     resp_test.cpp
     script_effects_test.cpp
     script_test.cpp
+    transaction_test.cpp
     waiting_commands_test.cpp
   LIBRARIES piccolo::store
   PIECES

@@ -36,7 +36,7 @@ struct TwoMembers {
   // Returns the beginning of each reply.
   std::vector<std::string> apply(const std::vector<std::string>& requests) {
     std::string entry;
-    append_entry_header(entry, {});
+    append_entry_header(entry, header);
     leader.execute(entry);
     std::vector<std::string> beginnings;
     for (const std::string& request : requests) {
@@ -53,13 +53,29 @@ struct TwoMembers {
 
   Keyspace leader{1, 1 << 20, Keyspace::tables_max, Keyspace::Upgrade::by_header};
   Keyspace follower{2, 1 << 20, 2, Keyspace::Upgrade::by_header};
+  EntryHeader header;
   std::string text;
 };
 
 const std::string set_large = request_of({"SET", "large", std::string(1 << 20, 'x')});
 
-TEST_CASE("work of an entry: is limited, and the next entry starts anew") {
+TEST_CASE("work of an entry: all writes after its limit are put off, but never the first") {
   TwoMembers members;
+  members.apply({set_large});
+  const std::string copy = request_of({"COPY", "large", "other", "REPLACE"});
+  const std::string count = request_of({"INCR", "count"});
+  members.header.entry_work = 2 << 20;
+  CHECK(members.apply({count, copy, copy, copy, count}) ==
+        std::vector<std::string>{":1\r\n", ":1\r\n", ":1\r\n", ".", "."});
+  const std::string read = request_of({"GETEX", "large"});
+  CHECK(members.apply({read, read, count}) == std::vector<std::string>{"$1048", "$1048", "."});
+  members.header.entry_work = 0;
+  CHECK(members.apply({count, count}) == std::vector<std::string>{":2\r\n", "."});
+}
+
+TEST_CASE("work of an entry of data version 3: is limited, and the next entry starts anew") {
+  TwoMembers members;
+  members.header.version = 3;
   members.apply({set_large});
   const std::string copy = request_of({"COPY", "large", "other", "REPLACE"});
   const std::vector<std::string> replies = members.apply(std::vector(300, copy));
@@ -68,11 +84,12 @@ TEST_CASE("work of an entry: is limited, and the next entry starts anew") {
   CHECK(members.apply({copy})[0] == ":1\r\n");
 }
 
-TEST_CASE("work of an entry: replies count whether or not they are built") {
+TEST_CASE("work of an entry of data version 3: replies count whether or not they are built") {
   const std::string large_reads = repeated(request_of({"GET", "large"}), 300) +
                                   repeated(request_of({"MGET", "large", "large", "large"}), 100);
   const std::string count = request_of({"INCR", "count"});
   TwoMembers members;
+  members.header.version = 3;
   members.apply({set_large});
   for (const std::string& costly : {
            transaction_of(count),

@@ -65,19 +65,61 @@ TEST_CASE("transactions: nothing is executed while the data version is 1") {
   CHECK(client.ask("GET a") == "v*100000");
 }
 
-TEST_CASE("transactions: one with too much work stops at the same command on every member") {
+TEST_CASE("transactions: one with too much work has no effect on any member") {
   ScriptedStore store(2);
   ScriptedClient client(store, store.world.add_host("app"), 0);
   REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
   client.send("MULTI; MGET a a a a a a a a a a");
   for (int count = 0; count < 600; ++count) client.send("COPY a b REPLACE; INCR count");
   client.send("EXEC");
-  CHECK(client.next(1203).ends_with("the transaction has reached its limit of work]"));
-  const std::string count = client.ask("GET count");
+  CHECK(client.next(1203).ends_with("Divide it, or raise `leader_timeout`."));
+  CHECK(client.ask("GET count") == "nil");
   REQUIRE(store.ask(0, {"MEMBER", "LEAD", store.member(1)}) == "OK");
   store.run_for(1s);
   REQUIRE(store.ask(1, {"INFO"}).contains("role:leader"));
-  CHECK(client.ask("GET count") == count);
+  CHECK(client.ask("GET count") == "nil");
+}
+
+TEST_CASE("costly writes wait and keep their order, while other clients are served") {
+  ScriptedStore store(2);
+  const HostId app = store.world.add_host("app");
+  REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
+  for (const HostId node : {0U, 1U}) {
+    ScriptedClient heavy(store, app, node);
+    ScriptedClient light(store, app, 0);
+    REQUIRE(light.ask("SET count 0") == "OK");
+    for (int count = 0; count < 300; ++count) heavy.send("COPY a b REPLACE; INCR count");
+    while (light.ask("GET count") == "0") continue;
+    CHECK(std::stoi(light.ask("GETEX count")) < 300);
+    for (int count = 1; count <= 300; ++count) REQUIRE(heavy.next(2) == "1; " + std::to_string(count));
+  }
+  CHECK(store.probes["write put off"] > 20);
+}
+
+TEST_CASE("scripts that together exceed the limits of one wait") {
+  ScriptedStore store(2);
+  for (const HostId node : {0U, 1U}) {
+    ScriptedClient client(store, store.world.add_host("app" + std::to_string(node)), node);
+    REQUIRE(client.ask("SET count 0") == "OK");
+    for (int count = 0; count < 6; ++count) {
+      client.send_words({"EVAL", "for i = 1, 6e6 do end return redis.call('incr', 'count')", "0"});
+      client.send("INCR count");
+    }
+    CHECK(client.next(12) == "1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12");
+  }
+}
+
+TEST_CASE("a short log of costly writes is replaced by a snapshot") {
+  StoreConfig config;
+  config.log_bytes = 2 << 20;
+  ScriptedStore store(1, config);
+  REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
+  REQUIRE(store.pipeline(0, 50, {"COPY", "a", "b", "REPLACE"}));
+  store.run_for(1s);
+  CHECK(store.probes["snapshot taken"] == 0);
+  REQUIRE(store.pipeline(0, 100, {"COPY", "a", "b", "REPLACE"}));
+  store.run_for(1s);
+  CHECK(store.probes["snapshot taken"] == 1);
 }
 
 TEST_CASE("transactions: one that only reads is not logged") {

@@ -4,13 +4,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <cstring>
 #include <string>
 
 #include "commands/scan_options.hpp"
 #include "keyspace/hash.hpp"
-#include "keyspace/varint.hpp"
-#include "protocol/little_endian.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -18,34 +15,12 @@ namespace {
 constexpr std::uint64_t work_per_element = 48;
 constexpr std::size_t lookups_without_index = 8;
 
-bool take_sized(std::string_view& bytes, std::string_view& text) noexcept {
-  std::uint64_t size = 0;
-  if (!bytes.empty() && static_cast<unsigned char>(bytes.front()) < varint::more_digits) {
-    size = static_cast<unsigned char>(bytes.front());  // the common case, for speed
-    bytes.remove_prefix(1);
-  } else if (!varint::take(bytes, size)) {
-    return false;
-  }
-  if (size > bytes.size()) return false;
-  text = bytes.substr(0, size);
-  bytes.remove_prefix(size);
-  return true;
-}
+// Of data version 4. A larger key gets an index.
+constexpr std::size_t unindexed_elements_max = 32;
+constexpr std::size_t unindexed_bytes_max = std::size_t{16} << 10U;
 
-// `to` must have room for the text, and for the longest size.
-char* write_sized(char* to, std::string_view text) noexcept {
-  return std::ranges::copy(text, varint::write(to, text.size())).out;
-}
-
-double score_in(std::string_view value) noexcept {
-  std::uint64_t bits = 0;
-  std::memcpy(&bits, value.data(), std::min(value.size(), sizeof bits));
-  const auto score = std::bit_cast<double>(link::little_endian(bits));
-  return is_nan(score) ? 0 : score;  // only in a forged snapshot
-}
-
-bool is_ranked_before(const Element& one, const Element& other) noexcept {
-  return one.score != other.score ? one.score < other.score : one.name < other.name;
+const char* kind_of(ValueType type) noexcept {
+  return type == ValueType::hash ? "hash" : "sorted set";
 }
 
 }  // namespace
@@ -60,20 +35,18 @@ std::optional<Collection> Collection::open(const Call& call, std::string_view ke
   if (entry == nullptr) return collection;
   const Item item = entry->item();
   collection->expiry_ = item.expiry;
-  collection->decode(item.value);
+  collection->stored_ = entry->elements();
+  if (collection->stored_ != nullptr) {
+    collection->old_bytes_ = collection->stored_->encoded_bytes();
+  } else {
+    collection->decode(item.value);
+  }
   return collection;
 }
 
 void Collection::decode(std::string_view value) {
   old_bytes_ = value.size();
-  while (!value.empty()) {
-    Element& next = elements_.emplace_back();
-    if (!take_sized(value, next.name) || !take_sized(value, next.value)) {
-      elements_.pop_back();  // only in a forged snapshot
-      break;
-    }
-    if (type_ == ValueType::sorted_set) next.score = score_in(next.value);
-  }
+  for (Element next; take_element(value, type_, next);) elements_.push_back(next);
   call_->content.add_work(work_per_element * elements_.size());
 }
 
@@ -92,7 +65,7 @@ std::uint32_t& Collection::slot_of(std::string_view name) noexcept {
 
 Element* Collection::find(std::string_view name) {
   if (++lookups_ == lookups_without_index) {
-    call_->content.add_work(old_bytes_ + 4 * work_per_element * elements_.size());
+    call_->content.add_work((stored_ != nullptr ? 0 : old_bytes_) + 4 * work_per_element * elements_.size());
     build_index();
   }
   Element* found = nullptr;
@@ -103,7 +76,56 @@ Element* Collection::find(std::string_view name) {
   } else if (const std::uint32_t slot = slot_of(name); slot != 0) {
     found = &elements_[slot - 1];
   }
-  return found == nullptr || found->is_erased ? nullptr : found;
+  if (found != nullptr) return found->is_erased ? nullptr : found;
+  if (stored_ == nullptr) return nullptr;
+  call_->content.add_work(work_per_element);
+  const std::optional<Element> copy = stored_->find(name);
+  if (!copy) return nullptr;
+  add({name, copy->value, copy->score});
+  return &elements_.back();
+}
+
+std::size_t Collection::rank_of(const Element& found) const noexcept {
+  if (stored_ != nullptr) return stored_->rank_of(found.name);
+  return static_cast<std::size_t>(&found - elements_.data());
+}
+
+// A range of names is not such a partition if the scores differ. Redis leaves the result open then,
+// but members must agree on it, so each search is part of its data version.
+std::size_t Collection::first_rank(std::size_t begin,
+                                   const std::function<bool(const Element&)>& holds) const {
+  if (stored_ == nullptr) {
+    while (begin < elements_.size() && !holds(elements_[begin])) ++begin;
+    return begin;
+  }
+  call_->content.add_work(Content::work_per_key);
+  for (std::size_t end = stored_->size(); begin < end;) {
+    const std::size_t middle = begin + (end - begin) / 2;
+    if (holds(stored_->at(middle))) {
+      end = middle;
+    } else {
+      begin = middle + 1;
+    }
+  }
+  return begin;
+}
+
+std::span<Element> Collection::load(Ranks ranks) {
+  if (stored_ == nullptr) return std::span(elements_).subspan(ranks.begin, ranks.size());
+  call_->content.add_work(work_per_element * ranks.size());
+  elements_.reserve(ranks.size());
+  for (std::size_t rank = ranks.begin; rank < ranks.end; ++rank)
+    elements_.push_back(stored_->at(rank));
+  return elements_;
+}
+
+void Collection::erase(Ranks ranks) {
+  if (stored_ == nullptr) {
+    for (Element& element : load(ranks)) element.is_erased = true;
+  } else {
+    erased_ = ranks;
+    elements_.clear();
+  }
 }
 
 void Collection::add(const Element& element) {
@@ -134,54 +156,100 @@ void Collection::sort() {
   std::ranges::merge(ordered, displaced, elements_.begin(), is_ranked_before);
 }
 
-// Empty if it is certainly beyond the limit.
+// Empty if it is beyond the limit.
 std::string Collection::encode() const {
-  constexpr std::size_t longest_sizes = 6;  // of a name and a value within the limit
-  const bool is_hash = type_ == ValueType::hash;
   std::size_t bytes = 0;
-  for (const Element& element : elements_)
-    bytes += element.name.size() + (is_hash ? element.value.size() : sizeof(double));
+  for (const Element& element : elements_) bytes += encoded_size(element, type_);
   if (bytes > collection_bytes_max) return {};
-  std::string value(bytes + longest_sizes * elements_.size(), '\0');
+  std::string value(bytes, '\0');
   char* end = value.data();
-  for (const Element& element : elements_) {
-    const auto score = std::bit_cast<std::array<char, sizeof(double)>>(
-        link::little_endian(std::bit_cast<std::uint64_t>(element.score)));
-    end = write_sized(end, element.name);
-    end = write_sized(end, is_hash ? element.value : std::string_view(score.data(), score.size()));
-  }
-  value.resize(static_cast<std::size_t>(end - value.data()));
+  for (const Element& element : elements_) end = encode_element(end, element, type_);
   return value;
 }
 
 bool Collection::save(std::string_view event) {
+  return stored_ != nullptr ? save_changes(event) : save_whole(event);
+}
+
+bool Collection::save_whole(std::string_view event) {
   Content& content = call_->content;
   std::erase_if(elements_, [](const Element& element) { return element.is_erased; });
   if (elements_.empty()) {
-    if (!content.erase(key_)) return true;
-    if (!event.empty()) content.notify(event, key_);
-    content.notify("del", key_);
+    remove_key(event);
     return true;
   }
-  const char* const kind = type_ == ValueType::hash ? "hash" : "sorted set";
-  if (elements_.size() > collection_elements_max) {
-    call_->refuse(fmt::format("ERR a {} has at most {} elements", kind, collection_elements_max));
-    return false;
-  }
+  if (!admit_count(elements_.size())) return false;
   if (type_ == ValueType::sorted_set) sort();
   const std::string value = encode();
   content.add_work(work_per_element * elements_.size());
-  if (value.empty() || value.size() > collection_bytes_max) {
-    call_->refuse(fmt::format("ERR a {} has at most {} MiB", kind, collection_bytes_max >> 20U));
-    return false;
+  if (!admit_bytes(value.empty() ? SIZE_MAX : value.size())) return false;
+  if (content.counters().version >= 4 &&
+      (elements_.size() > unindexed_elements_max || value.size() > unindexed_bytes_max)) {
+    content.set_indexed(key_, value, expiry_, type_);
+  } else {
+    content.set(key_, value, expiry_, type_);
   }
-  if (value.size() > old_bytes_ && call_->is_full()) {
-    call_->replies.error(out_of_quota);
-    return false;
-  }
-  content.set(key_, value, expiry_, type_);
   content.notify(event, key_);
   return true;
+}
+
+bool Collection::save_changes(std::string_view event) {
+  Content& content = call_->content;
+  std::size_t count = stored_->size() - erased_.size();
+  std::size_t bytes = old_bytes_;
+  // Only the changes remain. Their texts are from the request, so `put` cannot move them.
+  std::erase_if(elements_, [&](const Element& element) {
+    const std::optional<Element> old = stored_->find(element.name);
+    const bool is_same = old && !element.is_erased && old->score == element.score &&
+                         (type_ == ValueType::sorted_set || old->value == element.value);
+    if (is_same) return true;
+    count = count + (element.is_erased ? 0 : 1) - (old ? 1 : 0);
+    bytes += element.is_erased ? 0 : encoded_size(element, type_);
+    bytes -= old ? encoded_size(*old, type_) : 0;
+    return false;
+  });
+  if (count == 0) {
+    remove_key(event);
+    return true;
+  }
+  if (!admit_count(count) || !admit_bytes(bytes)) return false;
+  IndexedElements& stored = content.begin_change(key_);
+  if (erased_.size() > 0) content.add_work(stored.erase(erased_.begin, erased_.size()));
+  for (const Element& element : elements_) {
+    content.add_work(element.is_erased ? stored.erase(stored.rank_of(element.name), 1)
+                                       : stored.put(element));
+  }
+  content.end_change(key_);
+  content.notify(event, key_);
+  return true;
+}
+
+void Collection::remove_key(std::string_view event) const {
+  if (!call_->content.erase(key_)) return;
+  if (!event.empty()) call_->content.notify(event, key_);
+  call_->content.notify("del", key_);
+}
+
+bool Collection::admit_count(std::size_t count) const {
+  if (count <= collection_elements_max) return true;
+  call_->refuse(
+      fmt::format("ERR a {} has at most {} elements", kind_of(type_), collection_elements_max));
+  return false;
+}
+
+bool Collection::admit_bytes(std::size_t bytes) const {
+  if (bytes > collection_bytes_max) {
+    call_->refuse(
+        fmt::format("ERR a {} has at most {} MiB", kind_of(type_), collection_bytes_max >> 20U));
+    return false;
+  }
+  if (bytes <= old_bytes_ || !call_->is_full()) return true;
+  call_->replies.error(out_of_quota);
+  return false;
+}
+
+void count_listing(const Call& call, std::span<const Element> elements) noexcept {
+  for (const Element& element : elements) call.count_listed(element.name.size() + element.value.size());
 }
 
 void erase_named(const Call& call, Collection& collection, std::string_view event) {
@@ -198,12 +266,14 @@ void erase_named(const Call& call, Collection& collection, std::string_view even
 void scan_collection(Call& call, ValueType type) {
   std::optional<Collection> collection = Collection::open(call, call.request[1], type);
   if (!collection) return;
-  std::vector<Element>& found = collection->elements();
+  const std::span<const Element> all = collection->load_all();
+  std::vector<Element> found(all.begin(), all.end());
   const auto options = found.empty() ? ScanOptions() : parse_scan_options(call, 2);
   if (!options) return;
   NameFilter filter(options->pattern);
   std::erase_if(found, [&filter](const Element& each) { return !filter.matches(each.name); });
   if (!filter.finish(call)) return;
+  count_listing(call, found);
   const std::size_t begin = call.replies.bytes().size();
   call.replies.array(2);
   call.replies.bulk("0");

@@ -1,21 +1,21 @@
 #pragma once
 
-// A hash or a sorted set while a command works on it. Its stored value is a list of elements:
+// A hash or a sorted set while a command works on it. The command changes copies of the elements,
+// and `save` stores them, so a command that fails changes nothing.
 //
-//   size of the name (a varint), name, size of the value (a varint), value
-//
-// Hashes keep the order of insertion. Sorted sets are in the order of scores and then of names,
-// and the value is the score, as a little-endian double. Each command decodes the whole list, so
-// its time grows with the size, which is why that is limited.
+// A small key is decoded and encoded whole. From data version 4 on, a key gets an index when it is
+// saved with a larger size, and then only the elements that a command asks for are copied.
 
-#include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
 #include "keyspace/call.hpp"
+#include "keyspace/elements.hpp"
 #include "piccolo/node/store/commands.hpp"
 
 namespace piccolo::store {
@@ -24,17 +24,11 @@ namespace piccolo::store {
 inline constexpr std::size_t collection_bytes_max = std::size_t{1} << 20U;  // of the stored value
 inline constexpr std::size_t collection_elements_max = 32'768;
 
-constexpr bool is_nan(double number) noexcept {
-  constexpr std::uint64_t infinity = 0x7ffULL << 52U;
-  return std::bit_cast<std::uint64_t>(number) << 1U > infinity << 1U;  // without the sign
-}
-
-// The texts point into the keyspace, the request, or something else that outlives the collection.
-struct Element {
-  std::string_view name;
-  std::string_view value = {};  // in a hash
-  double score = 0;             // in a sorted set
-  bool is_erased = false;       // until `save`
+// From `begin` up to, but without, `end`.
+struct Ranks {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  std::size_t size() const noexcept { return end - begin; }
 };
 
 class Collection {
@@ -44,12 +38,21 @@ class Collection {
   // An empty one, which will replace the key and its deadline.
   Collection(const Call& call, std::string_view key, ValueType type);
 
-  // Do not add or remove any here.
-  std::vector<Element>& elements() noexcept { return elements_; }
-  // Null if it is missing or erased. Valid until the next `add`.
+  // Null if it is missing or erased. Valid until the next `find` or `add`.
   Element* find(std::string_view name);
   // The name must be missing, and not erased.
   void add(const Element& element);
+
+  // These use the stored order, so a command that calls them adds nothing, and changes no score.
+
+  std::size_t size() const noexcept { return stored_ != nullptr ? stored_->size() : elements_.size(); }
+  std::size_t rank_of(const Element& found) const noexcept;
+  // The first rank from `begin` on for which `holds`, or `size()`. It must hold for all later ones.
+  std::size_t first_rank(std::size_t begin, const std::function<bool(const Element&)>& holds) const;
+  // At most once, and before any `find`.
+  std::span<Element> load(Ranks ranks);
+  std::span<Element> load_all() { return load({0, size()}); }
+  void erase(Ranks ranks);  // at most once
 
   // Stores the elements, or removes the key if none is left, and reports the event, if any.
   // Returns false after it has replied that the collection would exceed its limit or the quota. The
@@ -63,17 +66,28 @@ class Collection {
   std::uint32_t& slot_of(std::string_view name) noexcept;
   void sort();
   std::string encode() const;
+  bool save_whole(std::string_view event);
+  bool save_changes(std::string_view event);
+  void remove_key(std::string_view event) const;
+  // These return false after they have replied.
+  bool admit_count(std::size_t count) const;
+  bool admit_bytes(std::size_t bytes) const;
 
   const Call* call_;
   std::string_view key_;
   ValueType type_;
   std::optional<Expiry> expiry_;
   std::size_t old_bytes_ = 0;
-  std::vector<Element> elements_;
+  const IndexedElements* stored_ = nullptr;  // if the key has an index
+  std::vector<Element> elements_;            // without one, all of them
+  Ranks erased_;                             // with one
   std::size_t lookups_ = 0;
   // After many lookups: a hash table with linear probing. A slot has a position plus one, or 0.
   std::vector<std::uint32_t> index_;
 };
+
+// See `Call::count_listed`.
+void count_listing(const Call& call, std::span<const Element> elements) noexcept;
 
 // HDEL and ZREM: key name...
 void erase_named(const Call& call, Collection& collection, std::string_view event);

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -128,20 +129,23 @@ void run_hstrlen(Call& call) {
 }
 
 void run_hlen(Call& call) {
-  if (auto hash = open_hash(call)) call.replies.integer(std::ssize(hash->elements()));
+  if (auto hash = open_hash(call)) call.replies.integer(static_cast<std::int64_t>(hash->size()));
 }
 
 template <bool Names, bool Values>
 void list_fields(Call& call) {
   std::optional<Collection> hash = open_hash(call);
   if (!hash) return;
+  const std::span<const Element> fields = hash->load_all();
+  for (const Element& field : fields)
+    call.count_listed((Names ? field.name.size() : 0) + (Values ? field.value.size() : 0));
   const std::size_t begin = call.replies.bytes().size();
   if (Names && Values) {
-    call.replies.map(hash->elements().size());
+    call.replies.map(fields.size());
   } else {
-    call.replies.array(hash->elements().size());
+    call.replies.array(fields.size());
   }
-  for (const Element& field : hash->elements()) {
+  for (const Element& field : fields) {
     if (call.refuse_long_reply(begin)) return;
     if (Names) call.replies.bulk(field.name);
     if (Values) call.replies.bulk(field.value);

@@ -144,7 +144,11 @@ void run_copy(Call& call) {
     return call.replies.integer(0);
   }
   const Item item = entry->item();
-  call.content.set(request[2], item.value, item.expiry, item.type);
+  if (const IndexedElements* const elements = entry->elements()) {
+    call.content.set_indexed(request[2], elements->encode(), item.expiry, item.type);
+  } else {
+    call.content.set(request[2], item.value, item.expiry, item.type);
+  }
   call.content.notify("copy_to", request[2]);
   call.replies.integer(1);
 }

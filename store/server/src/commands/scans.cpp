@@ -27,6 +27,7 @@ bool keep_matching(const Call& call, std::string_view pattern, std::vector<Entry
 
 // `begin`: the size of the replies before this command.
 void reply_keys(const Call& call, const std::vector<Entry>& entries, std::size_t begin) {
+  for (const Entry& entry : entries) call.count_listed(entry.key().size());
   call.replies.array(entries.size());
   for (const Entry& entry : entries) {
     if (call.refuse_long_reply(begin)) return;

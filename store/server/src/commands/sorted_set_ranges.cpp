@@ -67,29 +67,27 @@ struct Range {
     return from && to;
   }
 
-  std::span<Element> ranks_of(std::span<Element> members) const {
-    const std::int64_t size = std::ssize(members);
+  Ranks by_rank(std::int64_t size) const {
     const std::int64_t first = std::max<std::int64_t>(low.rank < 0 ? low.rank + size : low.rank, 0);
     const std::int64_t last = std::min(high.rank < 0 ? high.rank + size : high.rank, size - 1);
     if (first > last) return {};
-    return members.subspan(static_cast<std::size_t>(is_reversed ? size - 1 - last : first),
-                           static_cast<std::size_t>(last - first + 1));
+    const auto begin = static_cast<std::size_t>(is_reversed ? size - 1 - last : first);
+    return {begin, begin + static_cast<std::size_t>(last - first + 1)};
   }
 
-  // In ascending order.
-  std::span<Element> of(std::span<Element> members) const {
-    if (by == By::rank) return ranks_of(members);
+  Ranks of(const Collection& set) const {
+    if (by == By::rank) return by_rank(static_cast<std::int64_t>(set.size()));
     const auto compare = [this](const Element& member,
                                 const Bound& bound) -> std::partial_ordering {
       if (by == By::score) return member.score <=> bound.score;
       if (bound.score != 0) return 0 <=> bound.score;
       return member.name <=> bound.name;
     };
-    const auto first = std::ranges::find_if(members, [&](const Element& member) {
+    const std::size_t begin = set.first_rank(0, [&](const Element& member) {
       return low.is_excluded ? std::is_gt(compare(member, low))
                              : std::is_gteq(compare(member, low));
     });
-    return {first, std::find_if(first, members.end(), [&](const Element& member) {
+    return {begin, set.first_rank(begin, [&](const Element& member) {
               return high.is_excluded ? std::is_gteq(compare(member, high))
                                       : std::is_gt(compare(member, high));
             })};
@@ -104,6 +102,7 @@ struct Listing {
 
 void list_members(const Call& call, std::span<Element> members, const Listing& how, Reply& to) {
   const bool in_pairs = how.with_scores && how.in_pairs && to.protocol() == 3;
+  count_listing(call, members);
   const std::size_t begin = to.bytes().size();
   to.array(members.size() * (how.with_scores && !in_pairs ? 2 : 1));
   for (std::size_t index = 0; index < members.size(); ++index) {
@@ -152,9 +151,9 @@ const char* parse_range_options(const RequestParser& request, bool is_general, R
 }
 
 // At most `count` members from the beginning, or from the end.
-std::span<Element> outermost(std::span<Element> members, std::int64_t count, bool from_end) {
-  const std::size_t size = std::min(members.size(), static_cast<std::size_t>(count));
-  return from_end ? members.last(size) : members.first(size);
+Ranks outermost(Ranks ranks, std::int64_t count, bool from_end) {
+  const std::size_t size = std::min(ranks.size(), static_cast<std::size_t>(count));
+  return from_end ? Ranks{ranks.end - size, ranks.end} : Ranks{ranks.begin, ranks.begin + size};
 }
 
 // key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]
@@ -168,27 +167,27 @@ void run_zrange(Call& call) {
   std::optional<Collection> set = open_sorted_set(call);
   if (!set) return;
   const bool is_reversed = options.range.is_reversed;
-  std::span<Element> members = options.range.of(set->elements());
+  Ranks ranks = options.range.of(*set);
   if (options.range.by != By::rank) {
-    const std::int64_t size = std::ssize(members);
+    const auto size = static_cast<std::int64_t>(ranks.size());
     const std::int64_t skipped = options.offset < 0 ? size : std::min(options.offset, size);
-    members = outermost(members, size - skipped, !is_reversed);
-    members = outermost(members, options.count < 0 ? size : options.count, is_reversed);
+    ranks = outermost(ranks, size - skipped, !is_reversed);
+    ranks = outermost(ranks, options.count < 0 ? size : options.count, is_reversed);
   }
-  if (options.with_scores) call.content.add_work(Content::work_per_key * members.size());
-  list_members(call, members, {is_reversed, options.with_scores}, call.replies);
+  if (options.with_scores) call.content.add_work(Content::work_per_key * ranks.size());
+  list_members(call, set->load(ranks), {is_reversed, options.with_scores}, call.replies);
 }
 
 template <By Kind>
 void run_zcount(Call& call) {
   Range range{Kind};
   if (!range.parse(call)) return;
-  if (auto set = open_sorted_set(call)) call.replies.integer(std::ssize(range.of(set->elements())));
+  if (auto set = open_sorted_set(call)) call.replies.integer(static_cast<std::int64_t>(range.of(*set).size()));
 }
 
-bool erase_members(Collection& set, std::span<Element> members, std::string_view event) {
-  for (Element& member : members) member.is_erased = true;
-  return members.empty() || set.save(event);
+bool erase_members(Collection& set, Ranks ranks, std::string_view event) {
+  set.erase(ranks);
+  return ranks.size() == 0 || set.save(event);
 }
 
 template <By Kind>
@@ -198,9 +197,9 @@ void run_zremrange(Call& call) {
   if (!range.parse(call)) return;
   std::optional<Collection> set = open_sorted_set(call);
   if (!set) return;
-  const std::span<Element> members = range.of(set->elements());
-  if (erase_members(*set, members, events[std::to_underlying(Kind)])) {
-    call.replies.integer(std::ssize(members));
+  const Ranks ranks = range.of(*set);
+  if (erase_members(*set, ranks, events[std::to_underlying(Kind)])) {
+    call.replies.integer(static_cast<std::int64_t>(ranks.size()));
   }
 }
 
@@ -215,12 +214,12 @@ void run_zpop(Call& call) {
   }
   std::optional<Collection> set = open_sorted_set(call);
   if (!set) return;
-  const std::span<Element> members = outermost(set->elements(), count, Highest);
-  call.content.add_work(Content::work_per_key * members.size());
+  const Ranks ranks = outermost({0, set->size()}, count, Highest);
+  call.content.add_work(Content::work_per_key * ranks.size());
   std::string text;
   Reply popped(text, call.replies.protocol());
-  list_members(call, members, {Highest, true, request.size() == 3}, popped);
-  if (erase_members(*set, members, Highest ? "zpopmax" : "zpopmin")) call.replies.encoded(text);
+  list_members(call, set->load(ranks), {Highest, true, request.size() == 3}, popped);
+  if (erase_members(*set, ranks, Highest ? "zpopmax" : "zpopmin")) call.replies.encoded(text);
 }
 
 }  // namespace

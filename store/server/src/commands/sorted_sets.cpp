@@ -93,7 +93,7 @@ void run_zrem(Call& call) {
 }
 
 void run_zcard(Call& call) {
-  if (auto set = open_sorted_set(call)) call.replies.integer(std::ssize(set->elements()));
+  if (auto set = open_sorted_set(call)) call.replies.integer(static_cast<std::int64_t>(set->size()));
 }
 
 template <bool Several>
@@ -116,8 +116,8 @@ void run_zrank(Call& call) {
   if (!set) return;
   const Element* const member = set->find(call.request[2]);
   if (member == nullptr) return call.replies.null();
-  call.replies.integer(Reversed ? &set->elements().back() - member
-                                : member - set->elements().data());
+  const std::size_t rank = set->rank_of(*member);
+  call.replies.integer(static_cast<std::int64_t>(Reversed ? set->size() - 1 - rank : rank));
 }
 
 void run_zscan(Call& call) { scan_collection(call, ValueType::sorted_set); }
@@ -199,21 +199,21 @@ void run_zstore(Call& call) {
   Collection result(call, call.request[1], ValueType::sorted_set);
   for (std::size_t index = 0; index < inputs->weights.size(); ++index) {
     Collection set = Collection::open(call, call.request[3 + index], ValueType::sorted_set).value();
-    call.content.add_work(Content::work_per_key * set.elements().size());
-    for (const Element& member : set.elements()) {
+    call.content.add_work(Content::work_per_key * set.size());
+    for (const Element& member : set.load_all()) {
       const double score = zero_if_nan(member.score * inputs->weights[index]);
       if (Element* const known = result.find(member.name)) {
         known->score = aggregated(inputs->aggregate, known->score, score);
       } else if (!Intersects || index == 0) {
         result.add({.name = member.name, .score = score});
       }
-      if (result.elements().size() > collection_elements_max) break;  // `save` refuses it
+      if (result.size() > collection_elements_max) break;  // `save` refuses it
     }
     if (Intersects && index > 0) {
-      for (Element& known : result.elements()) known.is_erased |= set.find(known.name) == nullptr;
+      for (Element& known : result.load_all()) known.is_erased |= set.find(known.name) == nullptr;
     }
   }
-  const auto size = std::ranges::count(result.elements(), false, &Element::is_erased);
+  const auto size = std::ranges::count(result.load_all(), false, &Element::is_erased);
   if (result.save(size == 0 ? "" : command)) call.replies.integer(size);
 }
 

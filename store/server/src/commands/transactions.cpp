@@ -16,9 +16,6 @@
 namespace piccolo::store {
 namespace {
 
-// Every member executes a transaction in one step, also when it reads its log after a restart.
-constexpr std::uint64_t transaction_work_max = std::uint64_t{512} << 20U;
-
 bool has_changed_since(const Content& content, std::string_view key, std::string_view token) {
   std::int64_t number = 0;
   return !parse_integer(token, number) || number < 0 ||
@@ -75,6 +72,85 @@ constexpr Command transaction_row(std::string_view name, Access access, unsigned
   return row;
 }
 
+void abort_transaction(const Call& call, std::string_view error) {
+  call.replies.error(fmt::format("EXECABORT Transaction discarded because of: {}", error));
+}
+
+// Up to data version 3, a transaction is cut at a limit. The log has such transactions.
+void run_until_limit(Call& call, std::string_view requests, std::size_t count) {
+  call.replies_end =
+      std::min(call.replies_end, call.replies.bytes().size() + 2 * call.executor.request_bytes());
+  call.replies.array(count);
+  const std::uint64_t work_end = call.content.work() + (std::uint64_t{512} << 20U);
+  for (RequestParser queued; take_request(requests, queued);) {
+    if (call.content.work() < work_end) {
+      call.execute(queued.encoded(), call.replies, Origin::transaction);
+    } else {
+      call.replies.error("ERR not executed: the transaction has reached its limit of work");
+    }
+  }
+}
+
+// Undoes the changes of its lifetime unless they are committed. Their work still counts.
+class Attempt {
+ public:
+  explicit Attempt(const Call& call) : content_(call.content), effects_(call.executor.recording()) {
+    if (effects_ != nullptr) recorded_ = effects_->writes.size();
+    content_.begin_transaction();
+  }
+  ~Attempt() {
+    if (is_committed_) return;
+    const std::uint64_t work = content_.work();
+    content_.roll_back();
+    content_.add_work(work - content_.work());
+    if (effects_ != nullptr) effects_->writes.resize(recorded_);
+  }
+  Attempt(const Attempt&) = delete;
+  Attempt& operator=(const Attempt&) = delete;
+
+  void commit() {
+    is_committed_ = true;
+    content_.commit();
+  }
+
+ private:
+  Content& content_;
+  Effects* const effects_;
+  std::size_t recorded_ = 0;
+  bool is_committed_ = false;
+};
+
+// Returns the error of the first limit that they meet, or nothing.
+std::string run_queued(Call& call, std::string_view requests, std::size_t count) {
+  constexpr std::size_t longest_short_reply = 128;
+  Executor& executor = call.executor;
+  const std::size_t values_max = 2 * executor.request_bytes();
+  call.replies_end = std::min(
+      call.replies_end, call.replies.bytes().size() + values_max + longest_short_reply * count);
+  const std::uint64_t work_before = call.content.work();
+  const std::uint64_t values_before = executor.counted_reply_bytes();
+  executor.take_limit();
+  RequestParser queued;
+  for (std::size_t done = 0; take_request(requests, queued); ++done) {
+    if (call.content.work() - work_before > executor.transaction_work()) {
+      return fmt::format(
+          "ERR it would block the store for too long: it reached the limit of work after {} of {} "
+          "commands. Divide it, or raise `leader_timeout`.",
+          done, count);
+    }
+    const std::size_t begin = call.replies.bytes().size();
+    call.execute(queued.encoded(), call.replies, Origin::transaction);
+    const std::string_view reply = std::string_view(call.replies.bytes()).substr(begin);
+    if (executor.take_limit() || reply.starts_with("-OOM"))
+      return std::string(reply.substr(1, reply.find('\r') - 1));
+    if (executor.counted_reply_bytes() - values_before > values_max) {
+      return fmt::format("ERR too many long values: its replies exceed {} MiB. Divide it.",
+                         values_max >> 20U);
+    }
+  }
+  return {};
+}
+
 // _EXEC and _EXECRO: count, so many pairs of a key and its token, all queued requests.
 void run_transaction(Call& call) {
   const RequestParser& request = call.request;
@@ -84,8 +160,7 @@ void run_transaction(Call& call) {
   const bool is_full = call.is_full();
   for (std::string_view rest = requests; take_request(rest, queued); ++count) {
     if (is_full && find_command(queued[0])->has(command_flag::can_grow)) {
-      return call.replies.error(
-          fmt::format("EXECABORT Transaction discarded because of: {}", out_of_quota));
+      return abort_transaction(call, out_of_quota);
     }
   }
   for (std::size_t index = 2; index + 1 < request.size(); index += 2) {
@@ -93,17 +168,14 @@ void run_transaction(Call& call) {
       return call.replies.null_array();
     }
   }
-  call.replies_end =
-      std::min(call.replies_end, call.replies.bytes().size() + 2 * call.executor.request_bytes());
+  if (call.content.counters().version < 4) return run_until_limit(call, requests, count);
+  Attempt attempt(call);
+  const std::size_t begin = call.replies.bytes().size();
   call.replies.array(count);
-  const std::uint64_t work_end = call.content.work() + transaction_work_max;
-  for (std::string_view rest = requests; take_request(rest, queued);) {
-    if (call.content.work() < work_end) {
-      call.execute(queued.encoded(), call.replies, Origin::transaction);
-    } else {
-      call.replies.error("ERR not executed: the transaction has reached its limit of work");
-    }
-  }
+  const std::string error = run_queued(call, requests, count);
+  if (error.empty()) return attempt.commit();
+  call.replies.truncate(begin);
+  abort_transaction(call, error);
 }
 
 void run_publish(Call& call) {

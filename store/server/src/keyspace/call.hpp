@@ -53,13 +53,15 @@ class Call {
   // The two halves of `reply_changed`, for a command that stops when its replies are too long. In a
   // write, each value counts towards the work of the entry, whether or not this member replies.
   void count_reply(std::optional<std::string_view> value) const noexcept;
+  // The same for an item of a list, from data version 4 on.
+  void count_listed(std::size_t bytes) const noexcept;
   void reply_uncounted(std::optional<std::string_view> value) const;
   // If the replies are too long, replaces those from the size `begin` on with an error.
   bool refuse_long_reply(std::size_t begin) const;
   // Leaves the request to its connection, if that can execute it in parts. Then do not reply.
   bool put_off() const noexcept;
   // Replies with an error for a limit that Redis does not have. No script expects it, so from data
-  // version 3 on it undoes the script.
+  // version 3 on it undoes the script, and from version 4 on the transaction.
   void refuse(std::string_view error) const;
 
   // Whether the key is missing (null) or has this type. Returns false after it has replied.
@@ -67,6 +69,9 @@ class Call {
 
   // Parses an argument. Returns false after it has replied with an error.
   bool integer_at(std::size_t index, std::int64_t& number) const;
+
+ private:
+  void refuse_reply() const;
 };
 
 }  // namespace piccolo::store

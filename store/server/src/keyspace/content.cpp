@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "keyspace/hash.hpp"
+#include "keyspace/revision_jump.hpp"
 
 namespace piccolo::store {
 
@@ -30,6 +31,7 @@ void Content::apply(const EntryHeader& header) {
   // Leaves room to add the leader's present time.
   constexpr std::int64_t latest = std::numeric_limits<std::int64_t>::max() / 2;
   raise_version(header.version);
+  if (header.version >= 4 && size_ == 0) begin_revisions(counters_, header.wall_ms);
   const std::int64_t left = std::max<std::int64_t>(latest - counters_.time_ms, 0);
   counters_.time_ms += std::clamp<std::int64_t>(header.elapsed_ms, 0, left);
   counters_.wall_ms = std::max<std::int64_t>(header.wall_ms, 0);
@@ -119,9 +121,11 @@ std::uint64_t Content::digest_of(const Item& item, std::uint64_t key_hash,
                                  const ByteRange& range) noexcept {
   constexpr std::size_t page = Entry::longest_short_value;
   const bool has_pages = item.revision != 0 && item.value.size() > page;
-  const std::string_view unpaged = has_pages ? std::string_view() : item.value;
+  const bool is_indexed = has_index(item.type);
+  const std::string_view unpaged = has_pages || is_indexed ? std::string_view() : item.value;
   work_ += work_per_key + item.key.size() + unpaged.size();
   std::uint64_t digest = hash_of(unpaged, key_hash);
+  if (is_indexed) digest = mixed(digest, IndexedElements::State::in(item.value).digest);
   if (item.revision != 0) digest = mixed(digest, item.revision);
   if (item.type != ValueType::string) digest = mixed(digest, std::to_underlying(item.type));
   if (item.expiry) {
@@ -156,6 +160,40 @@ void Content::set(std::string_view key, std::string_view value, const std::optio
                   ValueType type) {
   const std::uint64_t revision = counters_.version == first_data_version ? 0 : ++counters_.revision;
   put({key, value, revision, expiry, type});
+}
+
+void Content::set_indexed(std::string_view key, std::string_view encoded,
+                          const std::optional<Expiry>& expiry, ValueType type) {
+  put_indexed({key, encoded, ++counters_.revision, expiry, with_index(type)});
+}
+
+// The value of the item is its encoded elements.
+void Content::put_indexed(Item item) {
+  constexpr std::uint64_t work_per_element = 192;
+  const IndexedElements::Reference elements(
+      new IndexedElements(without_index(item.type), item.value, seed_));
+  work_ += 2 * item.value.size() + work_per_element * elements->size();
+  const IndexedElements::State state = elements->state();
+  item.value = state.as_value();
+  put(item);
+}
+
+IndexedElements& Content::begin_change(std::string_view key) {
+  const Hashes hashes = hashes_of(key);
+  IndexedElements& elements = *table_to_change(hashes).find(hashes.seeded, key)->elements();
+  if (snapshot_) snapshot_->before_change(elements);
+  if (!savepoints_.empty() && elements.is_settled()) {
+    unsettled_.emplace_back(&elements);
+    elements.retain();
+  }
+  return elements;
+}
+
+void Content::end_change(std::string_view key) {
+  const Entry entry = *find_stored(key);
+  const Item old = entry.item();
+  if (savepoints_.empty()) entry.elements()->settle();
+  set(key, entry.elements()->state().as_value(), old.expiry, old.type);
 }
 
 void Content::put(const Item& item) {
@@ -194,7 +232,10 @@ void Content::edit(std::string_view key, std::size_t offset, std::string_view pa
   const ByteRange changed{std::min(offset, old.value.size()), offset + part.size()};
   count_out(*entry, hashes.common, changed);
   ++changes_;
-  if (save_key(key, entry)) *entry = Entry(old);
+  if (save_key(key, entry)) {
+    *entry = Entry(old);
+    if (savepoints_.back().is_transaction) work_ += old.value.size();
+  }
   if (entry->is_shared()) std::exchange(*entry, Entry(old)).release();
   entry->edit(offset, part, ++counters_.revision, expiry);
   count_in(*entry, hashes.common, changed);
@@ -224,7 +265,7 @@ void Content::erase_all() {
   ++changes_;
   work_ += work_per_key * Keyspace::tables_max / 16;
   if (counters_.version != first_data_version) counters_.flushed_revision = counters_.revision;
-  if (has_audience()) listener_->flushed();
+  if (listener_ != nullptr) report(Report::flushed, "", "");
 }
 
 void Content::drop_keys() {

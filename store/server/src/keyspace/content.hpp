@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "keyspace/deadlines.hpp"
+#include "keyspace/elements.hpp"
 #include "keyspace/records.hpp"
 #include "keyspace/snapshot.hpp"
 #include "keyspace/tables.hpp"
@@ -30,8 +31,10 @@ class Content {
   static constexpr std::uint64_t bytes_per_key = 48;
   static constexpr std::uint64_t bytes_per_deadline = 48;
   static std::uint64_t bytes_of(const Item& item) noexcept {
-    return item.key.size() + item.value.size() + bytes_per_key +
-           (item.expiry ? bytes_per_deadline : 0);
+    const std::uint64_t value = has_index(item.type)
+                                    ? IndexedElements::State::in(item.value).quota_bytes
+                                    : item.value.size();
+    return item.key.size() + value + bytes_per_key + (item.expiry ? bytes_per_deadline : 0);
   }
   // The `work` of finding or changing a short key.
   static constexpr std::uint64_t work_per_key = 256;
@@ -81,6 +84,12 @@ class Content {
   void set_expiry(std::string_view key, const std::optional<Expiry>& expiry) {
     edit(key, 0, "", expiry);
   }
+  // Like `set`, for a hash or sorted set that gets an index. `encoded`: see elements.hpp.
+  void set_indexed(std::string_view key, std::string_view encoded,
+                   const std::optional<Expiry>& expiry, ValueType type);
+  // The key must have an index. Changes of its elements must be between these two calls.
+  IndexedElements& begin_change(std::string_view key);
+  void end_change(std::string_view key);
   bool erase(std::string_view key);
   void erase_all();
   std::uint64_t fence_of(const Entry& entry) const noexcept;
@@ -108,18 +117,21 @@ class Content {
   // Handlers report their changes. Only "expired" and the flush are reported from here.
 
   void set_listener(KeyspaceListener* listener) noexcept { listener_ = listener; }
-  void notify(std::string_view event, std::string_view key) const {
-    if (has_audience()) listener_->changed(event, key);
+  void notify(std::string_view event, std::string_view key) {
+    if (listener_ != nullptr) report(Report::changed, event, key);
   }
   void publish(std::string_view channel, std::string_view message) {
     ++changes_;
-    if (has_audience()) listener_->published(channel, message);
+    if (listener_ != nullptr) report(Report::published, channel, message);
   }
 
   // All changes after a savepoint are tentative: the listener is not told, and `roll_back` must
   // undo them. Savepoints nest. A snapshot that began earlier can go on, but none can begin.
   void set_savepoint();
   void roll_back();
+  // A savepoint that can also end with `commit`. The listener is then told of all changes.
+  void begin_transaction();
+  void commit();
 
   void begin_snapshot();
   bool next_slice(std::string& to, std::size_t bytes);
@@ -146,6 +158,12 @@ class Content {
     std::uint64_t bytes = 0;
     std::uint64_t digest = 0;
   };
+  enum class Report : std::uint8_t { changed, published, flushed };
+  struct DeferredReport {
+    Report kind;
+    std::string topic;
+    std::string text;
+  };
   struct Savepoint {
     Counters counters;
     std::uint64_t work = 0;
@@ -157,10 +175,12 @@ class Content {
     std::optional<FlushedKeys> flushed = {};
     std::vector<std::pair<std::uint64_t, Tombstones::Slot>> tombstones = {};  // by key hash
     std::optional<Scripts> scripts = {};
+    bool is_transaction = false;
+    std::vector<DeferredReport> reports = {};
   };
 
   // content_savepoints.cpp
-  bool has_audience() const noexcept { return listener_ != nullptr && savepoints_.empty(); }
+  void report(Report kind, std::string_view topic, std::string_view text);
   // Before the key changes. If it returns true, the savepoint has taken the entry from its table.
   bool save_key(std::string_view key, const Entry* entry) {
     return !savepoints_.empty() && save_key_once(key, entry);
@@ -169,6 +189,8 @@ class Content {
   bool save_all_keys();
   void save_scripts();
   void put_back(std::string_view key, std::optional<Entry> old);
+  void discard(FlushedKeys keys);
+  void settle_elements();
 
   std::uint64_t digest_of(const Item& item, std::uint64_t key_hash,
                           const ByteRange& range) noexcept;
@@ -179,6 +201,7 @@ class Content {
   void before_change(std::size_t table);
   Table& table_to_change(const Hashes& hashes);
   void put(const Item& item);
+  void put_indexed(Item item);
   void count_in(Entry entry, std::uint64_t hash, const ByteRange& changed = whole_value);
   void count_out(Entry entry, std::uint64_t hash, const ByteRange& changed = whole_value);
   void drop_keys();
@@ -201,6 +224,7 @@ class Content {
   std::uint64_t expired_keys_ = 0;
   std::uint64_t changes_ = 0;
   std::list<Savepoint> savepoints_;
+  std::vector<IndexedElements::Reference> unsettled_;  // changed since the first savepoint
   KeyspaceListener* listener_ = nullptr;
   std::optional<Snapshot> snapshot_;
   std::uint32_t snapshots_ = 0;

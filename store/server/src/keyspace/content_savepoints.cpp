@@ -1,4 +1,4 @@
-// Tentative changes of a content, and how they are undone.
+// Tentative changes of a content, and how they are undone or made final.
 
 #include <ranges>
 #include <utility>
@@ -9,6 +9,22 @@ namespace piccolo::store {
 
 void Content::set_savepoint() {
   savepoints_.push_back({counters_, work_, changes_, expired_keys_});
+}
+
+void Content::begin_transaction() {
+  set_savepoint();
+  savepoints_.back().is_transaction = true;
+}
+
+void Content::report(Report kind, std::string_view topic, std::string_view text) {
+  if (!savepoints_.empty()) {
+    if (savepoints_.size() == 1 && savepoints_.back().is_transaction)
+      savepoints_.back().reports.push_back({kind, std::string(topic), std::string(text)});
+    return;
+  }
+  if (kind == Report::changed) listener_->changed(topic, text);
+  if (kind == Report::published) listener_->published(topic, text);
+  if (kind == Report::flushed) listener_->flushed();
 }
 
 bool Content::save_key_once(std::string_view key, const Entry* entry) {
@@ -45,6 +61,8 @@ void Content::put_back(std::string_view key, std::optional<Entry> old) {
     table.erase(entry);
   }
   if (!old) return;
+  if (IndexedElements* const elements = old->elements())
+    elements->rewind(IndexedElements::State::in(old->value()).version);
   table.insert(hashes.seeded, *old, seed_);
   count_in(*old, hashes.common);
 }
@@ -73,6 +91,48 @@ void Content::roll_back() {
   work_ = savepoint.work;
   changes_ = savepoint.changes;
   expired_keys_ = savepoint.expired_keys;
+  settle_elements();
+}
+
+// An outer savepoint takes over what it does not have an older state of.
+void Content::commit() {
+  Savepoint inner = std::move(savepoints_.back());
+  savepoints_.pop_back();
+  if (!savepoints_.empty()) {
+    Savepoint& outer = savepoints_.back();
+    if (!outer.flushed) {
+      outer.keys.merge(inner.keys);
+      outer.flushed = std::exchange(inner.flushed, std::nullopt);
+    }
+    if (!outer.scripts) outer.scripts = std::move(inner.scripts);
+    outer.tombstones.insert(outer.tombstones.end(), inner.tombstones.begin(),
+                            inner.tombstones.end());
+  }
+  for (auto& [key, old] : inner.keys) {
+    if (old) old->release();
+  }
+  if (inner.flushed) discard(*std::move(inner.flushed));
+  settle_elements();
+  for (const DeferredReport& each : inner.reports) {
+    if (listener_ != nullptr) report(each.kind, each.topic, each.text);
+  }
+}
+
+// As in `drop_keys`, few keys do not go to the trash.
+void Content::discard(FlushedKeys keys) {
+  trash_.add(keys.deadlines.take_all());
+  if (keys.size >= keys.tables.size() || (snapshot_ && snapshot_->tables() == keys.tables.data()))
+    return trash_.add(std::move(keys.tables));
+  for (Table& table : keys.tables) {
+    if (table.size() == 0) continue;
+    for (Entry entry : table.take_entries()) entry.release();
+  }
+}
+
+void Content::settle_elements() {
+  if (!savepoints_.empty()) return;
+  for (const IndexedElements::Reference& elements : unsettled_) elements->settle();
+  unsettled_.clear();
 }
 
 }  // namespace piccolo::store

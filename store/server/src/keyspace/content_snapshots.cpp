@@ -61,8 +61,10 @@ void Content::restore_record(const Record& record) {
     case Record::Kind::plain_key:
     case Record::Kind::revised_key:
     case Record::Kind::expiring_key:
-    case Record::Kind::collection:
-      return put(item_in(record));
+    case Record::Kind::collection: {
+      const Item item = item_in(record);
+      return has_index(item.type) ? put_indexed(item) : put(item);
+    }
     case Record::Kind::counters: {
       const std::int64_t earliest = counters_.time_ms;
       counters_ = counters_in(record);

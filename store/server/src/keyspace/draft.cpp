@@ -2,6 +2,7 @@
 
 #include "keyspace/executor.hpp"
 #include "protocol/forward_mark.hpp"
+#include "protocol/parts.hpp"
 #include "protocol/sequences.hpp"
 
 namespace piccolo::store {
@@ -66,6 +67,8 @@ std::string Keyspace::Draft::execute(std::string_view requests, Reply& replies) 
   const std::uint64_t changes_before = keyspace_.content_->changes();
   const std::uint64_t work_before = keyspace_.work();
   const std::size_t replies_end = replies.bytes().size() + keyspace_.longest_replies_;
+  const std::uint64_t share_before = executor.entry_share();
+  put_off_bytes_ = 0;
   std::string logged;
   for (RequestParser first; !requests.empty();) {
     const std::string_view from = requests;
@@ -73,6 +76,14 @@ std::string Keyspace::Draft::execute(std::string_view requests, Reply& replies) 
       executor.execute_first(requests, replies, replies_end);
       logged += from.substr(0, from.size() - requests.size());
       continue;
+    }
+    if (executor.puts_off_writes() && is_long()) {
+      put_off_bytes_ = requests.size();
+      for (const std::string_view mark(&put_off_mark, 1); take_request(requests, first);) {
+        replies.encoded(mark);
+        append_request(logged, {"_EFFECTS", mark, ""});
+      }
+      break;
     }
     Effects effects;
     const Recording recording(executor, effects);
@@ -83,7 +94,9 @@ std::string Keyspace::Draft::execute(std::string_view requests, Reply& replies) 
     append_request(logged, {"_EFFECTS", logs_reply ? reply : "", effects.writes});
   }
   replies.add_work(keyspace_.work() - work_before);
-  return keyspace_.content_->changes() == changes_before ? std::string() : logged;
+  // Later writes must find the same share of the entry when it is applied.
+  const bool has_share = executor.puts_off_writes() && executor.entry_share() != share_before;
+  return has_share || keyspace_.content_->changes() != changes_before ? logged : std::string();
 }
 
 bool Keyspace::Draft::is_long() const noexcept {

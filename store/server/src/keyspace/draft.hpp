@@ -35,8 +35,11 @@ class Keyspace::Draft {
   // The writes of one client, without scripts.
   void pass(std::string_view requests);
   // The same with scripts. Appends the replies. Returns the requests for the log, one for each of
-  // `requests`, or none at all if nothing has changed.
+  // `requests`, or none at all if they are not needed. From data version 4 on, it puts off those
+  // from the first script that finds the draft long.
   std::string execute(std::string_view requests, Reply& replies);
+  // The bytes of the requests that the last `execute` has put off in that way.
+  std::size_t put_off_bytes() const noexcept { return put_off_bytes_; }
 
   // Whether the scripts of further clients had better wait for the next entry.
   bool is_long() const noexcept;
@@ -44,6 +47,7 @@ class Keyspace::Draft {
  private:
   Keyspace& keyspace_;
   bool has_expired_keys_ = false;
+  std::size_t put_off_bytes_ = 0;
 };
 
 }  // namespace piccolo::store

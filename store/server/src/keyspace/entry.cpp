@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstring>
 
+#include "keyspace/elements.hpp"
 #include "keyspace/varint.hpp"
 
 namespace piccolo::store {
@@ -48,6 +49,11 @@ Entry::Entry(const Item& item) {
   set_flags(item.expiry.has_value(), item.type);
   char* const at = varint::write(varint::write(block_ + 1, item.key.size()), item.value.size());
   write_after_key(at + item.key.copy(at, item.key.size()), item);
+  if (IndexedElements* const indexed = elements()) indexed->retain();
+}
+
+IndexedElements* Entry::indexed_elements() const noexcept {
+  return IndexedElements::State::in(value()).elements;
 }
 
 std::string_view Entry::key() const noexcept {
@@ -64,7 +70,7 @@ Item Entry::item() const noexcept {
   const BlockLayout layout = layout_of(block_);
   Item item{{block_ + layout.key_at, layout.key_size},
             {block_ + layout.value_at(), layout.value_size}};
-  item.type = type();
+  item.type = stored_type();
   const char* const trailer = block_ + layout.value_at() + layout.value_size;
   std::memcpy(&item.revision, trailer, sizeof item.revision);
   if (has_expiry()) {
@@ -77,7 +83,9 @@ Item Entry::item() const noexcept {
 bool Entry::overwrite(const Item& item) noexcept {
   const BlockLayout layout = layout_of(block_);
   if (is_shared() || layout.value_size != item.value.size()) return false;
-  if (has_expiry() != item.expiry.has_value() || type() != item.type) return false;
+  if (has_expiry() != item.expiry.has_value() || stored_type() != item.type) return false;
+  if (has_index(item.type) && elements() != IndexedElements::State::in(item.value).elements)
+    return false;
   write_after_key(block_ + layout.value_at(), item);
   return true;
 }
@@ -104,6 +112,7 @@ void Entry::release() noexcept {
   if (is_shared()) {
     *block_ = static_cast<char>(*block_ & ~shared);
   } else {
+    if (IndexedElements* const indexed = elements()) indexed->release();
     delete[] block_;
   }
 }

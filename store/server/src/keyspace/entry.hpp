@@ -11,16 +11,34 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 namespace piccolo::store {
+
+class IndexedElements;
 
 struct Expiry {
   std::int64_t deadline_ms = 0;  // the key is gone once the store time is later
   std::int64_t wall_ms = 0;      // the same moment since 1970, for EXPIRETIME
 };
 
-// The value of a hash or a sorted set is an encoded `Collection`. Snapshots have these numbers.
-enum class ValueType : std::uint8_t { string = 0, hash = 1, sorted_set = 2 };
+// Snapshots have these numbers. The value of a hash or a sorted set is its encoded elements
+// (elements.hpp). From data version 4 on, that of a large one is an `IndexedElements::State`.
+enum class ValueType : std::uint8_t {
+  string = 0,
+  hash = 1,
+  sorted_set = 2,
+  indexed_hash = 5,
+  indexed_sorted_set = 6,
+};
+
+constexpr ValueType with_index(ValueType type) noexcept {
+  return static_cast<ValueType>(std::to_underlying(type) | 4U);
+}
+constexpr ValueType without_index(ValueType type) noexcept {
+  return static_cast<ValueType>(std::to_underlying(type) & 3U);
+}
+constexpr bool has_index(ValueType type) noexcept { return type != without_index(type); }
 
 // As TYPE reports it.
 constexpr std::string_view name_of(ValueType type) noexcept {
@@ -48,7 +66,12 @@ class Entry {
   std::string_view value() const noexcept;
   Item item() const noexcept;
   bool has_expiry() const noexcept { return (*block_ & expiring) != 0; }
-  ValueType type() const noexcept { return static_cast<ValueType>(*block_ >> type_shift); }
+  // As clients see it, unlike that of the `item`.
+  ValueType type() const noexcept { return without_index(stored_type()); }
+  // Null unless it has an index. The block has a reference to them.
+  IndexedElements* elements() const noexcept {
+    return has_index(stored_type()) ? indexed_elements() : nullptr;
+  }
 
   // Asks the processor for the beginning of the block, which is all of a usual one.
   void prefetch() const noexcept {
@@ -78,6 +101,8 @@ class Entry {
   static constexpr char expiring = 2;
   static constexpr int type_shift = 2;
 
+  ValueType stored_type() const noexcept { return static_cast<ValueType>(*block_ >> type_shift); }
+  IndexedElements* indexed_elements() const noexcept;
   void set_flags(bool expires, ValueType type) noexcept {
     *block_ = static_cast<char>((expires ? expiring : 0) | static_cast<int>(type) << type_shift);
   }

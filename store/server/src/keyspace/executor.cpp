@@ -6,6 +6,7 @@
 
 #include "keyspace/hash.hpp"
 #include "protocol/forward_mark.hpp"
+#include "protocol/parts.hpp"
 #include "protocol/sequences.hpp"
 
 namespace piccolo::store {
@@ -28,7 +29,7 @@ std::size_t changed_replies_max(std::size_t request_bytes) noexcept {
 
 const char* const not_for_keyspace = "ERR not a command that reads or writes keys";
 
-// Every member applies an entry in one step, also when it reads its log after a restart.
+// Unless writes are put off.
 constexpr std::uint64_t entry_work_max = std::uint64_t{512} << 20U;
 const char* const entry_is_spent =
     "BUSY the writes that arrived together have reached the limit of 512 MiB of work. This one was "
@@ -63,6 +64,14 @@ bool may_renew(const Command& command, const Call& call) noexcept {
 
 }  // namespace
 
+void Executor::set_limits(const EntryHeader& header) noexcept {
+  request_bytes_ = header.version >= 3
+                       ? std::min<std::uint64_t>(header.request_bytes, value_bytes_max)
+                       : value_bytes_max;
+  entry_work_ = header.entry_work;
+  transaction_work_ = header.transaction_work;
+}
+
 void Executor::execute_first(std::string_view& requests, Reply& replies, std::size_t replies_end) {
   if (has_forward_mark(requests)) return requests.remove_prefix(forward_mark_bytes);
   if (!parse_whole(request_, requests)) {
@@ -75,6 +84,10 @@ void Executor::execute_first(std::string_view& requests, Reply& replies, std::si
   if (command == nullptr) return;
   is_write_ = command->access == Access::write;
   if (!is_write_ && command->access != Access::read) return replies.error(not_for_keyspace);
+  const bool may_put_off =
+      is_write_ && puts_off_writes() && command->kind != Command::Kind::effects;
+  if (may_put_off && entry_writes_ > 0 && entry_share() >= entry_work_)
+    return replies.encoded({&put_off_mark, 1});
   began_full_ = content_.exceeds_quota();
   draws_in_write_ = 0;
   Call call{*this, content_, request_, replies, Origin::client, replies_end};
@@ -86,6 +99,8 @@ void Executor::execute_first(std::string_view& requests, Reply& replies, std::si
   if (effects_ != nullptr || command->kind == Command::Kind::effects) {
     work_before_entry_ += content_.work() - work_before;
     entry_reply_bytes_ = reply_bytes_before;
+  } else if (may_put_off) {
+    ++entry_writes_;
   }
   // More than a request usually adds, so that large entries cannot outrun their headers.
   if (is_write_ && content_.deadlines().passed() > 0) content_.free_expired(2);
@@ -146,9 +161,9 @@ void Executor::apply_effects(std::string_view writes) {
 
 bool Executor::is_entry_spent(Origin origin) const noexcept {
   // In data version 1, no header marks the beginning of an entry.
-  return is_write_ && origin == Origin::client &&
+  return is_write_ && origin == Origin::client && !puts_off_writes() &&
          content_.counters().version > first_data_version &&
-         content_.work() - work_before_entry_ + entry_reply_bytes_ >= entry_work_max;
+         entry_share() >= entry_work_max;
 }
 
 void Call::execute(std::string_view nested, Reply& to, Origin from) const {
@@ -186,7 +201,7 @@ void Call::reply_read(std::optional<std::string_view> value) const {
     return replies.error(entry_is_spent);
   }
   count_reply(value);
-  if (replies.bytes().size() >= replies_end) return refuse(too_long(executor.request_bytes_));
+  if (replies.bytes().size() >= replies_end) return refuse_reply();
   reply_uncounted(value);
 }
 
@@ -197,6 +212,12 @@ void Call::reply_changed(std::optional<std::string_view> value) const {
 
 void Call::count_reply(std::optional<std::string_view> value) const noexcept {
   if (value && executor.is_write_) executor.entry_reply_bytes_ += value->size();
+}
+
+void Call::count_listed(std::size_t bytes) const noexcept {
+  constexpr std::size_t framing = 48;  // with a score
+  if (executor.is_write_ && content.counters().version >= 4)
+    executor.entry_reply_bytes_ += bytes + framing;
 }
 
 void Call::reply_uncounted(std::optional<std::string_view> value) const {
@@ -227,11 +248,18 @@ bool Call::refuse_long_reply(std::size_t begin) const {
   if (replies.bytes().size() > executor.part_end_ && put_off()) return true;
   if (replies.bytes().size() <= replies_end) return false;
   replies.truncate(begin);
-  refuse(too_long(executor.request_bytes_));
+  refuse_reply();
   return true;
 }
 
+// Members differ in the replies that they build, so this must not undo a transaction.
+void Call::refuse_reply() const {
+  executor.has_refused_ = true;
+  replies.error(too_long(executor.request_bytes_));
+}
+
 void Call::refuse(std::string_view error) const {
+  executor.has_met_limit_ = true;
   executor.has_refused_ = true;
   replies.error(error);
 }

@@ -58,20 +58,34 @@ class Executor {
 
   // From now on, writes are also added to `effects`, unless it is null. Returns the previous ones.
   Effects* record_into(Effects* effects) noexcept { return std::exchange(effects_, effects); }
+  Effects* recording() const noexcept { return effects_; }
   // Executes recorded writes, as a part of the present request.
   void apply_effects(std::string_view writes);
   // Whether the present request counts as begun above the quota. Returns the previous value.
   bool set_began_full(bool began_full) noexcept { return std::exchange(began_full_, began_full); }
-  // Whether `Call::refuse` was used since the last call.
+  // Whether a command has met a limit, or a reply was too long, since the last call.
   bool take_refusal() noexcept { return std::exchange(has_refused_, false); }
+  // Whether a command has met a limit since the last call. That is the same on every member.
+  bool take_limit() noexcept { return std::exchange(has_met_limit_, false); }
+  void met_limit() noexcept { has_met_limit_ = true; }
 
   // Of the present entry: see `EntryHeader`.
   std::size_t request_bytes() const noexcept { return request_bytes_; }
-  void set_request_bytes(std::size_t bytes) noexcept { request_bytes_ = bytes; }
+  std::uint64_t transaction_work() const noexcept { return transaction_work_; }
+  void set_limits(const EntryHeader& header) noexcept;
+  // What its writes have taken of `entry_work`, without scripts. Each takes at least 1.
+  std::uint64_t entry_share() const noexcept {
+    return content_.work() - work_before_entry_ + entry_reply_bytes_ + entry_writes_;
+  }
+  std::uint64_t counted_reply_bytes() const noexcept { return entry_reply_bytes_; }
+  bool puts_off_writes() const noexcept {
+    return upgrade_ == Keyspace::Upgrade::by_header && content_.counters().version >= 4;
+  }
   void begin_entry() noexcept {
     script_totals_ = {};
     work_before_entry_ = content_.work();
     entry_reply_bytes_ = 0;
+    entry_writes_ = 0;
   }
   // Outside of a store, each call of `Keyspace::execute` counts as an entry.
   void begin_requests() noexcept {
@@ -96,7 +110,11 @@ class Executor {
   ScriptTotals script_totals_;
   Effects* effects_ = nullptr;
   bool has_refused_ = false;
+  bool has_met_limit_ = false;
   std::size_t request_bytes_ = value_bytes_max;
+  std::uint64_t entry_work_ = EntryHeader().entry_work;
+  std::uint64_t transaction_work_ = EntryHeader().transaction_work;
+  std::uint64_t entry_writes_ = 0;
   std::uint64_t work_before_entry_ = 0;
   std::uint64_t entry_reply_bytes_ = 0;  // see `Call::count_reply`
   std::uint64_t position_ = 0;

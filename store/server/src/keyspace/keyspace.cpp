@@ -61,9 +61,7 @@ void Keyspace::prefetch(std::span<const std::string_view> keys) const noexcept {
 void Keyspace::apply(const EntryHeader& header) {
   executor_->set_present({});
   content_->apply(header);
-  executor_->set_request_bytes(header.version >= 3
-                                   ? std::min<std::uint64_t>(header.request_bytes, value_bytes_max)
-                                   : value_bytes_max);
+  executor_->set_limits(header);
   executor_->begin_entry();
 }
 

@@ -22,8 +22,10 @@ bool take_kind_and_numbers(std::string_view& bytes, Record& record) noexcept {
     if (!varint::take(bytes, record.numbers[index])) return false;
   }
   if (record.kind == Record::Kind::collection) {
-    return record.numbers[4] == std::to_underlying(ValueType::hash) ||
-           record.numbers[4] == std::to_underlying(ValueType::sorted_set);
+    constexpr std::array types{ValueType::hash, ValueType::sorted_set, ValueType::indexed_hash,
+                               ValueType::indexed_sorted_set};
+    return std::ranges::any_of(
+        types, [&record](ValueType type) { return std::to_underlying(type) == record.numbers[4]; });
   }
   if (record.kind != Record::Kind::counters) return true;
   const Counters counters = counters_in(record);

@@ -1,6 +1,6 @@
 #pragma once
 
-// How the fencing numbers of a restored store get past those of the old one.
+// How the fencing numbers of a restored or new store get past those of the old one.
 
 #include <cstdint>
 #include <string>
@@ -12,6 +12,9 @@ namespace piccolo::store {
 
 // The effect of a `revision_jump` record.
 void jump_revision(Counters& counters, std::uint64_t lowest) noexcept;
+
+// If no revision was given out yet, they begin at the clock. `wall_ms`: the time since 1970.
+void begin_revisions(Counters& counters, std::int64_t wall_ms) noexcept;
 
 // Reads the slices of a backup, and makes one to put after them.
 class RevisionJump {

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "keyspace/elements.hpp"
 #include "keyspace/hash.hpp"
 #include "keyspace/records.hpp"
 #include "keyspace/slice.hpp"
@@ -26,8 +27,25 @@ std::vector<Entry> Snapshot::take(Table& table) {
     } else {
       entry.share();
     }
+    if (IndexedElements* const elements = entry.elements()) elements->snapshot = number_;
   }
   return entries;
+}
+
+void Snapshot::before_change(IndexedElements& elements) {
+  if (elements.snapshot != number_) return;
+  encoded_.emplace(&elements, elements.encode());
+  elements.snapshot = 0;
+}
+
+void Snapshot::write(Entry entry, std::string& to) {
+  Item item = entry.item();
+  IndexedElements* const elements = entry.elements();
+  if (elements == nullptr) return append_record(to, record_of(item));
+  before_change(*elements);
+  const auto encoded = encoded_.extract(elements);
+  item.value = encoded.mapped();
+  append_record(to, record_of(item));
 }
 
 // Prepares the next table that has entries. Returns false after the last one.
@@ -56,7 +74,7 @@ bool Snapshot::next_slice(std::string& to, std::size_t bytes) {
   while (to.size() - begin < bytes && open_table()) {
     Entry entry = writing_.back().entry;
     writing_.pop_back();
-    append_record(to, record_of(entry.item()));
+    write(entry, to);
     entry.release();
   }
   seal_slice(to, begin);

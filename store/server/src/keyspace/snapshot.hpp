@@ -31,6 +31,8 @@ class Snapshot {
   void before_change(std::size_t index) {
     if (tables_[index].snapshot != number_) keep(index);
   }
+  // Must be called before indexed elements change, after `before_change` for their table.
+  void before_change(IndexedElements& elements);
 
   bool next_slice(std::string& to, std::size_t bytes);
   // Must be called before the snapshot is destroyed.
@@ -45,6 +47,7 @@ class Snapshot {
   void keep(std::size_t index);
   std::vector<Entry> take(Table& table);
   bool open_table();
+  void write(Entry entry, std::string& to);
 
   std::span<Table> tables_;
   std::uint64_t seed_;
@@ -52,6 +55,8 @@ class Snapshot {
   std::deque<std::string> head_;
   std::size_t next_ = 0;  // table to write
   std::map<std::size_t, std::vector<Entry>> kept_;
+  // Those that have changed, as they were. Only looked up, so the addresses decide nothing.
+  std::map<const IndexedElements*, std::string> encoded_;
   std::vector<Ordered> writing_;  // from the last to the first
 };
 

@@ -34,6 +34,11 @@ std::optional<std::int64_t> take_header_number(std::string_view& bytes) noexcept
   return number;
 }
 
+std::size_t words_in_header(std::int64_t version) noexcept {
+  if (version < 3) return 5;
+  return version == 3 ? 6 : 8;
+}
+
 }  // namespace
 
 void append_entry_header(std::string& to, const EntryHeader& header) {
@@ -42,9 +47,12 @@ void append_entry_header(std::string& to, const EntryHeader& header) {
   const fmt::format_int wall(std::max<std::int64_t>(header.wall_ms, 0));
   const fmt::format_int quota(std::min<std::uint64_t>(header.quota_bytes, INT64_MAX));
   const fmt::format_int request(std::min<std::uint64_t>(header.request_bytes, INT64_MAX));
-  const std::array<std::string_view, 6> words{"_ENTRY",     version.c_str(), elapsed.c_str(),
-                                              wall.c_str(), quota.c_str(),   request.c_str()};
-  append_request(to, std::span(words).first(header.version < 3 ? 5 : 6));
+  const fmt::format_int entry(std::min<std::uint64_t>(header.entry_work, INT64_MAX));
+  const fmt::format_int transaction(std::min<std::uint64_t>(header.transaction_work, INT64_MAX));
+  const std::array<std::string_view, 8> words{"_ENTRY",        version.c_str(), elapsed.c_str(),
+                                              wall.c_str(),    quota.c_str(),   request.c_str(),
+                                              entry.c_str(),   transaction.c_str()};
+  append_request(to, std::span(words).first(words_in_header(header.version)));
 }
 
 // A later version may have up to 9 arguments, and is still recognised.
@@ -55,16 +63,19 @@ Result<std::size_t> parse_entry_header(std::string_view entry, EntryHeader& into
   std::string_view rest = entry.substr(2 + header_name.size());
   const std::int64_t version = take_header_number(rest).value_or(0);
   if (version > newest_data_version) return failure(Errc::unknown_version);
-  if (version <= first_data_version || entry[1] != (version < 3 ? '5' : '6'))
+  const std::size_t words = words_in_header(version);
+  if (version <= first_data_version || entry[1] != static_cast<char>('0' + words))
     return failure(Errc::damaged_data);
-  std::array<std::int64_t, 4> numbers{0, 0, 0,
-                                      static_cast<std::int64_t>(EntryHeader().request_bytes)};
-  for (std::int64_t& number : std::span(numbers).first(version < 3 ? 3 : 4)) {
-    number = take_header_number(rest).value_or(-1);
-    if (number < 0) return failure(Errc::damaged_data);
+  const EntryHeader header{static_cast<std::uint32_t>(version)};
+  std::array<std::uint64_t, 6> numbers{
+      0, 0, 0, header.request_bytes, header.entry_work, header.transaction_work};
+  for (std::uint64_t& number : std::span(numbers).first(words - 2)) {
+    const std::optional<std::int64_t> taken = take_header_number(rest);
+    if (!taken) return failure(Errc::damaged_data);
+    number = static_cast<std::uint64_t>(*taken);
   }
-  into = {static_cast<std::uint32_t>(version), numbers[0], numbers[1],
-          static_cast<std::uint64_t>(numbers[2]), static_cast<std::uint64_t>(numbers[3])};
+  into = {header.version, static_cast<std::int64_t>(numbers[0]), static_cast<std::int64_t>(numbers[1]),
+          numbers[2], numbers[3], numbers[4], numbers[5]};
   return entry.size() - rest.size();
 }
 

@@ -5,6 +5,9 @@
 // If its `Reply` allows it, a keyspace stops before the read that would make the replies long, and
 // appends one `put_off_mark` for each request that it has not executed. No reply ends with that
 // byte. The connection sends these requests again, when it has the memory and it is its turn.
+//
+// From data version 4 on, the writes that follow a limit of their entry get that mark too.
+// `Replica::execute` sends those again.
 
 #include <cstddef>
 #include <string_view>

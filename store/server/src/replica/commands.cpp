@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/with_timeout.hpp"
 #include "protocol/forward_mark.hpp"
+#include "protocol/parts.hpp"
+#include "protocol/sequences.hpp"
 #include "replica/entry_check.hpp"
 #include "replica/refused_requests.hpp"
 #include "replica/replica.hpp"
@@ -25,6 +28,16 @@ constexpr std::string_view unknown =
 
 void add_errors(std::string_view text, std::size_t count, Reply& replies) {
   for (std::size_t reply = 0; reply < count; ++reply) replies.error(text);
+}
+
+// Removes the marks from the replies, and the executed writes from the requests. False if none was.
+bool keep_put_off(std::string_view& requests, std::size_t& count, Reply& replies) {
+  const std::size_t end = replies.bytes().find_last_not_of(put_off_mark) + 1;
+  const std::size_t marks = replies.bytes().size() - end;
+  replies.truncate(end);
+  const bool has_executed = marks < count;
+  for (RequestParser request; count > marks; --count) take_request(requests, request);
+  return has_executed;
 }
 
 // A newer member can forward writes that this version does not know. In the log, they would stop
@@ -63,16 +76,25 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
                             Reply& replies) {
   const bool writes = access == Access::write;
   const TimePoint begin = env_.clock.now();
-  const TimePoint end = saturating_add(begin, config_.store.request_timeout);
+  const std::size_t all = count;
+  TimePoint end = saturating_add(begin, config_.store.request_timeout);
   for (;;) {
     const Outcome outcome = co_await execute_once(writes, requests, count, replies);
-    if (outcome == Outcome::answered) {
-      co_return (writes ? statistics_.writes : statistics_.reads)
-          .add(env_.clock.now() - begin, count);
+    const bool is_answered = outcome == Outcome::answered;
+    if (is_answered && (!writes || !replies.bytes().ends_with(put_off_mark))) {
+      co_return (writes ? statistics_.writes : statistics_.reads).add(env_.clock.now() - begin, all);
     }
     if (writes && outcome == Outcome::unknown) co_return fail(unknown, count, replies);
     // What was certainly not executed can be tried again, and reads always can.
-    const auto slept = co_await env_.clock.sleep_for(config_.store.heartbeat);
+    Duration pause = config_.store.heartbeat;
+    if (is_answered) {
+      env_.probes.reached("write put off");
+      // Clients that have had no share of the entry go first.
+      const bool had_share = keep_put_off(requests, count, replies);
+      pause = had_share ? std::chrono::microseconds(1) : Duration::zero();
+      end = saturating_add(env_.clock.now(), config_.store.request_timeout);
+    }
+    const auto slept = co_await env_.clock.sleep_for(pause);
     if (!slept) co_return;
     const auto has_leader =
         co_await with_timeout(env_.clock, end - env_.clock.now(), leader_known_.wait());

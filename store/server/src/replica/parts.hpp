@@ -36,6 +36,7 @@ struct AppliedData {
   raft::Index index = 0;    // it is the result of the entries up to here
   bool is_loading = false;  // it comes from the snapshot on disk, and is not complete yet
   ReplyBudget replies = {};
+  std::uint64_t replay_work = 0;  // of the entries after the last snapshot
 };
 
 struct ReplicaParts {

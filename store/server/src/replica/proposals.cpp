@@ -73,13 +73,14 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
   proposing_ = {};
   if (version > first_data_version) {
     proposing_.header = {version, clock_.elapsed_ms(now), wall_ms_of(env_.clock),
-                         abilities_.quota_bytes(), abilities_.request_bytes()};
+                         abilities_.quota_bytes(), abilities_.request_bytes(),
+ sizes_.entry_work, sizes_.transaction_work};
     append_entry_header(header, *proposing_.header);
   }
   if (const WriteBatch* const batch = version >= 3 ? waiting_.next_with_scripts() : nullptr) {
     // Scripts must see all earlier entries. If the version has just risen, a tick goes first.
     const bool has_applied_all = !data_.is_loading && data_.index == raft_.log().last_index();
-    if (has_applied_all && data_.keyspace.data_version() >= 3) {
+    if (has_applied_all && data_.keyspace.data_version() == version) {
       return entry_of_scripts(scripts_.start(*batch, *proposing_.header, next_tick() <= now));
     }
     waiting_.postpone_writes();
@@ -103,11 +104,12 @@ std::shared_ptr<const std::string> Proposals::entry_of_scripts(
   }
   if (observer_ != nullptr) {
     const WriteBatch& batch = *waiting_.next_with_scripts();
-    std::size_t bytes = 0;
-    for (std::size_t part = 0; part < drafted->parts.size(); ++part)
-      bytes += batch.parts[part].bytes;
     append_entry_header(proposing_.scripts, proposing_.header.value());
-    proposing_.scripts.append(*batch.requests, 0, bytes);
+    std::size_t at = 0;
+    for (std::size_t part = 0; part < drafted->parts.size(); at += batch.parts[part++].bytes) {
+      proposing_.scripts.append(*batch.requests, at,
+                                batch.parts[part].bytes - drafted->parts[part].put_off_bytes);
+    }
     if (drafted->entry.empty())
       observer_->ran_scripts(proposing_.scripts, raft_.log().at(data_.index), false);
   }

@@ -68,6 +68,7 @@ void ScriptRunner::draft(const WriteBatch& batch, const EntryHeader& header, boo
       Reply replies(result.replies, part.protocol);
       drafted.entry += draft.execute(requests, replies);
       result.work = replies.work();
+      result.put_off_bytes = draft.put_off_bytes();
       --scripts_left;
     } else {
       if (scripts_left > 0) draft.pass(requests);

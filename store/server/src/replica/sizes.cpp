@@ -1,12 +1,24 @@
 #include "replica/sizes.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 
 namespace piccolo::store {
+namespace {
+
+// A unit takes half a nanosecond or less. Short timeouts must still leave room for usual requests.
+std::uint64_t work_in(Duration time) noexcept {
+  constexpr Duration shortest = std::chrono::milliseconds(20);
+  return 2 * static_cast<std::uint64_t>(std::max(time, shortest).count());
+}
+
+}  // namespace
 
 Sizes::Sizes(const Probes& probes, const StoreConfig& config)
-    : waiting_bytes(config.request_bytes) {
+    : waiting_bytes(config.request_bytes),
+      transaction_work(work_in(config.leader_timeout / 10)),
+      entry_work(transaction_work / 4) {
   if (config.request_bytes < RequestLimits().bytes) {
     consensus.uncommitted_bytes = config.request_bytes;
     consensus.in_flight_bytes = std::min(consensus.in_flight_bytes, config.request_bytes);
@@ -25,6 +37,7 @@ Sizes::Sizes(const Probes& probes, const StoreConfig& config)
   if (probes.buggify("short queues of links", often)) links.queue_bytes = 2000;
   if (probes.buggify("few forwarded requests", often)) links.forwards = 2;
   if (probes.buggify("small batches", often)) batch_bytes = 60;
+  if (probes.buggify("one write executed in an entry")) entry_work = 1;
   if (probes.buggify("one entry applied in a step", often)) apply_bytes = 1;
   if (probes.buggify("no entries kept before a snapshot", often)) kept_bytes = 0;
   if (probes.buggify("small slices", often)) slice_bytes = 100;

@@ -3,6 +3,7 @@
 // The sizes at which a member divides or limits its work.
 
 #include <cstddef>
+#include <cstdint>
 
 #include "piccolo/core/probes.hpp"
 #include "piccolo/node/config.hpp"
@@ -30,6 +31,9 @@ struct Sizes {
   std::size_t tables = Keyspace::tables_max;
   // Of writes that wait for their entry. Further ones must try again.
   std::size_t waiting_bytes;
+  // See `EntryHeader`. Together, they block a member for less than a fifth of `leader_timeout`.
+  std::uint64_t transaction_work;
+  std::uint64_t entry_work;
   // Scripts pause by the clock, which stands still in a simulation. So they also pause after so
   // many steps, and then after ever more.
   std::uint64_t first_script_slice_steps = 1'000'000;

@@ -12,6 +12,8 @@ namespace {
 
 // After a full disk. Each attempt to take a snapshot fills the disk again.
 constexpr Duration full_disk_pause = std::chrono::seconds(1);
+// More than usual writes have. A log of costly ones ends early, so that a restart takes no longer.
+constexpr std::uint64_t work_per_logged_byte = 128;
 
 }  // namespace
 
@@ -32,7 +34,7 @@ Snapshots::Snapshots(const ReplicaParts& parts, const SnapshotTransfer& transfer
 void Snapshots::take_if_due() {
   const raft::Index last = raft_.snapshot().last_included.index;
   const std::size_t bytes = raft_.log().bytes(last, data_.index);
-  if (is_taking_ || bytes < interval()) return;
+  if (is_taking_ || std::max(bytes, data_.replay_work / work_per_logged_byte) < interval()) return;
   if (env_.clock.now() < not_before_) return;
   is_taking_ = true;
   steps_.spawn(take());
@@ -80,6 +82,7 @@ Task<Result<void>> Snapshots::write() {
   SnapshotWriter writer(files_, snapshot);
   scripts_.cancel();
   data_.keyspace.begin_snapshot();
+  const std::uint64_t replaced_work = data_.replay_work;
   std::uint64_t bytes = 0;
   for (std::string slice; data_.keyspace.next_slice(slice, sizes_.slice_bytes); slice.clear()) {
     Result<void> written = co_await writer.write(std::as_bytes(std::span(slice)));
@@ -95,6 +98,7 @@ Task<Result<void>> Snapshots::write() {
   if (!done) co_return done;
   env_.probes.reached("snapshot taken");
   bytes_ = bytes;
+  data_.replay_work -= std::min(data_.replay_work, replaced_work);
   const raft::Index drop_through = last_unneeded(last);
   steps_.post(raft::SnapshotTaken{last, drop_through});
   co_return co_await files_.drop_log_through(drop_through);
@@ -123,6 +127,7 @@ Task<Result<void>> Snapshots::load() {
 Task<Result<void>> Snapshots::load_once() {
   scripts_.cancel();
   data_.keyspace.clear();
+  data_.replay_work = 0;
   Result<SnapshotReader> reader = co_await files_.read_snapshot();
   if (!reader && reader.error() == std::errc::no_such_file_or_directory) {
     data_.index = 0;

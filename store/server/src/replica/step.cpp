@@ -231,12 +231,14 @@ void Replica::apply(raft::Index index) {
   const raft::Entry& entry = raft_->log()[index];
   const raft::Position at{index, entry.term};
   scripts_->cancel();
+  const std::uint64_t work_before = data_.keyspace.work();
   waiting_.reached(at);
   forwarded_->reached(at.term);
   if (entry.kind == raft::Entry::Kind::command &&
       !forwarded_->execute(*entry.data, data_.keyspace, data_.replies)) {
     waiting_.execute(at, *entry.data, data_.keyspace, data_.replies);
   }
+  data_.replay_work += data_.keyspace.work() - work_before;
   if (entry.kind == raft::Entry::Kind::configuration) membership_->introduce();
   proposals_->applied(index);
   digests_->applied(at, data_.keyspace.digest());

@@ -50,6 +50,7 @@ struct DraftedBatch {
     // If it has a script:
     std::string replies;
     std::uint64_t work = 0;
+    std::size_t put_off_bytes = 0;  // at the end of its requests
   };
 
   std::string entry;  // empty if nothing has changed

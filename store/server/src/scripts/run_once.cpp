@@ -48,6 +48,7 @@ std::uint64_t run_once(Job& job, bool ignores_quota) {
   }
   Executor::ScriptTotals& totals = call.executor.script_totals();
   totals.reply_bytes += call.replies.bytes().size() - begin;
+  if (!has_effect) call.executor.met_limit();
   if (has_effect) {
     call.executor.apply_effects(effects.writes);
     totals.write_bytes += effects.writes.size();

@@ -152,6 +152,7 @@ std::optional<Shebang> admit_script(Call& call, std::string_view text) {
     error = parse_shebang(text, shebang);
   }
   if (error.empty()) return shebang;
+  if (text.size() > source_bytes_max || error.starts_with("BUSY")) call.executor.met_limit();
   call.replies.error(error);
   return std::nullopt;
 }

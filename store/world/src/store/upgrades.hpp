@@ -1,6 +1,6 @@
 #pragma once
 
-// Some nodes begin with data version 1 or 2, and are restarted with the newest during the faults:
+// Some nodes begin with an older data version, and are restarted with the newest during the faults:
 //   versions   no entry is committed whose version a member does not know
 
 #include <cstddef>

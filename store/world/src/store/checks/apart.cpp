@@ -51,6 +51,7 @@ std::string check_apart(const DiskImage& files, const FileCheck& check,
   std::string complaint = "reading the files does not end";
   WorldOptions options;
   options.ready_order = ReadyOrder::fifo;
+  options.wall_start += std::chrono::years(10);  // later than every clock of the store
   World world(1, options);
   const ProcessId process = world.add_process(world.add_host("apart"), "apart", [&](Env& env) {
     return run_file_check(env, &check, &complaint);

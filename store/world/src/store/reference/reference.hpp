@@ -36,6 +36,8 @@ struct ReferenceWrite {
 };
 
 inline constexpr std::string_view out_of_memory = "OOM command not allowed";
+// For SETRANGE: no string may be so long.
+inline constexpr const char* offset_beyond_limit = "17000000";
 
 bool is_reference_read(const CommandWords& words);
 bool can_grow(const CommandWords& words);  // the quota can refuse it

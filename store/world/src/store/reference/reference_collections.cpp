@@ -20,6 +20,11 @@ using NamedTexts = std::vector<NamedText>;
 
 std::int64_t integer_of(std::string_view text) { return strict_integer(text).value_or(0); }
 
+// It follows the elements of a key with an index, for what that takes of the quota.
+constexpr char index_padding = '\xff';
+
+std::size_t index_bytes(std::size_t elements) { return 1024 + 16 * elements; }
+
 // In `Item::value`, each text follows its size, and a score is padded to 8 bytes. So it takes as
 // much of the quota as the manual says.
 std::string packed(const NamedTexts& elements, bool has_scores) {
@@ -33,7 +38,7 @@ std::string packed(const NamedTexts& elements, bool has_scores) {
 
 NamedTexts unpacked(const ReferenceData::Item* item) {
   NamedTexts elements;
-  for (std::string_view rest = item != nullptr ? item->value : std::string_view(); !rest.empty();) {
+  for (std::string_view rest = item != nullptr ? item->value : std::string_view(); !rest.empty() && rest[0] != index_padding;) {
     NamedText& element = elements.emplace_back();
     for (std::string* const text : {&element.first, &element.second}) {
       *text = rest.substr(1, static_cast<std::size_t>(rest[0]));
@@ -144,7 +149,7 @@ std::string expect_removal(CollectionCall& call) {
 }
 
 // The options are followed by one score and member.
-std::string expect_zadd(CollectionCall& call) {
+std::string expect_one_score(CollectionCall& call) {
   const bool increments = call.name == "ZINCRBY" || call.has("INCR");
   const std::string* const old = call.find(call.words.back());
   const std::int64_t before = old != nullptr ? integer_of(*old) : 0;
@@ -159,6 +164,17 @@ std::string expect_zadd(CollectionCall& call) {
   if (changes) call.put(call.words.back(), text, increments ? "zincr" : "zadd");
   if (increments) return call.value_reply(is_allowed ? &text : nullptr);
   return resp_integer(changes && (is_new || call.has("CH")) ? 1 : 0);
+}
+
+// Without options, it can have many.
+std::string expect_zadd(CollectionCall& call) {
+  if (call.words.size() < 10) return expect_one_score(call);
+  const std::size_t before = call.elements.size();
+  for (std::size_t at = 2; at < call.words.size(); at += 2) {
+    const std::string* const old = call.find(call.words[at + 1]);
+    if (old == nullptr || *old != call.words[at]) call.put(call.words[at + 1], call.words[at], "zadd");
+  }
+  return resp_integer(static_cast<std::int64_t>(call.elements.size() - before));
 }
 
 // destination 2 key key WEIGHTS weight weight
@@ -339,10 +355,13 @@ std::string expect_collection_write(const ReferenceWrite& write, const CommandWo
       return std::pair(integer_of(each.second), each.first);
     });
   }
-  const std::string value = packed(call.elements, has_scores);
+  std::string value = packed(call.elements, has_scores);
   const ReferenceData::Item* const kept = replaces ? nullptr : call.item;
-  if (write.is_full() && value.size() > (kept != nullptr ? kept->value.size() : 0))
-    return any_error_with(out_of_memory);
+  const std::size_t old_bytes = packed(unpacked(kept), has_scores).size();
+  if (write.is_full() && value.size() > old_bytes) return any_error_with(out_of_memory);
+  const bool had_index = kept != nullptr && kept->value.size() > old_bytes;
+  if (had_index || (write.data.version() >= 4 && call.elements.size() > 32))
+    value.append(index_bytes(call.elements.size()), index_padding);
   write.data.put(words[1], value, kept != nullptr ? kept->deadline : std::nullopt, call.event,
                  call.type);
   return reply;

@@ -68,6 +68,8 @@ std::int64_t ReferenceData::bytes_of(const std::string& key, const Item& item) n
 std::vector<std::pair<std::string, ReferenceData::Deadline>> ReferenceData::apply_header(
     std::int64_t version, std::int64_t elapsed_ms, std::int64_t wall_ms, std::int64_t quota_bytes) {
   while (this->version() < version) first_headers_.push_back(entry_);
+  if (version >= 4 && revision_ == 1 && keys("*", entry_).empty())
+    revision_ = std::max<std::int64_t>(1000 * wall_ms, 1);
   const std::int64_t now = time_ms(entry_) + elapsed_ms;
   times_[entry_] = now;
   wall_ms_ = wall_ms;

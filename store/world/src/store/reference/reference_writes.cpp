@@ -136,6 +136,8 @@ std::string expect_overwrite(const WriteCall& call) {
   const std::string& part = call.words.back();
   std::string value = call.value;
   if (!appends && part.empty()) return resp_integer(std::ssize(value));
+  if (!appends && call.words[2] == offset_beyond_limit)
+    return any_error_with("string exceeds maximum allowed size");
   const std::size_t offset = appends ? value.size() : static_cast<std::size_t>(call.number(2));
   value.resize(std::max(value.size(), offset + part.size()));
   value.replace(offset, part.size(), part);

@@ -4,6 +4,7 @@
 #include <ranges>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "store/workload/data_commands.hpp"
 
@@ -101,6 +102,14 @@ CommandWords draw_collection_read(const StoreWorkload& workload, Draws& draws) {
 CommandWords draw_collection_write(const StoreWorkload& workload, Draws& draws) {
   // Other writes give the keys other types.
   if (draws.chance(1, 16)) return {"DEL", "key:1", "key:2", std::to_string(draws.next())};
+  if (draws.chance(1, 12)) {  // about as many elements as a key can have without an index
+    CommandWords words = draw_of_form(workload, draws, draws.chance(1, 2) ? "HSET k" : "ZADD k");
+    for (std::uint64_t count = draws.between(28, 36); count > 0; --count) {
+      words.insert(words.end(), {"w" + std::to_string(count), draw_argument(workload, draws, "n", false)});
+      if (words[0] == "ZADD") std::swap(words.back(), words[words.size() - 2]);
+    }
+    return words;
+  }
   return draw_of_form(workload, draws, collection_writes[draws.below(collection_writes.size())]);
 }
 

@@ -267,6 +267,8 @@ CommandWords draw_write(StoreWorkload& workload, Draws& draws, WritePlace place)
   if (place != WritePlace::before_login) {
     if (workload.large_bytes > 10'000 && draws.chance(1, 10))
       return draw_large_write(workload, draws);
+    if (features.edits && place == WritePlace::in_transaction && draws.chance(1, 16))
+      return {"SETRANGE", draw_key(workload, draws), offset_beyond_limit, "x"};
     if (features.subscribers && draws.chance(1, 12))
       return {"PUBLISH", "news", draw_value(workload, draws)};
     if (features.scripts && draws.chance(1, 5)) return draw_script(workload, draws, place);

@@ -11,6 +11,17 @@
 #include "store/reference/expected_reply.hpp"
 
 namespace piccolo::sim {
+namespace {
+
+bool is_script(const CommandWords& words) {
+  return words[0].starts_with("EVAL") || words[0] == "SCRIPT";
+}
+
+bool has_script(const SentWrite& write) {
+  return is_script(write.words) || std::ranges::any_of(write.transaction.commands, is_script);
+}
+
+}  // namespace
 
 std::string excerpt(std::string_view bytes) {
   constexpr std::size_t most = 80;
@@ -103,14 +114,18 @@ void StoreWorkload::execute(std::string_view requests, const Execution& on) {
     sim.violated("exactly_once", fmt::format("entry {} has {}: {}", on.entry, what, command));
   };
   store::RequestParser request;
+  bool has_one_write = false;  // besides the scripts before it; the leader puts off the others
+  bool is_spent = false;
   for (std::string_view rest = requests; !rest.empty(); rest.remove_prefix(request.length())) {
     if (request.parse(rest, {}) != store::RequestParser::Status::complete || request.size() == 0)
       return complain("bytes that are not a request", excerpt(rest));
     if (request[0] == "_FROM") continue;  // marks forwarded writes
+    if (is_spent) continue;
     const std::string_view bytes = rest.substr(0, request.length());
     on.referee.add(bytes);
     if (request[0] == "_ENTRY" && request.size() >= 5 && rest.size() == requests.size()) {
       apply_header(request, on.data);
+      has_one_write = request.size() > 6 && request[6] == "1";
       continue;
     }
     const auto found =
@@ -123,6 +138,7 @@ void StoreWorkload::execute(std::string_view requests, const Execution& on) {
     if (request[0].starts_with("EVAL") && on.data.version() >= 3 && !on.has_scripts)
       return complain("a script instead of its effects", excerpt(write.words));
     execute(write, on);
+    is_spent = has_one_write && !has_script(write);
     if (write.is_refused && !write.is_repeatable)
       return complain("a write that was refused", excerpt(write.words));
   }

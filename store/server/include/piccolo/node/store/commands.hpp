@@ -62,7 +62,8 @@ inline constexpr unsigned not_in_multi = 1U << 2U;
 inline constexpr unsigned internal = 1U << 3U;  // written by the store, and unknown to clients
 inline constexpr unsigned before_login = 1U << 4U;
 inline constexpr unsigned never_queued = 1U << 5U;  // executed at once, also after MULTI
-// A short request can be much work. Refused after its log entry has reached the limit of work.
+// A short request can be much work. Up to data version 3, it is refused after its log entry has
+// reached the limit of work.
 inline constexpr unsigned costly = 1U << 6U;
 }  // namespace command_flag
 

@@ -2,9 +2,9 @@
 
 // From data version 2 on, an entry of the log begins with one request that the leader has added:
 //
-//   _ENTRY VERSION ELAPSED_MS WALL_MS QUOTA_BYTES REQUEST_BYTES
+//   _ENTRY VERSION ELAPSED_MS WALL_MS QUOTA_BYTES REQUEST_BYTES ENTRY_WORK TRANSACTION_WORK
 //
-// Version 2 lacks the last number.
+// Version 3 ends with REQUEST_BYTES, and version 2 before it.
 //
 // The requests of clients follow. A header without them is a tick: it only moves the time.
 
@@ -19,7 +19,7 @@ namespace piccolo::store {
 
 // The data version says which commands the log and which records a snapshot may contain.
 inline constexpr std::uint32_t first_data_version = 1;
-inline constexpr std::uint32_t newest_data_version = 3;
+inline constexpr std::uint32_t newest_data_version = 4;
 
 // No number is negative.
 struct EntryHeader {
@@ -32,6 +32,10 @@ struct EntryHeader {
   // The largest request that all members have the memory for. It limits what the requests of the
   // entry can make of a value, and how far a transaction can exceed the quota.
   std::uint64_t request_bytes = std::uint64_t{16} << 20U;
+  // In units of `Keyspace::work`. After the first, the remaining writes of the entry are not
+  // executed, and are sent again. After the second, a transaction is undone.
+  std::uint64_t entry_work = std::uint64_t{512} << 20U;
+  std::uint64_t transaction_work = std::uint64_t{512} << 20U;
 
   bool operator==(const EntryHeader&) const = default;
 };

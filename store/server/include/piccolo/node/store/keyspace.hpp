@@ -71,7 +71,9 @@ class Keyspace {
   // A keyspace begins with data version 1. What raises it, besides a header or a snapshot?
   enum class Upgrade : std::uint8_t {
     on_demand,  // the first request that needs a newer version
-    by_header,  // nothing: such a request gets an error. For members of a store.
+    // Nothing: such a request gets an error. For members of a store. From data version 4 on, a
+    // write after `EntryHeader::entry_work` gets a dot for its reply, and must be sent again.
+    by_header,
   };
 
   // `seed` places the keys in their tables. If it is secret, clients cannot choose keys that

@@ -19,9 +19,10 @@ namespace piccolo::store {
 //   3: `Hello` has `data_version`, `health` and `address`. Older members know data version 1.
 //   4: `MemberHealth` has `contention`, and `ForwardResult` has `work`.
 //   5: `Hello` has `announced` and `request_bytes`, and `MemberHealth` has `is_behind`.
+//   6: The replies to writes can end with marks for those that were put off.
 struct ProtocolVersions {
   std::uint16_t oldest = 1;
-  std::uint16_t newest = 5;
+  std::uint16_t newest = 6;
 
   bool overlap(const ProtocolVersions& other) const noexcept {
     return oldest <= other.newest && other.oldest <= newest;
