@@ -1,57 +1,80 @@
-"""The CPU time of requests that run into a limit of the store. A member answers nobody else meanwhile."""
+"""The longest CPU time for which large requests keep a member from answering a PING."""
 
 import socket
 import statistics
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 from neighbours import command
-from pauses import busiest_thread
+from pauses import longest_ping
+from servers import Servers
 
-ELEMENTS = [b"%020d" % number for number in range(32_768)]
-
-
-def transaction(*words: bytes) -> bytes:
-    """Each command gets another number in place of `#`, so that it changes its key."""
-    writes = (command(*[b"%d" % number if word == b"#" else word for word in words]) for number in range(2000))
-    return command(b"MULTI") + b"".join(writes) + command(b"EXEC")
+FULL = 32_768
 
 
-# Each request, and the text in its reply that shows that it has reached the limit.
-REQUESTS = {
-    "an endless script": (command(b"EVAL", b"while true do end", b"0"), b"exceeded the limit"),
-    "a transaction on a full hash": (transaction(b"HSET", b"hash", ELEMENTS[-1], b"#"), b"not executed"),
-    "a transaction on a full sorted set": (transaction(b"ZADD", b"set", b"#", ELEMENTS[-1]), b"not executed"),
-}
+def name_of(number: int) -> bytes:
+    return b"%020d" % number
 
 
-def replies_to(client: socket.socket, requests: bytes) -> bytes:
-    client.sendall(requests + command(b"PING"))
-    replies = b""
-    while not replies.endswith(b"+PONG\r\n"):
-        if not (more := client.recv(1 << 20)):
-            raise SystemExit(f"store: the member has closed the connection, after {replies[-200:]!r}")
-        replies += more
-    return replies
+def numbered(count: int, *words: bytes) -> bytes:
+    """Each command gets its number in place of `#`, and the name of another element in place of `@`."""
+    def word_at(number: int, word: bytes) -> bytes:
+        return {b"#": b"%d" % number, b"@": name_of(number * 48_271 % FULL)}.get(word, word)
+
+    return b"".join(command(*[word_at(number, word) for word in words]) for number in range(count))
 
 
-def measure(pid: int, port: int, turns: int) -> Iterator[tuple[str, float]]:
-    """Gives the name of each request, and the median of its CPU time in ms."""
-    busy = busiest_thread(pid)
+def transaction(count: int, *words: bytes) -> bytes:
+    return command(b"MULTI") + numbered(count, *words) + command(b"EXEC")
 
-    def cpu_ms() -> float:
-        return int(busy.read_text(encoding="ascii").split()[0]) / 1e6
 
+def requests() -> Iterator[tuple[str, bytes, bytes]]:
+    """Each request, and a text that its replies must have."""
+    limit, union = b"limit of work", [b"ZUNIONSTORE", b"union", b"16", *[b"set"] * 16]
+    yield "an endless script", command(b"EVAL", b"while true do end", b"0"), b"exceeded the limit"
+    yield "a script with 40,000 writes", command(b"EVAL", b"for i = 1, 4e4 do redis.call('set', i, i) end", b"0"), b"$-1"
+    yield "a transaction of 50,000 SET", transaction(50_000, b"SET", b"#", b"#"), b"*50000"
+    yield "a transaction of 60,000 SET", transaction(60_000, b"SET", b"#", b"#"), limit
+    yield "the longest transaction", transaction(262_144, b"SET", b"#", b"#"), limit
+    yield "a transaction on a full hash", transaction(50_000, b"HSET", b"hash", b"@", b"#"), limit
+    yield "a transaction on a full sorted set", transaction(50_000, b"ZINCRBY", b"set", b"#", b"@"), limit
+    yield "a transaction that copies a full hash", transaction(1000, b"COPY", b"hash", b"copy", b"REPLACE"), limit
+    yield "a transaction of unions", transaction(100, *union), limit
+    yield "a pipeline of unions", numbered(20, *union), b":32768\r\n" * 20
+
+
+def replies_to(port: int, request: bytes) -> bytes:
     with socket.create_connection(("127.0.0.1", port)) as client:
-        for part in (ELEMENTS[::2], ELEMENTS[1::2]):  # one command would have too many arguments
-            fill = command(b"HSET", b"hash", *[word for each in part for word in (each, b"0")])
-            fill += command(b"ZADD", b"set", *[word for each in part for word in (b"0", each)])
-            if (replies := replies_to(client, fill)).count(b":%d\r\n" % len(part)) != 2:
-                raise SystemExit(f"store: the keys were not filled: {replies!r}")
-        for name, (request, limit) in REQUESTS.items():
+        client.sendall(request + command(b"PING"))
+        replies = bytearray()
+        while not replies.endswith(b"+PONG\r\n"):
+            if not (more := client.recv(1 << 20)):
+                raise SystemExit(f"store: the member has closed the connection, after {replies[-200:]!r}")
+            replies += more
+    return bytes(replies)
+
+
+def fill(port: int, size: int) -> None:
+    """Replaces the keys `hash` and `set`."""
+    replies_to(port, command(b"DEL", b"hash", b"set"))
+    for part in (range(0, size, 2), range(1, size, 2)):  # one command would have too many arguments
+        request = command(b"HSET", b"hash", *[word for each in part for word in (name_of(each), b"0")])
+        request += command(b"ZADD", b"set", *[word for each in part for word in (b"%d" % each, name_of(each))])
+        if (replies := replies_to(port, request)).count(b":%d\r\n" % len(part)) != 2:
+            raise SystemExit(f"store: the keys were not filled: {replies!r}")
+
+
+def measure(server: Servers, turns: int) -> Iterator[tuple[str, float]]:
+    """Gives the name of each request, and the median of its longest block in ms."""
+    fill(server.port, FULL)
+    with ThreadPoolExecutor(1) as sender:
+        for name, request, expected in requests():
             times = []
             for _ in range(turns):
-                before = cpu_ms()
-                if limit not in replies_to(client, request):
-                    raise SystemExit(f"store: {name} did not reach its limit")
-                times.append(cpu_ms() - before)
+                replies, longest = sender.submit(replies_to, server.port, request), 0.0
+                while not replies.done():
+                    longest = max(longest, longest_ping(server, 0.2))
+                if expected not in replies.result():
+                    raise SystemExit(f"store: {name} got {replies.result()[-200:]!r}")
+                times.append(longest)
             yield name, statistics.median(times)

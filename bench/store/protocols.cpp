@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
@@ -43,6 +44,7 @@ class RedisConversation final : public Conversation {
       expected_ = "+OK\r\n";
       return;
     }
+    if (kind_.contains(':')) return change_element(number);
     require(kind_ == "lock", "unknown kind of operation");
     lock_ = fmt::format("lock:{}:{}", token_, number);
     ask({"SET", lock_, token_, "NX", "PX", "30000"}, "+OK\r\n");
@@ -66,6 +68,26 @@ class RedisConversation final : public Conversation {
       "0";
   static constexpr std::string_view release_sha = "2e47b373b4dbd63ee966d2eb9fe24ed6a138ad4e";
 
+  static constexpr std::string_view limiter =
+      "redis.call('zremrangebyrank', KEYS[1], 0, 0) "
+      "if redis.call('zcard', KEYS[1]) >= tonumber(ARGV[1]) then return 0 end "
+      "return redis.call('zadd', KEYS[1], ARGV[2], ARGV[3])";
+  static constexpr std::string_view limiter_sha = "9baf58f223211991bffa5a69557766b8b52f29a5";
+
+  void change_element(std::size_t number) {
+    const std::string size = kind_.substr(kind_.find(':') + 1);
+    const std::string name = fmt::format("{:020}", number * 48'271 % std::stoul(size));
+    const std::string score = std::to_string((token_bits_ + number) * 69'621 % std::stoul(size));
+    if (kind_.starts_with("hset:")) return ask({"HSET", "hash", name, score}, ":0\r\n");
+    if (kind_.starts_with("zadd:")) return ask({"ZADD", "set", score, name}, ":0\r\n");
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    const bool is_cached = std::exchange(has_sent_script_, true);
+    ask({is_cached ? "EVALSHA" : "EVAL", is_cached ? limiter_sha : limiter, "1", "set", size,
+         std::to_string(now / std::chrono::microseconds(1)),
+         fmt::format("{}:{}", token_.substr(0, 8), number)},
+        ":1\r\n");
+  }
+
   void add(std::initializer_list<std::string_view> words) {
     for (const std::string_view word : words)
       fmt::format_to(std::back_inserter(output), "${}\r\n{}\r\n", word.size(), word);
@@ -77,7 +99,8 @@ class RedisConversation final : public Conversation {
   }
 
   const std::string kind_;
-  const std::string token_ = fmt::format("{:x}", new_token());
+  const std::uint64_t token_bits_ = new_token();
+  const std::string token_ = fmt::format("{:x}", token_bits_);
   std::string lock_;  // to release next
   std::string expected_;
   bool has_sent_script_ = false;

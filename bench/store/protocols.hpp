@@ -36,7 +36,8 @@ class Conversation {
   std::string output;
 };
 
-// `kind`: "fill", "set", "get" or "lock".
+// `kind`: "fill", "set", "get" or "lock". For Redis also "limiter:SIZE", "zadd:SIZE" and
+// "hset:SIZE", which keep the size of a key from large_requests.py.
 std::unique_ptr<Conversation> talk_to_redis(std::string_view kind);
 std::unique_ptr<Conversation> talk_to_etcd(std::string_view kind);
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "keyspace/content.hpp"
+#include "keyspace/revision_jump.hpp"
 #include "piccolo/node/store/keyspace.hpp"
 #include "property.hpp"
 
@@ -250,6 +251,30 @@ TEST_CASE("fence: rises with each change, also across a flush and a restore") {
   CHECK(member.value_of("FENCE a").integer == some_wall_ms * 1000);
   REQUIRE(member.keyspace.restore(Keyspace::revision_jump_slice(0)));  // a clock that is behind
   CHECK(member.value_of("FENCE a").integer == some_wall_ms * 1000 + (std::int64_t{1} << 32));
+}
+
+TEST_CASE("fencing numbers: an empty store begins at the clock, and a restore passes them") {
+  Keyspace first;
+  first.apply({.wall_ms = some_wall_ms});
+  CHECK(first.revision() == some_wall_ms * 1000);
+  first.execute("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n*1\r\n$8\r\nFLUSHALL\r\n");
+  first.apply({.wall_ms = some_wall_ms + 9000});
+  const std::uint64_t last = some_wall_ms * 1000 + 1;
+  CHECK(first.revision() == last);
+
+  const auto restored_at = [&first](std::int64_t wall_ms) {
+    Keyspace restored;
+    RevisionJump jump;
+    first.begin_snapshot();
+    for (std::string slice; first.next_slice(slice); slice.clear()) {
+      jump.read(slice);
+      REQUIRE(restored.restore(slice));
+    }
+    REQUIRE(restored.restore(jump.slice(wall_ms)));
+    return restored.revision();
+  };
+  CHECK(restored_at(some_wall_ms + 10'000) == (some_wall_ms + 10'000) * 1000);
+  CHECK(restored_at(some_wall_ms + 1) == last + (std::uint64_t{1} << 32U));  // behind the backup
 }
 
 TEST_CASE("watch: no change is missed, and others' changes rarely count") {

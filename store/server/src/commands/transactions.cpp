@@ -131,12 +131,12 @@ std::string run_queued(Call& call, std::string_view requests, std::size_t count)
   const std::uint64_t values_before = executor.counted_reply_bytes();
   executor.take_limit();
   RequestParser queued;
-  for (std::size_t done = 0; take_request(requests, queued); ++done) {
+  // It has been parsed several times on its way here.
+  call.content.add_work(2 * Content::work_per_key * count);
+  while (take_request(requests, queued)) {
     if (call.content.work() - work_before > executor.transaction_work()) {
-      return fmt::format(
-          "ERR it would block the store for too long: it reached the limit of work after {} of {} "
-          "commands. Divide it, or raise `leader_timeout`.",
-          done, count);
+      return "ERR it exceeds the limit of work, and would block the store for too long. Divide it, "
+             "or raise `leader_timeout`.";
     }
     const std::size_t begin = call.replies.bytes().size();
     call.execute(queued.encoded(), call.replies, Origin::transaction);

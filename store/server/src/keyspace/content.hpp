@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "keyspace/deadlines.hpp"
@@ -164,13 +165,15 @@ class Content {
     std::string topic;
     std::string text;
   };
+  using SavedKey = std::variant<Entry, std::string>;
   struct Savepoint {
     Counters counters;
     std::uint64_t work = 0;
     std::uint64_t changes = 0;
     std::uint64_t expired_keys = 0;
-    // Each changed key as it was before, if it existed. Owns the entries.
-    std::map<std::string, std::optional<Entry>, std::less<>> keys = {};
+    // In the order of the changes: the entries that were replaced or removed, which it owns, and
+    // the names of added keys.
+    std::vector<SavedKey> keys = {};
     // After a flush, `keys` belong to these tables, and does not grow any more.
     std::optional<FlushedKeys> flushed = {};
     std::vector<std::pair<std::uint64_t, Tombstones::Slot>> tombstones = {};  // by key hash
@@ -188,7 +191,7 @@ class Content {
   bool save_key_once(std::string_view key, const Entry* entry);
   bool save_all_keys();
   void save_scripts();
-  void put_back(std::string_view key, std::optional<Entry> old);
+  void put_back(const SavedKey& saved);
   void discard(FlushedKeys keys);
   void settle_elements();
 

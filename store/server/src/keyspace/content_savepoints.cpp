@@ -1,5 +1,7 @@
 // Tentative changes of a content, and how they are undone or made final.
 
+#include <algorithm>
+#include <iterator>
 #include <ranges>
 #include <utility>
 
@@ -30,9 +32,13 @@ void Content::report(Report kind, std::string_view topic, std::string_view text)
 bool Content::save_key_once(std::string_view key, const Entry* entry) {
   Savepoint& savepoint = savepoints_.back();
   if (savepoint.flushed) return false;
-  const auto next = savepoint.keys.lower_bound(key);
-  if (next != savepoint.keys.end() && next->first == key) return false;
-  savepoint.keys.emplace_hint(next, key, entry != nullptr ? std::optional(*entry) : std::nullopt);
+  if (entry == nullptr) {
+    savepoint.keys.emplace_back(std::string(key));
+  } else if (entry->item().revision <= savepoint.counters.revision) {
+    savepoint.keys.emplace_back(*entry);
+  } else {
+    return false;  // it is newer than the savepoint
+  }
   return true;
 }
 
@@ -52,7 +58,9 @@ void Content::save_scripts() {
   if (!savepoints_.empty() && !savepoints_.back().scripts) savepoints_.back().scripts = scripts_;
 }
 
-void Content::put_back(std::string_view key, std::optional<Entry> old) {
+void Content::put_back(const SavedKey& saved) {
+  const Entry* const old = std::get_if<Entry>(&saved);
+  const std::string_view key = old != nullptr ? old->key() : std::get<std::string>(saved);
   const Hashes hashes = hashes_of(key);
   Table& table = table_to_change(hashes);
   if (Entry* const entry = table.find(hashes.seeded, key)) {
@@ -60,7 +68,7 @@ void Content::put_back(std::string_view key, std::optional<Entry> old) {
     entry->release();
     table.erase(entry);
   }
-  if (!old) return;
+  if (old == nullptr) return;
   if (IndexedElements* const elements = old->elements())
     elements->rewind(IndexedElements::State::in(old->value()).version);
   table.insert(hashes.seeded, *old, seed_);
@@ -82,7 +90,7 @@ void Content::roll_back() {
     key_bytes_ = savepoint.flushed->bytes;
     key_digest_ = savepoint.flushed->digest;
   }
-  for (const auto& [key, old] : savepoint.keys) put_back(key, old);
+  for (const SavedKey& saved : savepoint.keys | std::views::reverse) put_back(saved);
   for (const auto& [hash, slot] : savepoint.tombstones | std::views::reverse) {
     tombstones_.put_for(hash, slot);
   }
@@ -94,22 +102,23 @@ void Content::roll_back() {
   settle_elements();
 }
 
-// An outer savepoint takes over what it does not have an older state of.
+// An outer savepoint takes over what it needs to undo the changes.
 void Content::commit() {
   Savepoint inner = std::move(savepoints_.back());
   savepoints_.pop_back();
   if (!savepoints_.empty()) {
     Savepoint& outer = savepoints_.back();
     if (!outer.flushed) {
-      outer.keys.merge(inner.keys);
+      std::ranges::move(inner.keys, std::back_inserter(outer.keys));
+      inner.keys.clear();
       outer.flushed = std::exchange(inner.flushed, std::nullopt);
     }
     if (!outer.scripts) outer.scripts = std::move(inner.scripts);
     outer.tombstones.insert(outer.tombstones.end(), inner.tombstones.begin(),
                             inner.tombstones.end());
   }
-  for (auto& [key, old] : inner.keys) {
-    if (old) old->release();
+  for (SavedKey& saved : inner.keys) {
+    if (Entry* const old = std::get_if<Entry>(&saved)) old->release();
   }
   if (inner.flushed) discard(*std::move(inner.flushed));
   settle_elements();

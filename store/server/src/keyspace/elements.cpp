@@ -11,6 +11,7 @@
 #include "protocol/little_endian.hpp"
 
 // Must come after private_boost.hpp.
+#include <boost/container/devector.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 
 namespace piccolo::store {
@@ -19,8 +20,8 @@ namespace {
 // These belong to data version 4.
 constexpr std::uint64_t quota_per_index = 1024;
 constexpr std::uint64_t quota_per_indexed_element = 16;
-constexpr std::uint64_t work_per_splice = 256;
-constexpr std::uint64_t work_per_spliced_element = 64;
+constexpr std::uint64_t work_per_splice = 512;
+constexpr std::uint64_t work_per_spliced_element = 128;
 
 bool take_sized(std::string_view& bytes, std::string_view& text) noexcept {
   std::uint64_t size = 0;
@@ -103,8 +104,12 @@ bool take_element(std::string_view& encoded, ValueType type, Element& into) noex
   return true;
 }
 
-struct IndexedElements::Names : boost::unordered_flat_set<Offset, NameHash, NameEqual> {
-  explicit Names(const NameHash& hash) : unordered_flat_set(0, hash, NameEqual{hash}) {}
+struct IndexedElements::Index {
+  explicit Index(const NameHash& hash) : names(0, hash, NameEqual{hash}) {}
+
+  boost::unordered_flat_set<Offset, NameHash, NameEqual> names;
+  // Both ends are cheap. A change in the middle moves 128 KiB at most, in a few microseconds.
+  boost::container::devector<Offset> order;
 };
 
 IndexedElements::State IndexedElements::State::in(std::string_view value) noexcept {
@@ -114,7 +119,7 @@ IndexedElements::State IndexedElements::State::in(std::string_view value) noexce
 }
 
 IndexedElements::IndexedElements(ValueType type, std::string_view encoded, std::uint64_t seed)
-    : type_(type), names_(std::make_unique<Names>(NameHash{&buffer_, seed})) {
+    : type_(type), index_(std::make_unique<Index>(NameHash{&buffer_, seed})) {
   load(encoded);
 }
 
@@ -127,16 +132,15 @@ void IndexedElements::load(std::string_view encoded) {
   for (std::string_view rest = encoded; take_element(rest, type_, element);) ++count;
   buffer_ = std::vector<char>();
   buffer_.reserve(encoded.size() + (type_ == ValueType::hash ? count * sizeof(Offset) : 0));
-  order_ = {};
-  order_.shrink_to_fit();
-  names_ = std::make_unique<Names>(names_->hash_function());
-  names_->reserve(count);
+  index_ = std::make_unique<Index>(index_->names.hash_function());
+  index_->names.reserve(count);
+  index_->order.reserve(count);
   encoded_bytes_ = 0;
   digest_ = 0;
   while (take_element(encoded, type_, element)) {
     const bool is_in_order =
-        type_ == ValueType::hash || order_.empty() || is_ranked_before(at(size() - 1), element);
-    if (!is_in_order || names_->contains(element.name)) continue;  // only in a forged snapshot
+        type_ == ValueType::hash || index_->order.empty() || is_ranked_before(at(size() - 1), element);
+    if (!is_in_order || index_->names.contains(element.name)) continue;  // only in a forged snapshot
     splice(size(), 0, std::array{append(element, {})});
   }
 }
@@ -146,10 +150,14 @@ IndexedElements::State IndexedElements::state() noexcept {
           encoded_bytes_ + quota_per_index + quota_per_indexed_element * size()};
 }
 
+std::size_t IndexedElements::size() const noexcept { return index_->order.size(); }
+
+Element IndexedElements::at(std::size_t rank) const noexcept { return element_at(index_->order[rank]); }
+
 std::string IndexedElements::encode() const {
   std::string encoded;
   encoded.reserve(encoded_bytes_);
-  for (const Offset offset : order_) encoded += encoding_at(offset);
+  for (const Offset offset : index_->order) encoded += encoding_at(offset);
   return encoded;
 }
 
@@ -175,12 +183,12 @@ IndexedElements::Offset IndexedElements::sequence_at(Offset offset) const noexce
 }
 
 std::optional<Element> IndexedElements::find(std::string_view name) const noexcept {
-  const auto found = names_->find(name);
-  return found != names_->end() ? std::optional(element_at(*found)) : std::nullopt;
+  const auto found = index_->names.find(name);
+  return found != index_->names.end() ? std::optional(element_at(*found)) : std::nullopt;
 }
 
 std::size_t IndexedElements::rank_of(std::string_view name) const noexcept {
-  return rank_at(*names_->find(name));
+  return rank_at(*index_->names.find(name));
 }
 
 // The rank that this element has, or will have.
@@ -190,8 +198,8 @@ std::size_t IndexedElements::rank_at(Offset offset) const noexcept {
     if (type_ == ValueType::hash) return sequence_at(other) < sequence_at(offset);
     return is_ranked_before(element_at(other), element);
   };
-  if (order_.empty() || is_before(order_.back())) return size();  // the common case, for speed
-  return static_cast<std::size_t>(std::ranges::partition_point(order_, is_before) - order_.begin());
+  if (index_->order.empty() || is_before(index_->order.back())) return size();  // the common case, for speed
+  return static_cast<std::size_t>(std::ranges::partition_point(index_->order, is_before) - index_->order.begin());
 }
 
 IndexedElements::Offset IndexedElements::append(const Element& element,
@@ -208,8 +216,8 @@ IndexedElements::Offset IndexedElements::append(const Element& element,
 }
 
 std::uint64_t IndexedElements::put(const Element& element) {
-  const auto found = names_->find(element.name);
-  const std::optional<Offset> old = found != names_->end() ? std::optional(*found) : std::nullopt;
+  const auto found = index_->names.find(element.name);
+  const std::optional<Offset> old = found != index_->names.end() ? std::optional(*found) : std::nullopt;
   if (old && type_ == ValueType::hash)
     return change(rank_at(*old), 1, std::array{append(element, sequence_at(*old))});
   const std::uint64_t work = old ? erase(rank_at(*old), 1) : 0;
@@ -224,7 +232,7 @@ std::uint64_t IndexedElements::erase(std::size_t first_rank, std::size_t count) 
 // A splice that can be undone. It adds one element at most, which is the last in the buffer.
 std::uint64_t IndexedElements::change(std::size_t rank, std::size_t count,
                                       std::span<const Offset> added) {
-  for (std::size_t each = rank; each < rank + count; ++each) removed_.push_back(order_[each]);
+  for (std::size_t each = rank; each < rank + count; ++each) removed_.push_back(index_->order[each]);
   const std::uint64_t work = splice(rank, count, added);
   journal_.push_back(
       {static_cast<std::uint32_t>(rank), static_cast<std::uint32_t>(count), !added.empty()});
@@ -232,32 +240,32 @@ std::uint64_t IndexedElements::change(std::size_t rank, std::size_t count,
   return work;
 }
 
-// Replaces `count` elements. The deque moves its shorter side: 64 KiB at most, in about 2 µs.
+// Replaces `count` elements.
 std::uint64_t IndexedElements::splice(std::size_t rank, std::size_t count,
                                       std::span<const Offset> added) {
   std::uint64_t work = work_per_splice;
   for (std::size_t each = rank; each < rank + count; ++each) {
-    const std::string_view encoding = encoding_at(order_[each]);
-    names_->erase(order_[each]);
+    const std::string_view encoding = encoding_at(index_->order[each]);
+    index_->names.erase(index_->order[each]);
     encoded_bytes_ -= encoding.size();
     digest_ -= hash_of(encoding, 0);
     work += work_per_spliced_element + encoding.size();
   }
   for (const Offset offset : added) {
     const std::string_view encoding = encoding_at(offset);
-    names_->insert(offset);
+    index_->names.insert(offset);
     encoded_bytes_ += encoding.size();
     digest_ += hash_of(encoding, 0);
     work += work_per_spliced_element + encoding.size();
   }
-  const auto first = order_.begin() + static_cast<std::ptrdiff_t>(rank);
+  auto* const first = index_->order.begin() + rank;
   if (count == added.size()) {
     std::ranges::copy(added, first);
     return work;
   }
   work += std::min(rank, size() - rank - count) / 4;
-  const auto place = order_.erase(first, first + static_cast<std::ptrdiff_t>(count));
-  if (!added.empty()) order_.insert(place, added.begin(), added.end());
+  auto* const place = count == 0 ? first : index_->order.erase(first, first + count);
+  if (!added.empty()) index_->order.insert(place, added.data(), added.data() + added.size());
   return work;
 }
 
@@ -265,7 +273,7 @@ void IndexedElements::rewind(std::uint64_t version) {
   for (; version_ > version; --version_) {
     const Splice last = journal_.back();
     const std::size_t prefix = type_ == ValueType::hash ? sizeof(Offset) : 0;
-    const std::size_t end = last.has_added ? order_[last.rank] - prefix : buffer_.size();
+    const std::size_t end = last.has_added ? index_->order[last.rank] - prefix : buffer_.size();
     splice(last.rank, last.has_added ? 1 : 0, std::span(removed_).last(last.removed));
     buffer_.resize(end);
     removed_.resize(removed_.size() - last.removed);

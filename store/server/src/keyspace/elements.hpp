@@ -11,7 +11,6 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <span>
@@ -81,12 +80,12 @@ class IndexedElements {
   using Reference = std::unique_ptr<IndexedElements, Release>;
 
   State state() noexcept;
-  std::size_t size() const noexcept { return order_.size(); }
+  std::size_t size() const noexcept;
   std::size_t encoded_bytes() const noexcept { return encoded_bytes_; }
   std::string encode() const;
 
   // The texts are valid until the next `put` or `settle`.
-  Element at(std::size_t rank) const noexcept { return element_at(order_[rank]); }
+  Element at(std::size_t rank) const noexcept;
   std::optional<Element> find(std::string_view name) const noexcept;
   std::size_t rank_of(std::string_view name) const noexcept;  // it must exist
 
@@ -104,7 +103,7 @@ class IndexedElements {
 
  private:
   using Offset = std::uint32_t;
-  struct Names;
+  struct Index;
   struct Splice {
     std::uint32_t rank;
     std::uint32_t removed;  // their offsets are in `removed_`
@@ -124,8 +123,7 @@ class IndexedElements {
   std::uint32_t references_ = 1;
   // In a hash, each element follows its sequence number: the offset at which it was first added.
   std::vector<char> buffer_;
-  std::deque<Offset> order_;
-  std::unique_ptr<Names> names_;
+  std::unique_ptr<Index> index_;
   std::size_t encoded_bytes_ = 0;
   std::uint64_t digest_ = 0;
   std::uint64_t version_ = 0;  // the number of splices

@@ -76,7 +76,7 @@ Status RequestParser::parse_array(const RequestLimits& limits) {
 }
 
 // Parses "$5\r\ncolor\r\n" at `at_`, or nothing.
-Status RequestParser::parse_argument(const RequestLimits& limits) {
+inline Status RequestParser::parse_argument(const RequestLimits& limits) {
   const std::size_t begin = at_;
   if (begin == encoded_.size()) return Status::incomplete;
   if (encoded_[begin] != '$') {
@@ -102,7 +102,23 @@ Status RequestParser::parse_argument(const RequestLimits& limits) {
 }
 
 // Parses "5\r\n", and sets `at_` behind it.
-Status RequestParser::parse_number(std::size_t from, std::int64_t& number, const char* what) {
+inline Status RequestParser::parse_number(std::size_t from, std::int64_t& number, const char* what) {
+  // The common case, for speed: a transaction is parsed several times.
+  constexpr std::size_t usual_digits = 8;
+  if (encoded_.size() - from >= usual_digits + line_end && encoded_[from] != '0') {
+    const char* const first = encoded_.data() + from;
+    std::size_t digits = 0;
+    for (number = 0; digits < usual_digits && first[digits] >= '0' && first[digits] <= '9'; ++digits)
+      number = 10 * number + (first[digits] - '0');
+    if (digits > 0 && first[digits] == '\r' && first[digits + 1] == '\n') {
+      at_ = from + digits + line_end;
+      return Status::complete;
+    }
+  }
+  return parse_any_number(from, number, what);
+}
+
+Status RequestParser::parse_any_number(std::size_t from, std::int64_t& number, const char* what) {
   const std::string_view rest = encoded_.substr(from, longest_number + line_end);
   const std::size_t size = std::min(rest.find('\r'), rest.size());
   if (size > longest_number) return refuse(what);

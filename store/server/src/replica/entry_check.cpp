@@ -34,7 +34,8 @@ std::string unknown_in_requests(std::string_view requests, std::uint32_t version
     if (is_write && command->first_key == 1 && keys != nullptr &&
         keys->size() < Keyspace::prefetched_max)
       keys->push_back(request[1]);
-    if (is_write && required_version(*command, request) <= version) continue;
+    const bool is_newest = version == newest_data_version;
+    if (is_write && (is_newest || required_version(*command, request) <= version)) continue;
     const std::string name = printable(request[0]);
     if (is_write) {
       return fmt::format("the command `{}`, which needs a data version above {}", name, version);

@@ -76,6 +76,7 @@ class RequestParser {
   Status parse_argument(const RequestLimits& limits);
   Status parse_inline(std::string_view bytes, const RequestLimits& limits);
   Status parse_number(std::size_t from, std::int64_t& number, const char* what);
+  Status parse_any_number(std::size_t from, std::int64_t& number, const char* what);
   Status refuse(std::string_view why);
   Status refuse_size(const char* why, std::size_t limit, const char* unit);
 
