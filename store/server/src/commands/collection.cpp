@@ -46,6 +46,7 @@ std::optional<Collection> Collection::open(const Call& call, std::string_view ke
 
 void Collection::decode(std::string_view value) {
   old_bytes_ = value.size();
+  elements_.reserve(std::min(value.size() / 8, unindexed_elements_max) + 1);
   for (Element next; take_element(value, type_, next);) elements_.push_back(next);
   call_->content.add_work(work_per_element * elements_.size());
 }

@@ -96,13 +96,13 @@ class Attempt {
  public:
   explicit Attempt(const Call& call) : content_(call.content), effects_(call.executor.recording()) {
     if (effects_ != nullptr) recorded_ = effects_->writes.size();
-    content_.begin_transaction();
+    content_.set_savepoint(Content::Purpose::transaction);
   }
   ~Attempt() {
     if (is_committed_) return;
     const std::uint64_t work = content_.work();
     content_.roll_back();
-    content_.add_work(work - content_.work());
+    content_.set_work(work);
     if (effects_ != nullptr) effects_->writes.resize(recorded_);
   }
   Attempt(const Attempt&) = delete;

@@ -234,7 +234,7 @@ void Content::edit(std::string_view key, std::size_t offset, std::string_view pa
   ++changes_;
   if (save_key(key, entry)) {
     *entry = Entry(old);
-    if (savepoints_.back().is_transaction) work_ += old.value.size();
+    if (savepoints_.back().purpose == Purpose::transaction) work_ += old.value.size();
   }
   if (entry->is_shared()) std::exchange(*entry, Entry(old)).release();
   entry->edit(offset, part, ++counters_.revision, expiry);

@@ -59,6 +59,7 @@ class Content {
   // See `Keyspace::work`. In a write, it rises by the same amount on every member.
   std::uint64_t work() const noexcept { return work_; }
   void add_work(std::uint64_t bytes) noexcept { work_ += bytes; }
+  void set_work(std::uint64_t work) noexcept { work_ = work; }
 
   std::uint64_t expired_keys() const noexcept { return expired_keys_; }
   // Rises with each change of a key or of the script cache, and with each published message.
@@ -126,12 +127,12 @@ class Content {
     if (listener_ != nullptr) report(Report::published, channel, message);
   }
 
-  // All changes after a savepoint are tentative: the listener is not told, and `roll_back` must
-  // undo them. Savepoints nest. A snapshot that began earlier can go on, but none can begin.
-  void set_savepoint();
+  // All changes after a savepoint are tentative, until `roll_back` undoes them, or `commit` passes
+  // them on and tells the listener. A draft is never committed. Savepoints nest. A snapshot that
+  // began earlier can go on, but none can begin.
+  enum class Purpose : std::uint8_t { draft, script, transaction };
+  void set_savepoint(Purpose purpose);
   void roll_back();
-  // A savepoint that can also end with `commit`. The listener is then told of all changes.
-  void begin_transaction();
   void commit();
 
   void begin_snapshot();
@@ -167,6 +168,7 @@ class Content {
   };
   using SavedKey = std::variant<Entry, std::string>;
   struct Savepoint {
+    Purpose purpose;
     Counters counters;
     std::uint64_t work = 0;
     std::uint64_t changes = 0;
@@ -178,7 +180,6 @@ class Content {
     std::optional<FlushedKeys> flushed = {};
     std::vector<std::pair<std::uint64_t, Tombstones::Slot>> tombstones = {};  // by key hash
     std::optional<Scripts> scripts = {};
-    bool is_transaction = false;
     std::vector<DeferredReport> reports = {};
   };
 

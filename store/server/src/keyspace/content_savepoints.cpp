@@ -9,18 +9,13 @@
 
 namespace piccolo::store {
 
-void Content::set_savepoint() {
-  savepoints_.push_back({counters_, work_, changes_, expired_keys_});
-}
-
-void Content::begin_transaction() {
-  set_savepoint();
-  savepoints_.back().is_transaction = true;
+void Content::set_savepoint(Purpose purpose) {
+  savepoints_.push_back({purpose, counters_, work_, changes_, expired_keys_});
 }
 
 void Content::report(Report kind, std::string_view topic, std::string_view text) {
   if (!savepoints_.empty()) {
-    if (savepoints_.size() == 1 && savepoints_.back().is_transaction)
+    if (savepoints_.front().purpose != Purpose::draft)
       savepoints_.back().reports.push_back({kind, std::string(topic), std::string(text)});
     return;
   }

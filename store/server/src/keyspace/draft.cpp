@@ -47,7 +47,7 @@ bool has_script(std::string_view requests) {
 
 Keyspace::Draft::Draft(Keyspace& keyspace, const EntryHeader& header, ScriptHost& host)
     : keyspace_(keyspace) {
-  keyspace.content_->set_savepoint();
+  keyspace.content_->set_savepoint(Content::Purpose::draft);
   keyspace.executor_->set_script_host(&host);
   const std::uint64_t keys = keyspace.size();
   keyspace.apply(header);

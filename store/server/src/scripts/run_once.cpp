@@ -7,7 +7,7 @@
 namespace piccolo::store::lua {
 namespace {
 
-// While it exists, changes are recorded. Then they are undone.
+// While it exists, changes are recorded. Then they are undone, unless they are committed.
 class Trial {
  public:
   Trial(const Call& call, Effects& into, bool ignores_quota)
@@ -17,20 +17,30 @@ class Trial {
     const bool has_room =
         !call.content.exceeds_quota(call.executor.script_host().limits.write_bytes);
     call.executor.set_began_full(!has_room || (began_full_ && !ignores_quota));
-    call.content.set_savepoint();
+    call.content.set_savepoint(Content::Purpose::script);
   }
   ~Trial() {
-    call_.content.roll_back();
+    if (!is_committed_) call_.content.roll_back();
     call_.executor.set_began_full(began_full_);
     call_.executor.record_into(outer_);
   }
   Trial(const Trial&) = delete;
   Trial& operator=(const Trial&) = delete;
 
+  // The data is now what the other members will make of the effects, which take only their work.
+  void commit(const Effects& effects) {
+    if (outer_ != nullptr) outer_->writes += effects.writes;
+    is_committed_ = true;
+    call_.content.commit();
+    call_.content.set_work(work_before_ + effects.work + effects.writes.size());
+  }
+
  private:
   const Call& call_;
   Effects* const outer_;
   const bool began_full_;
+  const std::uint64_t work_before_ = call_.content.work();
+  bool is_committed_ = false;
 };
 
 }  // namespace
@@ -43,14 +53,14 @@ std::uint64_t run_once(Job& job, bool ignores_quota) {
   Effects effects;
   bool has_effect = false;
   {
-    const Trial trial(call, effects, ignores_quota);
+    Trial trial(call, effects, ignores_quota);
     has_effect = host.interpreter->perform(job, effects);
+    if (has_effect) trial.commit(effects);
   }
   Executor::ScriptTotals& totals = call.executor.script_totals();
   totals.reply_bytes += call.replies.bytes().size() - begin;
   if (!has_effect) call.executor.met_limit();
   if (has_effect) {
-    call.executor.apply_effects(effects.writes);
     totals.write_bytes += effects.writes.size();
     totals.write_work += effects.work;
   }
