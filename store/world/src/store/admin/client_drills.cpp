@@ -1,8 +1,10 @@
-// Drills about leases, subscribers and logins.
+// Drills about leases, subscribers, logins and buffers.
 
 #include <fmt/format.h>
 
 #include <chrono>
+#include <deque>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -125,6 +127,40 @@ Task<void> StoreInspection::guess_password() {
   if (done) done = co_await connection.exchange(std::string(), guesses + 2, change_time, &replies);
   require(!done && done.error() != std::errc::timed_out, "a connection without a login stays open");
   co_await pause(std::chrono::seconds(guesses));  // until the node has forgotten them
+}
+
+// A member builds the replies to an entry in one step, so it needs the memory for all of them.
+Task<void> StoreInspection::crowd_for_value() {
+  constexpr std::size_t value_bytes = 80'000;
+  const std::size_t node = leader();
+  CommandWords set{"SET", "crowd", fmt::format("{:0{}}", ++workload_.values, value_bytes)};
+  co_await expect_answer(node, std::move(set));
+  std::deque<StoreConnection> crowd;
+  while (crowd.size() < 36) co_await ask(&crowd.emplace_back(env_), node, std::string(), 0);
+  std::vector<const SentWrite*> writes;
+  for (StoreConnection& connection : crowd) {
+    const CommandWords words{"GETEX", "crowd", "PX", std::to_string(1000 + ++workload_.values)};
+    std::string request;
+    store::append_request(request, {words[0], words[1], words[2], words[3]});
+    writes.push_back(workload_.announce(request, {words}));
+    const Result<void> sent = co_await connection.send(request);
+    require(sent.has_value(), "a node closes the connection of a modest client");
+  }
+  std::map<raft::Index, std::size_t> bytes_in_entry;
+  for (std::size_t each = 0; each < crowd.size(); ++each) {
+    std::vector<store::ReplyValue> replies;
+    const Result<void> done =
+        co_await crowd[each].exchange(std::string(), 1, change_time, &replies);
+    require(done.has_value(), "a node closes the connection of a modest client");
+    if (done) bytes_in_entry[writes[each]->entry] += replies[0].text.size();
+  }
+  for (const auto& [entry, bytes] : bytes_in_entry) {
+    require(bytes <= client_buffer_bytes,
+            fmt::format("the replies to entry {} have {} bytes, more than `client_buffer_bytes`",
+                        entry, bytes));
+  }
+  CommandWords remove{"DEL", "crowd", std::to_string(++workload_.values)};
+  co_await expect_answer(node, std::move(remove));
 }
 
 }  // namespace piccolo::sim

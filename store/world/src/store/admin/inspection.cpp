@@ -15,6 +15,7 @@ void StoreInspection::prepare(StoreConfig& config) {
   config.leader_timeout = leader_timeout;
   config.request_timeout = request_timeout;
   config.log_bytes = log_bytes;
+  config.client_buffer_bytes = client_buffer_bytes;
 }
 
 StoreInspection::StoreInspection(Env& env, AdministeredStore& store, StoreWorkload& workload)

@@ -38,6 +38,7 @@ class StoreInspection {
   static constexpr Duration reconnection_time = std::chrono::milliseconds(700);
   static constexpr Duration change_time = 20 * leader_timeout;  // for a few elections or changes
   static constexpr std::size_t log_bytes = 2000;
+  static constexpr std::size_t client_buffer_bytes = std::size_t{2} << 20U;
   static constexpr std::size_t any_commands = 0;  // for `talk`
 
   // inspection.cpp
@@ -89,6 +90,7 @@ class StoreInspection {
   Task<void> await_expiry();
   Task<void> read_after_expiry();
   Task<void> guess_password();
+  Task<void> crowd_for_value();
   // These need three nodes.
   Task<void> lease_over_failover();
   Task<void> lease_with_fast_leader();
