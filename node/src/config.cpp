@@ -199,6 +199,10 @@ constexpr std::array keys{
         [](const ConfigValue& value, NodeConfig& config) {
           value.integer(config.store.sentinel_port.emplace(), 0, 65535);
         }},
+    Key{"store", "cluster_redirects", "true",
+        [](const ConfigValue& value, NodeConfig& config) {
+          value.boolean(config.store.cluster_redirects);
+        }},
     Key{"store", "announce_host", R"("db1.example.com")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_host(value, config.store.announce_host);

@@ -105,12 +105,36 @@ TEST_CASE("discovery: a member that is cut off names no master, and sends all cl
     CHECK(script.ask("ROLE").starts_with("[slave"));
     CHECK(script.ask("SENTINEL GET-MASTER-ADDR-BY-NAME locks") == "nil");
     CHECK(script.ask("SENTINEL MASTER locks").contains("flags s_down,o_down,master"));
-    CHECK(script.ask("CLUSTER SLOTS").starts_with("CLUSTERDOWN"));
     CHECK(script.ask("GET a").starts_with("TRYAGAIN"));
     CHECK(script.next() == "closed");
+    ScriptedClient cluster(store, host, 0);
+    CHECK(cluster.ask("CLUSTER SLOTS").starts_with("CLUSTERDOWN"));
+    CHECK(cluster.ask("GET a").starts_with("MOVED 15495 "));
   }
   CHECK(events.next().starts_with("[message +switch-master "));
   CHECK(all.next().starts_with("[pmessage * +switch-master "));
+}
+
+TEST_CASE("discovery: with `cluster_redirects`, only a member that is cut off redirects") {
+  StoreConfig config;
+  config.cluster_redirects = true;
+  ScriptedStore store(3, config);
+  ScriptedClient client(store, store.world.add_host("app"), 1);
+  const auto moved = [&store](const char* slot, HostId to) {
+    return "MOVED " + (slot + (" " + store.world.host_address(to).to_string())) + ":6379";
+  };
+  CHECK(client.ask("SET a 1; GET a") == "OK; 1");
+  {
+    const InjectedFault first = store.world.inject(Partition{1, 0});
+    const InjectedFault second = store.world.inject(Partition{1, 2});
+    store.run_for(3s);
+    CHECK(client.ask("GET a; GET b") == moved("15495", 0) + "; " + moved("3300", 0));
+    CHECK(client.ask("EVAL text 1 b") == moved("3300", 2));
+    CHECK(client.ask("MULTI; SET a 2; EXEC") == "OK; QUEUED; " + moved("15495", 0));
+    CHECK(client.ask("WATCH b; UNWATCH") == moved("3300", 2) + "; OK");
+  }
+  store.run_for(3s);
+  CHECK(client.ask("GET a") == "1");
 }
 
 }  // namespace piccolo::test

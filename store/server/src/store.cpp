@@ -156,6 +156,7 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   options.login_timeout = config.store.login_timeout;
   options.limits.bytes = config.store.request_bytes;
   options.sentinel_name = config.store.sentinel_name;
+  options.cluster_redirects = config.store.cluster_redirects;
   options.buffer_bytes = config.store.client_buffer_bytes;
   if (config.store.tls.clients != TlsUse::off) options.tls = &tls;
   options.counters = &replica.client_counters();

@@ -109,6 +109,8 @@ struct StoreConfig {
   // unknown.
   std::uint64_t (*resident_bytes)() = nullptr;
   std::uint64_t memory_limit_bytes = 0;
+  // All clients use Redis Cluster, so a member that is cut off sends them elsewhere with MOVED.
+  bool cluster_redirects = false;
 };
 
 struct NodeConfig {

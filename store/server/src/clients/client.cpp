@@ -120,6 +120,8 @@ Task<void> Client::execute(const Run& run) {
   std::string& bytes = connection_.replies();
   const std::size_t begin = bytes.size();
   Reply replies = connection_.reply();
+  const bool is_on_data = run.access == Access::read || run.access == Access::write;
+  if (is_on_data && redirect(session_, run.requests, replies)) co_return;
   owes_reply_ = true;
   if (run.access == Access::read) {
     replies.allow_parts();
@@ -170,13 +172,14 @@ Task<void> Client::do_errand() {
   }
   port_.database.check_contact();
   if (!is_served()) co_return;
-  if (!errand.request.empty() && errand.answer.empty()) {
+  Reply replies(errand.answer, session_.protocol);
+  if (!errand.request.empty() && errand.answer.empty() &&
+      !redirect(session_, errand.request, replies)) {
     if (errand.access == Access::read) {
       co_await read_one(errand.request, errand.answer);
       account();
       if (!is_served()) co_return;
     } else {
-      Reply replies(errand.answer, session_.protocol);
       co_await port_.database.execute(Access::write, errand.request, 1, replies);
       pace_.executed(1, errand.request.size(), replies.work());
     }

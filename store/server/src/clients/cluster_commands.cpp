@@ -1,4 +1,4 @@
-// CLUSTER. The store is one shard with all slots, and never redirects a client.
+// CLUSTER. The store is one shard with all slots. Each member serves them, unless it is cut off.
 
 #include <fmt/format.h>
 
@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "clients/discovery.hpp"
+#include "protocol/sequences.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -21,6 +22,7 @@ std::vector<Topology::Member> open_shard(const SessionCall& call, const Topology
     call.reply().error("ERR This instance has cluster support disabled");
     return {};
   }
+  call.session.uses_cluster = true;
   if (leader == nullptr) {
     call.reply().error("CLUSTERDOWN This member has no leader at the moment.");
     return {};
@@ -105,8 +107,7 @@ void cluster_info(SessionCall& call) {
 }
 
 // CRC-16/XMODEM of the key, or of its first part in braces if that is not empty.
-void cluster_keyslot(SessionCall& call) {
-  std::string_view key = call.request[2];
+unsigned slot_of_key(std::string_view key) noexcept {
   const std::size_t open = key.find('{');
   const std::size_t close = key.find('}', open);
   if (close != std::string_view::npos && close > open + 1)
@@ -117,10 +118,42 @@ void cluster_keyslot(SessionCall& call) {
     mix ^= mix >> 4U;
     crc = (crc << 8U) ^ (mix << 12U) ^ (mix << 5U) ^ mix;
   }
-  call.reply().integer(crc % cluster_slots);
+  return crc % cluster_slots;
+}
+
+void cluster_keyslot(SessionCall& call) { call.reply().integer(slot_of_key(call.request[2])); }
+
+// Of the first key, or 0.
+unsigned slot_of_request(const RequestParser& request) {
+  const Command& command = *find_logged_command(request[0]);
+  if (command.kind == Command::Kind::transaction) {
+    std::string_view requests = request[request.size() - 1];
+    RequestParser first;
+    return take_request(requests, first) ? slot_of_request(first) : 0;
+  }
+  auto key = static_cast<std::size_t>(command.first_key);
+  if (command.name.starts_with("eval") && request[2] != "0") key = 3;
+  if (command.name == "_watch") key = 1;
+  return key > 0 && key < request.size() ? slot_of_key(request[key]) : 0;
 }
 
 }  // namespace
+
+// It cannot know which members have a leader, so it names each in turn.
+bool redirect(Session& session, std::string_view requests, Reply& replies) {
+  SessionContext& context = session.context;
+  if (!session.uses_cluster && !context.options.cluster_redirects) return false;
+  if (!context.database.is_cut_off()) return false;
+  std::vector<Topology::Member> others = context.database.topology().members;
+  std::erase_if(others, [](const Topology::Member& member) { return member.is_self; });
+  if (others.empty()) return false;
+  const Topology::Member& next = others[context.redirects++ % others.size()];
+  for (RequestParser request; take_request(requests, request);) {
+    replies.error(
+        fmt::format("MOVED {} {}:{}", slot_of_request(request), next.host, next.client_port));
+  }
+  return true;
+}
 
 std::span<const Subcommand> cluster_subcommands() noexcept {
   static constexpr std::array rows{

@@ -27,6 +27,8 @@ std::string node_id_of(const Topology::Member& member);
 void reply_own_id(SessionCall& call);
 std::span<const Subcommand> sentinel_subcommands() noexcept;
 std::span<const Subcommand> cluster_subcommands() noexcept;
+// If a Cluster client is at a member that is cut off, replies to each request with MOVED.
+bool redirect(Session& session, std::string_view requests, Reply& replies);
 
 // INFO on the `sentinel_port`.
 std::string sentinel_info(const SessionContext& context);

@@ -34,6 +34,7 @@ struct SessionContext {
   ClientCounters& counters;
   Subscriptions subscriptions;
   std::map<std::uint64_t, const Session*> sessions;  // by id
+  std::size_t redirects = 0;
 };
 
 struct Session {
@@ -63,6 +64,7 @@ struct Session {
   int protocol = 2;
   bool is_authenticated;
   bool has_other_database = false;  // it has asked for one, and must not use database 0
+  bool uses_cluster = false;        // it has asked for the slots
   bool has_ended = false;           // the connection must be closed, after the replies are sent
   Transaction transaction;
   Subscriber subscriber;

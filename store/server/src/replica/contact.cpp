@@ -42,13 +42,11 @@ void Contact::tick() {
 }
 
 void Contact::check_for_stall() {
-  if (!lost_) return;
   const TimePoint now = env_.clock.now();
   if (now - std::exchange(ran_at_, now) >= timeout_) lose("this member has stalled");
 }
 
 void Contact::stepped(const raft::Event& event, const raft::Actions& actions) {
-  if (!lost_) return;
   check_for_stall();
   const auto* const receive = std::get_if<raft::Receive>(&event);
   // A message of an earlier term can be very late.
@@ -70,6 +68,7 @@ void Contact::stepped(const raft::Event& event, const raft::Actions& actions) {
 
 // A store of one member cannot fail over.
 void Contact::lose(std::string_view why) {
+  if (!lost_) return;
   const raft::Configuration& members = raft_.configuration();
   if (members.servers.size() == 1 && members.find(raft_.self()) != nullptr) return;
   env_.probes.reached("contact lost");

@@ -17,12 +17,15 @@ class Contact {
  public:
   explicit Contact(const ReplicaParts& parts);
 
-  // It only watches while it has a listener.
+  // It only watches for stalls while it has a listener.
   void set_listener(std::function<void()> lost);
   // Call it before a request is executed: after a stall, that can come before any timer.
   void check_for_stall();
   // After each step of the core, before its actions are performed.
   void stepped(const raft::Event& event, const raft::Actions& actions);
+  bool is_cut_off() const noexcept {
+    return alone_since_ && env_.clock.now() - *alone_since_ > 2 * timeout_;
+  }
 
  private:
   void tick();

@@ -77,6 +77,7 @@ class Replica final : public Database,
   Task<Result<void>> next_leader(std::uint64_t term) override;
   void watch_contact(const std::function<void()>& lost) override { contact_->set_listener(lost); }
   void check_contact() override { contact_->check_for_stall(); }
+  bool is_cut_off() const override { return contact_->is_cut_off(); }
   void report_contention(Contention here) override { health_->report_contention(here); }
   Contention contention_elsewhere() const override { return health_->contention_elsewhere(); }
 

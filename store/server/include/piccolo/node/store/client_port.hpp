@@ -52,6 +52,7 @@ struct ClientOptions {
   std::string sentinel_name;           // see `StoreConfig`
   // The port answers only discovery, as a Sentinel does, and needs no login for that.
   bool is_sentinel = false;
+  bool cluster_redirects = false;  // see `StoreConfig`
 };
 
 // Ends when canceled. The database must outlive the task.

@@ -73,6 +73,8 @@ class Database {
   // `check_contact` calls it if that is due.
   virtual void watch_contact(const std::function<void()>& /*lost*/) {}
   virtual void check_contact() {}
+  // Whether it has had no leader for longer than an election takes.
+  virtual bool is_cut_off() const { return false; }
 
   // All members execute a write, and the leader every read. So a client of one member can delay
   // those of the others. A report is valid for half a second.
