@@ -45,6 +45,7 @@ void prepare(CurrentKeyspace& store) {
 TEST_CASE("a transaction that meets any limit changes nothing, and tells no subscriber") {
   for (const auto& [limit, requests] : {
            std::pair("limit of work", repeated(request({"COPY", "large", "b", "REPLACE"}), 600)),
+           std::pair("limit of work", request({"ZADD", "z", "1", std::string(900'000, 'n')}) + repeated(request({"ZINTERSTORE", "d", "3", "z", "z", "none"}), 400)),
            std::pair("at most 1 MiB", request({"HSET", "hash", "g", std::string(99'000, 'v')})),
            std::pair("maximum allowed size", request({"FLUSHALL"}) + request({"SETRANGE", "s", "17000000", "x"})),
            std::pair("exceed 32 MiB", repeated(request({"GET", "large"}), 40)),
@@ -69,6 +70,25 @@ TEST_CASE("a transaction that meets any limit changes nothing, and tells no subs
     CHECK(follower.data.work() == leader.data.work());
     CHECK(reports.text.empty());
   }
+}
+
+TEST_CASE("a transaction that only reads ends at its first reply that is too long") {
+  CurrentKeyspace store;
+  prepare(store);
+  CHECK(store.ask({"_EXECRO", "0", repeated(request({"GET", "large"}), 40)})
+            .starts_with("-EXECABORT Transaction discarded because of: ERR too many long values"));
+}
+
+TEST_CASE("the work of a transaction with a script makes its draft long") {
+  CurrentKeyspace store;
+  prepare(store);
+  ScriptHost host;
+  Keyspace::Draft draft(store.data, {}, host);
+  std::string text;
+  Reply replies(text);
+  const std::string copies = repeated(request({"COPY", "large", "b", "REPLACE"}), 8);
+  draft.execute(request({"_EXEC", "0", copies + request({"EVAL", "return 1", "0"})}), replies);
+  CHECK(draft.is_long());
 }
 
 TEST_CASE("a transaction that runs into the quota changes nothing") {

@@ -51,7 +51,7 @@ TEST_CASE("waiting commands: writes that a new leader replaces end with its firs
   append_request(first, {"SET", "k4", "1"});
   waiting.reached({4, 1});
   ReplyBudget budget;
-  waiting.execute({4, 1}, first, keyspace, budget);
+  waiting.execute({4, 1}, first, keyspace, budget, true);
   world.settle();
   CHECK(lines == Lines{"k4: +OK\r\n"});
   waiting.reached({5, 2});
@@ -77,12 +77,12 @@ TEST_CASE("waiting commands: writes are collected while an entry is on its way")
   write("c");
   CHECK(owner.entries_wanted == 1);
   ReplyBudget budget;
-  waiting.execute({1, 1}, *first, keyspace, budget);
+  waiting.execute({1, 1}, *first, keyspace, budget, true);
   waiting.continue_writes();
   CHECK(owner.entries_wanted == 2);
   const auto second = waiting.take_writes();
   waiting.proposed({2, 1});
-  waiting.execute({2, 1}, *second, keyspace, budget);
+  waiting.execute({2, 1}, *second, keyspace, budget, true);
   write("d");
   waiting.refuse_writes();
   world.settle();

@@ -1,5 +1,6 @@
 // MULTI and WATCH on a store with several members.
 
+#include <list>
 #include <string>
 
 #include "catch.hpp"
@@ -94,6 +95,23 @@ TEST_CASE("costly writes wait and keep their order, while other clients are serv
     for (int count = 1; count <= 300; ++count) REQUIRE(heavy.next(2) == "1; " + std::to_string(count));
   }
   CHECK(store.probes["write put off"] > 20);
+}
+
+TEST_CASE("a light write waits for one turn of each heavy client at most") {
+  ScriptedStore store(2);
+  const HostId app = store.world.add_host("app");
+  REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
+  std::list<ScriptedClient> heavy;
+  while (heavy.size() < 4) {
+    ScriptedClient& client = heavy.emplace_back(store, app, 0);
+    for (int count = 0; count < 200; ++count) client.send("COPY a b REPLACE; INCR count");
+  }
+  for (const HostId node : {0U, 1U}) {
+    ScriptedClient light(store, app, node);
+    while (light.ask("GET count") == "nil") continue;
+    const int before = std::stoi(light.ask("GET count"));
+    CHECK(std::stoi(light.ask("GETEX count")) < before + 120);  // a turn has 12
+  }
 }
 
 TEST_CASE("scripts that together exceed the limits of one wait") {

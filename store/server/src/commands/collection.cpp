@@ -269,6 +269,8 @@ void scan_collection(Call& call, ValueType type) {
   if (!collection) return;
   const std::span<const Element> all = collection->load_all();
   std::vector<Element> found(all.begin(), all.end());
+  if (type == ValueType::sorted_set && call.content.counters().version >= 4)
+    call.content.add_work(4 * Content::work_per_key * found.size());  // 17 digits are slow
   const auto options = found.empty() ? ScanOptions() : parse_scan_options(call, 2);
   if (!options) return;
   NameFilter filter(options->pattern);

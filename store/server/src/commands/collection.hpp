@@ -43,6 +43,8 @@ class Collection {
   // The name must be missing, and not erased.
   void add(const Element& element);
 
+  std::size_t stored_bytes() const noexcept { return old_bytes_; }
+
   // These use the stored order, so a command that calls them adds nothing, and changes no score.
 
   std::size_t size() const noexcept { return stored_ != nullptr ? stored_->size() : elements_.size(); }

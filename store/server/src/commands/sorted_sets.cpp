@@ -200,6 +200,7 @@ void run_zstore(Call& call) {
   for (std::size_t index = 0; index < inputs->weights.size(); ++index) {
     Collection set = Collection::open(call, call.request[3 + index], ValueType::sorted_set).value();
     call.content.add_work(Content::work_per_key * set.size());
+    if (call.content.counters().version >= 4) call.content.add_work(set.stored_bytes());
     for (const Element& member : set.load_all()) {
       const double score = zero_if_nan(member.score * inputs->weights[index]);
       if (Element* const known = result.find(member.name)) {

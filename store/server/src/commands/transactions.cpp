@@ -130,6 +130,7 @@ std::string run_queued(Call& call, std::string_view requests, std::size_t count)
   const std::uint64_t work_before = call.content.work();
   const std::uint64_t values_before = executor.counted_reply_bytes();
   executor.take_limit();
+  executor.take_refusal();
   RequestParser queued;
   // It has been parsed several times on its way here.
   call.content.add_work(2 * Content::work_per_key * count);
@@ -140,8 +141,11 @@ std::string run_queued(Call& call, std::string_view requests, std::size_t count)
     }
     const std::size_t begin = call.replies.bytes().size();
     call.execute(queued.encoded(), call.replies, Origin::transaction);
+    if (executor.recording() != nullptr) executor.script_host().keep_running(0);  // in a draft
     const std::string_view reply = std::string_view(call.replies.bytes()).substr(begin);
-    if (executor.take_limit() || reply.starts_with("-OOM"))
+    // Only one member executes a read, so the length of its replies can end that.
+    const bool is_refused = executor.take_refusal() && !executor.is_write();
+    if (executor.take_limit() || is_refused || reply.starts_with("-OOM command not allowed when"))
       return std::string(reply.substr(1, reply.find('\r') - 1));
     if (executor.counted_reply_bytes() - values_before > values_max) {
       return fmt::format("ERR too many long values: its replies exceed {} MiB. Divide it.",

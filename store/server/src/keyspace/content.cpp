@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <limits>
 #include <utility>
 
@@ -31,6 +32,7 @@ void Content::apply(const EntryHeader& header) {
   // Leaves room to add the leader's present time.
   constexpr std::int64_t latest = std::numeric_limits<std::int64_t>::max() / 2;
   raise_version(header.version);
+  compacted_bytes_ = 0;
   if (header.version >= 4 && size_ == 0) begin_revisions(counters_, header.wall_ms);
   const std::int64_t left = std::max<std::int64_t>(latest - counters_.time_ms, 0);
   counters_.time_ms += std::clamp<std::int64_t>(header.elapsed_ms, 0, left);
@@ -183,6 +185,8 @@ IndexedElements& Content::begin_change(std::string_view key) {
   IndexedElements& elements = *table_to_change(hashes).find(hashes.seeded, key)->elements();
   if (snapshot_) snapshot_->before_change(elements);
   if (!savepoints_.empty() && elements.is_settled()) {
+    if (std::has_single_bit(unsettled_.size()))  // frees those of keys that are gone
+      std::erase_if(unsettled_, [](const auto& each) { return each->has_one_reference(); });
     unsettled_.emplace_back(&elements);
     elements.retain();
   }
@@ -192,7 +196,7 @@ IndexedElements& Content::begin_change(std::string_view key) {
 void Content::end_change(std::string_view key) {
   const Entry entry = *find_stored(key);
   const Item old = entry.item();
-  if (savepoints_.empty()) entry.elements()->settle();
+  if (savepoints_.empty()) settle(*entry.elements());
   set(key, entry.elements()->state().as_value(), old.expiry, old.type);
 }
 

@@ -195,6 +195,7 @@ class Content {
   void put_back(const SavedKey& saved);
   void discard(FlushedKeys keys);
   void settle_elements();
+  void settle(IndexedElements& elements);
 
   std::uint64_t digest_of(const Item& item, std::uint64_t key_hash,
                           const ByteRange& range) noexcept;
@@ -229,6 +230,7 @@ class Content {
   std::uint64_t changes_ = 0;
   std::list<Savepoint> savepoints_;
   std::vector<IndexedElements::Reference> unsettled_;  // changed since the first savepoint
+  std::size_t compacted_bytes_ = 0;  // in the present entry
   KeyspaceListener* listener_ = nullptr;
   std::optional<Snapshot> snapshot_;
   std::uint32_t snapshots_ = 0;

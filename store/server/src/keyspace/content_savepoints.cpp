@@ -104,8 +104,12 @@ void Content::commit() {
   if (!savepoints_.empty()) {
     Savepoint& outer = savepoints_.back();
     if (!outer.flushed) {
-      std::ranges::move(inner.keys, std::back_inserter(outer.keys));
-      inner.keys.clear();
+      const auto is_needed = [&outer](const SavedKey& saved) {
+        const Entry* const old = std::get_if<Entry>(&saved);
+        return old == nullptr || old->item().revision <= outer.counters.revision;
+      };
+      std::ranges::copy_if(inner.keys, std::back_inserter(outer.keys), is_needed);
+      std::erase_if(inner.keys, is_needed);
       outer.flushed = std::exchange(inner.flushed, std::nullopt);
     }
     if (!outer.scripts) outer.scripts = std::move(inner.scripts);
@@ -135,8 +139,17 @@ void Content::discard(FlushedKeys keys) {
 
 void Content::settle_elements() {
   if (!savepoints_.empty()) return;
-  for (const IndexedElements::Reference& elements : unsettled_) elements->settle();
+  for (const IndexedElements::Reference& elements : unsettled_) settle(*elements);
   unsettled_.clear();
+}
+
+// Many keys can be due together, so an entry compacts only some. The others wait for a later change.
+void Content::settle(IndexedElements& elements) {
+  constexpr std::size_t bytes_per_entry = std::size_t{4} << 20U;
+  elements.settle();
+  if (!elements.exceeds_live_size(compacted_bytes_ < bytes_per_entry ? 2 : 8)) return;
+  compacted_bytes_ += elements.encoded_bytes();
+  elements.compact();
 }
 
 }  // namespace piccolo::store

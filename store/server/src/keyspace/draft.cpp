@@ -89,6 +89,7 @@ std::string Keyspace::Draft::execute(std::string_view requests, Reply& replies) 
     const Recording recording(executor, effects);
     const std::size_t begin = replies.bytes().size();
     executor.execute_first(requests, replies, replies_end);
+    executor.script_totals().write_work += effects.work;  // of a transaction's other commands
     const std::string_view reply = std::string_view(replies.bytes()).substr(begin);
     const bool logs_reply = is_forwarded && reply.size() <= logged_reply_bytes_max;
     append_request(logged, {"_EFFECTS", logs_reply ? reply : "", effects.writes});
@@ -98,6 +99,8 @@ std::string Keyspace::Draft::execute(std::string_view requests, Reply& replies) 
   const bool has_share = executor.puts_off_writes() && executor.entry_share() != share_before;
   return has_share || keyspace_.content_->changes() != changes_before ? logged : std::string();
 }
+
+bool Keyspace::Draft::is_full() const noexcept { return keyspace_.executor_->is_entry_full(); }
 
 bool Keyspace::Draft::is_long() const noexcept {
   const Executor::ScriptTotals& totals = keyspace_.executor_->script_totals();

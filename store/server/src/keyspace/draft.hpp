@@ -41,6 +41,8 @@ class Keyspace::Draft {
   // The bytes of the requests that the last `execute` has put off in that way.
   std::size_t put_off_bytes() const noexcept { return put_off_bytes_; }
 
+  // Whether further writes would be put off.
+  bool is_full() const noexcept;
   // Whether the scripts of further clients had better wait for the next entry.
   bool is_long() const noexcept;
 

@@ -287,8 +287,10 @@ void IndexedElements::settle() {
   removed_.clear();
   if (journal_.capacity() > kept_capacity) journal_.shrink_to_fit();
   if (removed_.capacity() > kept_capacity) removed_.shrink_to_fit();
-  const std::size_t live = encoded_bytes_ + size() * sizeof(Offset);
-  if (buffer_.capacity() > 2 * live + quota_per_index) load(encode());
+}
+
+bool IndexedElements::exceeds_live_size(std::size_t factor) const noexcept {
+  return buffer_.capacity() > factor * (encoded_bytes_ + size() * sizeof(Offset)) + quota_per_index;
 }
 
 }  // namespace piccolo::store

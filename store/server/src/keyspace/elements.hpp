@@ -74,6 +74,7 @@ class IndexedElements {
   void release() noexcept {
     if (--references_ == 0) delete this;
   }
+  bool has_one_reference() const noexcept { return references_ == 1; }
   struct Release {
     void operator()(IndexedElements* elements) const noexcept { elements->release(); }
   };
@@ -84,7 +85,7 @@ class IndexedElements {
   std::size_t encoded_bytes() const noexcept { return encoded_bytes_; }
   std::string encode() const;
 
-  // The texts are valid until the next `put` or `settle`.
+  // The texts are valid until the next `put` or `compact`.
   Element at(std::size_t rank) const noexcept;
   std::optional<Element> find(std::string_view name) const noexcept;
   std::size_t rank_of(std::string_view name) const noexcept;  // it must exist
@@ -96,8 +97,11 @@ class IndexedElements {
   // Undoes the changes since a `State` that is not older than the last `settle`.
   void rewind(std::uint64_t version);
   bool is_settled() const noexcept { return journal_.empty(); }
-  // Makes the changes final, and reclaims the space of old elements if there are many.
-  void settle();
+  void settle();  // makes the changes final
+
+  // Whether the buffer is over `factor` times as large as it needs to be.
+  bool exceeds_live_size(std::size_t factor) const noexcept;
+  void compact() { load(encode()); }  // it must be settled
 
   std::uint32_t snapshot = 0;  // for Snapshot: the one that has yet to write these elements
 

@@ -86,7 +86,7 @@ void Executor::execute_first(std::string_view& requests, Reply& replies, std::si
   if (!is_write_ && command->access != Access::read) return replies.error(not_for_keyspace);
   const bool may_put_off =
       is_write_ && puts_off_writes() && command->kind != Command::Kind::effects;
-  if (may_put_off && entry_writes_ > 0 && entry_share() >= entry_work_)
+  if (may_put_off && is_entry_full())
     return replies.encoded({&put_off_mark, 1});
   began_full_ = content_.exceeds_quota();
   draws_in_write_ = 0;

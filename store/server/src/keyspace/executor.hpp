@@ -35,6 +35,7 @@ class Executor {
   bool makes_parts() const noexcept;
   void execute_part(std::string_view requests, Reply& replies, std::size_t longest_replies);
 
+  bool is_write() const noexcept { return is_write_; }  // the outermost request
   std::uint64_t position() const noexcept { return position_; }
   void set_position(std::uint64_t index) noexcept { position_ = index; }
 
@@ -78,6 +79,9 @@ class Executor {
     return content_.work() - work_before_entry_ + entry_reply_bytes_ + entry_writes_;
   }
   std::uint64_t counted_reply_bytes() const noexcept { return entry_reply_bytes_; }
+  bool is_entry_full() const noexcept {
+    return puts_off_writes() && entry_writes_ > 0 && entry_share() >= entry_work_;
+  }
   bool puts_off_writes() const noexcept {
     return upgrade_ == Keyspace::Upgrade::by_header && content_.counters().version >= 4;
   }

@@ -7,7 +7,7 @@
 // byte. The connection sends these requests again, when it has the memory and it is its turn.
 //
 // From data version 4 on, the writes that follow a limit of their entry get that mark too.
-// `Replica::execute` sends those again.
+// `Replica::execute` sends the rest of a run again, and the leader repeats one that had no share.
 
 #include <cstddef>
 #include <string_view>

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <optional>
 
 #include "piccolo/core/error.hpp"
@@ -30,14 +29,12 @@ void add_errors(std::string_view text, std::size_t count, Reply& replies) {
   for (std::size_t reply = 0; reply < count; ++reply) replies.error(text);
 }
 
-// Removes the marks from the replies, and the executed writes from the requests. False if none was.
-bool keep_put_off(std::string_view& requests, std::size_t& count, Reply& replies) {
+// Removes the marks from the replies, and the executed writes from the requests.
+void keep_put_off(std::string_view& requests, std::size_t& count, Reply& replies) {
   const std::size_t end = replies.bytes().find_last_not_of(put_off_mark) + 1;
   const std::size_t marks = replies.bytes().size() - end;
   replies.truncate(end);
-  const bool has_executed = marks < count;
   for (RequestParser request; count > marks; --count) take_request(requests, request);
-  return has_executed;
 }
 
 // A newer member can forward writes that this version does not know. In the log, they would stop
@@ -86,14 +83,12 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
     }
     if (writes && outcome == Outcome::unknown) co_return fail(unknown, count, replies);
     // What was certainly not executed can be tried again, and reads always can.
-    Duration pause = config_.store.heartbeat;
     if (is_answered) {
       env_.probes.reached("write put off");
-      // Clients that have had no share of the entry go first.
-      const bool had_share = keep_put_off(requests, count, replies);
-      pause = had_share ? std::chrono::microseconds(1) : Duration::zero();
+      keep_put_off(requests, count, replies);
       end = saturating_add(env_.clock.now(), config_.store.request_timeout);
     }
+    const Duration pause = is_answered ? Duration::zero() : config_.store.heartbeat;
     const auto slept = co_await env_.clock.sleep_for(pause);
     if (!slept) co_return;
     const auto has_leader =

@@ -5,6 +5,7 @@
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/with_timeout.hpp"
 #include "protocol/forward_mark.hpp"
+#include "protocol/parts.hpp"
 #include "protocol/sequences.hpp"
 
 namespace piccolo::store {
@@ -98,6 +99,8 @@ bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace, ReplyB
     Reply replies(text, write.protocol);
     budget.execute(keyspace, requests, replies);
     executed = at += requests.size();
+    // If all were put off, the leader may log them again, with this mark and in this term.
+    if (text.starts_with(put_off_mark)) continue;
     write.finish(ForwardResult(ForwardResult::Outcome::answered, std::move(text)));
   }
   if (executed > 0) keyspace.execute(entry.substr(executed));

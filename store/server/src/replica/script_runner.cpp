@@ -59,7 +59,8 @@ void ScriptRunner::draft(const WriteBatch& batch, const EntryHeader& header, boo
   std::size_t scripts_left = batch.parts_with_scripts;
   std::string_view rest = *batch.requests;
   for (const WriteBatch::Part& part : batch.parts) {
-    if (is_canceled_ || (part.has_script && !drafted.parts.empty() && draft.is_long())) break;
+    const bool must_wait = draft.is_full() || (part.has_script && draft.is_long());
+    if (is_canceled_ || (must_wait && !drafted.parts.empty())) break;
     const std::string_view requests = rest.substr(0, part.bytes);
     rest.remove_prefix(part.bytes);
     DraftedBatch::Part& result = drafted.parts.emplace_back();

@@ -236,7 +236,8 @@ void Replica::apply(raft::Index index) {
   forwarded_->reached(at.term);
   if (entry.kind == raft::Entry::Kind::command &&
       !forwarded_->execute(*entry.data, data_.keyspace, data_.replies)) {
-    waiting_.execute(at, *entry.data, data_.keyspace, data_.replies);
+    const bool leads = raft_->role() == raft::Role::leader && raft_->term() == at.term;
+    waiting_.execute(at, *entry.data, data_.keyspace, data_.replies, leads);
   }
   data_.replay_work += data_.keyspace.work() - work_before;
   if (entry.kind == raft::Entry::Kind::configuration) membership_->introduce();

@@ -6,6 +6,7 @@
 
 #include "keyspace/draft.hpp"
 #include "piccolo/core/assert.hpp"
+#include "protocol/parts.hpp"
 
 namespace piccolo::store {
 
@@ -26,7 +27,6 @@ void CommandsOperation::forget() noexcept {
 // ---- writes ----
 
 void WaitingCommands::add_write(CommandsOperation& operation) {
-  const std::string_view requests = operation.commands_.requests;
   if (collected_.empty() || collected_.back()->requests->size() >= batch_bytes_ ||
       collected_.back()->is_closed) {
     std::size_t waiting = 0;
@@ -34,12 +34,16 @@ void WaitingCommands::add_write(CommandsOperation& operation) {
     if (waiting >= waiting_bytes_) return operation.finish(Outcome::not_executed);
     collected_.push_back(std::make_unique<WriteBatch>());
   }
-  WriteBatch& batch = *collected_.back();
+  add_to(*collected_.back(), operation);
+  continue_writes();
+}
+
+void WaitingCommands::add_to(WriteBatch& batch, CommandsOperation& operation) {
+  const std::string_view requests = operation.commands_.requests;
   batch.parts.push_back({requests.size(), &operation, operation.commands_.replies->protocol()});
   *batch.requests += requests;
   operation.batch_ = &batch;
   operation.part_ = batch.parts.size() - 1;
-  continue_writes();
 }
 
 void WaitingCommands::continue_writes() {
@@ -157,7 +161,7 @@ void WaitingCommands::reached(raft::Position at) {
 
 // If memory runs out, each operation that has not finished is still in its batch.
 void WaitingCommands::execute(raft::Position at, const std::string& requests, Keyspace& keyspace,
-                              ReplyBudget& budget) {
+                              ReplyBudget& budget, bool leads) {
   if (proposed_.empty() || proposed_.front()->at != at) return keyspace.execute(requests);
   WriteBatch& batch = *proposed_.front();
   PICCOLO_ASSERT(batch.requests->size() == requests.size(),
@@ -165,14 +169,28 @@ void WaitingCommands::execute(raft::Position at, const std::string& requests, Ke
   std::string_view rest = requests;
   if (batch.header_bytes > 0) keyspace.execute(rest.substr(0, batch.header_bytes));
   rest.remove_prefix(batch.header_bytes);
+  WriteBatch* again = nullptr;
   for (WriteBatch::Part& part : batch.parts) {
     if (part.operation == nullptr || part.operation->drafted_) {
       keyspace.execute(rest.substr(0, part.bytes));
       if (part.operation != nullptr) answer_drafted(*part.operation);
     } else {
-      budget.execute(keyspace, rest.substr(0, part.bytes), *part.operation->commands_.replies);
+      Reply& replies = *part.operation->commands_.replies;
+      const std::size_t begin = replies.bytes().size();
+      budget.execute(keyspace, rest.substr(0, part.bytes), replies);
       // A listener of the keyspace can have closed its connection.
-      if (part.operation != nullptr) part.operation->finish(Outcome::answered);
+      if (part.operation != nullptr && replies.bytes()[begin] == put_off_mark) {
+        replies.truncate(begin);
+        if (leads) {
+          if (again == nullptr) again = collected_.emplace_front(std::make_unique<WriteBatch>()).get();
+          part.operation->since_ = owner_.now();
+          add_to(*again, *part.operation);
+        } else {
+          part.operation->finish(Outcome::not_executed);
+        }
+      } else if (part.operation != nullptr) {
+        part.operation->finish(Outcome::answered);
+      }
     }
     part.operation = nullptr;
     rest.remove_prefix(part.bytes);

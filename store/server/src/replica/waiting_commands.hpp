@@ -130,9 +130,10 @@ class WaitingCommands {
   // This entry is applied next. Writes whose entries it excludes are not executed: other leaders
   // have replaced them.
   void reached(raft::Position at);
-  // Executes an entry. Who waits for it gets the replies.
+  // Executes an entry. Who waits for it gets the replies. A client whose writes were all put off
+  // keeps its place before later clients, if this node still `leads` in the term of the entry.
   void execute(raft::Position at, const std::string& requests, Keyspace& keyspace,
-               ReplyBudget& budget);
+               ReplyBudget& budget, bool leads);
   // The entries up to this one are not executed here, because a snapshot contains them.
   void skip(raft::Index through);
 
@@ -159,6 +160,7 @@ class WaitingCommands {
   using List = CommandsOperation::List;
 
   void add_write(CommandsOperation& operation);
+  static void add_to(WriteBatch& batch, CommandsOperation& operation);
   void add_read(CommandsOperation& operation);
   void split_first_batch(std::size_t parts);
   static void answer_drafted(CommandsOperation& operation);

@@ -64,6 +64,7 @@ std::uint64_t run_once(Job& job, bool ignores_quota) {
     totals.write_bytes += effects.writes.size();
     totals.write_work += effects.work;
   }
+  host.keep_running(effects.work / 16);  // many short scripts must pause too
   return host.interpreter->run.steps;
 }
 

@@ -136,9 +136,12 @@ std::string parse_shebang(std::string_view text, Shebang& into) {
 std::optional<Shebang> admit_script(Call& call, std::string_view text) {
   Shebang shebang;
   std::string error;
+  const bool is_spent = logs_effects(call) && has_spent_entry(call.executor);
   if (text.size() > source_bytes_max) {
     error = fmt::format("ERR the script exceeds the limit of {} KiB", source_bytes_max >> 10U);
-  } else if (logs_effects(call) && has_spent_entry(call.executor)) {
+  } else if (is_spent && call.origin == Origin::transaction && call.executor.puts_off_writes()) {
+    error = "ERR its scripts have together reached the limits of one script. Divide it.";
+  } else if (is_spent) {
     error =
         "BUSY the scripts that arrived together have reached the limits of one script. This one "
         "was "
@@ -152,7 +155,7 @@ std::optional<Shebang> admit_script(Call& call, std::string_view text) {
     error = parse_shebang(text, shebang);
   }
   if (error.empty()) return shebang;
-  if (text.size() > source_bytes_max || error.starts_with("BUSY")) call.executor.met_limit();
+  if (text.size() > source_bytes_max || is_spent) call.executor.met_limit();
   call.replies.error(error);
   return std::nullopt;
 }
