@@ -1,7 +1,7 @@
-"""Each kind of write of data version 3, for write_store.py. The sample records what the release has made of them.
+"""Each kind of write of the newest data version, for write_store.py. The sample records what the release has made of them.
 
-The log has requests, also those that failed. So the limits of hashes and sorted sets, and the amount of work at which a
-transaction is cut, decide what an old entry does."""
+The log has requests, also those that failed. So the limits of hashes and sorted sets, and the count of work at which a
+transaction is undone or a write is put off, decide what an old entry does."""
 
 import hashlib
 
@@ -63,6 +63,8 @@ class Writer:
     def write_sorted_sets(self) -> None:
         self.do("ZADD :odd-zset 5e-324 tiny 1.7976931348623157e308 huge 7 same-b 7 same-a",
                 0, "", "-inf", b"\0", "inf", b"\xff", str(1 / 3), "third", 2**53 - 1, "fence", "-1.5", "n" * 128)
+        self.do("ZADD :long-zset " + " ".join(f"{number % 7} m{number}" for number in range(300)))
+        self.do_all("ZINCRBY :long-zset 3 m5", "ZREMRANGEBYRANK :long-zset 20 40", "ZREMRANGEBYLEX :long-zset [m2 [m3")
         self.fail("ZINCRBY :odd-zset -inf", b"\xff")
         self.do_all("ZADD :zset " + " ".join(f"{score} {name}" for score, name in enumerate("abcdefghijkl")),
                     "ZADD :zset NX 50 c 20 m", "ZADD :zset XX 2.5 c 1 no", "ZADD :zset GT CH 0 d 30 e", "ZADD :zset LT 99 f",
@@ -114,6 +116,9 @@ class Writer:
         for half in (range(64), range(64, 128)):
             self.do("HSET :limit-elements", *[word for high in half for low in range(256) for word in (bytes([high, low]), b"")])
         self.fail("HSET :limit-elements one more")
-        rounds = [self.words("HINCRBY :limit-work done 1"), self.words("HDEL :limit-elements absent")] * 400
-        replies = ask_in_turn(1, ["MULTI"], *rounds, ["EXEC"])[-1]
-        assert replies[0] == 1 and isinstance(replies[-1], ErrorReply), "the transaction must be cut"
+        one_round = [self.words("HINCRBY :limit-work done 1"), self.words("COPY :limit-elements :limit-copy REPLACE")]
+        rounds = 34
+        while isinstance(ask_in_turn(1, ["MULTI"], *one_round * rounds, ["EXEC"])[-1], ErrorReply):
+            rounds -= 1
+        assert rounds < 34, "a transaction must be undone"
+        assert ask_in_turn(1, *one_round * 20)[-2] == rounds + 20, "writes that are put off must be executed once"

@@ -160,7 +160,7 @@ def fill(store: Store) -> dict[str, Any]:
 
 def main(commit: str, piccolo: str) -> None:
     with temporary_store(piccolo) as store:
-        store.settings = 'log_bytes = 4194304\nrequest_timeout = "30s"\nleader_timeout = "3s"'
+        store.settings = 'log_bytes = 16777216\nrequest_timeout = "30s"\nleader_timeout = "1s"'
         (store.root / "expected.json").write_text(json.dumps(fill(store)))
         store.wait_until_settled()
         for member in (2, 3, 1):
