@@ -33,12 +33,12 @@ class Discovery(StoreTest):
         self.locked_at = collections.defaultdict(list)
         self.wrong = []
 
-    def start_member(self, host):
+    def start_member(self, host, settings=""):
         peers = [f"{each}:{self.port - 1}" for each in HOSTS]
         (self.folder / f"{host}.toml").write_text(
             f'[discovery]\nhosts = {peers}\nbind_host = "{host}"\nbind_port = {self.port - 1}\n'
             f'[store]\ndirectory = "{host}"\nclient_host = "{host}"\nclient_port = {self.port}\npassword = "secret"\n'
-            f'sentinel_name = "mymaster"\nsentinel_port = {self.port + 1}\n', encoding="utf-8")  # fmt: skip
+            f'sentinel_name = "mymaster"\nsentinel_port = {self.port + 1}\n{settings}', encoding="utf-8")  # fmt: skip
         self.members[host] = self.start("node", "-c", f"{host}.toml", stderr=subprocess.DEVNULL)
 
     def ask(self, host, *words):
@@ -117,6 +117,18 @@ class Discovery(StoreTest):
             cells = [[run[name] for run in column] for column in columns]
             print("|", name, "|", *(f"{statistics.median(cell):.1f} ({max(cell):.1f}) |" for cell in cells))
         self.assertEqual(self.wrong, [])
+
+    def test_a_cluster_client_leaves_a_member_that_is_cut_off(self):
+        for host in HOSTS:
+            self.start_member(host, "cluster_redirects = true")
+        leader = self.leader()
+        self.start_program(["node", "redirected.mjs"])
+        locks = self.locked_at["node-redis, Cluster"]
+        self.wait_until(lambda: locks, "it locks")
+        self.assertEqual(self.ask(leader, "MEMBER", "REMOVE", f"{leader}:{self.port - 1}"), "OK")
+        self.wait_until(lambda: self.ask(leader, "GET", "ready").startswith("MOVED"), "the old leader redirects")
+        before = len(locks)
+        self.wait_until(lambda: len(locks) >= before + 2, "it locks again")
 
 
 if __name__ == "__main__":

@@ -9,7 +9,9 @@ import time
 MEMBERS = ["n1", "n2", "n3"]
 CLIENTS, STEPS = 2, 300
 with open("release", encoding="utf-8") as file:
-    HAS_SCRIPTS = file.read().strip() != "b283275"
+    RELEASE = file.read().strip()
+HAS_SCRIPTS = RELEASE != "b283275"
+HAS_COLLECTIONS = RELEASE == "bbf188f"
 NEW_COMMAND = "HSET {0} field value" if HAS_SCRIPTS else "SET {0} {0} EX 100000"
 NEW_IN_INFO = "\nmax_request_bytes:"  # a member with this line has NEW_COMMAND, and so counts as new
 
@@ -100,6 +102,22 @@ def try_new_command(member, key):
     return True
 
 
+def add_element(member, name):
+    """Both keys grow large under the old data version, and get their indexes under the new one."""
+    for command in ["MULTI", f"HSET hash {name} {name}", f"ZADD set {random.randrange(100)} {name}", "EXEC"]:
+        member.ask(command)
+    print("@acked elements", name)
+
+
+def read_elements(member):
+    fields, members = (set(member.ask(command)) for command in ["HVALS hash", "ZRANGE set 0 -1"])
+    if fields != members:
+        print("@fail transactions: only one key has", *sorted(fields ^ members))
+    if "\ndata_version:4" in member.ask("INFO") and len(fields) > 32:
+        print("@reached large keys have data version 4")
+    return fields
+
+
 def work():
     numbers = iter(range(STEPS))
     lead_at = time.monotonic() + 3
@@ -121,6 +139,8 @@ def work():
                     if any(NEW_IN_INFO not in info for info in ask_all("INFO")):
                         print("@fail versions: a new command worked while an old member runs")
                 print("@acked keys", name)
+                if HAS_COLLECTIONS:
+                    add_element(member, name)
                 use_register(member, name)
                 time.sleep(0.1)
         except OSError:
@@ -131,13 +151,17 @@ def work():
 def read():
     """Only the leader answers from its own data, so each member leads once."""
     keys = [f"{client + 1}-{number}" for client in range(CLIENTS) for number in range(STEPS)]
-    everywhere = set(keys)
+    everywhere, elements = set(keys), set(keys)
     for host in MEMBERS:
         member = Member(host)
         while "role:leader" not in member.ask("INFO"):
             ask_all(f"MEMBER LEAD {host}:19919")
             time.sleep(0.5)
         everywhere &= set(member.ask("KEYS *" if HAS_SCRIPTS else "MGET " + " ".join(keys)))
+        if HAS_COLLECTIONS:
+            elements &= read_elements(member)
+    if HAS_COLLECTIONS:
+        print("@has elements", *sorted(elements))
     if try_new_command(member, "last") != all(Member(host).is_new() for host in MEMBERS):
         print("@fail versions: new commands must work if, and only if, all members are new")
     print("@has keys", *sorted(everywhere))
