@@ -8,7 +8,7 @@ from pathlib import Path
 RULES = {
     "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
     "deprecated-header": "a header of an earlier release: include its replacement (docs/changelog.md)",
-    "boost": "Boost only through boost_asio.hpp, boost_regex.hpp and boost_beast.hpp, or in an asio_interop header: hide it behind an interface of core",
+    "boost": "Boost only through boost_asio.hpp, boost_regex.hpp, boost_beast.hpp and boost_containers.hpp, or in an asio_interop header: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in sim/src/command/args.cpp, because it is slow to compile: use piccolo/sim/detail/args.hpp",
     "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of os/ instead of a second copy",
@@ -97,7 +97,8 @@ _WRAPPED = re.compile(
 # Where the rule applies, and the files there that need the calls themselves.
 _USES_OS = ("core/", "config/", "rpc/", "tls/", "asio/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
-_PRIVATE_BOOST = ("asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp")
+_PRIVATE_BOOST = ("asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp",
+                  "store/server/src/keyspace/boost_containers.hpp")
 # The second does not link `sim`.
 _USES_CLI11 = ("sim/src/command/args.cpp", "tests/storage/live/main.cpp")
 _FUNCTION_LINES = 70

@@ -5,14 +5,10 @@
 #include <cstring>
 #include <utility>
 
+#include "keyspace/boost_containers.hpp"
 #include "keyspace/hash.hpp"
 #include "keyspace/varint.hpp"
-#include "private_boost.hpp"
 #include "protocol/little_endian.hpp"
-
-// Must come after private_boost.hpp.
-#include <boost/container/devector.hpp>
-#include <boost/unordered/unordered_flat_set.hpp>
 
 namespace piccolo::store {
 namespace {

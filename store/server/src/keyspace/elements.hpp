@@ -103,7 +103,9 @@ class IndexedElements {
   bool exceeds_live_size(std::size_t factor) const noexcept;
   void compact() { load(encode()); }  // it must be settled
 
-  std::uint32_t snapshot = 0;  // for Snapshot: the one that has yet to write these elements
+  // For Snapshot: the one that has yet to write these elements, and its copy of them. 0: none.
+  std::uint32_t snapshot = 0;
+  std::uint32_t copy = 0;
 
  private:
   using Offset = std::uint32_t;

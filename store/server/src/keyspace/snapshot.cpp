@@ -34,7 +34,8 @@ std::vector<Entry> Snapshot::take(Table& table) {
 
 void Snapshot::before_change(IndexedElements& elements) {
   if (elements.snapshot != number_) return;
-  encoded_.emplace(&elements, elements.encode());
+  elements.copy = ++last_copy_;
+  copies_.emplace(elements.copy, elements.encode());
   elements.snapshot = 0;
 }
 
@@ -43,7 +44,7 @@ void Snapshot::write(Entry entry, std::string& to) {
   IndexedElements* const elements = entry.elements();
   if (elements == nullptr) return append_record(to, record_of(item));
   before_change(*elements);
-  const auto encoded = encoded_.extract(elements);
+  const auto encoded = copies_.extract(elements->copy);
   item.value = encoded.mapped();
   append_record(to, record_of(item));
 }

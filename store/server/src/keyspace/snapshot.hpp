@@ -55,8 +55,8 @@ class Snapshot {
   std::deque<std::string> head_;
   std::size_t next_ = 0;  // table to write
   std::map<std::size_t, std::vector<Entry>> kept_;
-  // Those that have changed, as they were. Only looked up, so the addresses decide nothing.
-  std::map<const IndexedElements*, std::string> encoded_;
+  std::map<std::uint32_t, std::string> copies_;  // of indexed elements that have changed, encoded
+  std::uint32_t last_copy_ = 0;
   std::vector<Ordered> writing_;  // from the last to the first
 };
 
