@@ -19,16 +19,47 @@ using piccolo::test::CurrentKeyspace;
 // `H` and `Z` are keys, `f` is a name, `v` a value, `n` a number, and `*` many pairs. All scores of
 // the key `lex` are 0.
 constexpr auto forms = std::to_array<std::string_view>({
-    "HSET H *", "HSET H f v f v", "HSET H f v", "HSETNX H f v", "HINCRBY H f n", "HDEL H f f f",
-    "HMGET H f f f f f f f f f f", "HGETALL H", "HLEN H", "HSCAN H 0 MATCH f1*",
-    "ZADD Z *", "ZADD Z *", "ZADD Z n f n f", "ZADD Z GT CH n f", "ZINCRBY Z n f", "ZREM Z f f f",
-    "ZRANK Z f", "ZREVRANK Z f", "ZMSCORE Z f f", "ZCOUNT Z n n", "ZRANGE Z n n WITHSCORES",
-    "ZRANGE Z n n BYSCORE REV LIMIT n n", "ZRANGE Z 0 -1 WITHSCORES", "ZREMRANGEBYSCORE Z n n",
-    "ZREMRANGEBYRANK Z n n", "ZPOPMIN Z 3", "ZPOPMAX Z", "ZUNIONSTORE Z 2 Z Z AGGREGATE MAX",
-    "ZINTERSTORE Z 2 Z Z AGGREGATE MIN", "ZUNIONSTORE lex 2 Z lex WEIGHTS 0 0 AGGREGATE MAX",
-    "ZRANGEBYLEX lex [f2 (f5", "ZREMRANGEBYLEX lex (f3 [f4", "ZLEXCOUNT lex - (f7",
-    "COPY H H REPLACE", "COPY Z Z REPLACE", "RENAME H H", "RENAME Z Z", "PEXPIRE H 9999",
-    "PERSIST H", "FENCE Z", "TYPE Z",
+    "HSET H *",
+    "HSET H f v f v",
+    "HSET H f v",
+    "HSETNX H f v",
+    "HINCRBY H f n",
+    "HDEL H f f f",
+    "HMGET H f f f f f f f f f f",
+    "HGETALL H",
+    "HLEN H",
+    "HSCAN H 0 MATCH f1*",
+    "ZADD Z *",
+    "ZADD Z *",
+    "ZADD Z n f n f",
+    "ZADD Z GT CH n f",
+    "ZINCRBY Z n f",
+    "ZREM Z f f f",
+    "ZRANK Z f",
+    "ZREVRANK Z f",
+    "ZMSCORE Z f f",
+    "ZCOUNT Z n n",
+    "ZRANGE Z n n WITHSCORES",
+    "ZRANGE Z n n BYSCORE REV LIMIT n n",
+    "ZRANGE Z 0 -1 WITHSCORES",
+    "ZREMRANGEBYSCORE Z n n",
+    "ZREMRANGEBYRANK Z n n",
+    "ZPOPMIN Z 3",
+    "ZPOPMAX Z",
+    "ZUNIONSTORE Z 2 Z Z AGGREGATE MAX",
+    "ZINTERSTORE Z 2 Z Z AGGREGATE MIN",
+    "ZUNIONSTORE lex 2 Z lex WEIGHTS 0 0 AGGREGATE MAX",
+    "ZRANGEBYLEX lex [f2 (f5",
+    "ZREMRANGEBYLEX lex (f3 [f4",
+    "ZLEXCOUNT lex - (f7",
+    "COPY H H REPLACE",
+    "COPY Z Z REPLACE",
+    "RENAME H H",
+    "RENAME Z Z",
+    "PEXPIRE H 9999",
+    "PERSIST H",
+    "FENCE Z",
+    "TYPE Z",
 });
 
 class Requests {
@@ -197,10 +228,13 @@ TEST_CASE("a key of data version 3 gets its index with its next change") {
 TEST_CASE("a key with an index keeps the limits on its size") {
   CurrentKeyspace store;
   fill(store, 32'700);
-  for (int field = 0; field < 68; ++field) store.ask({"HSET", "h", "f" + std::to_string(field), ""});
+  for (int field = 0; field < 68; ++field)
+    store.ask({"HSET", "h", "f" + std::to_string(field), ""});
   const std::uint64_t digest = store.data.digest();
-  CHECK(store.ask({"HSET", "h", "1", "x", "new", ""}) == "-ERR a hash has at most 32768 elements\r\n");
-  CHECK(store.ask({"HSET", "h", "1", std::string(700'000, 'v')}) == "-ERR a hash has at most 1 MiB\r\n");
+  CHECK(store.ask({"HSET", "h", "1", "x", "new", ""}) ==
+        "-ERR a hash has at most 32768 elements\r\n");
+  CHECK(store.ask({"HSET", "h", "1", std::string(700'000, 'v')}) ==
+        "-ERR a hash has at most 1 MiB\r\n");
   CHECK(store.data.digest() == digest);
 }
 

@@ -45,9 +45,12 @@ void prepare(CurrentKeyspace& store) {
 TEST_CASE("a transaction that meets any limit changes nothing, and tells no subscriber") {
   for (const auto& [limit, requests] : {
            std::pair("limit of work", repeated(request({"COPY", "large", "b", "REPLACE"}), 600)),
-           std::pair("limit of work", request({"ZADD", "z", "1", std::string(900'000, 'n')}) + repeated(request({"ZINTERSTORE", "d", "3", "z", "z", "none"}), 400)),
+           std::pair("limit of work",
+                     request({"ZADD", "z", "1", std::string(900'000, 'n')}) +
+                         repeated(request({"ZINTERSTORE", "d", "3", "z", "z", "none"}), 400)),
            std::pair("at most 1 MiB", request({"HSET", "hash", "g", std::string(99'000, 'v')})),
-           std::pair("maximum allowed size", request({"FLUSHALL"}) + request({"SETRANGE", "s", "17000000", "x"})),
+           std::pair("maximum allowed size",
+                     request({"FLUSHALL"}) + request({"SETRANGE", "s", "17000000", "x"})),
            std::pair("exceed 32 MiB", repeated(request({"GET", "large"}), 40)),
            std::pair("exceed 32 MiB", repeated(request({"HVALS", "hash"}), 40)),
            std::pair("the script exceeded", request({"EVAL", "while true do end", "0"})),
@@ -60,7 +63,8 @@ TEST_CASE("a transaction that meets any limit changes nothing, and tells no subs
     Reports reports;
     leader.data.set_listener(&reports);
     const std::uint64_t digest = leader.data.digest();
-    const std::string transaction = request({"_EXEC", "0", writes + requests + writes});
+    const std::string transaction =
+        request({"_EXEC", "0", std::string(writes).append(requests).append(writes)});
     const std::string reply = leader.execute(transaction);
     follower.data.execute(transaction);
     CHECK(reply.starts_with("-EXECABORT Transaction discarded because of: ERR "));
@@ -97,7 +101,8 @@ TEST_CASE("a transaction that runs into the quota changes nothing") {
   store.data.apply({.quota_bytes = 3 << 20, .request_bytes = 1 << 20});
   std::string copies;
   for (int copy = 0; copy < 9; ++copy) copies += request({"COPY", "large", std::to_string(copy)});
-  CHECK(store.ask({"_EXEC", "0", copies}).starts_with("-EXECABORT Transaction discarded because of: OOM"));
+  CHECK(store.ask({"_EXEC", "0", copies})
+            .starts_with("-EXECABORT Transaction discarded because of: OOM"));
   CHECK(store.data.size() == 3);
 }
 
@@ -106,7 +111,8 @@ TEST_CASE("an error of Redis does not undo a transaction, whose changes are repo
   prepare(store);
   Reports reports;
   store.data.set_listener(&reports);
-  const std::string rest = request({"INCR", "hash"}) + request({"FLUSHALL"}) + request({"SET", "a", "1"});
+  const std::string rest =
+      request({"INCR", "hash"}) + request({"FLUSHALL"}) + request({"SET", "a", "1"});
   CHECK(store.ask({"_EXEC", "0", writes + rest}).contains("\r\n-WRONGTYPE"));
   CHECK(reports.text == "incrby count;append large;news hello;del lock;flushed;set a;");
   CHECK(store.data.size() == 1);
@@ -120,12 +126,14 @@ TEST_CASE("a draft undoes the transactions in it, and logs no writes of a discar
     ScriptHost host;
     Keyspace::Draft draft(store.data, {}, host);
     draft.pass(request({"HSET", "hash", "g", "1"}));
-    draft.pass(request({"_EXEC", "0", writes + request({"HDEL", "hash", "f"}) + request({"FLUSHALL"}) + writes}));
+    draft.pass(request(
+        {"_EXEC", "0", writes + request({"HDEL", "hash", "f"}) + request({"FLUSHALL"}) + writes}));
     draft.pass(request({"_EXEC", "0", request({"FLUSHALL"}) + writes}));
     std::string text;
     Reply replies(text);
     const std::string endless = request({"EVAL", "while true do end", "0"});
-    const std::string logged = draft.execute(request({"_EXEC", "0", writes + endless}) + request({"SET", "a", "1"}), replies);
+    const std::string logged = draft.execute(
+        request({"_EXEC", "0", writes + endless}) + request({"SET", "a", "1"}), replies);
     CHECK(text.starts_with("-EXECABORT"));
     CHECK(logged == request({"_EFFECTS", "", ""}) + request({"SET", "a", "1"}));
   }

@@ -92,7 +92,8 @@ TEST_CASE("costly writes wait and keep their order, while other clients are serv
     for (int count = 0; count < 300; ++count) heavy.send("COPY a b REPLACE; INCR count");
     while (light.ask("GET count") == "0") continue;
     CHECK(std::stoi(light.ask("GETEX count")) < 300);
-    for (int count = 1; count <= 300; ++count) REQUIRE(heavy.next(2) == "1; " + std::to_string(count));
+    for (int count = 1; count <= 300; ++count)
+      REQUIRE(heavy.next(2) == "1; " + std::to_string(count));
   }
   CHECK(store.probes["write put off"] > 20);
 }

@@ -66,7 +66,8 @@ std::uint32_t& Collection::slot_of(std::string_view name) noexcept {
 
 Element* Collection::find(std::string_view name) {
   if (++lookups_ == lookups_without_index) {
-    call_->content.add_work((stored_ != nullptr ? 0 : old_bytes_) + 4 * work_per_element * elements_.size());
+    call_->content.add_work((stored_ != nullptr ? 0 : old_bytes_) +
+                            4 * work_per_element * elements_.size());
     build_index();
   }
   Element* found = nullptr;
@@ -250,7 +251,8 @@ bool Collection::admit_bytes(std::size_t bytes) const {
 }
 
 void count_listing(const Call& call, std::span<const Element> elements) noexcept {
-  for (const Element& element : elements) call.count_listed(element.name.size() + element.value.size());
+  for (const Element& element : elements)
+    call.count_listed(element.name.size() + element.value.size());
 }
 
 void erase_named(const Call& call, Collection& collection, std::string_view event) {

@@ -47,7 +47,9 @@ class Collection {
 
   // These use the stored order, so a command that calls them adds nothing, and changes no score.
 
-  std::size_t size() const noexcept { return stored_ != nullptr ? stored_->size() : elements_.size(); }
+  std::size_t size() const noexcept {
+    return stored_ != nullptr ? stored_->size() : elements_.size();
+  }
   std::size_t rank_of(const Element& found) const noexcept;
   // The first rank from `begin` on for which `holds`, or `size()`. It must hold for all later ones.
   std::size_t first_rank(std::size_t begin, const std::function<bool(const Element&)>& holds) const;

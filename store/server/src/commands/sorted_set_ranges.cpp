@@ -182,7 +182,8 @@ template <By Kind>
 void run_zcount(Call& call) {
   Range range{Kind};
   if (!range.parse(call)) return;
-  if (auto set = open_sorted_set(call)) call.replies.integer(static_cast<std::int64_t>(range.of(*set).size()));
+  if (auto set = open_sorted_set(call))
+    call.replies.integer(static_cast<std::int64_t>(range.of(*set).size()));
 }
 
 bool erase_members(Collection& set, Ranks ranks, std::string_view event) {

@@ -93,7 +93,8 @@ void run_zrem(Call& call) {
 }
 
 void run_zcard(Call& call) {
-  if (auto set = open_sorted_set(call)) call.replies.integer(static_cast<std::int64_t>(set->size()));
+  if (auto set = open_sorted_set(call))
+    call.replies.integer(static_cast<std::int64_t>(set->size()));
 }
 
 template <bool Several>

@@ -171,10 +171,10 @@ void Content::set_indexed(std::string_view key, std::string_view encoded,
 
 // The value of the item is its encoded elements.
 void Content::put_indexed(Item item) {
-  constexpr std::uint64_t work_per_element = 192;
+  constexpr std::uint64_t work_per_indexed_element = 192;
   const IndexedElements::Reference elements(
       new IndexedElements(without_index(item.type), item.value, seed_));
-  work_ += 2 * item.value.size() + work_per_element * elements->size();
+  work_ += 2 * item.value.size() + work_per_indexed_element * elements->size();
   const IndexedElements::State state = elements->state();
   item.value = state.as_value();
   put(item);

@@ -230,7 +230,7 @@ class Content {
   std::uint64_t changes_ = 0;
   std::list<Savepoint> savepoints_;
   std::vector<IndexedElements::Reference> unsettled_;  // changed since the first savepoint
-  std::size_t compacted_bytes_ = 0;  // in the present entry
+  std::size_t compacted_bytes_ = 0;                    // in the present entry
   KeyspaceListener* listener_ = nullptr;
   std::optional<Snapshot> snapshot_;
   std::uint32_t snapshots_ = 0;

@@ -55,7 +55,7 @@ void Content::save_scripts() {
 
 void Content::put_back(const SavedKey& saved) {
   const Entry* const old = std::get_if<Entry>(&saved);
-  const std::string_view key = old != nullptr ? old->key() : std::get<std::string>(saved);
+  const std::string_view key = old != nullptr ? old->key() : *std::get_if<std::string>(&saved);
   const Hashes hashes = hashes_of(key);
   Table& table = table_to_change(hashes);
   if (Entry* const entry = table.find(hashes.seeded, key)) {
@@ -143,7 +143,8 @@ void Content::settle_elements() {
   unsettled_.clear();
 }
 
-// Many keys can be due together, so an entry compacts only some. The others wait for a later change.
+// Many keys can be due together, so an entry compacts only some. The others wait for a later
+// change.
 void Content::settle(IndexedElements& elements) {
   constexpr std::size_t bytes_per_entry = std::size_t{4} << 20U;
   elements.settle();

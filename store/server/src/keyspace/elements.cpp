@@ -134,9 +134,10 @@ void IndexedElements::load(std::string_view encoded) {
   encoded_bytes_ = 0;
   digest_ = 0;
   while (take_element(encoded, type_, element)) {
-    const bool is_in_order =
-        type_ == ValueType::hash || index_->order.empty() || is_ranked_before(at(size() - 1), element);
-    if (!is_in_order || index_->names.contains(element.name)) continue;  // only in a forged snapshot
+    const bool is_in_order = type_ == ValueType::hash || index_->order.empty() ||
+                             is_ranked_before(at(size() - 1), element);
+    if (!is_in_order || index_->names.contains(element.name))
+      continue;  // only in a forged snapshot
     splice(size(), 0, std::array{append(element, {})});
   }
 }
@@ -148,7 +149,9 @@ IndexedElements::State IndexedElements::state() noexcept {
 
 std::size_t IndexedElements::size() const noexcept { return index_->order.size(); }
 
-Element IndexedElements::at(std::size_t rank) const noexcept { return element_at(index_->order[rank]); }
+Element IndexedElements::at(std::size_t rank) const noexcept {
+  return element_at(index_->order[rank]);
+}
 
 std::string IndexedElements::encode() const {
   std::string encoded;
@@ -194,8 +197,10 @@ std::size_t IndexedElements::rank_at(Offset offset) const noexcept {
     if (type_ == ValueType::hash) return sequence_at(other) < sequence_at(offset);
     return is_ranked_before(element_at(other), element);
   };
-  if (index_->order.empty() || is_before(index_->order.back())) return size();  // the common case, for speed
-  return static_cast<std::size_t>(std::ranges::partition_point(index_->order, is_before) - index_->order.begin());
+  if (index_->order.empty() || is_before(index_->order.back()))
+    return size();  // the common case, for speed
+  return static_cast<std::size_t>(std::ranges::partition_point(index_->order, is_before) -
+                                  index_->order.begin());
 }
 
 IndexedElements::Offset IndexedElements::append(const Element& element,
@@ -213,7 +218,8 @@ IndexedElements::Offset IndexedElements::append(const Element& element,
 
 std::uint64_t IndexedElements::put(const Element& element) {
   const auto found = index_->names.find(element.name);
-  const std::optional<Offset> old = found != index_->names.end() ? std::optional(*found) : std::nullopt;
+  const std::optional<Offset> old =
+      found != index_->names.end() ? std::optional(*found) : std::nullopt;
   if (old && type_ == ValueType::hash)
     return change(rank_at(*old), 1, std::array{append(element, sequence_at(*old))});
   const std::uint64_t work = old ? erase(rank_at(*old), 1) : 0;
@@ -228,7 +234,8 @@ std::uint64_t IndexedElements::erase(std::size_t first_rank, std::size_t count) 
 // A splice that can be undone. It adds one element at most, which is the last in the buffer.
 std::uint64_t IndexedElements::change(std::size_t rank, std::size_t count,
                                       std::span<const Offset> added) {
-  for (std::size_t each = rank; each < rank + count; ++each) removed_.push_back(index_->order[each]);
+  for (std::size_t each = rank; each < rank + count; ++each)
+    removed_.push_back(index_->order[each]);
   const std::uint64_t work = splice(rank, count, added);
   journal_.push_back(
       {static_cast<std::uint32_t>(rank), static_cast<std::uint32_t>(count), !added.empty()});

@@ -86,8 +86,7 @@ void Executor::execute_first(std::string_view& requests, Reply& replies, std::si
   if (!is_write_ && command->access != Access::read) return replies.error(not_for_keyspace);
   const bool may_put_off =
       is_write_ && puts_off_writes() && command->kind != Command::Kind::effects;
-  if (may_put_off && is_entry_full())
-    return replies.encoded({&put_off_mark, 1});
+  if (may_put_off && is_entry_full()) return replies.encoded({&put_off_mark, 1});
   began_full_ = content_.exceeds_quota();
   draws_in_write_ = 0;
   Call call{*this, content_, request_, replies, Origin::client, replies_end};
@@ -162,8 +161,7 @@ void Executor::apply_effects(std::string_view writes) {
 bool Executor::is_entry_spent(Origin origin) const noexcept {
   // In data version 1, no header marks the beginning of an entry.
   return is_write_ && origin == Origin::client && !puts_off_writes() &&
-         content_.counters().version > first_data_version &&
-         entry_share() >= entry_work_max;
+         content_.counters().version > first_data_version && entry_share() >= entry_work_max;
 }
 
 void Call::execute(std::string_view nested, Reply& to, Origin from) const {

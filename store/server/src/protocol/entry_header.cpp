@@ -49,9 +49,9 @@ void append_entry_header(std::string& to, const EntryHeader& header) {
   const fmt::format_int request(std::min<std::uint64_t>(header.request_bytes, INT64_MAX));
   const fmt::format_int entry(std::min<std::uint64_t>(header.entry_work, INT64_MAX));
   const fmt::format_int transaction(std::min<std::uint64_t>(header.transaction_work, INT64_MAX));
-  const std::array<std::string_view, 8> words{"_ENTRY",        version.c_str(), elapsed.c_str(),
-                                              wall.c_str(),    quota.c_str(),   request.c_str(),
-                                              entry.c_str(),   transaction.c_str()};
+  const std::array<std::string_view, 8> words{"_ENTRY",      version.c_str(),    elapsed.c_str(),
+                                              wall.c_str(),  quota.c_str(),      request.c_str(),
+                                              entry.c_str(), transaction.c_str()};
   append_request(to, std::span(words).first(words_in_header(header.version)));
 }
 
@@ -74,8 +74,13 @@ Result<std::size_t> parse_entry_header(std::string_view entry, EntryHeader& into
     if (!taken) return failure(Errc::damaged_data);
     number = static_cast<std::uint64_t>(*taken);
   }
-  into = {header.version, static_cast<std::int64_t>(numbers[0]), static_cast<std::int64_t>(numbers[1]),
-          numbers[2], numbers[3], numbers[4], numbers[5]};
+  into = {header.version,
+          static_cast<std::int64_t>(numbers[0]),
+          static_cast<std::int64_t>(numbers[1]),
+          numbers[2],
+          numbers[3],
+          numbers[4],
+          numbers[5]};
   return entry.size() - rest.size();
 }
 

@@ -102,13 +102,15 @@ inline Status RequestParser::parse_argument(const RequestLimits& limits) {
 }
 
 // Parses "5\r\n", and sets `at_` behind it.
-inline Status RequestParser::parse_number(std::size_t from, std::int64_t& number, const char* what) {
+inline Status RequestParser::parse_number(std::size_t from, std::int64_t& number,
+                                          const char* what) {
   // The common case, for speed: a transaction is parsed several times.
   constexpr std::size_t usual_digits = 8;
   if (encoded_.size() - from >= usual_digits + line_end && encoded_[from] != '0') {
     const char* const first = encoded_.data() + from;
     std::size_t digits = 0;
-    for (number = 0; digits < usual_digits && first[digits] >= '0' && first[digits] <= '9'; ++digits)
+    for (number = 0; digits < usual_digits && first[digits] >= '0' && first[digits] <= '9';
+         ++digits)
       number = 10 * number + (first[digits] - '0');
     if (digits > 0 && first[digits] == '\r' && first[digits + 1] == '\n') {
       at_ = from + digits + line_end;

@@ -79,7 +79,8 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
     const Outcome outcome = co_await execute_once(writes, requests, count, replies);
     const bool is_answered = outcome == Outcome::answered;
     if (is_answered && (!writes || !replies.bytes().ends_with(put_off_mark))) {
-      co_return (writes ? statistics_.writes : statistics_.reads).add(env_.clock.now() - begin, all);
+      co_return (writes ? statistics_.writes : statistics_.reads)
+          .add(env_.clock.now() - begin, all);
     }
     if (writes && outcome == Outcome::unknown) co_return fail(unknown, count, replies);
     // What was certainly not executed can be tried again, and reads always can.

@@ -72,9 +72,13 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
   std::string header;
   proposing_ = {};
   if (version > first_data_version) {
-    proposing_.header = {version, clock_.elapsed_ms(now), wall_ms_of(env_.clock),
-                         abilities_.quota_bytes(), abilities_.request_bytes(),
- sizes_.entry_work, sizes_.transaction_work};
+    proposing_.header = {version,
+                         clock_.elapsed_ms(now),
+                         wall_ms_of(env_.clock),
+                         abilities_.quota_bytes(),
+                         abilities_.request_bytes(),
+                         sizes_.entry_work,
+                         sizes_.transaction_work};
     append_entry_header(header, *proposing_.header);
   }
   if (const WriteBatch* const batch = version >= 3 ? waiting_.next_with_scripts() : nullptr) {

@@ -71,7 +71,7 @@ Task<Result<void>> salvage(Env& env, Salvaged* result) {
   if (result->last.index == 0) co_return failure(std::errc::no_message_available);
   // As a member, which does not execute the writes that an entry has put off.
   Keyspace keyspace(env.random.stream("store.keys").next(), replies_bytes_max, Keyspace::tables_max,
- Keyspace::Upgrade::by_header);
+                    Keyspace::Upgrade::by_header);
   Result<void> done = co_await load_remains(&files, &keyspace, &result->problem);
   if (done) done = apply_remains(*stored, keyspace, result->problem);
   if (done) done = co_await write_remains(&files, &keyspace, result->last);

@@ -182,7 +182,8 @@ void WaitingCommands::execute(raft::Position at, const std::string& requests, Ke
       if (part.operation != nullptr && replies.bytes()[begin] == put_off_mark) {
         replies.truncate(begin);
         if (leads) {
-          if (again == nullptr) again = collected_.emplace_front(std::make_unique<WriteBatch>()).get();
+          if (again == nullptr)
+            again = collected_.emplace_front(std::make_unique<WriteBatch>()).get();
           part.operation->since_ = owner_.now();
           add_to(*again, *part.operation);
         } else {

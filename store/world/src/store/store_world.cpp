@@ -284,8 +284,8 @@ WorldDescription store_world() {
     for (const char* const name :
          {"leader elected", "voted", "log entries overwritten", "snapshot taken",
           "snapshot arriving", "snapshot installed", "snapshot not delivered",
-          "data version raised", "tick at a deadline", "read waits for a tick", "script paused", "write put off",
-          "contact lost"}) {
+          "data version raised", "tick at a deadline", "read waits for a tick", "script paused",
+          "write put off", "contact lost"}) {
       sim.sometimes(name);
     }
     if (sim.parameters().count("administrators") == 0) return;

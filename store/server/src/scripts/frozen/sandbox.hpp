@@ -87,7 +87,7 @@ std::string_view check_text(lua_State* state, int index);
 std::int64_t to_integer(lua_Number number) noexcept;
 
 struct Function {
-  const char* name;
+  const char* name = nullptr;
   // Null: that of Lua's own library, which another one can use with `call_standard`.
   lua_CFunction body = nullptr;
   unsigned steps = 8;              // of each call

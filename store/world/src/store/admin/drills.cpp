@@ -46,8 +46,9 @@ Task<void> StoreInspection::run_drills() {
       &Self::remove_too_late,       &Self::remove_leader,     &Self::lose_files,
       &Self::lease_over_failover,   &Self::strand_subscriber, &Self::lease_with_fast_leader,
       &Self::discover_over_failover};
-  constexpr std::array<Drill, 6> of_data{&Self::compact_log, &Self::fill_disk, &Self::meet_stranger,
-                                         &Self::meet_newer_member, &Self::send_large_data, &Self::crowd_for_value};
+  constexpr std::array<Drill, 6> of_data{&Self::compact_log,     &Self::fill_disk,
+                                         &Self::meet_stranger,   &Self::meet_newer_member,
+                                         &Self::send_large_data, &Self::crowd_for_value};
   constexpr std::array<Drill, 5> of_clients{&Self::await_expiry, &Self::await_expiry,
                                             &Self::read_after_expiry, &Self::read_after_expiry,
                                             &Self::guess_password};

@@ -38,7 +38,8 @@ std::string packed(const NamedTexts& elements, bool has_scores) {
 
 NamedTexts unpacked(const ReferenceData::Item* item) {
   NamedTexts elements;
-  for (std::string_view rest = item != nullptr ? item->value : std::string_view(); !rest.empty() && rest[0] != index_padding;) {
+  for (std::string_view rest = item != nullptr ? item->value : std::string_view();
+       !rest.empty() && rest[0] != index_padding;) {
     NamedText& element = elements.emplace_back();
     for (std::string* const text : {&element.first, &element.second}) {
       *text = rest.substr(1, static_cast<std::size_t>(rest[0]));
@@ -172,7 +173,8 @@ std::string expect_zadd(CollectionCall& call) {
   const std::size_t before = call.elements.size();
   for (std::size_t at = 2; at < call.words.size(); at += 2) {
     const std::string* const old = call.find(call.words[at + 1]);
-    if (old == nullptr || *old != call.words[at]) call.put(call.words[at + 1], call.words[at], "zadd");
+    if (old == nullptr || *old != call.words[at])
+      call.put(call.words[at + 1], call.words[at], "zadd");
   }
   return resp_integer(static_cast<std::int64_t>(call.elements.size() - before));
 }

@@ -105,7 +105,8 @@ CommandWords draw_collection_write(const StoreWorkload& workload, Draws& draws) 
   if (draws.chance(1, 12)) {  // about as many elements as a key can have without an index
     CommandWords words = draw_of_form(workload, draws, draws.chance(1, 2) ? "HSET k" : "ZADD k");
     for (std::uint64_t count = draws.between(28, 36); count > 0; --count) {
-      words.insert(words.end(), {"w" + std::to_string(count), draw_argument(workload, draws, "n", false)});
+      words.insert(words.end(),
+                   {"w" + std::to_string(count), draw_argument(workload, draws, "n", false)});
       if (words[0] == "ZADD") std::swap(words.back(), words[words.size() - 2]);
     }
     return words;
