@@ -114,7 +114,7 @@ std::size_t Collection::first_rank(std::size_t begin,
 
 std::span<Element> Collection::load(Ranks ranks) {
   if (stored_ == nullptr) return std::span(elements_).subspan(ranks.begin, ranks.size());
-  call_->content.add_work(work_per_element * ranks.size());
+  call_->content.add_work(2 * work_per_element * ranks.size());  // with their reply
   elements_.reserve(ranks.size());
   for (std::size_t rank = ranks.begin; rank < ranks.end; ++rank)
     elements_.push_back(stored_->at(rank));
