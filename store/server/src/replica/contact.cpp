@@ -9,10 +9,11 @@ namespace {
 
 constexpr int ticks_in_timeout = 4;
 
-bool is_of_handover(const raft::Message& message) {
+// By the leader of this term. That of a later one has followed a failover.
+bool is_of_handover(const raft::Message& message, raft::Term term) {
+  if (std::holds_alternative<raft::TimeoutNow>(message.body)) return message.term == term;
   const auto* const request = std::get_if<raft::RequestVote>(&message.body);
-  return std::holds_alternative<raft::TimeoutNow>(message.body) ||
-         (request != nullptr && request->is_transfer);
+  return request != nullptr && request->is_transfer && message.term == term + 1;
 }
 
 }  // namespace
@@ -49,10 +50,9 @@ void Contact::check_for_stall() {
 void Contact::stepped(const raft::Event& event, const raft::Actions& actions) {
   check_for_stall();
   const auto* const receive = std::get_if<raft::Receive>(&event);
-  // A message of an earlier term can be very late.
-  const bool is_told = receive != nullptr && receive->message.term + 1 >= raft_.term() &&
-                       is_of_handover(receive->message);
-  if (!handover_until_ && (is_told || std::ranges::any_of(actions.messages, is_of_handover)))
+  const auto hands_over = [this](const raft::Message& each) { return is_of_handover(each, term_); };
+  const bool is_told = receive != nullptr && hands_over(receive->message);
+  if (!handover_until_ && (is_told || std::ranges::any_of(actions.messages, hands_over)))
     handover_until_ = saturating_add(ran_at_, timeout_);
   const raft::Term term = raft_.leader() != 0 ? raft_.term() : 0;
   const raft::Term before = std::exchange(term_, term);
