@@ -40,7 +40,8 @@ RespItem first_item(std::string_view bytes) {
 }
 
 bool item_matches(const RespItem& reply, const RespItem& expected, bool is_long) {
-  if (is_long && reply.bytes.starts_with("-ERR too many long values")) return true;
+  if (is_long && reply.type() == '-' && reply.line.contains("ERR too many long values"))
+    return true;
   const auto matches = [is_long](const RespItem& one, const RespItem& other) {
     return item_matches(one, other, is_long);
   };
