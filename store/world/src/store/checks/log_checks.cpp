@@ -78,9 +78,11 @@ bool MemberChecks::check_appended(const Step& step) {
     const bool is_own =
         (is_leader() || step.is<raft::Found>() != nullptr) && entry.term == raft_->term();
     // A single voter begins a term in one step, and again if it has crashed before it stored its
-    // vote.
-    const LoggedEntry* const known =
-        is_own && step.actions.vote ? nullptr : ledger_.find({index, entry.term});
+    // vote. Its log can then be shorter, so a later entry can get the index of the lost no-op.
+    const LoggedEntry* known = ledger_.find({index, entry.term});
+    const bool is_lost_no_op = known != nullptr && known->entry.kind == raft::Entry::Kind::no_op &&
+                               last_->at.term == entry.term;
+    if (is_own && (step.actions.vote || is_lost_no_op)) known = nullptr;
     const bool matches =
         known == nullptr ? is_own : known->previous == last_ && same_content(known->entry, entry);
     if (!require(matches, "replication",
