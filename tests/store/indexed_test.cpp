@@ -225,6 +225,15 @@ TEST_CASE("a key of data version 3 gets its index with its next change") {
   CHECK(store.ask({"HGET", "h", "50"}) == "$2\r\n53\r\n");
 }
 
+TEST_CASE("at the quota, a shorter string can replace a key with an index and a deadline") {
+  CurrentKeyspace store;
+  fill(store, 100);
+  store.ask({"PEXPIRE", "h", "100"});
+  store.data.apply({.quota_bytes = 1});
+  CHECK(store.ask({"PSETEX", "h", "100", std::string(9000, 'v')}).starts_with("-OOM"));
+  CHECK(store.ask({"PSETEX", "h", "100", std::string(500, 'v')}) == "+OK\r\n");
+}
+
 TEST_CASE("a key with an index keeps the limits on its size") {
   CurrentKeyspace store;
   fill(store, 32'700);

@@ -31,11 +31,13 @@ class Content {
   // The quota counts the bytes of keys, values and scripts, and these for each of them.
   static constexpr std::uint64_t bytes_per_key = 48;
   static constexpr std::uint64_t bytes_per_deadline = 48;
+  static std::uint64_t value_bytes_of(const Item& item) noexcept {
+    return has_index(item.type) ? IndexedElements::State::in(item.value).quota_bytes
+                                : item.value.size();
+  }
   static std::uint64_t bytes_of(const Item& item) noexcept {
-    const std::uint64_t value = has_index(item.type)
-                                    ? IndexedElements::State::in(item.value).quota_bytes
-                                    : item.value.size();
-    return item.key.size() + value + bytes_per_key + (item.expiry ? bytes_per_deadline : 0);
+    return item.key.size() + value_bytes_of(item) + bytes_per_key +
+           (item.expiry ? bytes_per_deadline : 0);
   }
   // The `work` of finding or changing a short key.
   static constexpr std::uint64_t work_per_key = 256;
