@@ -98,6 +98,7 @@ class Attempt {
     if (effects_ != nullptr) recorded_ = effects_->writes.size();
     content_.set_savepoint(Content::Purpose::transaction);
   }
+  // NOLINTNEXTLINE(bugprone-exception-escape): without the memory to undo changes, the member ends
   ~Attempt() {
     if (is_committed_) return;
     const std::uint64_t work = content_.work();

@@ -11,6 +11,7 @@
 
 namespace piccolo::store {
 
+// NOLINTNEXTLINE(bugprone-exception-escape): without the memory to undo changes, the member ends
 Content::~Content() {
   while (!savepoints_.empty()) roll_back();
   drop_snapshot();

@@ -54,6 +54,7 @@ Keyspace::Draft::Draft(Keyspace& keyspace, const EntryHeader& header, ScriptHost
   has_expired_keys_ = keyspace.size() != keys;
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): without the memory to undo changes, the member ends
 Keyspace::Draft::~Draft() {
   keyspace_.executor_->set_script_host(nullptr);
   keyspace_.content_->roll_back();
