@@ -33,20 +33,9 @@ find_package(benchmark REQUIRED)
 add_executable(piccolo_bench
   support/child.cpp support/core.cpp support/machine.cpp support/pair.cpp
   real/echo.cpp real/load.cpp real/server_process.cpp real/storage.cpp
-  sim/always_on.cpp sim/bulk.cpp sim/echo.cpp sim/scale.cpp sim/seeds.cpp sim/storage.cpp sim/tasks.cpp sim/threads.cpp)
+  sim/bulk.cpp sim/echo.cpp sim/scale.cpp sim/seeds.cpp sim/storage.cpp sim/tasks.cpp sim/threads.cpp)
 target_link_libraries(piccolo_bench PRIVATE
   piccolo_options bench_work piccolo::net_real piccolo::os benchmark::benchmark benchmark::benchmark_main)
-
-# The same, but without a part of the trace in the simulated network, to measure the cost of that part.
-include(always_on/without.cmake)
-piccolo_without(hash "    fold\\([^\n]*\n" "")
-piccolo_without(hash "std::uint64_t hash = bytes.size\\(\\)" "return bytes.size();\n  std::uint64_t hash = 0")
-piccolo_without(ring "    ring_\\[[^\n]*assign[^\n]*\n" "")
-foreach(part hash ring)
-  piccolo_budget_work_without(${part})
-  add_dependencies(piccolo_bench budget_work_without_${part})
-endforeach()
-add_dependencies(piccolo_bench budget_work)
 
 # memory_bench measures the memory of a world, and checks that it does not grow.
 add_executable(memory_bench memory/heap.cpp memory/main.cpp)

@@ -12,7 +12,7 @@ know_bench() {
     die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
 }
 
-bench_words="blind compare crashes detection edits explanations fidelity flame headers images memory planted posix races servers service shrink store zoo"
+bench_words="blind compare crashes detection edits explanations fidelity images memory planted posix races servers service shrink store zoo"
 bench() {
     local word=${1:-}
     if [[ -n $word && " $bench_words " == *" $word "* ]]; then
@@ -69,11 +69,6 @@ bench_crashes() {
         build/release/bin/crash_states "$file_system" --seconds 300 --save "$@" || status=$?
     done
     return "$status"
-}
-
-bench_headers() {
-    need "${build_packages[@]}" python3
-    bench/headers/measure "$@"
 }
 
 # Debian's packages of the two servers also start them as services.
@@ -179,14 +174,4 @@ bench_explanations() {
     [[ " $*" == *" --bin"* ]] || build release --target piccolo-run zoo
     cd "$caller_directory" || exit
     python3 -B "$measure" "$@"
-}
-
-# Where the time goes, as pictures for docs/internals/performance.md.
-bench_flame() {
-    (($# == 0)) || die "'bench flame' takes no arguments"
-    need "${build_packages[@]}" "${bench_packages[@]}" linux-perf python3
-    build bench --target budget_work
-    local flame=(python3 bench/flame/flame.py) work=build/bench/bin/budget_work
-    "${flame[@]}" -o docs/images/flame-echo.svg --title "Round trips on 64 connections" -- "$work" echo_64 2000000
-    "${flame[@]}" -o docs/images/flame-seed.svg --title "Seeds of 3 nodes, every fault" -- "$work" seed_with_faults 6000
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// Runs work in another program, for comparisons that need two builds.
+// Runs work in another program, as a baseline on the real kernel.
 
 #include <string>
 #include <vector>

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Prints the table of docs/internals/performance.md from measurements: table.py [--into PAGE] [--only PATTERN] FILE.json...
 
-With --into, replaces the table between the two marks in that file instead. The measurements come from `./dev bench --json FILE`,
-`./dev bench memory --json FILE` and `./dev bench headers --json FILE`. If several files contain a case, the last one counts.
+With --into, replaces the table between the two marks in that file instead. The measurements come from
+`./dev bench --json FILE` and `./dev bench memory --json FILE`. If several files contain a case, the last one counts.
 
 The page has only the main cases:
 
@@ -37,13 +37,9 @@ CASES = [
     (r"scale_hosts/\d+", "an iteration, growth from 10 hosts"),
     (r"scale_messages/\d+", "an iteration, growth from 100 messages in flight"),
     (r"threads", "a seed on 2 cores, compared to 1, in real time"),
-    (r"always_on/(?:hash|ring)_\w+", "cost with the trace's hash or ring, relative to without"),
-    (r"always_on_invariants/\w+", "cost with Piccolo's invariants, relative to without"),
     (r"memory/world_\w+", "largest memory of a world; resident includes the program itself"),
     (r"memory/growth_\w+", "memory growth over many seeds"),
     (r"memory/bulk_\w+", "largest memory during a transfer of this size"),
-    (r"headers/node", "compiling a file with a node's headers, compared to <fmt/format.h>"),
-    (r"headers/\w+", "compiling a file with these headers, compared to <fmt/format.h>"),
 ]
 
 
@@ -72,7 +68,7 @@ def read(paths):
 
 def command(name):
     first = name.split("/")[0]
-    return f"./dev bench {first if first in ('memory', 'headers') else name}"
+    return f"./dev bench {first if first == 'memory' else name}"
 
 
 def place(name):

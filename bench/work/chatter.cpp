@@ -36,7 +36,6 @@ void build(sim::Simulation& sim, const ChatterOptions& options) {
     sim.add_node(host, fmt::format("n{}", host + 1),
                  [config](Env& env) { return node_program(env, config); });
   }
-  if (!options.invariants) return;
   auto& watch = sim.keep<sim::ClusterInvariants>(sim.world(), config.limits.message_bytes);
   sim.world().add_observer(watch);
 }

@@ -17,7 +17,6 @@ struct ChatterOptions {
   std::uint64_t nodes = 3;
   std::uint64_t first_seed = 1;
   FaultSet faults = FaultSet::none();
-  bool invariants = true;  // Piccolo's own invariants; those of the simulator are always checked
 };
 
 // Simulates Piccolo's node with default settings (connect to all others, one echo, hold for 5 s,

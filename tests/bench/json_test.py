@@ -11,8 +11,8 @@ from scripts import python
 
 PROGRAM = ""
 # The fastest benchmark of each kind.
-FILTER = "^(echo/64|yields/1|scale_messages/1000|idle|always_on/ring_seed)(/|$)"
-PAIRS = {"echo/64", "yields/1", "scale_messages/1000", "always_on/ring_seed"}
+FILTER = "^(echo/64|yields/1|scale_messages/1000|idle)(/|$)"
+PAIRS = {"echo/64", "yields/1", "scale_messages/1000"}
 
 
 class Json(unittest.TestCase):

@@ -35,7 +35,6 @@ class Words(unittest.TestCase):
     def test_unexpected_words(self):
         self.refuse(["budget", "--upd"], "--update")
         self.refuse(["budget", "--update", "now"], "--update")
-        self.refuse(["bench", "flame", "echo"], "no arguments")
         self.refuse(["bench", "compare"], "another release")
 
 
