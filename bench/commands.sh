@@ -2,29 +2,70 @@
 # shellcheck disable=SC2154 # the lists of packages are those of dev
 # The commands of `./dev bench`. `dev` reads this file, and provides `need`, `build` and `die`.
 
-bench_names() { grep -rhoE '^ *BENCHMARK(_CAPTURE)?\([a-z_0-9]+' bench --include='*.cpp' | sed 's/.*(//' | sort -u; }
+declare -A bench_parts=(
+    [micro]="service memory"
+    [speed]="compare posix servers images"
+    [bugs]="blind planted races zoo detection shrink explanations edits"
+    [store]="rates memory keys expiry neighbours large collections"
+    [linux]="fidelity crashes"
+)
 
-# Before anything is built; patterns are asked of the program instead.
-know_bench() {
-    local name
-    [[ $1 =~ ^[a-z0-9_/]+$ ]] || return 0
-    for name in $(bench_names); do [[ $name != *"${1%%/*}"* ]] || return 0; done
-    die "no benchmark has '$1' in its name; there are: $(bench_names | tr '\n' ' ')$bench_words"
+# shellcheck source=bench/help.sh
+source bench/help.sh
+
+bench_has_part() { [[ $2 != *" "* && " ${bench_parts[$1]} " == *" $2 "* ]]; }
+bench_wants_help() { [[ ${1:-} == help || " $* " == *" --help "* || " $* " == *" -h "* ]]; }
+bench_refuse_part() { die "'bench $1' has no part '$2': use one of ${bench_parts[$1]}"; }
+
+bench() {
+    local command
+    case ${1:-} in
+        help | -h | --help) bench_usage ;;
+        micro | speed | bugs | linux) bench_command "$@" ;;
+        store) bench_store "${@:2}" ;;
+        flame) die "'bench flame' was removed: use 'perf record --call-graph dwarf PROGRAM', then 'perf report'" ;;
+        headers) die "'bench headers' was removed: use 'g++ -ftime-report' on a file that includes the headers" ;;
+        *)
+            # A part or a microbenchmark without its command is an alias.
+            for command in speed bugs linux micro; do
+                if bench_has_part "$command" "${1:-}"; then break; fi
+            done
+            [[ $command != micro ]] || bench_has_part micro "${1:-}" || bench_may_match "${1:-}" ||
+                die "unknown benchmark '$1': use micro, speed, bugs, store or linux; ./dev bench --help describes them"
+            bench_command "$command" "$@"
+            ;;
+    esac
 }
 
-bench_words="blind compare crashes detection edits explanations fidelity images memory planted posix races servers service shrink store zoo"
-bench() {
-    local word=${1:-}
-    if [[ -n $word && " $bench_words " == *" $word "* ]]; then
+# bench_command COMMAND [PART] [WORD...]
+bench_command() {
+    local command=$1 part=${2:-}
+    shift
+    if bench_has_part "$command" "$part"; then
         shift
-        "bench_${word}" "$@"
-        return
+        if bench_wants_help "$@"; then bench_part_usage "$command" "$part"; else "bench_$part" "$@"; fi
+    elif bench_wants_help "$@"; then
+        "bench_${command}_usage"
+    elif [[ $command == micro ]]; then
+        bench_micro "$@"
+    elif [[ -z $part || $part == -* ]]; then
+        die "'bench $command' takes a part first: use one of ${bench_parts[$command]}"
+    else
+        bench_refuse_part "$command" "$part"
     fi
+}
+
+bench_names() { grep -rhoE '^ *BENCHMARK(_CAPTURE)?\([a-z_0-9]+' bench --include='*.cpp' | sed 's/.*(//' | sort -u | xargs; }
+
+# Finds a misspelt microbenchmark before anything is built. Only the program can check a regular expression.
+bench_may_match() { [[ ! $1 =~ ^[[:alnum:]_/][[:alnum:]_/-]*$ || $(bench_names) == *"${1%%/*}"* ]]; }
+
+bench_micro() {
     local flags=() names=() name
     while (($#)); do
         case $1 in
             --json)
-                [[ -n ${2:-} && $2 != -* ]] || die "--json takes a file: ./dev bench --json FILE"
+                [[ -n ${2:-} && $2 != -* ]] || die "--json takes a file: ./dev bench micro --json FILE"
                 flags+=("--benchmark_out=$2" --benchmark_out_format=json)
                 shift
                 ;;
@@ -33,7 +74,10 @@ bench() {
         esac
         shift
     done
-    for name in "${names[@]}"; do know_bench "$name"; done
+    for name in "${names[@]}"; do
+        bench_may_match "$name" ||
+            die "no microbenchmark has '$name' in its name: use some of $(bench_names), or one of ${bench_parts[micro]}"
+    done
     need "${build_packages[@]}" "${bench_packages[@]}"
     build bench --target piccolo_bench
     if ((${#names[@]})); then
@@ -73,6 +117,16 @@ bench_crashes() {
 
 # Debian's packages of the two servers also start them as services.
 bench_store() {
+    if bench_wants_help "$@"; then
+        bench_store_usage
+        return
+    fi
+    local parts=()
+    while [[ ${1--} != -* ]]; do
+        bench_has_part store "$1" || bench_refuse_part store "$1"
+        parts+=(--only "$1")
+        shift
+    done
     need "${build_packages[@]}" python3 redis-server redis-tools etcd-server
     build release --target piccolo store_load
     local etcds=(--etcd /usr/bin/etcd) conda=$PWD/build/packages/etcd
@@ -80,7 +134,7 @@ bench_store() {
         [[ -x $conda/bin/etcd ]] || micromamba create -y -q -c conda-forge -p "$conda" etcd
         etcds+=(--etcd "$conda/bin/etcd")
     fi
-    bench/store/measure build/release/bin/piccolo "${etcds[@]}" "$@"
+    bench/store/measure build/release/bin/piccolo "${etcds[@]}" "${parts[@]}" "$@"
 }
 
 bench_service() {
@@ -107,7 +161,7 @@ bench_blind() {
     python3 -B "$root/bench/blind/measure" "$root"/build/release/bin/{piccolo-run,piccolo_planted} "$@"
 }
 
-# The benchmarks of single calls are `./dev bench posix_`.
+# The benchmarks of single calls are `./dev bench micro posix_`.
 bench_posix() {
     need "${build_packages[@]}" python3 curl linux-perf redis-server redis-tools etcd-server
     build release --target piccolo-run
@@ -124,15 +178,14 @@ bench_servers() {
 # The script gets the packages of npm itself. Its paths are relative to the caller's directory.
 bench_compare() {
     local measure=$PWD/bench/compare/measure
-    (($#)) || die "'bench compare' takes the directory with the programs of another release: ./dev bench compare --help"
-    if [[ " $* " != *" --help "* && " $* " != *" -h "* ]]; then
-        need python3 gcc curl etcd-client umoci gunicorn python3-{flask,psycopg2,requests,redis,pytest}
-        need_server redis-server redis-server redis-server
-        need_server etcd-server /usr/bin/etcd etcd
-        need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
-        command -v npm >/dev/null || need nodejs npm
-        [[ " $*" == *" --candidate"* || " $*" == *" --baseline-only"* ]] || build_product piccolo-run
-    fi
+    (($#)) ||
+        die "'bench speed compare' takes the directory with the programs of another release: ./dev bench speed compare --help"
+    need python3 gcc curl etcd-client umoci gunicorn python3-{flask,psycopg2,requests,redis,pytest}
+    need_server redis-server redis-server redis-server
+    need_server etcd-server /usr/bin/etcd etcd
+    need_server postgresql "$(compgen -G "/usr/lib/postgresql/*/bin/postgres" || echo postgres)" postgresql
+    command -v npm >/dev/null || need nodejs npm
+    [[ " $*" == *" --candidate"* || " $*" == *" --baseline-only"* ]] || build_product piccolo-run
     cd "$caller_directory" || exit
     python3 -B "$measure" "$@"
 }

@@ -29,13 +29,10 @@ std::uint64_t event(std::uint64_t count) {
   return bench::drawn_clusters(count, 5, FaultSet::all()).events;
 }
 
-const std::map<std::string_view, Work> works{{"echo_1", &echo_1},
-                                             {"echo_1000", &echo_1000},
-                                             {"timer", &timer},
-                                             {"yield", &yield_once},
-                                             {"seed", &seed},
-                                             {"seed_with_faults", &seed_with_faults},
-                                             {"event", &event}};
+const std::map<std::string_view, Work> works{
+    {"echo_1", &echo_1},    {"echo_1000", &echo_1000}, {"timer", &timer},
+    {"yield", &yield_once}, {"seed", &seed},           {"seed_with_faults", &seed_with_faults},
+    {"event", &event}};
 
 }  // namespace
 

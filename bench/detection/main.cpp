@@ -1,8 +1,8 @@
 // The CPU time until a campaign with default settings finds a bug, for the zoo and for Piccolo's
 // own node. The defaults should be judged by this rather than by seeds per second.
 //
-//   ./dev bench detection [--bases 10] [--most 2000] [--nodes N] [--duration D] [--steady]
-//                         [BUG...]
+//   ./dev bench bugs detection [--bases 10] [--most 2000] [--nodes N] [--duration D] [--steady]
+//                              [BUG...]
 
 #include <fmt/format.h>
 

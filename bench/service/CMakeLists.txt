@@ -1,4 +1,4 @@
-# The programs of `./dev bench service`.
+# The programs of `./dev bench micro service`.
 add_executable(service_rpc EXCLUDE_FROM_ALL rpc.cpp)
 target_link_libraries(service_rpc PRIVATE piccolo_options piccolo::net_real piccolo::rpc)
 add_executable(service_http EXCLUDE_FROM_ALL http.cpp)

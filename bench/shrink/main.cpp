@@ -1,7 +1,7 @@
 // How small the failing seeds of the zoo become: faults, hosts, runs and seconds for the first
 // failing seed of each specimen.
 //
-//   ./dev bench shrink [--jobs 2] [--seconds 60] [--repros FOLDER] [SPECIMEN...]
+//   ./dev bench bugs shrink [--jobs 2] [--seconds 60] [--repros FOLDER] [SPECIMEN...]
 
 #include <fmt/format.h>
 

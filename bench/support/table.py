@@ -2,7 +2,7 @@
 """Prints the table of docs/internals/performance.md from measurements: table.py [--into PAGE] [--only PATTERN] FILE.json...
 
 With --into, replaces the table between the two marks in that file instead. The measurements come from
-`./dev bench --json FILE` and `./dev bench memory --json FILE`. If several files contain a case, the last one counts.
+`./dev bench micro --json FILE` and `./dev bench micro memory --json FILE`. If several files contain a case, the last one counts.
 
 The page has only the main cases:
 
@@ -68,7 +68,7 @@ def read(paths):
 
 def command(name):
     first = name.split("/")[0]
-    return f"./dev bench {first if first == 'memory' else name}"
+    return f"./dev bench micro {first if first == 'memory' else name}"
 
 
 def place(name):

@@ -1,7 +1,7 @@
 // The number of seeds and the CPU time until each bug of the zoo is found, for each order of ready
 // tasks, with and without swarm. Medians over several ranges of seeds.
 //
-//   ./dev bench zoo [--policies fifo,random] [--bases 5] [--most 2000] [SPECIMEN...]
+//   ./dev bench bugs zoo [--policies fifo,random] [--bases 5] [--most 2000] [SPECIMEN...]
 
 #include <fmt/format.h>
 

@@ -37,10 +37,10 @@ class Table(unittest.TestCase):
         rows = self.table(self.file("a.json", MEASURED))
         self.assertEqual(rows[0], ["case", "unit", "ours", "baseline", "ratio", "command"])
         self.assertEqual([row[0] for row in rows[2:]], ["`echo/1`", "`idle`", "`scale_hosts/100`", "`memory/growth_heap`"])
-        self.assertEqual(rows[2][2:], ["431 ns", "200 ns", "2.15", "`./dev bench echo/1`"])
+        self.assertEqual(rows[2][2:], ["431 ns", "200 ns", "2.15", "`./dev bench micro echo/1`"])
         self.assertEqual(rows[3][2:5], ["21.3 us", "", ""])
         self.assertEqual(rows[4][2:5], ["2 us (x 1.20)", "3 ms (x 1.33)", "0.90"])
-        self.assertEqual(rows[5][2:], ["12 KiB", "", "", "`./dev bench memory`"])
+        self.assertEqual(rows[5][2:], ["12 KiB", "", "", "`./dev bench micro memory`"])
         self.assertTrue(all(len(row) == 6 for row in rows))
 
     def test_the_last_of_several_files_wins(self):

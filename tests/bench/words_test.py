@@ -14,9 +14,20 @@ class Words(unittest.TestCase):
             self.assertIn(word, done.stderr, words)
 
     def test_an_unknown_benchmark(self):
-        self.refuse(["bench", "ecko"], "'ecko'", " echo ", " scale_hosts ", " threads ", "memory")
+        self.refuse(["bench", "ecko"], "'ecko'", "micro, speed, bugs, store or linux")
+        self.refuse(["bench", "micro", "ecko"], "'ecko'", " echo ", " scale_hosts ", " threads ", "memory")
         self.refuse(["bench", "echo", "timer_"], "'timer_'")
         self.refuse(["bench", "ecko/64"], "'ecko/64'")
+
+    def test_an_unknown_or_missing_part(self):
+        for command, part in (("speed", "compare"), ("bugs", "blind"), ("store", "rates"), ("linux", "crashes")):
+            self.refuse(["bench", command, "service"], f"'bench {command}' has no part 'service'", part)
+        self.refuse(["bench", "bugs", "blind planted"], "has no part")
+        self.refuse(["bench", "bugs"], "takes a part", "blind")
+
+    def test_a_removed_benchmark_names_its_replacement(self):
+        self.refuse(["bench", "flame"], "perf record")
+        self.refuse(["bench", "headers", "--json", "out.json"], "-ftime-report")
 
     def test_an_unknown_component(self):
         for name in ("kore", "", "*", "core config"):
