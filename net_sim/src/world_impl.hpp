@@ -24,7 +24,6 @@
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/detail/program_code.hpp"
-#include "piccolo/net_sim/detail/saved_starts.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "slot_list.hpp"
@@ -346,7 +345,6 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   PacketTap* tap = nullptr;
   FaultCounts faults;
   detail::Preemptions preemptions;
-  detail::SavedStarts saved_starts;
   std::vector<std::string> posix_only_losses;
   std::optional<WorldFailure> failure;
   std::vector<Observer*> observers;

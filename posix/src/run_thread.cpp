@@ -22,7 +22,6 @@
 #include "process/process_tree.hpp"
 #include "process/signal_delivery.hpp"
 #include "scheduler/computation.hpp"
-#include "starts/use_saved_start.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -99,8 +98,6 @@ void act_on_signals(Process& process, Thread& thread) {
 }
 
 void prepare_to_run(Process& process, Thread& thread) {
-  if (process.is_just_linked) [[unlikely]]
-    use_saved_start(process);
   PICCOLO_ASSERT(!thread.is_parked() && !thread.futex.is_queued, "a waiting thread would run");
   // Readings of the counter advance it, so it can be ahead of the clock.
   const auto now = static_cast<std::uint64_t>(process.clocks.peek(ClockBase::monotonic).count());

@@ -46,7 +46,6 @@ SysResult Call::refuse(int error, std::string_view what) const {
   // A call without a row is newer than the simulated Linux, which answers ENOSYS too.
   const bool is_probe =
       find_row(thread.cpu.rax) == nullptr || std::ranges::any_of(optional_features(), is_named);
-  if (process.tape != nullptr) return is_probe ? -error : process.tape->end_start();
   const auto report = is_probe ? &program_events::probed : &program_events::refused;
   report(process.env,
          fmt::format("{}({}) = {}", name, what.empty() ? "..." : what, ::strerrorname_np(error)));

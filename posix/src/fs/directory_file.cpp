@@ -57,7 +57,7 @@ std::vector<DirectoryEntry> DirectoryFile::read_entries(const Caller& caller) co
 }
 
 std::int64_t DirectoryFile::list(const Caller& caller, std::span<std::byte> into,
-                                 bool is_old_format, bool notes_access) {
+                                 bool is_old_format) {
   if (dentry->is_removed()) return -ENOENT;
   if (entries_.empty() || position_ == 0) entries_ = read_entries(caller);
   std::size_t used = 0;
@@ -69,8 +69,7 @@ std::int64_t DirectoryFile::list(const Caller& caller, std::span<std::byte> into
   }
   if (used == 0 && position_ < entries_.size()) return -EINVAL;
   StoredInode* const stored = dentry->inode().stored();
-  if (stored != nullptr && notes_access && (flags & O_NOATIME) == 0)
-    stored->note_access(caller.env);
+  if (stored != nullptr && (flags & O_NOATIME) == 0) stored->note_access(caller.env);
   report_event(*dentry, IN_ACCESS);
   return static_cast<std::int64_t>(used);
 }

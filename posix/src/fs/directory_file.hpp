@@ -31,8 +31,7 @@ class DirectoryFile final : public PathFile {
   ~DirectoryFile() override;
 
   // As getdents64(2), or as getdents(2) if `is_old_format`.
-  std::int64_t list(const Caller& caller, std::span<std::byte> into, bool is_old_format,
-                    bool notes_access);
+  std::int64_t list(const Caller& caller, std::span<std::byte> into, bool is_old_format);
 
   std::int64_t read(std::span<std::byte> /*into*/) override { return -EISDIR; }
   std::int64_t read_at(std::uint64_t /*offset*/, std::span<std::byte> /*into*/) override {

@@ -24,12 +24,6 @@ std::size_t begin_of_late_value(std::string_view variable) noexcept {
   return 0;
 }
 
-// With its null byte.
-std::size_t room_for(std::string_view variable) noexcept {
-  const std::size_t value = begin_of_late_value(variable);
-  return (value == 0 ? variable.size() : value + room_for_value) + 1;
-}
-
 }  // namespace
 
 std::vector<std::string> without_late_values(std::vector<std::string> environment) {
@@ -55,17 +49,10 @@ void write_late_strings(std::uint64_t address, const StartInfo& program) noexcep
     address += each.size() + 1;
   }
   for (const std::string& each : program.environment) {
-    if (begin_of_late_value(each) != 0) write(each);
-    address += room_for(each);
+    const std::size_t value = begin_of_late_value(each);
+    if (value != 0) write(each);
+    address += (value == 0 ? each.size() : value + room_for_value) + 1;
   }
-}
-
-std::uint64_t address_of_variable(std::uint64_t address, const StartInfo& program,
-                                  std::size_t index) noexcept {
-  for (const std::string& each : program.arguments) address += each.size() + 1;
-  for (const std::string& each : std::span(program.environment).first(index))
-    address += room_for(each);
-  return address;
 }
 
 }  // namespace piccolo::posix

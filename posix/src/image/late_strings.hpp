@@ -19,8 +19,5 @@ std::vector<std::string> without_late_values(std::vector<std::string> environmen
 
 // `address` is that of the first argument. The memory must be moved in.
 void write_late_strings(std::uint64_t address, const StartInfo& program) noexcept;
-// Where it has written the variable with this index.
-std::uint64_t address_of_variable(std::uint64_t address, const StartInfo& program,
-                                  std::size_t index) noexcept;
 
 }  // namespace piccolo::posix

@@ -62,9 +62,7 @@ class AddressSpace : public MemorySettings, public std::enable_shared_from_this<
   }
   // A copy with the same addresses.
   std::shared_ptr<AddressSpace> fork();
-  // The same, whatever madvise(2) has said about forks, and without breakpoints in its code.
-  std::shared_ptr<AddressSpace> snapshot();
-  // A copy of memory in which nothing runs. The copy is in place.
+  // The same for memory in which nothing runs. The copy is in place.
   std::shared_ptr<AddressSpace> start_copy();
 
   // ---- questions ----

@@ -151,29 +151,6 @@ std::shared_ptr<AddressSpace> AddressSpace::fork() {
   return forked;
 }
 
-std::shared_ptr<AddressSpace> AddressSpace::snapshot() {
-  move_in();
-  std::vector<std::pair<Extent, Mapping>> advised;
-  for (auto& [begin, area] : areas_.in({0, layout::highest})) {
-    if (area.common != nullptr) area.common->clear_breakpoints();
-    if (area.is_forked && !area.is_wiped_on_fork) continue;
-    advised.emplace_back(Extent{begin, area.end}, area);
-    area.is_forked = true;
-    area.is_wiped_on_fork = false;
-  }
-  const std::shared_ptr<AddressSpace> copy = this->fork();
-  copy->parent_.reset();
-  for (const auto& [addresses, before] : advised) {
-    for (AddressSpace* const each : {this, copy.get()}) {
-      for (auto& [begin, area] : each->areas_.in(addresses)) {
-        area.is_forked = before.is_forked;
-        area.is_wiped_on_fork = before.is_wiped_on_fork;
-      }
-    }
-  }
-  return copy;
-}
-
 // Its areas exist, without pages.
 void AddressSpace::add_parked_copy(const AreaRun& original, bool may_reuse) {
   const Extent all = original.addresses;
@@ -256,7 +233,7 @@ void AddressSpace::free_pages(AddressRange& range) noexcept {
   const bool is_in_place = range.present == this;
   if (is_in_place) range.present = nullptr;
   // If one member is left at home, it is probably the prepared program.
-  const bool keeps = &range == home().get() && range.members == 1 + range.saved_starts &&
+  const bool keeps = &range == home().get() && range.members == 1 &&
                      reached_limit == MachineLimit::none && !is_time_to_free();
   std::vector<Extent> parked;
   for (const AreaRun& run : runs_of(areas_.in(range.extent))) {

@@ -73,16 +73,12 @@ void drop_zero_pages(const AddressSpace& memory) {
   }
 }
 
-std::vector<Extent> data_pages(std::uint64_t begin, const Area& area) {
-  if (!has_data_pages(area)) return {};
-  const Extent pages = real_extent(begin, area);
-  return used_pages(pages.begin, pages.size());
-}
-
 std::vector<Extent> data_pages(const AddressSpace& memory) {
   std::vector<Extent> all;
   for (const auto& [begin, area] : memory.areas().map()) {
-    for (const Extent used : data_pages(begin, area)) all.push_back(used);
+    if (!has_data_pages(area)) continue;
+    const Extent pages = real_extent(begin, area);
+    for (const Extent used : used_pages(pages.begin, pages.size())) all.push_back(used);
   }
   return all;
 }

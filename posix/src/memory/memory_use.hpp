@@ -24,7 +24,6 @@ void drop_zero_pages(const AddressSpace& memory);
 
 // Where the simulator can read its private, writable pages that may be other than zero.
 std::vector<Extent> data_pages(const AddressSpace& memory);
-std::vector<Extent> data_pages(std::uint64_t begin, const Area& area);
 // The text at these addresses of the program. Empty if it has a null byte, or is in other pages.
 std::string text_in(const AddressSpace& memory, Extent addresses);
 

@@ -81,7 +81,7 @@ void kill_at_limit(Process& victim, int signal, std::string_view why, std::uint6
 }  // namespace
 
 void HostMemory::update(Process& process) {
-  if (process.leaves_no_trace()) return;
+  if (process.is_linking()) return;  // a prepared program skips this phase
   AddressSpace::Account& account = process.memory->account;
   std::uint64_t added = std::exchange(account.granted, 0);
   if (!std::exchange(account.is_open, true)) {
@@ -105,7 +105,7 @@ void HostMemory::count_mappings(Process& process) {
 }
 
 void HostMemory::enforce_exactly(Process& running) {
-  if (running.leaves_no_trace() || !may_be_full()) return;
+  if (running.is_linking() || !may_be_full()) return;
   while (!running.has_ended() && count_pages(running)) continue;
 }
 

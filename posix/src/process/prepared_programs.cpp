@@ -108,8 +108,7 @@ StartPlace PreparedPrograms::find(const LinkInputs& program, const Caller& calle
   for (int i = 0; i < 2 * AddressRange::places; ++i) {
     const int place = (first + i) % AddressRange::places;
     std::weak_ptr<AddressRange>& home = homes_[static_cast<std::size_t>(place)];
-    const bool is_taken =
-        !home.expired() && home.lock()->members - home.lock()->saved_starts > entries_.count(place);
+    const bool is_taken = !home.expired() && home.lock()->members > entries_.count(place);
     if (is_taken && i < AddressRange::places) continue;
     auto prepared = prepared_at(place, program, caller);
     std::shared_ptr<AddressRange> range = home.lock();

@@ -31,8 +31,6 @@ namespace piccolo::posix {
 
 // The absolute paths that the linker has looked for, and what it has found there.
 struct LinkedFiles {
-  bool operator==(const LinkedFiles&) const = default;
-
   std::vector<std::string> paths;
   std::vector<std::int64_t> found;
 };

@@ -95,7 +95,7 @@ void Process::execute(Thread& thread, StartInfo program) {
   } else {
     place = PreparedPrograms::of_thread().find(link_inputs, {env, file_system, *this, id});
   }
-  if (place.program != nullptr) return copy_prepared(thread, std::move(place.program));
+  if (place.program != nullptr) return copy_prepared(thread, *place.program);
   auto loaded = std::make_shared<AddressSpace>(std::move(place.range));
   const StartState start = load_executable(*this, *loaded);
   memory = std::move(loaded);
@@ -118,10 +118,7 @@ void Process::take_credentials_of_program(const Thread& thread) {
   started_with.is_secure = own.is_secure_start;
 }
 
-void Process::copy_prepared(Thread& thread, std::shared_ptr<const PreparedProgram> program) {
-  copied_program = std::move(program);
-  is_just_linked = true;
-  const PreparedProgram& prepared = *copied_program;
+void Process::copy_prepared(Thread& thread, const PreparedProgram& prepared) {
   memory = prepared.memory->start_copy();
   thread.cpu = prepared.cpu;
   thread.clear_at_end = prepared.thread_id_at;
@@ -133,7 +130,6 @@ void Process::copy_prepared(Thread& thread, std::shared_ptr<const PreparedProgra
 
 void Process::finish_linking(Thread& thread) {
   const StartState start = std::exchange(start_, {});
-  is_just_linked = true;
   // The id of the thread may be left on the stack or in registers, and differs at the next start.
   memory->clear_stack_below(start.stack);
   thread.cpu = {.rax = start.entry,
@@ -152,19 +148,14 @@ void Process::finish_linking(Thread& thread) {
       link_inputs, {memory->fork(), thread.cpu, thread.clear_at_end, start.random_at,
                     std::move(*found), thread.registered});
   memory.reset();
-  copy_prepared(thread, prepared);
+  copy_prepared(thread, *prepared);
 }
 
 void Process::begin(Thread& thread, std::uint64_t random_at) {
-  random_at_ = random_at;
-  give_random_numbers(thread, random);
+  const std::array numbers{random.next(), random.next()};
+  static_cast<void>(write(random_at, std::as_bytes(std::span(numbers))));
+  thread.cpu.random_number = random.next();
   write_late_strings(memory->arguments.begin, started_with);
-}
-
-void Process::give_random_numbers(Thread& thread, Draws& source) {
-  const std::array numbers{source.next(), source.next()};
-  static_cast<void>(write(random_at_, std::as_bytes(std::span(numbers))));
-  thread.cpu.random_number = source.next();
 }
 
 Scope& Process::background() noexcept { return *tree.background; }
@@ -201,23 +192,13 @@ FutexPlace Process::futex_place(std::uint64_t address) const noexcept {
 }
 
 bool Process::write(std::uint64_t to, std::span<const std::byte> bytes) {
-  if (tape != nullptr) [[unlikely]] {
-    tape->note_output(to, bytes);
-    if (tape->replays()) return true;
-  }
   memory->move_in();
   return bytes.empty() || (memory->contains(to, bytes.size()) && copy_to_program(to, bytes));
 }
 
 bool Process::read(std::span<std::byte> into, std::uint64_t from) {
-  if (tape != nullptr && tape->replays()) [[unlikely]]
-    return tape->replay_input(into);
   memory->move_in();
-  const bool has_read =
-      into.empty() || (memory->contains(from, into.size()) && copy_from_program(into, from));
-  if (tape != nullptr && has_read) [[unlikely]]
-    tape->note_input(into);
-  return has_read;
+  return into.empty() || (memory->contains(from, into.size()) && copy_from_program(into, from));
 }
 
 void Process::release_thread_memory(Thread& thread) {

@@ -21,7 +21,6 @@
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/task.hpp"
 #include "process/async_files.hpp"
-#include "process/call_tape.hpp"
 #include "process/futexes.hpp"
 #include "process/identity.hpp"
 #include "process/prepared_programs.hpp"
@@ -70,10 +69,6 @@ class Process {
   // Whether the dynamic linker is at work. Constructors run afterwards; see `PreparedPrograms`.
   bool is_linking() const noexcept { return start_.after_linking != 0; }
   void finish_linking(Thread& thread);
-  // Whether it does work that a later start may skip, and that a run must therefore not notice.
-  bool leaves_no_trace() const noexcept { return is_linking() || tape != nullptr; }
-  // Those that a new program finds in its memory and registers.
-  void give_random_numbers(Thread& thread, Draws& source);
 
   // ---- for system calls ----
   void exit(int code) noexcept { end((code & 0xff) << 8); }
@@ -185,19 +180,16 @@ class Process {
   AsyncQueues async_queues;
   Signals signals;
   FsContext file_system;
-  ExecutableFile executable;                              // set before `execute`
-  bool can_be_prepared = false;                           // see `PreparedPrograms`
-  LinkInputs link_inputs;                                 // as they were at the start
-  std::vector<std::string> linked_files;                  // that the linker has looked for
-  bool is_just_linked = false;                            // and has not run since
-  std::shared_ptr<const PreparedProgram> copied_program;  // until then, if it is a copy of one
-  CallTape* tape = nullptr;                               // while its start is saved or checked
+  ExecutableFile executable;              // set before `execute`
+  bool can_be_prepared = false;           // see `PreparedPrograms`
+  LinkInputs link_inputs;                 // as they were at the start
+  std::vector<std::string> linked_files;  // that the linker has looked for
   WatchList children_changed;
   WatchList memory_returned;
 
  private:
   void take_credentials_of_program(const Thread& thread);
-  void copy_prepared(Thread& thread, std::shared_ptr<const PreparedProgram> program);
+  void copy_prepared(Thread& thread, const PreparedProgram& prepared);
   void begin(Thread& thread, std::uint64_t random_at);
   void release_thread_memory(Thread& thread);
   void pass_children_on(const Thread& thread) noexcept;
@@ -214,8 +206,7 @@ class Process {
   std::string name_after_main_thread_;
   int stop_signal_ = 0;
   bool is_stopped_ = false;
-  StartState start_;             // of a program that is being linked
-  std::uint64_t random_at_ = 0;  // see AT_RANDOM in getauxval(3)
+  StartState start_;  // of a program that is being linked
   std::optional<int> status_;
 };
 

@@ -32,21 +32,13 @@ siginfo_t child_signal(int child, uid_t user, int status, const CpuTime& used) n
 }
 
 int ProcessTable::next_id() noexcept {
+  constexpr int pid_max = 1 << 22;
   do {
     if (++last_id_ < pid_max) continue;
     last_id_ = first_id;
     has_wrapped_ = true;
   } while (has_wrapped_ && is_in_use(last_id_));
   return last_id_;
-}
-
-bool ProcessTable::has_fresh_ids(std::size_t count) const noexcept {
-  return !has_wrapped_ && std::cmp_less(count, pid_max - last_id_);
-}
-
-void ProcessTable::skip_ids(std::uint64_t nth) noexcept {
-  if (has_fresh_ids(first_id))
-    last_id_ = std::max(last_id_ / first_id + 1, static_cast<int>(nth)) * first_id - 1;
 }
 
 bool ProcessTable::is_in_use(int id) const noexcept {

@@ -52,12 +52,6 @@ class ProcessTable {
   // For a process or a thread.
   int next_id() noexcept;
   int last_id() const noexcept { return last_id_; }
-  // Whether the next so many ids are consecutive.
-  bool has_fresh_ids(std::size_t count) const noexcept;
-  // Those after it must not be in use any more.
-  void reuse_ids_after(int id) noexcept { last_id_ = id; }
-  // Goes on at a round number that depends little on the past, and is at least the nth one.
-  void skip_ids(std::uint64_t nth) noexcept;
 
   // These do not find zombies.
   Process* find(int id) const noexcept;
@@ -92,7 +86,6 @@ class ProcessTable {
   // standard streams.
   int child_of_init = 0;
   std::vector<FilePtr> files_of_init;
-  ino_t last_pipe = 20'000;  // its inode number
   Futexes futexes;
   HostMemory memory;
   WatchList process_ended;
@@ -108,7 +101,6 @@ class ProcessTable {
   void report_end(Zombie zombie);
 
   static constexpr int first_id = 1000;
-  static constexpr int pid_max = 1 << 22;
   int last_id_ = first_id - 1;
   bool has_wrapped_ = false;
   std::map<int, Process*> processes_;

@@ -9,8 +9,6 @@
 #include <utility>
 
 #include "files/pipe.hpp"
-#include "piccolo/net_sim/detail/preemptions.hpp"
-#include "piccolo/net_sim/detail/saved_starts.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "process/buffered_lines.hpp"
 #include "process/robust_list.hpp"
@@ -20,14 +18,6 @@ namespace {
 
 int shell_exit_code(int status) noexcept {
   return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
-}
-
-// A saved start knows its ids, so runs can only share it if a restart gets the same ones in each.
-void reserve_ids(Env& env, ProcessTable& table) {
-  const auto& used_by = detail::SavedStarts::of(env).used_by;
-  const auto used = used_by.find(detail::Preemptions::process_of(env));
-  if (used != used_by.end() && used->second < detail::SavedStarts::per_program_max)
-    table.skip_ids(used->second + 1);
 }
 
 }  // namespace
@@ -44,7 +34,6 @@ ProcessTree::ProcessTree(Env& environment, ThreadProgram run_thread,
       supervisor_(environment.clock) {
   if (is_main() && (table->child_of_init != 0 || !table->is_implicit_init(init_id)))
     throw std::runtime_error("its container already has a main program");
-  reserve_ids(env, *table);
   Process& first = processes_.emplace_back(*this);
   first_id_ = first.id;
   first.threads().front().lineage = start;

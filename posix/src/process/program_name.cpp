@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <span>
 
 namespace piccolo::posix {
 namespace {
@@ -11,17 +10,13 @@ std::string_view without_directory(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-bool is_one_of(std::span<const std::string_view> names, std::string_view path) {
-  const std::string_view name = without_directory(path);
-  const std::string_view without_version = name.substr(0, name.find_last_not_of("0123456789.") + 1);
-  return std::ranges::find(names, without_version) != names.end();
-}
-
 bool is_interpreter(std::string_view path) {
   constexpr std::array<std::string_view, 13> interpreters{
       "bash", "dash",   "lua",  "luajit", "node",  "nodejs", "perl",
       "php",  "python", "ruby", "sh",     "tclsh", "zsh"};
-  return is_one_of(interpreters, path);
+  const std::string_view name = without_directory(path);
+  const std::string_view without_version = name.substr(0, name.find_last_not_of("0123456789.") + 1);
+  return std::ranges::find(interpreters, without_version) != interpreters.end();
 }
 
 // Messages have several lines, and no name may add one.
@@ -39,11 +34,6 @@ std::string_view script_of(const StartInfo& program) {
     if (!program.arguments[index].starts_with('-')) return program.arguments[index];
   }
   return {};
-}
-
-std::string_view module_loader_of(const StartInfo& program) {
-  constexpr std::array<std::string_view, 3> loaders{"node", "nodejs", "python"};
-  return is_one_of(loaders, program.path) ? without_directory(program.path) : "";
 }
 
 std::string program_name(const StartInfo& program) {

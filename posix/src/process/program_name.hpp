@@ -11,8 +11,6 @@ namespace piccolo::posix {
 
 // The first argument of a well-known interpreter that is not an option. Empty for other programs.
 std::string_view script_of(const StartInfo& program);
-// The name of the program if it is Python or Node.js, or else empty.
-std::string_view module_loader_of(const StartInfo& program);
 
 // Without directories: "redis-server", "python3 client.py".
 std::string program_name(const StartInfo& program);

@@ -30,7 +30,6 @@ class Waiter : public Watcher {
   // Waits for any of the above, or until `changed` is called.
   [[nodiscard]] Park park() noexcept { return {this}; }
   bool is_parked() const noexcept { return parked_ != nullptr; }
-  bool is_woken() const noexcept { return woken_; }
   bool has_wake_time() const noexcept { return wake_at_.has_value(); }
   void end_wait() noexcept;
   void changed() noexcept override;

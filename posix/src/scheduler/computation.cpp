@@ -81,11 +81,11 @@ CpuStop Computation::run() {
   return stop;
 }
 
-// A rehearsal, a timer of processor time and a listed preemption must each see every reading.
+// The linker, a timer of processor time and a listed preemption must each see every reading.
 void Computation::offer_readings() {
   FastClock& clock = thread_.cpu.clock;
   first_step_ = clock.step = clock.steps_end = nullptr;
-  if (process_.leaves_no_trace() || process_.timers.watches_cpu() || preemptor_.waits_at_clocks())
+  if (process_.is_linking() || process_.timers.watches_cpu() || preemptor_.waits_at_clocks())
     return;
   const TimePoint now = process_.env.clock.now();
   const std::span<const std::uint16_t> steps = slice_.next_readings(now);

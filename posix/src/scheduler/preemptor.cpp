@@ -68,7 +68,7 @@ Preemptor::~Preemptor() = default;
 // ---- running ----
 
 void Preemptor::prepare_to_run() {
-  if (process_.leaves_no_trace()) return;
+  if (process_.is_linking()) return;
   if (host_->unobserved != 0) {
     Preemptions::count_effects(process_.env, std::exchange(host_->unobserved, 0));
     ++host_->observations;
@@ -142,8 +142,7 @@ bool Preemptor::note_instruction() {
   bool is_watched = false;
   for (const auto& each : host_->explanations) {
     const std::shared_ptr<Explanation> explanation = each.lock();
-    if (explanation == nullptr || !explanation->watches(thread_) || process_.leaves_no_trace())
-      continue;
+    if (explanation == nullptr || !explanation->watches(thread_) || process_.is_linking()) continue;
     const std::optional<NextInstruction> next = NextInstruction::of(thread_.cpu);
     if (!next || !next->can_be_stepped() || !process_.memory->is_mapped(thread_.cpu.rip))
       return false;

@@ -14,13 +14,6 @@ Clocks::Clocks(Env& env) : env_(&env), clock_(&env.clock), host_(host_state<OfHo
   });
 }
 
-void Clocks::detach(Duration monotonic, Duration wall) {
-  host_ = std::make_shared<OfHost>();
-  host_->last_reading = clock_->now();
-  monotonic_offset_ = monotonic - clock_->now().time_since_epoch();
-  own_wall_offset_ = wall - clock_->now().time_since_epoch();
-}
-
 Duration Clocks::time_asleep() const noexcept { return time_suspended(*env_); }
 
 }  // namespace piccolo::posix

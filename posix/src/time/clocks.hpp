@@ -13,7 +13,6 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <optional>
 
 #include "files/watch_list.hpp"
 #include "piccolo/core/env.hpp"
@@ -75,12 +74,9 @@ class Clocks {
   // What this clock shows more than `Clock::now`.
   Duration offset(ClockBase base) const noexcept {
     if (base == ClockBase::monotonic) return monotonic_offset_;
-    if (own_wall_offset_) return base == ClockBase::wall ? *own_wall_offset_ : monotonic_offset_;
     if (base == ClockBase::boot) return monotonic_offset_ + time_asleep();
     return clock_->wall_now().time_since_epoch() - clock_->now().time_since_epoch();
   }
-  // From now on this handle shows these times, and its readings do not affect the host.
-  void detach(Duration monotonic, Duration wall);
   WatchList& wall_stepped() const noexcept { return host_->wall_stepped; }
   Clock& clock() const noexcept { return *clock_; }
 
@@ -96,7 +92,6 @@ class Clocks {
   Clock* clock_;
   std::shared_ptr<OfHost> host_;
   Duration monotonic_offset_{0};
-  std::optional<Duration> own_wall_offset_;  // see `detach`
 };
 
 }  // namespace piccolo::posix

@@ -93,7 +93,6 @@ sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::
                                        const sim::CampaignOptions& campaign, std::uint64_t index) {
   scenario.listed.emplace();
   scenario.repro.reset();
-  scenario.saved_starts.reset();
   sim::CampaignOptions options;
   options.fork = campaign.fork;
   options.time_budget = campaign.time_budget;

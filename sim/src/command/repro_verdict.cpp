@@ -187,6 +187,10 @@ ReproVerdict judge_repro(const CampaignHead& head, const ChosenWorld& chosen, co
   if (repro.trace_hash && repro.trace_hash != run.trace_hash)
     verdict.changes = changes_since(repro, chosen);
   verdict.text = tell_result(verdict, head, !chosen.scenario.programs.nodes.empty());
+  if (chosen.scenario.saved_starts.value_or(false)) {
+    verdict.text +=
+        "note: the file's run used saved starts, which no longer exist; it now starts cold\n";
+  }
   bool breaks = run.violation && run.violation->invariant == repro.invariant;
   if (!run.violation && search) breaks = search_for_bug(head, chosen, run, *search, verdict);
   if (verdict.result != "same run") {

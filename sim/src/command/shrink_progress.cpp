@@ -83,11 +83,6 @@ std::string shrink_summary(const ShrinkResult& result) {
   for (const SiteCount& each : result.sites) {
     if (each.fired > 0) fired += fmt::format("`buggify` fires in it: {}\n", each.site);
   }
-  if (result.scenario.saved_starts.value_or(false)) {
-    fired +=
-        "it has only failed with saved starts, whose clocks and random numbers are those of an "
-        "earlier start; to test without them, set `starts = \"cold\"`\n";
-  }
   return row("", "before", "after") + row("faults", grouped(before.faults), grouped(after.faults)) +
          row("hosts", grouped(before.hosts), grouped(after.hosts)) +
          row("duration", format_duration(before.duration), format_duration(after.duration)) +

@@ -18,7 +18,6 @@
 #include "results/wording.hpp"
 #include "run/error_lines.hpp"
 #include "run/failure.hpp"
-#include "run/run_starts.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -84,8 +83,6 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
   const std::string choices = head.choices_of ? head.choices_of(run.seed) : "";
   text += choices_text(choices, "  ");
   if (choices.empty() && !run.theme.empty()) text += fmt::format("  theme: {}\n", run.theme);
-  if (has_used_saved_starts(run))
-    text += "  it has used saved starts; `shrink` tries without them\n";
   text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
   if (!head.is_in_test || !can_shrink(violation)) return text;
   return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));

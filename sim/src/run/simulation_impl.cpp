@@ -12,7 +12,6 @@
 #include "faults/subjects.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
-#include "piccolo/net_sim/detail/saved_starts.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -20,7 +19,6 @@
 #include "run/damage_limit.hpp"
 #include "run/numbered_hosts.hpp"
 #include "run/printed_checks.hpp"
-#include "run/run_starts.hpp"
 #include "run/world_names.hpp"
 #include "scenario/traits_of.hpp"
 
@@ -219,8 +217,6 @@ World& Simulation::Impl::world() {
   if (is_logging()) options.log_level = watcher->level();
   the_world.emplace(seed, options);
   piccolo::detail::Preemptions::of(*the_world).depths = choices.preemption;
-  piccolo::detail::SavedStarts::of(*the_world).epoch =
-      epoch_of_starts(scenario, policy.shares_client_probes, seed);
   the_world->add_observer(*this);
   if (watcher != nullptr) watcher->follow(*the_world);
   if (is_logging()) the_world->add_observer(*watcher);

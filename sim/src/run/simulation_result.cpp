@@ -6,13 +6,11 @@
 #include <iterator>
 #include <utility>
 
-#include "piccolo/net_sim/detail/saved_starts.hpp"
 #include "run/failure_words.hpp"
 #include "run/replica_groups.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_phases.hpp"
 #include "run/run_preemptions.hpp"
-#include "run/run_starts.hpp"
 #include "run/simulation_impl.hpp"
 
 namespace piccolo::sim {
@@ -39,8 +37,6 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   totals.virtual_time = (the_world->failure() ? now : stopped_at.value_or(now)).time_since_epoch();
   totals.faults = the_world->fault_counts();
   totals.fingerprint = mix(seed, result.trace_hash);
-  if (const std::uint64_t used = piccolo::detail::SavedStarts::of(*the_world).used; used > 0)
-    totals.counters.push_back({std::string(saved_starts_counter), used});
   count_invariants(totals);
   totals.error_lines = error_lines_.totals(seed);
   for (const Sometimes& each : possibilities) {

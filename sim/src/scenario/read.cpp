@@ -170,8 +170,7 @@ constexpr std::array of_top{
              const auto choice = one_of(value, start_names, start_names);
              if (choice) scenario.saved_starts = *choice == 1;
            },
-           "cold or saved", "",
-           "saved: interpreters continue from saved starts; if not set, each seed chooses"},
+           "cold or saved", "", "deprecated, and without effect: programs always start cold"},
     TopKey{"", "order", R"("mixed")", read_order, "mixed, fifo, random or pct(D), D from 1 to 16",
            "mixed", "order in which ready tasks run; mixed: each seed chooses one"},
     TopKey{"", "buggify", "true",

@@ -25,7 +25,6 @@ namespace piccolo {
 
 namespace detail {
 struct Preemptions;
-struct SavedStarts;
 struct ProgramCode;
 }  // namespace detail
 
@@ -212,7 +211,6 @@ class World {
  private:
   friend struct DiskAccess;
   friend struct detail::Preemptions;
-  friend struct detail::SavedStarts;
   friend struct detail::ProgramCode;
 
   std::shared_ptr<WorldImpl> impl_;  // the only owner; handles of faults have weak pointers

@@ -46,7 +46,6 @@ bool GuestBuffers::is_aligned(std::uint64_t alignment) const noexcept {
 
 std::size_t GuestBuffers::accessible(const Process& process, int protection,
                                      std::size_t most) const noexcept {
-  if (process.tape != nullptr && process.tape->replays()) return std::min(size_, most);
   std::size_t found = 0;
   for (const Range& each : ranges()) {
     const std::size_t wanted = std::min(each.size, most - found);

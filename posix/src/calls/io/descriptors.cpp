@@ -19,8 +19,12 @@
 namespace piccolo::posix {
 namespace {
 
+struct PipeNumbers {
+  ino_t last = 20'000;
+};
+
 Pipe::Describe describe_new_pipe(Env& env) {
-  const ino_t number = ++host_state<ProcessTable>(env)->last_pipe;
+  const ino_t number = ++host_state<PipeNumbers>(env)->last;
   const timespec created = to_timespec(env.clock.wall_now().time_since_epoch());
   return [number, created](struct stat& into) {
     into.st_dev = makedev(0, 13);

@@ -148,7 +148,6 @@ SysResult write_unstored(const Call& call, File& file, const GuestBuffers& from,
     SysResult taken = write_step(call, file, from, done, size, how);
     if (taken == -EAGAIN && how.waits_for(file))
       taken = wait_for_file(call, file, file.write_patience);
-    if (taken == -EPIPE && call.process.tape != nullptr) return call.process.tape->end_start();
     if (taken == -EPIPE && raises_sigpipe(file, done))
       call.process.send_signal(SIGPIPE, call.thread.id);
     if (taken == call_waits || (taken <= 0 && done == 0)) return taken;

@@ -65,8 +65,7 @@ bool is_zero_device(const File& file) {
 }
 
 // Sets the object of the mapping. The pages are null for /dev/zero.
-OrErrno<std::shared_ptr<FilePages>> attach_file(const Process& process, File& file, MmapFlags flags,
-                                                Mapping& mapping) {
+OrErrno<std::shared_ptr<FilePages>> attach_file(File& file, MmapFlags flags, Mapping& mapping) {
   constexpr int sizes_of_huge_pages = 0x7c00'0000;
   const bool is_invalid =
       (flags.unknown() & ~sizes_of_huge_pages) != 0 || flags.has(MAP_SYNC | MAP_FIXED_NOREPLACE);
@@ -83,9 +82,8 @@ OrErrno<std::shared_ptr<FilePages>> attach_file(const Process& process, File& fi
   if (!pages) return nullptr;
   const FilePages& of_file = **pages;
   MappedObject::Name name{of_file.path, of_file.device, of_file.number};
-  // A saved start outlives its world. It only reads installed files through shared mappings.
   mapping.object =
-      mapping.is_shared && process.tape == nullptr
+      mapping.is_shared
           ? MappedObject::shared_file(std::move(name), of_file.host_descriptor, *pages)
           : MappedObject::private_file(std::move(name), of_file.host_descriptor, of_file.host_path);
   return pages;
@@ -149,7 +147,7 @@ SysResult sys_mmap(const Call& call, Address address, std::size_t size, Protecti
   if (type != MAP_SHARED && type != MAP_PRIVATE && (type != MAP_SHARED_VALIDATE || file == nullptr))
     return -EINVAL;
   OrErrno<std::shared_ptr<FilePages>> pages = nullptr;
-  if (file != nullptr) pages = attach_file(process, *file, flags, mapping);
+  if (file != nullptr) pages = attach_file(*file, flags, mapping);
   if (!pages) return pages.error();
   if (*pages == nullptr) offset = 0;
   // A prepared program outlives the page cache.

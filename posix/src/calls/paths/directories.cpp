@@ -20,8 +20,7 @@ SysResult read_directory(const Call& call, Fd fd, Address to, unsigned size, boo
   if (directory == nullptr) return -ENOTDIR;
   const off_t position = directory->seek(0, SEEK_CUR);
   std::vector<std::byte> buffer(std::min(size, 1U << 20U));
-  const SysResult got =
-      directory->list(caller_of(call), buffer, is_old_format, call.process.tape == nullptr);
+  const SysResult got = directory->list(caller_of(call), buffer, is_old_format);
   if (got <= 0) return got;
   if (call.process.write(to.value, std::span(buffer).first(static_cast<std::size_t>(got))))
     return got;

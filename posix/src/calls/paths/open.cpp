@@ -1,10 +1,8 @@
 // open(2) and its relatives.
 
 #include <algorithm>
-#include <array>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -68,8 +66,7 @@ SysResult check_open(const Credentials& user, const Dentry& file, Opening how) {
 // ---- regular files ----
 
 FilePtr make_regular_file(const Call& call, const DentryPtr& file, Opening how) {
-  auto opened =
-      std::make_shared<RegularFile>(file, how.kept_flags(), call.process.leaves_no_trace());
+  auto opened = std::make_shared<RegularFile>(file, how.kept_flags(), call.process.is_linking());
   if (opened->is_for_writing()) opened->in_use = count_file_in_use(call.process.env);
   return opened;
 }
@@ -151,32 +148,10 @@ SysResult open_named_pipe(const Call& call, const DentryPtr& file, Opening how) 
   return wait_for_peer(call, how);
 }
 
-// Whether the file can be read without the disk, and without anyone noticing it.
-bool suits_saved_start(const Dentry& file) {
-  Inode& inode = file.inode();
-  if (inode.is_directory())
-    return inode.watches.empty() &&
-           (file.parent() == nullptr || file.parent()->inode().watches.empty());
-  if (inode.stored() != nullptr)
-    return inode.type() == S_IFREG && inode.stored()->cache.is_original();
-  // Reading others can have an effect, as with /proc/sys/kernel/random/uuid.
-  constexpr std::array<std::string_view, 9> plain_in_proc{
-      "cgroup",  "cpuinfo",   "filesystems",       "fips_enabled", "maps",
-      "meminfo", "mountinfo", "overcommit_memory", "version"};
-  const std::string path = file.path();
-  if (path.starts_with("/dev/")) return path == "/dev/null";
-  return inode.type() == S_IFREG &&
-         (!path.starts_with("/proc/") || std::ranges::count(plain_in_proc, file.name()) > 0);
-}
-
 SysResult open_existing(const Call& call, const DentryPtr& file, Opening how) {
   Inode& inode = file->inode();
   if (const SysResult error = check_open(call.process.credentials(), *file, how); error < 0)
     return error;
-  if (CallTape* const tape = call.process.tape) {
-    if (!suits_saved_start(*file)) return tape->end_start();
-    if (inode.stored() != nullptr) tape->note_fact(inode.stored()->node->number);
-  }
   if (inode.is_directory()) {
     call.process.can_be_prepared = false;  // each start must cause the event
     report_event(*file, IN_OPEN);

@@ -84,7 +84,7 @@ void start_clone(const Call& call, const CloneArguments& wanted, Process& proces
   }
   if (has(CLONE_PARENT_SETTID)) call.process.write_value(wanted.parent_tid, thread.id);
   if (has(CLONE_CHILD_SETTID)) process.write_value(wanted.child_tid, thread.id);
-  if (process.tape == nullptr) process.tree.start(process, thread);
+  process.tree.start(process, thread);
 }
 
 // vfork(2): the parent waits until the child has memory of its own, or has ended.

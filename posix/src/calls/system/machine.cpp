@@ -40,8 +40,7 @@ SysResult sys_sysinfo(const Call& call, GuestPtr<struct sysinfo> about) {
   answer.totalram = detail::host_limits(process.env).memory;
   answer.freeram = hardware::free_bytes(answer.totalram);
   answer.mem_unit = 1;
-  const std::size_t threads =
-      process.tape != nullptr ? process.threads().size() : process.table.thread_count();
+  const std::size_t threads = process.table.thread_count();
   answer.procs = static_cast<std::uint16_t>(threads + 1);  // with init
   return call.write(about, answer);
 }
@@ -59,7 +58,7 @@ SysResult sys_getrandom(const Call& call, GuestPtr<std::byte> into, std::size_t 
     const std::uint64_t to = into.address + done;
     const auto part = std::span(buffer).first(
         std::min({size - done, buffer.size(), page_bytes - to % page_bytes}));
-    (call.process.tape != nullptr ? call.process.tape->random : call.process.random).fill(part);
+    call.process.random.fill(part);
     if (!call.process.write(to, part)) return done > 0 ? static_cast<SysResult>(done) : -EFAULT;
     done += part.size();
   }

@@ -47,8 +47,7 @@ class AddressRange {
   int place() const noexcept;
 
   const Extent extent;
-  std::size_t members = 0;       // address spaces
-  std::size_t saved_starts = 0;  // among those that have it as their home
+  std::size_t members = 0;  // address spaces
   AddressSpace* present = nullptr;
   std::set<CommonPages*> common_in_place;
   SparePages spare;

@@ -115,8 +115,7 @@ struct Scenario {
   std::string config;
   std::vector<Branch> branches;  // sorted by time
   std::optional<WallTime> date;  // of the hosts' clocks at the start; if not set, the world's
-  // Whether interpreters may continue from saved starts. If not set, they do in seven of eight
-  // seeds with random faults.
+  // Deprecated, and without effect: programs always start cold. Files of 0.4.0 can have it.
   std::optional<bool> saved_starts;
 
   bool operator==(const Scenario&) const = default;

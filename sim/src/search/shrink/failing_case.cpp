@@ -6,7 +6,6 @@
 
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
-#include "run/run_starts.hpp"
 #include "run/simulation_impl.hpp"
 #include "workers/runner.hpp"
 
@@ -202,7 +201,6 @@ FailingCase case_of(const WorldDescription& world, const Scenario& scenario, std
   FailingCase made{simulation.scenario, simulation.scene(), std::move(faults),
                    CoreLiveness(simulation).choose()};
   made.scenario.layout_drawn = !simulation.face.hosts_are_named();
-  if (epoch_of_starts(scenario, made.scene.runs_programs, seed)) made.scenario.saved_starts = true;
   made.scenario.listed.emplace();
   made.scenario.heal = made.broken.empty() ? Heal::all : Heal::core;
   made.scenario.broken.clear();

@@ -6,7 +6,6 @@
 
 #include "piccolo/sim/detail/shrink.hpp"
 #include "run/frameworks/assertion_trap.hpp"
-#include "run/run_starts.hpp"
 #include "search/shrink/nearby.hpp"
 #include "search/shrink/refusals.hpp"
 #include "search/shrink/shrink_case.hpp"
@@ -18,6 +17,7 @@ std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
                                                 const ShrinkOptions& options) {
   const TrapScope traps;
   Scenario wanted = scenario;
+  wanted.saved_starts.reset();
   const auto from = std::exchange(wanted.repro, std::nullopt);
   Trials trials(world, wanted, seed, options);
   trials.report_to([&options, &trials] {
@@ -31,8 +31,6 @@ std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
   // A run that has ended its worker has no trace hash, and has not told its plan.
   FailingCase start =
       case_of(world, wanted, seed, options.fork, original.trace_hash != 0 ? &first.plan : nullptr);
-  if (original.trace_hash != 0 && !has_used_saved_starts(original))
-    start.scenario.saved_starts.reset();
   Repro limits;
   limits.seed = seed;
   keep_limits(scenario, limits);

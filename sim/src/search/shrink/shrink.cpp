@@ -67,8 +67,7 @@ class Shrinker {
   // Those that make runs cheaper and remove most come first.
   bool run_passes(Stage stage) {
     using enum Stage;
-    static constexpr std::array<Pass, 25> passes{{
-        {first, "starts", &Shrinker::start_cold},
+    static constexpr std::array<Pass, 23> passes{{
         {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
         {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
         {first, "duration", &Shrinker::halve_duration, Use::few_runs},
@@ -88,7 +87,6 @@ class Shrinker {
         {polishing, "duration", &Shrinker::shorter_run},
         {polishing, "world", &Shrinker::plainer_world},
         {polishing, "each fault", &Shrinker::simpler_faults},
-        {last, "starts", &Shrinker::start_cold},
         {last, "events", &Shrinker::name_events},
         {last, "network", &Shrinker::faster_network},
         {last, "preemptions", &Shrinker::drop_late_start},
@@ -296,7 +294,6 @@ class Shrinker {
     return is_listed;
   }
 
-  bool start_cold() { return take(with_cold_starts(now_)); }
   bool drop_late_start() { return take(with_faults_ahead(now_)); }
 
   // ---- everything else ----

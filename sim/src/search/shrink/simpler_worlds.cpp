@@ -108,13 +108,6 @@ constexpr Change changes[] = {all_of_it,     named_layout,       heal_all,      
 
 }  // namespace
 
-FailingCases with_cold_starts(const FailingCase& from) {
-  if (!from.scenario.saved_starts.value_or(false)) return {};
-  FailingCases cases{from};
-  cases.front().scenario.saved_starts.reset();
-  return cases;
-}
-
 FailingCases smaller_parameter(const Origin& origin, const FailingCase& from, std::size_t index) {
   FailingCases cases;
   const Parameter& parameter = from.scenario.parameters.all()[index];

@@ -28,8 +28,6 @@ FailingCases earliest(const FailingCase& from);
 FailingCases earlier(const FailingCase& from);
 // If a power loss has lost data: a single one at the first acknowledgement, in the plainest world.
 FailingCases lone_outages(const Origin& origin, const FailingCase& from, bool has_lost_data);
-// Without saved starts, if it has them.
-FailingCases with_cold_starts(const FailingCase& from);
 // With simple links, FIFO task order, Linux's default kernel settings, recovery of all hosts and no
 // `buggify` probes: first all of these together, then one at a time.
 FailingCases plainer(const Origin& origin, const FailingCase& from);
