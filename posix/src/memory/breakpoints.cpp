@@ -42,11 +42,6 @@ void Breakpoints::defer(Extent pages) {
     require_pages(protect_pages(pages.begin, pages.size(), PROT_READ));
 }
 
-void Breakpoints::waive() {
-  require_pages(protect_pages(pages_.begin, pages_.size(), PROT_READ | PROT_EXEC));
-  is_deferred_ = false;
-}
-
 void Breakpoints::clear(std::uint64_t begin) noexcept {
   version = 0;
   if (!std::exchange(is_deferred_, false) && points_.empty()) return;

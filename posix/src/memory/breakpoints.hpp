@@ -26,8 +26,6 @@ class Breakpoints {
   // libraries of a process never run, and need no points.
   void defer(Extent pages);
   bool is_deferred() const noexcept { return is_deferred_; }
-  // Lets deferred pages run without any, for as long as `version` holds.
-  void waive();
   // The pages may have moved to `begin`.
   void clear(std::uint64_t begin) noexcept;
 

@@ -5,12 +5,10 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "machine/call_names.hpp"
 #include "machine/debug_hooks.hpp"
-#include "machine/guard.hpp"
 #include "machine/next_instruction.hpp"
 #include "machine/out_of_line.hpp"
 #include "piccolo/net_sim/host_state.hpp"
@@ -35,20 +33,6 @@ bool waits_for_child(const Thread& thread) noexcept {
 bool has_woken_thread(const Thread& thread, std::uint64_t call) noexcept {
   return (call == SYS_futex || call == SYS_clone || call == SYS_clone3) &&
          static_cast<std::int64_t>(thread.cpu.rax) > 0;
-}
-
-// `__do_global_dtors_aux` of the C runtime, which `exit` calls in every library after all of its
-// other code. Breakpoints in a library that has not run until then would only copy its pages.
-bool is_last_destructor(std::uint64_t address) noexcept {
-  // endbr64; cmpb $0, completed(%rip); jne done; push %rbp; cmpq $0, __cxa_finalize(%rip)
-  constexpr int any = -1;
-  constexpr auto pattern = std::to_array({0xf3, 0x0f, 0x1e, 0xfa, 0x80, 0x3d, any, any, any, any,
-                                          0x00, 0x75, any, 0x55, 0x48, 0x83, 0x3d});
-  std::array<std::byte, pattern.size()> code{};
-  return copy_from_program(code, address) &&
-         std::ranges::equal(pattern, code, [](int wanted, std::byte found) {
-           return wanted == any || wanted == std::to_integer<int>(found);
-         });
 }
 
 }  // namespace
@@ -85,9 +69,7 @@ bool Preemptor::repairs(const CpuFault& fault) {
   const auto* const code = process_.memory->areas().find(fault.address);
   CommonPages* const pages = code != nullptr ? code->second.common.get() : nullptr;
   if (pages == nullptr || !pages->breakpoints.is_deferred()) return false;
-  if (is_last_destructor(fault.address))
-    pages->breakpoints.waive();
-  else if (has_breakpoints())
+  if (has_breakpoints())
     scheduler_.set_breakpoints(*process_.memory, samples_code(), fault.address);
   if (pages->breakpoints.is_deferred()) pages->clear_breakpoints();  // another process wants them
   return true;
