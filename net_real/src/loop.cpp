@@ -13,6 +13,12 @@ namespace {
 constexpr std::uint64_t resumptions_in_turn = 32;
 constexpr int handlers_in_turn = 8;
 
+// This frame owns the program, so that its captures outlive its task.
+Task<void> run_program(Env* env, RealWorld::Program program) {
+  Task<void> task = program(*env);
+  co_await std::move(task);
+}
+
 }  // namespace
 
 void LoggedFailures::failed(const std::exception_ptr& exception) noexcept {
@@ -91,7 +97,7 @@ void Loop::take_inbox() {
     canceled_ = canceled_ || inbox_.cancel;
     halted_ = halted_ || inbox_.halt;
   }
-  for (const auto& program : programs) programs_->spawn(program(env_));
+  for (auto& program : programs) programs_->spawn(run_program(&env_, std::move(program)));
   if (canceled_) programs_->cancel();
 }
 

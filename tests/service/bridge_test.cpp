@@ -14,6 +14,7 @@
 #include <boost/beast/websocket.hpp>
 #include <boost/beast/websocket/ssl.hpp>
 
+#include "captures.hpp"
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "support.hpp"
@@ -284,4 +285,27 @@ BOTH_WORLDS("closing a socket at once aborts its connect") {
   socket.close();
   co_await race(env.executor, context.run(), ended.wait());
   CHECK(!socket.is_open());
+}
+
+asio::awaitable<void> hold_session(bridge::Socket socket, std::shared_ptr<const void> /*use*/) {
+  char byte = 0;
+  co_await socket.async_read_some(asio::buffer(&byte, 1), use_awaitable);
+}
+
+BOTH_WORLDS("the function of a session outlives its coroutines") {
+  for (const bool cancels : {false, true}) {
+    Captures all;
+    {
+      Listener listener = any_port(env);
+      const Stream client = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+      Scope scope(env.executor);
+      scope.spawn(
+          bridge::serve(env, std::move(listener), [kept = Capture(all)](bridge::Socket each) {
+            return hold_session(std::move(each), kept.use());
+          }));
+      co_await all.is_in_use.wait();
+      if (cancels) co_await cancel_and_join(scope);
+    }
+    CHECK((all.uses == 1 && all.alive.empty()));
+  }
 }

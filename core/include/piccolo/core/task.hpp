@@ -8,6 +8,9 @@
 // Parameters are passed by value, except the environment and its parts, which outlive all tasks. A
 // capturing lambda must not be a coroutine. `co_await` stands alone in its statement, because
 // g++ 12 miscompiles it elsewhere (see docs/guide/lint.md; the linter enforces this).
+//
+// Every function of Piccolo that takes a callable keeps it, with its captures, until each task that
+// it has returned has been destroyed. So such a task may refer to the captures.
 
 #include <coroutine>
 #include <exception>

@@ -50,7 +50,7 @@ class RealWorld {
   Env& env(unsigned loop) noexcept;
 
   // May be called from any thread, before or during `run`. The program is created and runs on the
-  // loop's thread.
+  // loop's thread. It is kept, with its captures, until its task has been destroyed.
   void start(unsigned loop, Program program);
 
   // Call it on the loop's thread. Creates another listener on a port on which this world already
