@@ -1,5 +1,8 @@
+#include <openssl/err.h>
+
 #include <fstream>
 
+#include "piccolo/core/stream_io.hpp"
 #include "piccolo/rpc/rpc.hpp"
 #include "support.hpp"
 #include "temporary_folder.hpp"
@@ -53,6 +56,38 @@ BOTH_WORLDS("TLS verifies the authority, the name, and client certificates") {
     INFO(result);
     CHECK(result.contains(expected));
   }
+}
+
+void leave_openssl_error() { ERR_raise(ERR_LIB_ASN1, ASN1_R_WRONG_TAG); }
+
+Task<void> send_among_errors(tls::Tls* tls, Stream plain, std::string text) {
+  Result<Stream> stream = co_await tls->accept(std::move(plain));
+  leave_openssl_error();
+  if (stream) co_await write_all(*stream, std::as_bytes(std::span(text)));
+  leave_openssl_error();
+}
+
+BOTH_WORLDS("the errors of another user of OpenSSL do not reach a connection") {
+  const Authority authority;
+  tls::Tls tls(env, authority.member("db"));
+  conformance::Pair pair = co_await conformance::connected_pair(env);
+  std::string text(100'000, 'x');
+  Scope scope(env.executor);
+  scope.spawn(send_among_errors(&tls, std::move(pair.server), text));
+  leave_openssl_error();
+  Result<Stream> stream = co_await tls.connect(std::move(pair.client), "db");
+  REQUIRE(stream);
+  std::size_t total = 0;
+  Result<std::size_t> got = 1;
+  while (got.value_or(0) > 0) {
+    leave_openssl_error();
+    got = co_await stream->read_some(std::as_writable_bytes(std::span(text)));
+    total += got.value_or(0);
+  }
+  CHECK(got.has_value());
+  CHECK(total == text.size());
+  co_await scope.join();
+  ERR_clear_error();
 }
 
 template <class Function>

@@ -114,6 +114,7 @@ std::string host_of(const GENERAL_NAME* name) {
 }  // namespace
 
 std::expected<std::string, std::string> create_key(OSSL_LIB_CTX* library) {
+  const OwnErrorQueue errors;
   const PrivateKey key(EVP_PKEY_Q_keygen(library, nullptr, "EC", "P-256"));
   const Owned<BIO, BIO_free> output(BIO_new(BIO_s_mem()));
   const bool is_done = key && output &&
@@ -125,6 +126,7 @@ std::expected<std::string, std::string> create_key(OSSL_LIB_CTX* library) {
 
 std::expected<std::string, std::string> create_certificate(const CertificateRequest& request,
                                                            OSSL_LIB_CTX* library) {
+  const OwnErrorQueue errors;
   const auto key = read_key(request.key, nullptr, library);
   if (!key) return std::unexpected(key.error());
   if (request.role == CertificateRole::authority) {
@@ -139,6 +141,7 @@ std::expected<std::string, std::string> create_certificate(const CertificateRequ
 }
 
 std::expected<CertificateFacts, std::string> inspect_certificate(const PemFile& file) {
+  const OwnErrorQueue errors;
   const auto certificates = read_certificates(file, nullptr);
   if (!certificates) return std::unexpected(certificates.error());
   const X509* const certificate = certificates->front().get();

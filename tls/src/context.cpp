@@ -1,7 +1,6 @@
 #include "piccolo/tls/detail/context.hpp"
 
 #include <fmt/format.h>
-#include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 #include <algorithm>
@@ -70,6 +69,7 @@ Checked check_as_member(const Context& of, const ContextFiles& files, OSSL_LIB_C
                     "`piccolo certs HOST`",
                     files.certificate.name, member_unit));
   }
+  const OwnErrorQueue errors;
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
@@ -81,7 +81,6 @@ Checked check_as_member(const Context& of, const ContextFiles& files, OSSL_LIB_C
     X509_STORE_CTX_set_purpose(check.get(), purpose);
     X509_STORE_CTX_set_time(check.get(), 0, seconds_of(at));
     if (X509_verify_cert(check.get()) == 1) continue;
-    ERR_clear_error();
     const int why = X509_STORE_CTX_get_error(check.get());
     if (why == X509_V_ERR_CERT_NOT_YET_VALID) continue;
     return std::unexpected(fmt::format(
@@ -94,6 +93,7 @@ Checked check_as_member(const Context& of, const ContextFiles& files, OSSL_LIB_C
 
 std::expected<Context, std::string> create_context(const ContextFiles& files, OSSL_LIB_CTX* library,
                                                    WallTime now) {
+  const OwnErrorQueue errors;
   Context context;
   context.handle.reset(SSL_CTX_new_ex(library, nullptr, TLS_method()));
   SSL_CTX* const handle = context.handle.get();

@@ -88,7 +88,7 @@ std::expected<std::vector<Certificate>, std::string> read_certificates(const Pem
                                                                        OSSL_LIB_CTX* library) {
   const auto input = input_of(file);
   if (!input) return std::unexpected(input.error());
-  ERR_clear_error();
+  const OwnErrorQueue errors;
   std::vector<Certificate> certificates;
   for (;;) {
     X509* next = X509_new_ex(library, nullptr);
@@ -98,7 +98,6 @@ std::expected<std::vector<Certificate>, std::string> read_certificates(const Pem
     certificates.push_back(std::move(certificate));
   }
   const bool is_at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
-  ERR_clear_error();
   if (!is_at_end) {
     return std::unexpected(
         fmt::format("{}: a certificate is damaged or incomplete; copy the file again", file.name));
@@ -115,11 +114,11 @@ std::expected<PrivateKey, std::string> read_key(const PemFile& file, const X509*
                                                 OSSL_LIB_CTX* library) {
   const auto input = input_of(file);
   if (!input) return std::unexpected(input.error());
+  const OwnErrorQueue errors;
   PrivateKey key(
       PEM_read_bio_PrivateKey_ex(input->get(), nullptr, no_passphrase, nullptr, library, nullptr));
   const bool fits =
       key && (certificate == nullptr || X509_check_private_key(certificate, key.get()) == 1);
-  ERR_clear_error();
   if (fits) return key;
   std::string_view why =
       "not a complete private key in PEM format; use a file with a line `BEGIN PRIVATE KEY`";
@@ -144,6 +143,15 @@ WallTime time_of(const ASN1_TIME* time) noexcept {
                         seconds(parts.tm_sec);
   // Certificates that never expire name the year 9999.
   return WallTime(std::clamp(since, seconds(0), floor<seconds>(Duration::max())));
+}
+
+// Peeking is several times as fast as clearing.
+OwnErrorQueue::OwnErrorQueue() noexcept {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
+OwnErrorQueue::~OwnErrorQueue() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
 std::string take_error() {

@@ -121,6 +121,7 @@ std::optional<bool> Session::peer_begins_tls() const noexcept {
 }
 
 void Session::begin(SSL_CTX* context, Demand demand, WallTime now) {
+  const OwnErrorQueue errors;
   demand_ = std::move(demand);
   ssl_.reset(SSL_new(context));
   BIO* const bio = ssl_ ? BIO_new(buffers()) : nullptr;
@@ -175,12 +176,11 @@ std::unexpected<std::error_code> Session::fail() noexcept {
   if (!error_) {
     error_ = is_record ? error_of_protocol(ERR_GET_REASON(ERR_peek_error())) : Error::not_tls;
   }
-  ERR_clear_error();
   return std::unexpected(error_);
 }
 
 Result<bool> Session::handshake() noexcept {
-  ERR_clear_error();
+  const OwnErrorQueue errors;
   const int outcome = SSL_do_handshake(ssl_.get());
   if (outcome == 1) return true;
   if (SSL_get_error(ssl_.get(), outcome) == SSL_ERROR_WANT_READ) return false;
@@ -193,6 +193,7 @@ std::string Session::peer_name() const {
   const X509_NAME* const subject = X509_get_subject_name(certificate);
   const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
   if (at < 0) return {};
+  const OwnErrorQueue errors;
   unsigned char* text = nullptr;
   const int size =
       ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
@@ -205,6 +206,7 @@ std::optional<Result<std::size_t>> Session::read(std::span<std::byte> into) noex
   if (error_) return std::unexpected(error_);
   std::size_t filled = ssl_ ? 0 : take_input(into.data(), into.size());
   while (ssl_ && filled < into.size() && (begin_ < end_ || has_pending_)) {
+    const OwnErrorQueue errors;
     std::size_t got = 0;
     if (SSL_read_ex(ssl_.get(), into.data() + filled, into.size() - filled, &got) == 1) {
       filled += got;
@@ -225,16 +227,17 @@ std::optional<Result<std::size_t>> Session::read(std::span<std::byte> into) noex
 
 Result<void> Session::write(std::span<const std::byte> data) noexcept {
   if (error_) return std::unexpected(error_);
+  if (!ssl_) return add_output(data.data(), data.size()) ? Result<void>() : fail();
+  const OwnErrorQueue errors;
   std::size_t taken = 0;
-  const bool is_taken = ssl_ ? SSL_write_ex(ssl_.get(), data.data(), data.size(), &taken) == 1
-                             : add_output(data.data(), data.size());
-  if (!is_taken) return fail();
+  if (SSL_write_ex(ssl_.get(), data.data(), data.size(), &taken) != 1) return fail();
   return {};
 }
 
 void Session::finish() noexcept {
   if (!ssl_ || error_ || (SSL_get_shutdown(ssl_.get()) & SSL_SENT_SHUTDOWN) != 0) return;
-  if (SSL_shutdown(ssl_.get()) < 0) ERR_clear_error();
+  const OwnErrorQueue errors;
+  SSL_shutdown(ssl_.get());
 }
 
 }  // namespace piccolo::tls::detail

@@ -51,4 +51,13 @@ WallTime time_of(const ASN1_TIME* time) noexcept;
 // Empties OpenSSL's queue of errors, and returns the words for the first one.
 std::string take_error();
 
+// Empties OpenSSL's error queue at both ends of a scope. All users of OpenSSL on a thread share
+// that queue, and `SSL_get_error` takes any entry for a failure of its own connection.
+struct OwnErrorQueue {
+  OwnErrorQueue() noexcept;
+  ~OwnErrorQueue();
+  OwnErrorQueue(const OwnErrorQueue&) = delete;
+  OwnErrorQueue& operator=(const OwnErrorQueue&) = delete;
+};
+
 }  // namespace piccolo::tls::detail
