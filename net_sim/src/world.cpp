@@ -232,6 +232,12 @@ void World::inject(const InstantFault& fault) {
   std::visit([this](const auto& each) { each.apply(*impl_); }, fault);
 }
 
+InjectedFault World::inject(const detail::LaterFault& fault) {
+  return std::visit([this](const auto& each) { return each.apply(*impl_); }, fault);
+}
+
+void World::inject(const detail::Action& fault) { fault.apply(*impl_); }
+
 const FaultCounts& World::fault_counts() const noexcept { return impl_->faults; }
 
 void World::set_link(HostId from, HostId to, const LinkOptions& options) {

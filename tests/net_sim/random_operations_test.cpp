@@ -69,11 +69,19 @@ class Adversary {
     b_ = static_cast<HostId>((a_ + draws_.between(1, hosts - 1)) % hosts);
     process_ = static_cast<ProcessId>(draws_.below(processes));
     const std::uint64_t kind = draws_.below(16);
+    if (kind == 0 && draws_.chance(1, 2)) {
+      const auto helper = static_cast<ProcessId>(draws_.below(processes));
+      return world_.inject(piccolo::detail::Action{process_, helper});
+    }
     if (kind < 4) return world_.inject(instant_fault());
     if (kind == 4) return control_process();
     InjectedFault& slot = one_of(faults_, draws_);
     if (kind < 8) return slot.heal();
-    slot = world_.inject(kind < 13 ? network_fault() : machine_fault());
+    if (kind == 15 && draws_.chance(1, 8)) {
+      slot = world_.inject(piccolo::detail::Stop{process_});
+    } else {
+      slot = world_.inject(kind < 13 ? network_fault() : machine_fault());
+    }
   }
 
   void heal() {
@@ -88,13 +96,12 @@ class Adversary {
 
   InstantFault instant_fault() {
     const std::uint64_t pick = draws_.next();
-    return any<InstantFault>(
-        {HupAny{HangUp::reset, pick}, HupAny{HangUp::end_of_stream, pick},
-         Hup{a_, b_, HangUp::end_of_stream, pick}, BitFlip{process_, pick},
-         RefuseConnect{a_, b_, 1 + pick % 20}, ClockStep{a_, seconds(5)},
-         Swizzle{{a_, b_}, milliseconds(300), pick}, ResetFlows{a_, b_, {}, pick % 2 == 0},
-         ForgetFlows{a_, b_, {.idle = milliseconds(500)}},
-         piccolo::detail::Action{process_, static_cast<ProcessId>(pick % processes)}});
+    return any<InstantFault>({HupAny{HangUp::reset, pick}, HupAny{HangUp::end_of_stream, pick},
+                              Hup{a_, b_, HangUp::end_of_stream, pick}, BitFlip{process_, pick},
+                              RefuseConnect{a_, b_, 1 + pick % 20}, ClockStep{a_, seconds(5)},
+                              Swizzle{{a_, b_}, milliseconds(300), pick},
+                              ResetFlows{a_, b_, {}, pick % 2 == 0},
+                              ForgetFlows{a_, b_, {.idle = milliseconds(500)}}});
   }
 
   LastingFault network_fault() {
@@ -138,7 +145,6 @@ class Adversary {
                               IgnoredSyncs{a_},
                               ReadError{a_},
                               Upgrade{process_, [] {}},
-                              piccolo::detail::Stop{process_},
                               StalledDisk{a_, "*"},
                               Suspend{a_},
                               Suspend{b_},

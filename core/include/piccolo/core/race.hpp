@@ -4,6 +4,7 @@
 // result of the one that ends first. The others are canceled and awaited, and their results are
 // dropped. If a task throws, `race` rethrows the exception.
 
+#include <functional>
 #include <optional>
 #include <type_traits>
 #include <utility>
@@ -54,26 +55,38 @@ Task<Awaited<D>> as_task(D operation) {
   }
 }
 
-}  // namespace detail
-
-// The index of the variant identifies the task that ended first. `std::monostate` stands for
-// `void`.
 template <class... T>
-  requires(sizeof...(T) >= 2)
-Task<detail::RaceOutcome<T...>> race(Executor& executor, Task<T>... tasks) {
-  std::optional<detail::RaceOutcome<T...>> winner;
+Task<RaceOutcome<T...>> race_tasks(Executor& executor, Task<T>... tasks) {
+  std::optional<RaceOutcome<T...>> winner;
   Scope scope(executor);
   detail::spawn_racers(std::index_sequence_for<T...>(), &winner, &scope, std::move(tasks)...);
   co_await scope.join();
   co_return std::move(*winner);
 }
 
+}  // namespace detail
+
+// The index of the variant identifies the task that ended first. `std::monostate` stands for
+// `void`.
+template <class A, class B>
+Task<detail::RaceOutcome<A, B>> race(Executor& executor, Task<A> first, Task<B> second) {
+  return detail::race_tasks(executor, std::move(first), std::move(second));
+}
+
+// The same for more tasks. Programs for 0.3.0 may have such a `race` of their own. The conversion
+// of the executor lets theirs win overload resolution.
+template <class... T>
+  requires(sizeof...(T) > 2)
+Task<detail::RaceOutcome<T...>> race(std::reference_wrapper<Executor> executor, Task<T>... tasks) {
+  return detail::race_tasks(executor.get(), std::move(tasks)...);
+}
+
 // The same for operations, alone or among tasks.
 template <class... Awaitable>
   requires(sizeof...(Awaitable) >= 2 && (OperationDescription<Awaitable> || ...))
-Task<detail::RaceOutcome<detail::Awaited<Awaitable>...>> race(Executor& executor,
-                                                              Awaitable... racers) {
-  return piccolo::race(executor, detail::as_task(std::move(racers))...);
+Task<detail::RaceOutcome<detail::Awaited<Awaitable>...>> race(
+    std::reference_wrapper<Executor> executor, Awaitable... racers) {
+  return detail::race_tasks(executor.get(), detail::as_task(std::move(racers))...);
 }
 
 }  // namespace piccolo

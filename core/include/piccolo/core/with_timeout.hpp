@@ -59,33 +59,34 @@ concept CanFail = requires(T result) {
   result = failure(std::errc::timed_out);
 };
 
+template <class T>
+using TimedResult = std::conditional_t<CanFail<T>, T, Result<T>>;
+
 }  // namespace detail
 
+// This is one template without a constraint, so that a program's own constrained overload wins.
 template <class Awaitable>
-  requires detail::CanFail<detail::Awaited<Awaitable>>
-Task<detail::Awaited<Awaitable>> with_timeout(Clock& clock, Duration after, Awaitable operation) {
+Task<detail::TimedResult<detail::Awaited<Awaitable>>> with_timeout(Clock& clock, Duration after,
+                                                                   Awaitable operation) {
+  using T = detail::Awaited<Awaitable>;
   Fiber* const fiber = co_await this_fiber();
   Deadline deadline(*fiber, clock, after);
-  auto result = co_await std::move(operation);
-  if (!result && deadline.expired() && is_canceled(result.error())) {
-    result = failure(std::errc::timed_out);
-  }
-  co_return result;
-}
-
-template <class Awaitable, class T = detail::Awaited<Awaitable>>
-  requires(!detail::CanFail<T>)
-Task<Result<T>> with_timeout(Clock& clock, Duration after, Awaitable operation) {
-  Fiber* const fiber = co_await this_fiber();
-  Deadline deadline(*fiber, clock, after);
-  if constexpr (std::is_void_v<T>) {
-    co_await std::move(operation);
-    if (!fiber->cancel_requested()) co_return Result<T>();
+  if constexpr (detail::CanFail<T>) {
+    auto result = co_await std::move(operation);
+    if (!result && deadline.expired() && is_canceled(result.error())) {
+      result = failure(std::errc::timed_out);
+    }
+    co_return result;
   } else {
-    T value = co_await std::move(operation);
-    if (!fiber->cancel_requested()) co_return Result<T>(std::in_place, std::move(value));
+    if constexpr (std::is_void_v<T>) {
+      co_await std::move(operation);
+      if (!fiber->cancel_requested()) co_return Result<T>();
+    } else {
+      T value = co_await std::move(operation);
+      if (!fiber->cancel_requested()) co_return Result<T>(std::in_place, std::move(value));
+    }
+    co_return failure(deadline.expired() ? std::errc::timed_out : std::errc::operation_canceled);
   }
-  co_return failure(deadline.expired() ? std::errc::timed_out : std::errc::operation_canceled);
 }
 
 }  // namespace piccolo

@@ -4,7 +4,7 @@
 // effects are in net_sim/src/faults, the lines of text and random choices in sim/src/faults/kinds.
 //
 // To add a kind, add an entry in fault_kinds.hpp and a value type here, and list that type in
-// `LastingFault` or `InstantFault`. CONTRIBUTING.md has the details.
+// `detail::LaterFault`. CONTRIBUTING.md has the details.
 
 #include <cstdint>
 #include <functional>
@@ -485,11 +485,17 @@ using LastingFault =
                  Reorder, Hold, Throttle, Clog, Pause, ClockDrift, PortTaken, NoDescriptors,
                  ShortIo, NameTrouble, SlowDisk, StalledDisk, DiskError, FullDisk, TornWrites,
                  MisdirectedWrites, NewDisk, IgnoredSyncs, ReadError, Upgrade, Filter, DeadAddress,
-                 NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate, detail::AllLinks,
-                 detail::HealableSwizzle, detail::Stop, detail::Stall>;
+                 NewAddress, Suspend, Hup::InsideMessage, NewDisk::Recreate>;
 
 // These are over at once, or end by themselves.
-using InstantFault = std::variant<RefuseConnect, Hup, HupAny, Swizzle, ClockStep, BitFlip,
-                                  ResetFlows, ForgetFlows, detail::Action>;
+using InstantFault =
+    std::variant<RefuseConnect, Hup, HupAny, Swizzle, ClockStep, BitFlip, ResetFlows, ForgetFlows>;
+
+namespace detail {
+
+// Users visit the two variants above, so those cannot grow. Later faults go here.
+using LaterFault = std::variant<AllLinks, HealableSwizzle, Stop, Stall>;
+
+}  // namespace detail
 
 }  // namespace piccolo

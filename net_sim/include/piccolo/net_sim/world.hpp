@@ -136,6 +136,8 @@ class World {
   // lasts until its handle heals it or is destroyed.
   [[nodiscard]] InjectedFault inject(const LastingFault& fault);
   void inject(const InstantFault& fault);
+  [[nodiscard]] InjectedFault inject(const detail::LaterFault& fault);
+  void inject(const detail::Action& fault);
   const FaultCounts& fault_counts() const noexcept;
 
   // ---- links ----
