@@ -152,8 +152,17 @@ class Trust(ComposeTest):
   web: {{image: x, depends_on: {{seed: {{condition: service_completed_successfully}}}}}}
 """)
             self.assertEqual("fix this" in self.expect(0, ["init"], "(db, seed, own, web)"), bool(keys))
-            self.assertEqual(tomllib.loads(Path("piccolo.toml").read_text())["node"], {"db": {"trusted": True}}, keys)
+            self.assertEqual(tomllib.loads(Path("piccolo.toml").read_text())["node"], {"db": {"trusted": True, "durable": True}}, keys)
             os.remove("piccolo.toml")
+
+    def test_a_database_that_may_be_in_memory_is_not_durable(self):
+        self.write("compose.yaml", """services:
+  a: {image: redis}
+  b: {image: postgres, tmpfs: /var/lib/postgresql/data}
+  c: {image: mysql, volumes: [{type: tmpfs, target: /var/lib/mysql}]}
+""")
+        self.expect(0, ["init"])
+        self.assertEqual(tomllib.loads(Path("piccolo.toml").read_text())["node"], dict.fromkeys("abc", {"trusted": True}))
 
     def test_it_asks_to_run_again_if_it_sees_no_services(self):
         self.write("compose.yaml", "services: [")

@@ -108,16 +108,16 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
         self.pair()
         self.assertRegex(self.log_of(32), r"(?s)theme: long outage.*fault: stall the disk of db for (\d\d+[\d.]*s|\dm)")
 
-    def test_a_trusted_node_is_not_stopped_if_that_could_lose_checked_data(self):
-        stop = ["--duration", "3s", "--fault", "1s stop db, restart in 1s"]
-        self.pair(keys="trusted = true")
-        self.assertIn("fault: stop db", self.log_of(1, *stop))
-        self.assertIn("because the target is `trusted`", self.log_of(1, "--fault", "0s stop db, restart in 1s"))
-        for top in ('final = "true"', '[node.migration]\nrun = "true"\njob = true'):
-            self.pair(top=top, keys="trusted = true")
-            self.assertIn("because the target is `trusted`", self.log_of(1, *stop))
-        self.write("server.pl", 'use IO::Handle; open my $file, ">", "data"; print $file 1; $file->flush; $file->sync;' + SERVER)
-        self.assertIn("fault: stop db", self.log_of(1, *stop))
+    def test_a_trusted_node_is_only_stopped_if_it_is_durable(self):
+        syncs = 'use IO::Handle; open my $file, ">", "data"; print $file 1; $file->flush; $file->sync;'
+        for target, start in (("db", ""), ("db", syncs), ("all", syncs)):
+            stop = ["--duration", "3s", "--fault", f"1s stop {target}, restart in 1s"]
+            self.pair(keys="trusted = true")
+            self.write("server.pl", start + SERVER)
+            self.assertIn("because the target is `trusted`, and not `durable`", self.log_of(1, *stop))
+            self.pair(top='final = "true"', keys="trusted = true\ndurable = true")
+            self.assertIn("fault: stop db", self.log_of(1, *stop))
+        self.assertIn("because the target is `trusted`", self.log_of(1, "--duration", "3s", "--fault", "1s kill db, restart in 1s"))
 
     def test_a_stateless_node_is_not_stopped_under_a_trusted_one(self):
         self.write("piccolo.toml", '[node.app]\nrun = "sleep 99"\nstateless = true\n'

@@ -28,7 +28,7 @@ class Stop(RunTest):
         return times_of(self.expect(0, [*REPLAY, *(word for each in faults for word in ("--fault", each))]), "up$")
 
     def test_a_node_starts_again_after_the_time_and_its_exit_code_does_not_count(self):
-        for keys in ("", 'restart = "no"', "trusted = true"):
+        for keys in ("", 'restart = "no"', "trusted = true\ndurable = true"):
             with self.subTest(keys=keys):
                 self.node("exit 3", keys)
                 self.assertEqual(self.starts("2s stop n, restart in 1s")[1:], [3.0])

@@ -108,7 +108,7 @@ class Dependencies(OrderTest):
         self.write("compose.yaml", "services: {db: {image: 'localhost:5000/library/postgres:17'}, web: {image: redis-admin}}")
         self.expect(0, ["init"])
         text = Path("piccolo.toml").read_text(encoding="utf-8")
-        self.assertEqual(tomllib.loads(text)["node"], {"db": {"trusted": True}})
+        self.assertEqual(tomllib.loads(text)["node"], {"db": {"trusted": True, "durable": True}})
 
 
 class Jobs(OrderTest):

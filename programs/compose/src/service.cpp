@@ -180,6 +180,16 @@ void read_environment(const Value& service, Use use, Project& project, ProgramSe
   }
 }
 
+bool has_tmpfs(const Value& service) {
+  const auto is_tmpfs = [](const Value& volume) {
+    const Value* const type = volume.kind == Value::Kind::mapping ? volume.find("type") : nullptr;
+    return type != nullptr && type->scalar.text == "tmpfs";
+  };
+  const Value* const volumes = service.find("volumes");
+  return service.find("tmpfs") != nullptr ||
+         (volumes != nullptr && std::ranges::any_of(volumes->items, is_tmpfs));
+}
+
 }  // namespace
 
 ProgramSection section_of(const Value& service, Use use, Project& project, Findings& findings) {
@@ -217,6 +227,7 @@ ProgramSection outline_of(const Value& service, bool is_job) {
   if (const Value* const image = service.find("image"))
     section.container.image = {image->scalar.text};
   if (service.find("build") != nullptr) section.container.build_command = "docker compose build";
+  if (has_tmpfs(service)) section.mounts.push_back({.kind = ProgramSection::Mount::Kind::tmpfs});
   return section;
 }
 

@@ -40,8 +40,8 @@ struct ComposeRequest {
   std::vector<std::string> environment = {};  // of the user: "NAME=value"
   std::set<std::string> left_out = {};        // by `count = 0`; these have no `sections`
   std::set<std::string> lent = {};            // named by the key `service`
-  // For `init`: the sections only get their names, images and `job`, so that no refused key, unset
-  // variable or missing mount is an error.
+  // For `init`: the sections only get their names, images, `job` and whether they have a tmpfs, so
+  // that no refused key, unset variable or missing mount is an error.
   bool is_outline = false;
 };
 

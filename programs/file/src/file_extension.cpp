@@ -39,9 +39,10 @@ void piccolo::programs::FileExtension::fit_policy(const sim::Scenario& scenario,
     to.works_after_setup |= node.ready && node.ready.text != "none";
     if (!node.trusted) continue;
     const std::uint32_t count = scenario.programs.count_of(node);
-    if (count == 0) to.trusted_nodes.push_back(node.name);
-    for (std::uint32_t index = 1; index <= count; ++index)
-      to.trusted_nodes.push_back(node.name + std::to_string(index));
+    for (std::uint32_t index = count == 0 ? 0 : 1; index <= count; ++index) {
+      to.trusted_nodes.push_back(index == 0 ? node.name : node.name + std::to_string(index));
+      if (!node.durable) to.unstoppable_nodes.push_back(to.trusted_nodes.back());
+    }
     // Each restart of a stateless node resets its host.
     const sim::ProgramSection* const owner = owner_of_hosts(scenario.programs, node);
     if (owner == nullptr || !owner->stateless) continue;

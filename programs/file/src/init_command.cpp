@@ -86,6 +86,7 @@ constexpr std::string_view file_for_compose =
 {2}# A section with the name of a service adds keys to it, or replaces them.
 # [node.{1}]
 # trusted = true                  # a dependency: it gets outages, but keeps its data
+# durable = true                  # with trusted: it also gets clean restarts
 # never_prints = "panic|corrupt"  # a line that fails the seed
 # count = 0                       # leaves the service out
 # image = ""                      # no image: `run` starts a program of this machine
@@ -173,19 +174,24 @@ std::optional<FoundCompose> find_compose(const std::filesystem::path& directory,
   return found;
 }
 
-// Most users test their own services, and would first meet the ways in which these lose data.
-bool is_well_known_dependency(const sim::ProgramSection& service) {
-  constexpr std::string_view names =
-      " cassandra clickhouse-server cockroach couchdb cp-kafka cp-zookeeper elasticsearch etcd "
-      "influxdb "
-      "kafka localstack mariadb memcached minio mongo mongodb mysql nats neo4j opensearch pgvector "
-      "postgis postgres postgresql rabbitmq redis redis-stack redis-stack-server redismod redpanda "
-      "timescaledb valkey zookeeper ";
+// The keys for a well-known dependency, or nothing for another service. Most users test their own
+// services, and would first meet the ways in which these lose data.
+std::string_view keys_of_dependency(const sim::ProgramSection& service) {
+  constexpr std::string_view always_on_disk =
+      " cassandra clickhouse-server couchdb cp-kafka cp-zookeeper elasticsearch etcd influxdb "
+      "kafka mariadb minio mongo mongodb mysql neo4j opensearch pgvector postgis postgres "
+      "postgresql redpanda timescaledb zookeeper ";
+  constexpr std::string_view often_in_memory =
+      " cockroach localstack memcached nats rabbitmq redis redis-stack redis-stack-server "
+      "redismod valkey ";
+  if (service.job || !service.container.build_command.empty()) return {};
   std::string name = service.container.image.text;
   name.erase(0, name.rfind('/') + 1);
-  name.resize(std::min(name.size(), name.find_first_of(":@")));
-  return !service.job && service.container.build_command.empty() &&
-         names.contains(" " + name + " ");
+  name = " " + name.substr(0, name.find_first_of(":@")) + " ";
+  using Mount = sim::ProgramSection::Mount;
+  const bool has_tmpfs = std::ranges::count(service.mounts, Mount::Kind::tmpfs, &Mount::kind) > 0;
+  if (always_on_disk.contains(name) && !has_tmpfs) return "trusted = true\ndurable = true\n";
+  return always_on_disk.contains(name) || often_in_memory.contains(name) ? "trusted = true\n" : "";
 }
 
 std::string keys_of_files(const FoundCompose& found) {
@@ -200,15 +206,17 @@ std::string text_for_compose(const FoundCompose& found) {
   std::string sections;
   std::string example;
   for (const sim::ProgramSection& each : found.services) {
-    if (is_well_known_dependency(each)) {
-      sections += fmt::format("[node.{}]\ntrusted = true\n\n", sim::toml_key(each.name));
+    if (const std::string_view keys = keys_of_dependency(each); !keys.empty()) {
+      sections += fmt::format("[node.{}]\n{}\n", sim::toml_key(each.name), keys);
     } else if (example.empty()) {
       example = each.name;
     }
   }
   if (!sections.empty())
     sections.insert(
-        0, "# These get outages, but keep their data. Remove a key to test that server, too.\n");
+        0,
+        "# These get outages, but keep their data. Remove `trusted` to test that server, too.\n"
+        "# `durable` says that its data survives a clean restart, which it then gets.\n");
   if (example.empty()) example = "NAME";
   return fmt::format(file_for_compose, keys_of_files(found), sim::toml_key(example), sections,
                      sim::toml_string(example));

@@ -169,6 +169,9 @@ constexpr auto of_nodes = with_shared_keys(std::array{
     key<FlagValue, &Section::trusted>(
         "trusted", "true", "false",
         "a dependency: it gets outages, but no fault that loses its data or steps its clock"),
+    key<FlagValue, &Section::durable>(
+        "durable", "true", "false",
+        "its data survives a clean restart, so the fault `stop` hits it although it is trusted"),
     key<FlagValue, &Section::job>("job", "true", "false",
                                   "it runs once, during the setup, and must exit with 0"),
     key<RestartValue, &Section::restart>("restart", R"("on-failure")", "always",

@@ -15,7 +15,6 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/posix/check_files.hpp"
-#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -361,8 +360,6 @@ void Checks::apply(const LineOrigin& origin, const CheckLine& line) {
   }
   const auto instance = std::ranges::find(checks_, row.handler.create, &Instance::create);
   row.handler.take(*instance->check, origin, line.fields);
-  piccolo::detail::RunFacts& facts = simulation_.facts();
-  (row.keyword == "@reached" ? facts.has_reached_probe : facts.has_checked_data) = true;
   timed_clients_.take(origin.process, line);
   if (mode_ == Mode::programs) sights_.take(origin, line);
 }

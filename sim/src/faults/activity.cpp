@@ -151,10 +151,7 @@ void Activity::storage_used(ProcessId process, std::string_view path, const Stor
   if (!changes_names && !request.changes_content() && !request.is_sync()) return;
   Program& program = programs_[process];
   if (request.changes_content()) program.has_unsynced_data = true;
-  if (request.kind == Kind::sync || request.and_sync) {
-    program.has_unsynced_data = false;
-    program.has_synced = true;
-  }
+  if (request.kind == Kind::sync || request.and_sync) program.has_unsynced_data = false;
   if (program.is_recovering && world_->now() - program.started_at < recovery_time_max)
     step(process, steps::recovery);
   std::string file = file_pattern(path);

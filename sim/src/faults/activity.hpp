@@ -43,7 +43,6 @@ class Activity final : public Observer {
     if (process < programs_.size()) programs_[process].is_pausable = is_pausable;
   }
   bool is_pausable(ProcessId process) const { return programs_.at(process).is_pausable; }
-  bool has_synced(ProcessId node) const { return programs_.at(node).has_synced; }  // in any start
   std::uint64_t replies_to_clients() const noexcept { return replies_to_clients_; }
 
   void process_started(ProcessId process) override;
@@ -71,7 +70,6 @@ class Activity final : public Observer {
     bool has_unsynced_data = false;
     bool has_lost_stream = false;
     bool is_pausable = true;
-    bool has_synced = false;
     std::uint64_t writes = 0;
     std::uint64_t written_bytes = 0;
     std::uint64_t load = 0;  // received messages; halves in each period

@@ -22,8 +22,6 @@ struct Cast {
   std::map<ProcessId, std::vector<ProcessId>> actions;  // the helpers of each node
   std::vector<ProcessId> trusted;                       // see trusted_nodes.hpp
   std::vector<ProcessId> unstoppable;                   // see `RunPolicy`
-  // Whether the test may rely on data that nodes have got so far. Can be null.
-  std::function<bool()> relies_on_data;
 };
 
 }  // namespace piccolo

@@ -134,15 +134,20 @@ std::vector<ProcessId> FaultResolver::holders(std::uint32_t role, const Fault& f
 std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const Occasion& occasion) {
   const FaultScene& scene = occasion.scene;
   const bool is_upgrade = fault.kind == FaultKind::upgrade;
+  const bool is_stop = fault.kind == FaultKind::stop;
   const auto claimed = [&](const Fault& part) { return is_claimed(part, scene); };
   const bool is_of_all = is_aimed(fault);
   FaultPlan parts = is_of_all ? for_each_node(fault, scene) : FaultPlan();
   if (is_of_all && parts.empty()) return std::unexpected("the world has too few nodes for `all`");
   const auto harms = [&](const Fault& part) {
-    return harms_trusted(part, cast_.trusted, scene) || may_lose_trusted_data(part);
+    return is_stop ? std::ranges::count(cast_.unstoppable, part.subjects.front()) > 0
+                   : harms_trusted(part, cast_.trusted, scene);
   };
   std::erase_if(parts, harms);
-  if (is_of_all ? parts.empty() : harms(fault)) return std::unexpected("the target is `trusted`");
+  if (is_of_all ? parts.empty() : harms(fault)) {
+    return std::unexpected(is_stop ? "the target is `trusted`, and not `durable`"
+                                   : "the target is `trusted`");
+  }
   if (is_of_all ? std::ranges::all_of(parts, claimed) : claimed(fault)) {
     return std::unexpected(is_upgrade ? "the node had already been upgraded"
                                       : "the target already had a fault of this kind");
@@ -164,15 +169,6 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
     ++part;
   }
   return parts;
-}
-
-// A trusted node that has never synced a file may hold its data only in memory.
-bool FaultResolver::may_lose_trusted_data(const Fault& fault) const {
-  if (fault.kind != FaultKind::stop) return false;
-  const ProcessId node = fault.subjects.front();
-  if (std::ranges::count(cast_.unstoppable, node) > 0) return true;
-  return std::ranges::count(cast_.trusted, node) > 0 && !activity_.has_synced(node) &&
-         cast_.relies_on_data && cast_.relies_on_data();
 }
 
 // Faults that are not aimed were checked against each other before the run.

@@ -69,7 +69,6 @@ class FaultResolver {
   std::vector<ProcessId> holders(std::uint32_t role, const Fault& fault,
                                  const Occasion& occasion) const;
   std::expected<FaultPlan, std::string> admit(Fault& fault, const Occasion& occasion);
-  bool may_lose_trusted_data(const Fault& fault) const;
   bool is_claimed(const Fault& fault, const FaultScene& scene) const;
 
   const Cast& cast_;

@@ -42,9 +42,6 @@ struct RunFacts {
 
   // ---- set by the world during the run ----
 
-  bool has_reached_probe = false;  // a program has printed `@reached`
-  bool has_checked_data = false;   // or another check
-
   // ---- set by the world, and called after the run ----
 
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;

@@ -77,7 +77,7 @@ struct RunPolicy {
   bool warns_of_idle_programs = true;
   // The names of the nodes that are spared the faults that can lose their data.
   std::vector<std::string> trusted_nodes = {};
-  // Those of them whose restart would reset the host of a trusted node.
+  // Those of them that are not `durable`, or whose restart would reset the host of a trusted node.
   std::vector<std::string> unstoppable_nodes = {};
 };
 

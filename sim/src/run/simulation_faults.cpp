@@ -18,11 +18,6 @@ void Simulation::Impl::cast_trusted_nodes() {
     if (std::ranges::count(policy.trusted_nodes, name) > 0) cast.trusted.push_back(node);
     if (std::ranges::count(policy.unstoppable_nodes, name) > 0) cast.unstoppable.push_back(node);
   }
-  cast.relies_on_data = [this, &programs = scenario.programs] {
-    return programs.setup.run || programs.final.run || facts.has_checked_data ||
-           std::ranges::any_of(programs.nodes, &ProgramSection::job) ||
-           (!programs.clients.empty() && !facts.has_reached_probe);
-  };
 }
 
 void Simulation::Impl::record(const Fault& fault, TimePoint until) {

@@ -130,6 +130,7 @@ struct ProgramSection {
   // Only for nodes:
   std::vector<ShellCommand> actions = {};  // run on its hosts, at times that the seed chooses
   std::vector<LogCheck> log_checks = {};
+  bool durable = false;  // its data survives a clean restart, so it is stopped although `trusted`
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;
