@@ -97,6 +97,20 @@ class Origins(SecretsTest):
         self.assert_nowhere("hunter2", "Kq83x")
         self.assertIn("failed `${secret.SHORT}`", (self.found / "failure.txt").read_text())
 
+    def test_a_setting_does_not_rename_a_check(self):
+        self.write(".env", "DB_NAME=payments\nQUEUE=Order-events2\nSTAGE=checkout\nDB_PASSWORD=swordfish\nSTRIPE=sk_4eC39Hq")
+        lines = "@once Order-events2 1\n@reached checkout\n@reached swordfish sk_4eC39Hq\n@fail payments: one is lost\n"
+        self.write("client.sh", f"echo {base64.b64encode(lines.encode()).decode()} | base64 -d")  # so no script has the names
+        self.write("piccolo.toml", HEAD.format(PLAIN))
+        self.campaign("--no-bundle")
+        self.assertEqual(tomllib.loads(Path(self.repro).read_text())["repro"]["invariant"], "payments")
+        self.assertEqual(self.found.name, "seed-1-payments")
+        self.assertNotIn("secret.DB_NAME", Path("../out/junit.xml").read_text())
+        self.assert_nowhere("swordfish", "4eC39Hq")
+        for text in (Path("../out/log.jsonl").read_text(), piccolo(*ONE, "--json").out, piccolo("replay", "1", "--json").out):
+            self.assertRegex(text, r'"invariant": ?"payments"')
+            self.assertNotRegex(text, "secret.(DB_NAME|QUEUE|STAGE)")
+
     def test_files_of_variables(self):
         self.write(".env", "WORD=made-up-1111\nIDLE=made-up-2222\n")
         self.write("db.vars", "WORD2=made-up-3333\nURL=pg://me:made-up-4444@db/${WORD}\n")

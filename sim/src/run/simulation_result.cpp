@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "run/check_names.hpp"
 #include "run/failure_words.hpp"
 #include "run/replica_groups.hpp"
 #include "run/repro_invariant.hpp"
@@ -62,6 +63,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
         {"no program sent a packet; add a client that uses the nodes", 1, true});
   result.program_files = output.files();
   verdict.add_to(result, *the_world);
+  publish_check_names(scenario, result);
   if (!result.violation && !preemptions.listed.empty()) {
     for (const std::string& line : missed_preemptions(*the_world, scene()))
       totals.warnings.push_back(

@@ -11,6 +11,7 @@
 #include "piccolo/os/base_tree.hpp"
 #include "secrets/fragments.hpp"
 #include "secrets/secret_texts.hpp"
+#include "secrets/settings.hpp"
 #include "secrets/spelling.hpp"
 
 namespace piccolo::sim {
@@ -21,6 +22,7 @@ struct SecretRegistry {
   std::set<std::string> names;
   std::set<std::pair<std::string, bool>> values;  // with `is_declared`
   std::set<std::string> files;
+  std::set<std::string> check_names;
   std::vector<SecretText> texts;
   std::array<std::vector<const SecretText*>, 256> by_start;
 };
@@ -40,9 +42,9 @@ std::string take_secret_name(std::string wanted, std::set<std::string>& taken) {
   return name;
 }
 
-void forget_published(SecretRegistry& registry, const PublicTexts& shown) {
+void forget_secrets(SecretRegistry& registry, const std::function<bool(const Secret&)>& is_public) {
   for (std::size_t index = registry.secrets.size(); index-- > 0;) {
-    if (!is_published(registry.secrets[index], shown)) continue;
+    if (!is_public(registry.secrets[index])) continue;
     registry.secrets.erase(registry.secrets.begin() + static_cast<std::ptrdiff_t>(index));
     std::erase_if(registry.texts, [index](const SecretText& each) { return each.secret == index; });
     for (SecretText& each : registry.texts) each.secret -= each.secret > index ? 1U : 0U;
@@ -65,6 +67,10 @@ void index_secret_texts(SecretRegistry& registry) {
   }
 }
 
+bool is_setting_in(const std::string& check_name, const Secret& secret) {
+  return check_name.contains(secret.value) && may_name_check(secret);
+}
+
 }  // namespace
 
 bool shows_secrets() {
@@ -76,7 +82,7 @@ bool shows_secrets() {
 void add_secrets(std::vector<Secret> secrets, PublicTexts shown) {
   if (shows_secrets() || (secrets.empty() && known_secrets().empty())) return;
   SecretRegistry& registry = secret_registry();
-  forget_published(registry, shown);
+  forget_secrets(registry, [&shown](const Secret& each) { return is_published(each, shown); });
   std::error_code ignored;
   shown.names += "\n" + shown.directory + "\n" + std::filesystem::current_path(ignored).native();
   for (Secret& each : secrets) {
@@ -84,6 +90,8 @@ void add_secrets(std::vector<Secret> secrets, PublicTexts shown) {
     if (each.value.empty() || registry.values.contains({each.value, true}) ||
         !registry.values.emplace(each.value, each.is_declared).second)
       continue;
+    const auto has_it = [&each](const std::string& name) { return is_setting_in(name, each); };
+    if (std::ranges::any_of(registry.check_names, has_it)) continue;
     std::vector<SecretText> texts = texts_of_secret(each, shown);
     if (texts.empty() && !each.is_declared) continue;
     for (SecretText& text : texts) {
@@ -93,6 +101,15 @@ void add_secrets(std::vector<Secret> secrets, PublicTexts shown) {
     each.name = take_secret_name(std::move(each.name), registry.names);
     registry.secrets.push_back(std::move(each));
   }
+  index_secret_texts(registry);
+}
+
+void publish_check_name(const std::string& name) {
+  SecretRegistry& registry = secret_registry();
+  if (!registry.check_names.insert(name).second) return;
+  const auto is_in_name = [&name](const Secret& each) { return is_setting_in(name, each); };
+  if (std::ranges::none_of(registry.secrets, is_in_name)) return;
+  forget_secrets(registry, is_in_name);
   index_secret_texts(registry);
 }
 

@@ -59,6 +59,9 @@ struct SecretText {
 // secret ceases to be one if `shown` publishes it.
 void add_secrets(std::vector<Secret> secrets, PublicTexts shown);
 void add_secret_file(const std::string& path);
+// Scripts compare the names of checks, so no setting is replaced in one: those that it contains
+// cease to be secrets, also if they are added later. Passwords and tokens stay secret.
+void publish_check_name(const std::string& name);
 
 bool shows_secrets();
 // The real paths of such files, and those below such directories.

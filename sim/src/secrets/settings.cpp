@@ -68,6 +68,16 @@ bool has_host_name(const WrittenAddress& address) {
           (address.host.contains('.') && is_word_or_number(last_label)));
 }
 
+bool is_ordinary_variable(const Secret& secret) {
+  return !secret.is_declared && !secret.source.variable.empty() &&
+         !is_name_of_password(secret.source.variable);
+}
+
+// `orders`, `v2` or `2024`. A token has digits between its letters.
+bool is_numbered_word(std::string_view text) {
+  return is_word_or_number(text.substr(0, text.find_last_not_of("0123456789") + 1));
+}
+
 }  // namespace
 
 // In a file, `PWD` can be a password.
@@ -95,12 +105,16 @@ bool is_simulated_address(std::string_view text, std::string_view names) {
 }
 
 bool looks_like_setting(const Secret& secret) {
-  if (secret.is_declared || secret.source.variable.empty() ||
-      is_name_of_password(secret.source.variable))
-    return false;
+  if (!is_ordinary_variable(secret)) return false;
   return is_word_or_number(secret.value) ||
          consists_of(secret.value, "abcdefghijklmnopqrstuvwxyz_") ||
          is_list_of_addresses(secret.value, has_host_name);
+}
+
+bool may_name_check(const Secret& secret) {
+  return looks_like_setting(secret) ||
+         (is_ordinary_variable(secret) && !secret.source.file.empty() &&
+          std::ranges::all_of(fields_between(secret.value, " _-./"), is_numbered_word));
 }
 
 }  // namespace piccolo::sim

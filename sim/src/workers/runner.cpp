@@ -14,6 +14,7 @@
 #include "piccolo/os/resources.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "results/simulator_limits.hpp"
+#include "run/check_names.hpp"
 #include "run/known_failures.hpp"
 #include "run/world_extension.hpp"
 #include "secrets/masking.hpp"
@@ -276,6 +277,7 @@ void Runner::take(Worker& worker, ReplyMessage message) {
   if (run.crash) return finish_crashed(run);
   run.reply = std::move(message.reply);
   run.reply.error = exception_in(message);
+  publish_check_names(subject_.scenario, run.reply.result);
   finished_.push_back(std::move(run));
 }
 
