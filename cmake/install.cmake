@@ -2,6 +2,7 @@
 # executables and what goes with them; `development` has the libraries, their headers, and what find_package(piccolo) reads.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
+include(${CMAKE_CURRENT_LIST_DIR}/link_lines.cmake)
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/piccolo)
 add_custom_target(product ALL)
 
@@ -9,7 +10,8 @@ foreach(name IN LISTS piccolo_libraries)
   add_dependencies(product piccolo_${name})
   set_target_properties(piccolo_${name} PROPERTIES EXPORT_NAME ${name})
   get_target_property(directory piccolo_${name} SOURCE_DIR)
-  install(TARGETS piccolo_${name} EXPORT piccolo-${name} COMPONENT development INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+  piccolo_install_library(${name})
+  piccolo_install_pkg_config(${name})
   if(NOT name MATCHES "^(os|program_file|compose|image|bundle)$")
     install(DIRECTORY ${directory}/include/ TYPE INCLUDE COMPONENT development)
   endif()

@@ -101,7 +101,8 @@ class Installed(UserProject):
         self.assertIn("all 20 seeds passed", self.run_all(self.root / "build/user", "sim", "--seeds", "1..20", "--shard", "none"))
 
     def test_the_libraries_share_no_symbol_with_the_boost_of_a_program(self):
-        listed = self.run_all("nm", "--extern-only", "--format=just-symbols", *self.prefix.glob("lib*/**/libpiccolo_*.a"))
+        archives = [each for each in self.prefix.glob("lib*/**/libpiccolo_*.a") if each.read_bytes().startswith(b"!<arch>")]
+        listed = self.run_all("nm", "--extern-only", "--format=just-symbols", *archives)
         symbols = set(listed.split())
         for part in ("4asio", "6system", "13re_detail_500", "5beast"):
             self.assertTrue(any(f"13piccolo_boost{part}" in each for each in symbols), part)
