@@ -10,6 +10,7 @@
 #include <queue>
 #include <set>
 
+#include "machine/shortcuts.hpp"
 #include "piccolo/os/disk_cache.hpp"
 
 namespace piccolo::posix {
@@ -158,8 +159,9 @@ class KnownShapes {
       if (next == 0) break;
       if (next < first_shape) continue;
       const Shape& known = shapes_[next - first_shape];
-      if (known.length <= code.size()) return known;
-      break;
+      if (known.length > code.size()) break;
+      ++shortcuts.known_shapes;
+      return known;
     }
     last_ = decode_shape(code);
     if (last_.header_bytes > 0 && has_room()) add(code.first(last_.header_bytes), last_);

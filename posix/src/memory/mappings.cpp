@@ -16,6 +16,7 @@
 
 #include "machine/caches.hpp"
 #include "machine/guard.hpp"
+#include "machine/shortcuts.hpp"
 #include "memory/address_space.hpp"
 #include "memory/machine_limits.hpp"
 #include "memory/turns/parking.hpp"
@@ -88,9 +89,10 @@ const PatchSites& sites_of(int descriptor, const struct stat& file, std::uint64_
     return of_simulated_file = find_patch_sites(code, descriptor, offset);
   const Key key{version_of(file), offset, code.size()};
   const auto found = known.find(key);
-  return found != known.end()
-             ? found->second
-             : known.emplace(key, load_or_find_sites(code, descriptor, offset)).first->second;
+  if (found == known.end())
+    return known.emplace(key, load_or_find_sites(code, descriptor, offset)).first->second;
+  ++shortcuts.known_patch_sites;
+  return found->second;
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "image/dynamic_symbols.hpp"
 #include "image/late_strings.hpp"
 #include "machine/guard.hpp"
+#include "machine/shortcuts.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
@@ -95,7 +96,10 @@ void Process::execute(Thread& thread, StartInfo program) {
   } else {
     place = PreparedPrograms::of_thread().find(link_inputs, {env, file_system, *this, id});
   }
-  if (place.program != nullptr) return copy_prepared(thread, *place.program);
+  if (place.program != nullptr) {
+    ++shortcuts.linked_programs;
+    return copy_prepared(thread, *place.program);
+  }
   auto loaded = std::make_shared<AddressSpace>(std::move(place.range));
   const StartState start = load_executable(*this, *loaded);
   memory = std::move(loaded);

@@ -8,6 +8,7 @@
 
 #include "machine/debug_hooks.hpp"
 #include "machine/guard.hpp"
+#include "machine/shortcuts.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "piccolo/os/file_descriptor.hpp"
@@ -29,7 +30,11 @@ std::string name_in_faults(std::string_view path) {
 std::shared_ptr<CodePoints> code_of_real_file(int descriptor, const FileVersion& version) {
   thread_local std::map<FileVersion, std::shared_ptr<CodePoints>> known;
   std::shared_ptr<CodePoints>& code = known[version];
-  if (code == nullptr || !os::are_caches_on()) code = std::make_shared<CodePoints>(descriptor);
+  if (code == nullptr || !os::are_caches_on()) {
+    code = std::make_shared<CodePoints>(descriptor);
+  } else {
+    ++shortcuts.known_code_points;
+  }
   return code;
 }
 

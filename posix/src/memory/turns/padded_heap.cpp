@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "machine/shortcuts.hpp"
 #include "memory/address_space.hpp"
 #include "memory/turns/parking.hpp"
 
@@ -66,6 +67,7 @@ void AddressSpace::pad_heap_in_time() {
   whole.parked_in_watch = 0;
   areas_.remove(heap);
   areas_.add(heap.begin, std::move(whole));
+  ++shortcuts.padded_heaps;
 }
 
 // False if it has done nothing.

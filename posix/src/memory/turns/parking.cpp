@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "machine/shortcuts.hpp"
 #include "memory/layout.hpp"
 #include "memory/machine_limits.hpp"
 #include "piccolo/core/assert.hpp"
@@ -93,6 +94,7 @@ std::uint64_t take_parked_pages(Extent pages) {
   const std::uint64_t size = pages.size();
   if (const std::optional<Extent> kept = take_kept(size)) {
     if (kept->size() > size) free_parked({{kept->begin + size, kept->end}});
+    ++shortcuts.parked_pages;
     return kept->begin;
   }
   const std::uint64_t at = take_parking(pages);

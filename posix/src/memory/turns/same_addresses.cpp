@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "machine/debug_hooks.hpp"
+#include "machine/shortcuts.hpp"
 #include "memory/address_space.hpp"
 #include "memory/machine_limits.hpp"
 #include "memory/turns/parking.hpp"
@@ -180,6 +181,7 @@ void AddressSpace::unpark_at_fault(Entry& entry) {
                     ? area
                     : run_around(areas_, begin, AddressRange::extent_around(begin)).first();
   first.use.note_fault();
+  ++shortcuts.late_moves;
   unpark({begin, area.end});
 }
 

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <utility>
 
+#include "machine/shortcuts.hpp"
 #include "memory/layout.hpp"
 #include "memory/turns/parking.hpp"
 
@@ -31,6 +32,7 @@ void clear(Extent pages) noexcept {
 }
 
 void clear_used(Extent pages) {
+  ++shortcuts.spare_pages;
   constexpr std::uint64_t faster_than_asking = 4 * page_bytes;
   if (pages.size() <= faster_than_asking) return clear(pages);
   std::ranges::for_each(used_pages(pages.begin, pages.size()), &clear);

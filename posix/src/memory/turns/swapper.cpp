@@ -5,6 +5,7 @@
 #include <cstring>
 #include <utility>
 
+#include "machine/shortcuts.hpp"
 #include "memory/turns/parking.hpp"
 
 namespace piccolo::posix {
@@ -34,6 +35,7 @@ bool swap_page(std::uint64_t one, std::uint64_t other) noexcept {
 }  // namespace
 
 void swap_bytes(Extent pages, std::uint64_t parked) noexcept {
+  ++shortcuts.swapped_runs;
   for (std::uint64_t at = 0; at < pages.size(); at += page_bytes)
     swap_page(pages.begin + at, parked + at);
 }
@@ -60,6 +62,7 @@ bool Swapper::swap(Extent pages, std::uint64_t parked, bool is_known) {
     return size_ <= largest_swapped;
   }
   const bool skips_unwritten = is_known && watch_.is_running();
+  if (skips_unwritten) ++shortcuts.watched_swaps;
   for (std::size_t page = 0; page < size_ / page_bytes; ++page) {
     if (skips_unwritten && !watch_.written()[page]) continue;
     if (swap_page(pages.begin + page * page_bytes, parked + page * page_bytes))
