@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(piccolo VERSION 0.4.0 LANGUAGES CXX)
+project(piccolo VERSION 0.5.0 LANGUAGES CXX)
 
 option(PICCOLO_WERROR "Warnings are errors" ${PROJECT_IS_TOP_LEVEL})
 option(PICCOLO_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
