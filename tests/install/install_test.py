@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import runpy
 import shlex
 import shutil
 import subprocess
@@ -58,7 +59,8 @@ class UserProject(unittest.TestCase):
 
     def check_components(self, find, to_build, *words):
         """Each component needs the packages that the page lists, and no others. `find` gives the lines that provide it."""
-        for component in ["core", "config", "net_real", "net_sim", "sim"] + ["posix", "programs"] * HAS_POSIX:
+        listed = runpy.run_path(str(Path(__file__).resolve().parents[1] / "lint/components.py"))["COMPONENTS"]
+        for component in [each.name for each in listed if "public" in each.kind and (HAS_POSIX or "x86" not in each.kind)]:
             project = f"{HEAD}{find}add_executable(user main.cpp)\ntarget_link_libraries(user PRIVATE piccolo::{component})\n"
             needed = documented_packages(component, to_build)
             with self.subTest(component):

@@ -5,6 +5,8 @@ from fnmatch import fnmatchcase
 from functools import cache
 from pathlib import Path
 
+from components import COMPONENTS, PRODUCT, top_directories
+
 RULES = {
     "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
     "deprecated-header": "a header of an earlier release: include its replacement (docs/changelog.md)",
@@ -46,6 +48,8 @@ _ROOMS = {
     "store/world": {"core", "config", "tls", "net_sim", "sim", "node", "node/world", "store/raft", "store/server", "store/world"},
     "cli": {"core", "config", "os", "tls", "net_real", "net_sim", "sim", "node", "store/raft", "store/server", "store/world", "node/world", "cli"},
 }
+assert set(_ROOMS) == {each.directory for each in COMPONENTS if not each.directory.startswith("compat")}, \
+    "give each component of cmake/components.txt a row in _ROOMS"
 # The store's headers keep their released include paths.
 _HEADER_ROOMS = {"node/raft/": "store/raft", "node/store/": "store/server", "node/world/store_world.hpp": "store/world"}
 # The folders of sim/src: each may include itself and those before it.
@@ -55,7 +59,7 @@ _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets"
 # The same for programs/src.
 _PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "phases", "antithesis", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent
-_DETERMINISTIC = ("core/", "config/", "rpc/", "tls/", "asio/", "net_sim/", "sim/", "node/", "store/", "compat/")
+_DETERMINISTIC = top_directories(each for each in COMPONENTS if "real" not in each.kind)
 # (files, rules, reason why this is safe)
 _ALLOWED = [
     ("node/*", {"det-float"}, "the node does not use it for decisions"),
@@ -95,7 +99,7 @@ _WRAPPED = re.compile(
     r"|(?:[^\w\s.>:&]|\breturn)\s*(?:v?fork|system|waitpid)|\b(?:popen|posix_spawnp?|dwfl_begin))\s*\("
 )
 # Where the rule applies, and the files there that need the calls themselves.
-_USES_OS = ("core/", "config/", "rpc/", "tls/", "asio/", "net_real/", "net_sim/", "sim/", "posix/", "programs/", "node/", "store/", "cli/", "compat/", "bench/")
+_USES_OS = (*(each for each in PRODUCT if each != "os/"), "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
 _PRIVATE_BOOST = ("asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp",
                   "store/server/src/keyspace/boost_containers.hpp")

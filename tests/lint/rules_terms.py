@@ -3,6 +3,7 @@
 import re
 from typing import Iterable
 
+from components import PRODUCT
 from cxx_source import Source
 
 # rule: (what it finds, the standard term)
@@ -25,7 +26,6 @@ _TERMS = {
 RULES = {rule: f"not the standard term: write `{term}`, or put a name in backticks" for rule, (_, term) in _TERMS.items()}
 
 _PATTERNS = {rule: re.compile(rf"(?<![\w./])(?:{found})(?![\w/])", re.IGNORECASE) for rule, (found, _) in _TERMS.items()}
-_PRODUCT = ("core/", "os/", "config/", "net_sim/", "net_real/", "sim/", "posix/", "programs/", "node/", "store/", "cli/")
 _SAMPLES = ("config.toml", "scenarios/")
 # These name random streams, so a change would change all runs.
 _STREAM_NAMES = {'"connect time-out"', '"reply time-out"', '"idle time-out"'}
@@ -47,7 +47,7 @@ def check_text(path: str, text: str) -> list[tuple[int, str]]:
 
 def check_cxx(source: Source) -> list[tuple[int, str]]:
     """String literals with several words. One word alone is a name: of a key, an old option or a random stream."""
-    if not source.path.startswith(_PRODUCT):
+    if not source.path.startswith(PRODUCT):
         return []
     texts = [(line, text) for line, text in source.literals if " " in text and text not in _STREAM_NAMES]
     return _findings((line, re.sub(r"`[\w.=-]*`", "_", text).replace("\\n", " ").strip('"')) for line, text in texts)
