@@ -491,11 +491,4 @@ using LastingFault =
 using InstantFault =
     std::variant<RefuseConnect, Hup, HupAny, Swizzle, ClockStep, BitFlip, ResetFlows, ForgetFlows>;
 
-namespace detail {
-
-// Users visit the two variants above, so those cannot grow. Later faults go here.
-using LaterFault = std::variant<AllLinks, HealableSwizzle, Stop, Stall>;
-
-}  // namespace detail
-
 }  // namespace piccolo

@@ -26,6 +26,8 @@ namespace piccolo {
 namespace detail {
 struct Preemptions;
 struct ProgramCode;
+// Users visit `LastingFault` and `InstantFault`, so those cannot grow. Later faults go here.
+using LaterFault = std::variant<AllLinks, HealableSwizzle, Stop, Stall>;
 }  // namespace detail
 
 // The code of a process. The same code can run on the real network.
