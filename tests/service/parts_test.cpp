@@ -1,5 +1,7 @@
 // with_grace, Changes, offload and serve_connections.
 
+#include <array>
+#include <future>
 #include <memory>
 #include <stdexcept>
 
@@ -7,6 +9,7 @@
 #include "piccolo/core/serve_connections.hpp"
 #include "piccolo/core/with_grace.hpp"
 #include "piccolo/core/yield.hpp"
+#include "piccolo/net_real/real_world.hpp"
 #include "support.hpp"
 
 namespace piccolo::service_test::parts {
@@ -137,6 +140,48 @@ BOTH_WORLDS("serve_connections waits for its port, and limits its connections") 
   CHECK(outcome(line) == "end_of_stream");
   CHECK(watched.text.contains("1 connections are open"));
   co_await cancel_and_join(scope);
+}
+
+Task<void> unblock(std::promise<void>* promise) {
+  promise->set_value();
+  co_return;
+}
+Task<void> block_a_worker(Env& env) {
+  std::promise<void> promise;
+  const auto wait = [future = promise.get_future().share()] { future.wait(); };
+  const auto abandoned = co_await with_timeout(env.clock, 1ms, offload(env, wait));
+  CHECK(outcome(abandoned) == "timed_out");
+  Scope scope(env.executor);
+  scope.spawn(unblock(&promise));
+  const auto waited = co_await offload(env, wait);
+  CHECK(outcome(waited) == "ok");
+  co_await scope.join();
+}
+
+TEST_CASE("real: offloaded work does not block the loop") {
+  conformance::run(conformance::Backend::real, block_a_worker);
+}
+
+Task<void> offload_many(Env& env, std::size_t* total) {
+  for (std::size_t size = 0; size < 200; ++size) {
+    const auto work = [size] { return std::string(size, 'x'); };
+    co_await with_timeout(env.clock, 0s, offload(env, work));
+    const auto text = co_await offload(env, work);
+    *total += text.value_or("").size();
+  }
+}
+
+TEST_CASE("real: several loops share the workers, and abandon some of their work") {
+  RealOptions options;
+  options.threads = 3;
+  options.handle_signals = false;
+  std::array<std::size_t, 3> totals{};
+  RealWorld world(options);
+  for (const unsigned loop : {0U, 1U, 2U}) {
+    world.start(loop, [total = &totals.at(loop)](Env& env) { return offload_many(env, total); });
+  }
+  world.run();
+  CHECK(totals[0] == 199 * 200 / 2);  // the other loops are canceled then
 }
 
 }  // namespace piccolo::service_test::parts

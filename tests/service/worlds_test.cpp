@@ -1,4 +1,4 @@
-// What only a simulation can show, and what only real threads can.
+// What only a simulation can show.
 
 #include <future>
 #include <set>
@@ -15,26 +15,6 @@ sim::RunResult run_seed(std::uint64_t seed, FaultSet faults,
   sim::WorldDescription world{"test", "", {}, std::move(build)};
   world.faults = faults;
   return sim::run_world(world, sim::Scenario(world), seed);
-}
-
-Task<void> unblock(std::promise<void>* promise) {
-  promise->set_value();
-  co_return;
-}
-Task<void> block_a_worker(Env& env) {
-  std::promise<void> promise;
-  const auto wait = [future = promise.get_future().share()] { future.wait(); };
-  const auto abandoned = co_await with_timeout(env.clock, 1ms, offload(env, wait));
-  CHECK(outcome(abandoned) == "timed_out");
-  Scope scope(env.executor);
-  scope.spawn(unblock(&promise));
-  const auto waited = co_await offload(env, wait);
-  CHECK(outcome(waited) == "ok");
-  co_await scope.join();
-}
-
-TEST_CASE("real: offloaded work does not block the loop") {
-  conformance::run(conformance::Backend::real, block_a_worker);
 }
 
 Task<void> note_work(Env& env, char name, std::string* order) {
@@ -145,6 +125,20 @@ TEST_CASE("a seed with TLS does not depend on the seeds before it") {
   const std::uint64_t first = std::async(std::launch::async, hash_of, 1).get();
   CHECK(hash_of(2) != first);
   CHECK(hash_of(1) == first);
+}
+
+TEST_CASE("seeds share the contexts of simulated identities") {
+  std::set<std::shared_ptr<tls::detail::Context>> contexts;
+  for (const std::uint64_t seed : {1U, 2U}) {
+    run_seed(seed, FaultSet(), [&contexts](sim::Simulation& sim) {
+      const tls::Identity identity = tls::simulated(sim, {"a"});
+      contexts.insert(identity.cache(identity, WallTime(1h)).value());
+      sim.add_node(sim.add_host("a"), "a", [&order = sim.keep<std::string>()](Env& env) {
+        return offload_two(env, &order);
+      });
+    });
+  }
+  CHECK(contexts.size() == 1);
 }
 
 Task<void> stay_idle(Env& env) {
