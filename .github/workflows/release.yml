@@ -1,4 +1,5 @@
-# A tag such as v0.3.0 builds the tarball and the Debian packages, tries the action with them, and publishes them as a release.
+# A tag such as v0.3.0 builds the tarball and the Debian packages, tries the action with them, and publishes them as a release
+# if the gate and the long tests pass too.
 name: release
 on:
   push:
@@ -6,6 +7,10 @@ on:
 permissions:
   contents: read
 jobs:
+  gate:
+    uses: ./.github/workflows/gate.yml
+  long:
+    uses: ./.github/workflows/long.yml
   build:
     strategy:
       matrix:
@@ -35,7 +40,7 @@ jobs:
           tarball: piccolo.tar.gz
           file: examples/gallery/in-place-edit/control.toml
   publish:
-    needs: try
+    needs: [gate, long, try]
     runs-on: ubuntu-latest
     permissions:
       contents: write
