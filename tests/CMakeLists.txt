@@ -73,6 +73,35 @@ function(piccolo_command_test name)
   set_tests_properties("${name}" PROPERTIES LABELS ${label} TIMEOUT ${default_timeout} SKIP_RETURN_CODE ${skip_code})
 endfunction()
 
+# piccolo_left_out(name reason)
+# stands in for tests that this configuration does not have, so that skips.py lists them. Each `if` around tests needs one.
+function(piccolo_left_out name reason)
+  add_test(NAME "${name}" COMMAND sh -c "echo \"skipped: $0\" && exit ${skip_code}" "${reason}")
+  set_tests_properties("${name}" PROPERTIES SKIP_RETURN_CODE ${skip_code} LABELS left-out)
+endfunction()
+
+set(needs_x86 "it needs x86-64")
+set(needs_examples "it needs PICCOLO_BUILD_EXAMPLES")
+set(needs_plain_build "it needs a build without sanitizers")
+set(needs_plain_x86 "it needs a build for x86-64 without sanitizers")
+
+# piccolo_fuzzer(name SOURCES file... LIBRARIES target... [INCLUDES directory...])
+# builds NAME_fuzzer for fuzz.sh, as a part of the target `fuzzers`. The directories are relative to the project. With the preset
+# `asan`, a fuzzer only replays inputs; the preset `fuzz` adds the coverage that it needs to find new ones.
+add_custom_target(fuzzers)
+function(piccolo_fuzzer name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;LIBRARIES;INCLUDES")
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    add_executable(${name}_fuzzer EXCLUDE_FROM_ALL ${arg_SOURCES})
+    list(TRANSFORM arg_INCLUDES PREPEND ${PROJECT_SOURCE_DIR}/)
+    target_include_directories(${name}_fuzzer PRIVATE ${arg_INCLUDES})
+    target_link_libraries(${name}_fuzzer PRIVATE piccolo_options fast_linker ${arg_LIBRARIES})
+    target_compile_options(${name}_fuzzer PRIVATE -O0 -fsanitize=fuzzer)
+    target_link_options(${name}_fuzzer PRIVATE -fsanitize=fuzzer)
+    add_dependencies(fuzzers ${name}_fuzzer)
+  endif()
+endfunction()
+
 # piccolo_test(target SOURCES file... [LIBRARIES target...] [LABELS word] [WORLDS word...] [COST seconds] [OPTIMISED]
 #              [PIECES PIECE file...])
 # builds one executable from the tests of a folder. Each TEST_CASE becomes a ctest test, named "folder:name of the case".
@@ -141,12 +170,18 @@ set(folders harness netns unit config os node raft store store_files store_fuzz 
   formats scenario campaign determinism guards real e2e cli page lint install compilers bench compat store_clients runners docs)
 if(TARGET piccolo_zoo)
   list(APPEND folders zoo shrink)
+else()
+  piccolo_left_out("zoo and shrink" ${needs_examples})
 endif()
 if(TARGET piccolo_posix)
   list(APPEND folders kernel posix run images)
+else()
+  piccolo_left_out("kernel, posix, run and images" ${needs_x86})
 endif()
 if(NOT PICCOLO_SANITIZE)
   list(APPEND folders store_real)
+else()
+  piccolo_left_out("store_real" ${needs_plain_build})
 endif()
 include(components.cmake)
 piccolo_add_test_directories(${folders})
@@ -175,6 +210,8 @@ if(TARGET hello)
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/e2e/hello_test.py)
   set_tests_properties("examples:hello for real" PROPERTIES
     LABELS examples TIMEOUT 300 ENVIRONMENT "HELLO=$<TARGET_FILE:hello>" RESOURCE_LOCK port_7000)
+else()
+  piccolo_left_out("examples:hello" ${needs_examples})
 endif()
 
 # The example of docs/start/write-ahead-log.md.
@@ -187,6 +224,8 @@ if(TARGET tickets)
   piccolo_command_test("examples:tickets: record-log"
     COMMAND tickets sim --world record-log --seeds 1..1000 --shard none --check all --strict
     EXIT_CODE 0 OUTPUT "all 1,000 seeds passed")
+else()
+  piccolo_left_out("examples:tickets" ${needs_examples})
 endif()
 
 if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
@@ -215,12 +254,16 @@ if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
     piccolo_command_test("examples:gallery: ${case}"
       COMMAND ${Python3_EXECUTABLE} -B ${gallery}/run $<TARGET_FILE:piccolo-run> --replay ${case} EXIT_CODE 0 OUTPUT "still fails")
   endforeach()
+else()
+  piccolo_left_out("examples:redis, sqlite and gallery" ${needs_plain_x86})
 endif()
 
 if(TARGET theatre AND NOT PICCOLO_SANITIZE)
   piccolo_command_test("examples:threads" COMMAND piccolo-run --node "theatre=$<TARGET_FILE:theatre>"
     --client "/usr/bin/python3 ${PROJECT_SOURCE_DIR}/examples/threads/customers.py theatre" --seeds 1..20 --max-failures 2 --shard none
     EXIT_CODE 1 OUTPUT "aborted .SIGABRT. in Seats::sell")
+else()
+  piccolo_left_out("examples:threads" ${needs_plain_x86})
 endif()
 
 # Boost.Asio programs that know nothing of Piccolo. The mistakes of the first ones are found, and corrected in the others.
@@ -236,6 +279,8 @@ if(TARGET asio)
     EXIT_CODE 0 OUTPUT "all 20 seeds passed")
   piccolo_command_test("examples:asio: https" COMMAND asio sim --world https --seeds 1..5 --shard none
     EXIT_CODE 0 OUTPUT "all 5 seeds passed")
+else()
+  piccolo_left_out("examples:asio" ${needs_plain_x86})
 endif()
 
 if(TARGET raft)
@@ -253,10 +298,14 @@ if(TARGET raft)
     COMMAND env PATH=$<TARGET_FILE_DIR:numbers>:/usr/bin:/bin $<TARGET_FILE:piccolo-run> -f ${PROJECT_SOURCE_DIR}/examples/raft/piccolo.toml
       --seeds 1..2 --duration 5s --faults none --shard none
     EXIT_CODE 0 OUTPUT "`@agree applied`: evaluated [1-9]")
+else()
+  piccolo_left_out("examples:raft" "it needs libraft 0.15, and a build for x86-64 without sanitizers")
 endif()
 
 # The example of docs/guide/worlds.md.
 if(TARGET counter)
   piccolo_add_test(NAME examples:counter COMMAND counter SEEDS 200 OPTIONS --check all --strict
     PROPERTIES LABELS examples TIMEOUT ${default_timeout})
+else()
+  piccolo_left_out("examples:counter" ${needs_examples})
 endif()

@@ -2,6 +2,7 @@
 """Lists what the last `ctest --output-junit junit.xml` skipped in each build directory, also inside tests that passed."""
 
 import argparse
+import platform
 import re
 import sys
 import tomllib
@@ -40,7 +41,8 @@ def main() -> int:
     parser.add_argument("--strict", action="store_true", help=f"fail if a skip is not in {ALLOWED.name}")
     parser.add_argument("builds", nargs="+", type=Path)
     options = parser.parse_args()
-    allowed = [entry["match"] for entry in tomllib.loads(ALLOWED.read_text(encoding="utf-8"))["skip"] if entry["why"]]
+    allowed = [entry["match"] for entry in tomllib.loads(ALLOWED.read_text(encoding="utf-8"))["skip"]
+               if entry["why"] and entry.get("debian") in (None, platform.freedesktop_os_release().get("VERSION_ID"))]
     try:
         found = [skip for build in options.builds for skip in skips(build)]
     except (OSError, ValueError, ElementTree.ParseError) as error:

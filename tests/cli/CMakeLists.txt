@@ -8,20 +8,18 @@ foreach(name help old_names generate story replay choices when sweep fault_kinds
   set_tests_properties(cli_${name} PROPERTIES LABELS cli TIMEOUT 600 COST 30)
 endforeach()
 set_tests_properties(cli_errors PROPERTIES COST 150)  # starts hundreds of processes
-set_tests_properties(cli_fault_kinds PROPERTIES LABELS "cli;slow")  # runs 1,000 seeds
-if(PICCOLO_SANITIZE)
-  set_tests_properties(cli_listed_faults cli_old_names cli_output PROPERTIES LABELS "cli;slow;long")
-endif()
 
 if(TARGET piccolo-run)
   foreach(name examples output_paths)
     add_test(NAME cli_${name}
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo>)
-    set_tests_properties(cli_${name} PROPERTIES LABELS "cli;slow" TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/run)
+    set_tests_properties(cli_${name} PROPERTIES LABELS cli TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/run)
   endforeach()
   add_test(NAME "docs:the command reference is current"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_page.py $<TARGET_FILE:piccolo>)
   set_tests_properties("docs:the command reference is current" PROPERTIES LABELS cli TIMEOUT ${default_timeout})
+else()
+  piccolo_left_out("cli_examples, cli_output_paths and the command reference" ${needs_x86})
 endif()
 
 piccolo_test(cli_tests

@@ -11,6 +11,7 @@ set_tests_properties("docs:links" "docs:the checks can fail" "docs:commands that
 
 # A program must be sanitized if its libraries are, and nobody installs sanitized libraries.
 if(PICCOLO_SANITIZE OR NOT TARGET piccolo-run)
+  piccolo_left_out("docs:pages" ${needs_plain_x86})
   return()
 endif()
 

@@ -9,6 +9,6 @@ foreach(name cli limits log pair peer_log self signals threads)
     ENVIRONMENT "PICCOLO=$<TARGET_FILE:piccolo>;PICCOLO_SANITIZE=${PICCOLO_SANITIZE}")
 endforeach()
 
-# It starts no real node, so it does not have the prefix `e2e`, which the preset `tsan` selects.
+# It starts no real node, so it does not have the prefix `e2e`, which the run under ThreadSanitizer selects.
 add_test(NAME "node: sim_config" COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/sim_config_test.py)
 set_tests_properties("node: sim_config" PROPERTIES TIMEOUT 600 ENVIRONMENT "PICCOLO=$<TARGET_FILE:piccolo>")

@@ -26,20 +26,5 @@ target_include_directories(formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src $
 # A program of its own, because the secrets that it adds stay for all later cases.
 piccolo_test(secrets_tests SOURCES secrets_test.cpp LIBRARIES piccolo::sim)
 target_include_directories(secrets_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src)
-if(PICCOLO_SANITIZE AND TEST formats_pcapng)
-  set_tests_properties(formats_pcapng PROPERTIES LABELS "formats;slow;long")
-endif()
 
-# ./dev fuzz
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
-  file(GLOB decoders CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/src/trace/traffic/*.cpp)
-  file(GLOB masking CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/src/secrets/*.cpp)
-  list(FILTER masking EXCLUDE REGEX references.cpp$)
-  add_executable(traffic_fuzzer EXCLUDE_FROM_ALL traffic_fuzzer.cpp ${decoders} ${masking} ${PROJECT_SOURCE_DIR}/sim/src/faults/patterns.cpp)
-  target_include_directories(traffic_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/sim/include
-    ${PROJECT_SOURCE_DIR}/rpc/include)
-  target_link_libraries(traffic_fuzzer PRIVATE piccolo_options piccolo::config piccolo::net_sim piccolo::os piccolo_nghttp2)
-  piccolo_use_boost(traffic_fuzzer)
-  target_compile_options(traffic_fuzzer PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
-  target_link_options(traffic_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)
-endif()
+piccolo_fuzzer(traffic SOURCES traffic_fuzzer.cpp LIBRARIES piccolo::sim INCLUDES rpc/include)

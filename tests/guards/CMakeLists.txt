@@ -12,6 +12,8 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND NOT PICCOLO_SANITIZE MATCHES thr
   target_link_libraries(wayward_worlds PRIVATE piccolo::posix)
   target_compile_definitions(wayward_worlds PRIVATE WITH_POSIX)
   list(APPEND classes RealCalls)
+else()
+  piccolo_left_out("guards:RealCalls" "it needs x86-64, and no ThreadSanitizer")
 endif()
 foreach(class IN LISTS classes)
   add_test(NAME guards:${class}

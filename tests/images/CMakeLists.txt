@@ -14,16 +14,8 @@ if(NOT PICCOLO_SANITIZE)
     set_tests_properties("images:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 10
       ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli:${PROJECT_SOURCE_DIR}/tests/run;LIST_IMAGE=$<TARGET_FILE:list_image>")
   endforeach()
+else()
+  piccolo_left_out("images" ${needs_plain_build})
 endif()
 
-# ./dev fuzz
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT PICCOLO_SANITIZE)
-  set(parsers blob image_index layer_stack manifest pins reference refusal sha256 tar_reader)
-  list(TRANSFORM parsers REPLACE ".+" "${PROJECT_SOURCE_DIR}/programs/image/src/\\0.cpp")
-  add_executable(image_fuzzer EXCLUDE_FROM_ALL any_image.cpp image_fuzzer.cpp ${parsers})
-  target_include_directories(image_fuzzer PRIVATE ${PROJECT_SOURCE_DIR}/programs/image/include ${PROJECT_SOURCE_DIR}/programs/image/src)
-  target_link_libraries(image_fuzzer PRIVATE piccolo_options piccolo::config piccolo::os piccolo_libarchive OpenSSL::Crypto
-    Threads::Threads nlohmann_json::nlohmann_json)
-  target_compile_options(image_fuzzer PRIVATE -O1 -g -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
-  target_link_options(image_fuzzer PRIVATE -fsanitize=fuzzer,address,undefined)
-endif()
+piccolo_fuzzer(image SOURCES any_image.cpp image_fuzzer.cpp LIBRARIES piccolo::image piccolo::config INCLUDES programs/image/src)

@@ -8,4 +8,6 @@ if(NOT PICCOLO_SANITIZE)
   piccolo_command_test("install:link lines without CMake"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/link_lines_test.py ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR}
       ${CMAKE_CXX_COMPILER} EXIT_CODE 0 OUTPUT "\nOK")
+else()
+  piccolo_left_out("install" ${needs_plain_build})
 endif()

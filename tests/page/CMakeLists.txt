@@ -19,8 +19,9 @@ if(TARGET zoo)
   add_test(NAME page:chromium
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/chromium.py
       $<TARGET_FILE:piccolo> $<TARGET_FILE:zoo> $<TARGET_FILE:page_intruder> ${CMAKE_CURRENT_BINARY_DIR} ${run_program})
-  # Slow, and independent of the compiler, so one build runs it.
-  set_tests_properties(page:chromium PROPERTIES LABELS "page;slow" TIMEOUT 600 COST 100 SKIP_RETURN_CODE ${skip_code})
+  set_tests_properties(page:chromium PROPERTIES LABELS page TIMEOUT 600 COST 100 SKIP_RETURN_CODE ${skip_code})
+else()
+  piccolo_left_out("page:chromium" ${needs_examples})
 endif()
 add_test(NAME page:cli
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/report_test.py $<TARGET_FILE:piccolo>)

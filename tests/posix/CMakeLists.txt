@@ -59,12 +59,14 @@ if(NOT PICCOLO_SANITIZE)
       COMMAND node_cluster sim --world ${world} --seeds 1..${seeds} --shard none
       EXIT_CODE 0 OUTPUT "all ${seeds} seeds passed")
   endforeach()
+else()
+  piccolo_left_out("posix:our own programs in the simulated kernel" ${needs_plain_build})
 endif()
 
 add_subdirectory(limits)
 
-# The command line, with programs that everybody has. A sanitizer makes it too slow.
-if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
+# The command line, with programs that everybody has.
+if(TARGET piccolo-run)
   set(server "web=/usr/bin/python3 -m http.server 80")
   set(client "/usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/get.py")
   piccolo_command_test("posix:piccolo-run" COMMAND piccolo-run --node ${server} --client ${client} --seeds 1..2 --shard none
@@ -74,4 +76,6 @@ if(TARGET piccolo-run AND NOT PICCOLO_SANITIZE)
   piccolo_command_test("posix:two programs on a host"
     COMMAND piccolo-run --node "a=${subject} server" --node "a=${subject} client" replay 1 --faults none --duration 2s
     EXIT_CODE 0 OUTPUT "a-2 +client read: welcome")
+else()
+  piccolo_left_out("posix:piccolo-run" ${needs_x86})
 endif()

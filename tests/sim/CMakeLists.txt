@@ -49,7 +49,4 @@ target_compile_definitions(sim_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURC
 
 piccolo_command_test("sim:a correct node passes 3,000 seeds" COMMAND piccolo sim --seeds 1..3000
   EXIT_CODE 0 OUTPUT "all 3,000 seeds passed")
-set_tests_properties("sim:a correct node passes 3,000 seeds" PROPERTIES LABELS "sim;slow" TIMEOUT 1200 COST 15)
-if(PICCOLO_SANITIZE)  # campaigns of minutes, for `./dev test-long`
-  set_tests_properties("sim:broken_nodes_test" "sim:node_bounds_test" PROPERTIES LABELS "sim;slow;long")
-endif()
+set_tests_properties("sim:a correct node passes 3,000 seeds" PROPERTIES LABELS sim TIMEOUT 1200 COST 15)

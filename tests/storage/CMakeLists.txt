@@ -22,4 +22,6 @@ piccolo_test(storage_tests
 
 if(NOT PICCOLO_SANITIZE)  # these tests take a minute, most of it in the kernel
   add_subdirectory(live)
+else()
+  piccolo_left_out("storage:ext4 and XFS" ${needs_plain_build})
 endif()

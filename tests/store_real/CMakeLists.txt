@@ -21,7 +21,7 @@ add_test(NAME "store_real:power cuts" COMMAND ${command} power-cuts $<TARGET_FIL
 add_test(NAME "store_real:demonstration"
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demonstration $<TARGET_FILE:piccolo> $<TARGET_FILE:piccolo_no_sync> ${command})
 set_tests_properties("store_real:faults" "store_real:power cuts" "store_real:demonstration" PROPERTIES
-  LABELS "store;slow" TIMEOUT 300 COST 12 SKIP_RETURN_CODE 4)
+  LABELS store TIMEOUT 300 COST 12 SKIP_RETURN_CODE 4)
 
 # The program `piccolo` with one changed line: its store acknowledges writes that are not on the disk.
 set(log ${PROJECT_SOURCE_DIR}/core/src/record_log.cpp)

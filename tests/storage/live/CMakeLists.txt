@@ -21,7 +21,7 @@ foreach(file_system ext4 xfs)
   set(name "storage:the simulated disk leaves every state that ${file_system} leaves")
   piccolo_command_test(${name} COMMAND ${command} ${file_system} --seconds 10
     EXIT_CODE 0 OUTPUT "${file_system}: [1-9][0-9]* workloads")
-  set_tests_properties(${name} PROPERTIES LABELS "storage;slow" COST 15 PROCESSORS 2)
+  set_tests_properties(${name} PROPERTIES LABELS storage COST 15 PROCESSORS 2)
 endforeach()
 
 # This disk loses synced data, and the comparison must report it.
@@ -29,4 +29,3 @@ set(name "storage:a disk that ignores flushes is reported")
 piccolo_command_test(${name}
   COMMAND ${command} ext4 --ignore-flushes --workload overwrite-fdatasync --seconds 0 --power-losses 10000
   EXIT_CODE 1 OUTPUT "never leaves `f=12288:aaa` after the mark `synced`")
-set_tests_properties(${name} PROPERTIES LABELS "storage;slow")
