@@ -29,7 +29,7 @@ package() {
 
 # test_install [packages | fetch]
 test_install() {
-    [[ ${1:-packages} =~ ^(packages|fetch)$ ]] || die "test-install takes 'packages', 'fetch' or nothing: ./dev help"
+    [[ $* =~ ^(packages|fetch|)$ ]] || die "the long test 'install' takes 'packages', 'fetch' or nothing"
     need debootstrap git
     if [[ ${1:-} != fetch ]]; then
         tarball
@@ -45,7 +45,7 @@ test_bundles() {
     need debootstrap
     tarball
     rm -rf build/bundles
-    gallery --bundles build/bundles "$@"
+    test_gallery --bundles build/bundles "$@"
     local suite
     for suite in bookworm trixie; do
         as_root env SUITE=$suite tests/install/empty_debian tarball build/packages/*.tar.gz build/bundles/*

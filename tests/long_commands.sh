@@ -1,80 +1,31 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # the lists of packages are those of dev
-# `./dev test-long`: the checks that take too long for each change. `dev` reads this file, and provides the commands that they use.
+# `./dev test-long`: all that the gate leaves out. Each NAME of long_tests.txt is the function test_NAME. `dev` reads this file.
 
-# CI runs one slice each time: the one that has waited longest (.ci/verified). Aim at 15 CPU minutes with an empty cache.
-slices=(sanitize-sim threads sanitize-core packages sanitize-store lint-all sanitize-programs campaigns fuzz linux upgrade services
-    consensus store-faults)
-# These are too long for a slice. Only `./dev test-long` without a name runs them.
-beyond_ci=(debug-build clang sanitize-campaigns new-boost)
+store_releases=(b283275 70d03fb bbf188f e511854) # the last one is the previous release
 
-# sanitize COMPONENT...
-sanitize() {
-    build_tests asan "$@"
-    run_ctest asan -L "$(component_labels "$@")" -LE '^(slow|lint)$'
+test_slow() { run_tests --slow; }
+
+test_lint() { lint --all; }
+
+# test_corpus [CASE...]
+test_corpus() {
+    need_all_for_tests
+    local previous
+    previous=$(tests/upgrade/build_release "${store_releases[-1]}" --install)
+    rm -rf build/corpus/prefix
+    install_product "$PWD/build/corpus/prefix"
+    tests/corpus/run "$previous" build/corpus/prefix "$@"
 }
 
-sanitized_core=(core config os net_sim net_real raft service)
-sanitized_sim=(sim frameworks reports)
-sanitized_store=(node store store_world cli)
-
-long_sanitize_core() { sanitize "${sanitized_core[@]}"; }
-
-long_sanitize_sim() {
-    sanitize "${sanitized_sim[@]}"
-    build_product piccolo
-    tests/compilers/same_hashes build/release/bin/piccolo build/asan/bin/piccolo 20
-}
-
-long_sanitize_store() { sanitize "${sanitized_store[@]}"; }
-
-# All other components, so that a new one cannot be forgotten.
-long_sanitize_programs() {
-    local others
-    mapfile -t others < <(components_except "${sanitized_core[@]}" "${sanitized_sim[@]}" "${sanitized_store[@]}")
-    sanitize "${others[@]}"
-}
-
-# The preset chooses the tests of the real node, which is the part with threads.
-long_threads() {
-    need "${build_packages[@]}" "${test_packages[@]}"
-    build tsan --target piccolo test_real conformance_tests storage_tests store_bare_server
-    run_ctest tsan
-}
-
-long_packages() { test_install; }
-
-long_lint_all() { lint --all; }
-
-long_campaigns() {
+test_campaigns() {
     examples
     python3 -B tests/zoo/twins.py build/release/bin/zoo 10000
     build/release/bin/piccolo sim --seeds 1..10000 --shard none
 }
 
-long_consensus() { explore; }
-
-long_store_faults() { test_store; }
-
-long_fuzz() { fuzz 20; }
-
-long_linux() {
-    test_cpython
-    gallery
-}
-
-long_upgrade() {
-    test_upgrade
-    test_clients
-}
-
-long_services() {
-    (test_compose) # it changes the directory
-    test_services
-}
-
 # The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge.
-long_new_boost() {
+test_new_boost() {
     local boost=$PWD/build/packages/boost
     command -v micromamba >/dev/null || die "'test-long new-boost' needs micromamba, for conda-forge's Boost"
     need "${build_packages[@]}" "${harness_packages[@]}"
@@ -91,51 +42,107 @@ long_new_boost() {
 }
 
 # Each source by itself, with g++.
-long_debug_build() {
+test_debug_build() {
     need "${build_packages[@]}" "${test_packages[@]}"
     build dev --target product
 }
 
-long_clang() {
+test_clang() {
     need_all_for_tests
     build clang
-    run_ctest clang -LE '^slow$'
+    run_ctest clang
 }
 
-long_sanitize_campaigns() {
+# test_consensus [--planted [WORD...]]
+test_consensus() {
+    (($# == 0)) || [[ $1 == --planted ]] || die "'consensus' takes --planted or nothing"
     need "${build_packages[@]}" "${test_packages[@]}"
-    build asan
-    run_ctest asan -L '^long$'
-}
-
-# run_long_checks NAME...: goes on after a failure. Each runs in a process of its own, because `set -e` has no effect left of `||`.
-run_long_checks() {
-    local name failed=()
-    for name in "$@"; do ./dev test-long "$name" || failed+=("$name"); done
-    ((${#failed[@]} == 0)) || {
-        echo "dev: FAILED: ${failed[*]}" >&2
-        exit 1
-    }
-}
-
-# test_long [--next | NAME...]
-test_long() {
-    local name head names=("${slices[@]}" "${beyond_ci[@]}")
-    if [[ $* == --next ]]; then
-        name=$(.ci/verified.py oldest "${slices[@]}")
-        test_long "$name"
-        .ci/verified.py fresh "${slices[@]}"
+    build release --target raft_explore
+    if [[ ${1:-} == --planted ]]; then
+        shift
+        tests/raft/planted build/release "$@"
         return
     fi
-    for name in "$@"; do
-        [[ " ${names[*]} " == *" $name "* && $name != *" "* ]] || die "unknown long check '$name': use --next, or some of ${names[*]}"
+    build/release/bin/raft_explore seeds 1000000
+    build/release/bin/raft_explore samples 5000
+    build/release/bin/raft_explore states 5000000
+}
+
+test_slurm() {
+    ((EUID == 0)) || die "test-slurm starts Slurm's daemons: run it as root"
+    need "${build_packages[@]}" "${test_packages[@]}" "${slurm_packages[@]}"
+    build release --target zoo
+    tarball
+    tests/slurm/slurm_test build/release/bin/piccolo build/release/bin/zoo build/packages/*.tar.gz
+}
+
+test_store() {
+    local seconds=${1:-60}
+    [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ ]] || die "test-store takes a number of seconds: ./dev test-long store -- 600"
+    need "${build_packages[@]}" "${test_packages[@]}"
+    build release --target piccolo store_real
+    local what
+    for what in faults power-cuts; do
+        build/release/bin/store_real "$what" build/release/bin/piccolo --seconds "$seconds" --length 5 --seed "$RANDOM"
     done
-    if (($# != 1)); then
-        run_long_checks "${@:-${names[@]}}"
+}
+
+# test_upgrade [OPTION...]
+test_upgrade() {
+    need git redis-tools
+    build_product
+    local release
+    for release in "${store_releases[@]}"; do tests/upgrade/run "$release" build/release/bin/{piccolo,piccolo-run} "$@"; done
+}
+
+test_clients() {
+    need_server redis-server redis-server redis-server
+    need redis-tools python3-redis php-cli php-symfony-lock php-predis
+    command -v npm >/dev/null || need nodejs npm
+    build_product
+    local name
+    for name in failover discovery simulated; do
+        PYTHONPATH=tests/cli /usr/bin/python3 -B "tests/store_clients/${name}_test.py" build/release/bin/piccolo
+    done
+}
+
+demonstration() {
+    need "${build_packages[@]}" "${test_packages[@]}"
+    build release --target piccolo piccolo_no_sync store_real
+    tests/store_real/demonstration build/release/bin/{piccolo,piccolo_no_sync,store_real}
+}
+
+# test_debian13 [WORD...]: ./dev WORD... there, or what the README starts with.
+test_debian13() {
+    ((EUID == 0)) || die "test-debian13 sets up a Debian of its own: run it as root"
+    need debootstrap
+    if (($#)); then
+        tests/debian13/inside ./dev "$@"
         return
     fi
-    echo "dev: running the long check $1"
-    head=$(.ci/verified.py head)
-    "long_${1//-/_}"
-    [[ " ${slices[*]} " != *" $1 "* ]] || .ci/verified.py record "$head" "$1"
+    tests/debian13/inside ./dev run
+    tests/debian13/inside ./dev test --all
+    tests/debian13/inside ./dev test-long install
+    need "${build_packages[@]}"
+    build release --target piccolo
+    tests/compilers/same_hashes build/release/bin/piccolo tests/debian13/piccolo
+}
+
+# run_long_test NAME [ARGUMENT...]
+run_long_test() {
+    local arguments
+    arguments=$(awk -F ' *[|] *' -v name="$1" '$1 == name {print "[" $2 "]"}' tests/long_tests.txt)
+    [[ -n $arguments ]] || die "unknown long test '$1': ./dev test-long --help lists them"
+    [[ $# == 1 || $arguments != "[]" ]] || die "the long test '$1' takes no arguments"
+    "test_${1//-/_}" "${@:2}"
+}
+
+# test_long [NAME...] | NAME -- ARGUMENT...
+test_long() {
+    if [[ ${2:-} == -- ]]; then
+        run_long_test "$1" "${@:3}"
+        return
+    fi
+    need python3 git
+    exec /usr/bin/python3 -B tests/long_run.py "$@"
 }

@@ -43,3 +43,10 @@ test_services() {
     PYTHONPATH=$PWD/tests/cli:$PWD/tests/run python3 -B tests/images/examples_test.py "$PWD/build/release/bin/piccolo-run"
     PYTHONPATH=$PWD/tests/cli python3 -B tests/run/go_test.py "$PWD/build/release/bin/piccolo-run"
 }
+
+# test_gallery [--update | --replay] [CASE...]
+test_gallery() {
+    need_gallery
+    build_product
+    examples/gallery/run build/release/bin/piccolo-run "$@"
+}

@@ -9,11 +9,9 @@ CHECKOUT = Path(__file__).resolve().parent.parent.parent
 
 
 def commands_in_source():
-    """The patterns of the last `case` in `dev`, and the words after `bench`."""
+    """The patterns of the last `case` in `dev`, without the old words."""
     cases = (CHECKOUT / "dev").read_text(encoding="utf-8").rpartition("\ncase $word in\n")[2]
-    words = {word for patterns in re.findall(r"(?m)^    ([a-z][\w |-]*)\)", cases) for word in patterns.split(" | ")}
-    benchmarks = re.search(r'(?m)^bench_words="(.*)"$', (CHECKOUT / "bench/commands.sh").read_text(encoding="utf-8"))[1]
-    return {word for word in words if not word.startswith("-")} | {f"bench {word}" for word in benchmarks.split()}
+    return set(re.findall(r"(?m)^    ([a-z][\w-]*)\)", cases.partition("# The help does not list")[0]))
 
 
 class DevHelp(unittest.TestCase):
@@ -23,11 +21,19 @@ class DevHelp(unittest.TestCase):
 
     def test_it_lists_each_command_and_no_others(self):
         commands = commands_in_source()
-        self.assertLessEqual({"run", "test-long", "help", "bench zoo"}, commands)
-        self.assertEqual(set(re.findall(r"(?m)^  (bench [a-z]+|[a-z][\w-]*)", self.help)), commands, "edit dev-help.sh")
+        self.assertLessEqual({"run", "test-long", "bench"}, commands)
+        self.assertEqual(set(re.findall(r"(?m)^  ([a-z][\w-]*)", self.help)), commands, "edit dev-help.sh")
 
-    def test_it_fits_in_100_columns(self):
-        self.assertEqual([line for line in self.help.splitlines() if len(line) > 100], [])
+    def test_it_fits_on_one_screen(self):
+        self.assertEqual([line for line in self.help.splitlines() if len(line) > 80], [])
+        self.assertLess(self.help.count("\n"), 24)
+
+    def test_old_words_reach_their_long_tests(self):
+        for word, message in (("test-store", "number of seconds"), ("fuzz", "number of seconds"), ("explore", "--planted"),
+                              ("test-install", "'fetch'"), ("test-threads", "no arguments"), ("test-x", "unknown long test")):
+            done = subprocess.run([CHECKOUT / "dev", word, "wrong"], capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(message, done.stderr)
 
 
 if __name__ == "__main__":

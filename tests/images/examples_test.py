@@ -1,4 +1,4 @@
-"""The steps of docs/guide/compose.md, on examples/shop and examples/suites. `./dev test-services` runs this."""
+"""The steps of docs/guide/compose.md, on examples/shop and examples/suites. `./dev test-long services` runs this."""
 
 import shutil
 import subprocess

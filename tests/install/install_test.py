@@ -202,7 +202,7 @@ class Subproject(UserProject):
         return copy.as_uri()
 
     def test_fetch_content(self):
-        """Piccolo is optimised, and the user's project has its own settings. `./dev test-install fetch` also builds it."""
+        """Piccolo is optimised, and the user's project has its own settings. `./dev test-long install -- fetch` also builds it."""
         (self.root / "other.cpp").touch()
         fetch = re.sub(r"https://\S+", self.repository(), FETCH) + "add_library(other STATIC other.cpp)\n"
         project = PROJECT.replace(FIND, fetch) + (TESTS + RUN_TEST) * HAS_POSIX

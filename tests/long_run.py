@@ -1,0 +1,130 @@
+"""Runs the tests that the gate leaves out, and ends with a table. They need root and micromamba.
+
+Without names, it runs each test that has not yet passed with the files as they are now. So it
+continues after an interruption. Logs and results are in build/long. Exit code 1: a test has failed.
+"""
+
+import argparse
+import hashlib
+import json
+import os
+import subprocess
+import sys
+import time
+from pathlib import Path
+from typing import NamedTuple
+
+RESULTS = Path("build/long")
+
+
+class LongTest(NamedTuple):
+    name: str
+    arguments: str
+    about: str
+    old_names: str
+
+
+class Result(NamedTuple):
+    outcome: str = "not run"
+    commit: str = ""
+    files: str = ""  # see digest_of_files
+    minutes: float = 0
+    cpu_minutes: float = 0
+
+
+def git(*words: str) -> str:
+    return subprocess.run(["git", *words], stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+def digest_of_files() -> str:
+    """Covers the checkout with its edits, except the record that the lint writes."""
+    digest = hashlib.sha256()
+    for name in sorted(git("ls-files", "-z", "--cached", "--others", "--exclude-standard", ":!.ci/verified").split("\0")):
+        if os.path.isfile(name):
+            digest.update(f"{name} {os.access(name, os.X_OK)}\0".encode() + Path(name).read_bytes())
+    return digest.hexdigest()
+
+
+def read_result(name: str) -> Result:
+    try:
+        return Result(*json.loads((RESULTS / f"{name}.json").read_text(encoding="utf-8")))
+    except (FileNotFoundError, ValueError):  # a kill can leave half a file
+        return Result()
+
+
+def write_result(name: str, result: Result) -> None:
+    (RESULTS / f"{name}.json").write_text(json.dumps(result), encoding="utf-8")
+
+
+def run(name: str) -> None:
+    print(f"\n######## {name}", flush=True)
+    result = Result("interrupted", git("describe", "--always", "--dirty", "--exclude=*").strip(), digest_of_files())
+    write_result(name, result)
+    began, cpu_before = time.monotonic(), sum(os.times()[:4])
+    # As in the gate, a skip that is not listed is a failure.
+    script = 'set -o pipefail; CI=true ./dev test-long "$0" -- 2>&1 | tee "$1"'
+    code = subprocess.run(["bash", "-c", script, name, RESULTS / f"{name}.log"], stdin=subprocess.DEVNULL, check=False).returncode
+    write_result(name, result._replace(outcome="FAILED" if code else "passed", minutes=(time.monotonic() - began) / 60,
+                                       cpu_minutes=(sum(os.times()[:4]) - cpu_before) / 60))
+
+
+def print_table(names: list[str]) -> None:
+    files = digest_of_files()
+    print(f"\n{'long test':12} {'result':11} {'minutes':>7} {'CPU':>6}  commit")
+    for name in names:
+        result = read_result(name)
+        remark = "; files have changed since" if result.files not in ("", files) else ""
+        remark += f"; see {RESULTS / name}.log" if result.outcome == "FAILED" else ""
+        print(f"{name:12} {result.outcome:11} {result.minutes:7.1f} {result.cpu_minutes:6.1f}  {result.commit}{remark}".rstrip())
+
+
+def unfinished(names: list[str]) -> list[str]:
+    files = digest_of_files()
+    return [name for name in names if (result := read_result(name)).outcome != "passed" or result.files != files]
+
+
+def parse_options(tests: list[LongTest]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="./dev test-long", usage="%(prog)s [--table | --list] [NAME...]\n       %(prog)s NAME -- ARGUMENT...",
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
+        epilog="tests, and their optional arguments:\n" + "".join(f"  {each.name:12}{each.arguments:11}{each.about}\n" for each in tests))
+    parser.add_argument("names", nargs="*", metavar="NAME", help="run these tests, even if they have passed")
+    parser.add_argument("--table", action="store_true", help="only print the table")
+    parser.add_argument("--list", action="store_true", help="only print the names, as JSON")
+    options = parser.parse_args()
+    names = []
+    for word in options.names:
+        if not (meant := [each.name for each in tests if word in (each.name, *each.old_names.split())]):
+            parser.error(f"unknown long test `{word}`; use some of: {' '.join(each.name for each in tests)}")
+        names += meant
+    options.names = list(dict.fromkeys(names))
+    return options
+
+
+def main() -> int:
+    rows = Path("tests/long_tests.txt").read_text(encoding="utf-8").splitlines()
+    tests = [LongTest(*map(str.strip, row.split("|"))) for row in rows if row[:1].isalpha()]
+    options = parse_options(tests)
+    names = options.names or [each.name for each in tests]
+    if options.list:
+        print(json.dumps(names))
+        return 0
+    RESULTS.mkdir(parents=True, exist_ok=True)
+    try:
+        for name in [] if options.table else options.names or unfinished(names):
+            run(name)
+    except KeyboardInterrupt:
+        print_table(names)
+        print("interrupted; `./dev test-long` continues")
+        return 130
+    print_table(names)
+    if rest := unfinished(names):
+        print(f"FAILED, or not run with these files: {' '.join(rest)}")
+    return 1 if rest else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except subprocess.CalledProcessError:
+        sys.exit("dev: the long tests need a clone of the repository, with its history")
