@@ -1,6 +1,5 @@
 """Reads cases.toml, and sets up a directory in which a case runs without its aiming."""
 
-import json
 import re
 import shutil
 import sys
@@ -10,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
+from bench.bugs.driver import toml_value  # noqa: E402
 from examples.gallery.packages import Missing, Packages  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
@@ -67,12 +67,6 @@ def read_cases() -> list[Case]:
         keys = {"source": HERE / "cases/store", "env": {"PLANTED_BUG": name}, "twin": {"env": {"PLANTED_BUG": ""}}}
         cases.append(make_case(name, "planted", position, groups["planted"] | keys))
     return cases
-
-
-def toml_value(value: object) -> str:
-    if isinstance(value, dict):
-        return "{ " + ", ".join(f"{json.dumps(key)} = {toml_value(item)}" for key, item in value.items()) + " }"
-    return json.dumps(value, ensure_ascii=False)
 
 
 def blind_file(subject: Subject) -> str:

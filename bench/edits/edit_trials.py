@@ -7,10 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from bench.races.race_programs import error_of
-
-ENVIRONMENT = {"PATH": "/usr/bin:/bin:/usr/sbin:/usr/lib/postgresql/15/bin"}
-FAILURE_CODES = (1, 3)
+from bench.bugs.driver import ENVIRONMENT, FAILURE_CODES, VERDICT_CODES, error_of, run
 
 
 @dataclass
@@ -26,7 +23,7 @@ class Row:
     def try_edit(self, edit: str, program: Path, repro: Path, *words: str, env: Mapping[str, str] = ENVIRONMENT) -> None:
         invariant = tomllib.loads(repro.read_text())["repro"]["invariant"]
         done = piccolo(program, repro.parent, "replay", str(repro), "--as-test", "--json", *words, env=env)
-        if done.returncode not in (0, 6, *FAILURE_CODES):
+        if done.returncode not in VERDICT_CODES:
             raise error_of(done)
         result = json.loads(done.stdout)
         is_own = bool(result["violation"]) and result["violation"]["invariant"] == invariant
@@ -41,9 +38,7 @@ class Row:
 
 def piccolo(program: Path, directory: Path, *words: str,
             env: Mapping[str, str] = ENVIRONMENT) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run([str(program), *words], cwd=directory, env=env, stdin=subprocess.DEVNULL, capture_output=True,
-                          text=True,
-                          errors="replace", check=False)
+    return run([str(program), *words], directory, env)
 
 
 def first_failures(done: "subprocess.CompletedProcess[str]") -> dict[str, int]:

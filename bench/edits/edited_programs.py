@@ -1,6 +1,5 @@
 """The repro files of the gallery and of the README, after edits of their configuration, clients and scripts."""
 
-import json
 import re
 import shutil
 import tomllib
@@ -9,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from edit_trials import Row, first_failures, piccolo, shrink
+from bench.bugs.driver import toml_value
 
 Table = dict[str, Any]
 KEYS_OF_PROGRAMS = ("setup", "final", "env", "isolation", "node", "client")
@@ -47,12 +47,6 @@ EDITS = {
     "variable": add_variable,
     "log lines": add_log_lines,
 }
-
-
-def toml_value(value: Any) -> str:
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{json.dumps(key)} = {toml_value(each)}" for key, each in value.items()) + "}"
-    return json.dumps(value)
 
 
 def write_programs(programs: Table, file: Path) -> None:

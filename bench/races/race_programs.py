@@ -1,15 +1,12 @@
 """The programs of the race benchmarks, and how each is compiled."""
 
 import shutil
-import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
+from bench.bugs.driver import CannotMeasure, error_of, run
+
 HERE = Path(__file__).resolve().parent
-
-
-class CannotMeasure(Exception):
-    pass
 
 
 class Toolchain(NamedTuple):
@@ -80,14 +77,6 @@ BUGS = (
     Bug("late_worker.c", C, "1 of 64 workers starts late", is_held_out=True),
     Bug("scratch_ring.c", C, "1 of 100 workers is lapped", is_held_out=True),
 )
-
-
-def run(words: list[str]) -> "subprocess.CompletedProcess[str]":
-    return subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace", check=False)
-
-
-def error_of(done: "subprocess.CompletedProcess[str]", problem: str = "failed") -> CannotMeasure:
-    return CannotMeasure(f"`{' '.join(done.args)}` {problem} (exit code {done.returncode}):\n{done.stderr.rstrip()}")
 
 
 def find_program(name: str, package: str) -> str:

@@ -22,7 +22,7 @@ first, last = map(int, sys.argv[sys.argv.index("--seeds") + 1].split(".."))
 seeds = [seed for seed in failing.get(bug, [1]) if first <= seed <= last]
 while not seeds and last > first and signal.SIGINT not in signal.sigpending():
     pass
-record = dict(seed=seeds[0], invariant="lost write") if seeds else dict(seeds=1, seeds_planned=last - first + 1)
+record = dict(record="failure", seed=seeds[0], invariant="lost write") if seeds else dict(record="summary", seeds=1)
 with open(sys.argv[sys.argv.index("--jsonl") + 1], "w") as log:
     print(json.dumps(record), file=log)
 """
