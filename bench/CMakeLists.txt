@@ -6,6 +6,7 @@ add_library(bench_work STATIC EXCLUDE_FROM_ALL
   work/bare.cpp work/bare_flight.cpp work/bulk.cpp work/chatter.cpp work/echo.cpp work/records.cpp work/scale.cpp work/talk.cpp work/tasks.cpp)
 target_include_directories(bench_work PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(bench_work PUBLIC piccolo::node_world PRIVATE piccolo_options)
+piccolo_reuse_headers(bench_work)
 
 # budget_work counts instructions, so it contains nothing else. It is built on request in the tree of the tests, so that the
 # budget needs no build of its own.
@@ -83,6 +84,33 @@ target_link_libraries(detection_bench PRIVATE piccolo_options piccolo::zoo picco
 # shrink_bench measures how small the failing seeds of the zoo become.
 add_executable(shrink_bench shrink/main.cpp)
 target_link_libraries(shrink_bench PRIVATE piccolo_options piccolo::zoo fmt::fmt)
+
+# `benchmarks` builds every program of `./dev bench` and `./dev budget`. `./dev bench` runs those of this list only from the
+# preset `bench`.
+set(of_bench_preset piccolo_bench memory_bench bench_echo_server fidelity zoo_bench detection_bench shrink_bench)
+add_custom_target(benchmarks)
+add_dependencies(benchmarks ${of_bench_preset} budget_work piccolo_planted service_grpc service_http service_rpc store_load)
+foreach(program IN ITEMS crash_states edited_zoo)
+  if(TARGET ${program})
+    add_dependencies(benchmarks ${program})
+  endif()
+endforeach()
+
+# A tree with tests only checks that the programs of the list compile and link, so it builds them on request, and cheaply.
+if(PICCOLO_BUILD_TESTS)
+  set(pieces_of_piccolo_bench PIECE support/machine.cpp real/echo.cpp sim/scale.cpp sim/threads.cpp)
+  foreach(program IN LISTS of_bench_preset)
+    set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
+    piccolo_in_pieces(${program} ${pieces_of_${program}})
+    piccolo_reuse_headers(${program})
+    piccolo_optimise_less(${program} RELEASE -Og)
+  endforeach()
+  if(TARGET bench_posix_program)
+    set_target_properties(bench_posix_program PROPERTIES EXCLUDE_FROM_ALL ON)
+    piccolo_optimise_less(bench_posix_program RELEASE -O0)
+  endif()
+  return()
+endif()
 
 # These tests need the programs above. tests/bench has those that do not.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
