@@ -1,4 +1,4 @@
-"""Tests bench/budget/check with a fake valgrind."""
+"""Tests bench/budget/check with a fake valgrind and a fake piccolo-run."""
 
 import os
 import tempfile
@@ -6,9 +6,9 @@ import tomllib
 import unittest
 from pathlib import Path
 
-from scripts import ROOT, python
+from scripts import ROOT, python, run
 
-WORKS = ["echo_1", "echo_1000", "event", "seed", "seed_with_faults", "timer", "yield"]
+WORKS = ["echo_1", "echo_1000", "event", "program", "seed", "seed_with_faults", "timer", "yield"]
 
 # Reports 1,000,000 instructions for the start, and the number from the file `costs` for each item. Ends with the status in that
 # file.
@@ -24,7 +24,19 @@ echo "$3"
 exit "$status"
 """
 
+# Has two marks, as echo.c does, with `count` instructions and those of `more` between them.
+PICCOLO_RUN = """\
+.globl _start
+_start: mov $1, %edx; mov $0x6d61726b, %eax; int3
+    xor %eax, %eax
+    .fill {count} - 1, 1, 0x90
+    {more}
+    mov $0x6d61726b, %eax; int3
+    mov $60, %eax; syscall
+"""
 
+
+@unittest.skipUnless(os.uname().machine == "x86_64", "piccolo run needs x86-64")
 class Budget(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -40,12 +52,15 @@ class Budget(unittest.TestCase):
         lines = [f"{name} = {figure}" for name, figure in figures.items()]
         self.budget.write_text("[instructions]\n" + "\n".join(lines) + "\n", encoding="utf-8")
 
-    def check(self, *words, status=0, path=None, **costs):
+    def check(self, *words, status=0, path=None, more="", **costs):
+        source = self.folder / "marks.s"
+        source.write_text(PICCOLO_RUN.format(count=costs.get("program", 1000), more=more), encoding="utf-8")
+        run("gcc", "-nostdlib", "-static", source, "-o", self.folder / "piccolo-run").check_returncode()
         lines = [f"{name} {costs.get(name, 1000)}" for name in WORKS]
         file = self.folder / "costs"
         file.write_text("\n".join([*lines, f"status {status}"]) + "\n", encoding="utf-8")
         surroundings = os.environ | {"PATH": path or f"{self.folder}:{os.environ['PATH']}", "COSTS": str(file)}
-        return python("bench/budget/check", "budget_work", "--budget", self.budget, *words, env=surroundings)
+        return python("bench/budget/check", self.folder / "budget_work", "--budget", self.budget, *words, env=surroundings)
 
     def test_unchanged_counts_pass(self):
         done = self.check()
@@ -62,6 +77,18 @@ class Budget(unittest.TestCase):
         self.assertIn("FAILED: seed takes over 10%", done.stdout)
         self.assertIn("./dev budget --update", done.stdout)
         self.assertEqual(self.check(seed=1090).returncode, 0)
+
+    def test_a_real_system_call_of_the_simulated_kernel_fails(self):
+        done = self.check(more="mov $39, %eax; syscall")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertRegex(done.stdout, r"(?m)^program +1000 +3001 .* FAILED$")
+
+    def test_a_repeated_instruction_counts_once(self):
+        done = self.check(more="lea -100(%rsp), %rdi; mov $64, %ecx; rep stosb")
+        self.assertRegex(done.stdout, r"(?m)^program +1000 +1003 ")
+
+    def test_a_program_that_misses_its_mark_is_an_error(self):
+        self.assert_untold(self.check(more="ud2"), "ended between the marks")
 
     def test_lower_counts_are_reported_and_pass(self):
         done = self.check(timer=880)
