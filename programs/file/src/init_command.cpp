@@ -188,8 +188,9 @@ std::string_view keys_of_dependency(const sim::ProgramSection& service) {
   std::string name = service.container.image.text;
   name.erase(0, name.rfind('/') + 1);
   name = " " + name.substr(0, name.find_first_of(":@")) + " ";
-  using Mount = sim::ProgramSection::Mount;
-  const bool has_tmpfs = std::ranges::count(service.mounts, Mount::Kind::tmpfs, &Mount::kind) > 0;
+  const bool has_tmpfs = std::ranges::any_of(service.mounts, [](const auto& each) {
+    return each.kind == sim::ProgramSection::Mount::Kind::tmpfs;
+  });
   if (always_on_disk.contains(name) && !has_tmpfs) return "trusted = true\ndurable = true\n";
   return always_on_disk.contains(name) || often_in_memory.contains(name) ? "trusted = true\n" : "";
 }
