@@ -41,7 +41,7 @@ usage: ./dev bench speed PART [OPTION...]
              programs are in the directory BIN
   posix      CPU time of etcd and Redis in the simulator and on Linux
   servers    the same for PostgreSQL and RabbitMQ, and the cost of preemptions; run
-             './dev test-programs' first
+             './dev test-long programs' first
   images     cost of importing an image, and of seeds that use it
 
 './dev bench speed PART --help' has the options of a part.
