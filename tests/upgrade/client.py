@@ -11,7 +11,7 @@ CLIENTS, STEPS = 2, 300
 with open("release", encoding="utf-8") as file:
     RELEASE = file.read().strip()
 HAS_SCRIPTS = RELEASE != "b283275"
-HAS_COLLECTIONS = RELEASE == "bbf188f"
+HAS_COLLECTIONS = RELEASE not in ("b283275", "70d03fb")
 NEW_COMMAND = "HSET {0} field value" if HAS_SCRIPTS else "SET {0} {0} EX 100000"
 NEW_IN_INFO = "\nmax_request_bytes:"  # a member with this line has NEW_COMMAND, and so counts as new
 
@@ -103,7 +103,7 @@ def try_new_command(member, key):
 
 
 def add_element(member, name):
-    """Both keys grow large under the old data version, and get their indexes under the new one."""
+    """Both keys grow large enough for an index, which they get under data version 4."""
     for command in ["MULTI", f"HSET hash {name} {name}", f"ZADD set {random.randrange(100)} {name}", "EXEC"]:
         member.ask(command)
     print("@acked elements", name)
