@@ -1,16 +1,20 @@
-"""names.py COMMIT INCLUDE_DIRECTORY: writes COMMIT/names.txt, with the names in the installed headers of that commit."""
+"""names.py COMMIT INCLUDE_DIRECTORY: writes COMMIT/names.txt and signatures.txt from the installed headers of that commit."""
 
 import re
 import sys
 from collections import defaultdict
+from itertools import filterfalse
 from pathlib import Path
 from typing import Iterator
 
 from clang.cindex import Cursor, CursorKind, Diagnostic, Index, TranslationUnit, conf
 
+from signatures import overloads, variants
+
 HERE = Path(__file__).resolve().parent
 _INCLUDE = re.compile(r'(?m)^# *include ["<](piccolo/.*?)[">]')
 # For each file: the qualified names that it declares, and the files of Piccolo that it includes.
+# It also has signatures, as `NAME: TEXT`. Only those contain a space.
 Contents = dict[str, set[str]]
 
 
@@ -29,6 +33,15 @@ def _names(cursor: Cursor, scope: str) -> Iterator[tuple[Cursor, str]]:
             yield from ((cursor, scope + each.spelling) for each in cursor.get_children() if each.kind.is_declaration())
 
 
+def _signatures(cursor: Cursor, name: str) -> Iterator[str]:
+    yield from (f"{name}: {text}" for text in overloads(cursor))
+    yield from (f"{member}: {text}" for member, text in variants(cursor, name))
+
+
+def _is_signature(word: str) -> bool:
+    return " " in word
+
+
 def parse(headers: list[str], directories: list[Path]) -> Contents:
     source = "".join(f'#include "{header}"\n' for header in headers)
     unit = Index.create().parse("all.cpp", ["-std=c++23", "-w", *(f"-I{each}" for each in directories)], [("all.cpp", source)],
@@ -42,7 +55,7 @@ def parse(headers: list[str], directories: list[Path]) -> Contents:
         if str(outermost.location.file) in own:
             for cursor, name in _names(outermost, "::"):
                 if re.fullmatch(r"(::piccolo.*)?::[^:]+", name) and "::detail::" not in name:
-                    contents[own[str(cursor.location.file)]].add(name)
+                    contents[own[str(cursor.location.file)]].update([name], _signatures(cursor, name))
     return contents
 
 
@@ -60,15 +73,30 @@ def new_names(then: Contents, now: Contents) -> dict[str, list[str]]:
     found = defaultdict(list)
     for header in sorted(then):
         for name in _visible(header, now) - _visible(header, then):
-            if name.rpartition("::")[0] in namespaces:
+            if not _is_signature(name) and name.rpartition("::")[0] in namespaces:
                 found[name].append(header)
     return dict(found)
 
 
-def lost_names(then: Contents, now: Contents) -> list[str]:
-    """Each name of a released header that no header declares any more. Users must not include the headers of `detail`."""
+def _lost(then: Contents, now: Contents) -> list[str]:
+    """What a released header declared, and no header declares any more. Users must not include the headers of `detail`."""
     released = {word for header, words in then.items() if "/detail/" not in header for word in words if word.startswith("::")}
     return sorted(released.difference(*now.values()))
+
+
+def lost_names(then: Contents, now: Contents) -> list[str]:
+    return [word for word in _lost(then, now) if not _is_signature(word)]
+
+
+def changed_signatures(then: Contents, now: Contents) -> set[str]:
+    """`- SIGNATURE` for each one that is lost, and `+ SIGNATURE` for each that a released header adds to one of its names."""
+    changes = {f"- {word}" for word in _lost(then, now) if _is_signature(word)}
+    for header in then:
+        released = _visible(header, then)
+        names = {word.partition(": ")[0] for word in released}
+        added = filter(_is_signature, _visible(header, now) - released)
+        changes.update(f"+ {word}" for word in added if word.partition(": ")[0] in names)
+    return changes
 
 
 def released_headers(directory: Path) -> list[str]:
@@ -80,10 +108,20 @@ def read(path: Path) -> Contents:
     return {file: set(words) for file, *words in map(str.split, path.read_text().splitlines())}
 
 
+def read_with_signatures(directory: Path) -> Contents:
+    contents = read(directory / "names.txt")
+    for line in (directory / "signatures.txt").read_text().splitlines():
+        file, _, signature = line.partition(" ")
+        contents[file].add(signature)
+    return contents
+
+
 def main(commit: str, directory: str) -> None:
     contents = parse(released_headers(HERE / commit), [Path(directory).resolve()])
-    lines = [" ".join([file, *sorted(contents[file])]) + "\n" for file in sorted(contents)]
+    lines = [" ".join([file, *sorted(filterfalse(_is_signature, contents[file]))]) + "\n" for file in sorted(contents)]
     (HERE / commit / "names.txt").write_text("".join(lines))
+    lines = [f"{file} {word}\n" for file in sorted(contents) for word in sorted(filter(_is_signature, contents[file]))]
+    (HERE / commit / "signatures.txt").write_text("".join(lines))
 
 
 if __name__ == "__main__":
