@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, BinaryIO, Callable, Iterator, Sequence
 
-BASE_PORT = 21950  # the addresses of the members are part of the samples
+DEFAULT_BASE_PORT = 21950
 TIMEOUT = 60  # seconds
 Word = bytes | str | int
 
@@ -44,11 +44,11 @@ def _reply(file: BinaryIO) -> Any:
 
 
 def address(member: int) -> str:
-    return f"127.0.0.1:{BASE_PORT + member}"
+    return f"127.0.0.1:{Store.base_port + member}"
 
 
 def client_port(member: int) -> int:
-    return BASE_PORT + 10 + member
+    return Store.base_port + 10 + member
 
 
 def ask_in_turn(member: int, *requests: Sequence[Word]) -> list[Any]:
@@ -90,6 +90,8 @@ def info(member: int) -> dict[str, str]:
 class Store:
     """Member N has the data directory nN in `root`."""
 
+    base_port = DEFAULT_BASE_PORT  # of the one store that runs; the addresses of the members are part of the samples
+
     def __init__(self, piccolo: str, root: Path) -> None:
         self.settings = 'log_bytes = 262144\nrequest_timeout = "30s"'  # of [store]
         self.piccolo, self.root = str(Path(piccolo).resolve()), root
@@ -98,7 +100,7 @@ class Store:
     def configure(self, member: int, members: list[int]) -> str:
         hosts = ", ".join(f'"{address(each)}"' for each in members)
         (self.root / f"n{member}.toml").write_text(
-            f'[discovery]\nhosts = [{hosts}]\nbind_host = "127.0.0.1"\nbind_port = {BASE_PORT + member}\n'
+            f'[discovery]\nhosts = [{hosts}]\nbind_host = "127.0.0.1"\nbind_port = {Store.base_port + member}\n'
             f'[store]\nfolder = "n{member}"\nclient_port = {client_port(member)}\n{self.settings}\n')
         return f"n{member}.toml"
 

@@ -6,7 +6,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from store import address, ask, describe_keys, digest, info, temporary_store
+from store import DEFAULT_BASE_PORT, Store, address, ask, describe_keys, digest, info, temporary_store
 
 PICCOLO = sys.argv[1]
 ARCHIVES = sorted(Path(__file__).resolve().parent.glob("*/samples/store.tar.?z"))
@@ -19,7 +19,9 @@ class StoreTest(unittest.TestCase):
         for archive in ARCHIVES:
             with self.subTest(archive.parts[-3]), temporary_store(PICCOLO) as store:
                 shutil.unpack_archive(archive, store.root)
-                check(store, json.loads((store.root / "expected.json").read_text()))
+                expected = json.loads((store.root / "expected.json").read_text())
+                Store.base_port = expected.get("base port", DEFAULT_BASE_PORT)
+                check(store, expected)
 
     def assert_keys(self, member, keys, is_restored):
         found = describe_keys(member)
@@ -31,10 +33,11 @@ class StoreTest(unittest.TestCase):
             for fact in ["type", "value", "deadline"] + ["fence"] * (not is_restored):
                 self.assertEqual(now[fact], then[fact], (name, fact))
 
-    def assert_writes_work(self, member, highest_fence):
-        for source, write in [("early:3:odd-hash", ["HSET", "copy", "new", 1]), ("early:3:odd-zset", ["ZADD", "copy", 1, "new"])]:
+    def assert_writes_work(self, member, expected):
+        sources = expected.get("a hash and a sorted set", ["early:3:odd-hash", "early:3:odd-zset"])
+        for source, write in zip(sources, [["HSET", "copy", "new", 1], ["ZADD", "copy", 1, "new"]]):
             self.assertEqual([ask(member, "COPY", source, "copy"), ask(member, *write)], [1, 1])
-            self.assertGreater(ask(member, "FENCE", "copy"), highest_fence)
+            self.assertGreater(ask(member, "FENCE", "copy"), expected["highest fence"])
             ask(member, "DEL", "copy")
 
     def assert_content(self, member, expected, part, is_restored=False):
@@ -43,7 +46,7 @@ class StoreTest(unittest.TestCase):
             self.assertEqual(ask(member, *request), reply.encode() if isinstance(reply, str) else reply, request)
         if f"{part} keys" in expected:
             self.assert_keys(member, expected[f"{part} keys"], is_restored)
-            self.assert_writes_work(member, expected["highest fence"])
+            self.assert_writes_work(member, expected)
             return
         self.assertEqual(ask(member, "DBSIZE"), len(expected[part]) + expected.get(f"{part} collections", 0))
         for key, described in expected[part].items():
