@@ -39,6 +39,8 @@ endif()
 piccolo_command_test("compat:released headers have the same names"
   COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/names_test.py EXIT_CODE 0 OUTPUT "\nOK")
 
+compat_test("the verdicts of the corpus" ../corpus/run_test.py)
+
 compat_program(compat_world_faults world_faults.cpp piccolo::compat)
 piccolo_command_test("compat:fault functions of World" COMMAND compat_world_faults EXIT_CODE 0 OUTPUT "checks passed, 0 failed")
 
@@ -56,7 +58,12 @@ if(TARGET piccolo_posix)
   compat_release(bbf188f)
   compat_test("a project of bbf188f with the installed package" installed_test.py bbf188f ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR}
     -GNinja -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} "-DCMAKE_PREFIX_PATH=${CMAKE_PREFIX_PATH}")
-  foreach(commit IN ITEMS 70d03fb bbf188f)
+
+  set(libraries piccolo::rpc piccolo::tls piccolo::sim piccolo::net_real)
+  compat_release(e511854 service)
+  compat_test("the bytes of RPC version 1" rpc_test.py $<TARGET_FILE:compat_e511854_service>)
+
+  foreach(commit IN ITEMS 70d03fb bbf188f e511854)
     compat_test("flags and check lines of ${commit}" run_test.py ${commit} piccolo=$<TARGET_FILE:piccolo>
       piccolo-run=$<TARGET_FILE:piccolo-run>)
   endforeach()

@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Any, Iterator
 
 HERE = Path(__file__).resolve().parent
-_HIDDEN_VARIABLES = re.compile("SHARD|^SLURM_ARRAY|^CI_NODE|^JOB_COMPLETION|^PICCOLO_OUT$|^COMPOSE_|^WORD$|^MERGED$")
+_HIDDEN_VARIABLES = re.compile("SHARD|^SLURM_ARRAY|^CI_NODE|^JOB_COMPLETION|^PICCOLO_OUT$|^COMPOSE_|^WORD$|^MERGED$|"
+                               "^TOKEN$|^PICCOLO_SHOW_SECRETS$")
 
 
 class Workspace:
@@ -23,6 +24,7 @@ class Workspace:
         self.environment = {name: value for name, value in os.environ.items() if not _HIDDEN_VARIABLES.search(name)}
         self.environment["PATH"] = f"{self.path}/bin:/usr/bin:/bin"
         self.environment["PICCOLO_IMAGE_CACHE"] = f"{directory}/images"
+        self.environment["XDG_CACHE_HOME"] = f"{directory}/cache"
 
     def run(self, command: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(command, shell=True, cwd=self.path, env=self.environment, stdin=subprocess.DEVNULL,

@@ -36,6 +36,8 @@ class ReleaseTest(unittest.TestCase):
 
     def test_command_lines_and_json_keys(self):
         problems = self.workspace.run_list("commands.txt")
+        if (self.workspace.path / "later_commands.txt").exists():
+            problems += self.workspace.run_list("later_commands.txt")
         self.assertFalse(problems, "\n" + "\n".join(problems))
         promised = set((self.workspace.path / "keys.txt").read_text().splitlines())
         self.assertTrue(promised)
