@@ -32,6 +32,7 @@ endfunction()
 
 compat_test("each format has a sample" formats_test.py)
 if(PICCOLO_SANITIZE)
+  piccolo_left_out("compat:releases" ${needs_plain_build})
   return()
 endif()
 
@@ -67,6 +68,8 @@ if(TARGET piccolo_posix)
     compat_test("flags and check lines of ${commit}" run_test.py ${commit} piccolo=$<TARGET_FILE:piccolo>
       piccolo-run=$<TARGET_FILE:piccolo-run>)
   endforeach()
+else()
+  piccolo_left_out("compat:releases after 61efcb3" ${needs_x86})
 endif()
 
 compat_test("data directories and backups" store_test.py $<TARGET_FILE:piccolo>)
