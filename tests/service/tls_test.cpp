@@ -58,7 +58,7 @@ BOTH_WORLDS("TLS verifies the authority, the name, and client certificates") {
   }
 }
 
-void leave_openssl_error() { ERR_raise(ERR_LIB_ASN1, ASN1_R_WRONG_TAG); }
+void leave_openssl_error() { ERR_raise(ERR_LIB_ASN1, ERR_R_NESTED_ASN1_ERROR); }
 
 Task<void> send_among_errors(tls::Tls* tls, Stream plain, std::string text) {
   Result<Stream> stream = co_await tls->accept(std::move(plain));
