@@ -156,18 +156,11 @@ TEST_CASE("only existing programs get dead connections and new addresses without
   CHECK(lines_with("forget", rest) + lines_with("move", rest) == 0);
 }
 
-TEST_CASE("only existing programs get a finale, stalled threads and long stalls of disks") {
+TEST_CASE("only existing programs get stalled threads and long stalls of disks") {
   FaultScene scene = service_scene();
-  const auto late_power_losses = [&scene] {
-    return std::ranges::count_if(faults_of_theme("deployments", scene), [](const Fault& each) {
-      return each.kind == FaultKind::power_loss && each.at >= seconds(25);
-    });
-  };
-  CHECK(late_power_losses() == 0);
   CHECK(lines_with("stall a thread", faults_of_theme("clocks", scene)) == 0);
   CHECK(lines_with("stall the disk", faults_of_theme("long outage", scene)) == 0);
   scene.runs_programs = true;
-  CHECK(late_power_losses() > 0);
   CHECK(lines_with("stall a thread", faults_of_theme("clocks", scene)) > 0);
   CHECK(lines_with("stall the disk", faults_of_theme("long outage", scene)) > 0);
 }

@@ -127,20 +127,6 @@ void Incidents::mixed() {
   }
 }
 
-void Incidents::finale() {
-  const auto& tuned = tuning::finales;
-  const Duration last_part =
-      std::min(round_, scene_.duration - scene_.earliest) / tuned.last_part_divisor;
-  now_ = scene_.duration - draws_.between(last_part / 2, last_part);
-  if (happens(tuned.loses_connections) && !scene_.used_links.empty()) {
-    const auto [from, to] = link();
-    if (from >= scene_.node_hosts()) add(FaultKind::dead_flow, {from, to}, Duration(0));
-  }
-  if (!happens(tuned.loses_power)) return;
-  tempo_ = std::min(tempo_, last_part / 2);
-  blackout();
-}
-
 // ---- incidents ----
 
 void Incidents::depose_leader(Duration lasting) {

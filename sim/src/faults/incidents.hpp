@@ -54,8 +54,6 @@ class Incidents {
   void deployments();
   void long_outage();
   void mixed();
-  // After one of these. Faults that only reveal damage hide nothing if they come last.
-  void finale();
   // Only for the first round.
   void full_disks();
   void dead_connections();

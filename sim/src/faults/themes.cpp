@@ -143,8 +143,6 @@ void stall_instead_of_some_pauses(std::vector<Fault>& faults) {
 std::vector<Fault> draw_incidents(const SeedChoices& choices, const FaultScene& scene) {
   Incidents incidents(scene, choices.tempo, choices.outage, choices.enabled, choices.of_incidents);
   (incidents.*choices.theme->incidents)();
-  // A seed of existing programs is slow, mostly because they start.
-  if (scene.runs_programs && choices.theme->phase == Theme::Phase::usual) incidents.finale();
   std::vector<Fault> faults = incidents.take();
   for (const Theme* const side : choices.side_themes) {
     Incidents more(scene, choices.tempo, choices.outage, choices.enabled,

@@ -174,11 +174,6 @@ inline constexpr struct LongOutages {
   Chance is_of_leader{1, 2};  // otherwise of any host that is called
 } long_outages;
 
-inline constexpr struct Finales {
-  Chance loses_connections{1, 3}, loses_power{1, 3};
-  std::int64_t last_part_divisor = 6;  // of the round
-} finales;
-
 inline constexpr struct Stalls {
   std::uint64_t one_in = 3;  // of the pauses in the incidents of existing programs
   std::uint64_t calls_max = 32;
