@@ -1,5 +1,6 @@
 #include "loop.hpp"
 
+#include <memory>
 #include <utility>
 
 #include "boost_asio.hpp"
@@ -13,10 +14,17 @@ namespace {
 constexpr std::uint64_t resumptions_in_turn = 32;
 constexpr int handlers_in_turn = 8;
 
-// This frame owns the program, so that its captures outlive its task.
-Task<void> run_program(Env* env, RealWorld::Program program) {
-  Task<void> task = program(*env);
-  co_await std::move(task);
+// The task may refer to the captures of the program, so it is destroyed first.
+struct StartedProgram {
+  StartedProgram(Env& env, RealWorld::Program from)
+      : program(std::move(from)), task(program(env)) {}
+
+  RealWorld::Program program;
+  Task<void> task;
+};
+
+Task<void> run_program(std::unique_ptr<StartedProgram> started) {
+  co_await std::move(started->task);
 }
 
 }  // namespace
@@ -97,7 +105,8 @@ void Loop::take_inbox() {
     canceled_ = canceled_ || inbox_.cancel;
     halted_ = halted_ || inbox_.halt;
   }
-  for (auto& program : programs) programs_->spawn(run_program(&env_, std::move(program)));
+  for (auto& program : programs)
+    programs_->spawn(run_program(std::make_unique<StartedProgram>(env_, std::move(program))));
   if (canceled_) programs_->cancel();
 }
 
