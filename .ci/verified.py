@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 RECORD = Path(".ci/verified")
-HEADER = "# The last commit that has passed the lint, which then checks only what has changed. `./dev lint` updates this file: commit it.\n"
+HEADER = "# The last commit that has passed the lint. `./dev lint` updates this file: commit it.\n"
 
 
 def git(*words: str) -> str | None:

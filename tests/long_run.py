@@ -87,7 +87,8 @@ def parse_options(tests: list[LongTest]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="./dev test-long", usage="%(prog)s [--table | --list] [NAME...]\n       %(prog)s NAME -- ARGUMENT...",
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="tests, and their optional arguments:\n" + "".join(f"  {each.name:12}{each.arguments:11}{each.about}\n" for each in tests))
+        epilog="tests, and their optional arguments:\n"
+        + "".join(f"  {each.name:12}{each.arguments:11}{each.about}\n" for each in tests))
     parser.add_argument("names", nargs="*", metavar="NAME", help="run these tests, even if they have passed")
     parser.add_argument("--table", action="store_true", help="only print the table")
     parser.add_argument("--list", action="store_true", help="only print the names, as JSON")

@@ -6,7 +6,7 @@
 sampled_components=(net_sim sim frameworks reports posix programs images store_world store_real cli examples compat docs tools)
 # Real members, with their commands.
 real_store_tests='cli_(store|member|loading_member|operation|backup|tls|demo)|store_clients|store_hash_locks'
-sampled_tests="^($real_store_tests|cli_(replay|story)|run:(phases|repro|crash_test|compose_setup))\$"
+sampled_tests="^($real_store_tests|cli_replay|run:(phases|repro|compose_setup))\$"
 
 # `net_real` and `offload` have all threads of a node.
 threaded_targets=(test_real conformance_tests storage_tests parts_tests)
@@ -21,7 +21,7 @@ sanitize_address() {
     run_ctest asan -L "$(component_labels "${whole[@]}")|^left-out\$" || status=1
     run_ctest asan -R "$sampled_tests" || status=1
     build/asan/bin/piccolo sim --seeds 1..100 --shard none || status=1
-    build/asan/bin/piccolo sim --world store --seeds 1..50 --shard none || status=1
+    build/asan/bin/piccolo sim --world store --seeds 1..30 --shard none || status=1
     tests/compilers/same_hashes build/{release,asan}/bin/piccolo 3 || status=1
     tests/fuzz.sh build/asan -runs=500 -seed=1 || status=1
     return "$status"

@@ -5,7 +5,8 @@ import unittest
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[1]
-ADDS_TESTS = re.compile(r"(\w+_test(_by_file)?|catch_discover_tests|add_subdirectory|piccolo_left_out)\(|list\(APPEND (folders|classes)")
+ADDS_TESTS = re.compile(r"(\w+_test(_by_file)?|catch_discover_tests|add_subdirectory|piccolo_left_out)\("
+                        r"|list\(APPEND (folders|classes)")
 
 
 def silent_conditions(text):

@@ -24,8 +24,8 @@ class LongRun(unittest.TestCase):
         (self.root / name).write_text(text)
 
     def expect(self, code, ran, *words):
-        done = subprocess.run([sys.executable, CHECKOUT / "tests/long_run.py", *words], cwd=self.root, capture_output=True, text=True,
-                              check=False, start_new_session=True)
+        done = subprocess.run([sys.executable, CHECKOUT / "tests/long_run.py", *words], cwd=self.root, capture_output=True,
+                              text=True, check=False, start_new_session=True)
         output = done.stdout + done.stderr
         self.assertEqual((done.returncode, "".join(re.findall(r"(?m)^ran ([abc])", output))), (code, ran), output)
         return output

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy on C files, and gofmt and `go vet` on Go files, except on those of exempt_c_and_go.txt. Findings: exit code 1."""
+"""Runs clang-tidy on C files, and gofmt and `go vet` on Go files, except on exempt_c_and_go.txt. Findings: exit code 1."""
 
 import subprocess
 import sys

@@ -152,7 +152,8 @@ class Trust(ComposeTest):
   web: {{image: x, depends_on: {{seed: {{condition: service_completed_successfully}}}}}}
 """)
             self.assertEqual("fix this" in self.expect(0, ["init"], "(db, seed, own, web)"), bool(keys))
-            self.assertEqual(tomllib.loads(Path("piccolo.toml").read_text())["node"], {"db": {"trusted": True, "durable": True}}, keys)
+            self.assertEqual(tomllib.loads(Path("piccolo.toml").read_text())["node"],
+                             {"db": {"trusted": True, "durable": True}}, keys)
             os.remove("piccolo.toml")
 
     def test_a_database_that_may_be_in_memory_is_not_durable(self):

@@ -117,7 +117,7 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
             self.assertIn("because the target is `trusted`, and not `durable`", self.log_of(1, *stop))
             self.pair(top='final = "true"', keys="trusted = true\ndurable = true")
             self.assertIn("fault: stop db", self.log_of(1, *stop))
-        self.assertIn("because the target is `trusted`", self.log_of(1, "--duration", "3s", "--fault", "1s kill db, restart in 1s"))
+        self.assertIn("because the target is `trusted`", self.log_of(1, "--fault", "1s kill db, restart in 1s"))
 
     def test_a_stateless_node_is_not_stopped_under_a_trusted_one(self):
         self.write("piccolo.toml", '[node.app]\nrun = "sleep 99"\nstateless = true\n'

@@ -19,7 +19,8 @@ class Starts(RunTest):
 
     def printed_in_each_seed(self, before, value, top):
         self.project(before, f"print(f'@fail value: is-{{{value}}}')", top)
-        self.expect(1, ["--seeds", "1..6", "--faults", "delay", "--keep-going", "--jobs", "1", "--shard", "none", "--jsonl", "log"])
+        self.expect(1, ["--seeds", "1..6", "--faults", "delay", "--keep-going", "--jobs", "1", "--shard", "none",
+                        "--jsonl", "log"])
         found = set(re.findall(r"\bis-(\w+)", Path("log").read_text()))
         Path("log").unlink()
         return found
