@@ -110,6 +110,8 @@ class Origins(SecretsTest):
         for text in (Path("../out/log.jsonl").read_text(), piccolo(*ONE, "--json").out, piccolo("replay", "1", "--json").out):
             self.assertRegex(text, r'"invariant": ?"payments"')
             self.assertNotRegex(text, "secret.(DB_NAME|QUEUE|STAGE)")
+        self.write("client.sh", "")
+        self.assertRegex(piccolo("replay", self.repro).out, "fails `payments`")
 
     def test_files_of_variables(self):
         self.write(".env", "WORD=made-up-1111\nIDLE=made-up-2222\n")
