@@ -58,7 +58,7 @@ def write_result(name: str, result: Result) -> None:
 
 def run(name: str) -> None:
     print(f"\n######## {name}", flush=True)
-    result = Result("interrupted", git("describe", "--always", "--dirty", "--exclude=*").strip(), digest_of_files())
+    result = Result("unfinished", git("describe", "--always", "--dirty", "--exclude=*").strip(), digest_of_files())
     write_result(name, result)
     began, cpu_before = time.monotonic(), sum(os.times()[:4])
     # As in the gate, a skip that is not listed is a failure.

@@ -41,7 +41,7 @@ class LongRun(unittest.TestCase):
         self.write("dev", '#!/bin/sh\n[ ! -e build/$2 ] || kill -KILL 0\necho "ran $2"\n')
         self.write("build/b", "")
         self.expect(-9, "a")
-        self.assertRegex(self.expect(1, "", "--table"), r"\nb +interrupted.*\nc +not run")
+        self.assertRegex(self.expect(1, "", "--table"), r"\nb +unfinished.*\nc +not run")
         (self.root / "build/b").unlink()
         self.expect(0, "bc")
 
