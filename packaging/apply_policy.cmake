@@ -25,3 +25,10 @@ set(share ${CPACK_TEMPORARY_DIRECTORY}/programs/usr/share)
 file(GLOB pages ${share}/man/man1/*.1)
 compress(${pages})
 file(RENAME ${share}/zsh/site-functions ${share}/zsh/vendor-completions)
+
+set(lintian ${CPACK_TEMPORARY_DIRECTORY}/development/usr/share/lintian)
+file(WRITE ${lintian}/overrides/libpiccolo-dev [[
+# These two are linker scripts, as glibc's libm.a is. Their archives are in usr/lib/piccolo.
+unpack-message-for-deb-data ar failed for usr/lib/libpiccolo_sim.a
+unpack-message-for-deb-data ar failed for usr/lib/libpiccolo_store.a
+]])
