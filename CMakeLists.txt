@@ -52,6 +52,8 @@ target_compile_options(piccolo_options INTERFACE
   $<$<BOOL:${PICCOLO_WERROR}>:-Werror>
   # g++ 12 sees null pointers that cannot be once it inlines, so this one is left to clang.
   $<$<CXX_COMPILER_ID:Clang>:-Wnull-dereference>
+  # g++ 13 takes any reference from a function with a temporary argument for a dangling one.
+  $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-dangling-reference>
   # GCC PR 105329: "literal" + std::string, optimised, is taken for an overlapping copy.
   $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-restrict>)
 # With this much heap, in kB, g++ rarely collects garbage, and compiles faster.

@@ -40,6 +40,10 @@ function(piccolo_optimise_less target)
     # These warnings depend on the optimiser, and misfire in the standard library at lower levels (GCC PR 105651 and similar).
     set(options ${arg_RELEASE} -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
       -Wno-format-truncation -Wno-free-nonheap-object -Wno-mismatched-new-delete)
+    # -O3 implies these options, and g++ ignores a precompiled header that differs in them.
+    if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+      list(APPEND options -munroll-only-small-loops -mvzeroupper)
+    endif()
     set(skips_headers OFF)
   else()
     return()
