@@ -1,6 +1,7 @@
 #include "piccolo/core/stream.hpp"
 
 #include "piccolo/core/assert.hpp"
+#include "piccolo/core/detail/stream_layer.hpp"
 #include "read_ahead.hpp"
 
 namespace piccolo {
@@ -10,10 +11,12 @@ void ReadOperation::start_with_checks() {
   if (backend_->reading_ != nullptr) return refuse(Errc::concurrent_read, *backend_->reading_);
   if (buffer_.empty()) return finish(0);
   if (auto* const ahead = backend_->read_ahead_; ahead != nullptr && ahead->serves(buffer_)) {
+    backend_->last_transfer_ = StreamBackend::Transfer::read;
     return finish(ahead->take(buffer_));
   }
   backend_->reading_ = this;
   backend_->start_read();
+  if (backend_->layer_ != nullptr && pending()) backend_->layer_->lowest().changed();
 }
 
 void WriteOperation::finish_at_once() noexcept {
@@ -51,13 +54,10 @@ Result<void> Stream::set_keep_alive(const KeepAlive& how) noexcept {
 void Stream::close() noexcept {
   StreamBackend* const backend = std::exchange(backend_, nullptr);
   if (backend == nullptr) return;
-  if (backend->reading_ != nullptr) {
-    backend->complete_read(failure(std::errc::operation_canceled));
-  }
-  if (backend->writing_ != nullptr) {
-    backend->complete_write(failure(std::errc::operation_canceled));
-  }
+  if (backend->reading_ != nullptr) backend->reading_->cancel();
+  if (backend->writing_ != nullptr) backend->complete_write(failure(std::errc::operation_canceled));
   delete std::exchange(backend->read_ahead_, nullptr);
+  if (backend->layer_ != nullptr && backend->layer_->handle_closed()) return;
   backend->release();
 }
 

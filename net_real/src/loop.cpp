@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "boost_asio.hpp"
+#include "piccolo/core/detail/thread_role.hpp"
 
 namespace piccolo::real {
 namespace {
@@ -29,29 +30,11 @@ Task<void> run_program(std::unique_ptr<StartedProgram> started) {
 
 }  // namespace
 
-void LoggedFailures::failed(const std::exception_ptr& exception) noexcept {
-  try {
-    const LogLevel level = line_.count(clock_.now());
-    try {
-      std::rethrow_exception(exception);
-    } catch (const std::exception& error) {
-      log_.log(level, "A connection ended with an exception: {} (so far: {})", error.what(),
-               line_.times());
-    } catch (...) {
-      log_.log(level, "A connection ended with an exception of an unknown type (so far: {})",
-               line_.times());
-    }
-  } catch (...) {  // NOLINT(bugprone-empty-catch): no memory for the line either
-  }
-}
-
-// Asio needs no locks for the sockets, because they stay on the loop's thread. Other threads may
-// only post to the loop.
 Loop::Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTable& ports,
            Resolver& resolver, DataFolder* folder, WorkerPool& pool, std::uint64_t seed)
-    : io_(BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO),
+    : executor_(ReadyOrder::fifo, seed),
+      io_(executor_),
       work_(io_.get_executor()),
-      executor_(ReadyOrder::fifo, seed),
       clock_(io_),
       network_(io_, clock_, ports, resolver),
       storage_(io_, folder),
@@ -137,6 +120,7 @@ void Loop::turn(Until until) {
 }
 
 std::exception_ptr Loop::run(Until until) noexcept {
+  const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::loop);
   Scope programs(executor_);
   programs_ = &programs;
   std::exception_ptr exception;

@@ -9,8 +9,9 @@
 #include <vector>
 
 #include "boost_asio.hpp"
+#include "logged_failures.hpp"
+#include "loop_context.hpp"
 #include "piccolo/core/env.hpp"
-#include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "real_clock.hpp"
@@ -20,18 +21,6 @@
 #include "worker_pool.hpp"
 
 namespace piccolo::real {
-
-// An exception only ends the connection that threw it, and is logged.
-class LoggedFailures final : public FailureHandler {
- public:
-  LoggedFailures(Logger& log, const Clock& clock) noexcept : log_(log), clock_(clock) {}
-  void failed(const std::exception_ptr& exception) noexcept override;
-
- private:
-  Logger& log_;
-  const Clock& clock_;
-  RareLine line_{LogLevel::error};
-};
 
 class Loop {
  public:
@@ -71,10 +60,10 @@ class Loop {
   bool finished(Until until);
   void turn(Until until);
 
-  // Destroyed last, because handlers of the other members are still stored in it.
-  boost::asio::io_context io_;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
   Executor executor_;
+  // Destroyed after the members below, because their handlers are still stored in it.
+  LoopContext io_;
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
   RealClock clock_;
   RealNetwork network_;
   RealStorage storage_;

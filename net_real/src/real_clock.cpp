@@ -2,6 +2,8 @@
 
 #include <new>
 
+#include "loop_context.hpp"
+
 namespace piccolo::real {
 
 class RealClock::Handler {
@@ -31,6 +33,7 @@ WallTime RealClock::wall_now() const noexcept {
 }
 
 void RealClock::arm(Timer& timer, TimePoint at) {
+  LoopContext::check_thread(alarm_.get_executor().context());
   timers_.push(TimerKey{at, ++armed_}, timer);
   if (at < alarm_at_) set_alarm(at);
 }

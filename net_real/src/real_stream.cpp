@@ -2,7 +2,10 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <utility>
@@ -105,6 +108,7 @@ void RealStream::try_write() {
 
 Result<void> RealStream::shutdown_send() noexcept {
   if (::shutdown(fd(), SHUT_WR) != 0) return errno_failure();
+  has_sent_fin_ = true;
   return {};
 }
 
@@ -120,6 +124,35 @@ Result<void> RealStream::set_keep_alive(const KeepAlive& how) noexcept {
                     set(SOL_SOCKET, SO_KEEPALIVE, how.enabled ? 1 : 0);
   if (!done) return errno_failure();
   return {};
+}
+
+std::uint64_t RealStream::unacknowledged() noexcept {
+  int queued = 0;
+  static_cast<void>(::ioctl(fd(), TIOCOUTQ, &queued));
+  return static_cast<std::uint64_t>(std::max(queued - (has_sent_fin_ ? 1 : 0), 0));
+}
+
+StreamBackend::Progress RealStream::progress() noexcept {
+  const std::uint64_t bytes = unacknowledged();
+  SocketAddress peer;
+  if (bytes == 0 || ::getpeername(fd(), peer.data(), peer.size()) == 0)
+    return {.unacknowledged = bytes};
+  const std::uint64_t left = unacknowledged();  // it may have ended well between the two calls
+  return {.unacknowledged = left, .is_lost = left > 0};
+}
+
+// Linux assigns the lowest free number, so the highest ones stay free if no connection keeps one.
+// The soft limit is raised only when that is needed, because child processes inherit it.
+bool RealStream::leave_spare_descriptors() noexcept {
+  constexpr rlim_t spare_max = 64;
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return true;
+  const auto is_below_spare = [&] {
+    return static_cast<rlim_t>(fd()) + std::min(spare_max, files.rlim_cur / 4) < files.rlim_cur;
+  };
+  if (is_below_spare()) return true;
+  files.rlim_cur = std::min(2 * files.rlim_cur, files.rlim_max);
+  return ::setrlimit(RLIMIT_NOFILE, &files) == 0 && is_below_spare();
 }
 
 void RealStream::release() noexcept {

@@ -25,6 +25,8 @@ class RealStream final : public StreamBackend, public Waiter {
   Endpoint local_endpoint() const noexcept override { return local_; }
   Endpoint remote_endpoint() const noexcept override { return remote_; }
   void release() noexcept override;
+  Progress progress() noexcept override;
+  bool leave_spare_descriptors() noexcept override;
 
  private:
   RealStream(WatchedSocket socket, const Endpoint& local, const Endpoint& remote);
@@ -32,11 +34,13 @@ class RealStream final : public StreamBackend, public Waiter {
   void try_read();
   ssize_t receive(std::span<std::byte> buffer);
   void try_write();
+  std::uint64_t unacknowledged() noexcept;
   bool was_broken() const noexcept { return static_cast<bool>(broken_by_); }
 
   // A read would block until `ready` is called, so it need not be tried.
   bool drained_ = false;
   bool failing_ = false;  // an error was reported; a read must find it after the data
+  bool has_sent_fin_ = false;
   Endpoint local_;
   Endpoint remote_;
   std::error_code broken_by_;

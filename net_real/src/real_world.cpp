@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "data_folder.hpp"
+#include "forced_exit.hpp"
 #include "loop.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/random.hpp"
@@ -27,6 +28,7 @@ class RealWorld::Impl {
  public:
   explicit Impl(const RealOptions& options);
   ~Impl() {
+    const auto forced_exit = exit_after_second_signal();
     if (folder_) folder_->stop();
     pool_.stop();
     resolver_.close();
@@ -44,6 +46,9 @@ class RealWorld::Impl {
 
  private:
   void signaled(int number);
+  std::optional<real::ForcedExit> exit_after_second_signal() const noexcept {
+    return signals_ ? std::optional<real::ForcedExit>(std::in_place) : std::nullopt;
+  }
 
   real::PortTable ports_;
   real::Resolver resolver_;
@@ -99,6 +104,8 @@ void RealWorld::Impl::stop() {
 
 void RealWorld::Impl::run() {
   if (signals_) signals_->share_with_program();
+  if (std::exchange(signaled_before_, false)) real::ForcedExit::forget_signals();
+  const auto forced_exit = exit_after_second_signal();
   std::vector<std::exception_ptr> exceptions(loops_.size());
   std::atomic<unsigned> others = 0;
   {
@@ -122,7 +129,6 @@ void RealWorld::Impl::run() {
     while (others != 0) loops_[0]->wait_for_event();
   }
   for (const auto& each : loops_) each->reset();
-  signaled_before_ = false;
   for (const auto& exception : exceptions) {
     if (exception) std::rethrow_exception(exception);
   }

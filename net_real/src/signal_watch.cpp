@@ -3,6 +3,8 @@
 #include <atomic>
 #include <utility>
 
+#include "forced_exit.hpp"
+
 namespace piccolo::real {
 
 // The handler of the program's own Asio, whose name depends on the version. Null if there is none.
@@ -16,9 +18,11 @@ using SignalHandler = void (*)(int);
 std::atomic<SignalHandler> own_handler = nullptr;  // of Piccolo's Asio
 std::array<std::atomic<SignalHandler>, NSIG> program_handlers{};
 
-void call_both_handlers(int number) {
+void handle_signal(int number) {
+  ForcedExit::count_signal(number);
   own_handler.load()(number);
-  program_handlers[static_cast<std::size_t>(number)].load()(number);
+  if (const SignalHandler shared = program_handlers[static_cast<std::size_t>(number)])
+    shared(number);
 }
 
 bool is_of_programs_asio(SignalHandler handler) noexcept {
@@ -31,11 +35,13 @@ struct sigaction action_of(int number) noexcept {
   return action;
 }
 
-// Gives the signal to Piccolo's Asio, and also to the handler of `replaced` if it has one.
+// Gives the signal to Piccolo's Asio, and also to the program's if `replaced` has its handler.
 void take_signal(int number, struct sigaction replaced) noexcept {
-  const bool is_shared = replaced.sa_handler != SIG_DFL;
-  if (is_shared) program_handlers[static_cast<std::size_t>(number)] = replaced.sa_handler;
-  replaced.sa_handler = is_shared ? &call_both_handlers : own_handler.load();
+  if (replaced.sa_handler == &handle_signal) return;  // of another world
+  const bool is_shared = is_of_programs_asio(replaced.sa_handler);
+  program_handlers[static_cast<std::size_t>(number)] = is_shared ? replaced.sa_handler : nullptr;
+  if (!is_shared) replaced.sa_flags = 0;
+  replaced.sa_handler = &handle_signal;
   static_cast<void>(::sigfillset(&replaced.sa_mask));
   static_cast<void>(::sigaction(number, &replaced, nullptr));
 }
@@ -51,13 +57,14 @@ sigset_t SignalWatch::set() noexcept {
 
 SignalWatch::SignalWatch(boost::asio::io_context& io, std::function<void(int)> on_signal)
     : signals_(io.get_executor()), on_signal_(std::move(on_signal)) {
+  ForcedExit::forget_signals();
   for (std::size_t index = 0; index < numbers.size(); ++index) {
     const int number = numbers[index];
     before_[index] = action_of(number);
     if (number == SIGHUP && before_[index].sa_handler == SIG_IGN) continue;
     signals_.add(number);
     if (own_handler == nullptr) own_handler = action_of(number).sa_handler;
-    if (is_of_programs_asio(before_[index].sa_handler)) take_signal(number, before_[index]);
+    take_signal(number, before_[index]);
   }
   wait();
   const sigset_t ours = set();

@@ -12,6 +12,7 @@
 
 #include "boost_asio.hpp"
 #include "event.hpp"
+#include "loop_context.hpp"
 #include "piccolo/core/result.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 
@@ -29,7 +30,10 @@ class WatchedSocket {
   WatchedSocket& operator=(WatchedSocket&&) = delete;
   ~WatchedSocket() { close(); }
 
-  int get() const noexcept { return socket_.get(); }
+  int get() const noexcept {
+    LoopContext::check_thread(reactor_.context());
+    return socket_.get();
+  }
   bool is_open() const noexcept { return socket_.valid(); }
   void close() noexcept;
 

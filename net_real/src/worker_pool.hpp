@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "boost_asio.hpp"
+#include "piccolo/core/detail/job_queue.hpp"
 #include "piccolo/core/detail/workers.hpp"
 
 namespace piccolo::real {
@@ -17,14 +18,19 @@ class WorkerPool {
  public:
   explicit WorkerPool(std::size_t size) noexcept : size_(size) {}
 
-  // May be called from any thread. The first call starts the threads.
-  boost::asio::thread_pool& threads();
+  // These may be called from any thread. The first job starts the threads.
+  void start(boost::asio::io_context& io, const std::shared_ptr<detail::Job>& job);
+  void abandon(const detail::Job& job) noexcept;
   // Before the loops are destroyed: waits for the work that has begun, and drops the rest.
   void stop() noexcept { threads_.reset(); }
 
  private:
+  struct Offloaded;
+  void work(std::shared_ptr<Offloaded> next) noexcept;
+
   const std::size_t size_;
   std::mutex mutex_;
+  detail::JobQueue<Offloaded> queue_;
   std::optional<boost::asio::thread_pool> threads_;
 };
 
@@ -32,7 +38,9 @@ class RealWorkers final : public detail::Workers {
  public:
   RealWorkers(boost::asio::io_context& io, WorkerPool& pool) noexcept : io_(io), pool_(pool) {}
 
-  void start(std::shared_ptr<detail::Job> job) override;
+  void start(std::shared_ptr<detail::Job> job) override { pool_.start(io_, job); }
+  void abandon(const detail::Job& job) noexcept override { pool_.abandon(job); }
+  std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
 
  private:
   boost::asio::io_context& io_;

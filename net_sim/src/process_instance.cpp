@@ -57,7 +57,7 @@ ProcessInstance::ProcessInstance(WorldImpl& in, Process& of, Host& on)
       log(in, of.id),
       probes(in, of.id, random.stream("probes").next()),
       executor(in.options.ready_order, random.stream("executor").next(), this),
-      workers(executor, clock, random),
+      workers(executor, clock, random, in.options),
       env{executor, network, storage, clock, random, log, Probes(probes), nullptr, &workers},
       program(of.program) {
   root.emplace(executor);

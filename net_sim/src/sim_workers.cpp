@@ -1,35 +1,62 @@
 #include "sim_workers.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
+#include <thread>
 #include <utility>
 
+#include "piccolo/core/detail/thread_role.hpp"
 #include "piccolo/core/task.hpp"
 
 namespace piccolo {
 namespace {
 
-// Of the wait for a worker, and of the work. Each start of a process has one of them.
-constexpr std::array<Duration, 4> longest_work_times{
-    std::chrono::microseconds(100), std::chrono::milliseconds(1), std::chrono::milliseconds(10),
-    std::chrono::milliseconds(100)};
+// Each start of a process divides the longest time of a job by one of these.
+constexpr std::array<std::int64_t, 4> worker_speeds{1000, 100, 10, 1};
+constexpr Duration longest_wake_delay = std::chrono::milliseconds(1);
 
-Task<void> run_offloaded(Clock& clock, std::shared_ptr<detail::Job> job, Duration wait,
-                         Duration work) {
-  co_await clock.sleep_for(wait);
-  job->run();
-  co_await clock.sleep_for(work);
-  job->finished.notify();
+Task<void> notify_after(Clock& clock, Duration delay, std::shared_ptr<Changes> changes) {
+  co_await clock.sleep_for(delay);
+  changes->notify();
 }
 
 }  // namespace
 
+Duration SimWorkers::draw_time() {
+  const Duration longest =
+      options_.longest_job / pick(worker_speeds, random_.stream("offload speed"));
+  return random_.stream("offload", ++drawn_).between(Duration(1), std::max(longest, Duration(1)));
+}
+
+Task<void> SimWorkers::work(std::shared_ptr<detail::Job> job) {
+  // An idle thread needs time to wake up, and a busy one goes on at once.
+  for (Duration wait = draw_time(); job; job = queue_.next()) {
+    co_await clock_.sleep_for(std::exchange(wait, Duration(1)));
+    {
+      const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::inline_worker);
+      job->run();
+    }
+    co_await clock_.sleep_for(draw_time());
+    job->finished.notify();
+  }
+}
+
 void SimWorkers::start(std::shared_ptr<detail::Job> job) {
-  const Duration longest = pick(longest_work_times, random_.stream("offload speed"));
-  Draws draws = random_.stream("offload", ++started_);
-  const Duration wait = draws.between(Duration(0), longest);
-  const Duration work = draws.between(Duration(1), longest);
-  fibers_.spawn(run_offloaded(clock_, std::move(job), wait, work));
+  queue_.add(*job, job, options_.workers,
+             [this](std::shared_ptr<detail::Job> first) { fibers_.spawn(work(std::move(first))); });
+}
+
+std::function<void()> SimWorkers::waker_of(std::shared_ptr<Changes> changes) {
+  return [this, changes = std::move(changes), thread = std::this_thread::get_id()] {
+    PICCOLO_ASSERT(thread == std::this_thread::get_id(),
+                   "a real thread has used the `Inbox` of a simulated node, which no seed can "
+                   "repeat: send from a task or from `offload`");
+    const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::loop);
+    const Duration delay =
+        random_.stream("wake", ++drawn_).between(Duration(1), longest_wake_delay);
+    fibers_.spawn(notify_after(clock_, delay, changes));
+  };
 }
 
 }  // namespace piccolo

@@ -179,6 +179,10 @@ void World::kill(ProcessId process) { Crash{process}.apply(*impl_).detach(); }
 
 bool World::running(ProcessId process) const { return impl_->process(process).alive != nullptr; }
 
+bool World::is_draining(ProcessId process) const {
+  return running(process) && impl_->process(process).alive->executor.is_draining();
+}
+
 void World::end_programs() noexcept { impl_->end_programs(); }
 
 void World::power_off(HostId host) { PowerLoss{host}.apply(*impl_).detach(); }
@@ -243,6 +247,12 @@ const FaultCounts& World::fault_counts() const noexcept { return impl_->faults; 
 void World::set_link(HostId from, HostId to, const LinkOptions& options) {
   WorldImpl::check(options);
   impl_->link(from, to).model.set_options(options);
+}
+
+void World::set_workers(unsigned workers, Duration longest_job) {
+  PICCOLO_ASSERT(workers > 0, "`workers` must be at least 1");
+  impl_->options.workers = workers;
+  impl_->options.longest_job = longest_job;
 }
 
 void World::set_tcp(HostId host, const TcpOptions& options) {

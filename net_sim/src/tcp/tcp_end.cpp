@@ -273,6 +273,11 @@ Result<void> TcpEnd::set_keep_alive(const KeepAlive& how) noexcept {
   return {};
 }
 
+StreamBackend::Progress TcpEnd::progress() noexcept {
+  const std::uint64_t bytes = unacknowledged();
+  return {.unacknowledged = bytes, .is_lost = bytes > 0 && state_ == State::dead};
+}
+
 void TcpEnd::release() noexcept {
   if (!closed_) close();
   if (holder_ != nullptr) {

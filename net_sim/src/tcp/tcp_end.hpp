@@ -59,6 +59,7 @@ class TcpEnd final : public StreamBackend {
   Endpoint local_endpoint() const noexcept override { return local_; }
   Endpoint remote_endpoint() const noexcept override { return remote_; }
   void release() noexcept override;
+  Progress progress() noexcept override;
 
   void reseed() noexcept;  // after the world's seed has changed
 

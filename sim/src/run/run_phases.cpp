@@ -320,7 +320,7 @@ class Run final : PausedRun {
     }
     const TimePoint start = world_.now();
     const std::optional<Duration>& chosen = sim_.scenario.stop_timeout;
-    if (!wait_for_programs(start + chosen.value_or(sim_.stop_patience.value_or(seconds(1)))) ||
+    if (!wait_beyond_drains(start + chosen.value_or(sim_.stop_patience.value_or(seconds(1)))) ||
         !check_stopped())
       return false;
     if (!wait_for_programs(start + chosen.value_or(seconds(10)))) return false;
@@ -339,6 +339,18 @@ class Run final : PausedRun {
       if (!run_until(until)) return false;
       if (world_.now() >= until) break;
     }
+    return true;
+  }
+
+  // Moves `until` by the time in which a library drains.
+  bool wait_beyond_drains(TimePoint until) {
+    constexpr Duration step = std::chrono::milliseconds(10);
+    const TimePoint latest = saturating_add(until, std::chrono::minutes(2));
+    const auto is_draining = [this](ProcessId each) { return world_.is_draining(each); };
+    do {
+      if (!wait_for_programs(std::min(until, world_.now() + step))) return false;
+      if (until < latest && std::ranges::any_of(sim_.awaited, is_draining)) until += step;
+    } while (sim_.is_awaiting_programs() && world_.now() < until);
     return true;
   }
 

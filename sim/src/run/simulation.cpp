@@ -298,6 +298,10 @@ void Simulation::at_heal(std::function<void()> action) {
   impl_.heal_actions.push_back(caught(impl_, "an action of `at_heal`", std::move(action)));
 }
 
+void Simulation::set_workers(unsigned workers, Duration longest_job) {
+  world().set_workers(workers, longest_job);
+}
+
 void Simulation::set_stop_patience(Duration patience) noexcept { impl_.stop_patience = patience; }
 
 void Simulation::set_stop_timeout(ProcessId process, Duration timeout) {

@@ -62,21 +62,28 @@ struct Sessions {
   RareLine line{LogLevel::warn};
 };
 
-}  // namespace detail
-
-// `serve_connections` for a coroutine of Asio. `where` is an `Endpoint` or a `Listener`. If the
-// session of a connection throws a `system_error`, that is logged. It needs a timeout for silent
-// peers, such as `Socket::expires_after`.
-template <class Where>
-Task<void> serve(Env& env, Where where, Session session, std::size_t connections_max = 1024) {
-  detail::Sessions sessions{env, session};
+// `options` is the last argument of `serve_connections`.
+template <class Where, class Options>
+Task<void> serve_sessions(Env& env, Where where, Session session, Options options) {
+  Sessions sessions{env, session};
   std::function<Task<void>(Stream)> each = [&sessions](Stream stream) {
     return sessions.serve(std::move(stream));
   };
   Scope scope(env.executor);
   scope.spawn(sessions.call_handlers());
-  co_await serve_connections(env, std::move(where), std::move(each), connections_max);
+  Task<void> server = serve_connections(env, std::move(where), std::move(each), std::move(options));
+  co_await std::move(server);
   co_await scope.join();
+}
+
+}  // namespace detail
+
+// `serve_connections` for a coroutine of Asio. `where` is an `Endpoint` or a `Listener`. If the
+// session of a connection throws a `system_error`, that is logged. It needs a timeout for silent
+// peers, such as `Socket::expires_after`. For TLS or another grace, see serve_options.hpp.
+template <class Where>
+Task<void> serve(Env& env, Where where, Session session, std::size_t connections_max = 1024) {
+  return detail::serve_sessions(env, std::move(where), std::move(session), connections_max);
 }
 
 }  // namespace piccolo::bridge

@@ -4,6 +4,7 @@
 // tasks is decided in one place. Single-threaded: an executor, its fibers and everything they use
 // belong to one thread at a time.
 
+#include <atomic>
 #include <coroutine>
 #include <cstdint>
 #include <string>
@@ -20,6 +21,10 @@
 #include "piccolo/core/ready_order.hpp"
 
 namespace piccolo {
+
+namespace detail {
+class ThreadRole;
+}
 
 // Callbacks from an executor to the environment that runs it.
 class ExecutorHook {
@@ -53,7 +58,10 @@ class Executor {
 
   // Call this before creating a fiber. It reserves the memory that `post` needs, because `post` may
   // run where an exception cannot be handled. Throws std::bad_alloc.
-  void reserve_for_new_fiber() { ready_.reserve(live_fibers_ + 1); }
+  void reserve_for_new_fiber() {
+    check_thread();
+    ready_.reserve(live_fibers_ + 1);
+  }
   // Makes a fiber ready. Called by operations when they complete.
   void post(Fiber& fiber) noexcept;
 
@@ -76,6 +84,26 @@ class Executor {
   Fiber* current() const noexcept { return current_; }
   std::size_t live_fibers() const noexcept { return live_fibers_; }
   std::uint64_t seed() const noexcept { return seed_; }
+
+  // Stops the program with a message if another thread runs this executor.
+  void check_thread() const noexcept {
+    if (has_thread_.load(std::memory_order_relaxed)) [[unlikely]]
+      compare_threads();
+  }
+
+  // While one exists, a library waits for its peers, with a time limit. A simulation does not count
+  // that time against a program that was asked to stop.
+  class Draining {
+   public:
+    explicit Draining(Executor& executor) noexcept : executor_(executor) { ++executor_.draining_; }
+    ~Draining() { --executor_.draining_; }
+    Draining(const Draining&) = delete;
+    Draining& operator=(const Draining&) = delete;
+
+   private:
+    Executor& executor_;
+  };
+  bool is_draining() const noexcept { return draining_ > 0; }
 
   // Used by operations and scopes to call `ExecutorHook`.
   void report_misuse(Errc code, const Fiber& second, const Fiber& first) const noexcept;
@@ -101,7 +129,9 @@ class Executor {
   template <class, class>
   friend class BasicOperation;
   friend class Scope;
+  friend class detail::ThreadRole;
 
+  [[gnu::noinline]] void compare_threads() const noexcept;
   static std::string place_of(const Fiber& fiber);  // the innermost task and its line
   [[gnu::noinline]] void enqueue(Fiber& fiber) noexcept;
   std::uint64_t ready_key(Fiber& fiber) noexcept;
@@ -133,6 +163,8 @@ class Executor {
   Fiber* starting_ = nullptr;  // the running fiber, while it starts an operation
   bool completed_ = false;     // the operation of `starting_` completed, and the fiber may continue
   bool current_finished_ = false;
+  std::atomic<bool> has_thread_ = false;  // see `ThreadRole`
+  std::uint32_t draining_ = 0;
   std::uint64_t ran_ = 0;      // resumptions of the running fiber since it left the queue
   std::uint64_t run_max_ = 0;  // the limit of `ran_`
   Fiber* all_fibers_ = nullptr;

@@ -3,6 +3,7 @@
 // Handles an exception that ended one task, so that other tasks can continue.
 
 #include <exception>
+#include <string_view>
 
 namespace piccolo {
 
@@ -10,6 +11,11 @@ class FailureHandler {
  public:
   // `exception` is not null.
   virtual void failed(const std::exception_ptr& exception) noexcept = 0;
+  // The same for a server, which knows the kind of task, such as `Request "Put"`, and its client.
+  virtual void failed_in(const std::exception_ptr& exception, std::string_view /*task*/,
+                         std::string_view /*client*/) noexcept {
+    failed(exception);
+  }
 
  protected:
   ~FailureHandler() = default;

@@ -3,7 +3,7 @@
 // Mailbox<T>: a bounded FIFO channel between the tasks of one node. `send` waits while it is full,
 // `receive` while it is empty. After `close`, `send` fails with `mailbox_closed`; `receive` still
 // returns the values sent before, and then fails in the same way. The mailbox must outlive all
-// tasks that wait on it. Moving a T must not throw.
+// tasks that wait on it. Moving a T must not throw. Other threads and loops need an `Inbox`.
 
 #include <cstddef>
 #include <list>

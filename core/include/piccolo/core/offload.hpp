@@ -5,15 +5,19 @@
 //   auto work = [text = request.text] { return expensive_digest(text); };
 //   const Result<Digest> digest = co_await offload(env, std::move(work));
 //
-// For real, it runs on one of `RealOptions::workers` threads. In a simulation it runs at a moment
-// that the seed chooses, and its result arrives later; together, that takes up to 200 ms. There, it
-// is never interrupted, so a simulation finds no data race in it.
+// It runs on one of four workers: see `RealOptions::workers` and `Simulation::set_workers`. In a
+// simulation, the seed chooses how long it keeps its worker, up to 200 ms. There, it is never
+// interrupted, so a simulation finds no data race in it.
 //
-// `work` must own all that it uses, and must not use `Env`. It begins when the task is awaited. A
-// cancellation ends the wait with `operation_canceled`, but not the work, whose result is then
-// dropped. The queue has no limit, so a handler that clients can cancel should wait in
-// `with_grace`: then its work counts as an open request. Work that has not begun when the process
-// ends is dropped too. An exception of `work` is rethrown.
+// `work` must own all that it uses, and must not use `Env`. It is queued when the task is awaited.
+// A cancellation ends the wait with `operation_canceled`, and drops work that has no worker yet, so
+// the queue is never longer than the number of waiting tasks. Work that has a worker runs to its
+// end. Use `with_grace` for work that must run. The oldest work goes first, except while callers
+// give up: then the newest does, because it can still be in time. An exception of `work` is
+// rethrown.
+//
+// Workers have the signal mask of the loop that first calls this, and programs that they start
+// inherit it. A write to a closed pipe fails there with EPIPE, and does not end the process.
 
 #include <memory>
 #include <optional>

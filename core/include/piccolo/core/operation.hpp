@@ -89,10 +89,12 @@ class BasicOperation : public Operation {
 
   void cancel() noexcept final {
     derived().forget();
-    finish(failure(std::errc::operation_canceled));
+    this->wake();
   }
 
  protected:
+  void set_result_if_canceled(Result<T> result) noexcept { result_ = std::move(result); }
+
   // Misuse: only one operation of this kind can be pending, and `pending` already is.
   void refuse(Errc code, const Derived& pending) noexcept {
     const BasicOperation& first = pending;

@@ -4,6 +4,7 @@
 // environment owns its backend. Destroying the handle closes the stream.
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -21,7 +22,8 @@ class WriteOperation;
 
 namespace detail {
 class ReadAhead;
-}
+class StreamLayer;
+}  // namespace detail
 
 // Detects that a silent peer is gone, like SO_KEEPALIVE: if the peer does not answer the probes,
 // the stream fails with `timed_out`. The defaults are those of Linux (tcp(7)).
@@ -47,6 +49,17 @@ class StreamBackend {
   // longer needed. No operation is pending.
   virtual void release() noexcept = 0;
 
+  // What has become of the bytes that were written.
+  struct Progress {
+    std::uint64_t unacknowledged = 0;  // by the peer's host, as SIOCOUTQ counts them without a FIN
+    bool is_lost = false;              // the connection has ended, so they never will be
+    bool is_buffered = false;          // some output has not even reached the kernel
+    std::uint64_t undecoded = 0;       // input that has arrived since a read last returned bytes
+  };
+  virtual Progress progress() noexcept { return {}; }
+  // For servers: false if keeping this stream leaves too few descriptors for the node's files.
+  virtual bool leave_spare_descriptors() noexcept { return true; }
+
   StreamBackend(const StreamBackend&) = delete;
   StreamBackend& operator=(const StreamBackend&) = delete;
 
@@ -63,9 +76,14 @@ class StreamBackend {
   friend class Stream;
   friend class ReadOperation;
   friend class WriteOperation;
+  friend class detail::StreamLayer;
+  enum class Transfer : std::uint8_t { none, read, write };
+
   ReadOperation* reading_ = nullptr;
   WriteOperation* writing_ = nullptr;
   detail::ReadAhead* read_ahead_ = nullptr;  // owned by the handle; null until it is needed
+  detail::StreamLayer* layer_ = nullptr;
+  Transfer last_transfer_ = Transfer::none;
 };
 
 class Stream {
@@ -126,7 +144,8 @@ class Stream {
 
   // Closes both directions. Written bytes are still delivered if the peer is reachable. But if
   // there is unread input, the connection is reset, as on Linux. Pending operations complete with
-  // `operation_canceled`.
+  // `operation_canceled`. A stream of TLS or of `serve_connections` is closed in order instead, in
+  // the background: see close_gracefully.hpp.
   void close() noexcept;
 
   bool is_open() const noexcept { return backend_ != nullptr; }
@@ -164,6 +183,11 @@ class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> 
   explicit WriteOperation(const Stream::WriteSome& description) noexcept;
   ~WriteOperation() { abandon(); }
   std::span<const std::byte> data() const noexcept { return data_; }
+  // The backend will send so many bytes in any case, so a cancellation reports them as written.
+  void commit(std::size_t bytes) noexcept {
+    backend_->last_transfer_ = StreamBackend::Transfer::write;
+    set_result_if_canceled(bytes);
+  }
 
   void start();
   void forget() noexcept { backend_->writing_ = nullptr; }
@@ -188,10 +212,12 @@ struct Stream::WriteSome {
 };
 
 inline void StreamBackend::complete_read(Result<std::size_t> result) noexcept {
+  last_transfer_ = Transfer::read;
   std::exchange(reading_, nullptr)->finish(std::move(result));
 }
 
 inline void StreamBackend::complete_write(Result<std::size_t> result) noexcept {
+  last_transfer_ = Transfer::write;
   std::exchange(writing_, nullptr)->finish(std::move(result));
 }
 
@@ -203,7 +229,8 @@ inline WriteOperation::WriteOperation(const Stream::WriteSome& description) noex
 
 inline void ReadOperation::start() {
   const bool is_plain = backend_ != nullptr && backend_->reading_ == nullptr &&
-                        backend_->read_ahead_ == nullptr && !buffer_.empty();
+                        backend_->read_ahead_ == nullptr && backend_->layer_ == nullptr &&
+                        !buffer_.empty();
   if (!is_plain) [[unlikely]]
     return start_with_checks();
   backend_->reading_ = this;

@@ -7,7 +7,8 @@
 //   world.run();
 //
 // Each loop is one thread with its own environment, so node code is single-threaded. Only the
-// functions below that say so may be called from other threads.
+// functions below that say so may be called from other threads, and an `Inbox` brings their
+// messages to a loop. Waking its tasks or using its sockets or timers from there stops the program.
 
 #include <functional>
 #include <memory>
@@ -64,6 +65,9 @@ class RealWorld {
   // loops and waits for them. The first signal cancels all programs and waits for them; a second
   // one destroys them immediately. Loop 0 runs on the calling thread. After all programs have
   // ended, rethrows the first exception of a program. May be called again.
+  //
+  // If this or the destructor still waits a second after the second signal, for a task or offloaded
+  // work that does not return, the process exits with 128 plus the signal's number.
   void run();
 
   // May be called from any thread, while `run` is running. Has the same effect as the first signal.

@@ -99,6 +99,10 @@ struct WorldOptions {
   std::uint64_t events_max = 0;
   // The share of `Probes::buggify` sites that are on, in parts per million; 0: no site ever fires.
   std::uint32_t buggify_ppm = 0;
+  // For `offload`, in each process, as `RealOptions::workers`. A job takes up to `longest_job`, and
+  // an idle worker needs up to as long again to begin it.
+  unsigned workers = 4;
+  Duration longest_job = std::chrono::milliseconds(100);
 };
 
 }  // namespace piccolo

@@ -107,6 +107,7 @@ class World {
   // SIGKILL if the process runs. Does not count as a fault.
   void terminate(ProcessId process);
   bool running(ProcessId process) const;
+  bool is_draining(ProcessId process) const;  // see `Executor::Draining`
   // As if the process had called `Probes::reached`. Observers may call it.
   void reached(ProcessId process, std::string_view probe);
   // The process whose code is running now, if any. Can be called in a signal handler.
@@ -151,6 +152,8 @@ class World {
   // ---- kernels: changes only affect new connections ----
 
   void set_tcp(HostId host, const TcpOptions& options);
+  // Replaces these two of `WorldOptions`.
+  void set_workers(unsigned workers, Duration longest_job);
   void set_ephemeral_ports(HostId host, PortRange ports);
   void set_disk(HostId host, const DiskOptions& options);
 

@@ -224,10 +224,13 @@ class Simulation {
   // Each program must end within this time after it is asked to stop, or `clean_stop` fails.
   // Without this call the time is one second, except that an existing program (`posix::executable`)
   // gets ten seconds and is then killed, which is no failure. `Scenario::stop_timeout` replaces the
-  // times.
+  // times. Orderly closes and the default grace of a server do not count, up to two minutes.
   void set_stop_patience(Duration patience) noexcept;
   // The time after which this existing program is killed. It replaces `Scenario::stop_timeout`.
   void set_stop_timeout(ProcessId process, Duration timeout);
+  // The workers of each process for `offload`, by default four as in `RealOptions`, and the longest
+  // time that a job takes. Most seeds choose much shorter times.
+  void set_workers(unsigned workers, Duration longest_job = WorldOptions().longest_job);
   // Asks an existing program to stop, and kills it after its timeout. Its exit code is ignored.
   void stop(ProcessId process);
 

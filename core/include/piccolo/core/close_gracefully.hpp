@@ -1,0 +1,24 @@
+#pragma once
+
+// close_gracefully(clock, stream, timeout): closes a stream without losing what was written to it.
+//
+// Linux resets a connection that is closed with unread input, or that gets input afterwards, and
+// drops the output that it has not sent yet. So this sends the rest and a FIN, and discards input
+// until the peer has closed too. It gives up when the peer has acknowledged nothing new for
+// `timeout`, so a slow reader only makes it wait. For a limit in total, use `with_timeout`.
+//
+// Success means that the peer's host has acknowledged all bytes, and has not reset the connection.
+// Only a reply can prove that its program has used them. Otherwise bytes may be lost, and it fails
+// with `timed_out`, `connection_reset`, `operation_canceled` or the error of a read.
+//
+// No read or write may be pending. The stream is closed in every case. A `StreamBackend` of your
+// own must forward `progress`, or all its bytes count as acknowledged.
+
+#include "piccolo/core/clock.hpp"
+#include "piccolo/core/stream.hpp"
+
+namespace piccolo {
+
+Task<Result<void>> close_gracefully(Clock& clock, Stream stream, Duration timeout);
+
+}  // namespace piccolo

@@ -1,0 +1,99 @@
+#include "served_stream.hpp"
+
+#include <new>
+
+#include "piccolo/core/serve_options.hpp"
+
+namespace piccolo {
+namespace detail {
+namespace {
+
+Task<Result<void>> wait_for_notice(std::shared_ptr<ServedStream::Notice> notice) {
+  Result<void> waited;
+  while (waited && (!notice || !notice->is_draining)) {
+    if (!notice || notice->has_ended) co_return failure(std::errc::operation_canceled);
+    waited = co_await notice->changed.wait();
+  }
+  co_return waited;
+}
+
+}  // namespace
+
+ServedStream::ServedStream(Clock& clock, const Stream& stream, Closer& closer, List& all)
+    : clock_(clock), all_(all), place_(all.insert(all.end(), this)) {
+  attach(*stream.backend(), closer, nullptr);
+}
+
+ServedStream::~ServedStream() {
+  if (queued()) clock_.disarm(*this);
+  all_.erase(place_);
+  detach();
+  publish();
+}
+
+ServedStream* ServedStream::below(const Stream& stream) noexcept {
+  StreamLayer* const layer = of(stream);
+  return layer != nullptr ? dynamic_cast<ServedStream*>(&layer->lowest()) : nullptr;
+}
+
+// TLS has stacked its layer on this one, but a user's own backend has not.
+void ServedStream::follow(const Stream& wrapped, Closer& closer) noexcept {
+  if (!wrapped.is_open() || below(wrapped) != nullptr) return;
+  if (StreamLayer* const layer = of(wrapped)) return carry(layer->lowest());
+  detach();
+  attach(*wrapped.backend(), closer, nullptr);
+}
+
+void ServedStream::drain() noexcept {
+  is_draining_ = true;
+  changed();
+}
+
+Task<void> ServedStream::until_closed() {
+  for (Result<void> waited; waited && is_closing();) waited = co_await closed_.wait();
+}
+
+std::shared_ptr<ServedStream::Notice> ServedStream::subscribe() {
+  if (!notice_) notice_ = std::make_shared<Notice>();
+  publish();
+  return notice_;
+}
+
+void ServedStream::publish() noexcept {
+  if (!notice_) return;
+  notice_->is_draining = is_draining_;
+  notice_->has_ended = !is_attached() || is_closing();
+  if (notice_->is_draining || notice_->has_ended) notice_->changed.notify();
+}
+
+// The timer lets a request that has arrived already reach the read.
+void ServedStream::changed() noexcept {
+  publish();
+  if (!is_attached()) closed_.notify();
+  if (!is_draining_ || queued() || !is_idle()) return;
+  try {
+    clock_.arm(*this, clock_.now());
+  } catch (const std::bad_alloc&) {
+    fire();
+  }
+}
+
+void ServedStream::fire() noexcept {
+  if (notice_ || has_canceled_read_ || !is_idle()) return;
+  has_canceled_read_ = true;
+  cancel_read();
+}
+
+}  // namespace detail
+
+bool is_draining(const Stream& stream) noexcept {
+  const detail::ServedStream* const served = detail::ServedStream::below(stream);
+  return served != nullptr && served->is_draining();
+}
+
+Task<Result<void>> until_draining(const Stream& stream) {
+  detail::ServedStream* const served = detail::ServedStream::below(stream);
+  return detail::wait_for_notice(served != nullptr ? served->subscribe() : nullptr);
+}
+
+}  // namespace piccolo
