@@ -5,12 +5,11 @@
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
-#include <algorithm>
-#include <array>
 #include <chrono>
 #include <string_view>
 #include <utility>
 
+#include "names.hpp"
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/tls/detail/pem.hpp"
 
@@ -96,21 +95,6 @@ std::expected<std::string, std::string> sign(const CertificateRequest& request, 
   return text_of(output.get());
 }
 
-// Empty for other kinds of names.
-std::string host_of(const GENERAL_NAME* name) {
-  int kind = 0;
-  const auto* const value = static_cast<const ASN1_STRING*>(GENERAL_NAME_get0_value(name, &kind));
-  if (kind != GEN_DNS && kind != GEN_IPADD) return {};
-  const unsigned char* const data = ASN1_STRING_get0_data(value);
-  const auto size = static_cast<std::size_t>(ASN1_STRING_length(value));
-  if (kind == GEN_DNS) return {reinterpret_cast<const char*>(data), size};
-  if (size == 4) return fmt::format("{}.{}.{}.{}", data[0], data[1], data[2], data[3]);
-  std::array<std::uint8_t, 16> bytes{};
-  if (size != bytes.size()) return {};
-  std::copy_n(data, size, bytes.begin());
-  return Address::v6_bytes(bytes).to_string();
-}
-
 }  // namespace
 
 std::expected<std::string, std::string> create_key(OSSL_LIB_CTX* library) {
@@ -147,12 +131,7 @@ std::expected<CertificateFacts, std::string> inspect_certificate(const PemFile& 
   const X509* const certificate = certificates->front().get();
   CertificateFacts facts;
   facts.until = time_of(X509_get0_notAfter(certificate));
-  const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
-      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
-  for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
-    std::string host = host_of(sk_GENERAL_NAME_value(names.get(), at));
-    if (!host.empty()) facts.hosts.push_back(std::move(host));
-  }
+  facts.hosts = hosts_of(*certificate);
   return facts;
 }
 

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/tls/detail/negotiation.hpp"
+
 namespace piccolo::tls::detail {
 namespace {
 
@@ -20,9 +22,10 @@ Checked trust_authority(SSL_CTX* context, const ContextFiles& files, OSSL_LIB_CT
   // An intermediate authority is enough: its root may sign for others, too.
   X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);
   for (const Certificate& certificate : *certificates) {
-    if (X509_check_ca(certificate.get()) == 0) {
+    if (X509_check_ca(certificate.get()) == 0 && X509_self_signed(certificate.get(), 1) != 1) {
       return std::unexpected(fmt::format(
-          "{}: not a CA certificate; use `ca.crt` from `piccolo certs`", files.authority.name));
+          "{}: not a CA certificate, and not self-signed; use `ca.crt` from `piccolo certs`",
+          files.authority.name));
     }
     if (X509_STORE_add_cert(trusted, certificate.get()) != 1) throw std::bad_alloc();
   }
@@ -109,6 +112,7 @@ std::expected<Context, std::string> create_context(const ContextFiles& files, OS
   SSL_CTX_set_num_tickets(handle, 0);
   SSL_CTX_set_session_cache_mode(handle, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_mode(handle, SSL_MODE_NO_AUTO_CHAIN);
+  enable_alpn(handle);
   Checked checked;
   if (!files.authority.name.empty()) checked = trust_authority(handle, files, library);
   if (checked && !files.certificate.name.empty()) {

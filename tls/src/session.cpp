@@ -8,12 +8,15 @@
 #include <new>
 #include <utility>
 
+#include "names.hpp"
 #include "piccolo/core/endpoint.hpp"
+#include "piccolo/tls/detail/negotiation.hpp"
+#include "reasons.hpp"
 
 namespace piccolo::tls::detail {
 namespace {
 
-Error error_of_certificate(int why) noexcept {
+std::error_code error_of_certificate(int why) noexcept {
   switch (why) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return Error::expired;
@@ -27,12 +30,22 @@ Error error_of_certificate(int why) noexcept {
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
       return Error::unknown_authority;
     default:
-      return Error::unsuitable;
+      return unsuitable_for(why);
   }
 }
 
-Error error_of_protocol(int reason) noexcept {
-  switch (reason) {
+// Lower libraries queue their errors first, and that of the protocol follows.
+unsigned long take_protocol_error() noexcept {
+  unsigned long error = ERR_get_error();
+  while (ERR_GET_LIB(error) != ERR_LIB_SSL && ERR_peek_error() != 0) error = ERR_get_error();
+  return error;
+}
+
+std::error_code error_of_protocol(bool lacks_certificate) noexcept {
+  const unsigned long error = take_protocol_error();
+  switch (ERR_GET_LIB(error) == ERR_LIB_SSL ? ERR_GET_REASON(error) : 0) {
+    case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:  // TLS 1.2 has no alert of its own for that
+      return lacks_certificate ? Error::own_missing : failed_with(error);
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
       return Error::no_certificate;
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
@@ -44,17 +57,17 @@ Error error_of_protocol(int reason) noexcept {
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
-      return Error::own_refused;
+      return lacks_certificate ? Error::own_missing : Error::own_refused;
     default:
-      return Error::failed;
+      return failed_with(error);
   }
 }
-
-void free_text(unsigned char* text) noexcept { OPENSSL_free(text); }
 
 }  // namespace
 
 bool is_for_host(X509* certificate, const std::string& host) noexcept {
+  // OpenSSL would take a leading dot for any name below the rest.
+  if (host.starts_with('.') || host.contains('\0')) return false;
   constexpr int not_an_address = -2;
   const int as_address = X509_check_ip_asc(certificate, host.c_str(), 0);
   if (as_address != not_an_address) return as_address == 1;
@@ -104,6 +117,8 @@ std::size_t Session::take_input(void* into, std::size_t bytes) noexcept {
 
 bool Session::add_output(const void* data, std::size_t bytes) noexcept {
   try {
+    // More full records follow, so this avoids growing for each.
+    if (output_.empty() && bytes > SSL3_RT_MAX_PLAIN_LENGTH) output_.reserve(4 * bytes);
     output_.append(static_cast<const char*>(data), bytes);
     return true;
   } catch (const std::bad_alloc&) {
@@ -131,6 +146,8 @@ void Session::begin(SSL_CTX* context, Demand demand, WallTime now) {
   SSL_set_bio(ssl_.get(), bio, bio);
   SSL_set_read_ahead(ssl_.get(), 1);  // one copy for a record, not one for its header too
   X509_VERIFY_PARAM_set_time(SSL_get0_param(ssl_.get()), seconds_of(now));
+  if (demand_.options != nullptr && !apply_options(ssl_.get(), *demand_.options))
+    throw std::bad_alloc();
   if (demand_.certificate) {
     SSL_set_verify(ssl_.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verify);
   }
@@ -141,15 +158,24 @@ void Session::begin(SSL_CTX* context, Demand demand, WallTime now) {
     std::string name = demand_.host.substr(0, demand_.host.find_last_not_of('.') + 1);
     if (!Address::parse(name))
       SSL_ctrl(ssl_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
+    const auto note_request = [](SSL* connection, void*) {
+      of(connection).was_asked_for_certificate_ = true;
+      return 1;
+    };
+    SSL_set_cert_cb(ssl_.get(), note_request, nullptr);
     SSL_set_connect_state(ssl_.get());
   }
+}
+
+Session& Session::of(const SSL* connection) noexcept {
+  return *static_cast<Session*>(BIO_get_data(SSL_get_rbio(connection)));
 }
 
 // Called for each certificate of the chain, during the handshake: so the peer gets an alert.
 int Session::verify(int is_valid, X509_STORE_CTX* check) {
   const auto* const connection =
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
-  Session& session = *static_cast<Session*>(BIO_get_data(SSL_get_rbio(connection)));
+  Session& session = of(connection);
   if (is_valid != 1) {
     session.error_ = error_of_certificate(X509_STORE_CTX_get_error(check));
     return 0;
@@ -173,9 +199,9 @@ std::optional<Error> Session::check_peer(X509* certificate) const {
 std::unexpected<std::error_code> Session::fail() noexcept {
   const bool is_record = !first_byte_ || (*first_byte_ >= std::byte{SSL3_RT_CHANGE_CIPHER_SPEC} &&
                                           *first_byte_ <= std::byte{SSL3_RT_APPLICATION_DATA});
-  if (!error_) {
-    error_ = is_record ? error_of_protocol(ERR_GET_REASON(ERR_peek_error())) : Error::not_tls;
-  }
+  const bool lacks_certificate =
+      was_asked_for_certificate_ && SSL_get_certificate(ssl_.get()) == nullptr;
+  if (!error_) error_ = is_record ? error_of_protocol(lacks_certificate) : Error::not_tls;
   return std::unexpected(error_);
 }
 
@@ -187,19 +213,16 @@ Result<bool> Session::handshake() noexcept {
   return fail();
 }
 
-std::string Session::peer_name() const {
+std::vector<std::string> Session::peer_names() const {
   const X509* const certificate = ssl_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr;
-  if (certificate == nullptr) return {};
-  const X509_NAME* const subject = X509_get_subject_name(certificate);
-  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
-  if (at < 0) return {};
-  const OwnErrorQueue errors;
-  unsigned char* text = nullptr;
-  const int size =
-      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-  const Owned<unsigned char, free_text> owner(text);
-  if (size < 0) return {};
-  return {reinterpret_cast<const char*>(text), static_cast<std::size_t>(size)};
+  return certificate != nullptr ? names_of(*certificate) : std::vector<std::string>();
+}
+
+std::string Session::protocol() const {
+  const unsigned char* name = nullptr;
+  unsigned size = 0;
+  if (ssl_) SSL_get0_alpn_selected(ssl_.get(), &name, &size);
+  return {name, name + size};
 }
 
 std::optional<Result<std::size_t>> Session::read(std::span<std::byte> into) noexcept {

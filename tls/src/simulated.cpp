@@ -24,7 +24,7 @@ struct ThreadCache {
   std::vector<Certificate> issued;  // by the authority
   std::string authority;
   std::string authority_key;
-  std::map<std::vector<std::string>, Identity> identities;
+  std::map<std::tuple<std::vector<std::string>, bool, WallTime, WallTime>, Identity> identities;
   std::map<std::tuple<std::string, std::string, std::string>, std::shared_ptr<Context>> contexts;
 };
 
@@ -50,20 +50,16 @@ class OwnDraws {
 
 // Returns the certificate and its key.
 std::pair<std::string, std::string> certify(CertificateRole role,
-                                            const std::vector<std::string>& names) {
+                                            const std::vector<std::string>& names, WallTime from,
+                                            WallTime until) {
   const ThreadCache& cache = thread_cache();
   std::uint64_t seed = std::to_underlying(role);
   for (const std::string& name : names) seed = mix(seed, site_hash(name));
   const OwnDraws draws(seed);
   const auto key = create_key();
   if (!key) throw std::runtime_error(key.error());
-  const auto certificate = create_certificate({role,
-                                               names,
-                                               WallTime(),
-                                               WallTime::max(),
-                                               {"", *key},
-                                               {"", cache.authority},
-                                               {"", cache.authority_key}});
+  const auto certificate = create_certificate(
+      {role, names, from, until, {"", *key}, {"", cache.authority}, {"", cache.authority_key}});
   if (!certificate) throw std::runtime_error(certificate.error());
   return {*certificate, *key};
 }
@@ -100,20 +96,35 @@ std::expected<std::shared_ptr<Context>, std::string> cached_context(const Identi
   if (SSL_CTX_ctrl(handle, SSL_CTRL_SET_GROUPS_LIST, 0, groups.data()) != 1 ||
       SSL_CTX_set_ciphersuites(handle, OSSL_default_ciphersuites()) != 1)
     return std::unexpected("OpenSSL refuses its default algorithms: " + take_error());
+  // Like most servers, and unlike ours for real, so that a client meets the harder case.
+  constexpr unsigned char session_context = 1;
+  SSL_CTX_set_num_tickets(handle, 2);
+  SSL_CTX_set_session_id_context(handle, &session_context, sizeof session_context);
   if (identity.authority == thread_cache().authority)
     SSL_CTX_set_cert_verify_callback(handle, verify_issued, nullptr);
   return contexts[texts] = *context;
 }
 
 int is_not_resumable(SSL* server, int /*is_forward_secure*/) {
-  SSL_set_num_tickets(server, 0);  // TLS 1.3 would still send them
-  return 1;
+  SSL_set_options(server, SSL_OP_NO_TICKET);  // a ticket of TLS 1.3 is then only a random id
+  SSL_CTX_set_session_cache_mode(SSL_get_SSL_CTX(server), SSL_SESS_CACHE_OFF);
+  return SSL_version(server) < TLS1_3_VERSION ? 1 : 0;  // 1 would suppress the tickets
 }
 
-// Called for each new `SSL_CTX`, which is not complete yet. Tickets contain the real time, and
-// sessions expire by it.
+void forget_session(const SSL* connection, int event, int /*value*/) {
+  if (event != SSL_CB_HANDSHAKE_START || SSL_is_server(connection) == 1 ||
+      SSL_in_before(connection) == 0)
+    return;
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): no other callback comes before the hello
+  if (SSL_get_session(connection) != nullptr)
+    SSL_set_session(const_cast<SSL*>(connection), nullptr);
+}
+
+// Called for each new `SSL_CTX`, which is not complete yet. An ordinary ticket contains the real
+// time, and a client that resumes sends its real age.
 void forbid_resumption(void* created, void*, CRYPTO_EX_DATA*, int, long, void*) {
   SSL_CTX_set_not_resumable_session_callback(static_cast<SSL_CTX*>(created), is_not_resumable);
+  SSL_CTX_set_info_callback(static_cast<SSL_CTX*>(created), forget_session);
 }
 
 }  // namespace
@@ -126,7 +137,7 @@ SimulatedRun::SimulatedRun(Draws draws) {
     CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL_CTX, 0, nullptr, forbid_resumption, nullptr,
                             nullptr);
     std::tie(cache.authority, cache.authority_key) =
-        certify(CertificateRole::authority, {"simulated"});
+        certify(CertificateRole::authority, {"simulated"}, WallTime(), WallTime::max());
   }
   cache.library.draws = draws;
 }
@@ -137,15 +148,18 @@ SimulatedRun::~SimulatedRun() {
   OSSL_LIB_CTX_set0_default(real_library);
 }
 
-Identity SimulatedRun::identity_of(const std::vector<std::string>& names) {
+Identity SimulatedRun::identity_of(const std::vector<std::string>& names, bool is_client,
+                                   WallTime from, WallTime until) {
   if (names.empty() || names.front().empty())
     throw std::invalid_argument("tls::simulated needs the name of a host");
   ThreadCache& cache = thread_cache();
-  if (const auto found = cache.identities.find(names); found != cache.identities.end())
+  const std::tuple key(names, is_client, from, until);
+  if (const auto found = cache.identities.find(key); found != cache.identities.end())
     return found->second;
   Identity identity;
   identity.authority = cache.authority;
-  std::tie(identity.certificate, identity.key) = certify(CertificateRole::member, names);
+  std::tie(identity.certificate, identity.key) =
+      certify(is_client ? CertificateRole::client : CertificateRole::member, names, from, until);
   identity.cache = &cached_context;
   if (cache.identities.size() == cached_max) {
     cache.identities.clear();
@@ -153,7 +167,7 @@ Identity SimulatedRun::identity_of(const std::vector<std::string>& names) {
   }
   auto parsed = read_certificates({"", identity.certificate}, nullptr).value();
   cache.issued.push_back(std::move(parsed.front()));
-  return cache.identities[names] = std::move(identity);
+  return cache.identities[key] = std::move(identity);
 }
 
 }  // namespace piccolo::tls::detail

@@ -1,28 +1,42 @@
 #include "piccolo/tls/tls.hpp"
 
+#include <new>
 #include <stdexcept>
 #include <utility>
 
 #include "identity.hpp"
 #include "piccolo/tls/detail/channel.hpp"
+#include "piccolo/tls/detail/negotiation.hpp"
 
 namespace piccolo::tls {
 
 struct Tls::Impl {
   Task<Result<Stream>> secure(Stream stream, detail::Demand demand) {
     if (!stream.is_open()) co_return failure(std::errc::bad_file_descriptor);
+    demand.options = &options;
     co_return co_await detail::Channel::secure(env, std::move(stream), context->handle.get(),
                                                std::move(demand), channels);
   }
 
   Env& env;
   Clients clients = Clients::anyone;
+  Options options = {};
   std::shared_ptr<detail::Context> context = nullptr;
-  detail::Channel::Owner channels = {};
+  detail::Channel::Owner channels{
+      env, {.timeout = options.close_timeout, .linger = options.linger}, options.closing_max};
 };
 
-Tls::Tls(Env& env, const Identity& identity, Clients clients) : impl_(new Impl{env, clients}) {
+Tls::Tls(Env& env, const Identity& identity, Clients clients)
+    : Tls(env, identity, clients, Options()) {}
+
+Tls::Tls(Env& env, const Identity& identity, Clients clients, Options options)
+    : impl_(new Impl{env, clients, std::move(options)}) {
   if (const auto used = replace(identity); !used) throw std::runtime_error(used.error());
+  const detail::OwnErrorQueue errors;
+  const detail::Owned<SSL, SSL_free> trial(SSL_new(impl_->context->handle.get()));
+  if (!trial) throw std::bad_alloc();
+  const auto applied = detail::apply_options(trial.get(), impl_->options);
+  if (!applied) throw std::invalid_argument(applied.error());
 }
 
 Tls::~Tls() = default;
@@ -65,15 +79,21 @@ Tls::Wrap Tls::acceptor() {
   return [this](Stream stream) { return accept(std::move(stream)); };
 }
 
-Task<Result<void>> Tls::flush() {
-  Result<void> waited;
-  while (waited && impl_->channels.closing > 0) waited = co_await impl_->channels.ended.wait();
-  co_return waited;
+Task<Result<void>> Tls::flush() { return impl_->channels.streams.flush(); }
+
+std::vector<std::string> Tls::peer_names(const Stream& stream) {
+  const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());
+  return channel != nullptr ? channel->session().peer_names() : std::vector<std::string>();
+}
+
+std::string Tls::protocol(const Stream& stream) {
+  const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());
+  return channel != nullptr ? channel->session().protocol() : std::string();
 }
 
 std::string peer_name(const Stream& stream) {
-  const auto* const channel = dynamic_cast<const detail::Channel*>(stream.backend());
-  return channel != nullptr ? channel->peer_name() : std::string();
+  std::vector<std::string> names = Tls::peer_names(stream);
+  return names.empty() ? std::string() : std::move(names.front());
 }
 
 }  // namespace piccolo::tls

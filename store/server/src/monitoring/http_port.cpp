@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "monitoring/readiness.hpp"
+#include "piccolo/core/close_gracefully.hpp"
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/core/with_timeout.hpp"
 #include "piccolo/node/accept.hpp"
@@ -86,16 +87,10 @@ Task<std::string> answer_http(HttpPort& port, std::string_view head) {
   co_return http_response("503 Service Unavailable", problem + "\n");
 }
 
-// Closing a connection with unread bytes resets it, and the client could lose the response.
-Task<Result<void>> send_and_drain(Stream& stream, std::string_view response) {
-  Result<void> done = co_await write_all(stream, std::as_bytes(std::span(response)));
-  if (done) done = stream.shutdown_send();
-  std::array<std::byte, 1024> unused{};
-  while (done) {
-    const auto got = co_await stream.read_some(unused);
-    if (!got || *got == 0) break;
-  }
-  co_return done;
+Task<Result<void>> send_and_close(Clock& clock, Stream stream, std::string_view response) {
+  const Result<void> sent = co_await write_all(stream, std::as_bytes(std::span(response)));
+  if (!sent) co_return sent;
+  co_return co_await close_gracefully(clock, std::move(stream), http_timeout);
 }
 
 Task<void> serve_http_client(Env& env, Stream stream, HttpPort& port) {
@@ -105,7 +100,8 @@ Task<void> serve_http_client(Env& env, Stream stream, HttpPort& port) {
   if (!head || head->empty()) co_return;
   std::string response = co_await answer_http(port, *head);
   if (head->starts_with("HEAD ")) response.resize(response.find("\r\n\r\n") + 4);
-  co_await with_timeout(env.clock, http_timeout, send_and_drain(stream, response));
+  co_await with_timeout(env.clock, http_timeout,
+                        send_and_close(env.clock, std::move(stream), response));
 }
 
 }  // namespace

@@ -31,6 +31,11 @@ struct Files {
 
 namespace {
 
+// After these limits, the kernel still sends the rest, as without TLS. The descriptors are among
+// those that a member reserves.
+constexpr piccolo::detail::CloseTimes close_times{.timeout = std::chrono::seconds(10),
+                                                  .linger = std::chrono::milliseconds(500)};
+constexpr std::size_t closing_max = 32;
 constexpr Duration watch_interval = std::chrono::seconds(1);
 constexpr Duration expiry_notice = std::chrono::days(30);
 constexpr Duration expiry_warning_interval = std::chrono::days(1);
@@ -115,7 +120,7 @@ class Tls::Impl {
   ssl::Context context_;
   std::string problem_;  // with the files that are there now
   TimePoint next_warning_;
-  ssl::Channel::Owner channels_;
+  ssl::Channel::Owner channels_{env_, ssl::close_times, ssl::closing_max};
 };
 
 std::expected<void, std::string> Tls::Impl::use(
@@ -207,7 +212,7 @@ Task<Result<Stream>> Tls::Impl::accept(Stream stream, ssl::Entrance* entrance) {
   env_.log.log(level, "Refused [{}] as a {}: {} (refused for this reason so far: {})", from,
                entrance->role, in_words(done.error()), line.times());
   const std::string_view reply = *is_tls ? std::string_view() : entrance->reply_without_tls;
-  co_await channel->refuse(reply);
+  co_await channel->refuse(reply, channels_);
   co_return failure(done.error());
 }
 
@@ -218,6 +223,10 @@ static_assert(std::to_underlying(TlsPeer::named_or_member) ==
               std::to_underlying(ssl::Expected::named_or_member));
 
 std::error_code make_error_code(TlsError error) noexcept { return static_cast<tls::Error>(error); }
+
+bool operator==(const std::error_code& code, TlsError error) noexcept {
+  return code == static_cast<tls::Error>(error);
+}
 
 bool is_tls_error(const std::error_code& code) noexcept { return tls::is_tls_error(code); }
 

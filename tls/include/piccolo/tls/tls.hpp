@@ -11,6 +11,7 @@
 // A read returns 0 also if the connection ends without TLS' own notice, so the protocol above must
 // know where its messages end.
 
+#include <chrono>
 #include <cstdint>
 #include <expected>
 #include <functional>
@@ -34,7 +35,8 @@ struct Context;
 struct Identity {
   Identity() = default;  // needed: g++ 12 miscompiles aggregates in awaits
 
-  // The certificates that peers must be signed by. Empty: a client trusts those of the system.
+  // The certificates that peers must be signed by, or their own self-signed ones. Empty: a client
+  // trusts those of the system.
   std::string authority;
   // With its chain, if any. A client needs these only if its server asks for them.
   std::string certificate;
@@ -65,9 +67,28 @@ enum class Clients : std::uint8_t {
 class Tls {
  public:
   using Wrap = std::function<Task<Result<Stream>>(Stream)>;
+  enum class Version : std::uint8_t { v1_2, v1_3 };
+
+  struct Options {
+    Version min_version = Version::v1_2;
+    Version max_version = Version::v1_3;
+    // In the syntax of openssl-ciphers(1). Empty: the defaults of OpenSSL.
+    std::string ciphers = {};        // for TLS 1.2, such as "ECDHE+AESGCM:ECDHE+CHACHA20"
+    std::string cipher_suites = {};  // for TLS 1.3
+    // For ALPN. A server takes its first one that the client offers, and refuses a client that
+    // offers only others.
+    std::vector<std::string> protocols = {};
+    // A closed stream is given up when the peer has acknowledged nothing new for `close_timeout`,
+    // or has acknowledged all and sent nothing for `linger`, or when `closing_max` later ones wait.
+    Duration close_timeout = std::chrono::seconds(60);
+    Duration linger = std::chrono::seconds(2);
+    std::size_t closing_max = 1024;
+  };
 
   // Throws std::runtime_error, as `read_identity` does, if a part is damaged, expired or missing.
   Tls(Env& env, const Identity& identity, Clients clients = Clients::anyone);
+  // Also throws std::invalid_argument for an option that cannot work.
+  Tls(Env& env, const Identity& identity, Clients clients, Options options);
   ~Tls();
   Tls(const Tls&) = delete;
   Tls& operator=(const Tls&) = delete;
@@ -78,23 +99,29 @@ class Tls {
   Task<Result<Stream>> connect(Stream stream, std::string host);
   // The identity must have a certificate.
   Task<Result<Stream>> accept(Stream stream);
-  // The same as functions, for `rpc::Peer` and `rpc::Server`.
+  // The same as functions, for `rpc::Peer`, `rpc::Server` and `ServeOptions`.
   Wrap connector(std::string host);
   Wrap acceptor();
 
   // Uses a renewed identity for new connections. After an error, the old one stays in use.
   std::expected<void, std::string> replace(const Identity& identity);
-  // A stream that was closed has 10 seconds to send the rest of what it has taken, but only while
-  // this object exists. This waits for that. Fails only with `operation_canceled`.
+  // A stream that is closed or destroyed is closed in order, but only while this object exists.
+  // This waits for all of them. It fails like `close_gracefully` if one may have lost bytes since
+  // the last call, and with `too_many_files_open` if one was given up for `closing_max`.
   Task<Result<void>> flush();
+
+  // These are empty if the stream is closed or not one of `Tls`.
+  // The common name in the peer's certificate, and then its alternative names.
+  static std::vector<std::string> peer_names(const Stream& stream);
+  // What ALPN has chosen.
+  static std::string protocol(const Stream& stream);
 
  private:
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
 
-// The common name in the certificate of the peer of a stream. Empty if it has none, or if the
-// stream is closed or not one of `Tls`.
+// The first of `Tls::peer_names`, or empty.
 std::string peer_name(const Stream& stream);
 
 namespace detail {
@@ -107,18 +134,19 @@ class SimulatedRun {
   SimulatedRun(const SimulatedRun&) = delete;
   SimulatedRun& operator=(const SimulatedRun&) = delete;
 
-  static Identity identity_of(const std::vector<std::string>& names);
+  static Identity identity_of(const std::vector<std::string>& names, bool is_client = false,
+                              WallTime from = WallTime(), WallTime until = WallTime::max());
 };
 
 }  // namespace detail
 
 // For a world's `build`: the identity of a host with these names and addresses, the first of which
 // is its common name. All have one authority, never expire, and count as members. The keys are the
-// same in every run, and not secret.
+// same in every run, and not secret. simulated_certificate.hpp has other kinds.
 //
-// Until the run ends, OpenSSL's random numbers come from the seed and it issues no session tickets,
-// also for `asio::ssl` and other direct uses. So a seed repeats, with the same version and
-// configuration of OpenSSL.
+// Until the run ends, OpenSSL's random numbers come from the seed, and servers send session tickets
+// with which no client resumes, also for `asio::ssl` and other direct uses. So a seed repeats, with
+// the same version and configuration of OpenSSL.
 template <class Simulation>
 Identity simulated(Simulation& sim, const std::vector<std::string>& names) {
   sim.template keep<detail::SimulatedRun>(sim.random().stream("tls"));

@@ -2,12 +2,10 @@
 
 // A `Session` as the backend of a `Stream`. One fiber reads from the stream below, and one writes.
 //
-// A write completes when its bytes are encrypted, not when they are sent. Otherwise a canceled
-// write could still arrive, and its sender would wrongly believe that it had no effect. So a
-// channel outlives its handle until the rest is sent, as a socket does.
+// As on a plain stream, a write completes when the kernel has its bytes. Encrypted bytes cannot be
+// taken back, so a write that is canceled after that reports them as written.
 
 #include <cstdint>
-#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,43 +13,45 @@
 #include <utility>
 
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/detail/closer.hpp"
+#include "piccolo/core/detail/fiber_set.hpp"
+#include "piccolo/core/detail/stream_layer.hpp"
 #include "piccolo/core/env.hpp"
-#include "piccolo/core/fiber.hpp"
-#include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/tls/detail/session.hpp"
 
 namespace piccolo::tls::detail {
 
-class Channel final : public StreamBackend, private FiberOwner {
+class Channel final : public StreamBackend, private piccolo::detail::StreamLayer {
  public:
-  using List = std::list<std::unique_ptr<Channel>>;
+  // Has the channels that are being closed.
   struct Owner {
-    List channels;
-    std::size_t closing = 0;  // of those, the ones without a handle
-    Changes ended;
+    Owner(Env& env, piccolo::detail::CloseTimes times, std::size_t closing_max) noexcept
+        : streams(env, times, closing_max), refused(env, times, refused_max) {}
+
+    static constexpr std::size_t refused_max = 16;
+    piccolo::detail::Closer streams;
+    piccolo::detail::Closer refused;  // apart, so that a port scan displaces no data
   };
 
-  Channel(Env& env, Stream below) : env_(env), below_(std::move(below)) {}
+  Channel(Env& env, Stream below)
+      : env_(env), below_(std::move(below)), fibers_(env.executor, site_hash("tls")) {}
 
   // Waits for the first bytes of the peer.
   Task<Result<bool>> peer_begins_tls();
   Task<Result<void>> handshake(SSL_CTX* context, Demand demand);
-  // Sends the text, or the alert of a failed handshake. Then waits a moment for the peer to close,
-  // because a reset could overtake them.
-  Task<void> refuse(std::string_view text);
-  // Without a handshake, the stream is not encrypted. The channel is in `owner` until it has ended.
+  // Sends the text, or the alert of a failed handshake, and closes in order.
+  Task<void> refuse(std::string_view text, Owner& owner);
+  // Without a handshake, the stream is not encrypted. The stream owns the channel.
   static Stream open(std::unique_ptr<Channel> channel, Owner& owner);
   // Returns the stream after the handshake, or refuses the peer.
   static Task<Result<Stream>> secure(Env& env, Stream stream, SSL_CTX* context, Demand demand,
                                      Owner& owner);
 
-  std::string peer_name() const { return session_.peer_name(); }
+  const Session& session() const noexcept { return session_; }
 
  private:
-  struct Wake {};
-
   void start_read() override;
   void start_write() override;
   Result<void> shutdown_send() noexcept override;
@@ -60,37 +60,33 @@ class Channel final : public StreamBackend, private FiberOwner {
   }
   Endpoint local_endpoint() const noexcept override { return below_.local_endpoint(); }
   Endpoint remote_endpoint() const noexcept override { return below_.remote_endpoint(); }
-  void release() noexcept override;
-  void fiber_finished(Fiber& fiber) noexcept override;
+  void release() noexcept override { delete this; }
+  Progress progress() noexcept override;
 
   Task<Result<void>> receive();
   Task<Result<void>> send();
-  Task<Result<void>> drain();
-  std::unique_ptr<Fiber> start(Task<void> task, std::uint64_t number);
+  Task<void> guard_memory(Task<void> task);
   Task<void> keep_reading();
   Task<void> keep_writing();
-  bool try_read() noexcept;
+  void try_read() noexcept;
   void try_write() noexcept;
-  void wake_writer() noexcept;
+  std::uint64_t output_end() noexcept { return sending_end_ + session_.output().size(); }
 
   Env& env_;
   Stream below_;
   Session session_;
-  std::string sending_;                       // taken from the output of the session
   std::optional<std::error_code> input_end_;  // no error: the peer has closed its direction
+  std::uint64_t undecoded_ = 0;
   std::error_code output_error_;
+  // Offsets in the output since the handshake.
+  std::uint64_t sent_end_ = 0;     // the stream below has taken so much
+  std::uint64_t sending_end_ = 0;  // the writer has taken so much from the session
+  std::uint64_t payload_end_ = 0;  // only records of TLS itself follow
+  std::size_t committed_ = 0;      // the bytes of the latest write that are encrypted
   bool is_shut_down_ = false;
-  bool is_released_ = false;
-  // A fiber is only woken while it is idle, so these never allocate.
-  Mailbox<Wake> reader_wake_{1};
-  Mailbox<Wake> writer_wake_{1};
-  bool is_reader_idle_ = false;
-  bool is_writer_idle_ = false;
-  Owner* owner_ = nullptr;
-  List::iterator place_;
-  // Not in a `Scope`, which must be joined by the task that has opened it.
-  std::unique_ptr<Fiber> reader_;
-  std::unique_ptr<Fiber> writer_;
+  Changes has_space_;
+  Changes has_output_;
+  piccolo::detail::FiberSet fibers_;
 };
 
 }  // namespace piccolo::tls::detail

@@ -9,11 +9,12 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "piccolo/core/byte_buffer.hpp"
 #include "piccolo/core/result.hpp"
 #include "piccolo/tls/detail/pem.hpp"
-#include "piccolo/tls/error.hpp"
+#include "piccolo/tls/tls.hpp"
 
 namespace piccolo::tls::detail {
 
@@ -31,7 +32,8 @@ struct Demand {
   Demand() = default;  // needed: g++ 12 miscompiles aggregates in awaits
   bool certificate = true;
   Expected peer = Expected::named;
-  std::string host;  // that this side has connected to; empty if it accepts
+  std::string host;                       // that this side has connected to; empty if it accepts
+  const Tls::Options* options = nullptr;  // checked ones; null: the defaults
 };
 
 // Until `begin` is called, it passes all bytes on unchanged.
@@ -54,8 +56,11 @@ class Session {
   // False if it needs more bytes from the peer.
   Result<bool> handshake() noexcept;
 
-  // The common name in the peer's certificate, or empty.
-  std::string peer_name() const;
+  static Session& of(const SSL* connection) noexcept;
+  const Demand& demand() const noexcept { return demand_; }
+  // See `Tls::peer_names` and `Tls::protocol`.
+  std::vector<std::string> peer_names() const;
+  std::string protocol() const;
 
   // Nothing if it needs more bytes from the peer; 0 at the end.
   std::optional<Result<std::size_t>> read(std::span<std::byte> into) noexcept;
@@ -79,6 +84,7 @@ class Session {
   // What OpenSSL said last. Its own state is rarely in the cache.
   bool has_pending_ = true;
   bool has_ended_ = false;
+  bool was_asked_for_certificate_ = false;
   std::optional<std::byte> first_byte_;
   std::string output_;
   Demand demand_;
