@@ -8,6 +8,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "piccolo/core/detail/closer.hpp"
+#include "piccolo/core/detail/stream_layer.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/rpc/detail/cbor_text.hpp"
 #include "piccolo/rpc/error.hpp"
@@ -19,13 +21,19 @@ using namespace std::chrono_literals;
 
 constexpr Duration shortest_silence = 100ms;
 constexpr std::int64_t ticks_per_silence = 4;
-// Closing with unread input resets the connection, and that can overtake the last replies.
-constexpr Duration linger_time = 250ms;
+// TCP shows the progress of a slow reader only in large steps, so one that is alive gets longer.
+constexpr std::int64_t silences_for_slow_reader = 6;
+// The kernel of a paused process acknowledges heartbeats too, so only more than this is progress.
+constexpr std::uint64_t backlog_bytes_min = 1024;
 constexpr std::size_t first_input_bytes = 4096;
 // An idle connection keeps no larger buffers.
 constexpr std::size_t idle_bytes_max = std::size_t{16} << 10U;
-// While so much is unsent, a server takes no requests, and calls wait.
+// So much of a frame must arrive before its announced length is believed.
+constexpr std::size_t unproven_bytes_max = std::size_t{64} << 10U;
+// While so much is unsent, requests and calls wait.
 constexpr std::size_t congestion_bytes = std::size_t{256} << 10U;
+// Such requests never hold up the cancellations behind them. Only their number is limited.
+constexpr std::size_t tiny_request_bytes = 512;
 constexpr std::size_t logged_bytes_max = 200;
 
 void require(bool is_met, const char* what) {
@@ -67,111 +75,161 @@ Connection::Connection(Env& env, const Options& options, Stream stream, Owner& o
       input_(first_input_bytes),
       tick_(options.silence_timeout / ticks_per_silence) {
   const std::size_t requests = is_server ? options.requests_per_connection_max : 0;
-  append_hello(
-      queued_,
-      {.silence_ms = whole_milliseconds(options.silence_timeout),
-       .message_bytes_max = static_cast<std::uint32_t>(options.message_bytes_max),
-       .requests_max = static_cast<std::uint32_t>(std::min<std::size_t>(requests, UINT32_MAX))});
+  outbox_.add(Hello{
+      .silence_ms = whole_milliseconds(options.silence_timeout),
+      .message_bytes_max = static_cast<std::uint32_t>(options.message_bytes_max),
+      .requests_max = static_cast<std::uint32_t>(std::min<std::size_t>(requests, UINT32_MAX))});
 }
 
-Connection::~Connection() {
-  if (queued()) env_.clock.disarm(*this);
-}
+Connection::~Connection() { disarm(); }
 
 Task<std::error_code> Connection::run() {
+  reader_ = co_await this_fiber();
   Scope writer(env_.executor);
   writer.spawn(keep_writing());
   arm(tick_);
   co_await keep_reading();
+  if (phase_ == Phase::flushed) reader_->retract_cancel();
   co_await writer.join();
+  if (why_) co_return why_;
+  // A proxy may still hold replies that it has acknowledged, so this lasts while heartbeats arrive.
+  const piccolo::detail::CloseTimes times{
+      .timeout = options_.silence_timeout,
+      .linger = has_taken_request_ ? options_.silence_timeout : 0s,
+      .input_is_progress = true};
+  disarm();
+  const auto closed =
+      co_await piccolo::detail::close_in_order(env_.clock, std::move(stream_), times);
+  close(closed ? Errc::end_of_stream : closed.error());
   co_return why_;
 }
 
 void Connection::send(const Frame& frame) {
-  if (why_ || is_finishing_) return;
-  append_frame(queued_, frame);
+  if (why_ || phase_ != Phase::open) return;
+  note_size(frame.body.size());
+  outbox_.add(frame);
   has_sent_ = true;
   has_output_.notify();
   log("To", frame);
 }
 
 void Connection::finish() noexcept {
-  is_finishing_ = true;
+  if (phase_ == Phase::open) phase_ = Phase::finishing;
   has_output_.notify();
 }
 
+// After an orderly end, the server or TLS closes the stream in order.
 void Connection::close(const std::error_code& why) noexcept {
   if (why_) return;
   why_ = why;
-  stream_.close();
-  std::string().swap(queued_);
-  if (queued()) env_.clock.disarm(*this);
+  if (why == Errc::end_of_stream || why == Error::shutting_down || is_canceled(why)) {
+    stream_.close();
+  } else {
+    piccolo::detail::StreamLayer::close_now(stream_);
+  }
+  outbox_ = Outbox();
+  disarm();
   has_output_.notify();
-  has_written_.notify();
+  may_read_.notify();
 }
 
-bool Connection::is_congested() const noexcept {
-  return queued_.size() + writing_.size() > congestion_bytes;
+bool Connection::is_congested() const noexcept { return output_bytes() > congestion_bytes; }
+
+std::size_t Connection::input_bytes() const noexcept {
+  return input_.size() > idle_bytes_max ? input_.size() : 0;
 }
 
-std::size_t Connection::buffered_bytes() const noexcept {
-  return (input_.size() > idle_bytes_max ? input_.size() : 0) + queued_.size() + writing_.size();
+// glibc returns free memory to the kernel from 128 KiB on, so each large message would get fresh
+// pages. Freeing one mapped block raises that threshold to twice its size, unless the user has set
+// one: see M_MMAP_THRESHOLD in mallopt(3). The block itself is never touched.
+void Connection::note_size(std::size_t frame_bytes) noexcept {
+  constexpr std::size_t block_bytes = std::size_t{8} << 20U;
+  if (frame_bytes <= idle_bytes_max || std::exchange(has_large_frames_, true)) return;
+  void* volatile const block = ::operator new(block_bytes, std::nothrow);
+  ::operator delete(block);
 }
 
 Task<void> Connection::keep_reading() {
-  while (!why_) {
-    if (is_server_ && is_congested()) {
-      const auto waited = co_await has_written_.wait();
-      if (!waited) close(waited.error());
-    } else {
-      make_room();
-      const std::span<std::byte> space = input_.bytes().subspan(end_);
-      const auto got = co_await stream_.read_some(space);
-      if (!got || *got == 0) close(got ? Errc::end_of_stream : got.error());
-      end_ += got.value_or(0);
+  while (!why_ && phase_ != Phase::flushed) {
+    is_paused_ = !take_frames() || !make_room();
+    if (why_) break;
+    if (is_paused_) {
+      const auto waited = co_await may_read_.wait();
+      if (!waited && phase_ != Phase::flushed) close(waited.error());
+      continue;
     }
+    const std::span<std::byte> space = input_.bytes().subspan(end_);
+    const auto got = co_await stream_.read_some(space);
+    if (phase_ == Phase::flushed) break;
+    if (!got || *got == 0) close(got ? Errc::end_of_stream : got.error());
+    end_ += got.value_or(0);
     silent_for_ = Duration(0);
-    take_frames();
   }
   input_ = ByteBuffer();
 }
 
-// The buffer only grows with the bytes that have arrived, not with the length that they announce.
-void Connection::make_room() {
+// Returns false if the buffer is full, and may not grow yet.
+bool Connection::make_room() {
   const std::size_t unread = end_ - begin_;
+  const std::byte* const first = input_.data() + begin_;
   std::size_t size = input_.size();
   if (unread == 0 && size > idle_bytes_max) size = first_input_bytes;
-  if (unread == size)
-    size = std::min(2 * size, length_bytes + header_bytes_max + options_.message_bytes_max);
-  const std::byte* const first = input_.data() + begin_;
+  if (unread == size) {
+    const std::size_t frame =
+        length_bytes + big_endian({reinterpret_cast<const char*>(first), length_bytes});
+    size =
+        unread < unproven_bytes_max ? std::clamp(frame, idle_bytes_max, unproven_bytes_max) : frame;
+    if (size > idle_bytes_max && !owner_.may_buffer(size - input_bytes())) return false;
+    note_size(frame);
+  }
   ByteBuffer other;
   if (size != input_.size()) other = std::exchange(input_, ByteBuffer(size));
   if (unread > 0 && first != input_.data()) std::memmove(input_.data(), first, unread);
   begin_ = 0;
   end_ = unread;
   if (other.size() > 0) owner_.buffers_changed();
+  return true;
 }
 
-void Connection::take_frames() {
-  while (!why_ && begin_ < end_ && !(is_server_ && is_congested())) {
+// Each request can cause an error frame at once, so those need a bound too.
+bool Connection::may_take_request(std::size_t bytes) {
+  const bool is_flooded =
+      is_congested() && outbox_.frames() / 2 > options_.requests_per_connection_max;
+  return !is_flooded && (bytes <= tiny_request_bytes || owner_.may_take_request());
+}
+
+// Returns false if it has closed the connection, or if a request must wait.
+bool Connection::take_frames() {
+  const auto reject = [this](const std::error_code& why) {
+    close(why);
+    return false;
+  };
+  while (!why_ && begin_ < end_) {
     const std::string_view unread(reinterpret_cast<const char*>(input_.data()) + begin_,
                                   end_ - begin_);
-    if (!theirs_ && !can_begin_hello(unread)) return close(Error::bad_protocol);
-    if (unread.size() < length_bytes) return;
+    if (!theirs_ && !can_begin_hello(unread)) return reject(Error::bad_protocol);
+    if (unread.size() < length_bytes) break;
     const std::size_t size = big_endian(unread.substr(0, length_bytes));
-    if (size > header_bytes_max + options_.message_bytes_max) return close(Errc::message_too_long);
-    if (unread.size() - length_bytes < size) return;
-    begin_ += length_bytes + size;
+    if (size > header_bytes_max + options_.message_bytes_max) return reject(Errc::message_too_long);
+    if (unread.size() - length_bytes < size) break;
     if (!theirs_) {
+      begin_ += length_bytes + size;
       take_hello(unread.substr(length_bytes, size));
       continue;
     }
     const std::optional<Frame> frame = parse_frame(unread.substr(length_bytes, size));
-    if (!frame) return close(Error::bad_protocol);
-    if (frame->body.size() > options_.message_bytes_max) return close(Errc::message_too_long);
+    if (!frame) return reject(Error::bad_protocol);
+    if (frame->body.size() > options_.message_bytes_max) return reject(Errc::message_too_long);
+    if (frame->kind == Kind::request) {
+      if (!may_take_request(size)) return false;
+      has_taken_request_ = true;
+      awaited_for_ = std::max<Duration>(awaited_for_, frame->timeout_ms * 1ms);
+    }
+    begin_ += length_bytes + size;
     log("From", *frame);
     if (frame->kind != Kind::heartbeat && !owner_.received(*frame)) close(Error::bad_protocol);
   }
+  return !why_;
 }
 
 void Connection::take_hello(std::string_view bytes) {
@@ -183,38 +241,41 @@ void Connection::take_hello(std::string_view bytes) {
   const Duration silence = std::max<Duration>(hello->silence_ms * 1ms, shortest_silence);
   if (silence / ticks_per_silence < tick_) {
     tick_ = silence / ticks_per_silence;
-    if (!is_lingering_) arm(tick_);
+    arm(tick_);
   }
   owner_.opened();
 }
 
 Task<void> Connection::keep_writing() {
-  while (!why_ && !(is_finishing_ && queued_.empty())) {
-    if (queued_.empty()) {
+  while (!why_ && (phase_ == Phase::open || outbox_.frames() > 0)) {
+    if (outbox_.frames() == 0) {
       const auto waited = co_await has_output_.wait();
       if (!waited) close(waited.error());
       continue;
     }
-    writing_.swap(queued_);
+    writing_ = outbox_.take();
     for (auto rest = std::as_bytes(std::span(writing_)); !rest.empty() && !why_;) {
       const auto taken = co_await stream_.write_some(rest);
       if (!taken) close(taken.error());
       rest = rest.subspan(taken.value_or(0));
-      stuck_for_ = Duration(0);
+      // A write that had to wait shows that the other side has read.
+      if (std::exchange(stuck_for_, Duration(0)) > 0s) silent_for_ = Duration(0);
     }
-    writing_.clear();
-    if (writing_.capacity() > idle_bytes_max) writing_.shrink_to_fit();
-    has_written_.notify();
+    std::string().swap(writing_);
+    resume();
     owner_.buffers_changed();
   }
   if (why_) co_return;
-  static_cast<void>(stream_.shutdown_send());  // the reader finds out if the other side is gone
-  is_lingering_ = true;
-  arm(linger_time);
+  phase_ = Phase::flushed;
+  reader_->request_cancel();
+}
+
+void Connection::disarm() noexcept {
+  if (queued()) env_.clock.disarm(*this);
 }
 
 void Connection::arm(Duration after) noexcept {
-  if (queued()) env_.clock.disarm(*this);
+  disarm();
   try {
     if (!why_) env_.clock.arm(*this, saturating_add(env_.clock.now(), after));
   } catch (const std::bad_alloc&) {
@@ -222,13 +283,32 @@ void Connection::arm(Duration after) noexcept {
   }
 }
 
+// On a slow link, a write or a record of TLS can take longer than the timeout.
+void Connection::note_progress() noexcept {
+  const StreamBackend::Progress before = std::exchange(progress_, stream_.backend()->progress());
+  if (progress_.undecoded > before.undecoded) silent_for_ = Duration(0);
+  if (before.unacknowledged >= backlog_bytes_min &&
+      progress_.unacknowledged < before.unacknowledged)
+    silent_for_ = stuck_for_ = Duration(0);
+}
+
+// Only a server judges this: it may stop reading itself, and its heartbeats show that it is alive.
+bool Connection::is_not_reading() const noexcept {
+  const Duration timeout = options_.silence_timeout;
+  if (!is_server_ || stuck_for_ < timeout) return false;
+  return silent_for_ >= timeout ||
+         (stuck_for_ >= silences_for_slow_reader * timeout && awaited_for_ <= 0s);
+}
+
 // Something is sent in at least every second tick, and so twice within the other side's timeout.
 void Connection::fire() noexcept {
-  if (is_lingering_) return close(Errc::end_of_stream);
-  if (stuck_for_ >= options_.silence_timeout) return close(Error::peer_not_reading);
-  if (silent_for_ >= options_.silence_timeout) return close(Error::peer_silent);
+  note_progress();
+  if (is_not_reading()) return close(Error::peer_not_reading);
+  const bool is_replying = is_server_ && !writing_.empty();
+  if (silent_for_ >= options_.silence_timeout && !is_replying) return close(Error::peer_silent);
   if (!writing_.empty()) stuck_for_ += tick_;
-  if (!is_server_ || !is_congested()) silent_for_ += tick_;
+  if (!is_paused_) silent_for_ += tick_;
+  awaited_for_ -= std::min(awaited_for_, tick_);
   try {
     if (!has_sent_ && writing_.empty()) send(Frame());
   } catch (const std::bad_alloc&) {

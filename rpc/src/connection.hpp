@@ -7,6 +7,7 @@
 #include <string>
 #include <system_error>
 
+#include "outbox.hpp"
 #include "piccolo/core/byte_buffer.hpp"
 #include "piccolo/core/changes.hpp"
 #include "piccolo/core/env.hpp"
@@ -27,7 +28,10 @@ class Connection final : private Timer {
     virtual void opened() {}
     // Returns false if the frame is not allowed here. It is valid during the call.
     virtual bool received(const Frame& frame) = 0;
-    // `buffered_bytes` or `is_congested` may have changed.
+    // If one of these returns false, the connection reads nothing until `resume`.
+    virtual bool may_take_request() { return true; }
+    virtual bool may_buffer(std::size_t /*more_bytes*/) { return true; }
+    // `input_bytes` or `output_bytes` may have changed.
     virtual void buffers_changed() noexcept = 0;
 
    protected:
@@ -46,25 +50,34 @@ class Connection final : private Timer {
 
   // Does not wait. Does nothing after `finish` or `close`.
   void send(const Frame& frame);
-  // Sends the rest, and closes when the other side has, or soon after.
+  // Drops a request or reply. Returns false if some of it may have been sent.
+  bool withdraw(std::uint64_t id) noexcept { return outbox_.withdraw(id); }
+  void resume() noexcept { may_read_.notify(); }
+  // Sends the rest, and closes in order. `run` returns `end_of_stream` if nothing was lost.
   void finish() noexcept;
   void close(const std::error_code& why) noexcept;
 
   bool is_open() const noexcept { return theirs_.has_value() && !why_; }
   const Hello& theirs() const noexcept { return *theirs_; }  // after `opened`
   bool is_congested() const noexcept;
-  std::size_t buffered_bytes() const noexcept;
+  std::size_t input_bytes() const noexcept;
+  std::size_t output_bytes() const noexcept { return outbox_.bytes() + writing_.size(); }
   const Stream& stream() const noexcept { return stream_; }
   const Endpoint& remote() const noexcept { return remote_; }
 
  private:
   Task<void> keep_reading();
   Task<void> keep_writing();
-  void take_frames();
+  bool take_frames();
+  bool may_take_request(std::size_t bytes);
   void take_hello(std::string_view bytes);
-  void make_room();
+  bool make_room();
+  void note_size(std::size_t frame_bytes) noexcept;
+  void note_progress() noexcept;
+  bool is_not_reading() const noexcept;
   void log(std::string_view verb, const Frame& frame) const;
   void arm(Duration after) noexcept;
+  void disarm() noexcept;
   void fire() noexcept override;
 
   Env& env_;
@@ -80,18 +93,23 @@ class Connection final : private Timer {
   ByteBuffer input_;
   std::size_t begin_ = 0;  // of the bytes that are not taken yet
   std::size_t end_ = 0;
-  std::string queued_;
+  Outbox outbox_;
   std::string writing_;
   Changes has_output_;
-  Changes has_written_;
-  bool is_finishing_ = false;
-  bool is_lingering_ = false;
+  Changes may_read_;
+  Fiber* reader_ = nullptr;
+  enum class Phase : std::uint8_t { open, finishing, flushed } phase_ = Phase::open;
+  bool is_paused_ = false;  // the reader waits for `may_read_`
+  bool has_taken_request_ = false;
+  bool has_large_frames_ = false;
 
   // Time is counted in ticks, so that a process that was paused does not blame the other side.
   Duration tick_;
   Duration silent_for_{0};
   Duration stuck_for_{0};
-  bool has_sent_ = false;  // since the last tick
+  Duration awaited_for_{0};           // until the last timeout of the requests so far
+  StreamBackend::Progress progress_;  // at the last tick
+  bool has_sent_ = false;             // since the last tick
 };
 
 }  // namespace piccolo::rpc::detail

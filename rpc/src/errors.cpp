@@ -64,9 +64,8 @@ std::string_view explanation_of(const std::error_code& error) noexcept {
            "neither)";
   if (error == Error::other_version) return " (it has another version of the protocol)";
   if (error == Error::peer_silent) return " (nothing arrived within `silence_timeout`)";
-  if (error == Error::peer_not_reading) return " (it took nothing within `silence_timeout`)";
+  if (error == Error::peer_not_reading) return " (it does not take its replies)";
   if (error == Errc::message_too_long) return " (it sent more than `message_bytes_max`)";
-  if (error == Error::overloaded) return " (the server is at `memory_bytes_max`, and it had most)";
   return {};
 }
 

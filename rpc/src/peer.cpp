@@ -1,26 +1,22 @@
 #include "piccolo/rpc/peer.hpp"
 
 #include <algorithm>
-#include <map>
-#include <new>
+#include <memory>
 #include <optional>
 #include <utility>
 
-#include "connection.hpp"
+#include "calls.hpp"
 #include "errors.hpp"
-#include "piccolo/core/block_pool.hpp"
-#include "piccolo/core/changes.hpp"
 #include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/rare_line.hpp"
+#include "piccolo/core/scope.hpp"
 #include "piccolo/core/with_timeout.hpp"
 
 namespace piccolo::rpc {
 namespace {
 
-using detail::Connection;
-using detail::Frame;
-using detail::Kind;
+using detail::Link;
 using piccolo::detail::RetryDelays;
 
 constexpr std::int64_t retry_jitter_percent = 50;
@@ -31,9 +27,11 @@ bool can_pass(const std::error_code& error) noexcept {
          error == Error::shutting_down;
 }
 
+Task<void> run_link(std::unique_ptr<Link> link) { co_await link->run(); }
+
 }  // namespace
 
-class Peer::Impl final : private Connection::Owner {
+class Peer::Impl {
  public:
   Impl(Env& env, HostPort address, Wrap wrap, const Options& options)
       : env_(env),
@@ -43,76 +41,31 @@ class Peer::Impl final : private Connection::Owner {
 
   Task<void> run();
   bool is_connected() const noexcept {
-    return connection_ != nullptr && connection_->is_open() && !leaving_;
+    return queue_.link != nullptr && queue_.link->connection().is_open();
   }
   Task<Result<std::string>> call(std::string_view name, std::string body, Duration timeout);
   Task<Result<std::string>> insist(std::string_view name, std::string body, Duration timeout);
+  Logger& log() const noexcept { return env_.log; }
+  const Options& options() const noexcept { return options_; }
 
  private:
-  struct Call {
-    std::optional<Result<std::string>> result;
-    Changes finished;
-  };
-  using Calls = std::map<std::uint64_t, Call*, std::less<>,
-                         block_pool::Allocator<std::pair<const std::uint64_t, Call*>>>;
-  // A request that was sent. Unless it has a result, its end cancels it.
-  struct Sent : Call {
-    Sent(Impl& by, std::uint64_t number) : peer(by), id(number) { peer.calls_.emplace(id, this); }
-    ~Sent() {
-      if (!result) peer.give_up(id);
-    }
-    Sent(const Sent&) = delete;
-    Sent& operator=(const Sent&) = delete;
-    Impl& peer;
-    const std::uint64_t id;
-  };
-  // Ends the calls of a connection, also if `run` is destroyed.
-  struct InUse {
-    InUse(Impl& by, Connection& connection) : peer(by) { peer.connection_ = &connection; }
-    ~InUse() {
-      peer.connection_ = nullptr;
-      peer.leaving_.clear();
-      peer.fail_calls_after(0, std::make_error_code(std::errc::connection_reset));
-    }
-    InUse(const InUse&) = delete;
-    InUse& operator=(const InUse&) = delete;
-    Impl& peer;
-  };
-
   Task<Result<Stream>> connect();
-  Task<std::error_code> use_connection();
+  Task<std::error_code> use_connection(Scope& links);
   void log_end(const std::error_code& why);
   RetryDelays retry_delays() const;
-  bool has_room() const noexcept;
   std::error_code never_sent();
-  void finish(Calls::iterator call, Result<std::string> result) noexcept;
-  void fail_calls_after(std::uint64_t id, const std::error_code& error) noexcept;
-  void give_up(std::uint64_t id) noexcept;
-  void leave_if_idle() noexcept {
-    if (leaving_ && calls_.empty()) connection_->close(leaving_);
-  }
   Task<bool> leave_if_moved(Endpoint remote);
-
-  void opened() override;
-  bool received(const Frame& frame) override;
-  void buffers_changed() noexcept override {
-    if (has_room()) room_.notify_one();  // which wakes the next
-  }
 
   Env& env_;
   const HostPort address_;
   const Wrap wrap_;
   const Options options_;
   enum class State : std::uint8_t { not_started, running, ended } state_ = State::not_started;
-  Connection* connection_ = nullptr;
-  std::error_code leaving_;  // why the connection takes no more calls
-  std::optional<TimePoint> opened_at_;
+  detail::CallQueue queue_{env_, address_};
+  Link::Status status_;
   std::error_code last_error_;
   RareLine failures_{LogLevel::warn};
   RareLine not_started_{LogLevel::error};
-  Calls calls_;
-  std::uint64_t last_id_ = 0;
-  Changes room_;
 };
 
 RetryDelays Peer::Impl::retry_delays() const {
@@ -125,18 +78,22 @@ Task<void> Peer::Impl::run() {
   PICCOLO_ASSERT(state_ != State::running, "rpc::Peer::run was started twice");
   state_ = State::running;
   RetryDelays delays = retry_delays();
+  Scope links(env_.executor);  // also those to servers that drain
   for (;;) {
-    opened_at_.reset();
-    const std::error_code why = co_await use_connection();
+    const std::error_code why = co_await use_connection(links);
     if (is_canceled(why)) break;
     log_end(why);
     // A server that drops each connection at once must not make it spin.
-    if (opened_at_ && env_.clock.now() - *opened_at_ >= options_.retry_max) delays.reset();
+    const bool has_lasted =
+        status_.opened_at && env_.clock.now() - *status_.opened_at >= options_.retry_max;
+    if (has_lasted || why == Error::shutting_down) delays.reset();
     const auto slept = co_await env_.clock.sleep_for(delays.next());
     if (!slept) break;
   }
+  links.cancel();
+  co_await links.join();
   state_ = State::ended;
-  room_.notify();
+  queue_.fail_waiting(never_sent());
 }
 
 Task<Result<Stream>> Peer::Impl::connect() {
@@ -145,20 +102,24 @@ Task<Result<Stream>> Peer::Impl::connect() {
   co_return co_await wrap_(std::move(*stream));
 }
 
-Task<std::error_code> Peer::Impl::use_connection() {
+// Returns when the connection takes no more calls.
+Task<std::error_code> Peer::Impl::use_connection(Scope& links) {
+  status_.opened_at.reset();
+  status_.retired.clear();
   Result<Stream> stream = co_await with_timeout(env_.clock, options_.silence_timeout, connect());
   if (!stream) co_return stream.error();
-  Connection connection(env_, options_, std::move(*stream), *this, false, wrap_ != nullptr);
-  const InUse in_use(*this, connection);
-  co_return co_await connection.run();
+  links.spawn(run_link(
+      std::make_unique<Link>(queue_, options_, std::move(*stream), wrap_ != nullptr, status_)));
+  const Result<void> waited = co_await status_.changed.wait();
+  co_return waited ? status_.retired : waited.error();
 }
 
 void Peer::Impl::log_end(const std::error_code& why) {
-  const bool has_moved = opened_at_ && why == std::errc::address_not_available;
+  const bool has_moved = status_.opened_at && why == std::errc::address_not_available;
   const std::string_view more =
       has_moved ? " (its name has another address now)" : detail::explanation_of(why);
   const bool is_new = std::exchange(last_error_, why) != why;
-  if (opened_at_) {
+  if (status_.opened_at) {
     const bool is_planned = why == Error::shutting_down;
     env_.log.log(is_planned ? LogLevel::info : LogLevel::warn, "Lost the connection to [{}]: {}{}",
                  address_, in_words(why), more);
@@ -170,68 +131,15 @@ void Peer::Impl::log_end(const std::error_code& why) {
                address_, in_words(why), more);
 }
 
-void Peer::Impl::opened() {
-  opened_at_ = env_.clock.now();
-  env_.log.info("Connected to [{}]", address_);
-  buffers_changed();
-}
-
-bool Peer::Impl::received(const Frame& frame) {
-  if (frame.kind == Kind::goodbye) {
-    leaving_ = Error::shutting_down;
-    fail_calls_after(frame.id, Error::shutting_down);
-  } else if (frame.kind != Kind::reply && frame.kind != Kind::error) {
-    return false;
-  } else if (const auto call = calls_.find(frame.id); call != calls_.end()) {
-    if (frame.kind == Kind::reply) {
-      finish(call, std::string(frame.body));
-    } else {
-      finish(call, failure(detail::error_of(frame)));
-    }
-    buffers_changed();
-  }
-  leave_if_idle();
-  return true;
-}
-
-void Peer::Impl::finish(Calls::iterator call, Result<std::string> result) noexcept {
-  call->second->result = std::move(result);
-  call->second->finished.notify();
-  calls_.erase(call);
-}
-
-void Peer::Impl::fail_calls_after(std::uint64_t id, const std::error_code& error) noexcept {
-  for (auto call = calls_.upper_bound(id); call != calls_.end(); call = calls_.upper_bound(id))
-    finish(call, failure(error));
-}
-
-void Peer::Impl::give_up(std::uint64_t id) noexcept {
-  calls_.erase(id);
-  try {
-    connection_->send({.kind = Kind::cancel, .id = id});
-  } catch (const std::bad_alloc&) {
-    connection_->close(std::make_error_code(std::errc::not_enough_memory));
-  }
-  leave_if_idle();
-  buffers_changed();
-}
-
 // A name can lead to another server for a while, for example when an address is used again. That
 // connection would stay healthy forever.
 Task<bool> Peer::Impl::leave_if_moved(Endpoint remote) {
   const auto found = co_await env_.network.resolve(address_.host, address_.port);
   const auto is_same = [&](const Endpoint& each) { return each.canonical() == remote.canonical(); };
   if (!found || std::ranges::any_of(*found, is_same)) co_return false;
-  if (is_connected() && is_same(connection_->remote())) {
-    leaving_ = std::make_error_code(std::errc::address_not_available);
-    leave_if_idle();
-  }
+  if (is_connected() && is_same(queue_.link->connection().remote()))
+    queue_.link->retire(std::make_error_code(std::errc::address_not_available));
   co_return true;
-}
-
-bool Peer::Impl::has_room() const noexcept {
-  return is_connected() && calls_.size() < connection_->theirs().requests_max &&
-         !connection_->is_congested();
 }
 
 std::error_code Peer::Impl::never_sent() {
@@ -246,32 +154,16 @@ Task<Result<std::string>> Peer::Impl::call(std::string_view name, std::string bo
                                            Duration timeout) {
   Fiber* const fiber = co_await this_fiber();
   const Deadline deadline(*fiber, env_.clock, timeout);
-  std::optional<TimePoint> end;
-  while (!has_room() || fiber->cancel_requested()) {
-    if (state_ == State::ended && !fiber->cancel_requested()) co_return failure(never_sent());
-    if (!end) end = saturating_add(env_.clock.now(), timeout);
-    const auto waited = co_await room_.wait();
-    if (!waited) buffers_changed();
-    if (!waited) co_return failure(deadline.expired() ? never_sent() : waited.error());
-  }
-  if (body.size() > connection_->theirs().message_bytes_max) {
-    buffers_changed();
-    co_return failure(make_error_code(Error::request_too_long));
-  }
-  Sent sent(*this, ++last_id_);
-  const std::uint32_t left = detail::whole_milliseconds(end ? *end - env_.clock.now() : timeout);
-  connection_->send(
-      {.kind = Kind::request, .id = sent.id, .timeout_ms = left, .name = name, .body = body});
-  std::string().swap(body);
-  buffers_changed();
-  const Endpoint remote = connection_->remote();
-  co_await sent.finished.wait();
-  if (sent.result && !*sent.result && sent.result->error() == Error::unknown_request) {
-    const bool has_moved = co_await leave_if_moved(remote);
+  if (state_ == State::ended && !fiber->cancel_requested()) co_return failure(never_sent());
+  detail::Call call(queue_, *fiber, name, std::move(body), timeout);
+  if (!call.result) co_await call.finished.wait();
+  if (call.result && !*call.result && call.result->error() == Error::unknown_request) {
+    const bool has_moved = co_await leave_if_moved(*call.sent_to);
     if (has_moved) co_return failure(std::errc::not_connected);
   }
-  if (sent.result) co_return std::move(*sent.result);
-  co_return failure(deadline.expired() ? std::errc::timed_out : std::errc::operation_canceled);
+  if (call.result) co_return std::move(*call.result);
+  if (!deadline.expired()) co_return failure(std::errc::operation_canceled);
+  co_return call.sent_to ? failure(std::errc::timed_out) : failure(never_sent());
 }
 
 Task<Result<std::string>> Peer::Impl::insist(std::string_view name, std::string body,
@@ -293,6 +185,13 @@ Peer::~Peer() = default;
 Task<void> Peer::run() { return impl_->run(); }
 
 bool Peer::is_connected() const noexcept { return impl_->is_connected(); }
+
+std::size_t Peer::memory_bytes_max() const noexcept { return impl_->options().memory_bytes_max; }
+
+Task<Result<std::string>> Peer::refuse(std::string_view name, std::string why) {
+  impl_->log().error("Cannot send the request {:?}: {}", name, why);
+  co_return failure(make_error_code(Error::bad_request));
+}
 
 Task<Result<std::string>> Peer::exchange(std::string_view name, std::string body, Duration timeout,
                                          bool insists) {

@@ -2,14 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <optional>
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
 #include "piccolo/core/detail/accept_loop.hpp"
 #include "piccolo/core/in_words.hpp"
-#include "piccolo/core/with_grace.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/core/serve_options.hpp"
 #include "server_impl.hpp"
 
 namespace piccolo::rpc {
@@ -31,12 +30,9 @@ class Server::Impl {
 
  private:
   Task<void> serve(Stream stream);
-  Task<void> wait_for_sessions();
 
   const Wrap wrap_;
   bool is_running_ = false;
-  bool is_draining_ = false;
-  Changes session_ended_;
 };
 
 Task<void> Server::Impl::listen_and_run(Endpoint local, Duration grace) {
@@ -49,61 +45,24 @@ Task<void> Server::Impl::run(Listener listener, Duration grace) {
   PICCOLO_ASSERT(listener.is_open(), "the listener of a server is closed");
   Env& env = served.env;
   is_running_ = true;
-  is_draining_ = false;
   env.log.info("Serving RPC on [{}]", listener.local_endpoint());
-  RareLine crowded(LogLevel::warn);
-  Scope connections(env.executor, env.failures);
-  const piccolo::detail::Accepted accepted = [&](Stream stream) {
-    if (connections.size() < served.options.connections_max) {
-      connections.spawn(serve(std::move(stream)));
-    } else {
-      env.log.log(crowded.count(env.clock.now()),
-                  "Closed the connection from [{}]: the server is at `connections_max`",
-                  stream.remote_endpoint());
-    }
-    return Duration::zero();
-  };
-  co_await piccolo::detail::accept_until_canceled(env, listener, "Accepting", accepted);
-  is_draining_ = true;
-  if (connections.exception() == nullptr) {
-    for (detail::Session* const each : served.sessions) each->drain();
-    co_await with_grace(env.clock, grace, wait_for_sessions());
-  }
-  if (served.requests > 0)
-    env.log.warn("Canceling {} requests that are still open after {}", served.requests,
-                 in_words(grace));
+  ServeOptions options;
+  if (wrap_) options.wrap = std::cref(wrap_);
+  options.grace = grace;
+  options.connections_max = served.options.connections_max;
+  options.handshake_timeout = options.close_timeout = served.options.silence_timeout;
+  Task<void> server =
+      serve_connections(env, std::move(listener), std::bind_front(&Impl::serve, this), options);
+  co_await std::move(server);
   is_running_ = false;
-  connections.cancel();
-  co_await connections.join();
-}
-
-Task<void> Server::Impl::wait_for_sessions() {
-  while (!served.sessions.empty()) {
-    const auto waited = co_await session_ended_.wait();
-    if (!waited) co_return;
-  }
+  if (const std::size_t canceled = std::exchange(served.canceled_requests, 0); canceled > 0)
+    env.log.warn("Canceling {} requests that are still open after {}", canceled, in_words(grace));
 }
 
 Task<void> Server::Impl::serve(Stream stream) {
-  Env& env = served.env;
-  if (wrap_) {
-    const Endpoint from = stream.remote_endpoint();
-    Task<Result<Stream>> handshake = wrap_(std::move(stream));
-    auto secure =
-        co_await with_timeout(env.clock, served.options.silence_timeout, std::move(handshake));
-    if (!secure) {
-      const std::error_code why = secure.error();
-      const bool is_usual = is_canceled(why) || why == Errc::end_of_stream;
-      env.log.log(is_usual ? LogLevel::debug : served.level_of(why),
-                  "Closed the connection from [{}]: {}", from, in_words(why));
-      co_return;
-    }
-    stream = std::move(*secure);
-  }
-  if (is_draining_) co_return;
+  Task<Result<void>> drain_notice = until_draining(stream);
   detail::Session session(served, std::move(stream), wrap_ != nullptr);
-  co_await session.run();
-  session_ended_.notify();
+  co_await session.run(std::move(drain_notice));
 }
 
 Server::Server(Env& env, Wrap wrap, const Options& options)
@@ -111,8 +70,10 @@ Server::Server(Env& env, Wrap wrap, const Options& options)
 
 Server::~Server() = default;
 
-void Server::add(std::string_view name, detail::AnyHandler handler) {
-  if (impl_->served.handlers.emplace(std::string(name), std::move(handler)).second) return;
+void Server::add(std::string_view name, std::size_t reply_bytes, detail::AnyHandler handler) {
+  detail::Served& served = impl_->served;
+  const std::size_t estimate = std::min(reply_bytes, served.options.message_bytes_max);
+  if (served.methods.emplace(name, detail::Method{std::move(handler), estimate}).second) return;
   throw std::invalid_argument(fmt::format(
       "rpc::Server has two handlers for `{}`: give each request a name of its own", name));
 }
@@ -125,10 +86,12 @@ Task<void> Server::run(Listener listener, Duration grace) {
   return impl_->run(std::move(listener), grace);
 }
 
-std::size_t Server::connections() const noexcept { return impl_->served.sessions.size(); }
+std::size_t Server::connections() const noexcept { return impl_->served.sessions; }
 
-std::size_t Server::open_requests() const noexcept { return impl_->served.requests; }
+std::size_t Server::open_requests() const noexcept {
+  return impl_->served.admission.open_requests();
+}
 
-std::size_t Server::memory_bytes() const noexcept { return impl_->served.memory_bytes; }
+std::size_t Server::memory_bytes() const noexcept { return impl_->served.admission.memory_bytes(); }
 
 }  // namespace piccolo::rpc

@@ -8,6 +8,7 @@
 #include <string>
 #include <system_error>
 
+#include "admission.hpp"
 #include "connection.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
@@ -18,66 +19,62 @@
 namespace piccolo::rpc {
 namespace detail {
 
-class Session;
-
 struct Served {
   Served(Env& in, const Options& how) : env(in), options(how) {}
 
   // One line a minute for each cause, so that a port scan hides nothing else.
-  LogLevel level_of(const std::error_code& cause);
-  // Closes connections until the others are within `memory_bytes_max`.
-  void limit_memory() noexcept;
+  LogLevel level_of(const std::string& cause);
 
   Env& env;
   const Options options;
-  std::map<std::string, AnyHandler, std::less<>> handlers;
-  std::list<Session*> sessions;
-  std::size_t requests = 0;
-  std::size_t request_bytes = 0;
-  std::size_t memory_bytes = 0;  // the sum of `Session::charged_bytes`
+  Methods methods;
+  Admission admission{env.clock, options, methods};
+  std::size_t sessions = 0;
+  std::size_t canceled_requests = 0;  // at the end of the grace
   std::map<std::string, RareLine> lines;
 };
 
 class Session final : private Connection::Owner {
  public:
   Session(Served& served, Stream stream, bool is_wrapped);
-  ~Session();
+  ~Session() { --served_.sessions; }
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
   // Until the connection and all its requests have ended.
-  Task<void> run();
-  // Takes no more requests, and ends when the open ones are answered.
-  void drain();
-  void drop() noexcept;  // for its memory
-  std::size_t charged_bytes() const noexcept { return charged_bytes_; }
+  Task<void> run(Task<Result<void>> drain_notice);
 
  private:
-  struct Request {
-    std::uint64_t id = 0;
-    std::size_t bytes = 0;
-    Fiber* fiber = nullptr;     // once it runs
-    bool is_abandoned = false;  // by the caller
+  struct Request final : Incoming {
+    Request(Session& session, const Frame& frame, Methods::value_type& named);
+    void decoded(bool is_valid, const DecodeBudget& budget) override;
+
+    const std::uint64_t id;
+    const std::string& name;
+    const AnyHandler& handler;
+    Admission::Ticket ticket;
+    Fiber* fiber = nullptr;    // once its task runs
+    std::string_view why_bad;  // if it could not be decoded
   };
   using Requests = std::list<Request, block_pool::Allocator<Request>>;
-  using Handler = std::pair<const std::string, AnyHandler>;
 
   bool received(const Frame& frame) override;
-  void buffers_changed() noexcept override;
+  bool may_take_request() override { return is_draining_ || account_.may_take_request(); }
+  bool may_buffer(std::size_t more_bytes) override { return account_.may_buffer(more_bytes); }
+  void buffers_changed() noexcept override { account_.buffers_changed(); }
+
+  Task<void> drain_after(Task<Result<void>> notice);
   void admit(const Frame& frame);
+  void cancel(std::uint64_t id) noexcept;
   void refuse(std::uint64_t id, std::string_view name, Error error, std::string_view why);
-  Task<void> execute(Requests::iterator request, const Handler* handler, std::string body,
-                     std::uint32_t timeout_ms);
-  void answer(std::uint64_t id, std::string_view name, const Result<std::string>& reply);
-  void remove(Requests::iterator request) noexcept;
+  Task<void> execute(Requests::iterator request, std::uint32_t timeout_ms);
+  void answer(const Request& request, const Result<std::string>& reply);
 
   Served& served_;
   Connection connection_;
   const Caller caller_;
-  const std::list<Session*>::iterator place_;
+  Admission::Account account_;
   Requests requests_;
-  std::size_t request_bytes_ = 0;
-  std::size_t charged_bytes_ = 0;
   std::uint64_t last_id_ = 0;
   bool is_draining_ = false;
   Scope tasks_;

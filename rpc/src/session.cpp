@@ -13,143 +13,150 @@
 
 namespace piccolo::rpc::detail {
 
-LogLevel Served::level_of(const std::error_code& cause) {
-  return lines.try_emplace(error_name(cause), LogLevel::warn).first->second.count(env.clock.now());
+LogLevel Served::level_of(const std::string& cause) {
+  return lines.try_emplace(cause, LogLevel::warn).first->second.count(env.clock.now());
 }
 
-void Served::limit_memory() noexcept {
-  while (memory_bytes > options.memory_bytes_max)
-    (*std::ranges::max_element(sessions, {}, &Session::charged_bytes))->drop();
+Session::Request::Request(Session& session, const Frame& frame, Methods::value_type& named)
+    : id(frame.id),
+      name(named.first),
+      handler(named.second.handler),
+      ticket(session.account_, named.second, frame.body.size()) {
+  body = frame.body;
+  caller = &session.caller_;
+  memory_bytes_max = session.served_.options.memory_bytes_max;
+}
+
+void Session::Request::decoded(bool is_valid, const DecodeBudget& budget) {
+  ticket.decoded(is_valid ? budget.used() : 0);
+  if (is_valid) return;
+  why_bad = budget.is_exceeded() ? "it decodes to more than `memory_bytes_max`"
+                                 : "use the same fields on both sides";
 }
 
 Session::Session(Served& served, Stream stream, bool is_wrapped)
     : served_(served),
       connection_(served.env, served.options, std::move(stream), *this, true, is_wrapped),
       caller_{connection_.remote(), &connection_.stream()},
-      place_(served.sessions.insert(served.sessions.end(), this)),
-      tasks_(served.env.executor, served.env.failures) {}
-
-Session::~Session() {
-  served_.requests -= requests_.size();
-  served_.request_bytes -= request_bytes_;
-  served_.memory_bytes -= charged_bytes_;
-  served_.sessions.erase(place_);
+      account_(served.admission, connection_),
+      tasks_(served.env.executor, served.env.failures) {
+  ++served_.sessions;
 }
 
-Task<void> Session::run() {
+Task<void> Session::run(Task<Result<void>> drain_notice) {
+  tasks_.spawn(drain_after(std::move(drain_notice)));
   const std::error_code why = co_await connection_.run();
-  served_.memory_bytes -= std::exchange(charged_bytes_, 0);
+  buffers_changed();
+  if (is_canceled(why)) served_.canceled_requests += requests_.size();
   const bool is_usual = why == Errc::end_of_stream || why == std::errc::connection_reset ||
                         why == std::errc::broken_pipe || is_canceled(why);
-  served_.env.log.log(is_usual ? LogLevel::debug : served_.level_of(why),
+  served_.env.log.log(is_usual ? LogLevel::debug : served_.level_of(why.message()),
                       "Closed the connection from [{}]: {}{}", caller_.address, in_words(why),
                       explanation_of(why));
+  for (Request& each : requests_) each.ticket.abandon();
   tasks_.cancel();
   co_await tasks_.join();
 }
 
-void Session::drain() {
+// Takes no more requests, and ends when the open ones are answered.
+Task<void> Session::drain_after(Task<Result<void>> notice) {
+  const Result<void> drains = co_await std::move(notice);
+  if (!drains) co_return;
   is_draining_ = true;
   connection_.send({.kind = Kind::goodbye, .id = last_id_});
   if (requests_.empty()) connection_.finish();
 }
 
-void Session::drop() noexcept {
-  served_.memory_bytes -= std::exchange(charged_bytes_, 0);
-  connection_.close(Error::overloaded);
-}
-
-void Session::buffers_changed() noexcept {
-  const std::size_t bytes =
-      connection_.is_open() ? connection_.buffered_bytes() + request_bytes_ : 0;
-  served_.memory_bytes += bytes - std::exchange(charged_bytes_, bytes);
-  served_.limit_memory();
-}
-
 bool Session::received(const Frame& frame) {
   if (frame.kind == Kind::cancel) {
-    const auto request = std::ranges::find(requests_, frame.id, &Request::id);
-    if (request == requests_.end() || std::exchange(request->is_abandoned, true)) return true;
-    if (request->fiber != nullptr) request->fiber->request_cancel();
-    return true;
+    cancel(frame.id);
+  } else if (frame.kind == Kind::request && frame.id > last_id_) {
+    last_id_ = frame.id;
+    if (!is_draining_) admit(frame);  // else the goodbye has answered it
+  } else {
+    return false;
   }
-  if (frame.kind != Kind::request || frame.id <= last_id_) return false;
-  last_id_ = frame.id;
-  if (!is_draining_) admit(frame);  // else the goodbye has answered it
   buffers_changed();
   return true;
 }
 
+void Session::cancel(std::uint64_t id) noexcept {
+  served_.admission.caller_gave_up();
+  connection_.withdraw(id);
+  const auto request = std::ranges::find(requests_, id, &Request::id);
+  if (request == requests_.end() || request->ticket.is_abandoned()) return;
+  request->ticket.abandon();
+  if (request->fiber != nullptr) request->fiber->request_cancel();
+}
+
+// Abandoned requests do not count here, because the client cannot know when their handlers end.
 void Session::admit(const Frame& frame) {
   const Options& options = served_.options;
-  const auto handler = served_.handlers.find(frame.name);
-  if (handler == served_.handlers.end())
+  const auto method = served_.methods.find(frame.name);
+  if (method == served_.methods.end())
     return refuse(frame.id, frame.name, Error::unknown_request, "the server has no handler for it");
-  const std::size_t bytes = frame.body.size();
-  if (requests_.size() >= options.requests_per_connection_max)
+  if (account_.awaited() >= options.requests_per_connection_max)
     return refuse(frame.id, frame.name, Error::overloaded, "at `requests_per_connection_max`");
-  if (served_.requests >= options.requests_max)
+  if (served_.admission.awaited() >= options.requests_max)
     return refuse(frame.id, frame.name, Error::overloaded, "at `requests_max`");
-  if (served_.request_bytes + bytes > options.memory_bytes_max / 2)
-    return refuse(frame.id, frame.name, Error::overloaded, "at half of `memory_bytes_max`");
-  const auto request = requests_.insert(requests_.end(), {.id = frame.id, .bytes = bytes});
-  ++served_.requests;
-  served_.request_bytes += bytes;
-  request_bytes_ += bytes;
-  tasks_.spawn(execute(request, &*handler, std::string(frame.body), frame.timeout_ms));
+  const auto request = requests_.emplace(requests_.end(), *this, frame, *method);
+  tasks_.spawn(execute(request, frame.timeout_ms));
 }
 
 void Session::refuse(std::uint64_t id, std::string_view name, Error error, std::string_view why) {
   const std::error_code code = error;
-  served_.env.log.log(served_.level_of(code), "Request {:?} from [{}] failed: {} ({})", name,
+  // Clients choose unknown names, so those share one line.
+  const std::string cause = fmt::format("{} {}", error == Error::unknown_request ? "" : name, why);
+  served_.env.log.log(served_.level_of(cause), "Request {:?} from [{}] failed: {} ({})", name,
                       caller_.address, in_words(code), why);
   connection_.send(error_frame(id, error));
 }
 
-Task<void> Session::execute(Requests::iterator request, const Handler* handler, std::string body,
-                            std::uint32_t timeout_ms) {
+Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms) {
   Fiber* const fiber = co_await this_fiber();
   request->fiber = fiber;
+  Admission::Ticket& ticket = request->ticket;
   std::exception_ptr exception;
   try {
     std::optional<Deadline> deadline;
     if (timeout_ms > 0)
       deadline.emplace(*fiber, served_.env.clock, std::chrono::milliseconds(timeout_ms));
-    bool is_decoded = true;
+    if (!ticket.is_abandoned() && !ticket.try_start()) co_await ticket.turn();
     Result<std::string> reply = failure(std::errc::operation_canceled);
-    if (!request->is_abandoned && !fiber->cancel_requested())
-      reply = co_await handler->second(std::move(body), caller_, &is_decoded);
-    if (!is_decoded) {
-      refuse(request->id, handler->first, Error::bad_request, "use the same fields on both sides");
-    } else if (!reply && deadline && deadline->expired() && is_canceled(reply.error())) {
-      answer(request->id, handler->first, failure(std::errc::timed_out));
-    } else if (!request->is_abandoned && connection_.is_open()) {
-      answer(request->id, handler->first, reply);
+    if (!ticket.is_abandoned() && !fiber->cancel_requested())
+      reply = co_await request->handler(*request);
+    if (reply) ticket.replied(reply->size());
+    if (!reply && deadline && deadline->expired() && is_canceled(reply.error())) {
+      if (!ticket.is_abandoned()) served_.admission.caller_gave_up();
+      reply = failure(std::errc::timed_out);
     }
+    if (!ticket.is_abandoned() && connection_.is_open()) answer(*request, reply);
   } catch (...) {
     exception = std::current_exception();
   }
-  if (exception) connection_.send(error_frame(request->id, Error::handler_failed));
-  remove(request);
-  if (exception) std::rethrow_exception(exception);
+  const std::uint64_t id = request->id;
+  const std::string& name = request->name;
+  requests_.erase(request);
+  if (exception) connection_.send(error_frame(id, Error::handler_failed));
+  if (is_draining_ && requests_.empty()) connection_.finish();
+  buffers_changed();
+  if (!exception) co_return;
+  if (served_.env.failures == nullptr) std::rethrow_exception(exception);
+  served_.env.failures->failed_in(exception, fmt::format("Request {:?}", name),
+                                  caller_.address.to_string());
 }
 
-void Session::answer(std::uint64_t id, std::string_view name, const Result<std::string>& reply) {
+void Session::answer(const Request& request, const Result<std::string>& reply) {
+  const std::uint64_t id = request.id;
+  if (!request.why_bad.empty())
+    return refuse(id, request.name, Error::bad_request, request.why_bad);
   if (reply && reply->size() > connection_.theirs().message_bytes_max)
-    return refuse(id, name, Error::reply_too_long, "raise the caller's `message_bytes_max`");
+    return refuse(id, request.name, Error::reply_too_long,
+                  "raise the caller's `message_bytes_max`");
   if (reply) return connection_.send({.kind = Kind::reply, .id = id, .body = *reply});
   if (const std::optional<Frame> frame = handler_error_frame(id, reply.error()))
     return connection_.send(*frame);
-  refuse(id, name, Error::handler_failed, error_name(reply.error()));
-}
-
-void Session::remove(Requests::iterator request) noexcept {
-  --served_.requests;
-  served_.request_bytes -= request->bytes;
-  request_bytes_ -= request->bytes;
-  requests_.erase(request);
-  if (is_draining_ && requests_.empty()) connection_.finish();
-  buffers_changed();
+  refuse(id, request.name, Error::handler_failed, error_name(reply.error()));
 }
 
 }  // namespace piccolo::rpc::detail

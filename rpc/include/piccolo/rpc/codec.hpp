@@ -11,7 +11,7 @@
 // A message, and each of its fields, is one of these: `bool`, an integer, an enum, `float`,
 // `double`, a duration or time point, `std::string`; an optional, variant, pair, tuple, array,
 // vector, deque, list, set or map of such types; or a struct with `fields()`. It needs a default
-// constructor, and is nested at most 100 deep.
+// constructor, and is nested at most 100 deep; each struct and each container counts as a level.
 //
 // Fields are matched by position, so add new ones at the end. A decoder skips those that it does
 // not know, and leaves those that are missing at their defaults.
@@ -24,6 +24,7 @@
 #include <optional>
 #include <ranges>
 #include <span>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -33,6 +34,7 @@
 
 #include "piccolo/core/result.hpp"
 #include "piccolo/rpc/detail/cbor.hpp"
+#include "piccolo/rpc/detail/decode_budget.hpp"
 
 namespace piccolo::rpc {
 namespace detail {
@@ -78,10 +80,20 @@ auto fields_of(const T& value) {
   }
 }
 
+class TooDeep final : public std::invalid_argument {
+ public:
+  TooDeep()
+      : invalid_argument(
+            "rpc::Codec: the message has more than 100 levels of structs and containers, and could "
+            "not be decoded; flatten it, for example into a vector with indexes") {}
+};
+
+// `depth` is counted as in `get`.
 template <class T>
-void put(std::string& out, const T& value) {
+void put(std::string& out, const T& value, unsigned depth) {
+  if (depth > nesting_max) throw TooDeep();
   if constexpr (HasFields<T>) {
-    detail::put(out, detail::fields_of(value));
+    detail::put(out, detail::fields_of(value), depth);
   } else if constexpr (std::same_as<T, bool>) {
     put_head(out, Major::simple, value ? simple_true : simple_false);
   } else if constexpr (std::same_as<T, char>) {  // its sign differs between machines
@@ -92,13 +104,13 @@ void put(std::string& out, const T& value) {
     const auto bits = static_cast<std::uint64_t>(std::int64_t{value});
     put_head(out, value < 0 ? Major::negative : Major::number, value < 0 ? ~bits : bits);
   } else if constexpr (std::is_enum_v<T>) {
-    detail::put(out, std::to_underlying(value));
+    detail::put(out, std::to_underlying(value), depth);
   } else if constexpr (std::same_as<T, float> || std::same_as<T, double>) {
     put_head(out, Major::real, std::bit_cast<std::uint64_t>(static_cast<double>(value)));
   } else if constexpr (is_a<T, std::chrono::duration>) {
-    detail::put(out, value.count());
+    detail::put(out, value.count(), depth);
   } else if constexpr (is_a<T, std::chrono::time_point>) {
-    detail::put(out, value.time_since_epoch());
+    detail::put(out, value.time_since_epoch(), depth);
   } else if constexpr (Bytes<T>) {
     put_head(out, Major::bytes, value.size());
     out += std::string_view(reinterpret_cast<const char*>(value.data()), value.size());
@@ -106,23 +118,25 @@ void put(std::string& out, const T& value) {
     put_head(out, Major::simple, simple_null);
   } else if constexpr (is_a<T, std::optional>) {
     put_head(out, Major::array, value ? 1 : 0);
-    if (value) detail::put(out, *value);
+    if (value) detail::put(out, *value, depth + 1);
   } else if constexpr (is_a<T, std::variant>) {
     std::visit(
-        [&](const auto& each) { detail::put(out, std::forward_as_tuple(value.index(), each)); },
+        [&](const auto& each) {
+          detail::put(out, std::forward_as_tuple(value.index(), each), depth);
+        },
         value);
   } else if constexpr (TupleLike<T>) {
     put_head(out, Major::array, std::tuple_size_v<T>);
-    std::apply([&](const auto&... each) { (detail::put(out, each), ...); }, value);
+    std::apply([&](const auto&... each) { (detail::put(out, each, depth + 1), ...); }, value);
   } else if constexpr (Map<T>) {
     put_head(out, Major::map, value.size());
     for (const auto& [key, item] : value) {
-      detail::put(out, key);
-      detail::put(out, item);
+      detail::put(out, key, depth + 1);
+      detail::put(out, item, depth + 1);
     }
   } else if constexpr (Container<T>) {
     put_head(out, Major::array, value.size());
-    for (const typename T::value_type& item : value) detail::put(out, item);
+    for (const typename T::value_type& item : value) detail::put(out, item, depth + 1);
   } else {
     static_assert(sizeof(T) == 0,
                   "piccolo::rpc cannot encode this type: give it `auto fields() { return "
@@ -153,6 +167,19 @@ bool get_alternative(CborReader& in, std::size_t index, Variant& value, unsigned
   }
 }
 
+// Empties a container for so many items. Returns false if they exceed the budget.
+template <class T>
+bool prepare_items(T& items, std::size_t count) {
+  items.clear();
+  DecodeBudget* const budget = DecodeBudget::current();
+  if (budget == nullptr) return true;
+  constexpr std::size_t node_bytes = std::ranges::random_access_range<T> ? 0 : 4 * sizeof(void*);
+  if (!budget->charge(count * (sizeof(typename T::value_type) + node_bytes))) return false;
+  if constexpr (std::ranges::contiguous_range<T> && requires { items.reserve(count); })
+    items.reserve(count);
+  return true;
+}
+
 // The items of an array or map.
 template <class T>
 bool get_items(CborReader& in, std::uint64_t left, T& value, unsigned depth) {
@@ -171,13 +198,15 @@ bool get_items(CborReader& in, std::uint64_t left, T& value, unsigned depth) {
     };
     return std::apply([&](auto&... each) { return (next(each) && ...); }, value) && in.skip(left);
   } else if constexpr (Map<T>) {
-    for (value.clear(); left > 0; --left) {
+    if (!detail::prepare_items(value, left)) return false;
+    for (; left > 0; --left) {
       std::pair<typename T::key_type, typename T::mapped_type> item{};
       if (!detail::get_items(in, 2, item, depth)) return false;
       value.insert(value.end(), std::move(item));
     }
   } else if constexpr (Container<T>) {
-    for (value.clear(); left > 0; --left) {
+    if (!detail::prepare_items(value, left)) return false;
+    for (; left > 0; --left) {
       typename T::value_type item{};
       if (!detail::get(in, item, depth)) return false;
       value.insert(value.end(), std::move(item));
@@ -232,9 +261,10 @@ bool get(CborReader& in, T& value, unsigned depth) {
 // Specialise it for messages with another encoding, such as Protocol Buffers.
 template <class Message>
 struct Codec {
+  // Throws std::invalid_argument if the message is nested too deeply.
   static std::string encode(const Message& message) {
     std::string bytes;
-    detail::put(bytes, message);
+    detail::put(bytes, message, 0);
     return bytes;
   }
   // Accepts any bytes. Fails with `bad_message` if they are not such a message.

@@ -9,8 +9,8 @@ namespace piccolo::rpc {
 
 enum class Error : std::uint8_t {
   unknown_request = 1,  // the server has no handler with this name
-  bad_request,          // the server cannot decode it: the two sides have different types
-  overloaded,           // the server is at one of its limits
+  bad_request,          // the server cannot decode it: the types differ, or it is too large or deep
+  overloaded,           // the server is at its `requests_max`
   shutting_down,
   handler_failed,  // it threw, or returned an error that cannot be sent; the server logs which
   reply_too_long,  // for the client's `message_bytes_max`

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string_view>
 
@@ -21,8 +22,8 @@ using Wrap = std::function<Task<Result<Stream>>(Stream)>;
 // The two sides may have different ones. Constructors throw std::invalid_argument for a value
 // outside of its range.
 struct Options {
-  // A connection is closed if nothing arrives for so long, or if the other side takes nothing. Both
-  // send heartbeats. It also limits connecting and a handshake. From 100 ms to one day.
+  // A connection is closed if nothing arrives for so long; both sides send heartbeats. It also
+  // limits connecting and a handshake. From 100 ms to one day.
   Duration silence_timeout = std::chrono::seconds(10);
   // Of an encoded request or reply that this side receives. At most 1 GiB.
   std::size_t message_bytes_max = std::size_t{1} << 20U;
@@ -34,12 +35,15 @@ struct Options {
 
   // ---- a server ----
   std::size_t connections_max = 1024;  // it closes further ones
-  // Open requests. Further calls of a peer wait; beyond the total, they fail with `overloaded`.
+  // Open requests. Further calls of a peer wait.
   std::size_t requests_per_connection_max = 128;
-  std::size_t requests_max = 4096;
-  // For encoded requests and replies; at least four times `message_bytes_max`. If open requests
-  // take half of it, new ones fail with `overloaded`. If all of it is used, the connection that has
-  // most is closed.
+  // Set it to shed load: beyond so many open requests, calls fail with `overloaded`. Without it,
+  // 4,096 handlers run at once, and further requests wait.
+  std::size_t requests_max = SIZE_MAX;
+  // At least four times `message_bytes_max`. Half of it is for encoded requests; beyond that, the
+  // server does not read. The other half is for decoded requests, and for replies, whose sizes it
+  // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it. Both
+  // sides refuse a message that decodes to more than this and to more than 64 times its size.
   std::size_t memory_bytes_max = std::size_t{256} << 20U;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 
-// The calling side. A peer keeps one connection to a server, and many calls share it.
+// The calling side. A peer keeps one connection to a server, and many calls share it. While that
+// server drains, new calls go to the next one at its address.
 //
 //   rpc::Peer peer(env, HostPort("n1", 7000));
 //   scope.spawn(peer.run());
@@ -58,27 +59,37 @@ class Peer {
   template <class Request>
   auto start(const Request& request, Duration timeout, bool insists) {
     if constexpr (detail::check_request<Request>()) {
-      return decoded<typename Request::Reply>(
-          exchange(Request::name, Codec<Request>::encode(request), timeout, insists));
+      using Reply = Request::Reply;
+      try {
+        return decoded<Reply>(
+            exchange(Request::name, Codec<Request>::encode(request), timeout, insists));
+      } catch (const detail::TooDeep& error) {
+        return decoded<Reply>(refuse(Request::name, error.what()));
+      }
     } else {
       return decoded<void>(exchange({}, {}, timeout, insists));
     }
   }
   template <class Reply>
-  static Task<Result<Reply>> decoded(Task<Result<std::string>> exchanging) {
+  Task<Result<Reply>> decoded(Task<Result<std::string>> exchanging) {
     const Result<std::string> bytes = co_await std::move(exchanging);
     if (!bytes) co_return failure(bytes.error());
     if constexpr (std::is_void_v<Reply>) {
       co_return Result<void>();
     } else {
       static_cast<void>(&Codec<Reply>::encode);  // reports a type without an encoding
+      detail::DecodeBudget budget(memory_bytes_max(), bytes->size());
       Result<Reply> reply = Codec<Reply>::decode(*bytes);
-      if (!reply) co_return failure(make_error_code(Error::bad_reply));
+      if (!reply)
+        co_return failure(
+            make_error_code(budget.is_exceeded() ? Error::reply_too_long : Error::bad_reply));
       co_return std::move(reply);
     }
   }
   Task<Result<std::string>> exchange(std::string_view name, std::string body, Duration timeout,
                                      bool insists);
+  Task<Result<std::string>> refuse(std::string_view name, std::string why);
+  std::size_t memory_bytes_max() const noexcept;
 
   std::unique_ptr<Impl> impl_;
 };

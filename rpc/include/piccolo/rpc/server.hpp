@@ -7,7 +7,7 @@
 //   co_await server.run(Endpoint(Address(), 7000), 500ms);
 //
 // A client that sends garbage or too long a message, that is silent, or that does not read, loses
-// its connection. The log has the reason.
+// its connection. The log has the reason. One that keeps reading only waits if the server is busy.
 
 #include <functional>
 #include <memory>
@@ -31,9 +31,31 @@ struct Caller {
 
 namespace detail {
 
-// `*is_decoded` tells a bad request from an error of the handler.
-using AnyHandler =
-    std::function<Task<Result<std::string>>(std::string body, const Caller&, bool* is_decoded)>;
+// A request, as the code that knows its type sees it.
+class Incoming {
+ public:
+  // `is_valid` tells a bad request from an error of the handler.
+  virtual void decoded(bool is_valid, const DecodeBudget& budget) = 0;
+
+  std::string body;
+  const Caller* caller = nullptr;
+  std::size_t memory_bytes_max = 0;
+
+ protected:
+  ~Incoming() = default;
+};
+
+using AnyHandler = std::function<Task<Result<std::string>>(Incoming&)>;
+
+template <class Request>
+Result<Request> decode_request(Incoming& incoming) {
+  static_cast<void>(&Codec<Request>::encode);   // reports a type without an encoding
+  std::string body = std::move(incoming.body);  // NOLINT(misc-const-correctness): for any codec
+  DecodeBudget budget(incoming.memory_bytes_max, body.size());
+  Result<Request> request = Codec<Request>::decode(body);
+  incoming.decoded(request.has_value(), budget);
+  return request;
+}
 
 template <class Handler, class Request>
   requires std::is_invocable_v<Handler&, Request> ||
@@ -57,14 +79,11 @@ concept Handles = requires(Handler& handler, Request& request, const Caller& cal
 };
 
 template <class Request, class Handler>
-Task<Result<std::string>> answer(Handler* handler, std::string body, const Caller* caller,
-                                 bool* is_decoded) {
+Task<Result<std::string>> answer(Handler* handler, Incoming* incoming) {
   using Reply = Request::Reply;
-  static_cast<void>(&Codec<Request>::encode);  // reports a type without an encoding
-  Result<Request> request = Codec<Request>::decode(body);
-  *is_decoded = request.has_value();
+  const Caller* const caller = incoming->caller;
+  Result<Request> request = detail::decode_request<Request>(*incoming);
   if (!request) co_return failure(request.error());
-  std::string().swap(body);
   using Returned = decltype(detail::call_handler(*handler, *request, *caller));
   Result<Reply> reply;
   if constexpr (std::is_same_v<Returned, Task<void>>) {
@@ -114,17 +133,19 @@ class Server {
                     "a handler must take `const Request&`, and return "
                     "`Task<Result<Request::Reply>>` or `Request::Reply`");
       if constexpr (detail::Handles<Handler, Request>) {
-        add(Request::name, [kept = std::make_shared<Handler>(std::move(handler))](
-                               std::string body, const Caller& caller, bool* is_decoded) {
-          return detail::answer<Request>(kept.get(), std::move(body), &caller, is_decoded);
-        });
+        using Reply = std::conditional_t<std::is_void_v<typename Request::Reply>, bool,
+                                         typename Request::Reply>;
+        add(Request::name, std::is_trivially_copyable_v<Reply> ? sizeof(Reply) : SIZE_MAX,
+            [kept = std::make_shared<Handler>(std::move(handler))](detail::Incoming& incoming) {
+              return detail::answer<Request>(kept.get(), &incoming);
+            });
       }
     }
   }
 
   // Serves until it is canceled, and listens again after errors. Then it drains: it closes the
   // port, refuses new requests with `shutting_down`, and gives open ones `grace` to finish and to
-  // send their replies. The rest are canceled, and awaited.
+  // deliver their replies. The rest are canceled, and awaited.
   Task<void> run(Endpoint local, Duration grace);
   // The same for a port that is open already.
   Task<void> run(Listener listener, Duration grace);
@@ -137,7 +158,8 @@ class Server {
   class Impl;
 
  private:
-  void add(std::string_view name, detail::AnyHandler handler);
+  // `reply_bytes` is the first estimate of a reply.
+  void add(std::string_view name, std::size_t reply_bytes, detail::AnyHandler handler);
 
   std::unique_ptr<Impl> impl_;
 };
