@@ -57,6 +57,22 @@ class SimConfig(unittest.TestCase):
                 self.assertEqual(self.counters(cluster(hosts))["processes started, restarts included"], nodes)
                 self.simulate(0, cluster(hosts), "sim", "--seeds", "1..10")
 
+    def test_real_nodes_that_could_not_meet_are_reported(self):
+        remote = ["db1:19919", "10.1.2.3:19919"]
+        for hosts, key, expected in (
+            (PAIR, "bind_port = 19921", "never meet"),
+            (PAIR, "bind_port = 19000", "never meet"),
+            (PAIR, "bind_port = 0", "never meet"),
+            (PAIR, 'bind_host = "::1"', "never meet"),
+            (remote, 'bind_host = "localhost"', "never meet"),
+            (PAIR, "bind_port = 19920", "no real node listens at [127.0.0.1:19919]"),
+            (PAIR, 'bind_host = "::"', ""),
+            (remote, 'bind_host = "0.0.0.0"', ""),
+        ):
+            output = self.simulate(0, f"{cluster(hosts)}discovery.{key}\n", "sim", "--seeds", "1..2")
+            self.assertIn(expected, output)
+            self.assertEqual("bind_port" in output, bool(expected), output)
+
     def test_timing_and_limits_take_effect(self):
         usual = self.counters(cluster())
         self.assertEqual(usual["messages echoed"], usual["connects established"])

@@ -190,10 +190,28 @@ Cluster add_random_cluster(Simulation& sim, const MakeNode& make) {
   return {shape.node, nodes, shape.listing == ClusterShape::Listing::addresses};
 }
 
+// If a node with the file is at one of the entries, the others may well have their own files.
+void report_unbound_entries(Simulation& sim, const DiscoveryConfig& discovery) {
+  const std::vector<HostPort> unbound = unbound_entries(discovery);
+  if (unbound.empty() || !sim.scenario().config.contains("\nbind_port")) return;
+  const std::string keys = fmt::format(R"(`bind_host = "{}"` and `bind_port = {}`)",
+                                       discovery.bind_host, discovery.bind_port);
+  if (unbound.size() == discovery.hosts.size()) {
+    return sim.warn(
+        fmt::format("real nodes with this file would never meet: with {}, they listen at no entry "
+                    "of `hosts`; change these keys, which the simulation ignores",
+                    keys));
+  }
+  sim.remark([text = fmt::format("with {}, no real node listens at [{}] of `hosts`; that one needs "
+                                 "its own file, or --bind-host and --bind-port",
+                                 keys, unbound.front())] { return text; });
+}
+
 // Each node has its own host, even if the file puts all on one machine: only then can the faults of
 // the network separate them. It keeps its port, and gets the name or address of that host.
 Cluster add_configured_cluster(Simulation& sim, const MakeNode& make) {
   NodeConfig config = parse_config(sim.scenario().config, "config");
+  report_unbound_entries(sim, config.discovery);
   const std::vector<HostPort> entries = std::exchange(config.discovery.hosts, {});
   const std::vector<HostId> host_of = nodes_of_entries(entries);
   const bool needs_default_kernels = fit_network(sim, config);

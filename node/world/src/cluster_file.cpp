@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "piccolo/config/toml.hpp"
@@ -60,7 +61,18 @@ std::string why_not_simulated(const NodeConfig& config, bool has_store, std::str
                      nodes, nodes_max);
 }
 
-std::string simulated_keys(const NodeConfig& config) {
+// Whether a node that binds `bound` can be the one at `listed`. Both are canonical. A name is taken
+// for another address than that of the loopback.
+bool can_listen_at(const std::string& bound, const std::string& listed) {
+  const auto ours = Address::parse(bound);
+  const auto theirs = Address::parse(listed);
+  if (ours && ours->is_unspecified()) return !ours->is_v4() || !theirs || theirs->is_v4();
+  if (ours && theirs) return *ours == *theirs;
+  return !(ours && ours->is_loopback()) && !(theirs && theirs->is_loopback());
+}
+
+// `bind_keys` are lines for [discovery].
+std::string simulated_keys(const NodeConfig& config, std::string_view bind_keys) {
   std::string hosts;
   for (const HostPort& entry : config.discovery.hosts)
     hosts += fmt::format(R"({}"{}")", hosts.empty() ? "" : ", ", entry);
@@ -68,7 +80,7 @@ std::string simulated_keys(const NodeConfig& config) {
   const LimitsConfig& limits = config.limits;
   return fmt::format(R"([discovery]
 hosts = [{}]
-[timing]
+{}[timing]
 retry = "{}"
 retry_max = "{}"
 retry_jitter_percent = {}
@@ -82,11 +94,12 @@ messages = {}
 buffer_bytes = {}
 connections_max = {}
 )",
-                     hosts, format_duration(timing.retry), format_duration(timing.retry_max),
-                     timing.retry_jitter_percent, format_duration(timing.hold),
-                     format_duration(timing.connect_timeout), format_duration(timing.reply_timeout),
-                     format_duration(timing.idle_timeout), limits.message_bytes, limits.messages,
-                     limits.buffer_bytes, limits.connections_max);
+                     hosts, bind_keys, format_duration(timing.retry),
+                     format_duration(timing.retry_max), timing.retry_jitter_percent,
+                     format_duration(timing.hold), format_duration(timing.connect_timeout),
+                     format_duration(timing.reply_timeout), format_duration(timing.idle_timeout),
+                     limits.message_bytes, limits.messages, limits.buffer_bytes,
+                     limits.connections_max);
 }
 
 }  // namespace
@@ -99,10 +112,34 @@ std::expected<std::string, std::string> read_cluster_file(std::string_view conte
     const bool has_store = root && root->find("store") != nullptr;
     std::string why_not = why_not_simulated(config, has_store, file);
     if (!why_not.empty()) return std::unexpected(std::move(why_not));
-    return simulated_keys(config);
+    const DiscoveryConfig& discovery = config.discovery;
+    std::string keys = simulated_keys(config, "");
+    // The text in a repro file lacks the two keys, which does not mean their defaults.
+    if (keys == content || unbound_entries(discovery).empty()) return keys;
+    return simulated_keys(config, fmt::format("bind_host = \"{}\"\nbind_port = {}\n",
+                                              discovery.bind_host, discovery.bind_port));
   } catch (const ConfigError& error) {
     return std::unexpected(error.what());
   }
+}
+
+std::vector<HostPort> unbound_entries(const DiscoveryConfig& discovery) {
+  const auto address = Address::parse(discovery.bind_host);
+  const std::string bound =
+      address ? address->canonical().to_string() : canonical_entry({discovery.bind_host, 0}).host;
+  std::set<HostPort> nodes;
+  for (const HostPort& entry : discovery.hosts) nodes.insert(canonical_entry(entry));
+  std::vector<HostPort> unbound;
+  for (const HostPort& entry : discovery.hosts) {
+    const HostPort node = canonical_entry(entry);
+    // The nodes of a machine take the ports from `bind_port` upwards.
+    const auto climbs =
+        std::ranges::count_if(nodes, [&](const HostPort& each) { return each.host == node.host; });
+    const bool has_port = discovery.bind_port > 0 && node.port >= discovery.bind_port &&
+                          node.port < discovery.bind_port + climbs;
+    if (!has_port || !can_listen_at(bound, node.host)) unbound.push_back(entry);
+  }
+  return unbound;
 }
 
 std::vector<HostId> nodes_of_entries(std::span<const HostPort> entries) {
