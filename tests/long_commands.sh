@@ -87,6 +87,14 @@ test_store() {
     done
 }
 
+test_soak() {
+    local seconds=${1:-600}
+    [[ $# -le 1 && $seconds =~ ^[1-9][0-9]*$ && $seconds -ge 30 ]] || die "'soak' takes at least 30 seconds: ./dev test-long soak -- 60"
+    need "${build_packages[@]}" "${test_packages[@]}" openssl
+    build release --target service_overload
+    python3 -B tests/service/soak.py build/release/bin/service_overload "$seconds"
+}
+
 # test_upgrade [OPTION...]
 test_upgrade() {
     need git redis-tools

@@ -8,9 +8,9 @@ sampled_components=(net_sim sim frameworks reports posix programs images store_w
 real_store_tests='cli_(store|member|loading_member|operation|backup|tls|demo)|store_clients|store_hash_locks'
 sampled_tests="^($real_store_tests|cli_replay|run:(phases|repro|compose_setup))\$"
 
-# `net_real` and `offload` have all threads of a node.
+# `net_real`, `offload` and `Inbox` have all threads of a node.
 threaded_targets=(test_real conformance_tests storage_tests parts_tests)
-threaded_tests='real:.*|conformance:real|storage:real_storage_test|service:(parts|callables)_test'
+threaded_tests='real:.*|conformance:real|storage:real_storage_test|service:(parts|callables|inbox)_test'
 
 sanitize_address() {
     local whole status=0

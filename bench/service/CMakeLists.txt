@@ -3,6 +3,8 @@ add_executable(service_rpc EXCLUDE_FROM_ALL rpc.cpp)
 target_link_libraries(service_rpc PRIVATE piccolo_options piccolo::net_real piccolo::rpc)
 add_executable(service_http EXCLUDE_FROM_ALL http.cpp)
 target_link_libraries(service_http PRIVATE piccolo_options piccolo::net_real piccolo::asio)
+add_executable(service_overload EXCLUDE_FROM_ALL overload.cpp)  # also for `./dev test-long soak`
+target_link_libraries(service_overload PRIVATE piccolo_options piccolo::net_real piccolo::rpc piccolo::tls)
 # Only this program needs gRPC.
 add_executable(service_grpc EXCLUDE_FROM_ALL grpc.cpp)
 target_link_libraries(service_grpc PRIVATE piccolo_options grpc++ grpc gpr absl_synchronization)

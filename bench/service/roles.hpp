@@ -1,7 +1,7 @@
 #pragma once
 
 // Each program is a server or a load: `PROGRAM KIND` prints its port and serves until it is killed,
-// and `PROGRAM KIND PORT` makes the round trips.
+// and `PROGRAM KIND PORT [BYTES]` makes the round trips.
 
 #include <cstddef>
 #include <cstdint>
@@ -18,10 +18,12 @@ inline constexpr std::size_t message_bytes = 64;
 struct Role {
   explicit Role(std::span<char*> words)
       : kind(words.size() > 1 ? words[1] : ""),
-        port(static_cast<std::uint16_t>(words.size() > 2 ? std::stoi(words[2]) : 0)) {}
+        port(static_cast<std::uint16_t>(words.size() > 2 ? std::stoi(words[2]) : 0)),
+        bytes(words.size() > 3 ? std::stoul(words[3]) : message_bytes) {}
 
   std::string kind;
   std::uint16_t port;  // 0: it is the server
+  std::size_t bytes;
 };
 
 inline void announce(int port) { std::cout << port << '\n' << std::flush; }

@@ -1,5 +1,5 @@
-// Echoes with piccolo::rpc (`rpc`), or with a loop on `read_message` (`loop`). Also the load of the
-// HTTP servers (`http`).
+// Echoes with piccolo::rpc (`rpc`), with a loop on `read_message` (`loop`), or without looking at
+// the bytes (`raw`). Also the load of the HTTP servers (`http`).
 
 #include "piccolo/rpc/rpc.hpp"
 
@@ -7,6 +7,7 @@
 
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/serve_connections.hpp"
+#include "piccolo/core/stream_io.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "roles.hpp"
 
@@ -30,23 +31,33 @@ Task<void> echo_messages(Stream stream) {
   }
 }
 
-Task<void> serve(Env& env, bool uses_rpc) {
+Task<void> echo_bytes(Stream stream) {
+  std::vector<std::byte> buffer(65'536);
+  for (;;) {
+    const auto got = co_await stream.read_some(buffer);
+    if (got.value_or(0) == 0) co_return;
+    co_await write_all(stream, std::span(buffer).first(*got));
+  }
+}
+
+Task<void> serve(Env& env, const Role& role) {
   Listener listener = env.network.listen(Endpoint(Address::v4(127, 0, 0, 1), 0)).value();
   announce(listener.local_endpoint().port);
   rpc::Server server(env);
   server.on<Echo>([](Echo request) { return std::move(request.text); });
-  if (uses_rpc) {
+  if (role.kind == "rpc") {
     co_await server.run(std::move(listener), 0s);
   } else {
-    co_await serve_connections(env, std::move(listener), &echo_messages);
+    auto* const echo = role.kind == "raw" ? &echo_bytes : &echo_messages;
+    co_await serve_connections(env, std::move(listener), echo);
   }
 }
 
-Task<void> call(Env& env, std::uint16_t port) {
-  rpc::Peer peer(env, HostPort("127.0.0.1", port));
+Task<void> call(Env& env, const Role& role) {
+  rpc::Peer peer(env, HostPort("127.0.0.1", role.port));
   Scope scope(env.executor);
   scope.spawn(peer.run());
-  const Echo request{std::string(message_bytes, 'x')};
+  const Echo request{std::string(role.bytes, 'x')};
   for (int trip = 0; trip < trips_per_connection; ++trip) {
     const auto reply = co_await peer.call(request, 10s);
     if (reply != request.text) throw std::runtime_error("a wrong reply");
@@ -55,9 +66,9 @@ Task<void> call(Env& env, std::uint16_t port) {
   co_await scope.join();
 }
 
-Task<void> send_messages(Env& env, std::uint16_t port) {
-  auto stream = co_await env.network.connect("127.0.0.1", port);
-  const std::string request(message_bytes, 'x');
+Task<void> send_messages(Env& env, const Role& role) {
+  auto stream = co_await env.network.connect("127.0.0.1", role.port);
+  const std::string request(role.bytes, 'x');
   for (int trip = 0; trip < trips_per_connection; ++trip) {
     co_await stream.value().write_message(request);
     const auto reply = co_await stream->read_message();
@@ -65,8 +76,8 @@ Task<void> send_messages(Env& env, std::uint16_t port) {
   }
 }
 
-Task<void> get_pages(Env& env, std::uint16_t port) {
-  auto stream = co_await env.network.connect("127.0.0.1", port);
+Task<void> get_pages(Env& env, const Role& role) {
+  auto stream = co_await env.network.connect("127.0.0.1", role.port);
   for (int trip = 0; trip < trips_per_connection; ++trip) {
     co_await stream.value().write_text("GET /healthz HTTP/1.1\r\nHost: bench\r\n\r\n");
     for (Result<std::string> line; line.value() != "ok";) line = co_await stream->read_line();
@@ -78,7 +89,7 @@ Task<void> load(Env& env, const Role& role) {
                        : role.kind == "loop" ? &send_messages
                                              : &get_pages;
   Scope scope(env.executor);
-  for (int each = 0; each < connections; ++each) scope.spawn(client(env, role.port));
+  for (int each = 0; each < connections; ++each) scope.spawn(client(env, role));
   co_await scope.join();
 }
 
@@ -92,7 +103,7 @@ int main(int argc, char** argv) try {
   options.log_level = LogLevel::error;
   RealWorld world(options);
   world.start(0, [&role](Env& env) {
-    return role.port == 0 ? bench::serve(env, role.kind == "rpc") : bench::load(env, role);
+    return role.port == 0 ? bench::serve(env, role) : bench::load(env, role);
   });
   world.run();
 } catch (const std::exception& error) {

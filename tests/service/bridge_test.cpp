@@ -15,6 +15,7 @@
 #include <boost/beast/websocket/ssl.hpp>
 
 #include "captures.hpp"
+#include "piccolo/asio/serve_options.hpp"
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "support.hpp"
@@ -125,7 +126,7 @@ Task<void> keep_visiting(Env& env, tls::Identity identity, int* visits) {
     const auto got = co_await with_timeout(
         env.clock, 5s, bridge::run(env, visit(HostPort("web", 443), ssl, false)));
     if (got) ++*visits;
-    if (got) CHECK(*got == "50000 hello");  // a ticket would contain the real time
+    if (got) CHECK(*got == "50000 hello ticket");
     slept = co_await env.clock.sleep_for(1s);
   }
 }
@@ -308,4 +309,49 @@ BOTH_WORLDS("the function of a session outlives its coroutines") {
     }
     CHECK((all.uses == 1 && all.alive.empty()));
   }
+}
+
+using Web = websocket::stream<bridge::Socket>;
+
+asio::awaitable<void> echo_messages(Web& web) {
+  error_code error;
+  for (boost::beast::flat_buffer buffer; !error; buffer.clear()) {
+    co_await web.async_read(buffer, asio::redirect_error(use_awaitable, error));
+    if (!error) co_await web.async_write(buffer.data(), use_awaitable);
+  }
+}
+
+asio::awaitable<void> say_goodbye(Web& web) {
+  co_await bridge::async_wait_for_drain(web.next_layer(), use_awaitable);
+  co_await web.async_close(websocket::close_code::going_away, use_awaitable);
+}
+
+asio::awaitable<void> web_session(bridge::Socket socket) {
+  using namespace asio::experimental::awaitable_operators;
+  Web web(std::move(socket));
+  co_await web.async_accept(use_awaitable);
+  co_await (echo_messages(web) || say_goodbye(web));
+}
+
+asio::awaitable<int> close_code_after_stop(Stream stream, Scope& server) {
+  const auto executor = co_await asio::this_coro::executor;
+  Web web(executor, std::move(stream));
+  co_await web.async_handshake("a", "/", use_awaitable);
+  server.cancel();
+  co_await echo_messages(web);
+  co_return web.reason().code;
+}
+
+BOTH_WORLDS("a WebSocket on TLS says goodbye when its server drains") {
+  tls::Tls tls(env, Authority().member("a"));
+  Listener listener = any_port(env);
+  Result<Stream> stream = co_await env.network.connect(listener.local_endpoint());
+  Scope scope(env.executor);
+  scope.spawn(
+      bridge::serve(env, std::move(listener), &web_session, serving_with(1h, tls.acceptor())));
+  stream = co_await tls.connect(std::move(*stream), "a");
+  const Result<int> code =
+      co_await bridge::run(env, close_code_after_stop(std::move(*stream), scope));
+  CHECK(code == 1001);
+  co_await scope.join();
 }

@@ -51,6 +51,15 @@ TEST_CASE("a decoder takes more or fewer fields, but no other types") {
   CHECK(!Codec<Tree>::decode(std::string(999'999, '\x81') + "\x80"));
 }
 
+TEST_CASE("the codec writes exactly the depths that it reads") {
+  using Nested = std::optional<Tree>;
+  const std::string deepest = std::string(100, '\x81') + "\x80";
+  const Nested value = Codec<Nested>::decode(deepest).value();
+  CHECK(Codec<Nested>::encode(value) == deepest);
+  CHECK(!Codec<std::tuple<Nested>>::decode("\x81" + deepest));
+  CHECK_THROWS_AS(Codec<std::tuple<Nested>>::encode({value}), std::invalid_argument);
+}
+
 TEST_CASE("any message survives its encoding, and any bytes its decoding") {
   rc::prop("messages", [](std::int64_t number, const std::string& text,
                           const std::vector<bool>& flags, const std::set<std::uint64_t>& members,

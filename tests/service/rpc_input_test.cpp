@@ -67,8 +67,8 @@ BOTH_WORLDS("a client that is silent, or never reads, loses only its own connect
   co_await loses_its_connection(env, options, "", "peer_silent");
   co_await loses_its_connection(env, options, hello() + "\0\1\0\0"s, "peer_silent");
   co_await loses_its_connection(env, options, fills(30, 1'000'000), "peer_not_reading");
-  options = {.memory_bytes_max = std::size_t{4} << 20U};
-  co_await loses_its_connection(env, options, fills(30, 1'000'000), "overloaded");
+  options.memory_bytes_max = std::size_t{4} << 20U;
+  co_await loses_its_connection(env, options, fills(30, 1'000'000), "peer_not_reading");
 }
 
 Task<void> answer_with(Listener* listener, std::string bytes) {

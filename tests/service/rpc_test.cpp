@@ -101,6 +101,7 @@ BOTH_WORLDS("an error says whether the request may have been executed") {
         "permission_denied damaged_data handler_failed handler_failed handler_failed "
         "handler_failed handler_failed ");
   CHECK(pair.log.exceptions == 1);
+  CHECK(pair.log.failed_task == "Request \"Fail\"");
   CHECK(!pair.log.text.contains("Lost the connection"));
   co_await pair.finish();
 }
@@ -152,7 +153,7 @@ BOTH_WORLDS("insist outlasts a restart of the server") {
   co_await pair.finish();
 }
 
-BOTH_WORLDS("calls wait at the limit of their connection, and fail at those of the server") {
+BOTH_WORLDS("calls wait at the limit of their connection, and fail at `requests_max`") {
   RpcPair waits(env, {.requests_per_connection_max = 2});
   std::string results;
   Scope calls(env.executor);
@@ -163,19 +164,38 @@ BOTH_WORLDS("calls wait at the limit of their connection, and fail at those of t
   co_await waits.finish();
   co_await calls.join();
   CHECK(results.starts_with("not_connected "));
-  for (const rpc::Options& options :
-       {rpc::Options{.requests_max = 2},
-        rpc::Options{.message_bytes_max = 1000, .memory_bytes_max = 4000}}) {
-    RpcPair pair(env, options);
-    results.clear();
-    for (int each = 0; each < 2; ++each) calls.spawn(pair.call_block(&results, 1h, 900));
-    co_await pair.until_blocked(2);
-    co_await pair.call_block(&results, 1h, 900);
-    pair.release.set();
-    co_await calls.join();
-    CHECK(results == "overloaded ok ok ");
-    co_await pair.finish();
-  }
+  RpcPair pair(env, {.requests_max = 2});
+  results.clear();
+  for (int each = 0; each < 2; ++each) calls.spawn(pair.call_block(&results));
+  co_await pair.until_blocked(2);
+  co_await pair.call_block(&results);
+  pair.release.set();
+  co_await calls.join();
+  CHECK(results == "overloaded ok ok ");
+  co_await pair.finish();
+}
+
+template <class Row>
+struct Batch {
+  static constexpr std::string_view name = "Batch";
+  using Reply = std::size_t;
+  std::vector<Row> rows;
+  auto fields() { return std::tie(rows); }
+};
+
+BOTH_WORLDS("the decoded size of a request counts") {
+  RpcPair pair(env, {.message_bytes_max = 10'000, .memory_bytes_max = 40'000});
+  using Wide = Batch<std::array<std::uint64_t, 16>>;
+  pair.server.on<Wide>([&pair](const Wide&) { return pair.server.memory_bytes(); });
+  Batch<std::tuple<>> request;
+  request.rows.resize(200);
+  auto counted = co_await pair.peer.call(request, 1h);
+  CHECK(counted.value() >= 200 * 128UZ);
+  request.rows.resize(400);
+  counted = co_await pair.peer.call(request, 1h);
+  CHECK(outcome(counted) == "bad_request");
+  CHECK(pair.log.text.contains("it decodes to more than `memory_bytes_max`"));
+  co_await pair.finish();
 }
 
 BOTH_WORLDS("a thousand calls at once all get their replies") {

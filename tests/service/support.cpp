@@ -41,6 +41,13 @@ Task<Result<void>> Flag::wait() {
   co_return waited;
 }
 
+ServeOptions serving_with(std::optional<Duration> grace, tls::Tls::Wrap wrap) {
+  ServeOptions options;
+  options.grace = grace;
+  options.wrap = std::move(wrap);
+  return options;
+}
+
 Listener any_port(Env& env) { return conformance::listen_or_throw(env, conformance::loopback(0)); }
 
 Task<void> cancel_and_join(Scope& scope) {

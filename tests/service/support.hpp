@@ -6,6 +6,7 @@
 
 #include "piccolo/core/changes.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/core/serve_options.hpp"
 #include "piccolo/core/with_timeout.hpp"
 #include "piccolo/tls/tls.hpp"
 #include "talk.hpp"
@@ -39,10 +40,16 @@ class Watched final : public Logger, public FailureHandler {
 
   Task<void> until_logged(std::string words);
   void failed(const std::exception_ptr&) noexcept override { ++exceptions; }
+  void failed_in(const std::exception_ptr& exception, std::string_view task,
+                 std::string_view /*client*/) noexcept override {
+    failed(exception);
+    failed_task = task;
+  }
 
   Env env;
   std::string text;
   int exceptions = 0;
+  std::string failed_task;
 
  private:
   void write(LogLevel level, std::string_view line) override;
@@ -61,6 +68,7 @@ struct Flag {
   Changes changed;
 };
 
+ServeOptions serving_with(std::optional<Duration> grace, tls::Tls::Wrap wrap = nullptr);
 Listener any_port(Env& env);
 Task<void> cancel_and_join(Scope& scope);
 

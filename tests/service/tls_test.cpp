@@ -4,10 +4,15 @@
 
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/rpc/rpc.hpp"
+#include "piccolo/sim.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "piccolo/tls/simulated_certificate.hpp"
 #include "support.hpp"
 #include "temporary_folder.hpp"
 
 namespace piccolo::service_test::secure {
+
+using Version = tls::Tls::Version;
 
 Task<void> greet_by_name(tls::Tls* tls, Stream plain, std::string* result) {
   Result<Stream> stream = co_await tls->accept(std::move(plain));
@@ -17,9 +22,10 @@ Task<void> greet_by_name(tls::Tls* tls, Stream plain, std::string* result) {
 
 // What the client reads or gets as an error, and how the server's handshake ends.
 Task<std::string> meet(Env& env, tls::Identity server, tls::Clients clients, tls::Identity client,
-                       std::string host) {
-  tls::Tls accepting(env, server, clients);
-  tls::Tls connecting(env, client);
+                       std::string host, Version server_max = Version::v1_3,
+                       Version client_min = Version::v1_2) {
+  tls::Tls accepting(env, server, clients, {.max_version = server_max});
+  tls::Tls connecting(env, client, tls::Clients::anyone, {.min_version = client_min});
   conformance::Pair pair = co_await conformance::connected_pair(env);
   std::string accepted;
   Scope scope(env.executor);
@@ -28,6 +34,7 @@ Task<std::string> meet(Env& env, tls::Identity server, tls::Clients clients, tls
   Result<std::string> line = failure(stream ? std::error_code() : stream.error());
   if (stream) line = co_await stream->read_line();
   if (stream) stream->close();
+  if (outcome(line).starts_with("TLS failed")) CHECK(line.error() == tls::Error::failed);
   co_await scope.join();
   co_return (line ? *line : outcome(line)) + " | " + accepted;
 }
@@ -43,6 +50,7 @@ BOTH_WORLDS("TLS verifies the authority, the name, and client certificates") {
       {anyone, ours.anonymous(), "db.example", "hello  | ok"},
       {anyone, ours.anonymous(), "db.example.", "hello  | ok"},
       {anyone, ours.anonymous(), "other.example", "the peer's certificate is for another host"},
+      {anyone, ours.anonymous(), ".example", "the peer's certificate is for another host"},
       {anyone, ours.anonymous(), "127.0.0.1", "the peer's certificate is for another host"},
       {anyone, theirs.anonymous(), "db.example", "the peer's certificate is from another CA"},
       {anyone, tls::Identity(), "db.example", "the peer's certificate is from another CA"},
@@ -56,6 +64,59 @@ BOTH_WORLDS("TLS verifies the authority, the name, and client certificates") {
     INFO(result);
     CHECK(result.contains(expected));
   }
+}
+
+BOTH_WORLDS("a failed handshake keeps its cause") {
+  using enum tls::Clients;
+  const Authority authority;
+  const tls::Identity server = authority.member("a");
+  const tls::Identity client = authority.anonymous();
+  std::string result = co_await meet(env, server, certified, client, "a", Version::v1_2);
+  CHECK(result.starts_with("the peer requires a client certificate"));
+  result = co_await meet(env, server, anyone, client, "a", Version::v1_2, Version::v1_3);
+  CHECK(result.contains("alert protocol version) | "));
+  result = co_await meet(env, authority.client("a"), anyone, client, "a");
+  CHECK(result.contains("certificate purpose) | "));
+  for (const tls::Tls::Options& bad :
+       {tls::Tls::Options{.ciphers = "none"},
+        {.cipher_suites = "none"},
+        {.protocols = {""}},
+        {.min_version = Version::v1_3, .max_version = Version::v1_2}})
+    CHECK_THROWS_AS(tls::Tls(env, server, anyone, bad), std::invalid_argument);
+}
+
+Task<void> meet_until_expired(Env& env, tls::Identity server, tls::Identity client,
+                              std::string& log) {
+  tls::Tls accepting(env, server, tls::Clients::certified);
+  tls::Tls connecting(env, client);
+  const std::string as_member = co_await meet(env, server, tls::Clients::members, client, "a");
+  CHECK(as_member.contains("not a member"));
+  for (int each = 0; each < 3; ++each) {
+    conformance::Pair pair = co_await conformance::connected_pair(env);
+    std::string accepted;
+    Scope scope(env.executor);
+    scope.spawn(greet_by_name(&accepting, std::move(pair.server), &accepted));
+    const auto stream = co_await connecting.connect(std::move(pair.client), "a");
+    co_await scope.join();
+    log += accepted.substr(0, accepted.find(';')) + ";";
+    co_await env.clock.sleep_for(2s);
+  }
+}
+
+TEST_CASE("a world has client certificates, and ones that expire") {
+  std::string log;
+  sim::WorldDescription world{
+      "test", "", {}, [&log](sim::Simulation& sim) {
+        const auto server = tls::simulated(sim, "a");
+        const auto client = tls::simulated_certificate(
+            sim, {.names = {"app"}, .is_client = true, .valid_until = 4s});
+        sim.add_node(sim.add_host("a"), "a",
+                     [=, &log](Env& env) { return meet_until_expired(env, server, client, log); });
+        sim.eventually("three meetings", 10s, [&log] { return std::ranges::count(log, ';') == 3; });
+      }};
+  world.faults = FaultSet();
+  CHECK(!sim::run_world(world, sim::Scenario(world), 1).violation);
+  CHECK(log == "ok;ok;the peer's certificate has expired;");
 }
 
 void leave_openssl_error() { ERR_raise(ERR_LIB_ASN1, ERR_R_NESTED_ASN1_ERROR); }
@@ -152,6 +213,7 @@ BOTH_WORLDS("flush sends what a closed TLS stream has taken") {
   Result<Stream> stream = co_await tls.connect(std::move(pair.client), "a");
   const std::size_t bytes = co_await conformance::drain(&*stream);
   CHECK(bytes == 300'000);
+  stream->close();
   co_await scope.join();
 }
 

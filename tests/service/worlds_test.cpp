@@ -4,6 +4,7 @@
 #include <set>
 
 #include "piccolo/core/offload.hpp"
+#include "piccolo/core/serve_options.hpp"
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "rpc_pair.hpp"
@@ -39,6 +40,51 @@ TEST_CASE("the seed chooses when offloaded work runs, and when it ends") {
     orders.insert(order);
   }
   CHECK(orders == std::set<std::string>{"ab..", "a.b.", "ba..", "b.a."});
+}
+
+TEST_CASE("a world has only so many workers") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    std::string order;
+    run_seed(seed, FaultSet(), [&](sim::Simulation& sim) {
+      sim.set_workers(1);
+      sim.add_node(sim.add_host("n"), "n", [&](Env& env) { return offload_two(env, &order); });
+    });
+    CHECK((order == "a.b." || order == "b.a."));
+  }
+}
+
+Task<void> wake_from_work(Env& env) {
+  Changes changes;
+  const auto work = [&changes] { changes.notify(); };
+  co_await race(env.executor, changes.wait(), offload(env, work));
+}
+
+TEST_CASE("offloaded work that uses an object of its loop fails the seed") {
+  const auto run = run_seed(1, FaultSet(), [](sim::Simulation& sim) {
+    sim.add_node(sim.add_host("n"), "n", &wake_from_work);
+  });
+  CHECK(run.violation.value().detail.contains("`Inbox`"));
+}
+
+Task<void> hold_stream(Env& env, Stream /*stream*/) { co_await env.clock.sleep_for(1h); }
+
+Task<void> serve_endless_session(Env& env, std::optional<Duration> grace) {
+  Listener listener = any_port(env);
+  const Stream client = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+  Task<void> server = serve_connections(
+      env, std::move(listener), std::bind_front(hold_stream, std::ref(env)), serving_with(grace));
+  co_await std::move(server);
+}
+
+TEST_CASE("only a grace that the program has chosen counts for clean_stop") {
+  for (const auto grace : {std::optional<Duration>(), std::optional<Duration>(500ms)}) {
+    const auto run = run_seed(1, FaultSet(), [grace](sim::Simulation& sim) {
+      sim.set_stop_patience(100ms);
+      sim.add_node(sim.add_host("n"), "n",
+                   [grace](Env& env) { return serve_endless_session(env, grace); });
+    });
+    CHECK((run.violation ? run.violation->invariant : "") == (grace ? "clean_stop" : ""));
+  }
 }
 
 struct Ledger {

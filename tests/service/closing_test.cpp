@@ -1,0 +1,147 @@
+// close_gracefully, and servers that drain.
+
+#include "piccolo/core/close_gracefully.hpp"
+#include "piccolo/core/serve_options.hpp"
+#include "support.hpp"
+
+namespace piccolo::service_test::closing {
+
+Task<void> read_and_close(Stream stream, std::size_t& bytes) {
+  bytes = co_await conformance::drain(&stream);
+}
+
+BOTH_WORLDS("close_gracefully delivers all despite unread input, or reports the loss") {
+  for (const std::string_view expected : {"ok", "timed_out", "connection_reset"}) {
+    conformance::Pair pair = co_await conformance::connected_pair(env);
+    co_await pair.server.write_text("unread");
+    const std::size_t written = co_await conformance::fill(env, &pair.client);
+    std::size_t read = 0;
+    Scope scope(env.executor);
+    if (expected == "ok") scope.spawn(read_and_close(std::move(pair.server), read));
+    if (expected == "connection_reset") pair.server = Stream();
+    const Duration timeout = expected == "timed_out" ? 20ms : 60'000ms;
+    const auto closed = co_await close_gracefully(env.clock, std::move(pair.client), timeout);
+    co_await scope.join();
+    CHECK(outcome(closed) == expected);
+    CHECK((read == written) == closed.has_value());
+  }
+}
+
+Task<void> accept_into(tls::Tls& tls, Stream plain, Result<Stream>& stream) {
+  stream = co_await tls.accept(std::move(plain));
+}
+
+BOTH_WORLDS("flush reports a loss once") {
+  tls::Tls tls(env, Authority().member("a"), tls::Clients::anyone, {.close_timeout = 20ms});
+  conformance::Pair pair = co_await conformance::connected_pair(env);
+  Result<Stream> never_read;
+  Scope scope(env.executor);
+  scope.spawn(accept_into(tls, std::move(pair.server), never_read));
+  Result<Stream> stream = co_await tls.connect(std::move(pair.client), "a");
+  co_await scope.join();
+  co_await conformance::fill(env, &*stream);
+  stream->close();
+  for (const std::string_view expected : {"timed_out", "ok"}) {
+    const auto flushed = co_await tls.flush();
+    CHECK(outcome(flushed) == expected);
+  }
+}
+
+struct Service {
+  Task<void> session(Stream stream) {
+    for (;;) {
+      const auto request = co_await stream.read_line();
+      if (!request) co_return;
+      if (request == "subscribe") {
+        Task<Result<void>> notice = until_draining(stream);
+        subscribed.set();
+        co_await std::move(notice);
+        co_await stream.write_line("goodbye");
+        co_return;
+      }
+      if (request == "work") working.set();
+      if (request == "work") co_await release.wait();
+      const std::string reply = is_draining(stream) ? "last" : "more";
+      co_await stream.write_line(reply);
+    }
+  }
+
+  Flag subscribed;
+  Flag working;
+  Flag release;
+};
+
+Task<Stream> ask(Env& env, Endpoint server, const tls::Tls::Wrap& wrap, std::string request) {
+  Result<Stream> stream = co_await env.network.connect(server);
+  if (wrap) stream = co_await wrap(std::move(*stream));
+  co_await stream.value().write_line(request);
+  co_return std::move(*stream);
+}
+
+Task<void> expect_rest(Stream stream, std::string expected) {
+  const std::string rest = co_await conformance::read_all(&stream);
+  CHECK(rest == expected);
+}
+
+BOTH_WORLDS("a drain closes idle connections, tells sessions, and lets requests finish") {
+  tls::Tls tls(env, Authority().member("a"));
+  for (const bool is_secure : {false, true}) {
+    Service service;
+    Listener listener = any_port(env);
+    const Endpoint local = listener.local_endpoint();
+    const tls::Tls::Wrap wrap = is_secure ? tls.connector("a") : nullptr;
+    Scope scope(env.executor);
+    scope.spawn(serve_connections(env, std::move(listener),
+                                  std::bind_front(&Service::session, &service),
+                                  serving_with(1h, is_secure ? tls.acceptor() : nullptr)));
+    Stream idle = co_await ask(env, local, wrap, "ping");
+    Stream busy = co_await ask(env, local, wrap, "work");
+    Stream subscriber = co_await ask(env, local, wrap, "subscribe");
+    co_await idle.read_line();
+    co_await service.working.wait();
+    co_await service.subscribed.wait();
+    scope.cancel();
+    co_await expect_rest(std::move(idle), "|end");
+    co_await expect_rest(std::move(subscriber), "goodbye\n|end");
+    const auto late = co_await env.network.connect(local);
+    CHECK(outcome(late) == "connection_refused");
+    service.release.set();
+    co_await expect_rest(std::move(busy), "last\n|end");
+    co_await scope.join();
+  }
+}
+
+BOTH_WORLDS("a drain reports the sessions that outlast its grace") {
+  Watched watched(env);
+  Service service;
+  Listener listener = any_port(env);
+  const tls::Tls::Wrap plain;
+  const Stream busy = co_await ask(env, listener.local_endpoint(), plain, "work");
+  Scope scope(env.executor);
+  scope.spawn(serve_connections(watched.env, std::move(listener),
+                                std::bind_front(&Service::session, &service), serving_with(1ms)));
+  co_await service.working.wait();
+  co_await cancel_and_join(scope);
+  CHECK(watched.text.contains("warn: Cutting off 1 connections"));
+}
+
+Task<void> give_away(Mailbox<Stream>& streams, Stream stream) {
+  streams.try_send(std::move(stream));
+  co_return;
+}
+
+BOTH_WORLDS("a stream that a session has given away outlives its server") {
+  Mailbox<Stream> streams(1);
+  Listener listener = any_port(env);
+  Stream client = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+  Scope scope(env.executor);
+  scope.spawn(serve_connections(env, std::move(listener),
+                                std::bind_front(give_away, std::ref(streams)), serving_with(1h)));
+  Result<Stream> kept = co_await streams.receive();
+  co_await cancel_and_join(scope);
+  co_await kept->write_text("later");
+  kept->close();
+  co_await expect_rest(std::move(client), "later|end");
+}
+
+}  // namespace piccolo::service_test::closing

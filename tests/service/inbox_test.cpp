@@ -1,0 +1,74 @@
+#include "piccolo/core/inbox.hpp"
+
+#include <thread>
+
+#include "piccolo/core/offload.hpp"
+#include "piccolo/net_real/real_world.hpp"
+#include "support.hpp"
+
+namespace piccolo::service_test::inboxes {
+
+using Numbers = Inbox<std::pair<std::size_t, int>>;  // a sender, and its count
+constexpr int per_sender = 300;
+
+Task<void> send_as_task(Env& env, Numbers::Sender sender, std::size_t name) {
+  for (int each = 0; each < per_sender; ++each) co_await sender.send(env, std::pair(name, each));
+}
+
+void send_as_thread(const Numbers::Sender& sender, std::size_t name) {
+  for (int each = 0; each < per_sender; ++each) sender.send_blocking({name, each}).value();
+}
+
+Task<void> send_as_work(Env& env, Numbers::Sender sender, std::size_t name) {
+  const auto work = [sender, name] { send_as_thread(sender, name); };
+  co_await offload(env, work);
+}
+
+// A wait that times out takes no value.
+Task<void> receive_in_order(Env& env, Numbers& inbox, std::size_t senders) {
+  std::vector<int> next(senders);
+  for (Duration timeout = 0s; std::ranges::min(next) < per_sender; timeout = 1min - timeout) {
+    const auto got = co_await with_timeout(env.clock, timeout, inbox.receive(env));
+    if (got || timeout > 0s) REQUIRE(got.value().second == next.at(got->first)++);
+  }
+}
+
+BOTH_WORLDS("an inbox brings the values of tasks and offloaded work in order") {
+  Numbers inbox(3);
+  Scope scope(env.executor);
+  scope.spawn(send_as_task(env, inbox.sender(), 0));
+  scope.spawn(send_as_work(env, inbox.sender(), 1));
+  co_await receive_in_order(env, inbox, 2);
+  co_await scope.join();
+}
+
+BOTH_WORLDS("an inbox is bounded, and its senders outlive it") {
+  auto inbox = std::make_unique<Inbox<std::unique_ptr<int>>>(1);
+  const auto sender = inbox->sender();
+  CHECK(sender.try_send(std::make_unique<int>(1)).has_value());
+  CHECK(sender.try_send(nullptr).error() == std::errc::operation_would_block);
+  const auto late = co_await with_timeout(env.clock, 1ms, sender.send(env, nullptr));
+  CHECK(outcome(late) == "timed_out");
+  inbox->close();
+  auto got = co_await inbox->receive(env);
+  CHECK(*got.value() == 1);
+  got = co_await inbox->receive(env);
+  CHECK(outcome(got) == "mailbox_closed");
+  inbox.reset();
+  CHECK(outcome(sender.send_blocking(nullptr)) == "mailbox_closed");
+}
+
+TEST_CASE("real: other loops and threads send to an inbox") {
+  RealOptions options;
+  options.threads = 3;
+  options.handle_signals = false;
+  Numbers inbox(2);
+  const std::jthread thread(send_as_thread, inbox.sender(), 0);
+  RealWorld world(options);
+  world.start(0, [&inbox](Env& env) { return receive_in_order(env, inbox, 3); });
+  for (const unsigned loop : {1U, 2U})
+    world.start(loop, [&inbox, loop](Env& env) { return send_as_task(env, inbox.sender(), loop); });
+  world.run();
+}
+
+}  // namespace piccolo::service_test::inboxes
