@@ -190,7 +190,7 @@ void Admission::start(Ticket& ticket) noexcept {
 
 Admission::Ticket* Admission::next_in_line() const noexcept {
   if (running_ >= running_max_) return nullptr;
-  const auto search = [this](auto begin, auto end) -> Ticket* {
+  const auto search = [this](const auto& begin, const auto& end) -> Ticket* {
     const auto found = std::find_if(begin, end, [this](const Ticket* each) {
       return !each->is_abandoned_ && may_start(*each);
     });
