@@ -116,6 +116,19 @@ class Nodes(TlsTest):
 
         self.wait_until(is_refused_as_member, "a client is refused as a member")
 
+    def test_a_close_with_unread_input_loses_no_reply(self):
+        (port,) = self.start_store(1, self.certs("127.0.0.1"))
+        value = "v" * 100_000
+        self.wait_until(lambda: redis(port, *self.client()[:3], "SET", "a", value) == "OK", "a write succeeds")
+        received = b""
+        with self.connect(port) as client:
+            client.sendall(b"GET a\r\n" * 20 + b"QUIT\r\n")
+            while part := client.recv(16384):
+                received += part
+                if len(received) < 1_000_000:
+                    client.sendall(b"PING\r\n")
+        self.assertTrue(received == f"$100000\r\n{value}\r\n".encode() * 20 + b"+OK\r\n", f"{len(received)} bytes")
+
     def test_the_sentinel_port_needs_tls_but_no_password(self):
         sentinel = free_ports(1)
         (port,) = self.start_store(1, f'password = "secret"\nsentinel_port = {sentinel}\n' + self.certs("127.0.0.1"))

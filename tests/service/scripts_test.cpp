@@ -16,18 +16,22 @@ namespace piccolo::service_test::scripts {
 using conformance::Backend;
 
 // The script is a function of its seed.
-void check_scripts(int count, const std::function<void(Draws)>& check) {
+void check_scripts(int count, const std::function<std::string(Draws)>& differences_of) {
   rc::detail::TestParams settings = rc::detail::configuration().testParams;
   settings.maxSuccess = settings.maxSuccess * count / rc::detail::TestParams().maxSuccess;
   settings.disableShrinking = true;
+  std::string differences;  // kept here, because a real run need not fail again
   const auto result = rc::detail::checkTestable(
       [&] {
-        check(Draws(*rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<std::uint64_t>())));
+        const std::string found = differences_of(
+            Draws(*rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<std::uint64_t>())));
+        differences += found;
+        return found.empty();
       },
       rc::detail::TestMetadata(), settings);
   std::ostringstream text;
   rc::detail::printResultMessage(result, text);
-  INFO(text.str());
+  INFO(text.str() << differences);
   CHECK(result.is<rc::detail::SuccessResult>());
 }
 
@@ -74,13 +78,16 @@ Task<void> write_side(Env& env, Stream& stream, const Side& side, std::string& l
   if (side.half_closes) static_cast<void>(stream.shutdown_send());
 }
 
-// Without `to_end`, the peer's FIN or close_notify stays unread.
-Task<void> read_side(Env& env, Stream& stream, const Side& side, bool to_end, std::string& log) {
+// Without `to_end`, the peer's FIN or close_notify stays unread. With `chatters`, it also sends
+// bytes that the peer never reads, like heartbeats.
+Task<void> read_side(Env& env, Stream& stream, const Side& side, bool to_end, bool chatters,
+                     std::string& log) {
   Draws draws(side.seed + 1);
   std::vector<std::byte> bytes(side.all.size() + (to_end ? 1 : 0));
   std::size_t size = 0;
   Result<std::size_t> got = 1;
   while (size < bytes.size() && got.value_or(0) > 0) {
+    if (chatters && draws.chance(1, 4)) co_await stream.write_text(".");
     const auto space = std::span(bytes).subspan(size, std::min(bytes.size() - size, 16'384UZ));
     got = co_await disturb(env, draws, stream.read_some(space));
     size += got.value_or(0);
@@ -101,10 +108,10 @@ struct Dialog {
   // A client without a reply never reads.
   Task<void> as_client(Env& env, Stream stream) {
     co_await write_side(env, stream, client, client_log);
-    co_await read_side(env, stream, server, !server.all.empty(), client_log);
+    co_await read_side(env, stream, server, !server.all.empty(), !client.half_closes, client_log);
   }
   Task<void> as_server(Env& env, Scope* serving, Stream stream) {
-    co_await read_side(env, stream, client, reads_end, server_log);
+    co_await read_side(env, stream, client, reads_end, false, server_log);
     if (serving != nullptr && stops) serving->cancel();
     co_await write_side(env, stream, server, server_log);
     if (serving != nullptr) serving->cancel();
@@ -191,7 +198,7 @@ TEST_CASE("a script of a stream has one outcome: simulated and real, with TCP, T
         conformance::run(backend, [&](Env& env) { return dialog.with_ourselves(env, choice); });
       conformance::run(Backend::real, [&](Env& env) { return dialog.with_openssl(env, choice); });
     }
-    RC_ASSERT(dialog.differences == std::string());
+    return dialog.differences;
   });
 }
 
@@ -285,7 +292,7 @@ TEST_CASE("a script of calls loses none: simulated and real, with TCP and TLS") 
           return make_calls(env, draws, is_secure ? &identity : nullptr, differences);
         });
     }
-    RC_ASSERT(differences == std::string());
+    return differences;
   });
 }
 
