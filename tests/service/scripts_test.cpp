@@ -31,7 +31,7 @@ void check_scripts(int count, const std::function<std::string(Draws)>& differenc
       rc::detail::TestMetadata(), settings);
   std::ostringstream text;
   rc::detail::printResultMessage(result, text);
-  INFO(text.str() << differences);
+  INFO(text.str() << '\n' << differences);
   CHECK(result.is<rc::detail::SuccessResult>());
 }
 
