@@ -130,7 +130,8 @@ class Installed(UserProject):
         files = list(self.prefix.glob("lib*/**/cmake/piccolo/*.cmake"))
         self.assertGreater(len(files), 5)
         for file in files:
-            self.assertNotRegex(file.read_text(encoding="utf-8"), rf"/usr/(lib|include)/\w+-|{re.escape(str(PICCOLO))}/", file)
+            paths = rf"/usr/(lib|include)/\w+-|(?<!/lib){re.escape(str(PICCOLO))}/"  # a checkout can be /piccolo
+            self.assertNotRegex(file.read_text(encoding="utf-8"), paths, file)
 
     def test_it_satisfies_all_earlier_versions(self):
         for version in ("", "0.1", "0.1.0", "0.2", "0.3", "0.4"):
