@@ -31,6 +31,8 @@ class ReleaseTest(unittest.TestCase):
                 self.assert_contains(item_now, item_then, place + "[]")
         elif place.endswith((".flags", ".replay")):  # the kind of quotes does not matter
             self.assertEqual(shlex.split(now), shlex.split(then), place)
+        elif place.endswith(".jsonl.path"):  # a machine that lacks a file of the run appends its own PATH
+            self.assertEqual(now.split(":")[:then.count(":") + 1], then.split(":"), place)
         else:
             self.assertEqual(now, then, place)
 
