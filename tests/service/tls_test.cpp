@@ -34,7 +34,8 @@ Task<std::string> meet(Env& env, tls::Identity server, tls::Clients clients, tls
   Result<std::string> line = failure(stream ? std::error_code() : stream.error());
   if (stream) line = co_await stream->read_line();
   if (stream) stream->close();
-  if (outcome(line).starts_with("TLS failed")) CHECK(line.error() == tls::Error::failed);
+  if (outcome(line).starts_with("TLS failed"))
+    CHECK(line.error() == make_error_code(tls::Error::failed));
   co_await scope.join();
   co_return (line ? *line : outcome(line)) + " | " + accepted;
 }
@@ -73,10 +74,11 @@ BOTH_WORLDS("a failed handshake keeps its cause") {
   const tls::Identity client = authority.anonymous();
   std::string result = co_await meet(env, server, certified, client, "a", Version::v1_2);
   CHECK(result.starts_with("the peer requires a client certificate"));
-  result = co_await meet(env, server, anyone, client, "a", Version::v1_2, Version::v1_3);
-  CHECK(result.contains("alert protocol version) | "));
-  result = co_await meet(env, authority.client("a"), anyone, client, "a");
-  CHECK(result.contains("certificate purpose) | "));
+  Watched watched(env);
+  result = co_await meet(watched.env, server, anyone, client, "a", Version::v1_2, Version::v1_3);
+  CHECK(watched.text.contains("alert protocol version"));
+  result = co_await meet(watched.env, authority.client("a"), anyone, client, "a");
+  CHECK(watched.text.contains("certificate purpose"));
   for (const tls::Tls::Options& bad :
        {tls::Tls::Options{.ciphers = "none"},
         {.cipher_suites = "none"},

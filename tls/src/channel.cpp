@@ -53,7 +53,20 @@ Task<Result<void>> Channel::handshake(SSL_CTX* context, Demand demand) {
   }
 }
 
+// An error code cannot carry the reason and still compare equal to its `Error`.
+void Channel::log_reason(Owner& owner) noexcept {
+  const char* const reason = session_.take_reason();
+  if (reason == nullptr) return;
+  try {
+    RareLine& line = owner.reasons.try_emplace(reason, LogLevel::warn).first->second;
+    env_.log.log(line.count(env_.clock.now()), "TLS with [{}] failed (OpenSSL: {})",
+                 remote_endpoint(), reason);
+  } catch (...) {  // NOLINT(bugprone-empty-catch): no memory for the line
+  }
+}
+
 Task<void> Channel::refuse(std::string_view text, Owner& owner) {
+  log_reason(owner);
   session_.output() += text;
   const Result<void> sent = co_await send();
   if (sent) owner.refused.close(std::move(below_));
@@ -62,6 +75,7 @@ Task<void> Channel::refuse(std::string_view text, Owner& owner) {
 Stream Channel::open(std::unique_ptr<Channel> channel, Owner& owner) {
   channel->fibers_.spawn(channel->guard_memory(channel->keep_reading()));
   channel->fibers_.spawn(channel->guard_memory(channel->keep_writing()));
+  channel->owner_ = &owner;
   channel->attach(*channel, owner.streams, StreamLayer::of(channel->below_));
   return Stream(*channel.release());
 }
@@ -103,6 +117,7 @@ void Channel::try_read() noexcept {
   if (!session_.output().empty()) has_output_.notify();
   if (!got && input_end_) got = *input_end_ ? Result<std::size_t>(failure(*input_end_)) : 0U;
   if (!got) return;
+  if (!*got) log_reason(*owner_);
   undecoded_ = 0;
   complete_read(*got);
 }

@@ -11,12 +11,11 @@
 #include "names.hpp"
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/tls/detail/negotiation.hpp"
-#include "reasons.hpp"
 
 namespace piccolo::tls::detail {
 namespace {
 
-std::error_code error_of_certificate(int why) noexcept {
+Error error_of_certificate(int why) noexcept {
   switch (why) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return Error::expired;
@@ -30,7 +29,7 @@ std::error_code error_of_certificate(int why) noexcept {
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
       return Error::unknown_authority;
     default:
-      return unsuitable_for(why);
+      return Error::unsuitable;
   }
 }
 
@@ -41,11 +40,10 @@ unsigned long take_protocol_error() noexcept {
   return error;
 }
 
-std::error_code error_of_protocol(bool lacks_certificate) noexcept {
-  const unsigned long error = take_protocol_error();
+Error error_of_protocol(unsigned long error, bool lacks_certificate) noexcept {
   switch (ERR_GET_LIB(error) == ERR_LIB_SSL ? ERR_GET_REASON(error) : 0) {
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:  // TLS 1.2 has no alert of its own for that
-      return lacks_certificate ? Error::own_missing : failed_with(error);
+      return lacks_certificate ? Error::own_missing : Error::failed;
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
       return Error::no_certificate;
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
@@ -59,7 +57,7 @@ std::error_code error_of_protocol(bool lacks_certificate) noexcept {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
       return lacks_certificate ? Error::own_missing : Error::own_refused;
     default:
-      return failed_with(error);
+      return Error::failed;
   }
 }
 
@@ -177,7 +175,9 @@ int Session::verify(int is_valid, X509_STORE_CTX* check) {
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   Session& session = of(connection);
   if (is_valid != 1) {
-    session.error_ = error_of_certificate(X509_STORE_CTX_get_error(check));
+    const int why = X509_STORE_CTX_get_error(check);
+    session.error_ = error_of_certificate(why);
+    if (session.error_ == Error::unsuitable) session.reason_ = X509_verify_cert_error_string(why);
     return 0;
   }
   if (X509_STORE_CTX_get_error_depth(check) > 0) return 1;
@@ -201,7 +201,11 @@ std::unexpected<std::error_code> Session::fail() noexcept {
                                           *first_byte_ <= std::byte{SSL3_RT_APPLICATION_DATA});
   const bool lacks_certificate =
       was_asked_for_certificate_ && SSL_get_certificate(ssl_.get()) == nullptr;
-  if (!error_) error_ = is_record ? error_of_protocol(lacks_certificate) : Error::not_tls;
+  if (!error_) {
+    const unsigned long error = take_protocol_error();
+    error_ = is_record ? error_of_protocol(error, lacks_certificate) : Error::not_tls;
+    if (error_ == Error::failed) reason_ = ERR_reason_error_string(error);
+  }
   return std::unexpected(error_);
 }
 

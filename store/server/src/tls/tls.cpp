@@ -224,10 +224,6 @@ static_assert(std::to_underlying(TlsPeer::named_or_member) ==
 
 std::error_code make_error_code(TlsError error) noexcept { return static_cast<tls::Error>(error); }
 
-bool operator==(const std::error_code& code, TlsError error) noexcept {
-  return code == static_cast<tls::Error>(error);
-}
-
 bool is_tls_error(const std::error_code& code) noexcept { return tls::is_tls_error(code); }
 
 Tls::Tls(Env& env, TlsConfig config) : impl_(std::make_unique<Impl>(env, std::move(config))) {}

@@ -25,8 +25,6 @@ enum class Error : std::uint8_t {
 };
 std::error_code make_error_code(Error error) noexcept;
 bool is_tls_error(const std::error_code& code) noexcept;
-// The code of `failed` or `unsuitable` also has OpenSSL's reason, which this ignores.
-bool operator==(const std::error_code& code, Error error) noexcept;
 
 }  // namespace piccolo::tls
 

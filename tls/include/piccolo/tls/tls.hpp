@@ -105,7 +105,7 @@ class Tls {
 
   // Uses a renewed identity for new connections. After an error, the old one stays in use.
   std::expected<void, std::string> replace(const Identity& identity);
-  // A stream that is closed or destroyed is closed in order, but only while this object exists.
+  // A stream that is closed or destroyed is closed gracefully, but only while this object exists.
   // This waits for all of them. It fails like `close_gracefully` if one may have lost bytes since
   // the last call, and with `too_many_files_open` if one was given up for `closing_max`.
   Task<Result<void>> flush();

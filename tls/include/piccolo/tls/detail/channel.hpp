@@ -6,6 +6,7 @@
 // taken back, so a write that is canceled after that reports them as written.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +18,7 @@
 #include "piccolo/core/detail/fiber_set.hpp"
 #include "piccolo/core/detail/stream_layer.hpp"
 #include "piccolo/core/env.hpp"
+#include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/stream.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/tls/detail/session.hpp"
@@ -33,6 +35,7 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
     static constexpr std::size_t refused_max = 16;
     piccolo::detail::Closer streams;
     piccolo::detail::Closer refused;  // apart, so that a port scan displaces no data
+    std::map<std::string_view, RareLine> reasons;
   };
 
   Channel(Env& env, Stream below)
@@ -41,7 +44,7 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
   // Waits for the first bytes of the peer.
   Task<Result<bool>> peer_begins_tls();
   Task<Result<void>> handshake(SSL_CTX* context, Demand demand);
-  // Sends the text, or the alert of a failed handshake, and closes in order.
+  // Sends the text, or the alert of a failed handshake, and closes gracefully.
   Task<void> refuse(std::string_view text, Owner& owner);
   // Without a handshake, the stream is not encrypted. The stream owns the channel.
   static Stream open(std::unique_ptr<Channel> channel, Owner& owner);
@@ -70,11 +73,13 @@ class Channel final : public StreamBackend, private piccolo::detail::StreamLayer
   Task<void> keep_writing();
   void try_read() noexcept;
   void try_write() noexcept;
+  void log_reason(Owner& owner) noexcept;
   std::uint64_t output_end() noexcept { return sending_end_ + session_.output().size(); }
 
   Env& env_;
   Stream below_;
   Session session_;
+  Owner* owner_ = nullptr;                    // once it is open
   std::optional<std::error_code> input_end_;  // no error: the peer has closed its direction
   std::uint64_t undecoded_ = 0;
   std::error_code output_error_;

@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "piccolo/core/byte_buffer.hpp"
@@ -61,6 +62,8 @@ class Session {
   // See `Tls::peer_names` and `Tls::protocol`.
   std::vector<std::string> peer_names() const;
   std::string protocol() const;
+  // OpenSSL's reason for `Error::failed` or `Error::unsuitable`, once. Otherwise null.
+  const char* take_reason() noexcept { return std::exchange(reason_, nullptr); }
 
   // Nothing if it needs more bytes from the peer; 0 at the end.
   std::optional<Result<std::size_t>> read(std::span<std::byte> into) noexcept;
@@ -89,6 +92,7 @@ class Session {
   std::string output_;
   Demand demand_;
   std::error_code error_;  // final
+  const char* reason_ = nullptr;
   Owned<SSL, SSL_free> ssl_;
 };
 

@@ -56,7 +56,6 @@ enum class TlsError : std::uint8_t {
 };
 std::error_code make_error_code(TlsError error) noexcept;
 bool is_tls_error(const std::error_code& code) noexcept;
-bool operator==(const std::error_code& code, TlsError error) noexcept;  // see tls/error.hpp
 
 // What the certificate of a server must say, besides being signed by the authority.
 enum class TlsPeer : std::uint8_t {
@@ -66,7 +65,7 @@ enum class TlsPeer : std::uint8_t {
 };
 
 // Must outlive its tasks and its streams. A handshake has no timeout of its own. A stream that is
-// closed is closed in order (close_gracefully.hpp), while this object exists.
+// closed is closed gracefully (close_gracefully.hpp), while this object exists.
 class Tls {
  public:
   // A client needs no `certificate` and `key`.
