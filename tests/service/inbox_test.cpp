@@ -58,6 +58,18 @@ BOTH_WORLDS("an inbox is bounded, and its senders outlive it") {
   CHECK(outcome(sender.send_blocking(nullptr)) == "mailbox_closed");
 }
 
+struct Event {
+  std::string text;
+};
+
+BOTH_WORLDS("an inbox carries a plain struct") {
+  Inbox<Event> events(1);
+  const Event event{std::string(100, 'x')};
+  co_await events.sender().send(env, event);
+  const auto next = co_await events.receive(env);
+  CHECK(next.value().text == event.text);
+}
+
 TEST_CASE("real: other loops and threads send to an inbox") {
   RealOptions options;
   options.threads = 3;

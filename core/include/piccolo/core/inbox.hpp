@@ -39,7 +39,9 @@ class Inbox {
   class Sender {
    public:
     // For a task: waits while the inbox is full.
-    Task<Result<void>> send(Env& env, T value) const { return push(state_, env, std::move(value)); }
+    Task<Result<void>> send(Env& env, T value) const {
+      return push(state_, env, std::make_optional<T>(std::move(value)));
+    }
     // For a thread that runs no loop: blocks while it is full.
     Result<void> send_blocking(T value) const {
       return state_->send_blocking(state_->pushing(value));
@@ -63,8 +65,9 @@ class Inbox {
   void close() noexcept { state_->close(); }
 
  private:
-  static Task<Result<void>> push(std::shared_ptr<State> state, Env& env, T value) {
-    const detail::InboxState::Move move = state->pushing(value);
+  // The value is wrapped because a coroutine cannot take every aggregate: see task.hpp.
+  static Task<Result<void>> push(std::shared_ptr<State> state, Env& env, std::optional<T> value) {
+    const detail::InboxState::Move move = state->pushing(*value);
     co_return co_await state->transfer(env, State::Side::sender, move);
   }
   static Task<Result<T>> pop(std::shared_ptr<State> state, Env& env) {

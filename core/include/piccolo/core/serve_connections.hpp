@@ -6,7 +6,7 @@
 // It logs errors of `listen` and `accept`, and tries again. While `connections_max` connections are
 // open, or the process is short of descriptors, it closes new ones, so `serve` needs a timeout for
 // peers that are silent. For real, an exception only ends its connection; in a simulation, it fails
-// the run. A stream that its task closes or destroys is closed in order (close_gracefully.hpp).
+// the run. A stream that its task closes or destroys is closed gracefully (close_gracefully.hpp).
 //
 // When it is canceled, it drains. It closes the port. A task is idle if it waits in a read and has
 // read nothing since its last write; that read fails with `operation_canceled`. After half a

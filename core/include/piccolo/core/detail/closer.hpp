@@ -23,7 +23,7 @@ struct CloseTimes {
 Task<Result<void>> close_in_order(Clock& clock, Stream stream, CloseTimes times,
                                   bool* is_delivered = nullptr);
 
-// Closes streams in order, in the background. Its destructor closes them at once.
+// Closes streams gracefully, in the background. Its destructor closes them at once.
 class Closer {
  public:
   // Beyond `streams_max`, it gives up the oldest one, if possible among those that only linger.

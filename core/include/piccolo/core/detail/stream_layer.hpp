@@ -1,6 +1,6 @@
 #pragma once
 
-// What a server or TLS attaches to a stream, in order to close it in order and to see it go idle.
+// What a server or TLS attaches to a stream, in order to close it gracefully and to see it go idle.
 
 #include "piccolo/core/stream.hpp"
 
@@ -19,7 +19,7 @@ class StreamLayer {
   }
   // Closes the stream and those below it as Linux does, without their closers.
   static void close_now(Stream& stream) noexcept;
-  // The stream is being closed in order, and so needs its closer no more.
+  // The stream is being closed gracefully, and so needs its closer no more.
   static void begin_close(const Stream& stream) noexcept;
   // Whether the program has written something, and has not read since. The stream must be open.
   static bool has_written_last(const Stream& stream) noexcept {
