@@ -14,13 +14,13 @@ constexpr std::size_t small_reply_bytes = std::size_t{16} << 10U;
 constexpr std::size_t modest_share = 8;
 // A smaller reply lowers the estimate by an eighth, down to an eighth of the largest reply.
 constexpr std::size_t estimate_decay = 8;
-// Handlers may wait for requests that are still in line, as long polls do. So while none of them
+// Handlers may wait for requests that are still queued, as long polls do. So while none of them
 // replies, their estimate is halved at this interval; more slowly if their last reply was large.
 constexpr Duration guess_half_life = std::chrono::milliseconds(250);
 constexpr Duration estimate_half_life = std::chrono::seconds(5);
 // After starting handlers for so long, the loop reads cancellations and newer requests.
 constexpr Duration start_slice = std::chrono::milliseconds(1);
-// The pause before a search of the line, for each request in it, so that searching stays cheap.
+// The pause before a search of the queue, for each request in it, so that searching stays cheap.
 constexpr Duration search_pause = std::chrono::nanoseconds(50);
 
 }  // namespace
@@ -92,7 +92,7 @@ Admission::Ticket::~Ticket() {
   abandon();
   admission_.encoded_bytes_ -= encoded_bytes_;
   admission_.decoded_bytes_ -= decoded_bytes_;
-  if (state_ == State::waiting) admission_.line_.erase(place_);
+  if (state_ == State::waiting) admission_.queue_.erase(place_);
   if (state_ == State::running) {
     admission_.reserved_bytes_ -= method_.reply_estimate;
     --admission_.running_;
@@ -112,16 +112,16 @@ void Admission::Ticket::abandon() noexcept {
   --account_.awaited_;
 }
 
-// Under overload each request joins the line, so that the newest of all connections goes first. So
+// Under overload each request joins the queue, so that the newest of all connections goes first. So
 // does one whose handler is slow, because a backlog in the sockets would hide the overload.
 bool Admission::Ticket::try_start() {
   Admission& all = admission_;
-  if (all.line_.empty() && all.starting_ == nullptr && !all.order_.is_overloaded() &&
+  if (all.queue_.empty() && all.starting_ == nullptr && !all.order_.is_overloaded() &&
       !method_.is_slow && all.may_start(*this)) {
     all.start(*this);
     return true;
   }
-  place_ = all.line_.insert(all.line_.end(), this);
+  place_ = all.queue_.insert(all.queue_.end(), this);
   state_ = State::waiting;
   all.work_changed();
   return false;
@@ -146,14 +146,15 @@ void Admission::Ticket::replied(std::size_t bytes) noexcept {
                                              method_.largest_reply / estimate_decay}));
 }
 
-// ---- the line ----
+// ---- the queue ----
 
 Admission::Admission(Clock& clock, const Options& options, Methods& methods) noexcept
     : clock_(clock),
       options_(options),
       methods_(methods),
       half_(options.memory_bytes_max / 2),
-      running_max_(options.requests_max == SIZE_MAX ? default_running_max : options.requests_max) {}
+      running_max_(options.requests_max == Options::unset ? default_running_max
+                                                          : options.requests_max) {}
 
 void Admission::set_estimate(Method& method, std::size_t bytes) noexcept {
   reserved_bytes_ += method.running * (bytes - std::exchange(method.reply_estimate, bytes));
@@ -188,7 +189,7 @@ void Admission::start(Ticket& ticket) noexcept {
   ++method.running;
 }
 
-Admission::Ticket* Admission::next_in_line() const noexcept {
+Admission::Ticket* Admission::next_in_queue() const noexcept {
   if (running_ >= running_max_) return nullptr;
   const auto search = [this](const auto& begin, const auto& end) -> Ticket* {
     const auto found = std::find_if(begin, end, [this](const Ticket* each) {
@@ -196,24 +197,24 @@ Admission::Ticket* Admission::next_in_line() const noexcept {
     });
     return found != end ? *found : nullptr;
   };
-  return order_.is_newest_next() ? search(line_.rbegin(), line_.rend())
-                                 : search(line_.begin(), line_.end());
+  return order_.is_newest_next() ? search(queue_.rbegin(), queue_.rend())
+                                 : search(queue_.begin(), queue_.end());
 }
 
 // One at a time, because the size of a decoded request is only known afterwards.
 void Admission::start_next() noexcept {
-  if (starting_ != nullptr || line_.empty()) return;
-  Ticket* const next = next_in_line();
+  if (starting_ != nullptr || queue_.empty()) return;
+  Ticket* const next = next_in_queue();
   if (next == nullptr) return schedule(guess_half_life);
   order_.took_one();
-  line_.erase(next->place_);
+  queue_.erase(next->place_);
   start(*next);
   starting_ = next;
   next->turn_.notify();
 }
 
 void Admission::work_changed() noexcept {
-  if (!line_.empty()) return schedule(search_pause * static_cast<std::int64_t>(line_.size()));
+  if (!queue_.empty()) return schedule(search_pause * static_cast<std::int64_t>(queue_.size()));
   if (queued()) clock_.disarm(*this);
 }
 

@@ -4,7 +4,7 @@
 //
 // Input, which is frames that are being read and encoded requests, has half of the memory. Work,
 // which is decoded requests and replies, has the other half. Work ends without more input, so
-// neither waits for the other in a circle.
+// the two cannot deadlock.
 
 #include <cstddef>
 #include <cstdint>
@@ -81,7 +81,7 @@ class Admission final : private Timer {
 
    private:
     friend class Admission;
-    using Line = std::list<Ticket*, block_pool::Allocator<Ticket*>>;
+    using Queue = std::list<Ticket*, block_pool::Allocator<Ticket*>>;
 
     Admission& admission_;
     Account& account_;
@@ -90,7 +90,7 @@ class Admission final : private Timer {
     std::size_t decoded_bytes_ = 0;
     enum class State : std::uint8_t { received, waiting, running } state_ = State::received;
     bool is_abandoned_ = false;
-    Line::iterator place_;  // while it waits
+    Queue::iterator place_;  // while it waits
     TimePoint started_at_;
     Changes turn_;
   };
@@ -110,7 +110,7 @@ class Admission final : private Timer {
  private:
   bool may_start(const Ticket& ticket) const noexcept;
   void start(Ticket& ticket) noexcept;
-  Ticket* next_in_line() const noexcept;
+  Ticket* next_in_queue() const noexcept;
   void start_next() noexcept;
   void schedule(Duration after) noexcept;
   void work_changed() noexcept;
@@ -135,7 +135,7 @@ class Admission final : private Timer {
   std::size_t running_ = 0;
   std::size_t not_running_ = 0;
   std::size_t awaited_ = 0;
-  Ticket::Line line_;  // oldest first
+  Ticket::Queue queue_;  // oldest first
   piccolo::detail::OverloadOrder order_;
   const Ticket* starting_ = nullptr;  // has its turn, but is not decoded yet
   TimePoint slice_began_;

@@ -118,7 +118,7 @@ void Connection::finish() noexcept {
   has_output_.notify();
 }
 
-// After an orderly end, the server or TLS closes the stream in order.
+// After an orderly end, the server or TLS closes the stream gracefully.
 void Connection::close(const std::error_code& why) noexcept {
   if (why_) return;
   why_ = why;

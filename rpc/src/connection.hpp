@@ -53,7 +53,7 @@ class Connection final : private Timer {
   // Drops a request or reply. Returns false if some of it may have been sent.
   bool withdraw(std::uint64_t id) noexcept { return outbox_.withdraw(id); }
   void resume() noexcept { may_read_.notify(); }
-  // Sends the rest, and closes in order. `run` returns `end_of_stream` if nothing was lost.
+  // Sends the rest, and closes gracefully. `run` returns `end_of_stream` if nothing was lost.
   void finish() noexcept;
   void close(const std::error_code& why) noexcept;
 

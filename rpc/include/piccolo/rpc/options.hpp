@@ -22,6 +22,8 @@ using Wrap = std::function<Task<Result<Stream>>(Stream)>;
 // The two sides may have different ones. Constructors throw std::invalid_argument for a value
 // outside of its range.
 struct Options {
+  static constexpr std::size_t unset = SIZE_MAX - 1;  // programs use SIZE_MAX for no limit
+
   // A connection is closed if nothing arrives for so long; both sides send heartbeats. It also
   // limits connecting and a handshake. From 100 ms to one day.
   Duration silence_timeout = std::chrono::seconds(10);
@@ -39,7 +41,7 @@ struct Options {
   std::size_t requests_per_connection_max = 128;
   // Set it to shed load: beyond so many open requests, calls fail with `overloaded`. Without it,
   // 4,096 handlers run at once, and further requests wait.
-  std::size_t requests_max = SIZE_MAX;
+  std::size_t requests_max = unset;
   // At least four times `message_bytes_max`. Half of it is for encoded requests; beyond that, the
   // server does not read. The other half is for decoded requests, and for replies, whose sizes it
   // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it. Both
