@@ -5,6 +5,7 @@
 
 #include "piccolo/core/offload.hpp"
 #include "piccolo/core/serve_options.hpp"
+#include "piccolo/core/with_grace.hpp"
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "rpc_pair.hpp"
@@ -85,6 +86,34 @@ TEST_CASE("only a grace that the program has chosen counts for clean_stop") {
     });
     CHECK((run.violation ? run.violation->invariant : "") == (grace ? "clean_stop" : ""));
   }
+}
+
+Task<void> stop_slowly(Env& env) { co_await with_grace(env.clock, 300ms, env.clock.sleep_for(1h)); }
+
+TEST_CASE("the drain of one node does not excuse the slow stop of another") {
+  const auto run = run_seed(1, FaultSet(), [](sim::Simulation& sim) {
+    sim.set_stop_patience(100ms);
+    sim.add_node(sim.add_host("n"), "n",
+                 [](Env& env) { return serve_endless_session(env, std::nullopt); });
+    sim.add_node(sim.add_host("slow"), "slow", &stop_slowly);
+  });
+  CHECK(run.violation.value().detail.starts_with("slow did not stop"));
+}
+
+Task<void> block_many(Env& env) {
+  constexpr int count = 4100;
+  RpcPair pair(env, {.requests_per_connection_max = count, .requests_max = SIZE_MAX});
+  std::string results;
+  Scope calls(env.executor);
+  for (int each = 0; each < count; ++each) calls.spawn(pair.call_block(&results));
+  co_await pair.until_blocked(count);
+  pair.release.set();
+  co_await calls.join();
+  co_await pair.finish();
+}
+
+TEST_CASE("sim: a `requests_max` of SIZE_MAX is no limit") {
+  conformance::run(conformance::Backend::sim, block_many);
 }
 
 struct Ledger {

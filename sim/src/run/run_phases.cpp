@@ -320,8 +320,7 @@ class Run final : PausedRun {
     }
     const TimePoint start = world_.now();
     const std::optional<Duration>& chosen = sim_.scenario.stop_timeout;
-    if (!wait_beyond_drains(start + chosen.value_or(sim_.stop_patience.value_or(seconds(1)))) ||
-        !check_stopped())
+    if (!check_stopped_by(start + chosen.value_or(sim_.stop_patience.value_or(seconds(1)))))
       return false;
     if (!wait_for_programs(start + chosen.value_or(seconds(10)))) return false;
     for (const ProcessId process : sim_.awaited) {
@@ -342,30 +341,37 @@ class Run final : PausedRun {
     return true;
   }
 
-  // Moves `until` by the time in which a library drains.
-  bool wait_beyond_drains(TimePoint until) {
+  // The time in which a library drains extends the deadline of its own process.
+  bool check_stopped_by(TimePoint deadline) {
     constexpr Duration step = std::chrono::milliseconds(10);
-    const TimePoint latest = saturating_add(until, std::chrono::minutes(2));
-    const auto is_draining = [this](ProcessId each) { return world_.is_draining(each); };
-    do {
-      if (!wait_for_programs(std::min(until, world_.now() + step))) return false;
-      if (until < latest && std::ranges::any_of(sim_.awaited, is_draining)) until += step;
-    } while (sim_.is_awaiting_programs() && world_.now() < until);
+    constexpr Duration extension_max = std::chrono::minutes(2);
+    std::vector<Duration> extensions(sim_.awaited.size());
+    for (bool waits = true; waits;) {
+      const TimePoint now = world_.now();
+      if (!wait_for_programs(now < deadline ? std::min(deadline, now + step) : now + step))
+        return false;
+      waits = false;
+      for (std::size_t index = 0; index < extensions.size(); ++index) {
+        const ProcessId process = sim_.awaited[index];
+        if (!world_.running(process)) continue;
+        if (world_.is_draining(process) && extensions[index] < extension_max)
+          extensions[index] += step;
+        const bool has_time = world_.now() - deadline < extensions[index];
+        if (!has_time && !may_stop_later(process)) return false;
+        waits = waits || has_time;
+      }
+    }
     return true;
   }
 
-  // Existing programs may take longer, unless the world has set a time.
-  bool check_stopped() {
-    for (const ProcessId process : sim_.awaited) {
-      if (!world_.running(process)) continue;
-      if (!sim_.stop_patience && sim_.output.is_existing_program(process)) continue;
-      sim_.fail("clean_stop",
-                fmt::format("{} did not stop when asked to\n{}", world_.process_name(process),
-                            world_.task_tree()),
-                true);
-      return false;
-    }
-    return true;
+  // Existing programs may take longer, unless the world has set a time. Others fail the run.
+  bool may_stop_later(ProcessId process) {
+    if (!sim_.stop_patience && sim_.output.is_existing_program(process)) return true;
+    sim_.fail("clean_stop",
+              fmt::format("{} did not stop when asked to\n{}", world_.process_name(process),
+                          world_.task_tree()),
+              true);
+    return false;
   }
 
   bool check_leaks() {
