@@ -196,9 +196,9 @@ CASE(siblings_keep_memory_that_they_seldom_write) {
   pipe(answer.data());
   // This one differs in a page, and sleeps while the others take turns.
   if (fork() == 0) {
-    char* const own = first + (pages - 1) * page;
-    *own = 's';
-    for (char more = 1; more != 0 && read(wake[0], &more, 1) == 1;) write(answer[1], own, 1);
+    char* const last_page = first + (pages - 1) * page;
+    *last_page = 's';
+    for (char more = 1; more != 0 && read(wake[0], &more, 1) == 1;) write(answer[1], last_page, 1);
     _exit(0);
   }
   SHOW(wrong_in_ring(3, 10 * quiet_rounds + 1, [&](std::size_t member) {
