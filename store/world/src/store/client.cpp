@@ -178,7 +178,10 @@ std::string StoreClient::encode(bool with_password) {
       count += append_grouped(bytes, input,
                               draws_.chance(1, 2) ? Grouping::transaction : Grouping::script);
     } else {
+      const std::size_t begin = bytes.size();
       append_request(bytes, input);
+      if (input.command == Command::set && all_.late_writes != nullptr)
+        all_.late_writes->announce(bytes.substr(begin), connection_.local_endpoint());
       ++count;
     }
     request.reply = count - 1;

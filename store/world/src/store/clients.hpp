@@ -17,6 +17,7 @@
 #include "piccolo/node/config.hpp"
 #include "piccolo/sim/history.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "store/checks/late_writes.hpp"
 #include "store/locks.hpp"
 #include "store/model.hpp"
 
@@ -39,6 +40,7 @@ struct StoreClients {
   std::function<void(const char* invariant, const std::string& detail)> violated;
   History<StoreModel> history;
   SharedLock lock;
+  LateWrites* late_writes = nullptr;  // null if the log is unknown
   // Clients meet at the keys of two groups: this one and the next. After many writes with an
   // unknown result, the history of these keys would take too long to check: then they use others.
   std::uint32_t shared_group = 0;

@@ -22,6 +22,7 @@ class StoreConnection {
   explicit StoreConnection(Env& env) noexcept : env_(env) {}
 
   bool is_open() const noexcept { return stream_.is_open(); }
+  Endpoint local_endpoint() const noexcept { return stream_.local_endpoint(); }
   // Connects, without sending a request. `tls` may be null, and is the same in each call.
   Task<Result<void>> open(Endpoint node, Duration patience, const TlsConfig* tls = nullptr);
   void close() noexcept;

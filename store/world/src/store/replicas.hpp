@@ -21,6 +21,7 @@
 #include "piccolo/node/store/store.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "store/checks/audits.hpp"
+#include "store/checks/late_writes.hpp"
 #include "store/checks/ledger.hpp"
 #include "store/checks/member_checks.hpp"
 
@@ -42,6 +43,7 @@ class StoreReplicas final : public Observer {
 
   StoreLedger& ledger() noexcept { return ledger_; }
   const StoreLedger& ledger() const noexcept { return ledger_; }
+  LateWrites& late_writes() noexcept { return late_writes_; }
   const MemberChecks& member(std::size_t node) const { return replicas_[node]->checks; }
   // That of the highest term, whether or not it still leads; at first, node 0.
   std::size_t latest_leader() const noexcept;
@@ -118,6 +120,7 @@ class StoreReplicas final : public Observer {
   Simulation& sim_;
   StoreLedger ledger_;
   DiskAudits audits_;
+  LateWrites late_writes_{sim_};
   std::vector<std::unique_ptr<Replica>> replicas_;
   std::map<raft::Term, std::size_t> leader_of_;
   std::set<raft::Term> handed_over_;

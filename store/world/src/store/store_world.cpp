@@ -239,6 +239,7 @@ void build(Simulation& sim, const StoreProgram& program, StoreUpgrades* upgrades
   auto& machines = sim.keep<StoreMachines>(sim, replicas, program);
   StoreService service = add_nodes(sim, plan, machines);
   sim.world().add_observer(replicas);
+  sim.world().add_observer(replicas.late_writes());
   sim.world().add_observer(machines);
   service.is_hopeless = lacks_majority(sim, plan, machines, replicas);
   StoreWorkload* workload = nullptr;
@@ -257,6 +258,10 @@ void build(Simulation& sim, const StoreProgram& program, StoreUpgrades* upgrades
   machines.after_move([&sim, &clients](std::size_t node, NodeConfig&) {
     clients.service.nodes[node].address = sim.world().host_address(static_cast<HostId>(node));
   });
+  if (plan.sees_steps && !plan.compares_with_log) {
+    clients.late_writes = &replicas.late_writes();
+    clients.late_writes->read_log(replicas.ledger());
+  }
   if (plan.features.locks) use_lock(sim, clients);
   if (plan.has_administrator) {
     add_store_administrator(

@@ -42,9 +42,12 @@ Task<PipelineOutcome> CheckedSession::exchange(const Pipeline* pipeline, Duratio
   progress_.seen = progress_.read = workload_.ledger.commit_index();
   if (pipeline->requests().empty()) co_return progress_.outcome;
   progress_.may_use_old_version = workload_.may_use_old_version();
-  // Before a reply, the node may not even know of the connection.
   for (const Pipeline::Request& each : pipeline->requests()) {
-    if (each.write != nullptr && has_had_reply_ && clients_.service.is_sentinel)
+    if (each.write == nullptr) continue;
+    if (workload_.data.first_header(store::newest_data_version) != 0 && connection_.is_open())
+      each.write->origin = workload_.late_writes.origin_at(connection_.local_endpoint());
+    // Before a reply, the node may not even know of the connection.
+    if (has_had_reply_ && clients_.service.is_sentinel)
       each.write->only_in = workload_.replicas.led_by(node_);
   }
   Task<Result<void>> work = converse(pipeline);

@@ -47,7 +47,11 @@ Duration shortest_life(Simulation& sim, Duration life) {
 }
 
 StoreWorkload::StoreWorkload(Simulation& simulation, StoreReplicas& of, const StoreFeatures& used)
-    : sim(simulation), replicas(of), ledger(of.ledger()), features(used) {
+    : sim(simulation),
+      replicas(of),
+      ledger(of.ledger()),
+      late_writes(of.late_writes()),
+      features(used) {
   using namespace std::string_literals;
   Draws draws = sim.random().stream("workload");
   const std::array unusual{""s,
@@ -152,6 +156,8 @@ void StoreWorkload::execute(SentWrite& write, const Execution& on) {
             "entry {} of term {} has {}, which was sent to the leader of term {} before a failover",
             on.entry, on.term, excerpt(write.words), write.only_in));
   }
+  if (write.origin && !on.is_unlogged && late_writes.is_late(*write.origin))
+    late_writes.report(on.entry, excerpt(write.words));
   write.entry = on.entry;
   write.order = ++executed_;
   if (on.data.is_full()) ++at_quota;

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,7 @@ struct SentWrite {
   bool is_refused = false;
   // If it was sent to a leader that must close its connections at a failover: that one's term.
   raft::Term only_in = 0;
+  std::optional<LateWrites::Origin> origin = {};  // none while a member may have an older release
   // When it is committed:
   raft::Index entry = 0;
   std::uint64_t order = 0;  // among all writes, from 1
@@ -69,6 +71,7 @@ class StoreWorkload {
   Simulation& sim;
   const StoreReplicas& replicas;
   StoreLedger& ledger;
+  LateWrites& late_writes;
   const StoreFeatures features;
   ReferenceData data;
 
