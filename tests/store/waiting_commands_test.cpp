@@ -19,6 +19,7 @@ class Owner final : public WaitingCommands::Owner {
   void reads_wait() override {}
   TimePoint now() const override { return {}; }
 
+  bool has_passed(TimePoint) override { return false; }
   int entries_wanted = 0;
 };
 

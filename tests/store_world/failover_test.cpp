@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <functional>
 #include <list>
 
 #include "catch.hpp"
@@ -75,6 +76,65 @@ TEST_CASE("failover: a handover closes no connection") {
     for (ScriptedClient& each : clients) CHECK(each.ask("SET a 1") == "OK");
   }
   CHECK(store.probes["contact lost"] == 0);
+}
+
+// Releases the lock on a follower that is cut off, and takes it again when that has given up.
+std::string holder_after_cut(const StoreConfig& config, Duration cut,
+                             const std::function<void(World&)>& meanwhile) {
+  ScriptedStore store(3, config);
+  const HostId host = store.world.add_host("app");
+  ScriptedClient first(store, host, 1);
+  ScriptedClient second(store, host, 0);
+  REQUIRE(first.ask("SET lock A") == "OK");
+  REQUIRE(second.ask("PING") == "PONG");
+  for (const HostId other : {0U, 2U}) {
+    store.world.inject(Hold{1, other}).heal_at(store.world.now() + cut);
+    store.world.inject(Hold{other, 1}).heal_at(store.world.now() + cut);
+  }
+  first.send("DEL lock");
+  store.run_for(50ms);
+  meanwhile(store.world);
+  first.next();
+  REQUIRE(second.ask("DEL lock; SET lock A NX").ends_with("OK"));
+  store.run_for(10s);
+  return store.ask(0, {"GET", "lock"});
+}
+
+TEST_CASE("failover: a forwarded write never follows the next ones of its client") {
+  StoreConfig impatient;
+  impatient.request_timeout = 600ms;
+  for (Duration cut = 200ms; cut < 2500ms; cut += 200ms) {
+    CAPTURE(cut / 1ms);
+    CHECK(holder_after_cut(with_sentinel_name(), cut, [](World&) {}) == "A");
+    CHECK(holder_after_cut(impatient, cut, [](World&) {}) == "A");
+    CHECK(holder_after_cut({}, cut, [](World& world) { world.stop(1); }) == "A");
+  }
+}
+
+TEST_CASE("failover: a write that is delayed beyond its deadline is sent again") {
+  ScriptedStore store(3);
+  ScriptedClient client(store, store.world.add_host("app"), 1);
+  REQUIRE(client.ask("INCR n") == "1");
+  store.world.inject(Hold{1, 0}).heal_at(store.world.now() + 1200ms);
+  CHECK(client.ask("INCR n") == "2");
+  CHECK(store.ask(0, {"GET", "n"}) == "2");
+}
+
+TEST_CASE("failover: a subscriber stays connected, unless it writes at once") {
+  ScriptedStore store(3, with_sentinel_name());
+  const HostId host = store.world.add_host("app");
+  ScriptedClient reader(store, host, 1);
+  ScriptedClient writer(store, host, 1);
+  for (ScriptedClient* each : {&reader, &writer})
+    REQUIRE(each->ask("SET lock A; SUBSCRIBE news") == "OK; [subscribe news 1]");
+  store.world.terminate(0);
+  store.run_for(3s);
+  writer.send("UNSUBSCRIBE; DEL lock");
+  writer.rest();
+  store.integer(2, {"PUBLISH", "news", "text"});
+  CHECK(reader.next() == "[message news text]");
+  store.run_for(10s);
+  CHECK(reader.ask("UNSUBSCRIBE; GETDEL lock") == "[unsubscribe news 0]; A");
 }
 
 }  // namespace piccolo::test::failover

@@ -162,7 +162,8 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   options.counters = &replica.client_counters();
   Mailbox<Result<void>> ended(1);
   Scope tasks(env.executor);
-  tasks.spawn(serve_clients(env, std::move(ports->clients), replica, options));
+  Scope clients(env.executor);
+  clients.spawn(serve_clients(env, std::move(ports->clients), replica, options));
   if (ports->sentinel)
     tasks.spawn(
         serve_clients(env, std::move(*ports->sentinel), replica, for_sentinel_port(options)));
@@ -173,6 +174,8 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   tasks.spawn(run_replica(&replica, std::move(ports->members), &ended));
   if (config.store.tls.is_used()) tasks.spawn(tls.watch_files());
   const Result<void> outcome = co_await wait_for_end(&replica, &tasks, &ended);
+  clients.cancel();  // first, so that the replica still learns the fate of their forwarded writes
+  co_await clients.join();
   tasks.cancel();
   co_await tasks.join();
   co_return outcome;

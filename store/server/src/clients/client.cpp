@@ -46,7 +46,9 @@ Client::Client(Port& port, Stream stream, Fiber& fiber)
       pace_(port.turns, port.env.clock),
       share_(port.buffers, session_.id, [this] { exceeded_total(); }),
       login_alarm_(port.env.clock, [this] { missed_login(); }),
-      message_alarm_(port.env.clock, [this] { interrupt_read(); }) {
+      message_alarm_(port.env.clock, [this] { interrupt_read(); }),
+      staleness_(port.stale, fiber,
+                 [this] { return session_.subscriber.size() > 0 && !is_executing_write_; }) {
   ++port.counters.connected;
 }
 
@@ -129,6 +131,7 @@ Task<void> Client::execute(const Run& run) {
     count_reads(run.count, replies, begin);
     if (bytes.ends_with(put_off_mark)) co_await finish_reads(run.requests, run.count);
   } else if (run.access == Access::write) {
+    if (!begin_write()) co_return;
     const Subscriptions& subscriptions = port_.sessions.subscriptions;
     std::vector<std::size_t> receivers;
     if (!subscriptions.empty()) receivers = subscriptions.receivers_of(run.requests);
@@ -145,9 +148,17 @@ Task<void> Client::execute(const Run& run) {
   } else {
     co_await do_errand();
   }
+  is_executing_write_ = false;
   owes_reply_ = !is_served() && bytes.size() == begin;
   if (bytes.size() > begin && bytes[begin] == '-')
     leave_if_cut_off(std::string_view(bytes).substr(begin));
+}
+
+// Returns whether it may be executed.
+bool Client::begin_write() noexcept {
+  staleness_.before_write();
+  is_executing_write_ = true;
+  return is_served();
 }
 
 // The others may have a leader. A library that uses discovery finds it when it has to connect
@@ -180,6 +191,7 @@ Task<void> Client::do_errand() {
       account();
       if (!is_served()) co_return;
     } else {
+      if (!begin_write()) co_return;
       co_await port_.database.execute(Access::write, errand.request, 1, replies);
       pace_.executed(1, errand.request.size(), replies.work());
     }

@@ -38,6 +38,7 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   void begin_read();
   void end_read(const Result<std::size_t>& got);
   Task<void> execute(const Run& run);
+  bool begin_write() noexcept;
   void leave_if_cut_off(std::string_view error);
   Task<void> do_errand();
   void count_reads(std::size_t count, const Reply& replies, std::size_t begin) noexcept;
@@ -80,12 +81,14 @@ class Client final : private Subscriber::Owner, private ClientStream::Owner {
   std::optional<ConnectionTable::Entry> place_;
   Alarm login_alarm_;
   Alarm message_alarm_;
+  StaleConnections::Entry staleness_;
 
   std::size_t sent_ = 0;        // of the replies
   std::size_t part_bytes_ = 0;  // of a long reply that is being collected or sent
   std::string farewell_;        // the error of `dismiss`
   bool is_logged_in_ = false;   // the table of `place_`
   bool is_reading_ = false;
+  bool is_executing_write_ = false;
   bool is_interrupted_ = false;  // the read was canceled, because messages wait
   bool is_in_reply_ = false;     // the replies end with a part of one
   bool owes_reply_ = false;      // to a request that is no longer in the input

@@ -14,7 +14,6 @@ namespace {
 
 Task<void> serve_client(Port& port, Stream stream) {
   Fiber* const fiber = co_await this_fiber();
-  const StaleConnections::Entry entry(port.stale, *fiber);
   Client client(port, std::move(stream), *fiber);
   co_await client.serve();
 }

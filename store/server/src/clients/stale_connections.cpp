@@ -10,18 +10,24 @@ namespace {
 constexpr Duration backlog_quiet_time = std::chrono::milliseconds(1);
 // After the first, a connection may be accepted, but its task not have run.
 constexpr int backlog_quiet_rounds = 2;
+// TCP repeats a lost segment within this time, after the longest cut that a subscriber survives.
+constexpr Duration write_ban_time = std::chrono::seconds(10);
 
 }  // namespace
 
-StaleConnections::Entry::Entry(StaleConnections& all, Fiber& fiber)
-    : all_(all), number_(++all.accepted_) {
+StaleConnections::Entry::Entry(StaleConnections& all, Fiber& fiber, std::function<bool()> is_spared)
+    : all_(all), fiber_(fiber), is_spared_(std::move(is_spared)), number_(++all.accepted_) {
   if (!all_.is_enabled_) return;
   all_.database_.check_contact();
   if (number_ <= all_.stale_up_to_) {
     fiber.request_cancel();
   } else {
-    all_.open_.emplace(number_, &fiber);
+    all_.open_.emplace(number_, this);
   }
+}
+
+void StaleConnections::Entry::before_write() noexcept {
+  if (spared_at_ && all_.clock_.now() - *spared_at_ < write_ban_time) fiber_.request_cancel();
 }
 
 StaleConnections::StaleConnections(Clock& clock, Database& database, bool is_enabled)
@@ -34,8 +40,15 @@ StaleConnections::~StaleConnections() {
 }
 
 void StaleConnections::close_all() noexcept {
-  for (const auto& [number, fiber] : open_) fiber->request_cancel();
-  open_.clear();
+  std::erase_if(open_, [this](const auto& each) {
+    Entry& entry = *each.second;
+    if (entry.is_spared_()) {
+      entry.spared_at_ = clock_.now();
+      return false;
+    }
+    entry.fiber_.request_cancel();
+    return true;
+  });
   stale_up_to_ = accepted_ + 2 * static_cast<std::uint64_t>(ListenOptions().backlog);
   closed_.notify();
 }

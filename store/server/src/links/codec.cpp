@@ -29,6 +29,9 @@ class Encoder {
     const auto bytes = std::bit_cast<std::array<char, sizeof(T)>>(little_endian(value));
     to_.append(bytes.data(), bytes.size());
   }
+  void time(TimePoint value) {
+    number(static_cast<std::uint64_t>(value.time_since_epoch().count()));
+  }
   void flag(bool value) { number(std::uint8_t{value}); }
   template <class E>
   void choice(E value, E) {
@@ -76,6 +79,11 @@ class Decoder {
     std::memcpy(&value, from_.data(), sizeof value);
     value = little_endian(value);
     from_.remove_prefix(sizeof value);
+  }
+  void time(TimePoint& value) noexcept {
+    std::uint64_t read = 0;
+    number(read);
+    value = TimePoint(Duration(static_cast<std::int64_t>(read)));
   }
   void flag(bool& value) noexcept {
     std::uint8_t read = 0;
@@ -263,14 +271,14 @@ void fields(auto& codec, Is<SnapshotSlice> auto& slice) {
 }
 
 void fields(auto& codec, Is<ForwardedRequest> auto& request) {
-  auto& [writes, resp_version, count, requests] = request;
+  auto& [writes, resp_version, count, requests, deadline] = request;
   codec.flag(writes);
   codec.number(resp_version);
   codec.number(count);
 }
 
 void fields(auto& codec, Is<ForwardResult> auto& result) {
-  auto& [outcome, replies, work] = result;
+  auto& [outcome, replies, work, open_until] = result;
   codec.choice(outcome, ForwardResult::Outcome::unknown);
   codec.text(replies);
 }
@@ -307,6 +315,7 @@ void encode(std::string& to, const Introduction& introduction) {
   if (introduction.versions.newest >= 3) fields_of_version_3(encoder, introduction.hello);
   if (introduction.versions.newest >= 4) fields_of_version_4(encoder, introduction.hello);
   if (introduction.versions.newest >= 5) fields_of_version_5(encoder, introduction.hello);
+  if (introduction.versions.newest >= 7) encoder.time(introduction.clock);
 }
 
 void encode(std::string& to, const raft::Message& message) {
@@ -322,6 +331,8 @@ void encode(std::string& to, const Numbered<SnapshotSlice>& slice, std::string_v
 void encode(std::string& to, const Numbered<ForwardedRequest>& request, std::string_view requests) {
   encode_numbered(Encoder(to), request);
   Encoder(to).text(requests);
+  // Without it, the message is that of version 6.
+  if (request.message.deadline != TimePoint::max()) Encoder(to).time(request.message.deadline);
 }
 
 void encode(std::string& to, const Numbered<ForwardResult>& reply) {
@@ -346,6 +357,7 @@ std::optional<Introduction> decode(std::string_view bytes) {
   if (read.versions.newest >= 3) fields_of_version_3(decoder, read.hello);
   if (read.versions.newest >= 4) fields_of_version_4(decoder, read.hello);
   if (read.versions.newest >= 5) fields_of_version_5(decoder, read.hello);
+  if (read.versions.newest >= 7) decoder.time(read.clock);
   decoder.require(read.hello.announced.host.size() <= client_address_max);
   decoder.require(read.hello.server != 0 && read.hello.client_address.size() <= client_address_max);
   // A later version may add something at the end.
@@ -374,6 +386,10 @@ std::optional<Numbered<ForwardedRequest>> decode(std::string_view bytes) {
   Decoder decoder(bytes);
   auto read = decode_numbered<ForwardedRequest>(decoder);
   decoder.text(read.message.requests);
+  if (!decoder.finished()) {
+    decoder.time(read.message.deadline);
+    decoder.require(read.message.deadline != TimePoint::max());
+  }
   return finished(decoder, read);
 }
 

@@ -20,7 +20,8 @@ struct Introduction {
   explicit Introduction(Hello self, ProtocolVersions own = ProtocolVersions())
       : versions(own), hello(std::move(self)) {}
   ProtocolVersions versions;
-  Hello hello;  // only read if the versions overlap with ours
+  Hello hello;      // only read if the versions overlap with ours
+  TimePoint clock;  // `Links::now` of the sender
 };
 
 // A message that is answered. Its number is unique on the connection.

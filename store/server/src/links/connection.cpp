@@ -31,6 +31,22 @@ Task<Result<void>> Connection::introduce() {
   co_return Result<void>();
 }
 
+void Connection::add_hello() {
+  Introduction introduction(self_, versions());
+  introduction.clock = deadline_clock_.now();
+  add(FrameKind::hello, introduction);
+}
+
+// When the last hello arrived, the peer's clock was at least at the time in it. This clock may run
+// up to a quarter faster than that one.
+TimePoint Connection::set_deadline(ForwardedRequest& request, Duration lifetime) const noexcept {
+  const TimePoint now = env_.clock.now();
+  if (version() < 7) return saturating_add(now, options_.timing.reply_timeout);
+  const Duration after_hello = saturating_add(now, lifetime) - hello_arrived_at_;
+  request.deadline = saturating_add(peer_.clock, after_hello);
+  return saturating_add(saturating_add(hello_arrived_at_, after_hello), after_hello / 4);
+}
+
 // A server of protocol 2 would skip the commands that it does not know. It does not read
 // `used_version`, but it reports versions that it does not speak.
 ProtocolVersions Connection::versions() const noexcept {
@@ -98,6 +114,7 @@ Task<Result<Frame>> Connection::receive() {
         }
         peer_ = *std::move(hello);
         has_hello_ = true;
+        hello_arrived_at_ = env_.clock.now();
         if (conflict() != Conflict::none) co_return failure(std::errc::protocol_error);
       }
       co_return frame;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "links/codec.hpp"
+#include "links/deadline_clock.hpp"
 #include "links/frame.hpp"
 #include "links/waiting.hpp"
 #include "piccolo/core/env.hpp"
@@ -23,8 +24,13 @@ namespace piccolo::store::link {
 class Connection {
  public:
   Connection(Env& env, Stream stream, const Hello& self, const LinkOptions& options,
-             LinkHandler& handler)
-      : env_(env), stream_(std::move(stream)), self_(self), options_(options), handler_(handler) {}
+             LinkHandler& handler, DeadlineClock& clock)
+      : env_(env),
+        stream_(std::move(stream)),
+        self_(self),
+        options_(options),
+        handler_(handler),
+        deadline_clock_(clock) {}
 
   Endpoint remote() const noexcept { return stream_.remote_endpoint(); }
   // Exchanges the first messages. Fails like `receive`.
@@ -35,6 +41,8 @@ class Connection {
   std::uint16_t version() const noexcept {
     return std::min(options_.versions.newest, peer_.versions.newest);
   }
+  // Sets the deadline of a request, if the peer knows those. Returns `ForwardResult::open_until`.
+  TimePoint set_deadline(ForwardedRequest& request, Duration lifetime) const noexcept;
   // Whether these servers must refuse each other; and in words, with what to do about it.
   Conflict conflict() const noexcept;
   std::string describe_conflict() const;
@@ -54,7 +62,7 @@ class Connection {
     wake_.try_send(Wake());
     return added;
   }
-  void add_hello() { add(FrameKind::hello, Introduction(self_, versions())); }
+  void add_hello();
   // Whether so much waits for the stream that nothing should be added.
   bool is_full() const noexcept { return added_ - taken_ >= options_.queue_bytes; }
   // Sends what is added, and a hello from time to time, until the stream fails.
@@ -87,6 +95,8 @@ class Connection {
   const Hello& self_;
   const LinkOptions& options_;
   LinkHandler& handler_;
+  DeadlineClock& deadline_clock_;
+  TimePoint hello_arrived_at_;
   TimePoint next_report_;
   Introduction peer_;
   FrameReader reader_;

@@ -52,7 +52,7 @@ Task<void> Links::Impl::serve(Stream stream) {
     if (!secure) co_return;
     stream = *std::move(secure);
   }
-  Connection connection(env_, std::move(stream), self_, options_, handler_);
+  Connection connection(env_, std::move(stream), self_, options_, handler_, deadline_clock_);
   Result<void> ended =
       co_await with_timeout(env_.clock, options_.timing.connect_timeout, connection.introduce());
   if (ended) {

@@ -13,6 +13,18 @@ using link::FrameKind;
 using link::Numbered;
 using Outcome = ForwardResult::Outcome;
 
+namespace {
+
+ForwardedRequest request_of(bool writes, std::uint32_t count, std::uint8_t resp_version) {
+  ForwardedRequest request;
+  request.writes = writes;
+  request.resp_version = resp_version;
+  request.count = count;
+  return request;
+}
+
+}  // namespace
+
 LinkOptions::LinkOptions() {
   timing.retry = std::chrono::milliseconds(50);
   timing.retry_max = std::chrono::milliseconds(500);
@@ -135,18 +147,23 @@ Task<Result<void>> Links::Impl::deliver(raft::ServerId to, SnapshotSlice slice,
 }
 
 Task<ForwardResult> Links::Impl::forward(raft::ServerId to, ForwardedRequest request,
-                                         std::string_view requests) {
+                                         std::string_view requests,
+                                         std::optional<Duration> lifetime) {
   const Member* const member = member_with(to);
   if (member == nullptr || member->connection->is_full()) {
     co_return ForwardResult(Outcome::not_executed);
   }
   const std::shared_ptr<Connection> connection = member->connection;
   const std::uint64_t number = connection->next_call();
+  const TimePoint open_until =
+      lifetime ? connection->set_deadline(request, *lifetime) : TimePoint();
   const Numbered message(number, std::move(request));
   if (!connection->add(FrameKind::request, message, requests)) {
     co_return ForwardResult(Outcome::not_executed);
   }
-  co_return co_await call(connection, number, options_.timing.reply_timeout);
+  ForwardResult result = co_await call(connection, number, options_.timing.reply_timeout);
+  result.open_until = open_until;
+  co_return result;
 }
 
 Links::Links(Env& env, LinkHandler& handler, Hello hello, LinkOptions options)
@@ -183,11 +200,15 @@ Task<Result<void>> Links::deliver(raft::ServerId to, raft::Position last_include
 
 Task<ForwardResult> Links::forward(raft::ServerId to, bool writes, std::string_view requests,
                                    std::uint32_t count, std::uint8_t resp_version) {
-  ForwardedRequest request;
-  request.writes = writes;
-  request.resp_version = resp_version;
-  request.count = count;
-  return impl_->forward(to, std::move(request), requests);
+  return impl_->forward(to, request_of(writes, count, resp_version), requests, std::nullopt);
 }
+
+Task<ForwardResult> Links::forward_writes(raft::ServerId to, std::string_view requests,
+                                          std::uint32_t count, std::uint8_t resp_version,
+                                          Duration lifetime) {
+  return impl_->forward(to, request_of(true, count, resp_version), requests, lifetime);
+}
+
+TimePoint Links::now() noexcept { return impl_->now(); }
 
 }  // namespace piccolo::store

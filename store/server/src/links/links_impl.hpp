@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -80,7 +81,8 @@ class Links::Impl {
                            Duration timeout);
   Task<Result<void>> deliver(raft::ServerId to, SnapshotSlice slice, std::string_view data);
   Task<ForwardResult> forward(raft::ServerId to, ForwardedRequest request,
-                              std::string_view requests);
+                              std::string_view requests, std::optional<Duration> lifetime);
+  TimePoint now() noexcept { return deadline_clock_.now(); }
 
  private:
   // outgoing.cpp
@@ -118,6 +120,7 @@ class Links::Impl {
   LinkHandler& handler_;
   Hello self_;
   const LinkOptions options_;
+  link::DeadlineClock deadline_clock_{env_.clock};
 
   std::vector<std::shared_ptr<Member>> members_;
   Scope* connecting_ = nullptr;  // while `run` runs

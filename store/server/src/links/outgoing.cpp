@@ -110,8 +110,8 @@ std::string Links::Impl::report(Member& member, const std::error_code& error) {
 }
 
 Task<std::string> Links::Impl::converse(Member& member, Stream stream) {
-  const auto connection =
-      std::make_shared<Connection>(env_, std::move(stream), self_, options_, handler_);
+  const auto connection = std::make_shared<Connection>(env_, std::move(stream), self_, options_,
+                                                       handler_, deadline_clock_);
   Result<void> ended =
       co_await with_timeout(env_.clock, options_.timing.connect_timeout, connection->introduce());
   if (ended) {

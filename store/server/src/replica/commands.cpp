@@ -76,7 +76,10 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
   const std::size_t all = count;
   TimePoint end = saturating_add(begin, config_.store.request_timeout);
   for (;;) {
-    const Outcome outcome = co_await execute_once(writes, requests, count, replies);
+    Commands commands(waiting_, writes, requests, replies);
+    commands.count = count;
+    commands.since = begin;
+    const Outcome outcome = co_await execute_once(commands);
     const bool is_answered = outcome == Outcome::answered;
     if (is_answered && (!writes || !replies.bytes().ends_with(put_off_mark))) {
       co_return (writes ? statistics_.writes : statistics_.reads)
@@ -101,30 +104,35 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
   }
 }
 
+bool Replica::has_passed(TimePoint deadline) {
+  if (links_->now() <= deadline) return false;
+  env_.probes.reached("late write refused");
+  return true;
+}
+
 void Replica::fail(std::string_view error, std::size_t count, Reply& replies) {
   statistics_.failed_commands += count;
   add_errors(error, count, replies);
 }
 
 // Appends replies only if the result is `answered`.
-Task<Outcome> Replica::execute_once(bool writes, std::string_view requests, std::size_t count,
-                                    Reply& replies) {
+Task<Outcome> Replica::execute_once(const Commands& commands) {
   const raft::ServerId leader = leader_for_commands();
   if (data_.keyspace.data_version() < known_version_ || known_version_ < newest_data_version)
-    return execute_if_known(leader, writes, requests, count, replies);
-  return execute_at(leader, writes, requests, count, replies);
+    return execute_if_known(leader, commands);
+  return execute_at(leader, commands);
 }
 
 // While the store may still have an older data version. A leader of version 1 would write anything
 // to the log, so a member that forwards to an older leader checks, too.
-Task<Outcome> Replica::execute_if_known(raft::ServerId leader, bool writes,
-                                        std::string_view requests, std::size_t count,
-                                        Reply& replies) {
+Task<Outcome> Replica::execute_if_known(raft::ServerId leader, const Commands& commands) {
+  const std::string_view requests = commands.requests;
+  Reply& replies = *commands.replies;
   const bool is_leader = leader == raft_->self();
   const Hello* const other = is_leader ? nullptr : links_->hello_of(leader);
   if (!is_leader && other == nullptr) co_return Outcome::not_executed;
   if (!is_leader && other->data_version >= newest_data_version) {
-    co_return co_await execute_at(leader, writes, requests, count, replies);
+    co_return co_await execute_at(leader, commands);
   }
   const bool is_other_old = is_leader && abilities_->oldest_member() != 0;
   const raft::ServerId old = is_other_old ? abilities_->oldest_member() : leader;
@@ -133,15 +141,18 @@ Task<Outcome> Replica::execute_if_known(raft::ServerId leader, bool writes,
   const bool is_full =
       version == first_data_version && quota != 0 && data_.keyspace.used_bytes() > quota;
   const RefusedRequests refused(requests, version, membership_->address_of(old), is_full);
-  if (refused.empty()) co_return co_await execute_at(leader, writes, requests, count, replies);
+  if (refused.empty()) co_return co_await execute_at(leader, commands);
   if (has_forward_mark(requests) ||
       (is_leader && refused.needs_newer_version() && may_raise_version()))
     co_return Outcome::not_executed;
   std::string text;
   Reply accepted(text, replies.protocol());
   if (refused.accepted_count() > 0) {
-    const Outcome outcome =
-        co_await execute_at(leader, writes, refused.accepted(), refused.accepted_count(), accepted);
+    Commands rest = commands;
+    rest.requests = refused.accepted();
+    rest.count = refused.accepted_count();
+    rest.replies = &accepted;
+    const Outcome outcome = co_await execute_at(leader, rest);
     if (outcome != Outcome::answered) co_return outcome;
   }
   refused.merge(text, replies);
@@ -172,8 +183,11 @@ raft::ServerId Replica::leader_for_commands() const {
   return 0;
 }
 
-Task<Outcome> Replica::execute_at(raft::ServerId leader, bool writes, std::string_view requests,
-                                  std::size_t count, Reply& replies) {
+Task<Outcome> Replica::execute_at(raft::ServerId leader, const Commands& commands) {
+  const bool writes = commands.write;
+  const std::string_view requests = commands.requests;
+  const std::size_t count = commands.count;
+  Reply& replies = *commands.replies;
   if (leader == 0) co_return Outcome::not_executed;
   if (leader == raft_->self()) {
     if (writes && health_->is_majority_full()) {
@@ -186,12 +200,14 @@ Task<Outcome> Replica::execute_at(raft::ServerId leader, bool writes, std::strin
     // Another member is about to lead.
     if (digests_->is_outvoted() || (writes && !health_->can_write()))
       co_return Outcome::not_executed;
-    const Result<Outcome> outcome = co_await Commands(waiting_, writes, requests, replies);
+    const Result<Outcome> outcome = co_await Commands(commands);
     co_return outcome.value_or(Outcome::unknown);
   }
   ForwardResult result;
-  if (writes && leader == raft_->leader() && can_mark(requests, data_.keyspace.data_version())) {
-    result = co_await forwarded_->forward(requests, count, replies.protocol());
+  if (writes) {
+    const bool marks =
+        leader == raft_->leader() && can_mark(requests, data_.keyspace.data_version());
+    result = co_await forwarded_->forward(leader, commands, marks);
   } else {
     result = co_await links_->forward(leader, writes, requests, static_cast<std::uint32_t>(count),
                                       static_cast<std::uint8_t>(replies.protocol()));
@@ -217,8 +233,10 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   if (refuse_unknown_writes(request, known_version_, replies)) {
     co_return ForwardResult(Outcome::answered, std::move(text));
   }
-  const Outcome outcome =
-      co_await execute_once(request.writes, request.requests, request.count, replies);
+  Commands commands(waiting_, request.writes, request.requests, replies);
+  commands.count = request.count;
+  commands.deadline = request.deadline;
+  const Outcome outcome = co_await execute_once(commands);
   ForwardResult result(outcome, std::move(text));
   result.work = replies.work();
   co_return result;

@@ -72,7 +72,7 @@ void Contact::lose(std::string_view why) {
   const raft::Configuration& members = raft_.configuration();
   if (members.servers.size() == 1 && members.find(raft_.self()) != nullptr) return;
   env_.probes.reached("contact lost");
-  env_.log.info("Closing all client connections: {}", why);
+  env_.log.info("Closing all client connections: {}; subscribers stay", why);
   lost_();
 }
 

@@ -1,8 +1,11 @@
 #include "replica/forwarded_writes.hpp"
 
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "piccolo/core/error.hpp"
+#include "piccolo/core/with_grace.hpp"
 #include "piccolo/core/with_timeout.hpp"
 #include "protocol/forward_mark.hpp"
 #include "protocol/parts.hpp"
@@ -41,35 +44,54 @@ ForwardedWrites::ForwardedWrites(const ReplicaParts& parts, std::uint64_t origin
   own_marks_.resize(forward_origin_bytes);
 }
 
-void ForwardedWrites::Write::finish(ForwardResult what) {
+void ForwardedWrites::Write::finish(std::optional<ForwardResult> what) {
+  is_followed = false;
   in.erase(number);
   result = std::move(what);
   finished.notify();
 }
 
-Task<ForwardResult> ForwardedWrites::forward(std::string_view requests, std::size_t count,
-                                             int protocol) {
+// Short, because a member that closes or stops waits for it. It grows for large writes and with
+// each attempt, so that they also arrive on a slow link.
+Duration ForwardedWrites::lifetime_of(const Commands& commands) const noexcept {
+  const Duration transfer = std::chrono::microseconds(commands.requests.size());
+  const Duration waited = env_.clock.now() - commands.since;
+  return std::min(config_.leader_timeout + transfer + waited, config_.request_timeout);
+}
+
+Task<ForwardResult> ForwardedWrites::forward(raft::ServerId leader, const Commands& commands,
+                                             bool marks) {
   const TimePoint end = saturating_add(env_.clock.now(), config_.request_timeout);
   Write write(writes_, next_number_++);
   write.term = raft_.term();
-  write.count = count;
-  write.protocol = protocol;
+  write.count = commands.count;
+  write.protocol = commands.replies->protocol();
   std::string marked;
-  marked.reserve(forward_mark_bytes + requests.size());
-  append_forward_mark(marked, {origin_, write.number, write.term});
-  marked += requests;
-  ForwardResult answer =
-      co_await links_.forward(raft_.leader(), true, marked, static_cast<std::uint32_t>(count),
-                              static_cast<std::uint8_t>(protocol));
-  if (answer.outcome != ForwardResult::Outcome::unknown) co_return answer;
-  const Fiber* const fiber = co_await this_fiber();
-  if (!write.result && !fiber->cancel_requested()) {
-    co_await with_timeout(env_.clock, end - env_.clock.now(), write.finished.wait());
+  if (marks) {
+    marked.reserve(forward_mark_bytes + commands.requests.size());
+    append_forward_mark(marked, {origin_, write.number, write.term});
+    marked += commands.requests;
+  } else {
+    write.finish(std::nullopt);
   }
+  const std::string_view sent = marks ? marked : commands.requests;
+  ForwardResult answer = co_await links_.forward_writes(
+      leader, sent, static_cast<std::uint32_t>(write.count),
+      static_cast<std::uint8_t>(write.protocol), lifetime_of(commands));
+  if (answer.outcome != ForwardResult::Outcome::unknown) co_return answer;
+  if (write.is_followed)
+    co_await with_timeout(env_.clock, end - env_.clock.now(), write.finished.wait());
+  co_await with_grace(env_.clock, Duration::max(), wait_while_open(&write, answer.open_until));
   if (!write.result) co_return answer;
   if (write.result->outcome == ForwardResult::Outcome::answered)
     env_.probes.reached("lost reply rebuilt");
   co_return *std::move(write.result);
+}
+
+Task<void> ForwardedWrites::wait_while_open(Write* write, TimePoint open_until) {
+  const piccolo::Executor::Draining draining(env_.executor);
+  while (!write->result && env_.clock.now() < open_until)
+    co_await with_timeout(env_.clock, open_until - env_.clock.now(), write->finished.wait());
 }
 
 void ForwardedWrites::reached(raft::Term term) {
@@ -108,8 +130,7 @@ bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace, ReplyB
 }
 
 void ForwardedWrites::skip() {
-  while (!writes_.empty())
-    writes_.begin()->second->finish(ForwardResult(ForwardResult::Outcome::unknown));
+  while (!writes_.empty()) writes_.begin()->second->finish(std::nullopt);
 }
 
 }  // namespace piccolo::store

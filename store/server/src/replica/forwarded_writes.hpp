@@ -16,6 +16,7 @@
 #include "piccolo/core/task.hpp"
 #include "piccolo/node/store/keyspace.hpp"
 #include "replica/parts.hpp"
+#include "replica/waiting_commands.hpp"
 
 namespace piccolo::store {
 
@@ -24,9 +25,11 @@ class ForwardedWrites {
   // `origin`: see `ForwardMark`.
   ForwardedWrites(const ReplicaParts& parts, std::uint64_t origin);
 
-  // Like `Links::forward`, to the leader of the current term. The result is only unknown if this
-  // member has not learned it within `request_timeout`, or has got a snapshot instead.
-  Task<ForwardResult> forward(std::string_view requests, std::size_t count, int protocol);
+  // Even if it is canceled, it only ends when the writes can no longer get a place in the log. So
+  // they cannot follow the next ones of their client. With `marks`, `leader` must be that of the
+  // current term, and the result is only unknown if this member has not learned it within
+  // `request_timeout`, or has got a snapshot instead.
+  Task<ForwardResult> forward(raft::ServerId leader, const Commands& commands, bool marks);
 
   // An entry of this term is applied next.
   void reached(raft::Term term);
@@ -44,16 +47,20 @@ class ForwardedWrites {
     ~Write() { in.erase(number); }
     Write(const Write&) = delete;
     Write& operator=(const Write&) = delete;
-    void finish(ForwardResult what);
+    void finish(std::optional<ForwardResult> what);
 
     Writes& in;
     const std::uint64_t number;
     raft::Term term = 0;
     std::size_t count = 0;  // of the requests, which are other ones in the log if they are scripts
     int protocol = 2;
-    std::optional<ForwardResult> result;
+    std::optional<ForwardResult> result;  // never unknown
+    bool is_followed = true;              // in the log
     Changes finished;
   };
+
+  Duration lifetime_of(const Commands& commands) const noexcept;
+  Task<void> wait_while_open(Write* write, TimePoint open_until);
 
   Env& env_;
   const StoreConfig& config_;

@@ -105,19 +105,17 @@ class Replica final : public Database,
   Task<void> load_data();
 
   // commands.cpp
-  Task<Outcome> execute_once(bool writes, std::string_view requests, std::size_t count,
-                             Reply& replies);
-  Task<Outcome> execute_if_known(raft::ServerId leader, bool writes, std::string_view requests,
-                                 std::size_t count, Reply& replies);
+  Task<Outcome> execute_once(const Commands& commands);
+  Task<Outcome> execute_if_known(raft::ServerId leader, const Commands& commands);
   bool may_raise_version() const;
   raft::ServerId leader_for_commands() const;
-  Task<Outcome> execute_at(raft::ServerId leader, bool writes, std::string_view requests,
-                           std::size_t count, Reply& replies);
+  Task<Outcome> execute_at(raft::ServerId leader, const Commands& commands);
   Task<ForwardResult> execute(raft::ServerId from, ForwardedRequest request) override;
   void fail(std::string_view error, std::size_t count, Reply& replies);
   void writes_wait() override { events_.try_send(raft::Propose()); }
   void reads_wait() override { events_.try_send(raft::Read()); }
   TimePoint now() const override { return env_.clock.now(); }
+  bool has_passed(TimePoint deadline) override;
 
   // Steps
   bool post(raft::Event event) override { return events_.try_send(std::move(event)); }

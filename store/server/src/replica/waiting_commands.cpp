@@ -26,7 +26,14 @@ void CommandsOperation::forget() noexcept {
 
 // ---- writes ----
 
+// Ask before a write gets a place in a batch. No later write can overtake it from then on.
+bool WaitingCommands::is_late(const CommandsOperation& operation) const {
+  const TimePoint deadline = operation.commands_.deadline;
+  return deadline != TimePoint::max() && owner_.has_passed(deadline);
+}
+
 void WaitingCommands::add_write(CommandsOperation& operation) {
+  if (is_late(operation)) return operation.finish(Outcome::not_executed);
   if (collected_.empty() || collected_.back()->requests->size() >= batch_bytes_ ||
       collected_.back()->is_closed) {
     std::size_t waiting = 0;
@@ -181,7 +188,7 @@ void WaitingCommands::execute(raft::Position at, const std::string& requests, Ke
       // A listener of the keyspace can have closed its connection.
       if (part.operation != nullptr && replies.bytes()[begin] == put_off_mark) {
         replies.truncate(begin);
-        if (leads) {
+        if (leads && !is_late(*part.operation)) {
           if (again == nullptr)
             again = collected_.emplace_front(std::make_unique<WriteBatch>()).get();
           part.operation->since_ = owner_.now();

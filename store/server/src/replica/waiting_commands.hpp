@@ -67,6 +67,9 @@ struct Commands {
   bool write;
   std::string_view requests;
   Reply* replies;
+  std::size_t count = 0;                  // of the requests
+  TimePoint since;                        // the first attempt of this member
+  TimePoint deadline = TimePoint::max();  // see `ForwardedRequest`
 };
 
 class CommandsOperation final : public BasicOperation<CommandsOperation, Outcome> {
@@ -103,6 +106,7 @@ class WaitingCommands {
     virtual void writes_wait() = 0;
     virtual void reads_wait() = 0;
     virtual TimePoint now() const = 0;
+    virtual bool has_passed(TimePoint deadline) = 0;  // see `ForwardedRequest`
 
    protected:
     ~Owner() = default;
@@ -159,6 +163,7 @@ class WaitingCommands {
   friend class CommandsOperation;
   using List = CommandsOperation::List;
 
+  bool is_late(const CommandsOperation& operation) const;
   void add_write(CommandsOperation& operation);
   static void add_to(WriteBatch& batch, CommandsOperation& operation);
   void add_read(CommandsOperation& operation);

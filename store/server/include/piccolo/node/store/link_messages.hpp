@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/core/time.hpp"
 #include "piccolo/node/raft/entry.hpp"
 #include "piccolo/node/store/contention.hpp"
 
@@ -20,9 +21,10 @@ namespace piccolo::store {
 //   4: `MemberHealth` has `contention`, and `ForwardResult` has `work`.
 //   5: `Hello` has `announced` and `request_bytes`, and `MemberHealth` has `is_behind`.
 //   6: The replies to writes can end with marks for those that were put off.
+//   7: Each hello has the sender's clock, and `ForwardedRequest` has `deadline`.
 struct ProtocolVersions {
   std::uint16_t oldest = 1;
-  std::uint16_t newest = 6;
+  std::uint16_t newest = 7;
 
   bool overlap(const ProtocolVersions& other) const noexcept {
     return oldest <= other.newest && other.oldest <= newest;
@@ -99,6 +101,8 @@ struct ForwardedRequest {
   std::uint8_t resp_version = 2;
   std::uint32_t count = 0;  // of commands in `requests`
   std::string requests;     // RESP
+  // Of writes. Once `Links::now` of the receiver is later, they must not get a place in the log.
+  TimePoint deadline = TimePoint::max();
   bool operator==(const ForwardedRequest&) const = default;
 };
 
@@ -116,6 +120,8 @@ struct ForwardResult {
   Outcome outcome = Outcome::unknown;
   std::string replies;     // RESP; only if answered
   std::uint64_t work = 0;  // `Reply::work`; 0 if either member is older than version 4
+  // Of `Links::forward_writes`, if unknown: the time here by which their deadline has passed.
+  TimePoint open_until;
 };
 
 }  // namespace piccolo::store

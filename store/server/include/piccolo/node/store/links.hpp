@@ -156,6 +156,12 @@ class Links {
   // the task ends.
   Task<ForwardResult> forward(raft::ServerId to, bool writes, std::string_view requests,
                               std::uint32_t count, std::uint8_t resp_version);
+  // The same with a deadline, about `lifetime` from now. A member before version 7 ignores it.
+  Task<ForwardResult> forward_writes(raft::ServerId to, std::string_view requests,
+                                     std::uint32_t count, std::uint8_t resp_version,
+                                     Duration lifetime);
+  // The clock of deadlines. It is monotonic, and also counts the time of a suspension.
+  TimePoint now() noexcept;
 
  private:
   class Impl;
