@@ -10,6 +10,7 @@ piccolo_test(store_world_tests
     digests_test.cpp
     discovery_test.cpp
     failover_test.cpp
+    founding_test.cpp
     full_disks_test.cpp
     large_data_test.cpp
     lost_replies_test.cpp

@@ -126,6 +126,8 @@ Result<void> Links::Impl::take_raft(const Frame& frame, const Connection& connec
   if (!message || message->from != connection.peer().server || message->to != self_.server) {
     return failure(Errc::damaged_data);
   }
+  // This server may have joined another cluster since the last hello.
+  if (connection.conflict() == Conflict::clusters) return failure(std::errc::protocol_error);
   handler_.received(*std::move(message));
   return {};
 }

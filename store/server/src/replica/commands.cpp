@@ -222,7 +222,7 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   std::string text;
   Reply replies(text, request.resp_version);
   if (!request.writes) replies.allow_parts();
-  if (proposals_->tell_clock(request, replies))
+  if (proposals_->tell_clock(request, replies) || membership_->tell_if_empty(request, replies))
     co_return ForwardResult(Outcome::answered, std::move(text));
   if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
   const std::optional<ForwardMark> mark = forward_mark_of(request.requests);

@@ -21,8 +21,7 @@ Membership::Membership(const ReplicaParts& parts, Hello hello)
 
 void Membership::stepped() {
   if (raft_.leader() != 0) was_removed_ = false;
-  if (told_.cluster != files_.cluster() || told_.fresh != (is_fresh() && !files_.is_repairing()))
-    introduce();
+  if (told_.cluster != files_.cluster() || told_.fresh != is_empty()) introduce();
   if (std::exchange(leader_, raft_.leader()) != raft_.leader()) look_for_members();
 }
 
@@ -42,7 +41,7 @@ void Membership::review() {
 void Membership::changed(const MemberStatus& member) {
   if (member.conflict != Conflict::none) return check_data(member);
   if (!member.connected && member.hello) steps_.post(raft::SnapshotLost{member.hello->server});
-  if (is_fresh() && !files_.is_repairing()) found_if_possible();
+  found_if_possible();
 }
 
 // Ends this member if its files are a copy, or come from another cluster. The members where they
@@ -73,69 +72,9 @@ void Membership::check_data(const MemberStatus& member) {
   steps_.check(failure(Errc::foreign_data));
 }
 
-// The first member of the list founds the cluster when it has seen that no member has data. So a
-// member that has lost its files cannot begin a second cluster.
-void Membership::found_if_possible() {
-  raft::Configuration all;
-  for (const MemberStatus& member : links_.members()) {
-    if (!member.hello || !member.hello->fresh) return;
-    const raft::ServerId id = member.hello->server;
-    if (!member.connected && id != raft_.self()) return;
-    if (all.servers.empty() && id != raft_.self()) return;
-    if (all.find(id) != nullptr) {
-      env_.log.error("Two addresses in `hosts` resolve to the same node: [{}] and [{}]",
-                     all.find(id)->address, member.address);
-      return;
-    }
-    all.servers.push_back({id, member.address.to_string(), true});
-  }
-  if (all.servers.empty()) return;
-  steps_.post(raft::Found{std::move(all)});
-  steps_.begin_election();
-}
-
-// A founder can lose its disk while its first entry is on the way. Its successor creates the store
-// again if this member says that it is empty. So it stops saying that before it waits for its own
-// disk, and takes no entry while such a successor may rely on it.
-std::uint64_t Membership::join(const raft::Event& event) {
-  const std::vector<MemberStatus> members = links_.members();
-  const auto is_empty = [](const MemberStatus& each) { return each.hello && each.hello->fresh; };
-  const auto* const receive = std::get_if<raft::Receive>(&event);
-  if (receive != nullptr && members.size() > 1 && std::ranges::all_of(members, is_empty)) {
-    const raft::ServerId founder = members.front().hello->server;
-    if (founder != raft_.self() && founder != receive->message.from) return 0;
-  }
-  const std::uint64_t cluster = cluster_of(event);
-  if (cluster != 0 && std::exchange(told_.fresh, false)) links_.set_hello(told_);
-  return cluster;
-}
-
-std::uint64_t Membership::cluster_of(const raft::Event& event) const {
-  if (std::holds_alternative<raft::Found>(event)) {
-    // A member can have joined an earlier attempt without storing an entry. It would refuse
-    // another.
-    for (const MemberStatus& member : links_.members()) {
-      if (member.hello && member.hello->cluster != 0) return member.hello->cluster;
-    }
-    return env_.random.stream("store.cluster", raft_.self()).next() | 1U;
-  }
-  const auto* const receive = std::get_if<raft::Receive>(&event);
-  const Hello* const sender = receive == nullptr ? nullptr : links_.hello_of(receive->message.from);
-  return sender == nullptr ? 0 : sender->cluster;
-}
-
-bool Membership::begins_log(const raft::Event& event) {
-  if (std::holds_alternative<raft::Found>(event)) return true;
-  const auto* const receive = std::get_if<raft::Receive>(&event);
-  if (receive == nullptr) return false;
-  const auto* const entries = std::get_if<raft::AppendEntries>(&receive->message.body);
-  if (entries != nullptr) return !entries->entries.empty() && entries->prev_log.index == 0;
-  return std::holds_alternative<raft::InstallSnapshot>(receive->message.body);
-}
-
 void Membership::introduce() {
   told_.cluster = files_.cluster();
-  told_.fresh = is_fresh() && !files_.is_repairing();  // otherwise, an empty store could begin
+  told_.fresh = is_empty();
   told_.configured_at = raft_.configured_at(raft_.commit_index());
   told_.members.clear();
   for (const raft::Server& server : raft_.configuration_at(told_.configured_at).servers) {

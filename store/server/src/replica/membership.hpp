@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -34,7 +35,7 @@ class Membership {
   // `LinkHandler::changed`.
   void changed(const MemberStatus& member);
   // Before an event that `begins_log`: returns the cluster of the first entry, or 0 if the event
-  // must be ignored.
+  // must be ignored. It may then be posted again.
   std::uint64_t join(const raft::Event& event);
   // After each step of the core.
   void stepped();
@@ -50,6 +51,8 @@ class Membership {
   static bool begins_log(const raft::Event& event);
   // The cluster of which this event makes a new server a member: that of its first entry. 0: none.
   std::uint64_t cluster_of(const raft::Event& event) const;
+  // Answers a founder. False if the request is something else.
+  bool tell_if_empty(const ForwardedRequest& request, Reply& replies) const;
   bool is_fresh() const { return raft_.log().last_index() == 0; }
   // From the cluster, as far as it knows.
   bool was_removed() const { return was_removed_; }
@@ -58,9 +61,15 @@ class Membership {
   std::string_view address_of(raft::ServerId server) const;
 
  private:
+  // founding.cpp
+  bool is_empty() const;
+  std::optional<raft::Configuration> empty_members() const;
+  void found_if_possible();
+  Task<void> found();
+  Task<void> confirm_sender(std::shared_ptr<raft::Message> first);
+
   // membership.cpp
   void check_data(const MemberStatus& member);
-  void found_if_possible();
   void adjust_members();
   std::optional<raft::Configuration> next_configuration();
   bool is_successor(const MemberStatus& member, const raft::Server& server);
@@ -98,6 +107,9 @@ class Membership {
   std::vector<HostPort> added_;
   std::vector<HostPort> removed_;
   Hello told_;  // to the other members
+  bool is_founding_ = false;
+  enum class Joining : std::uint8_t { no, asking, confirmed } joining_ = Joining::no;
+  raft::ServerId confirmed_sender_ = 0;
   bool was_removed_ = false;
   raft::ServerId leader_ = 0;            // after the last step
   std::vector<HostPort> tried_;          // `addresses_to_try`, as last used

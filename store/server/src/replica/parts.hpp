@@ -2,6 +2,8 @@
 
 // What `Replica` lends to the classes that it consists of. All of it outlives them.
 
+#include <string_view>
+
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/result.hpp"
 #include "piccolo/node/config.hpp"
@@ -13,6 +15,9 @@
 #include "replica/sizes.hpp"
 
 namespace piccolo::store {
+
+// Asks a member for its monotonic clock, in nanoseconds.
+inline constexpr std::string_view clock_request = "*1\r\n$6\r\n_CLOCK\r\n";
 
 // The task that steps the consensus core. Nothing else changes the core.
 class Steps {

@@ -9,9 +9,6 @@
 namespace piccolo::store {
 namespace {
 
-// Asks a member for its monotonic clock, in nanoseconds.
-constexpr std::string_view clock_request = "*1\r\n$6\r\n_CLOCK\r\n";
-
 std::int64_t wall_ms_of(const Clock& clock) {
   return clock.wall_now().time_since_epoch() / std::chrono::milliseconds(1);
 }
