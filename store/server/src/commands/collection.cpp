@@ -186,7 +186,8 @@ bool Collection::save_whole(std::string_view event) {
   content.add_work(work_per_element * elements_.size());
   if (!admit_bytes(value.empty() ? SIZE_MAX : value.size())) return false;
   if (content.counters().version >= 4 &&
-      (elements_.size() > unindexed_elements_max || value.size() > unindexed_bytes_max)) {
+      (elements_.size() > unindexed_elements_max || value.size() > unindexed_bytes_max) &&
+      content.may_index(elements_.size())) {
     content.set_indexed(key_, value, expiry_, type_);
   } else {
     content.set(key_, value, expiry_, type_);

@@ -72,7 +72,7 @@ void run_memory(Call& call) {
   }
   const Entry* const entry = call.content.find_entry(request[2]);
   if (entry == nullptr) return call.replies.null();
-  call.replies.integer(static_cast<std::int64_t>(Content::bytes_of(entry->item())));
+  call.replies.integer(static_cast<std::int64_t>(call.content.quota_bytes_of(entry->item())));
 }
 
 void run_dbsize(Call& call) {
@@ -144,10 +144,16 @@ void run_copy(Call& call) {
     return call.replies.integer(0);
   }
   const Item item = entry->item();
-  if (const IndexedElements* const elements = entry->elements()) {
+  const IndexedElements* const elements = entry->elements();
+  // An index takes 40 times the work, which a transaction or script may not have. The copy then
+  // gets one with its first change.
+  const bool has_time = call.origin == Origin::client || call.content.counters().version < 5;
+  if (elements == nullptr) {
+    call.content.set(request[2], item.value, item.expiry, item.type);
+  } else if (has_time && call.content.may_index(elements->size())) {
     call.content.set_indexed(request[2], elements->encode(), item.expiry, item.type);
   } else {
-    call.content.set(request[2], item.value, item.expiry, item.type);
+    call.content.set(request[2], elements->encode(), item.expiry, without_index(item.type));
   }
   call.content.notify("copy_to", request[2]);
   call.replies.integer(1);

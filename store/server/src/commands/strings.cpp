@@ -70,7 +70,7 @@ void set_with(const Call& call, std::string_view value, const SetOptions& option
   if (reads && !call.check_type(entry)) return;
   const std::optional<std::string_view> old = value_in(entry);
   if (!allows_set(options, old)) return options.get ? call.reply_read(old) : call.replies.null();
-  if (old && call.is_full() && value.size() > Content::value_bytes_of(entry->item()))
+  if (old && call.is_full() && value.size() > call.content.value_bytes_of(entry->item()))
     return call.replies.error(out_of_quota);
   if (options.get) call.reply_changed(old);
   if (options.keep_ttl && entry != nullptr) expiry = entry->item().expiry;

@@ -147,6 +147,7 @@ void Content::count_in(Entry entry, std::uint64_t hash, const ByteRange& changed
   const Item item = entry.item();
   ++size_;
   key_bytes_ += bytes_of(item);
+  index_bytes_ += index_bytes_of(item);
   key_digest_ += digest_of(item, hash, changed);
   if (item.expiry) deadlines_.insert({item.expiry->deadline_ms, item.revision, entry});
 }
@@ -155,6 +156,7 @@ void Content::count_out(Entry entry, std::uint64_t hash, const ByteRange& change
   const Item item = entry.item();
   --size_;
   key_bytes_ -= bytes_of(item);
+  index_bytes_ -= index_bytes_of(item);
   key_digest_ -= digest_of(item, hash, changed);
   if (item.expiry) deadlines_.erase({item.expiry->deadline_ms, item.revision, entry});
 }
@@ -163,6 +165,17 @@ void Content::set(std::string_view key, std::string_view value, const std::optio
                   ValueType type) {
   const std::uint64_t revision = counters_.version == first_data_version ? 0 : ++counters_.revision;
   put({key, value, revision, expiry, type});
+}
+
+// Small keys gain little from an index, so they leave room for large ones. Those also get what the
+// data leaves of the quota, which is all that they had in data version 4.
+bool Content::fits_index_budget(std::size_t elements, std::uint64_t more_bytes) const noexcept {
+  constexpr std::size_t small_elements_max = 256;
+  const std::uint64_t quota = counters_.quota_bytes;
+  const std::uint64_t bytes = index_bytes_ + more_bytes;
+  if (counts_indexes() || quota == 0) return true;
+  if (elements <= small_elements_max) return bytes <= quota / 4;
+  return bytes <= quota / 2 || used_bytes() + bytes <= quota;
 }
 
 void Content::set_indexed(std::string_view key, std::string_view encoded,
@@ -198,7 +211,12 @@ void Content::end_change(std::string_view key) {
   const Entry entry = *find_stored(key);
   const Item old = entry.item();
   if (savepoints_.empty()) settle(*entry.elements());
-  set(key, entry.elements()->state().as_value(), old.expiry, old.type);
+  const IndexedElements::State state = entry.elements()->state();
+  const std::uint64_t before = index_bytes_of(old);
+  if (state.index_bytes > before &&
+      !fits_index_budget(state.elements->size(), state.index_bytes - before))
+    return set(key, state.elements->encode(), old.expiry, without_index(old.type));
+  set(key, state.as_value(), old.expiry, old.type);
 }
 
 void Content::put(const Item& item) {
@@ -284,6 +302,7 @@ void Content::drop_keys() {
   }
   size_ = 0;
   key_bytes_ = 0;
+  index_bytes_ = 0;
   key_digest_ = 0;
 }
 

@@ -31,13 +31,11 @@ class Content {
   // The quota counts the bytes of keys, values and scripts, and these for each of them.
   static constexpr std::uint64_t bytes_per_key = 48;
   static constexpr std::uint64_t bytes_per_deadline = 48;
-  static std::uint64_t value_bytes_of(const Item& item) noexcept {
-    return has_index(item.type) ? IndexedElements::State::in(item.value).quota_bytes
-                                : item.value.size();
+  std::uint64_t value_bytes_of(const Item& item) const noexcept {
+    return data_bytes_of(item) + (counts_indexes() ? index_bytes_of(item) : 0);
   }
-  static std::uint64_t bytes_of(const Item& item) noexcept {
-    return item.key.size() + value_bytes_of(item) + bytes_per_key +
-           (item.expiry ? bytes_per_deadline : 0);
+  std::uint64_t quota_bytes_of(const Item& item) const noexcept {
+    return bytes_of(item) + (counts_indexes() ? index_bytes_of(item) : 0);
   }
   // The `work` of finding or changing a short key.
   static constexpr std::uint64_t work_per_key = 256;
@@ -53,7 +51,9 @@ class Content {
   const Deadlines& deadlines() const noexcept { return deadlines_; }
   std::uint64_t size() const noexcept { return size_ - deadlines_.passed(); }
   std::uint64_t digest() const noexcept;
-  std::uint64_t used_bytes() const noexcept { return key_bytes_ + script_bytes_; }
+  std::uint64_t used_bytes() const noexcept {
+    return key_bytes_ + script_bytes_ + (counts_indexes() ? index_bytes_ : 0);
+  }
   bool exceeds_quota(std::uint64_t by = 0) const noexcept {
     return counters_.quota_bytes != 0 && used_bytes() > by &&
            used_bytes() - by > counters_.quota_bytes;
@@ -88,10 +88,15 @@ class Content {
   void set_expiry(std::string_view key, const std::optional<Expiry>& expiry) {
     edit(key, 0, "", expiry);
   }
+  // Whether a key with so many elements may get an index.
+  bool may_index(std::size_t elements) const noexcept {
+    return fits_index_budget(elements, IndexedElements::index_bytes_of(elements));
+  }
   // Like `set`, for a hash or sorted set that gets an index. `encoded`: see elements.hpp.
   void set_indexed(std::string_view key, std::string_view encoded,
                    const std::optional<Expiry>& expiry, ValueType type);
-  // The key must have an index. Changes of its elements must be between these two calls.
+  // The key must have an index. Changes of its elements must be between these two calls. A key
+  // whose index has outgrown the budget loses it.
   IndexedElements& begin_change(std::string_view key);
   void end_change(std::string_view key);
   bool erase(std::string_view key);
@@ -160,6 +165,7 @@ class Content {
     Deadlines deadlines;
     std::uint64_t size = 0;
     std::uint64_t bytes = 0;
+    std::uint64_t index_bytes = 0;
     std::uint64_t digest = 0;
   };
   enum class Report : std::uint8_t { changed, published, flushed };
@@ -184,6 +190,21 @@ class Content {
     std::optional<Scripts> scripts = {};
     std::vector<DeferredReport> reports = {};
   };
+
+  static std::uint64_t data_bytes_of(const Item& item) noexcept {
+    return has_index(item.type) ? IndexedElements::State::in(item.value).encoded_bytes
+                                : item.value.size();
+  }
+  static std::uint64_t index_bytes_of(const Item& item) noexcept {
+    return has_index(item.type) ? IndexedElements::State::in(item.value).index_bytes : 0;
+  }
+  static std::uint64_t bytes_of(const Item& item) noexcept {
+    return item.key.size() + data_bytes_of(item) + bytes_per_key +
+           (item.expiry ? bytes_per_deadline : 0);
+  }
+  // From data version 5 on, they have their own budget instead.
+  bool counts_indexes() const noexcept { return counters_.version < 5; }
+  bool fits_index_budget(std::size_t elements, std::uint64_t more_bytes) const noexcept;
 
   // content_savepoints.cpp
   void report(Report kind, std::string_view topic, std::string_view text);
@@ -221,8 +242,9 @@ class Content {
   Deadlines deadlines_;
   Tombstones tombstones_;
   Scripts scripts_;
-  std::uint64_t size_ = 0;  // with expired keys
-  std::uint64_t key_bytes_ = 0;
+  std::uint64_t size_ = 0;       // with expired keys
+  std::uint64_t key_bytes_ = 0;  // without indexes
+  std::uint64_t index_bytes_ = 0;
   std::uint64_t key_digest_ = 0;
   std::uint64_t script_bytes_ = 0;
   std::uint64_t script_digest_ = 0;

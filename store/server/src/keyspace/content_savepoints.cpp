@@ -41,8 +41,11 @@ bool Content::save_key_once(std::string_view key, const Entry* entry) {
 bool Content::save_all_keys() {
   if (savepoints_.empty() || savepoints_.back().flushed) return false;
   savepoints_.back().flushed = {std::exchange(tables_, Tables(tables_.size())),
-                                std::exchange(deadlines_, {}), std::exchange(size_, 0),
-                                std::exchange(key_bytes_, 0), std::exchange(key_digest_, 0)};
+                                std::exchange(deadlines_, {}),
+                                std::exchange(size_, 0),
+                                std::exchange(key_bytes_, 0),
+                                std::exchange(index_bytes_, 0),
+                                std::exchange(key_digest_, 0)};
   deadlines_.advance(counters_.time_ms);
   return true;
 }
@@ -83,6 +86,7 @@ void Content::roll_back() {
     deadlines_ = std::move(savepoint.flushed->deadlines);
     size_ = savepoint.flushed->size;
     key_bytes_ = savepoint.flushed->bytes;
+    index_bytes_ = savepoint.flushed->index_bytes;
     key_digest_ = savepoint.flushed->digest;
   }
   for (const SavedKey& saved : savepoint.keys | std::views::reverse) put_back(saved);

@@ -14,8 +14,8 @@ namespace piccolo::store {
 namespace {
 
 // These belong to data version 4.
-constexpr std::uint64_t quota_per_index = 1024;
-constexpr std::uint64_t quota_per_indexed_element = 16;
+constexpr std::uint64_t bytes_per_index = 1024;
+constexpr std::uint64_t bytes_per_indexed_element = 16;
 constexpr std::uint64_t work_per_splice = 512;
 constexpr std::uint64_t work_per_spliced_element = 128;
 
@@ -143,8 +143,12 @@ void IndexedElements::load(std::string_view encoded) {
 }
 
 IndexedElements::State IndexedElements::state() noexcept {
-  return {this, version_, digest_,
-          encoded_bytes_ + quota_per_index + quota_per_indexed_element * size()};
+  return {this, version_, digest_, static_cast<std::uint32_t>(encoded_bytes_),
+          index_bytes_of(size())};
+}
+
+std::uint32_t IndexedElements::index_bytes_of(std::size_t elements) noexcept {
+  return static_cast<std::uint32_t>(bytes_per_index + bytes_per_indexed_element * elements);
 }
 
 std::size_t IndexedElements::size() const noexcept { return index_->order.size(); }
@@ -293,7 +297,7 @@ void IndexedElements::settle() {
 }
 
 bool IndexedElements::exceeds_live_size(std::size_t factor) const noexcept {
-  return buffer_.capacity() > factor * (encoded_bytes_ + size() * sizeof(Offset)) + quota_per_index;
+  return buffer_.capacity() > factor * (encoded_bytes_ + size() * sizeof(Offset)) + bytes_per_index;
 }
 
 }  // namespace piccolo::store

@@ -56,13 +56,17 @@ class IndexedElements {
     IndexedElements* elements;
     std::uint64_t version;
     std::uint64_t digest;  // independent of the order
-    std::uint64_t quota_bytes;
+    std::uint32_t encoded_bytes;
+    std::uint32_t index_bytes;
 
     static State in(std::string_view value) noexcept;
     std::string_view as_value() const noexcept {
       return {reinterpret_cast<const char*>(this), sizeof *this};
     }
   };
+
+  // What an index of so many elements counts as.
+  static std::uint32_t index_bytes_of(std::size_t elements) noexcept;
 
   // `seed`: see `hash_of`. The caller has the first reference.
   IndexedElements(ValueType type, std::string_view encoded, std::uint64_t seed);

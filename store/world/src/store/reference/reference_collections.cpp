@@ -20,9 +20,6 @@ using NamedTexts = std::vector<NamedText>;
 
 std::int64_t integer_of(std::string_view text) { return strict_integer(text).value_or(0); }
 
-// It follows the elements of a key with an index, for what that takes of the quota.
-constexpr char index_padding = '\xff';
-
 std::size_t index_bytes(std::size_t elements) { return 1024 + 16 * elements; }
 
 // In `Item::value`, each text follows its size, and a score is padded to 8 bytes. So it takes as
@@ -39,7 +36,7 @@ std::string packed(const NamedTexts& elements, bool has_scores) {
 NamedTexts unpacked(const ReferenceData::Item* item) {
   NamedTexts elements;
   for (std::string_view rest = item != nullptr ? item->value : std::string_view();
-       !rest.empty() && rest[0] != index_padding;) {
+       !rest.empty() && rest[0] != ReferenceData::index_padding;) {
     NamedText& element = elements.emplace_back();
     for (std::string* const text : {&element.first, &element.second}) {
       *text = rest.substr(1, static_cast<std::size_t>(rest[0]));
@@ -363,7 +360,7 @@ std::string expect_collection_write(const ReferenceWrite& write, const CommandWo
   if (write.is_full() && value.size() > old_bytes) return any_error_with(out_of_memory);
   const bool had_index = kept != nullptr && kept->value.size() > old_bytes;
   if (had_index || (write.data.version() >= 4 && call.elements.size() > 32))
-    value.append(index_bytes(call.elements.size()), index_padding);
+    value.append(index_bytes(call.elements.size()), ReferenceData::index_padding);
   write.data.put(words[1], value, kept != nullptr ? kept->deadline : std::nullopt, call.event,
                  call.type);
   return reply;

@@ -60,14 +60,27 @@ std::int64_t ReferenceData::time_ms(raft::Index after) const {
   return later == times_.begin() ? 0 : std::prev(later)->second;
 }
 
-std::int64_t ReferenceData::bytes_of(const std::string& key, const Item& item) noexcept {
-  return std::ssize(key) + std::ssize(item.value) + quota_per_key +
+std::size_t ReferenceData::value_bytes_of(const Item& item, raft::Index after) const {
+  if (item.type == "string" || first_header(5) == 0 || after < first_header(5))
+    return item.value.size();
+  return item.value.find_last_not_of(index_padding) + 1;
+}
+
+std::int64_t ReferenceData::bytes_of(const std::string& key, const Item& item,
+                                     raft::Index after) const {
+  return static_cast<std::int64_t>(key.size() + value_bytes_of(item, after)) + quota_per_key +
          (item.deadline ? quota_per_deadline : 0);
 }
 
 std::vector<std::pair<std::string, ReferenceData::Deadline>> ReferenceData::apply_header(
     std::int64_t version, std::int64_t elapsed_ms, std::int64_t wall_ms, std::int64_t quota_bytes) {
   while (this->version() < version) first_headers_.push_back(entry_);
+  if (first_header(5) == entry_) {
+    for (const std::string& key : keys("*", entry_)) {
+      const Item& item = *find(key, entry_);
+      used_bytes_ -= static_cast<std::int64_t>(item.value.size() - value_bytes_of(item, entry_));
+    }
+  }
   if (version >= 4 && revision_ == 1 && keys("*", entry_).empty())
     revision_ = std::max<std::int64_t>(1000 * wall_ms, 1);
   const std::int64_t now = time_ms(entry_) + elapsed_ms;
@@ -85,11 +98,11 @@ std::vector<std::pair<std::string, ReferenceData::Deadline>> ReferenceData::appl
 
 void ReferenceData::replace(const std::string& key, std::optional<Item> item) {
   if (const Item* const old = find(key, entry_)) {
-    used_bytes_ -= bytes_of(key, *old);
+    used_bytes_ -= bytes_of(key, *old, entry_);
     if (old->deadline) deadlines_.erase({old->deadline->store_ms, old->fence});
   }
   if (item) {
-    used_bytes_ += bytes_of(key, *item);
+    used_bytes_ += bytes_of(key, *item, entry_);
     if (item->deadline) deadlines_[{item->deadline->store_ms, item->fence}] = key;
   }
   ++changes_;

@@ -65,7 +65,10 @@ class ReferenceData {
   std::uint64_t changes() const noexcept { return changes_; }
   std::int64_t wall_ms() const noexcept { return wall_ms_; }
   bool is_full() const noexcept { return quota_bytes_ != 0 && used_bytes_ > quota_bytes_; }
-  static std::int64_t bytes_of(const std::string& key, const Item& item) noexcept;
+  std::int64_t bytes_of(const std::string& key, const Item& item, raft::Index after) const;
+  std::size_t value_bytes_of(const Item& item, raft::Index after) const;
+  // It follows the elements of a key with an index, for what that takes of the quota in version 4.
+  static constexpr char index_padding = '\xff';
 
   void begin_entry(raft::Index entry) noexcept { entry_ = entry; }
   // Returns the keys that expire.

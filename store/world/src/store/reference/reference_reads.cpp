@@ -69,7 +69,7 @@ std::string expect_property(const ReferenceRead& read, const CommandWords& words
   if (words[0] == "TYPE") return "+" + std::string(item == nullptr ? "none" : item->type) + "\r\n";
   if (item == nullptr) return resp_value(nullptr, read.protocol);
   return resp_integer(words[0] == "FENCE" ? item->fence
-                                          : ReferenceData::bytes_of(words.back(), *item));
+                                          : read.data.bytes_of(words.back(), *item, read.after));
 }
 
 std::string expect_any(const ReferenceRead&, const CommandWords&) { return any_reply; }

@@ -51,7 +51,9 @@ class WriteCall {
     return std::nullopt;
   }
   bool grows_at_quota(const std::string& to) const {
-    return write.is_full() && to.size() > value.size();
+    const ReferenceData::Item* const stored = data.find(words[1], data.entry());
+    return write.is_full() &&
+           to.size() > (stored != nullptr ? data.value_bytes_of(*stored, data.entry()) : 0);
   }
 
   bool needs_string() const {
