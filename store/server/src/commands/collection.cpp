@@ -272,13 +272,16 @@ void scan_collection(Call& call, ValueType type) {
   if (!collection) return;
   const std::span<const Element> all = collection->load_all();
   std::vector<Element> found(all.begin(), all.end());
-  if (type == ValueType::sorted_set && call.content.counters().version >= 4)
-    call.content.add_work(4 * Content::work_per_key * found.size());  // 17 digits are slow
+  const std::uint32_t version = call.content.counters().version;
+  const std::uint64_t work_per_score =
+      type == ValueType::sorted_set ? 4 * Content::work_per_key : 0;  // 17 digits are slow
+  if (version == 4) call.content.add_work(work_per_score * found.size());
   const auto options = found.empty() ? ScanOptions() : parse_scan_options(call, 2);
   if (!options) return;
   NameFilter filter(options->pattern);
   std::erase_if(found, [&filter](const Element& each) { return !filter.matches(each.name); });
   if (!filter.finish(call)) return;
+  if (version > 4) call.content.add_work(work_per_score * found.size());
   count_listing(call, found);
   const std::size_t begin = call.replies.bytes().size();
   call.replies.array(2);

@@ -137,12 +137,12 @@ std::string run_queued(Call& call, std::string_view requests, std::size_t count)
   call.content.add_work(2 * Content::work_per_key * count);
   while (take_request(requests, queued)) {
     if (call.content.work() - work_before > executor.transaction_work()) {
-      return "ERR it exceeds the limit of work, and would block the store for too long. Divide it, "
-             "or raise `leader_timeout`.";
+      return "ERR it exceeds the limit of work, and would block the store for too long. Divide it.";
     }
     const std::size_t begin = call.replies.bytes().size();
     call.execute(queued.encoded(), call.replies, Origin::transaction);
-    if (executor.recording() != nullptr) executor.script_host().keep_running(0);  // in a draft
+    if (executor.recording() != nullptr && !executor.script_host().keep_running(0))
+      return "ERR its draft was canceled.";
     const std::string_view reply = std::string_view(call.replies.bytes()).substr(begin);
     // Only one member executes a read, so the length of its replies can end that.
     const bool is_refused = executor.take_refusal() && !executor.is_write();
@@ -164,6 +164,7 @@ void run_transaction(Call& call) {
   std::size_t count = 0;
   const bool is_full = call.is_full();
   for (std::string_view rest = requests; take_request(rest, queued); ++count) {
+    call.content.note_progress();
     if (is_full && find_command(queued[0])->has(command_flag::can_grow)) {
       return abort_transaction(call, out_of_quota);
     }

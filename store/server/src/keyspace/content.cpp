@@ -51,7 +51,9 @@ void Content::free_expired(std::size_t most) {
   }
 }
 
+// Each use of a key begins here.
 Content::Hashes Content::hashes_of(std::string_view key) const noexcept {
+  note_progress();
   return {hash_of(key, 0), hash_of(key, seed_)};
 }
 
@@ -335,6 +337,7 @@ std::uint64_t Content::scan(std::uint64_t from, std::size_t count, std::vector<E
   for (std::size_t index = table_of(from << unused_bits, tables_); index < tables_.size();
        ++index) {
     if (tables_[index].size() == 0) continue;
+    note_progress();
     placed.clear();
     for (const Entry entry : tables_[index].entries()) {
       const std::uint64_t position = hash_of(entry.key(), 0) >> unused_bits;

@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -60,8 +61,22 @@ class Content {
   }
   // See `Keyspace::work`. In a write, it rises by the same amount on every member.
   std::uint64_t work() const noexcept { return work_; }
-  void add_work(std::uint64_t bytes) noexcept { work_ += bytes; }
+  void add_work(std::uint64_t bytes) noexcept {
+    work_ += bytes;
+    note_progress();
+  }
   void set_work(std::uint64_t work) noexcept { work_ = work; }
+  void set_progress_hook(std::uint64_t work, std::function<void()> hook) noexcept {
+    hook_work_ = hook ? work : UINT64_MAX;
+    hook_ = std::move(hook);
+  }
+  // Calls the hook if that is due. Each call counts a little, for loops that add no `work`.
+  void note_progress() const noexcept {
+    hooked_at_ -= work_per_key / 4;
+    if (work_ - hooked_at_ <= hook_work_) return;
+    hooked_at_ = work_;
+    hook_();
+  }
 
   std::uint64_t expired_keys() const noexcept { return expired_keys_; }
   // Rises with each change of a key or of the script cache, and with each published message.
@@ -250,6 +265,9 @@ class Content {
   std::uint64_t script_digest_ = 0;
 
   std::uint64_t work_ = 0;
+  std::function<void()> hook_;
+  std::uint64_t hook_work_ = UINT64_MAX;
+  mutable std::uint64_t hooked_at_ = 0;
   std::uint64_t expired_keys_ = 0;
   std::uint64_t changes_ = 0;
   std::list<Savepoint> savepoints_;

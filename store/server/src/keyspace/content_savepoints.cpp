@@ -121,11 +121,13 @@ void Content::commit() {
                             inner.tombstones.end());
   }
   for (SavedKey& saved : inner.keys) {
+    note_progress();
     if (Entry* const old = std::get_if<Entry>(&saved)) old->release();
   }
   if (inner.flushed) discard(*std::move(inner.flushed));
   settle_elements();
   for (const DeferredReport& each : inner.reports) {
+    note_progress();
     if (listener_ != nullptr) report(each.kind, each.topic, each.text);
   }
 }

@@ -213,7 +213,8 @@ void Call::count_reply(std::optional<std::string_view> value) const noexcept {
 }
 
 void Call::count_listed(std::size_t bytes) const noexcept {
-  constexpr std::size_t framing = 48;  // with a score
+  // Version 4 counts the most that an item can have, and so refuses replies that fit.
+  const std::size_t framing = content.counters().version == 4 ? 48 : 0;
   if (executor.is_write_ && content.counters().version >= 4)
     executor.entry_reply_bytes_ += bytes + framing;
 }

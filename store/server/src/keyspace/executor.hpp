@@ -22,6 +22,10 @@ struct Effects {
   std::uint64_t work = 0;
 };
 
+// The least `EntryHeader::transaction_work` that a leader gives from data version 5 on. Version 3
+// had a quarter of it, but counted neither indexes nor parsing.
+inline constexpr std::uint64_t sliced_transaction_work = std::uint64_t{2} << 30U;
+
 class Executor {
  public:
   Executor(Content& content, Keyspace::Upgrade upgrade) noexcept
@@ -117,7 +121,7 @@ class Executor {
   bool has_met_limit_ = false;
   std::size_t request_bytes_ = value_bytes_max;
   std::uint64_t entry_work_ = EntryHeader().entry_work;
-  std::uint64_t transaction_work_ = EntryHeader().transaction_work;
+  std::uint64_t transaction_work_ = sliced_transaction_work;  // for reads after a snapshot
   std::uint64_t entry_writes_ = 0;
   std::uint64_t work_before_entry_ = 0;
   std::uint64_t entry_reply_bytes_ = 0;  // see `Call::count_reply`

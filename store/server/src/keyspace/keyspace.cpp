@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "keyspace/content.hpp"
 #include "keyspace/executor.hpp"
@@ -73,6 +74,10 @@ void Keyspace::set_position(std::uint64_t index) noexcept { executor_->set_posit
 
 void Keyspace::set_listener(KeyspaceListener* listener) noexcept {
   content_->set_listener(listener);
+}
+
+void Keyspace::set_progress_hook(std::uint64_t work, std::function<void()> hook) noexcept {
+  content_->set_progress_hook(work, std::move(hook));
 }
 
 std::optional<std::int64_t> Keyspace::next_expiry_ms() const noexcept {

@@ -114,16 +114,17 @@ bool ForwardedWrites::execute(std::string_view entry, Keyspace& keyspace, ReplyB
       continue;
     }
     at += forward_mark_bytes;
-    Write& write = *found->second;
-    keyspace.execute(entry.substr(executed, at - executed));
-    const std::string_view requests = first_requests(entry.substr(at), write.count);
+    const std::string_view requests = first_requests(entry.substr(at), found->second->count);
     std::string text;
-    Reply replies(text, write.protocol);
+    Reply replies(text, found->second->protocol);
+    keyspace.execute(entry.substr(executed, at - executed));
     budget.execute(keyspace, requests, replies);
     executed = at += requests.size();
     // If all were put off, the leader may log them again, with this mark and in this term.
     if (text.starts_with(put_off_mark)) continue;
-    write.finish(ForwardResult(ForwardResult::Outcome::answered, std::move(text)));
+    const auto write = writes_.find(mark->number);  // it can have ended during a pause
+    if (write != writes_.end())
+      write->second->finish(ForwardResult(ForwardResult::Outcome::answered, std::move(text)));
   }
   if (executed > 0) keyspace.execute(entry.substr(executed));
   return executed > 0;

@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "keyspace/executor.hpp"
+
 namespace piccolo::store {
 namespace {
 
@@ -28,6 +30,7 @@ Proposals::Proposals(const ReplicaParts& parts, const Neighbours& neighbours,
       data_(parts.data),
       waiting_(neighbours.waiting),
       timers_(neighbours.timers),
+      work_(neighbours.work),
       scripts_(neighbours.scripts),
       abilities_(neighbours.abilities),
       snapshots_(neighbours.snapshots),
@@ -69,18 +72,20 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
   std::string header;
   proposing_ = {};
   if (version > first_data_version) {
-    proposing_.header = {version,
-                         clock_.elapsed_ms(now),
-                         wall_ms_of(env_.clock),
-                         abilities_.quota_bytes(),
-                         abilities_.request_bytes(),
-                         sizes_.entry_work,
-                         sizes_.transaction_work};
+    proposing_.header = {
+        version,
+        clock_.elapsed_ms(now),
+        wall_ms_of(env_.clock),
+        abilities_.quota_bytes(),
+        abilities_.request_bytes(),
+        sizes_.entry_work,
+        std::max(sizes_.transaction_work, version >= 5 ? sliced_transaction_work : 0)};
     append_entry_header(header, *proposing_.header);
   }
   if (const WriteBatch* const batch = version >= 3 ? waiting_.next_with_scripts() : nullptr) {
     // Scripts must see all earlier entries. If the version has just risen, a tick goes first.
-    const bool has_applied_all = !data_.is_loading && data_.index == raft_.log().last_index();
+    const bool has_applied_all =
+        !data_.is_loading && work_.is_free() && data_.index == raft_.log().last_index();
     if (has_applied_all && data_.keyspace.data_version() == version) {
       return entry_of_scripts(scripts_.start(*batch, *proposing_.header, next_tick() <= now));
     }
@@ -160,7 +165,7 @@ TimePoint Proposals::next_tick() const {
 }
 
 void Proposals::plan_tick() {
-  if (raft_.role() != raft::Role::leader || scripts_.is_paused()) return;
+  if (raft_.role() != raft::Role::leader || work_.is_paused()) return;
   const TimePoint at = next_tick();
   if (at == TimePoint::max()) return;
   if (at <= env_.clock.now()) {
@@ -173,7 +178,7 @@ void Proposals::plan_tick() {
 // A read that has arrived after a deadline waits for the tick. But late is not wrong, and reads
 // must work when nothing can be written. So it does not wait for long.
 void Proposals::execute_reads() {
-  if (!waiting_.has_reads_up_to(data_.index) || scripts_.is_paused()) return;
+  if (!waiting_.has_reads_up_to(data_.index) || !work_.is_free()) return;
   TimePoint arrived_before = TimePoint::max();
   if (raft_.role() == raft::Role::leader && data_.index >= own_first_) {
     const TimePoint now = env_.clock.now();
@@ -183,7 +188,10 @@ void Proposals::execute_reads() {
       arrived_before = std::max(next_expiry(), now - config_.leader_timeout);
   }
   data_.keyspace.set_position(data_.index);
-  waiting_.execute_reads(data_.index, data_.keyspace, arrived_before);
+  while (!waiting_.execute_short_reads(data_.index, data_.keyspace, arrived_before)) {
+    work_.run([this] { waiting_.execute_long_read(data_.keyspace); }, [] {});
+    if (work_.is_paused()) return;
+  }
   if (waiting_.has_reads_up_to(data_.index)) env_.probes.reached("read waits for a tick");
 }
 

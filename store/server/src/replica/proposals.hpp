@@ -27,6 +27,7 @@ class Proposals {
   struct Neighbours {
     WaitingCommands& waiting;
     Timers& timers;
+    SlicedWork& work;
     ScriptRunner& scripts;
     const Abilities& abilities;
     const Snapshots& snapshots;
@@ -75,6 +76,7 @@ class Proposals {
   AppliedData& data_;
   WaitingCommands& waiting_;
   Timers& timers_;
+  SlicedWork& work_;
   ScriptRunner& scripts_;
   const Abilities& abilities_;
   const Snapshots& snapshots_;

@@ -77,13 +77,14 @@ Task<Result<void>> Replica::open(Tls* tls, const Hello::Announced& announced) {
   abilities_.emplace(parts, known_version_);
   digests_.emplace(parts, *membership_);
   event_log_.emplace(env_, *raft_, *membership_);
-  scripts_.emplace(parts);
-  snapshots_.emplace(parts, *transfer_, *scripts_);
+  work_.emplace(parts);
+  scripts_.emplace(parts, *work_);
+  snapshots_.emplace(parts, *transfer_, *work_, *scripts_);
   health_.emplace(parts, hello.health, *membership_, *abilities_, *digests_, *snapshots_);
-  proposals_.emplace(
-      parts,
-      Proposals::Neighbours{waiting_, timers_, *scripts_, *abilities_, *snapshots_, *health_},
-      known_version_);
+  proposals_.emplace(parts,
+                     Proposals::Neighbours{waiting_, timers_, *work_, *scripts_, *abilities_,
+                                           *snapshots_, *health_},
+                     known_version_);
   contact_.emplace(parts);
   membership_->use_configuration();
   abilities_->review();

@@ -97,6 +97,8 @@ class Replica final : public Database,
   Result<void> refuse_entry(raft::Index index, std::string_view what);
   Result<void> apply_committed();
   void apply(raft::Index index);
+  void execute_entry();
+  void finish_entry();
   Task<void> watch_log();
   void wake() { events_.try_send(raft::Durable()); }
   void check_role();
@@ -150,6 +152,12 @@ class Replica final : public Database,
   Mailbox<raft::Event> events_;
   WaitingCommands waiting_{*this, sizes_.batch_bytes, sizes_.waiting_bytes};
   LeaderKnown leader_known_;
+  struct {
+    raft::Position at;
+    raft::Entry entry;  // the log can drop it during a pause
+    std::uint64_t work_before = 0;
+    bool has_paused = false;
+  } applying_;
 
   // After `open`:
   const Tls* tls_ = nullptr;
@@ -162,6 +170,7 @@ class Replica final : public Database,
   std::optional<Abilities> abilities_;
   std::optional<DigestCheck> digests_;
   std::optional<EventLog> event_log_;
+  std::optional<SlicedWork> work_;  // it uses the members above when it is destroyed
   std::optional<ScriptRunner> scripts_;
   std::optional<Snapshots> snapshots_;
   std::optional<Health> health_;

@@ -3,51 +3,44 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <exception>
 #include <utility>
 
 #include "keyspace/draft.hpp"
 #include "piccolo/config/printable.hpp"
 
 namespace piccolo::store {
-namespace {
 
-constexpr Duration slice_time = std::chrono::milliseconds(2);
-
-}  // namespace
-
-ScriptRunner::ScriptRunner(const ReplicaParts& parts)
-    : env_(parts.env), sizes_(parts.sizes), keyspace_(parts.data.keyspace) {
+ScriptRunner::ScriptRunner(const ReplicaParts& parts, SlicedWork& work)
+    : env_(parts.env), keyspace_(parts.data.keyspace), work_(work) {
   limits.time = parts.config.store.request_timeout / 2;
   limits.memory_bytes = 4 * parts.config.store.request_bytes;
 }
 
 std::optional<DraftedBatch> ScriptRunner::start(const WriteBatch& batch, const EntryHeader& header,
                                                 bool needs_entry) {
-  if (!stack_) stack_.emplace();
   limits.write_bytes = header.request_bytes;
   is_canceled_ = false;
-  running_time_ = Duration::zero();
-  slice_steps_max_ = sizes_.first_script_slice_steps;
-  begin_slice();
-  stack_->start([this, &batch, header, needs_entry] { draft(batch, header, needs_entry); });
-  return std::exchange(result_, std::nullopt);
+  work_.start([this, &batch, header, needs_entry] { draft(batch, header, needs_entry); });
+  return take_result();
 }
 
 std::optional<DraftedBatch> ScriptRunner::resume() {
-  begin_slice();
-  stack_->resume();
-  return std::exchange(result_, std::nullopt);
+  work_.resume();
+  return take_result();
+}
+
+// It can also pause while the draft is undone.
+std::optional<DraftedBatch> ScriptRunner::take_result() {
+  is_paused_ = work_.is_paused();
+  return is_paused_ ? std::nullopt : std::exchange(result_, std::nullopt);
 }
 
 void ScriptRunner::cancel() noexcept {
-  if (!is_paused()) return;
+  if (!std::exchange(is_paused_, false)) return;
   env_.probes.reached("script canceled");
   is_canceled_ = true;
-  try {
-    stack_->resume();
-  } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): it is undone either way
-  }
+  work_.finish();
+  result_.reset();
 }
 
 // Parts after the last script need not be executed, and those after a long one wait.
@@ -80,23 +73,11 @@ void ScriptRunner::draft(const WriteBatch& batch, const EntryHeader& header, boo
   if (drafted.entry.size() == drafted.header_bytes && !needs_entry && !draft.has_expired_keys()) {
     drafted.entry.clear();
   }
-  if (!is_canceled_) result_ = std::move(drafted);
-}
-
-void ScriptRunner::begin_slice() noexcept {
-  slice_began_ = counted_until_ = env_.clock.now();
-  slice_steps_ = 0;
+  result_ = std::move(drafted);
 }
 
 bool ScriptRunner::keep_running(std::uint64_t steps) {
-  if (is_canceled_) return false;
-  const TimePoint now = env_.clock.now();
-  running_time_ += now - std::exchange(counted_until_, now);
-  slice_steps_ += steps;
-  if (slice_steps_ >= slice_steps_max_ || now - slice_began_ >= slice_time) {
-    if (slice_steps_ >= slice_steps_max_) slice_steps_max_ *= 4;
-    stack_->pause();
-  }
+  work_.pause_if_due(steps);
   return !is_canceled_;
 }
 

@@ -1,7 +1,6 @@
 #pragma once
 
-// Runs the scripts of the leader's next entry (keyspace/draft.hpp). It pauses every few
-// milliseconds, so that the member keeps sending heartbeats however long a script takes.
+// Runs the scripts of the leader's next entry (keyspace/draft.hpp).
 
 #include <cstdint>
 #include <optional>
@@ -10,14 +9,14 @@
 
 #include "keyspace/script_host.hpp"
 #include "replica/parts.hpp"
-#include "replica/side_stack.hpp"
+#include "replica/sliced_work.hpp"
 #include "replica/waiting_commands.hpp"
 
 namespace piccolo::store {
 
 class ScriptRunner final : private ScriptHost {
  public:
-  explicit ScriptRunner(const ReplicaParts& parts);
+  ScriptRunner(const ReplicaParts& parts, SlicedWork& work);
   ~ScriptRunner() override { cancel(); }
   ScriptRunner(const ScriptRunner&) = delete;
   ScriptRunner& operator=(const ScriptRunner&) = delete;
@@ -29,29 +28,24 @@ class ScriptRunner final : private ScriptHost {
   std::optional<DraftedBatch> resume();
 
   // Meanwhile, the keyspace has tentative data.
-  bool is_paused() const noexcept { return stack_ && stack_->is_paused(); }
+  bool is_paused() const noexcept { return is_paused_; }
   // Undoes what is paused, if anything is.
   void cancel() noexcept;
 
  private:
   void draft(const WriteBatch& batch, const EntryHeader& header, bool needs_entry);
-  void begin_slice() noexcept;
+  std::optional<DraftedBatch> take_result();
 
   bool keep_running(std::uint64_t steps) override;
-  Duration running_time() const noexcept override { return running_time_; }
+  Duration running_time() const noexcept override { return work_.running_time(); }
   void log(int level, std::string_view text) override;
 
   Env& env_;
-  const Sizes& sizes_;
   Keyspace& keyspace_;
-  std::optional<SideStack> stack_;  // from the first script on
+  SlicedWork& work_;
   std::optional<DraftedBatch> result_;
+  bool is_paused_ = false;
   bool is_canceled_ = false;
-  Duration running_time_{};
-  TimePoint counted_until_;
-  TimePoint slice_began_;
-  std::uint64_t slice_steps_ = 0;
-  std::uint64_t slice_steps_max_ = 0;
   TimePoint next_log_;  // see `log`
 };
 

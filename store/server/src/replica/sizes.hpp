@@ -31,9 +31,11 @@ struct Sizes {
   std::size_t tables = Keyspace::tables_max;
   // Of writes that wait for their entry. Further ones must try again.
   std::size_t waiting_bytes;
-  // See `EntryHeader`. Together, they block a member for less than a fifth of `leader_timeout`.
+  // See `EntryHeader`. Members of data version 4 apply an entry without pauses, within a fifth of
+  // `leader_timeout`.
   std::uint64_t transaction_work;
   std::uint64_t entry_work;
+  std::uint64_t work_between_pauses = 64 << 10;  // at least; it counts as one step
   // Scripts pause by the clock, which stands still in a simulation. So they also pause after so
   // many steps, and then after ever more.
   std::uint64_t first_script_slice_steps = 1'000'000;

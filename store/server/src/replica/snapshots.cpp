@@ -17,7 +17,7 @@ constexpr std::uint64_t work_per_logged_byte = 128;
 
 }  // namespace
 
-Snapshots::Snapshots(const ReplicaParts& parts, const SnapshotTransfer& transfer,
+Snapshots::Snapshots(const ReplicaParts& parts, const SnapshotTransfer& transfer, SlicedWork& work,
                      ScriptRunner& scripts)
     : env_(parts.env),
       config_(parts.config.store),
@@ -27,6 +27,7 @@ Snapshots::Snapshots(const ReplicaParts& parts, const SnapshotTransfer& transfer
       steps_(parts.steps),
       data_(parts.data),
       transfer_(transfer),
+      work_(work),
       scripts_(scripts) {}
 
 // ---- taken by this member ----
@@ -74,13 +75,16 @@ Task<void> Snapshots::take() {
 }
 
 Task<Result<void>> Snapshots::write() {
+  for (scripts_.cancel(); work_.is_paused(); scripts_.cancel()) {
+    const Result<void> waited = co_await work_.until_finished();
+    if (!waited) co_return waited;
+  }
   // Since this task was started, a snapshot of the leader may have replaced the log.
   if (data_.index <= raft_.snapshot().last_included.index) co_return Result<void>();
   PICCOLO_ASSERT(!data_.is_loading, "a snapshot would be taken of incomplete data");
   const raft::Index last = data_.index;
   const raft::Snapshot snapshot{raft_.log().at(last), raft_.configuration_at(last)};
   SnapshotWriter writer(files_, snapshot);
-  scripts_.cancel();
   data_.keyspace.begin_snapshot();
   const std::uint64_t replaced_work = data_.replay_work;
   std::uint64_t bytes = 0;
@@ -125,7 +129,10 @@ Task<Result<void>> Snapshots::load() {
 }
 
 Task<Result<void>> Snapshots::load_once() {
-  scripts_.cancel();
+  for (scripts_.cancel(); work_.is_paused(); scripts_.cancel()) {
+    const Result<void> waited = co_await work_.until_finished();
+    if (!waited) co_return waited;
+  }
   data_.keyspace.clear();
   data_.replay_work = 0;
   Result<SnapshotReader> reader = co_await files_.read_snapshot();

@@ -14,7 +14,8 @@ namespace piccolo::store {
 
 class Snapshots {
  public:
-  Snapshots(const ReplicaParts& parts, const SnapshotTransfer& transfer, ScriptRunner& scripts);
+  Snapshots(const ReplicaParts& parts, const SnapshotTransfer& transfer, SlicedWork& work,
+            ScriptRunner& scripts);
 
   // After entries were applied.
   void take_if_due();
@@ -44,6 +45,7 @@ class Snapshots {
   Steps& steps_;
   AppliedData& data_;
   const SnapshotTransfer& transfer_;
+  SlicedWork& work_;
   ScriptRunner& scripts_;
 
   bool is_taking_ = false;

@@ -110,7 +110,7 @@ Task<Result<void>> Replica::step(raft::Event event) {
   transfer_->drop_stale();
   perform(actions);
   done = apply_committed();
-  if (!scripts_->is_paused())
+  if (!work_->is_paused())
     event_log_->review_quota(data_.keyspace.used_bytes(), abilities_->quota_bytes());
   if (health_->review_if_due()) proposals_->check_clocks();
   proposals_->plan_tick();
@@ -200,6 +200,9 @@ Result<void> Replica::refuse_entry(raft::Index index, std::string_view what) {
 
 Result<void> Replica::apply_committed() {
   if (data_.is_loading) return {};
+  // Otherwise, reads would wait for as long as entries pause.
+  if (work_->is_free() && std::exchange(applying_.has_paused, false)) proposals_->execute_reads();
+  if (!work_->is_free() && !scripts_->is_paused()) return {};
   const raft::Log& log = raft_->log();
   PICCOLO_ASSERT(data_.index >= log.base().index, "entries were dropped before they were applied");
   PICCOLO_ASSERT(data_.index <= raft_->commit_index(),
@@ -218,11 +221,12 @@ Result<void> Replica::apply_committed() {
       if (keys.size() > 1) data_.keyspace.prefetch(keys);
     }
     bytes += entry.bytes();
-    apply(++data_.index);
+    apply(data_.index + 1);
+    if (work_->is_paused()) break;
   }
   proposals_->execute_reads();
   waiting_.continue_writes();
-  if (data_.index < raft_->commit_index()) wake();
+  if (data_.index < raft_->commit_index() && !work_->is_paused()) wake();
   snapshots_->take_if_due();
   return {};
 }
@@ -231,17 +235,29 @@ void Replica::apply(raft::Index index) {
   const raft::Entry& entry = raft_->log()[index];
   const raft::Position at{index, entry.term};
   scripts_->cancel();
-  const std::uint64_t work_before = data_.keyspace.work();
+  applying_ = {at, entry, data_.keyspace.work()};
   waiting_.reached(at);
   forwarded_->reached(at.term);
-  if (entry.kind == raft::Entry::Kind::command &&
-      !forwarded_->execute(*entry.data, data_.keyspace, data_.replies)) {
-    const bool leads = raft_->role() == raft::Role::leader && raft_->term() == at.term;
-    waiting_.execute(at, *entry.data, data_.keyspace, data_.replies, leads);
-  }
-  data_.replay_work += data_.keyspace.work() - work_before;
+  if (entry.kind != raft::Entry::Kind::command) return finish_entry();
+  work_->run([this] { execute_entry(); }, [this] { finish_entry(); });
+  applying_.has_paused = work_->is_paused();
+}
+
+void Replica::execute_entry() {
+  const raft::Position at = applying_.at;
+  const std::string& requests = *applying_.entry.data;
+  if (forwarded_->execute(requests, data_.keyspace, data_.replies)) return;
+  const bool leads = raft_->role() == raft::Role::leader && raft_->term() == at.term;
+  waiting_.execute(at, requests, data_.keyspace, data_.replies, leads);
+}
+
+void Replica::finish_entry() {
+  const raft::Position at = applying_.at;
+  const raft::Entry entry = std::move(applying_.entry);
+  data_.index = at.index;
+  data_.replay_work += data_.keyspace.work() - applying_.work_before;
   if (entry.kind == raft::Entry::Kind::configuration) membership_->introduce();
-  proposals_->applied(index);
+  proposals_->applied(at.index);
   digests_->applied(at, data_.keyspace.digest());
   if (observer_ != nullptr)
     observer_->applied({at, site_hash(*entry.data), data_.keyspace.digest()});

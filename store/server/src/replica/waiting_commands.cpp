@@ -62,6 +62,7 @@ void WaitingCommands::continue_writes() {
 }
 
 void WaitingCommands::refuse_writes() {
+  has_refused_ = true;
   for (; !collected_.empty(); collected_.pop_front()) {
     finish(*collected_.front(), Outcome::not_executed);
   }
@@ -171,39 +172,54 @@ void WaitingCommands::execute(raft::Position at, const std::string& requests, Ke
                               ReplyBudget& budget, bool leads) {
   if (proposed_.empty() || proposed_.front()->at != at) return keyspace.execute(requests);
   WriteBatch& batch = *proposed_.front();
+  has_refused_ = false;
   PICCOLO_ASSERT(batch.requests->size() == requests.size(),
                  "writes would get the replies of another entry");
   std::string_view rest = requests;
   if (batch.header_bytes > 0) keyspace.execute(rest.substr(0, batch.header_bytes));
   rest.remove_prefix(batch.header_bytes);
-  WriteBatch* again = nullptr;
+  // An operation can end, with its replies, during a pause or a call of the keyspace's listener.
+  std::string text;
   for (WriteBatch::Part& part : batch.parts) {
     if (part.operation == nullptr || part.operation->drafted_) {
       keyspace.execute(rest.substr(0, part.bytes));
       if (part.operation != nullptr) answer_drafted(*part.operation);
+      part.operation = nullptr;
     } else {
-      Reply& replies = *part.operation->commands_.replies;
-      const std::size_t begin = replies.bytes().size();
+      text.clear();
+      Reply replies(text, part.protocol);
       budget.execute(keyspace, rest.substr(0, part.bytes), replies);
-      // A listener of the keyspace can have closed its connection.
-      if (part.operation != nullptr && replies.bytes()[begin] == put_off_mark) {
-        replies.truncate(begin);
-        if (leads && !is_late(*part.operation)) {
-          if (again == nullptr)
-            again = collected_.emplace_front(std::make_unique<WriteBatch>()).get();
-          part.operation->since_ = owner_.now();
-          add_to(*again, *part.operation);
-        } else {
-          part.operation->finish(Outcome::not_executed);
-        }
-      } else if (part.operation != nullptr) {
-        part.operation->finish(Outcome::answered);
+      if (part.operation != nullptr && !text.starts_with(put_off_mark)) {
+        answer(*part.operation, replies);
+        part.operation = nullptr;
       }
     }
-    part.operation = nullptr;
     rest.remove_prefix(part.bytes);
   }
+  keep_put_off(batch, leads && !has_refused_);
   proposed_.pop_front();
+}
+
+void WaitingCommands::answer(CommandsOperation& operation, const Reply& replies) {
+  operation.commands_.replies->encoded(replies.bytes());
+  operation.commands_.replies->add_work(replies.work());
+  operation.finish(Outcome::answered);
+}
+
+// Those of the batch that still wait.
+void WaitingCommands::keep_put_off(WriteBatch& batch, bool leads) {
+  WriteBatch* again = nullptr;
+  for (WriteBatch::Part& part : batch.parts) {
+    if (part.operation == nullptr) continue;
+    if (leads && !is_late(*part.operation)) {
+      if (again == nullptr) again = collected_.emplace_front(std::make_unique<WriteBatch>()).get();
+      part.operation->since_ = owner_.now();
+      add_to(*again, *part.operation);
+    } else {
+      part.operation->finish(Outcome::not_executed);
+    }
+    part.operation = nullptr;
+  }
 }
 
 void WaitingCommands::skip(raft::Index through) {
@@ -256,14 +272,32 @@ bool WaitingCommands::has_reads_up_to(raft::Index applied) const noexcept {
   return confirmed_.front() != nullptr && confirmed_.front()->index_ <= applied;
 }
 
-void WaitingCommands::execute_reads(raft::Index applied, Keyspace& keyspace,
-                                    TimePoint arrived_before) {
+bool WaitingCommands::execute_short_reads(raft::Index applied, Keyspace& keyspace,
+                                          TimePoint arrived_before) {
   while (has_reads_up_to(applied) && confirmed_.front()->since_ < arrived_before) {
+    // Other reads are divided into parts (protocol/parts.hpp).
+    if (confirmed_.front()->commands_.requests.substr(0, 64).contains("_EXECRO")) return false;
     CommandsOperation* const read = confirmed_.pop();
     read->list_ = nullptr;
     keyspace.execute(read->commands_.requests, *read->commands_.replies);
     read->finish(Outcome::answered);
   }
+  return true;
+}
+
+// On copies, because the operation can end during a pause.
+void WaitingCommands::execute_long_read(Keyspace& keyspace) {
+  CommandsOperation& read = *confirmed_.pop();
+  read.list_ = &executing_;
+  executing_.push(read);
+  const std::string requests(read.commands_.requests);
+  std::string text;
+  Reply replies(text, read.commands_.replies->protocol());
+  if (read.commands_.replies->allows_parts()) replies.allow_parts();
+  keyspace.execute(requests, replies);
+  if (executing_.pop() == nullptr) return;
+  read.list_ = nullptr;
+  answer(read, replies);
 }
 
 void WaitingCommands::finish(List& list, Outcome outcome) {

@@ -135,7 +135,8 @@ class WaitingCommands {
   // have replaced them.
   void reached(raft::Position at);
   // Executes an entry. Who waits for it gets the replies. A client whose writes were all put off
-  // keeps its place before later clients, if this node still `leads` in the term of the entry.
+  // keeps its place before later clients, if this node still `leads` in the term of the entry. It
+  // may pause (sliced_work.hpp).
   void execute(raft::Position at, const std::string& requests, Keyspace& keyspace,
                ReplyBudget& budget, bool leads);
   // The entries up to this one are not executed here, because a snapshot contains them.
@@ -153,8 +154,9 @@ class WaitingCommands {
   void confirmed(raft::Index index);
   // Whether confirmed reads need no later entry.
   bool has_reads_up_to(raft::Index applied) const noexcept;
-  void execute_reads(raft::Index applied, Keyspace& keyspace,
-                     TimePoint arrived_before = TimePoint::max());
+  // Returns false at one that may take long. That is for `execute_long_read`, which may pause.
+  bool execute_short_reads(raft::Index applied, Keyspace& keyspace, TimePoint arrived_before);
+  void execute_long_read(Keyspace& keyspace);
 
   // Ends the wait for commands that began before.
   void expire(TimePoint before);
@@ -166,8 +168,10 @@ class WaitingCommands {
   bool is_late(const CommandsOperation& operation) const;
   void add_write(CommandsOperation& operation);
   static void add_to(WriteBatch& batch, CommandsOperation& operation);
+  void keep_put_off(WriteBatch& batch, bool leads);
   void add_read(CommandsOperation& operation);
   void split_first_batch(std::size_t parts);
+  static void answer(CommandsOperation& operation, const Reply& replies);
   static void answer_drafted(CommandsOperation& operation);
   static void finish(WriteBatch& batch, Outcome outcome);
   static void finish(List& list, Outcome outcome);
@@ -182,6 +186,8 @@ class WaitingCommands {
   List arrived_;                                      // reads
   List confirming_;
   List confirmed_;
+  List executing_;
+  bool has_refused_ = false;  // since `execute` began
 };
 
 }  // namespace piccolo::store

@@ -290,7 +290,7 @@ WorldDescription store_world() {
          {"leader elected", "voted", "log entries overwritten", "snapshot taken",
           "snapshot arriving", "snapshot installed", "snapshot not delivered",
           "data version raised", "tick at a deadline", "read waits for a tick", "script paused",
-          "write put off", "contact lost", "late write refused"}) {
+          "write put off", "contact lost", "late write refused", "long request paused"}) {
       sim.sometimes(name);
     }
     if (sim.parameters().count("administrators") == 0) return;

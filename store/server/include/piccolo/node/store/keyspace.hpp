@@ -23,6 +23,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -108,6 +109,10 @@ class Keyspace {
   void set_position(std::uint64_t index) noexcept;
   // Null: none. The listener must outlive its use.
   void set_listener(KeyspaceListener* listener) noexcept;
+  // Calls `hook` within requests, after about each `work` units. Null: none. It must not throw.
+  // Until it returns, it may only read the numbers below, set the listener, and continue a
+  // snapshot.
+  void set_progress_hook(std::uint64_t work, std::function<void()> hook) noexcept;
 
   std::uint32_t data_version() const noexcept;
   std::int64_t time_ms() const noexcept;  // the store time
