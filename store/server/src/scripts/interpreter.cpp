@@ -9,6 +9,7 @@
 #include <new>
 #include <utility>
 
+#include "scripts/exact_concat.hpp"
 #include "scripts/frozen/libraries.hpp"
 #include "scripts/libraries.hpp"
 
@@ -127,6 +128,7 @@ void Interpreter::open() {
   state = lua_newstate(allocate, static_cast<Sandbox*>(this));
   const lua_CFunction install = [](lua_State* fresh) {
     install_globals(fresh, current_libraries);
+    install_exact_concat(fresh);
     lua_newtable(fresh);
     lua_rawseti(fresh, LUA_REGISTRYINDEX, compiled_slot);
     return 0;
@@ -149,6 +151,7 @@ int Interpreter::load_and_call(lua_State* state) {
   lua_rawget(state, 2);
   if (lua_isnil(state, -1)) {
     compile(state, job.script.code);
+    if (job.script.code.contains("..")) use_exact_concat(state);
     lua_pushvalue(state, 3);
     lua_pushvalue(state, -2);
     lua_rawset(state, 2);
@@ -176,6 +179,7 @@ bool Interpreter::perform(Job& job, const Effects& effects) {
   if (state == nullptr) open();
   run = {.call = &job.call,
          .origin = job.script.origin,
+         .has_exact_integers = true,
          .steps_max = host_.limits.steps,
          .buffer_bytes_max = host_.limits.memory_bytes / 2};
   job.call.executor.take_refusal();

@@ -1,5 +1,7 @@
 #include "scripts/frozen/sandbox.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <limits>
 #include <utility>
@@ -82,13 +84,27 @@ void push_text(lua_State* state, std::string_view text) {
   lua_pushlstring(state, text.empty() ? "" : text.data(), text.size());
 }
 
+bool make_exact(lua_State* state, int index) {
+  if (lua_type(state, index) != LUA_TNUMBER || !run_of(state).has_exact_integers) return false;
+  const lua_Number number = lua_tonumber(state, index);
+  const lua_Number size = number < 0 ? -number : number;
+  if (size < 1e14 || size >= 0x1p53 || static_cast<lua_Number>(to_integer(number)) != number)
+    return false;
+  luaL_checkstack(state, 1, "number");
+  lua_pushstring(state, fmt::format_int(to_integer(number)).c_str());
+  lua_replace(state, index < 0 && index > LUA_REGISTRYINDEX ? index - 1 : index);
+  return true;
+}
+
 std::string_view text_at(lua_State* state, int index) {
+  make_exact(state, index);
   std::size_t size = 0;
   const char* const text = lua_tolstring(state, index, &size);
   return {text, size};
 }
 
 std::string_view check_text(lua_State* state, int index) {
+  make_exact(state, index);
   std::size_t size = 0;
   const char* const text = luaL_checklstring(state, index, &size);
   return {text, size};

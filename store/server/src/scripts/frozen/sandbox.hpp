@@ -23,7 +23,8 @@ enum class Stop : std::uint8_t { none, steps, memory, exception, host };
 struct Run {
   const Call* call = nullptr;
   Origin origin = Origin::script;
-  int protocol = 2;  // redis.setresp
+  bool has_exact_integers = false;  // never in data version 2
+  int protocol = 2;                 // redis.setresp
   std::optional<std::uint64_t> random_state = {};
 
   std::uint64_t steps = 0;
@@ -80,6 +81,9 @@ void use_buffer(lua_State* state, std::size_t bytes);
 std::uint64_t instruction_steps(const Run& run) noexcept;
 
 void push_text(lua_State* state, std::string_view text);
+// Lua prints 14 digits, but fencing numbers have 16. With `has_exact_integers`, this replaces a
+// longer whole number below 2^53 with its text, and then returns true.
+bool make_exact(lua_State* state, int index);
 // Of a string or a number. Other values are empty for `text_at`, and an error for `check_text`.
 std::string_view text_at(lua_State* state, int index);
 std::string_view check_text(lua_State* state, int index);

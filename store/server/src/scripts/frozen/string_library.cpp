@@ -10,6 +10,12 @@
 namespace piccolo::store::lua {
 namespace {
 
+// Where these functions want a number, they take its exact text just as well.
+int call_on_texts(lua_State* state) {
+  for (int index = 1; index <= lua_gettop(state); ++index) make_exact(state, index);
+  return call_standard(state);
+}
+
 // Argument 3 of `find` and `match`, as an offset.
 std::size_t start_of_search(lua_State* state, std::string_view text) {
   const auto size = static_cast<lua_Integer>(text.size());
@@ -200,31 +206,31 @@ int string_rep(lua_State* state) {
 
 int string_format(lua_State* state) {
   spend(state, 100 * static_cast<std::uint64_t>(lua_gettop(state)));
-  const int results = call_standard(state);
+  const int results = call_on_texts(state);
   spend(state, lua_objlen(state, -1));  // `%f` can have 400 digits
   return results;
 }
 
 int string_sub(lua_State* state) {
-  const int results = call_standard(state);
+  const int results = call_on_texts(state);
   spend(state, lua_objlen(state, -1) / 64);
   return results;
 }
 
 constexpr std::array string_functions{
-    Function{"byte"},
+    Function{"byte", call_on_texts},
     Function{"char"},
     Function{"find", string_find},
     Function{"format", string_format, 8, 2},
     Function{"gmatch", string_gmatch},
     Function{"gsub", string_gsub},
-    Function{"len"},
-    Function{"lower", nullptr, 8, 2},
+    Function{"len", call_on_texts},
+    Function{"lower", call_on_texts, 8, 2},
     Function{"match", string_match},
     Function{"rep", string_rep},
-    Function{"reverse", nullptr, 8, 2},
+    Function{"reverse", call_on_texts, 8, 2},
     Function{"sub", string_sub},
-    Function{"upper", nullptr, 8, 2},
+    Function{"upper", call_on_texts, 8, 2},
 };
 
 }  // namespace
