@@ -36,6 +36,8 @@ using store::ReplyValue;
 
 // The leader first writes a snapshot to its disk.
 constexpr Duration backup_patience = std::chrono::minutes(10);
+// How long it tries again, from the start or from the first failure.
+constexpr Duration failover_timeout = std::chrono::seconds(30);
 
 struct BackupOptions {
   StoreOptions store;
@@ -49,10 +51,11 @@ struct BackupOptions {
 }
 
 // It has all data, so only its owner may read it.
-os::FileReplacement create_backup(const std::string& path) {
+std::unique_ptr<os::FileReplacement> create_backup(const std::string& path) {
   if (fs::exists(path) && !fs::is_regular_file(path)) refuse_special_file(path);
   try {
-    return os::FileReplacement(path, {.mode = 0600U, .is_exclusive = true});
+    return std::make_unique<os::FileReplacement>(
+        path, os::ReplacementOptions{.mode = 0600U, .is_exclusive = true});
   } catch (const std::system_error& error) {
     if (error.code() == std::errc::operation_would_block) {
       throw sim::UsageError(
@@ -65,15 +68,21 @@ os::FileReplacement create_backup(const std::string& path) {
 
 class NewFile {
  public:
-  explicit NewFile(const std::string& path) : file_(create_backup(path)) {
-    if (file_.is_direct()) refuse_special_file(path);
+  explicit NewFile(std::string path) : path_(std::move(path)) { begin(); }
+
+  // Drops what it has.
+  void begin() {
+    file_.reset();
+    size_ = 0;
+    file_ = create_backup(path_);
+    if (file_->is_direct()) refuse_special_file(path_);
   }
 
   // An empty part completes the file. Returns the problem, or an empty text.
   std::string add(const std::string& part) {
     size_ += part.size();
     try {
-      part.empty() ? file_.commit() : file_.write(part);
+      part.empty() ? file_->commit() : file_->write(part);
       return {};
     } catch (const std::system_error& error) {
       return fmt::format("cannot write the file: {}", error_name(error.code()));
@@ -82,25 +91,27 @@ class NewFile {
   std::uint64_t size() const noexcept { return size_; }
 
  private:
-  os::FileReplacement file_;
+  const std::string path_;
+  std::unique_ptr<os::FileReplacement> file_;
   std::uint64_t size_ = 0;
 };
 
-// Gives the problem, or an empty text.
-Task<void> fetch(Env& env, const StoreAccess* access, NewFile* file, std::string* problem) {
-  std::vector<StatusRow> rows = rows_of(access->nodes);
-  co_await ask_cluster(env, access->login, &rows);
+// Gives the problem, or an empty text. Returns whether a failover may have caused it.
+Task<bool> fetch_once(Env& env, StoreAccess* access, NewFile* file, std::string* problem) {
+  std::vector<StatusRow> rows;
+  co_await ask_for_leader(env, access->login, &access->nodes, env.clock.now() + failover_timeout,
+                          &rows);
   const StatusRow* const leader = leader_of(rows);
   if (std::ranges::none_of(rows, [](const StatusRow& row) { return row.info.has_value(); })) {
     *problem = fmt::format("no node answers at {}: {}", access->nodes.front(),
                            printable(rows.front().problem, problem_characters_max));
-    co_return;
+    co_return std::ranges::any_of(rows, &StatusRow::may_answer_later);
   }
   if (leader == nullptr) {
     *problem =
         "the store has no leader; see `piccolo status`. If its majority is lost for good, stop a "
         "remaining node and use --directory";
-    co_return;
+    co_return false;
   }
   const HostPort at = *leader->clients;
   const std::function<bool(ReplyValue)> use = [file, problem](const ReplyValue& part) {
@@ -112,6 +123,20 @@ Task<void> fetch(Env& env, const StoreAccess* access, NewFile* file, std::string
   const Result<void> done =
       co_await read_replies(env, at, access->login, std::move(request), backup_patience, use);
   if (!done) *problem = fmt::format("{}: {}", at, error_name(done.error()));
+  if (!done)
+    co_return is_closed_by_node(done.error()) || done.error() == std::errc::connection_refused;
+  co_return problem->starts_with("NOTLEADER") || problem->starts_with("TRYAGAIN");
+}
+
+Task<void> fetch(Env& env, StoreAccess* access, NewFile* file, std::string* problem) {
+  constexpr Duration pause = std::chrono::milliseconds(100);
+  for (TimePoint end = TimePoint::max();; file->begin()) {
+    const bool may_succeed = co_await fetch_once(env, access, file, problem);
+    end = std::min(end, env.clock.now() + failover_timeout);
+    if (!may_succeed || env.clock.now() >= end) co_return;
+    const auto slept = co_await env.clock.sleep_for(pause);
+    if (!slept) co_return;
+  }
 }
 
 // Returns the problem, or an empty text.
@@ -179,7 +204,7 @@ int run_backup_command(const BackupOptions& options) {
   if (options.directory) {
     problem = save_survivor(*options.directory, options.file, file);
   } else {
-    const StoreAccess access = store_access(options.store);
+    StoreAccess access = store_access(options.store);
     run_client([&](Env& env) { return fetch(env, &access, &file, &problem); });
   }
   if (problem.empty()) {

@@ -18,6 +18,7 @@ Task<void> ask(Env& env, Login login, StatusRow* row) {
   const HostPort at = *row->clients;
   NodeAnswer answer = co_await ask_node(env, at, std::move(login), answer_patience);
   row->problem = std::move(answer.problem);
+  row->may_answer_later = answer.may_answer_later;
   if (!answer.info) co_return;
   const std::string address(answer.info->address());
   // 127.0.0.1 leads to another node on each machine.
@@ -47,7 +48,7 @@ Task<void> await_applied(Env& env, Login login, std::uint64_t committed, StatusR
 Task<void> try_write(Env& env, Login login, std::uint64_t committed, StatusRow* row) {
   const HostPort at = *row->clients;
   std::string request = store::write_probe(env.random.stream("probe").next());
-  const auto reply = co_await call_node(env, at, login, std::move(request), write_timeout);
+  const auto reply = co_await call_node_until(env, at, login, std::move(request), write_timeout);
   const bool is_error = reply && reply->type == store::ReplyValue::Type::error;
   row->write_problem = !reply ? error_name(reply.error()) : is_error ? reply->text : "";
   if (row->write_problem->empty()) co_await await_applied(env, std::move(login), committed, row);
@@ -106,6 +107,12 @@ void sort_like_configuration(std::vector<StatusRow>& rows) {
   });
 }
 
+// Whether most members run, and have data.
+bool can_elect(const std::vector<StatusRow>& rows) {
+  const auto votes = [](const StatusRow& row) { return row.info && row.info->last_index != 0; };
+  return 2 * std::ranges::count_if(rows, votes) > std::ssize(rows);
+}
+
 }  // namespace
 
 std::vector<StatusRow> rows_of(const std::vector<HostPort>& clients) {
@@ -128,6 +135,26 @@ Task<void> ask_cluster(Env& env, Login login, std::vector<StatusRow>* rows) {
   }
   exclude_other_stores(*rows);
   sort_like_configuration(*rows);
+}
+
+Task<void> ask_for_leader(Env& env, Login login, std::vector<HostPort>* nodes, TimePoint end,
+                          std::vector<StatusRow>* rows) {
+  constexpr Duration pause = std::chrono::milliseconds(100);
+  for (;;) {
+    *rows = rows_of(*nodes);
+    co_await ask_cluster(env, login, rows);
+    remember_nodes(*rows, *nodes);
+    if (leader_of(*rows) != nullptr || !can_elect(*rows) || env.clock.now() >= end) co_return;
+    const auto slept = co_await env.clock.sleep_for(pause);
+    if (!slept) co_return;
+  }
+}
+
+void remember_nodes(const std::vector<StatusRow>& rows, std::vector<HostPort>& nodes) {
+  for (const StatusRow& row : rows) {
+    if (row.info && row.clients && std::ranges::count(nodes, *row.clients) == 0)
+      nodes.push_back(*row.clients);
+  }
 }
 
 Task<void> try_writes(Env& env, Login login, std::vector<StatusRow>* rows) {

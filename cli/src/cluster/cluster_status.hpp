@@ -20,7 +20,8 @@ struct StatusRow {
   std::string problem;  // without `info`
   // After `try_writes`: empty if a write through this member succeeded, and otherwise why not.
   std::optional<std::string> write_problem = std::nullopt;
-  std::uint64_t unapplied = 0;  // after `try_writes`: of the entries that were committed before
+  std::uint64_t unapplied = 0;    // after `try_writes`: of the entries that were committed before
+  bool may_answer_later = false;  // see `NodeAnswer`
 };
 
 // To begin with.
@@ -29,6 +30,11 @@ std::vector<StatusRow> rows_of(const std::vector<HostPort>& clients);
 // `rows` has the addresses to begin with. Asks them, then the members that they know, and so on.
 // Afterwards `rows` has all of them, in the order of the store's configuration.
 Task<void> ask_cluster(Env& env, Login login, std::vector<StatusRow>* rows);
+// The same, and again until `end` while an election is under way. It calls `remember_nodes`.
+Task<void> ask_for_leader(Env& env, Login login, std::vector<HostPort>* nodes, TimePoint end,
+                          std::vector<StatusRow>* rows);
+// Adds those that have answered, because the one that was asked first may fail, or be removed.
+void remember_nodes(const std::vector<StatusRow>& rows, std::vector<HostPort>& nodes);
 
 // Makes a write that changes nothing through each member that has answered, if one is the leader.
 // A member forwards that write even while it loads its data, so it also asks what it has applied.

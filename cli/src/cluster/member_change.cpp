@@ -72,28 +72,25 @@ MemberChange::MemberChange(StoreAccess access, MemberAction action, const HostPo
 
 Task<void> MemberChange::run(Env& env) {
   const TimePoint end = saturating_add(env.clock.now(), patience_);
-  for (bool is_first = true;; is_first = false) {
+  for (bool has_answer = false;;) {
     std::vector<StatusRow> rows = rows_of(access_.nodes);
     co_await ask_cluster(env, access_.login, &rows);
-    // The one that was asked first may be the one that is removed.
-    for (const StatusRow& row : rows) {
-      const bool is_new =
-          row.clients && std::ranges::find(access_.nodes, *row.clients) == access_.nodes.end();
-      if (is_new && row.info) access_.nodes.push_back(*row.clients);
-    }
+    remember_nodes(rows, access_.nodes);
+    has_answer = has_answer || std::ranges::any_of(
+                                   rows, [](const StatusRow& row) { return row.info.has_value(); });
     const StatusRow* const leader = leader_of(rows);
     if (leader != nullptr && !members_of(*leader->info).empty()) {
       is_complete_ = is_done(*leader->info);
-      if (asked_.empty()) check(*leader->info);
+      if (!has_sent_) check(*leader->info);
       if (action_ == MemberAction::add && is_loading(rows, member_, *leader->info))
         is_complete_ = false;
       if (is_complete_) {
         result_ = progress(leader);
         co_return;
       }
-      if (asked_ != leader->info->leader) co_await ask_leader(env, leader);
-    } else if (is_first && std::ranges::none_of(
-                               rows, [](const StatusRow& row) { return row.info.has_value(); })) {
+      if (asked_in_ != leader->info->term) co_await ask_leader(env, leader);
+    } else if (!has_answer && (env.clock.now() >= end ||
+                               std::ranges::none_of(rows, &StatusRow::may_answer_later))) {
       throw sim::UsageError(fmt::format(
           "no node answers at {}: {}; use the client address of a running node",
           access_.nodes.front(), printable(rows.front().problem, problem_characters_max)));
@@ -161,6 +158,7 @@ Task<void> MemberChange::ask_leader(Env& env, const StatusRow* leader) {
     action = "LEAD";
     member = next;
   }
+  has_sent_ = true;
   const std::string problem = co_await send(env, at, std::move(action), std::move(member));
   if (problem.starts_with("NOMAJORITY")) {
     throw sim::UsageError(
@@ -171,12 +169,12 @@ Task<void> MemberChange::ask_leader(Env& env, const StatusRow* leader) {
   // Otherwise, the next round finds out what has become of it.
   if (!problem.empty()) co_return;
   // A leader gives up a transfer after a while.
-  if (action_ != MemberAction::lead && !leads_itself) asked_ = leader->info->leader;
+  if (action_ != MemberAction::lead && !leads_itself) asked_in_ = leader->info->term;
   asked_at_ = env.clock.now();
 }
 
 bool MemberChange::cannot_join(const Env& env, const NodeInfo& leader) const {
-  if (action_ != MemberAction::add || asked_.empty() || is_member(leader, member_)) return false;
+  if (action_ != MemberAction::add || asked_in_ == 0 || is_member(leader, member_)) return false;
   const MemberInfo* const known = leader.find(member_);
   return known != nullptr && known->state != "connected" &&
          env.clock.now() - asked_at_ >= join_patience;

@@ -43,7 +43,8 @@ class MemberChange {
   const MemberAction action_;
   const std::string member_;
   const Duration patience_;
-  std::string asked_;  // the leader that knows of the change; empty: none
+  bool has_sent_ = false;       // so the change may have been made, even without a reply
+  std::uint64_t asked_in_ = 0;  // the term whose leader knows of the change; 0: none
   TimePoint asked_at_;
   bool is_complete_ = false;
   std::string result_;

@@ -114,6 +114,24 @@ Task<Result<ReplyValue>> call_node(Env& env, HostPort at, Login login, std::stri
   co_return last;
 }
 
+bool is_closed_by_node(const std::error_code& error) noexcept {
+  return error == Errc::end_of_stream || error == std::errc::connection_reset ||
+         error == std::errc::broken_pipe;
+}
+
+Task<Result<ReplyValue>> call_node_until(Env& env, HostPort at, Login login, std::string request,
+                                         Duration patience) {
+  constexpr Duration pause = std::chrono::milliseconds(50);
+  const TimePoint end = saturating_add(env.clock.now(), patience);
+  for (;;) {
+    Result<ReplyValue> reply = co_await call_node(env, at, login, request, end - env.clock.now());
+    if (reply || !is_closed_by_node(reply.error()) || end - env.clock.now() < patience / 4)
+      co_return reply;
+    const auto slept = co_await env.clock.sleep_for(pause);
+    if (!slept) co_return reply;
+  }
+}
+
 Task<Result<void>> read_replies(Env& env, HostPort at, Login login, std::string request,
                                 Duration patience, std::function<bool(ReplyValue)> use) {
   bool is_known = login.password.empty();
@@ -155,10 +173,12 @@ Task<NodeAnswer> ask_node(Env& env, HostPort at, Login login, Duration patience)
   std::string request;
   store::append_request(request, {"INFO"});
   const auto reply =
-      co_await call_node(env, std::move(at), std::move(login), std::move(request), patience);
+      co_await call_node_until(env, std::move(at), std::move(login), std::move(request), patience);
   NodeAnswer answer;
   if (!reply) {
     answer.problem = error_name(reply.error());
+    answer.may_answer_later =
+        is_closed_by_node(reply.error()) || reply.error() == std::errc::timed_out;
     co_return answer;
   }
   if (reply->type == ReplyValue::Type::bulk) answer.info = parse_info(reply->text);

@@ -56,8 +56,15 @@ std::optional<NodeInfo> parse_info(std::string_view text);
 Task<Result<store::ReplyValue>> call_node(Env& env, HostPort at, Login login, std::string request,
                                           Duration patience);
 
-// The same for a request with several replies: passes them to `use` until it returns false. Gives
-// up if nothing arrives for `patience`.
+// A member closes its connections at a failover.
+bool is_closed_by_node(const std::error_code& error) noexcept;
+
+// `call_node` for a request that is safe to repeat. It does that if the node closes the connection.
+Task<Result<store::ReplyValue>> call_node_until(Env& env, HostPort at, Login login,
+                                                std::string request, Duration patience);
+
+// `call_node` for a request with several replies: passes them to `use` until it returns false.
+// Gives up if nothing arrives for `patience`.
 Task<Result<void>> read_replies(Env& env, HostPort at, Login login, std::string request,
                                 Duration patience, std::function<bool(store::ReplyValue)> use);
 
@@ -66,7 +73,8 @@ inline constexpr std::size_t problem_characters_max = 200;
 
 struct NodeAnswer {
   std::optional<NodeInfo> info;
-  std::string problem;  // without `info`: why not, such as "connection_refused"
+  std::string problem;            // without `info`: why not, such as "connection_refused"
+  bool may_answer_later = false;  // it is stalled, or has closed the connection
 };
 
 // Asks the node with INFO.

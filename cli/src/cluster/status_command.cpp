@@ -20,9 +20,13 @@ struct StatusOptions {
 };
 
 int run_status_command(const StatusOptions& options) {
-  const StoreAccess access = store_access(options.store);
-  std::vector<StatusRow> rows = rows_of(access.nodes);
-  run_client([&](Env& env) { return ask_cluster(env, access.login, &rows); });
+  constexpr Duration election_timeout = std::chrono::seconds(5);
+  StoreAccess access = store_access(options.store);
+  std::vector<StatusRow> rows;
+  run_client([&](Env& env) {
+    return ask_for_leader(env, access.login, &access.nodes, env.clock.now() + election_timeout,
+                          &rows);
+  });
   run_client([&](Env& env) { return try_writes(env, access.login, &rows); });
   const std::string text = options.json ? status_json(rows) : status_table(rows);
   static_cast<void>(std::fputs(text.c_str(), stdout));
