@@ -146,7 +146,14 @@ class Session:
     @staticmethod
     def _select_users_frame() -> None:
         frame: Any = gdb.newest_frame()
-        while frame is not None and (frame.name() or "std::").startswith(("piccolo_", "piccolo::", "std::", "non-virtual")):
+
+        def file_of(each: Any) -> str:
+            return str(getattr(each.find_sal().symtab, "filename", ""))
+
+        # If Piccolo was built with -g1, its functions have no namespace.
+        root, sources, _ = file_of(frame).rpartition("sim/src/")
+        while frame is not None and ((frame.name() or "std::").startswith(("piccolo_", "piccolo::", "std::", "non-virtual"))
+                                     or (sources and file_of(frame).startswith(root + sources))):
             frame = frame.older()
         if frame is not None and frame.name() != "main" and not frame.name().startswith("CLI::"):
             frame.select()
