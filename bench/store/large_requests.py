@@ -33,12 +33,12 @@ def requests() -> Iterator[tuple[str, bytes, bytes]]:
     limit, union = b"limit of work", [b"ZUNIONSTORE", b"union", b"16", *[b"set"] * 16]
     yield "an endless script", command(b"EVAL", b"while true do end", b"0"), b"exceeded the limit"
     yield "a script with 40,000 writes", command(b"EVAL", b"for i = 1, 4e4 do redis.call('set', i, i) end", b"0"), b"$-1"
-    yield "a transaction of 50,000 SET", transaction(50_000, b"SET", b"#", b"#"), b"*50000"
-    yield "a transaction of 60,000 SET", transaction(60_000, b"SET", b"#", b"#"), limit
-    yield "the longest transaction", transaction(262_144, b"SET", b"#", b"#"), limit
-    yield "a transaction on a full hash", transaction(50_000, b"HSET", b"hash", b"@", b"#"), limit
-    yield "a transaction on a full sorted set", transaction(50_000, b"ZINCRBY", b"set", b"#", b"@"), limit
-    yield "a transaction that copies a full hash", transaction(1000, b"COPY", b"hash", b"copy", b"REPLACE"), limit
+    yield "a transaction of 100,000 SET", transaction(100_000, b"SET", b"#", b"#"), b"*100000"
+    yield "the longest transaction", transaction(262_144, b"SET", b"#", b"#"), b"*262144"
+    yield "the longest reading transaction", transaction(262_144, b"GET", b"#"), b"*262144"
+    yield "a transaction on a full hash", transaction(50_000, b"HSET", b"hash", b"@", b"#"), b"*50000"
+    yield "a transaction on a full sorted set", transaction(50_000, b"ZINCRBY", b"set", b"#", b"@"), b"*50000"
+    yield "a transaction that copies a full hash", transaction(2000, b"COPY", b"hash", b"copy", b"REPLACE"), limit
     yield "a transaction of unions", transaction(100, *union), limit
     yield "a pipeline of unions", numbered(20, *union), b":32768\r\n" * 20
 

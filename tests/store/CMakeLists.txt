@@ -4,6 +4,7 @@ piccolo_test(store_tests
     command_parts_test.cpp
     connection_test.cpp
     entry_work_test.cpp
+    exact_numbers_test.cpp
     indexed_test.cpp
     keyspace_test.cpp
     keyspace_versions_test.cpp

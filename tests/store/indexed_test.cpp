@@ -112,9 +112,9 @@ class Requests {
 };
 
 struct OldKeyspace : CurrentKeyspace {
-  OldKeyspace() {
+  explicit OldKeyspace(std::uint32_t version = 3) {
     data.clear();
-    data.apply({.version = 3});
+    data.apply({.version = version});
   }
 };
 
@@ -136,6 +136,56 @@ TEST_CASE("hashes and sorted sets of data version 3 have the work and the digest
   CHECK(digests == 15792872074669152080U);
 }
 
+TEST_CASE("those of data version 4 have the work, the size and the digest of 0.4.0") {
+  OldKeyspace store(4);
+  Requests requests(1);
+  std::uint64_t digests = 0;
+  std::uint64_t sizes = 0;
+  for (int round = 0; round < 3000; ++round) {
+    store.data.apply({.version = 4, .quota_bytes = round % 2 == 0 ? 0U : 30'000U});
+    store.execute(transaction_of(requests.several() +
+                                 CurrentKeyspace::request({"ZSCAN", "Z0", "0", "MATCH", "f1*"})));
+    digests += store.data.digest();
+    sizes += store.data.used_bytes();
+  }
+  CHECK(store.data.work() == 380496346);
+  CHECK(sizes == 70141041);
+  CHECK(digests == 2593984543789793447U);
+}
+
+// Without an index, a read decodes each element.
+bool has_index(CurrentKeyspace& store, const std::string& key) {
+  const std::uint64_t before = store.data.work();
+  const bool exists = store.ask({key[0] == 'H' ? "HLEN" : "ZCARD", key}) != ":0\r\n";
+  return exists && store.data.work() == before;
+}
+
+void fill_hash(CurrentKeyspace& store, const std::string& key, int fields) {
+  for (int field = 0; field < fields; ++field)
+    REQUIRE(store.ask({"HSET", key, std::to_string(field), ""}).starts_with(':'));
+}
+
+TEST_CASE("indexes take nothing of the quota, and have a budget") {
+  constexpr std::uint64_t quota = 100'000;
+  OldKeyspace plain;
+  OldKeyspace store(4);
+  for (CurrentKeyspace* each : {&plain, &store}) fill_hash(*each, "H", 40);
+  CHECK(store.data.used_bytes() == plain.data.used_bytes() + 1664);
+  store.data.apply({.quota_bytes = quota});
+  std::uint64_t indexed = 1;
+  for (int key = 0; key < 300; ++key) {
+    for (CurrentKeyspace* each : {&plain, &store}) fill_hash(*each, "H" + std::to_string(key), 40);
+    if (has_index(store, "H" + std::to_string(key))) ++indexed;
+  }
+  CHECK(indexed == quota / 4 / 1664);
+  for (const int fields : {1000, 2000}) {
+    for (CurrentKeyspace* each : {&plain, &store}) fill_hash(*each, "H", fields);
+    CHECK(has_index(store, "H") == (fields == 1000));
+    CHECK(store.ask({"HGETALL", "H"}) == plain.ask({"HGETALL", "H"}));
+    CHECK(store.data.used_bytes() == plain.data.used_bytes());
+  }
+}
+
 TEST_CASE("an index changes no reply, also after changes were undone") {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     OldKeyspace plain;
@@ -143,6 +193,10 @@ TEST_CASE("an index changes no reply, also after changes were undone") {
     Requests requests(seed);
     std::uint64_t with_index = 0;
     for (int round = 0; round < 1000; ++round) {
+      // So keys lose their indexes, and get them back.
+      const std::uint64_t quota = round % 4 == 0 ? plain.data.used_bytes() + 1 : 0;
+      plain.data.apply({.version = 3, .quota_bytes = quota});
+      indexed.data.apply({.quota_bytes = quota});
       const std::uint64_t digest = indexed.data.digest();
       const std::uint64_t used = indexed.data.used_bytes();
       REQUIRE(indexed.execute(transaction_of(requests.several() + beyond_limit))
@@ -153,9 +207,32 @@ TEST_CASE("an index changes no reply, also after changes were undone") {
           requests.below(2) == 0 ? requests.several() : transaction_of(requests.several());
       CAPTURE(seed, round);
       REQUIRE(indexed.execute(next) == plain.execute(next));
-      if (indexed.data.used_bytes() > plain.data.used_bytes()) ++with_index;
+      REQUIRE(indexed.data.used_bytes() == plain.data.used_bytes());
+      if (has_index(indexed, "H0") || has_index(indexed, "Z0")) ++with_index;
     }
-    CHECK(with_index > 800);
+    CHECK(with_index > 300);
+  }
+}
+
+TEST_CASE("a snapshot can go on wherever a request pauses") {
+  CurrentKeyspace store(1);
+  Requests requests(9);
+  for (int round = 0; round < 300; ++round) {
+    const std::uint64_t digest = store.data.digest();
+    std::vector<std::string> slices;
+    bool has_more = true;
+    store.data.begin_snapshot();
+    store.data.set_progress_hook(1, [&] {
+      if (has_more && requests.below(40) == 0)
+        has_more = store.data.next_slice(slices.emplace_back(), 20);
+    });
+    while (has_more)
+      store.execute(transaction_of(requests.several() + (round % 2 == 0 ? beyond_limit : "")));
+    store.data.set_progress_hook(0, nullptr);
+    slices.pop_back();
+    CurrentKeyspace copy(2);
+    for (const std::string& slice : slices) REQUIRE(copy.data.restore(slice));
+    REQUIRE(copy.data.digest() == digest);
   }
 }
 

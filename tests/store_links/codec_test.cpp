@@ -193,15 +193,19 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   hello.health.is_behind = true;
   hello.announced = {"h", 1, 2};
   hello.request_bytes = 3;
-  const std::string bytes = encoded(Introduction(hello));
-  CHECK(bytes.substr(fourth.size()) == "\x01\x01\0\0\0h\x01\0\x02\0\x03\0\0\0\0\0\0\0"s);
+  const std::string sixth = encoded(Introduction(hello, {1, 6}));
+  CHECK(sixth.substr(fourth.size()) == "\x01\x01\0\0\0h\x01\0\x02\0\x03\0\0\0\0\0\0\0"s);
+  Introduction newest(hello);
+  newest.clock = TimePoint(Duration(4));
+  const std::string bytes = encoded(newest);
+  CHECK(bytes.substr(sixth.size()) == "\x04\0\0\0\0\0\0\0"s);
   CHECK(decode<Introduction>(bytes)->hello == hello);
   // A later version adds something.
   CHECK(decode<Introduction>(bytes + "more")->hello == hello);
   // One that is too new has another content.
-  const auto later = decode<Introduction>("piccolo\0\x07\0\x09\0???"s);
+  const auto later = decode<Introduction>("piccolo\0\x08\0\x09\0???"s);
   REQUIRE(later);
-  CHECK(later->versions == ProtocolVersions{7, 9});
+  CHECK(later->versions == ProtocolVersions{8, 9});
   CHECK_FALSE(later->versions.overlap(ProtocolVersions()));
 
   CHECK_FALSE(decode<Introduction>("*1\r\n$4\r\nPING\r\n"));

@@ -90,7 +90,7 @@ TEST_CASE("versions: an old member counts until its removal is committed") {
   administrator.send_words({"MEMBER", "REMOVE", store.member(1)});
   store.run_for(400ms);
   REQUIRE(store.info_number(0, "configuration_index") > store.info_number(0, "commit_index"));
-  CHECK_FALSE(store.logs[0].contains("uses data version 4"));
+  CHECK_FALSE(store.logs[0].contains("uses data version 5"));
   stalled.heal();
   CHECK(administrator.next() == "OK");
   CHECK(administrator.ask("HSET hash field value") == "1");
@@ -110,10 +110,10 @@ TEST_CASE("versions: new commands are refused until the last member is upgraded"
   store.run_for(3s);
   check_refuses_new_commands(store, 1, 0);
   CHECK(store.info_number(1, "data_version") == 1);
-  CHECK(store.info_number(1, "newest_data_version") == 4);
+  CHECK(store.info_number(1, "newest_data_version") == 5);
 
   restart_as(store, 0, store::ProtocolVersions());
-  for (HostId node = 0; node < 3; ++node) CHECK(store.info_number(node, "data_version") == 4);
+  for (HostId node = 0; node < 3; ++node) CHECK(store.info_number(node, "data_version") == 5);
   CHECK(store.integer(0, {"EXPIRE", "old", "5"}) == 1);
   restart_as(store, 0, first_release);
   CHECK(std::exchange(store.error, {}) == Errc::unknown_version);
@@ -173,11 +173,11 @@ TEST_CASE("versions: a node that is too old cannot join") {
   restart_as(store, 2, first_release);
   store.run_for(3s);
   CHECK(store.info_number(2, "last_index") == 0);
-  CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 4;"));
+  CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 5;"));
   CHECK(store.logs[2].contains("upgrade this member"));
   restart_as(store, 2, store::ProtocolVersions());
   store.run_for(2s);
-  CHECK(store.info_number(2, "data_version") == 4);
+  CHECK(store.info_number(2, "data_version") == 5);
 }
 
 TEST_CASE("quota: writes that can grow are refused, in both data versions") {

@@ -71,14 +71,24 @@ TEST_CASE("transactions: one with too much work has no effect on any member") {
   ScriptedClient client(store, store.world.add_host("app"), 0);
   REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
   client.send("MULTI; MGET a a a a a a a a a a");
-  for (int count = 0; count < 600; ++count) client.send("COPY a b REPLACE; INCR count");
+  for (int count = 0; count < 1100; ++count) client.send("COPY a b REPLACE; INCR count");
   client.send("EXEC");
-  CHECK(client.next(1203).ends_with("Divide it, or raise `leader_timeout`."));
+  CHECK(client.next(2203).ends_with("too long. Divide it."));
   CHECK(client.ask("GET count") == "nil");
   REQUIRE(store.ask(0, {"MEMBER", "LEAD", store.member(1)}) == "OK");
   store.run_for(1s);
   REQUIRE(store.ask(1, {"INFO"}).contains("role:leader"));
   CHECK(client.ask("GET count") == "nil");
+}
+
+TEST_CASE("transactions: the most copies that 0.3.0 made are made") {
+  ScriptedStore store(2);
+  ScriptedClient client(store, store.world.add_host("app"), 1);
+  REQUIRE(store.ask(0, {"SET", "a", std::string(1 << 20, 'v')}) == "OK");
+  client.send("MULTI");
+  for (int count = 0; count < 256; ++count) client.send("COPY a b REPLACE; INCR count");
+  client.send("EXEC");
+  CHECK(client.next(514).ends_with("1 256]"));
 }
 
 TEST_CASE("costly writes wait and keep their order, while other clients are served") {

@@ -103,7 +103,7 @@ def try_new_command(member, key):
 
 
 def add_element(member, name):
-    """Both keys grow large enough for an index, which they get under data version 4."""
+    """Both keys grow large enough for an index, which they get from data version 4 on."""
     for command in ["MULTI", f"HSET hash {name} {name}", f"ZADD set {random.randrange(100)} {name}", "EXEC"]:
         member.ask(command)
     print("@acked elements", name)
@@ -113,8 +113,8 @@ def read_elements(member):
     fields, members = (set(member.ask(command)) for command in ["HVALS hash", "ZRANGE set 0 -1"])
     if fields != members:
         print("@fail transactions: only one key has", *sorted(fields ^ members))
-    if "\ndata_version:4" in member.ask("INFO") and len(fields) > 32:
-        print("@reached large keys have data version 4")
+    if "\ndata_version:5" in member.ask("INFO") and len(fields) > 32:
+        print("@reached large keys have data version 5")
     return fields
 
 
