@@ -225,13 +225,16 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   if (proposals_->tell_clock(request, replies) || membership_->tell_if_empty(request, replies))
     co_return ForwardResult(Outcome::answered, std::move(text));
   if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
+  const bool is_long = request.writes && request.requests.size() >= sizes_.long_request_bytes;
+  if (is_long) co_await env_.clock.sleep_for(Duration::zero());
+  if (refuse_unknown_writes(request, known_version_, replies))
+    co_return ForwardResult(Outcome::answered, std::move(text));
+  if (is_long) co_await env_.clock.sleep_for(Duration::zero());
+  if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
   const std::optional<ForwardMark> mark = forward_mark_of(request.requests);
   if (mark &&
       (mark->term != raft_->term() || data_.keyspace.data_version() == first_data_version)) {
     co_return ForwardResult(Outcome::not_executed);
-  }
-  if (refuse_unknown_writes(request, known_version_, replies)) {
-    co_return ForwardResult(Outcome::answered, std::move(text));
   }
   Commands commands(waiting_, request.writes, request.requests, replies);
   commands.count = request.count;

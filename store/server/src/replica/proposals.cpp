@@ -69,6 +69,11 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
     return nullptr;
   }
   const TimePoint now = env_.clock.now();
+  if (version >= 3 && waiting_.find_scripts() >= sizes_.long_request_bytes) {
+    waiting_.postpone_writes();
+    timers_.propose_at(now);
+    return nullptr;
+  }
   std::string header;
   proposing_ = {};
   if (version > first_data_version) {

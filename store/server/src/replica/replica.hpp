@@ -157,6 +157,7 @@ class Replica final : public Database,
     raft::Entry entry;  // the log can drop it during a pause
     std::uint64_t work_before = 0;
     bool has_paused = false;
+    std::string unknown = {};  // see `unknown_in_command_entry`
   } applying_;
 
   // After `open`:

@@ -44,7 +44,10 @@ Sizes::Sizes(const Probes& probes, const StoreConfig& config)
   if (probes.buggify("short replies", often)) replies_bytes = replies_bytes_min;
   if (probes.buggify("few tables", often)) tables = 2;
   if (probes.buggify("scripts pause often", often)) first_script_slice_steps = 1;
-  if (probes.buggify("requests pause often", often)) work_between_pauses = 2000;
+  if (probes.buggify("requests pause often", often)) {
+    work_between_pauses = 2000;
+    long_request_bytes = 300;
+  }
   if (probes.buggify("scripts pause for long")) script_pause = config.heartbeat / 4;
 }
 

@@ -35,6 +35,8 @@ struct Sizes {
   // `leader_timeout`.
   std::uint64_t transaction_work;
   std::uint64_t entry_work;
+  // A transaction is parsed several times. From this size on, other tasks run in between.
+  std::size_t long_request_bytes = std::size_t{2} << 20U;
   std::uint64_t work_between_pauses = 64 << 10;  // at least; it counts as one step
   // Scripts pause by the clock, which stands still in a simulation. So they also pause after so
   // many steps, and then after ever more.

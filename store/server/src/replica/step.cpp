@@ -208,20 +208,13 @@ Result<void> Replica::apply_committed() {
   PICCOLO_ASSERT(data_.index <= raft_->commit_index(),
                  "an entry was applied that is not committed");
   data_.replies.begin_step(config_.store.client_buffer_bytes, statistics_.clients.buffer_bytes);
-  std::vector<std::string_view> keys;
   // A short entry can be much work: a tick, or a script.
   const std::uint64_t work_before = data_.keyspace.work();
   for (std::size_t bytes = 0; data_.index < raft_->commit_index() &&
                               bytes + (data_.keyspace.work() - work_before) < sizes_.apply_bytes;) {
-    const raft::Entry& entry = log[data_.index + 1];
-    if (entry.kind == raft::Entry::Kind::command) {
-      keys.clear();
-      const std::string what = unknown_in_command_entry(*entry.data, known_version_, &keys);
-      if (!what.empty()) return refuse_entry(data_.index + 1, what);
-      if (keys.size() > 1) data_.keyspace.prefetch(keys);
-    }
-    bytes += entry.bytes();
+    bytes += log[data_.index + 1].bytes();
     apply(data_.index + 1);
+    if (!outcome_) return outcome_;
     if (work_->is_paused()) break;
   }
   proposals_->execute_reads();
@@ -246,6 +239,11 @@ void Replica::apply(raft::Index index) {
 void Replica::execute_entry() {
   const raft::Position at = applying_.at;
   const std::string& requests = *applying_.entry.data;
+  std::vector<std::string_view> keys;
+  applying_.unknown = unknown_in_command_entry(requests, known_version_, &keys);
+  if (!applying_.unknown.empty()) return;
+  if (requests.size() >= sizes_.long_request_bytes) work_->pause_if_due(1);
+  if (keys.size() > 1) data_.keyspace.prefetch(keys);
   if (forwarded_->execute(requests, data_.keyspace, data_.replies)) return;
   const bool leads = raft_->role() == raft::Role::leader && raft_->term() == at.term;
   waiting_.execute(at, requests, data_.keyspace, data_.replies, leads);
@@ -254,6 +252,7 @@ void Replica::execute_entry() {
 void Replica::finish_entry() {
   const raft::Position at = applying_.at;
   const raft::Entry entry = std::move(applying_.entry);
+  if (!applying_.unknown.empty()) return check(refuse_entry(at.index, applying_.unknown));
   data_.index = at.index;
   data_.replay_work += data_.keyspace.work() - applying_.work_before;
   if (entry.kind == raft::Entry::Kind::configuration) membership_->introduce();

@@ -86,18 +86,21 @@ std::shared_ptr<const std::string> WaitingCommands::take_writes(std::string_view
   return batch.requests;
 }
 
-const WriteBatch* WaitingCommands::next_with_scripts() {
-  if (collected_.empty()) return nullptr;
+std::size_t WaitingCommands::find_scripts() {
+  if (collected_.empty() || std::exchange(collected_.front()->is_closed, true)) return 0;
   WriteBatch& batch = *collected_.front();
-  if (!std::exchange(batch.is_closed, true)) {
-    std::string_view rest = *batch.requests;
-    for (WriteBatch::Part& part : batch.parts) {
-      part.has_script = has_script(rest.substr(0, part.bytes));
-      if (part.has_script) ++batch.parts_with_scripts;
-      rest.remove_prefix(part.bytes);
-    }
+  std::string_view rest = *batch.requests;
+  for (WriteBatch::Part& part : batch.parts) {
+    part.has_script = has_script(rest.substr(0, part.bytes));
+    if (part.has_script) ++batch.parts_with_scripts;
+    rest.remove_prefix(part.bytes);
   }
-  return batch.parts_with_scripts > 0 ? &batch : nullptr;
+  return batch.requests->size();
+}
+
+const WriteBatch* WaitingCommands::next_with_scripts() const {
+  const bool has_scripts = !collected_.empty() && collected_.front()->parts_with_scripts > 0;
+  return has_scripts ? collected_.front().get() : nullptr;
 }
 
 // Moves the parts after these into a batch of their own.

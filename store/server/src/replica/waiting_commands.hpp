@@ -33,7 +33,7 @@ struct WriteBatch {
     std::size_t bytes = 0;                   // of the requests
     CommandsOperation* operation = nullptr;  // null if nobody waits any more
     int protocol = 2;
-    bool has_script = false;  // known after `WaitingCommands::next_with_scripts`
+    bool has_script = false;  // known after `WaitingCommands::find_scripts`
   };
   std::shared_ptr<std::string> requests = std::make_shared<std::string>();
   std::size_t header_bytes = 0;  // before the first part
@@ -123,8 +123,10 @@ class WaitingCommands {
   // Writes that have arrived since, as one command for the log that begins with the header; null
   // if there are none.
   std::shared_ptr<const std::string> take_writes(std::string_view header = {});
-  // The next batch, if it has scripts. It is valid until `take_drafted` or `refuse_writes`.
-  const WriteBatch* next_with_scripts();
+  // Closes the next batch, unless that is done. Returns the bytes that it has searched.
+  std::size_t find_scripts();
+  // That batch, if it has scripts. It is valid until `take_drafted` or `refuse_writes`.
+  const WriteBatch* next_with_scripts() const;
   // Like `take_writes`, for that batch. Without an entry, the replies wait like reads.
   std::shared_ptr<const std::string> take_drafted(DraftedBatch drafted);
   // Instead of `take_writes`: they wait until `continue_writes`.
