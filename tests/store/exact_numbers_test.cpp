@@ -97,6 +97,11 @@ TEST_CASE("random scripts with concatenations give the results and errors of Lua
   CHECK((errors > 10 && errors < 250));
 }
 
+TEST_CASE("the added calls are no steps") {
+  CHECK(CurrentKeyspace().eval("local a, s = 'a' for i = 1, 3e6 do s = a .. a end return #s") ==
+        ":2\r\n");
+}
+
 TEST_CASE("the operand of a long list is no instruction") {
   std::string script = "local list = {";
   for (int item = 0; item < 29'000; ++item) script += "1,";

@@ -186,6 +186,23 @@ TEST_CASE("indexes take nothing of the quota, and have a budget") {
   }
 }
 
+TEST_CASE("the first copies of a transaction get an index, and none takes more work than it did") {
+  OldKeyspace plain;
+  CurrentKeyspace store;
+  std::string copies = CurrentKeyspace::request({"COPY", "H", "Hfirst"});
+  for (int count = 0; count < 1100; ++count)
+    copies += CurrentKeyspace::request({"COPY", "H", "Hlast", "REPLACE"});
+  const auto work_of = [&copies](CurrentKeyspace& each) {
+    fill_hash(each, "H", 1000);
+    const std::uint64_t before = each.data.work();
+    REQUIRE(each.execute(transaction_of(copies)).starts_with("*1101"));
+    return each.data.work() - before;
+  };
+  CHECK(work_of(store) <= work_of(plain));
+  CHECK(has_index(store, "Hfirst"));
+  CHECK_FALSE(has_index(store, "Hlast"));
+}
+
 TEST_CASE("an index changes no reply, also after changes were undone") {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     OldKeyspace plain;

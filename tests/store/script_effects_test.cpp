@@ -130,6 +130,16 @@ TEST_CASE("a script's time is limited, and its host can end it") {
   CHECK(host.calls < 6);
 }
 
+TEST_CASE("a canceled draft also ends a transaction without scripts") {
+  struct CanceledHost final : ScriptHost {
+    bool keep_running(std::uint64_t) override { return false; }
+  } host;
+  CurrentKeyspace store;
+  Keyspace::Draft canceled(store.data, {}, host);
+  canceled.pass(CurrentKeyspace::request({"_EXEC", "0", CurrentKeyspace::request({"INCR", "a"})}));
+  CHECK(store.data.size() == 0);
+}
+
 TEST_CASE("after a script's own error, the log has its earlier writes, and not the script") {
   CurrentKeyspace leader(1);
   CurrentKeyspace follower(2);

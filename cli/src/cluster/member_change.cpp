@@ -72,6 +72,8 @@ MemberChange::MemberChange(StoreAccess access, MemberAction action, const HostPo
 
 Task<void> MemberChange::run(Env& env) {
   const TimePoint end = saturating_add(env.clock.now(), patience_);
+  // A wrong port also closes each connection.
+  const TimePoint first_answer_by = std::min(end, env.clock.now() + std::chrono::seconds(15));
   for (bool has_answer = false;;) {
     std::vector<StatusRow> rows = rows_of(access_.nodes);
     co_await ask_cluster(env, access_.login, &rows);
@@ -89,7 +91,7 @@ Task<void> MemberChange::run(Env& env) {
         co_return;
       }
       if (asked_in_ != leader->info->term) co_await ask_leader(env, leader);
-    } else if (!has_answer && (env.clock.now() >= end ||
+    } else if (!has_answer && (env.clock.now() >= first_answer_by ||
                                std::ranges::none_of(rows, &StatusRow::may_answer_later))) {
       throw sim::UsageError(fmt::format(
           "no node answers at {}: {}; use the client address of a running node",

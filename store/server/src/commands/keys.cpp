@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "keyspace/call.hpp"
+#include "keyspace/executor.hpp"
 #include "protocol/command_groups.hpp"
 #include "protocol/introspection.hpp"
 
@@ -121,6 +122,21 @@ void run_rename(Call& call) {
   call.replies.integer(moves ? 1 : 0);
 }
 
+// An index can take 40 times the work that data version 3 counted. So from version 5 on, the copies
+// in a transaction or script count as they did then, and only the first million elements get one.
+void copy_indexed(const Call& call, const Item& item, const IndexedElements& elements) {
+  constexpr std::uint64_t indexed_elements_max = 1U << 20U;
+  Content& content = call.content;
+  const std::string encoded = elements.encode();
+  const bool is_nested = call.origin != Origin::client && content.counters().version >= 5;
+  if (!content.may_index(elements.size()) ||
+      (is_nested && call.executor.count_copied(elements.size()) > indexed_elements_max))
+    return content.set(call.request[2], encoded, item.expiry, without_index(item.type));
+  const std::uint64_t work_before = content.work();
+  content.set_indexed(call.request[2], encoded, item.expiry, item.type);
+  if (is_nested) content.set_work(work_before + Content::work_per_key + encoded.size());
+}
+
 // COPY source destination [DB 0] [REPLACE]
 void run_copy(Call& call) {
   const RequestParser& request = call.request;
@@ -144,16 +160,10 @@ void run_copy(Call& call) {
     return call.replies.integer(0);
   }
   const Item item = entry->item();
-  const IndexedElements* const elements = entry->elements();
-  // An index takes 40 times the work, which a transaction or script may not have. The copy then
-  // gets one with its first change.
-  const bool has_time = call.origin == Origin::client || call.content.counters().version < 5;
-  if (elements == nullptr) {
-    call.content.set(request[2], item.value, item.expiry, item.type);
-  } else if (has_time && call.content.may_index(elements->size())) {
-    call.content.set_indexed(request[2], elements->encode(), item.expiry, item.type);
+  if (const IndexedElements* const elements = entry->elements()) {
+    copy_indexed(call, item, *elements);
   } else {
-    call.content.set(request[2], elements->encode(), item.expiry, without_index(item.type));
+    call.content.set(request[2], item.value, item.expiry, item.type);
   }
   call.content.notify("copy_to", request[2]);
   call.replies.integer(1);

@@ -141,8 +141,7 @@ std::string run_queued(Call& call, std::string_view requests, std::size_t count)
     }
     const std::size_t begin = call.replies.bytes().size();
     call.execute(queued.encoded(), call.replies, Origin::transaction);
-    if (executor.recording() != nullptr && !executor.script_host().keep_running(0))
-      return "ERR its draft was canceled.";
+    if (!executor.script_host().keep_running(0)) return "ERR its draft was canceled.";
     const std::string_view reply = std::string_view(call.replies.bytes()).substr(begin);
     // Only one member executes a read, so the length of its replies can end that.
     const bool is_refused = executor.take_refusal() && !executor.is_write();

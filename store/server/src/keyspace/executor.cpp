@@ -89,6 +89,7 @@ void Executor::execute_first(std::string_view& requests, Reply& replies, std::si
   if (may_put_off && is_entry_full()) return replies.encoded({&put_off_mark, 1});
   began_full_ = content_.exceeds_quota();
   draws_in_write_ = 0;
+  copied_elements_ = 0;
   Call call{*this, content_, request_, replies, Origin::client, replies_end};
   const std::uint64_t work_before = content_.work();
   const std::uint64_t reply_bytes_before = entry_reply_bytes_;

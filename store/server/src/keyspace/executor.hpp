@@ -73,6 +73,10 @@ class Executor {
   // Whether a command has met a limit since the last call. That is the same on every member.
   bool take_limit() noexcept { return std::exchange(has_met_limit_, false); }
   void met_limit() noexcept { has_met_limit_ = true; }
+  // Returns the sum for the outermost request.
+  std::uint64_t count_copied(std::uint64_t elements) noexcept {
+    return copied_elements_ += elements;
+  }
 
   // Of the present entry: see `EntryHeader`.
   std::size_t request_bytes() const noexcept { return request_bytes_; }
@@ -138,6 +142,7 @@ class Executor {
   bool is_write_ = false;
   bool began_full_ = false;
   std::uint64_t draws_in_write_ = 0;
+  std::uint64_t copied_elements_ = 0;
 };
 
 }  // namespace piccolo::store

@@ -22,6 +22,8 @@ Task<void> Replica::backup(Stream& client, Reply& replies) {
         fmt::format("NOTLEADER ask the leader, {}", membership_->address_of(raft_->leader())));
   }
   const bool has_snapshot = co_await snapshots_->take_through(data_.index);
+  const Fiber* const fiber = co_await this_fiber();
+  if (fiber->cancel_requested()) co_return;
   if (!has_snapshot) {
     env_.log.warn("No backup: the disk has no space for a snapshot");
     co_return replies.error("DISKFULL The disk has no space for a snapshot.");

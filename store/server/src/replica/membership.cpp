@@ -20,6 +20,7 @@ Membership::Membership(const ReplicaParts& parts, Hello hello)
       told_(std::move(hello)) {}
 
 void Membership::stepped() {
+  if (joining_ == Joining::confirmed && !is_reachable(confirmed_sender_)) joining_ = Joining::no;
   if (raft_.leader() != 0) was_removed_ = false;
   if (told_.cluster != files_.cluster() || told_.fresh != is_empty()) introduce();
   if (std::exchange(leader_, raft_.leader()) != raft_.leader()) look_for_members();

@@ -92,6 +92,7 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
     const bool has_applied_all =
         !data_.is_loading && work_.is_free() && data_.index == raft_.log().last_index();
     if (has_applied_all && data_.keyspace.data_version() == version) {
+      has_read_paused_ = false;
       return entry_of_scripts(scripts_.start(*batch, *proposing_.header, next_tick() <= now));
     }
     waiting_.postpone_writes();
@@ -170,7 +171,7 @@ TimePoint Proposals::next_tick() const {
 }
 
 void Proposals::plan_tick() {
-  if (raft_.role() != raft::Role::leader || work_.is_paused()) return;
+  if (raft_.role() != raft::Role::leader || scripts_.is_paused()) return;
   const TimePoint at = next_tick();
   if (at == TimePoint::max()) return;
   if (at <= env_.clock.now()) {
@@ -178,6 +179,12 @@ void Proposals::plan_tick() {
   } else {
     timers_.propose_at(at);
   }
+}
+
+// Scripts and long reads both need the keyspace for themselves, so they take turns.
+bool Proposals::is_turn_of_scripts() const {
+  return has_read_paused_ && waiting_.next_with_scripts() != nullptr &&
+         data_.index == raft_.log().last_index() && !snapshots_.is_log_too_long();
 }
 
 // A read that has arrived after a deadline waits for the tick. But late is not wrong, and reads
@@ -194,8 +201,10 @@ void Proposals::execute_reads() {
   }
   data_.keyspace.set_position(data_.index);
   while (!waiting_.execute_short_reads(data_.index, data_.keyspace, arrived_before)) {
+    if (is_turn_of_scripts()) return;
     work_.run([this] { waiting_.execute_long_read(data_.keyspace); }, [] {});
-    if (work_.is_paused()) return;
+    has_read_paused_ = work_.is_paused();
+    if (has_read_paused_) return;
   }
   if (waiting_.has_reads_up_to(data_.index)) env_.probes.reached("read waits for a tick");
 }

@@ -61,6 +61,7 @@ class Proposals {
 
  private:
   std::shared_ptr<const std::string> entry_of_scripts(std::optional<DraftedBatch> drafted);
+  bool is_turn_of_scripts() const;
   TimePoint next_expiry() const;
   TimePoint next_tick() const;
   Task<void> ask_for_clock(raft::ServerId server);
@@ -101,6 +102,7 @@ class Proposals {
   };
   Proposal proposing_;
   TimePoint no_tick_before_;
+  bool has_read_paused_ = false;  // since scripts last began
 };
 
 }  // namespace piccolo::store

@@ -75,7 +75,7 @@ Task<void> Snapshots::take() {
 }
 
 Task<Result<void>> Snapshots::write() {
-  for (scripts_.cancel(); work_.is_paused(); scripts_.cancel()) {
+  while (work_.is_paused()) {
     const Result<void> waited = co_await work_.until_finished();
     if (!waited) co_return waited;
   }

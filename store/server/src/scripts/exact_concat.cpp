@@ -17,6 +17,7 @@ constexpr std::uint32_t register_base = 256;
 int prepare_concat(lua_State* state) {
   const auto registers = static_cast<std::uint16_t>(to_integer(lua_tonumber(state, 1)));
   const auto first = static_cast<int>(registers / register_base) + 1;
+  run_of(state).added_instructions += 3;
   lua_Debug caller{};
   if (lua_getstack(state, 1, &caller) == 0) return 0;
   const auto last = static_cast<int>(registers % register_base) + 1;

@@ -79,8 +79,12 @@ void Interpreter::count_every(int instructions) noexcept {
 }
 
 void Interpreter::count(lua_State* state, lua_Debug* /*frame*/) {
-  const Run& run = run_of(state);
-  spend(state, static_cast<std::uint64_t>(run.hook_period) * instruction_steps(run));
+  Run& run = run_of(state);
+  const auto period = static_cast<std::uint64_t>(run.hook_period);
+  // Never all, because a script can call the helper of `..` by itself.
+  const std::uint64_t added = std::min(run.added_instructions, period * 3 / 4);
+  run.added_instructions -= added;
+  spend(state, (period - added) * instruction_steps(run));
 }
 
 void Interpreter::exceed(std::string_view limit) {

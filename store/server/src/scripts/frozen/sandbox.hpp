@@ -39,6 +39,7 @@ struct Run {
   std::size_t newest_bytes = 0;
   int hook_period = 0;  // in instructions
 
+  std::uint64_t added_instructions = 0;  // by ../exact_concat.cpp; they are no steps
   Stop stop = Stop::none;
   std::exception_ptr exception = {};
   int error_line = 0;
