@@ -7,7 +7,7 @@ import sys
 import unittest
 from typing import NamedTuple
 
-PATIENCE = 120  # seconds; sanitized builds are slow
+PATIENCE = 300  # seconds; sanitized builds are slow
 SKIPPED = 4  # the exit code of a program that skipped all of its tests: `skip_code` in tests/CMakeLists.txt
 PICCOLO = ""
 # The tests set these themselves where they matter.
