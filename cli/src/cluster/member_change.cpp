@@ -176,7 +176,7 @@ Task<void> MemberChange::ask_leader(Env& env, const StatusRow* leader) {
 }
 
 bool MemberChange::cannot_join(const Env& env, const NodeInfo& leader) const {
-  if (action_ != MemberAction::add || asked_in_ == 0 || is_member(leader, member_)) return false;
+  if (action_ != MemberAction::add || !asked_in_ || is_member(leader, member_)) return false;
   const MemberInfo* const known = leader.find(member_);
   return known != nullptr && known->state != "connected" &&
          env.clock.now() - asked_at_ >= join_patience;

@@ -4,6 +4,7 @@
 // complete. If the leader changes meanwhile, asks the new one.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -43,8 +44,8 @@ class MemberChange {
   const MemberAction action_;
   const std::string member_;
   const Duration patience_;
-  bool has_sent_ = false;       // so the change may have been made, even without a reply
-  std::uint64_t asked_in_ = 0;  // the term whose leader knows of the change; 0: none
+  bool has_sent_ = false;                  // so the change may have been made, even without a reply
+  std::optional<std::uint64_t> asked_in_;  // the term whose leader knows of the change
   TimePoint asked_at_;
   bool is_complete_ = false;
   std::string result_;
