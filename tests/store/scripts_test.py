@@ -147,6 +147,8 @@ PATTERN_PARTS = r"""a a b . . %a %d %s %w %p %u %l %x %c %A %S %. %( [ab] [^a] [
 # The keys are sorted, because the order of a table is not specified.
 DECODES = """
 local function listed(value)
+    -- Only the store keeps more than 14 digits of these.
+    if type(value) == 'number' and math.abs(value) >= 1e14 then return string.format('%.14g', value) end
     if type(value) ~= 'table' then return cjson.encode(value) end
     local items = {}
     for key, item in pairs(value) do items[#items + 1] = key .. '=' .. listed(item) end
