@@ -46,10 +46,11 @@ int main(int argc, char** argv) {
   program.name = "node_cluster";
   program.about = "Clusters of `piccolo node`, with Boost.Asio and system calls.";
   program.worlds = {world("one-thread", 1), world("three-threads", 3), test::store_processes()};
-  // Other existing programs may be slow to stop, but ours must not.
+  // Other existing programs may be slow to stop, but ours must not. A member of the store waits
+  // for the deadlines of its forwarded writes.
   for (sim::WorldDescription& each : program.worlds) {
-    each.build = [build = each.build](sim::Simulation& sim) {
-      sim.set_stop_patience(std::chrono::seconds(1));
+    each.build = [build = each.build, is_store = each.name == "store"](sim::Simulation& sim) {
+      sim.set_stop_patience(std::chrono::seconds(is_store ? 10 : 1));
       build(sim);
     };
   }
