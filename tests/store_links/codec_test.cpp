@@ -196,7 +196,7 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   const std::string sixth = encoded(Introduction(hello, {1, 6}));
   CHECK(sixth.substr(fourth.size()) == "\x01\x01\0\0\0h\x01\0\x02\0\x03\0\0\0\0\0\0\0"s);
   Introduction newest(hello);
-  newest.clock = TimePoint(Duration(4));
+  newest.clock = Duration(4);
   const std::string bytes = encoded(newest);
   CHECK(bytes.substr(sixth.size()) == "\x04\0\0\0\0\0\0\0"s);
   CHECK(decode<Introduction>(bytes)->hello == hello);

@@ -121,13 +121,13 @@ bool is_closed_by_node(const std::error_code& error) noexcept {
 
 Task<Result<ReplyValue>> call_node_until(Env& env, HostPort at, Login login, std::string request,
                                          Duration patience) {
-  constexpr Duration pause = std::chrono::milliseconds(50);
+  constexpr Duration retry_pause = std::chrono::milliseconds(50);
   const TimePoint end = saturating_add(env.clock.now(), patience);
   for (;;) {
     Result<ReplyValue> reply = co_await call_node(env, at, login, request, end - env.clock.now());
     if (reply || !is_closed_by_node(reply.error()) || end - env.clock.now() < patience / 4)
       co_return reply;
-    const auto slept = co_await env.clock.sleep_for(pause);
+    const auto slept = co_await env.clock.sleep_for(retry_pause);
     if (!slept) co_return reply;
   }
 }

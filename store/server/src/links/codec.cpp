@@ -29,9 +29,7 @@ class Encoder {
     const auto bytes = std::bit_cast<std::array<char, sizeof(T)>>(little_endian(value));
     to_.append(bytes.data(), bytes.size());
   }
-  void time(TimePoint value) {
-    number(static_cast<std::uint64_t>(value.time_since_epoch().count()));
-  }
+  void time(Duration value) { number(static_cast<std::uint64_t>(value.count())); }
   void flag(bool value) { number(std::uint8_t{value}); }
   template <class E>
   void choice(E value, E) {
@@ -80,10 +78,10 @@ class Decoder {
     value = little_endian(value);
     from_.remove_prefix(sizeof value);
   }
-  void time(TimePoint& value) noexcept {
+  void time(Duration& value) noexcept {
     std::uint64_t read = 0;
     number(read);
-    value = TimePoint(Duration(static_cast<std::int64_t>(read)));
+    value = Duration(static_cast<std::int64_t>(read));
   }
   void flag(bool& value) noexcept {
     std::uint8_t read = 0;
@@ -332,7 +330,7 @@ void encode(std::string& to, const Numbered<ForwardedRequest>& request, std::str
   encode_numbered(Encoder(to), request);
   Encoder(to).text(requests);
   // Without it, the message is that of version 6.
-  if (request.message.deadline != TimePoint::max()) Encoder(to).time(request.message.deadline);
+  if (request.message.deadline != Duration::max()) Encoder(to).time(request.message.deadline);
 }
 
 void encode(std::string& to, const Numbered<ForwardResult>& reply) {
@@ -388,7 +386,7 @@ std::optional<Numbered<ForwardedRequest>> decode(std::string_view bytes) {
   decoder.text(read.message.requests);
   if (!decoder.finished()) {
     decoder.time(read.message.deadline);
-    decoder.require(read.message.deadline != TimePoint::max());
+    decoder.require(read.message.deadline != Duration::max());
   }
   return finished(decoder, read);
 }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "piccolo/core/time.hpp"
 #include "piccolo/node/raft/message.hpp"
 #include "piccolo/node/store/link_messages.hpp"
 
@@ -20,8 +21,8 @@ struct Introduction {
   explicit Introduction(Hello self, ProtocolVersions own = ProtocolVersions())
       : versions(own), hello(std::move(self)) {}
   ProtocolVersions versions;
-  Hello hello;      // only read if the versions overlap with ours
-  TimePoint clock;  // `Links::now` of the sender
+  Hello hello;        // only read if the versions overlap with ours
+  Duration clock{0};  // `Links::now` of the sender
 };
 
 // A message that is answered. Its number is unique on the connection.

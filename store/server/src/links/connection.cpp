@@ -33,7 +33,7 @@ Task<Result<void>> Connection::introduce() {
 
 void Connection::add_hello() {
   Introduction introduction(self_, versions());
-  introduction.clock = deadline_clock_.now();
+  introduction.clock = deadline_clock_.now().time_since_epoch();
   add(FrameKind::hello, introduction);
 }
 
@@ -43,7 +43,7 @@ TimePoint Connection::set_deadline(ForwardedRequest& request, Duration lifetime)
   const TimePoint now = env_.clock.now();
   if (version() < 7) return saturating_add(now, options_.timing.reply_timeout);
   const Duration after_hello = saturating_add(now, lifetime) - hello_arrived_at_;
-  request.deadline = saturating_add(peer_.clock, after_hello);
+  request.deadline = saturating_add(TimePoint(peer_.clock), after_hello).time_since_epoch();
   return saturating_add(saturating_add(hello_arrived_at_, after_hello), after_hello / 4);
 }
 

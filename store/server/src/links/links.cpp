@@ -162,7 +162,7 @@ Task<ForwardResult> Links::Impl::forward(raft::ServerId to, ForwardedRequest req
     co_return ForwardResult(Outcome::not_executed);
   }
   ForwardResult result = co_await call(connection, number, options_.timing.reply_timeout);
-  result.open_until = open_until;
+  result.open_until = open_until.time_since_epoch();
   co_return result;
 }
 

@@ -238,7 +238,7 @@ Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
   }
   Commands commands(waiting_, request.writes, request.requests, replies);
   commands.count = request.count;
-  commands.deadline = request.deadline;
+  commands.deadline = TimePoint(request.deadline);
   const Outcome outcome = co_await execute_once(commands);
   ForwardResult result(outcome, std::move(text));
   result.work = replies.work();

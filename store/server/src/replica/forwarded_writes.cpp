@@ -81,7 +81,8 @@ Task<ForwardResult> ForwardedWrites::forward(raft::ServerId leader, const Comman
   if (answer.outcome != ForwardResult::Outcome::unknown) co_return answer;
   if (write.is_followed)
     co_await with_timeout(env_.clock, end - env_.clock.now(), write.finished.wait());
-  co_await with_grace(env_.clock, Duration::max(), wait_while_open(&write, answer.open_until));
+  co_await with_grace(env_.clock, Duration::max(),
+                      wait_while_open(&write, TimePoint(answer.open_until)));
   if (!write.result) co_return answer;
   if (write.result->outcome == ForwardResult::Outcome::answered)
     env_.probes.reached("lost reply rebuilt");

@@ -2,13 +2,13 @@
 
 // What members of the store say to each other, besides `raft::Message`.
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "piccolo/core/time.hpp"
 #include "piccolo/node/raft/entry.hpp"
 #include "piccolo/node/store/contention.hpp"
 
@@ -102,7 +102,7 @@ struct ForwardedRequest {
   std::uint32_t count = 0;  // of commands in `requests`
   std::string requests;     // RESP
   // Of writes. Once `Links::now` of the receiver is later, they must not get a place in the log.
-  TimePoint deadline = TimePoint::max();
+  std::chrono::nanoseconds deadline = std::chrono::nanoseconds::max();  // since its epoch
   bool operator==(const ForwardedRequest&) const = default;
 };
 
@@ -121,7 +121,7 @@ struct ForwardResult {
   std::string replies;     // RESP; only if answered
   std::uint64_t work = 0;  // `Reply::work`; 0 if either member is older than version 4
   // Of `Links::forward_writes`, if unknown: the time here by which their deadline has passed.
-  TimePoint open_until;
+  std::chrono::nanoseconds open_until{0};  // since the epoch of `Clock::now`
 };
 
 }  // namespace piccolo::store
