@@ -117,8 +117,8 @@ class Writer:
             self.do("HSET :limit-elements", *[word for high in half for low in range(256) for word in (bytes([high, low]), b"")])
         self.fail("HSET :limit-elements one more")
         one_round = [self.words("HINCRBY :limit-work done 1"), self.words("COPY :limit-elements :limit-copy REPLACE")]
-        rounds = 34
-        while isinstance(ask_in_turn(1, ["MULTI"], *one_round * rounds, ["EXEC"])[-1], ErrorReply):
-            rounds -= 1
-        assert rounds < 34, "a transaction must be undone"
+        rounds = 34  # the last copies get no index; the limit of work would cause a snapshot
+        assert len(ask_in_turn(1, ["MULTI"], *one_round * rounds, ["EXEC"])[-1]) == 2 * rounds
+        undone = ask_in_turn(1, ["MULTI"], *one_round, self.words("HSET :limit-copy one more"), ["EXEC"])[-1]
+        assert isinstance(undone, ErrorReply), "a transaction must be undone"
         assert ask_in_turn(1, *one_round * 20)[-2] == rounds + 20, "writes that are put off must be executed once"
