@@ -110,7 +110,8 @@ def add_element(member, name):
 
 
 def read_elements(member):
-    fields, members = (set(member.ask(command)) for command in ["HVALS hash", "ZRANGE set 0 -1"])
+    # In one step, because the last transaction of a stopped client can still be on its way.
+    fields, members = map(set, [member.ask(command) for command in ["MULTI", "HVALS hash", "ZRANGE set 0 -1", "EXEC"]][-1])
     if fields != members:
         print("@fail transactions: only one key has", *sorted(fields ^ members))
     if "\ndata_version:5" in member.ask("INFO") and len(fields) > 32:
