@@ -90,6 +90,7 @@ TEST_CASE("versions: an old member counts until its removal is committed") {
   administrator.send_words({"MEMBER", "REMOVE", store.member(1)});
   store.run_for(400ms);
   REQUIRE(store.info_number(0, "configuration_index") > store.info_number(0, "commit_index"));
+  CHECK_FALSE(store.logs[0].contains("uses data version 4"));
   CHECK_FALSE(store.logs[0].contains("uses data version 5"));
   stalled.heal();
   CHECK(administrator.next() == "OK");

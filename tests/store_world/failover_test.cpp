@@ -118,6 +118,7 @@ TEST_CASE("failover: a write that is delayed beyond its deadline is sent again")
   store.world.inject(Hold{1, 0}).heal_at(store.world.now() + 1200ms);
   CHECK(client.ask("INCR n") == "2");
   CHECK(store.ask(0, {"GET", "n"}) == "2");
+  CHECK(store.probes["late write refused"] > 0);
 }
 
 TEST_CASE("failover: a subscriber stays connected, unless it writes at once") {
