@@ -1,5 +1,6 @@
-"""The longest CPU time for which large requests keep a member from answering a PING."""
+"""The longest CPU time for which large requests keep a member from answering a PING, and the elections that they cause."""
 
+import re
 import socket
 import statistics
 from collections.abc import Iterator
@@ -7,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from neighbours import command
 from pauses import longest_ping
-from servers import Servers
+from servers import Piccolo, Servers
 
 FULL = 32_768
 
@@ -34,7 +35,8 @@ def requests() -> Iterator[tuple[str, bytes, bytes]]:
     yield "an endless script", command(b"EVAL", b"while true do end", b"0"), b"exceeded the limit"
     yield "a script with 40,000 writes", command(b"EVAL", b"for i = 1, 4e4 do redis.call('set', i, i) end", b"0"), b"$-1"
     yield "a transaction of 100,000 SET", transaction(100_000, b"SET", b"#", b"#"), b"*100000"
-    yield "the longest transaction", transaction(262_144, b"SET", b"#", b"#"), b"*262144"
+    yield "the longest transaction", transaction(262_144, b"SET", b"#", b"#", b"EX", b"999"), b"*262144"
+    yield "the transaction with the most arguments", transaction(35, b"MSET", *[b"a"] * 65_000), b"*35"
     yield "the longest reading transaction", transaction(262_144, b"GET", b"#"), b"*262144"
     yield "a transaction on a full hash", transaction(50_000, b"HSET", b"hash", b"@", b"#"), b"*50000"
     yield "a transaction on a full sorted set", transaction(50_000, b"ZINCRBY", b"set", b"#", b"@"), b"*50000"
@@ -64,6 +66,24 @@ def fill(port: int, size: int) -> None:
             raise SystemExit(f"store: the keys were not filled: {replies!r}")
 
 
+def execute(port: int, name: str, request: bytes, expected: bytes) -> None:
+    if expected not in (replies := replies_to(port, request)):
+        raise SystemExit(f"store: {name} got {replies[-200:]!r}")
+
+
+def count_elections(store: Piccolo) -> int:
+    """Sends each request to the leader, and to a follower."""
+    def term() -> int:
+        return max(int(re.findall(rb"\nterm:(\d+)", replies_to(port, command(b"INFO")))[0]) for port in store.client_ports)
+
+    fill(store.port, FULL)
+    before, follower = term(), min(set(store.client_ports) - {store.port})
+    for each in requests():
+        for port in (store.port, follower):
+            execute(port, *each)
+    return term() - before
+
+
 def measure(server: Servers, turns: int) -> Iterator[tuple[str, float]]:
     """Gives the name of each request, and the median of its longest block in ms."""
     fill(server.port, FULL)
@@ -71,10 +91,9 @@ def measure(server: Servers, turns: int) -> Iterator[tuple[str, float]]:
         for name, request, expected in requests():
             times = []
             for _ in range(turns):
-                replies, longest = sender.submit(replies_to, server.port, request), 0.0
+                replies, longest = sender.submit(execute, server.port, name, request, expected), 0.0
                 while not replies.done():
                     longest = max(longest, longest_ping(server, 0.2))
-                if expected not in replies.result():
-                    raise SystemExit(f"store: {name} got {replies.result()[-200:]!r}")
+                replies.result()
                 times.append(longest)
             yield name, statistics.median(times)

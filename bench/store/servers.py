@@ -87,7 +87,7 @@ class Servers:
 class Piccolo(Servers):
     name = "Piccolo"
 
-    def __init__(self, program, folder, count, log_bytes=16 << 20, tls=False):
+    def __init__(self, program, folder, count, log_bytes=16 << 20, tls=False, settings=""):
         super().__init__()
         members, clients = free_ports(count), free_ports(count)
         self.client_ports = clients
@@ -103,7 +103,7 @@ class Piccolo(Servers):
             # `folder` is the former name of `directory`. Earlier builds, for `--against`, know only that.
             config.write_text(
                 f"[discovery]\nhosts = {hosts}\nbind_port = {member}\n"
-                f'[store]\nfolder = "{data}/data"\nclient_port = {client}\nlog_bytes = {log_bytes}\n{secure}\n',
+                f'[store]\nfolder = "{data}/data"\nclient_port = {client}\nlog_bytes = {log_bytes}\n{settings}\n{secure}\n',
                 encoding="utf-8",
             )
             self.start(program, "node", "-c", config, folder=data)

@@ -111,6 +111,16 @@ TEST_CASE("failover: a forwarded write never follows the next ones of its client
   }
 }
 
+TEST_CASE("failover: the deadline of a forwarded write passes while its leader is suspended") {
+  const auto suspend = [](World& world) {
+    for (const HostId host : {0U, 2U}) world.inject(Suspend{host}).heal_at(world.now() + 1500ms);
+  };
+  for (Duration cut = 1600ms; cut < 2500ms; cut += 100ms) {
+    CAPTURE(cut / 1ms);
+    CHECK(holder_after_cut(with_sentinel_name(), cut, suspend) == "A");
+  }
+}
+
 TEST_CASE("failover: a write that is delayed beyond its deadline is sent again") {
   ScriptedStore store(3);
   ScriptedClient client(store, store.world.add_host("app"), 1);
