@@ -9,7 +9,7 @@ from support import main, piccolo
 
 
 class Relay(socketserver.BaseRequestHandler):
-    """Passes a request on. The first reply to each command is cut short."""
+    """Passes a request on. The first reply to each command is cut short, and the next ones may show an election."""
 
     def handle(self):
         request = self.request.recv(4096)
@@ -22,6 +22,10 @@ class Relay(socketserver.BaseRequestHandler):
             self.server.cut.add(command)
             self.server.meanwhile(command)
             reply = reply[:-3]
+        elif command == b"INFO" and self.server.replies_as_candidate > 0:
+            self.server.replies_as_candidate -= 1
+            info = reply.split(b"\r\n", 1)[1][:-2].replace(b"role:leader", b"role:candidate")
+            reply = b"$%d\r\n%s\r\n" % (len(info), info)
         self.request.sendall(reply)
 
 
@@ -32,6 +36,7 @@ class Failover(StoreTest):
         redis(self.port, "SET", "color", "green")
         self.relay = socketserver.TCPServer(("127.0.0.1", 0), Relay)
         self.relay.node, self.relay.cut, self.relay.meanwhile = self.port, set(), lambda _: None
+        self.relay.replies_as_candidate = 0
         threading.Thread(target=self.relay.serve_forever).start()
         self.addCleanup(self.relay.server_close)
         self.addCleanup(self.relay.shutdown)
@@ -43,6 +48,15 @@ class Failover(StoreTest):
 
     def test_status(self):
         self.succeed("status", cut=b"SET")
+
+    def test_commands_wait_for_an_election(self):
+        self.relay.cut = {b"INFO", b"SET", b"BACKUP", b"MEMBER"}
+        for words in (["status"], ["backup", "-o", str(self.folder / "backup")],
+                      ["member", "lead", f"127.0.0.1:{self.peer_port}"]):
+            with self.subTest(words[0]):
+                self.relay.replies_as_candidate = 3
+                done = piccolo(*words, f"127.0.0.1:{self.relay.server_address[1]}")
+                self.assertEqual((done.code, self.relay.replies_as_candidate), (0, 0), done)
 
     def test_a_backup_begins_again(self):
         repeated, direct = self.folder / "repeated", self.folder / "direct"
