@@ -85,6 +85,10 @@ BOTH_WORLDS("a failed handshake keeps its cause") {
         {.protocols = {""}},
         {.min_version = Version::v1_3, .max_version = Version::v1_2}})
     CHECK_THROWS_AS(tls::Tls(env, server, anyone, bad), std::invalid_argument);
+  const tls::Tls::Wrap acceptor = tls::Tls(env, server).acceptor();
+  const tls::Tls::Wrap connector = tls::Tls(env, server).connector("host");
+  for (const tls::Tls::Wrap& orphan : {acceptor, connector})
+    CHECK_THROWS_WITH(orphan(Stream()), test::contains_text("must outlive"));
 }
 
 Task<void> meet_until_expired(Env& env, tls::Identity server, tls::Identity client,

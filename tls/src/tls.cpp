@@ -1,5 +1,6 @@
 #include "piccolo/tls/tls.hpp"
 
+#include <memory>
 #include <new>
 #include <stdexcept>
 #include <utility>
@@ -9,6 +10,14 @@
 #include "piccolo/tls/detail/negotiation.hpp"
 
 namespace piccolo::tls {
+namespace {
+
+Tls& owner_of_wrap(const std::weak_ptr<Tls*>& self) {
+  if (const auto alive = self.lock()) return **alive;
+  throw std::logic_error("a `Tls` must outlive its acceptors and connectors; declare it first");
+}
+
+}  // namespace
 
 struct Tls::Impl {
   Task<Result<Stream>> secure(Stream stream, detail::Demand demand) {
@@ -18,6 +27,7 @@ struct Tls::Impl {
                                                std::move(demand), channels);
   }
 
+  std::shared_ptr<Tls*> self;
   Env& env;
   Clients clients = Clients::anyone;
   Options options = {};
@@ -30,7 +40,7 @@ Tls::Tls(Env& env, const Identity& identity, Clients clients)
     : Tls(env, identity, clients, Options()) {}
 
 Tls::Tls(Env& env, const Identity& identity, Clients clients, Options options)
-    : impl_(new Impl{env, clients, std::move(options)}) {
+    : impl_(new Impl{std::make_shared<Tls*>(this), env, clients, std::move(options)}) {
   if (const auto used = replace(identity); !used) throw std::runtime_error(used.error());
   const detail::OwnErrorQueue errors;
   const detail::Owned<SSL, SSL_free> trial(SSL_new(impl_->context->handle.get()));
@@ -71,12 +81,16 @@ Task<Result<Stream>> Tls::accept(Stream stream) {
 // Both report misuse at once, and not for each connection.
 Tls::Wrap Tls::connector(std::string host) {
   static_cast<void>(connect(Stream(), host));
-  return [this, host = std::move(host)](Stream stream) { return connect(std::move(stream), host); };
+  return [self = std::weak_ptr(impl_->self), host = std::move(host)](Stream stream) {
+    return owner_of_wrap(self).connect(std::move(stream), host);
+  };
 }
 
 Tls::Wrap Tls::acceptor() {
   static_cast<void>(accept(Stream()));
-  return [this](Stream stream) { return accept(std::move(stream)); };
+  return [self = std::weak_ptr(impl_->self)](Stream stream) {
+    return owner_of_wrap(self).accept(std::move(stream));
+  };
 }
 
 Task<Result<void>> Tls::flush() { return impl_->channels.streams.flush(); }
