@@ -1,6 +1,6 @@
 #include "debug/debugger_link.hpp"
 
-#include "machine/signal_safe.hpp"
+#include "piccolo/os/signal_safe.hpp"
 
 namespace piccolo::posix {
 namespace {

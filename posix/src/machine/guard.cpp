@@ -21,10 +21,11 @@
 #include "machine/debug_hooks.hpp"
 #include "machine/emulate.hpp"
 #include "machine/hidden_faults.hpp"
-#include "machine/signal_safe.hpp"
 #include "machine/stall_timer.hpp"
 #include "piccolo/net_sim/detail/simulator_limit.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
+#include "piccolo/os/host_thread_storage.hpp"
+#include "piccolo/os/signal_safe.hpp"
 
 extern "C" {
 // Returns the number of bytes that were not copied, because of a fault at the label.
@@ -69,6 +70,17 @@ PICCOLO_SIGNAL_SAFE RunningCpu* running_from_handler() noexcept {
   RunningCpu* found = nullptr;
   asm("rdgsbase %0" : "=r"(found));
   return found;
+}
+
+PICCOLO_SIGNAL_SAFE bool switch_thread_storage(bool to_host) noexcept {
+  const RunningCpu* const cpu = running_from_handler();
+  const CpuState* const state = cpu != nullptr ? cpu->state : nullptr;
+  std::uint64_t base = 0;
+  asm volatile("rdfsbase %0" : "=r"(base));
+  if (state == nullptr || (to_host && base != state->thread_storage)) return false;
+  base = to_host ? state->host_thread_storage : state->thread_storage;
+  asm volatile("wrfsbase %0" : : "r"(base) : "memory");
+  return true;
 }
 
 PICCOLO_SIGNAL_SAFE bool is_of_host(std::uint64_t address) noexcept {
@@ -277,6 +289,7 @@ void guard_thread() {
   if (guarded) return;
   constexpr int set_gs = 0x1001;  // ARCH_SET_GS
   require(syscall(SYS_arch_prctl, set_gs, &running), "arch_prctl(ARCH_SET_GS)");
+  os::HostThreadStorage::set_switch(&switch_thread_storage);
   stop_system_calls();
   // With huge pages, the memory that a program uses would depend on the machine.
   prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "machine/cpu.hpp"
-#include "machine/signal_safe.hpp"
+#include "piccolo/os/signal_safe.hpp"
 
 namespace piccolo::posix {
 

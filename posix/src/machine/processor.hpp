@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "machine/signal_safe.hpp"
+#include "piccolo/os/signal_safe.hpp"
 
 namespace piccolo::posix {
 

@@ -6,7 +6,7 @@
 #include <csignal>
 
 #include "machine/cpu.hpp"
-#include "machine/signal_safe.hpp"
+#include "piccolo/os/signal_safe.hpp"
 
 namespace piccolo::posix {
 

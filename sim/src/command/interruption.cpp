@@ -4,6 +4,8 @@
 
 #include <ctime>
 
+#include "piccolo/os/host_thread_storage.hpp"
+
 namespace piccolo::sim {
 namespace {
 
@@ -14,8 +16,6 @@ std::atomic<std::int64_t> interrupted_at{0};  // on the monotonic clock, in nano
 std::atomic<int> interrupted_by{0};
 std::atomic<unsigned> seconds_to_end{0};  // after the first signal; 0: no limit
 
-// `raise` needs the thread storage of this process, and the signal may interrupt an existing
-// program.
 void end_by_signal(int number) {
   static_cast<void>(std::signal(number, SIG_DFL));
   static_cast<void>(kill(getpid(), number));
@@ -29,7 +29,8 @@ std::int64_t now() noexcept {
 
 // `timeout` sends the signal to the process and then to its group, so signals within one second
 // count as a single request.
-void note_signal(int number) {
+PICCOLO_SIGNAL_SAFE void note_signal(int number) {
+  const os::HostThreadStorage storage;
   constexpr std::int64_t second = 1'000'000'000;
   std::int64_t first = 0;
   if (number == SIGALRM) {

@@ -8,6 +8,8 @@
 #include <cstddef>
 #include <cstdlib>
 
+#include "piccolo/os/host_thread_storage.hpp"
+
 #if __has_include(<execinfo.h>)
 #include <execinfo.h>
 #endif
@@ -49,9 +51,10 @@ void note_place() { watch_of_worker->note_place(); }
 void by_default(int signal) { static_cast<void>(std::signal(signal, SIG_DFL)); }
 
 // SA_RESETHAND has already restored the default action of the signal.
-void on_end(int signal) {
+PICCOLO_SIGNAL_SAFE void on_end(int signal) {
+  const os::HostThreadStorage storage;
   alarm(alarm_after);
-  note_place();  // first: the rest can fail with the thread storage of an existing program
+  note_place();  // first: the rest can fail on the stack of an existing program
 #if __has_include(<execinfo.h>)
   auto& frames = record_of_worker->frames;
   const int count = backtrace(frames.data(), static_cast<int>(frames.size()));
