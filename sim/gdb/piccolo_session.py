@@ -152,8 +152,9 @@ class Session:
 
         # If Piccolo was built with -g1, its functions have no namespace.
         root, sources, _ = file_of(frame).rpartition("sim/src/")
+        ours = (root + sources, root + "net_sim/src/") if sources else ()
         while frame is not None and ((frame.name() or "std::").startswith(("piccolo_", "piccolo::", "std::", "non-virtual"))
-                                     or (sources and file_of(frame).startswith(root + sources))):
+                                     or file_of(frame).startswith(ours) or "/include/c++/" in file_of(frame)):
             frame = frame.older()
         if frame is not None and frame.name() != "main" and not frame.name().startswith("CLI::"):
             frame.select()
