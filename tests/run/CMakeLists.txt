@@ -22,7 +22,7 @@ foreach(name file phases aim incidents verdicts checks failures command_line rep
   add_test(NAME "run:${name}"
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo-run>)
   set_tests_properties("run:${name}" PROPERTIES LABELS cli TIMEOUT 600 COST 15
-    ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli;PICCOLO=$<TARGET_FILE:piccolo>;SUBJECT=$<TARGET_FILE:posix_subject>;PROGRAMS=$<TARGET_FILE_DIR:debug_server>")
+    ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cli;PICCOLO=$<TARGET_FILE:piccolo>;SUBJECT=$<TARGET_FILE:posix_subject>;PROGRAMS=$<TARGET_FILE_DIR:debug_server>;PICCOLO_SANITIZE=${PICCOLO_SANITIZE}")
 endforeach()
 set_tests_properties(run:debug PROPERTIES COST 45)
 

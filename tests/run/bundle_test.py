@@ -11,6 +11,7 @@ from pathlib import Path
 
 from inputs_test import Project
 from support import main, piccolo
+from workspace import needs_plain_build
 
 CLIENT = '. ./settings; cat "données"/* ../lib.sh >/dev/null; [ $limit = 2 ] || echo "@fail bug: limit $limit"\n'
 
@@ -198,6 +199,7 @@ class Damage(BundleTest):
                 self.refuse(["replay", pack(changed, "changed.tar")], text)
         self.assertEqual(list(self.top.rglob("escaped")), [])
 
+    @needs_plain_build
     def test_a_huge_member_is_refused_before_it_is_read(self):
         header = tarfile.TarInfo("index")
         header.size = 1 << 40

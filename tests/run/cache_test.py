@@ -9,7 +9,7 @@ from pathlib import Path
 
 import support
 from support import main, piccolo
-from workspace import CALM, RunTest
+from workspace import CALM, RunTest, needs_plain_build
 
 # Seeds 1 and 2 preempt at atomic instructions and at memory accesses.
 THREADS = "seq 3000 | xz -T2 -0 --block-size=4096 | cksum"
@@ -58,6 +58,7 @@ class Reuse(CacheTest):
         self.assertEqual((hashes(), self.entries()), (expected, first))
         self.assertNotIn(1, [each.stat().st_mtime for each in self.cache.iterdir()])
 
+    @needs_plain_build
     def test_init_does_not_run_again(self):
         """With so few descriptors, the simulator cannot run these commands."""
         self.describe("cat input > f; tail -qf many/* & sleep 1; kill $!")

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from support import main
-from workspace import CALM, FEW, IDLE, RunTest
+from workspace import CALM, FEW, IDLE, RunTest, needs_plain_build
 
 LONG = ["--node", "a=sh -c 'while sleep 0.01; do :; done'", "--faults", "none", "--duration", "10h"]
 ONE = ["--seeds", "1..1", "--shard", "none"]
@@ -31,6 +31,7 @@ class Limits(RunTest):
     def test_a_replay_names_the_limit_on_cpu_time(self) -> None:
         self.expect(6, ["replay", "1", *LONG], "`ulimit -t`", preexec_fn=limit(resource.RLIMIT_CPU, 1))
 
+    @needs_plain_build
     def test_fewer_workers_run_if_descriptors_are_scarce(self) -> None:
         words = [*IDLE, *CALM, "--seeds", "1..30", "--shard", "none", "--jobs", "30", "--check", "none"]
         self.expect(0, words, "all 30 seeds passed", preexec_fn=limit(resource.RLIMIT_NOFILE, 32))

@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 from support import main, piccolo
-from workspace import RunTest
+from workspace import RunTest, needs_plain_build
 
 ONE = ["--seeds", "1..1", "--shard", "none"]
 TWO = ["--seeds", "1..2", "--shard", "none"]
@@ -353,11 +353,14 @@ class BadInput(ChecksTest):
         once = [*ONE, "--check", "none"]
         self.system("for i in $(seq 17); do printf '@acked s %04000000d\\n' $i; done")
         self.expect(2, once, "a run can have 1,000,000 acknowledged values and calls, with 64 MiB of text")
-        self.write("values", "".join(f"@acked s {value}\n" for value in range(1, 1000002)))
-        self.system("cat values")
-        self.expect(2, once, "a printed `@acked s 1000001`: a run can have 1,000,000 acknowledged values")
         self.system(f"seq 10001 | sed 's/.*/{assertion('sometimes', '&')}/' > $ANTITHESIS_SDK_LOCAL_OUTPUT")
         self.expect(2, once, "a run can have 10,000 different messages")
+
+    @needs_plain_build
+    def test_the_number_of_values_is_limited(self):
+        self.write("values", "".join(f"@acked s {value}\n" for value in range(1, 1000002)))
+        self.system("cat values")
+        self.expect(2, [*ONE, "--check", "none"], "a printed `@acked s 1000001`: a run can have 1,000,000 acknowledged values")
 
 
 def assertion(kind, message, hit=True, must_hit=True, condition=True, **more):

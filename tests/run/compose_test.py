@@ -8,7 +8,7 @@ import tomllib
 from pathlib import Path
 
 from support import main, piccolo
-from workspace import CALM, FEW, RunTest
+from workspace import CALM, FEW, RunTest, needs_plain_build
 
 ROOT = Path(__file__).resolve().parents[2]
 A = "services:\n  a:\n    image: x\n"
@@ -330,6 +330,7 @@ class Messages(ComposeTest):
         Path("compose.yaml").write_text(A, "utf-16")
         self.refuse(CHECK, "piccolo.toml:1:11: cannot read `compose.yaml`", "save it as UTF-8")
 
+    @needs_plain_build
     def test_limits_hold_with_little_memory_and_time(self):
         def limit():
             resource.setrlimit(resource.RLIMIT_DATA, (256 << 20,) * 2)

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 from support import main
-from workspace import CALM, FEW, IDLE, RunTest
+from workspace import CALM, FEW, IDLE, RunTest, needs_plain_build
 
 RUN = shlex.quote(os.path.abspath(sys.argv[1]))
 PYTHON = "/usr/bin/python3 -S"
@@ -55,6 +55,7 @@ print(*sys.argv[1:], int(time.time()))
 
 
 class MachineLimits(RunTest):
+    @needs_plain_build
     def test_a_limit_of_the_real_machine_is_named_and_fails_no_program(self):
         self.write("client.py", "import mmap, os\nf = os.memfd_create('')\nos.ftruncate(f, 9**7)\nmmap.mmap(f, 0)\nb'x' * 2**28")
         words = shlex.join([*IDLE, "--client", f"{PYTHON} client.py", *CALM, "--recovery-timeout=1m", "replay", "1"])

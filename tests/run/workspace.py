@@ -4,6 +4,7 @@ import atexit
 import json
 import os
 import tempfile
+import unittest
 from pathlib import Path
 
 from support import CliTest, piccolo
@@ -18,6 +19,9 @@ os.environ["XDG_CACHE_HOME"] = _CACHE.name
 IDLE = ["--node", "a=sleep 1000"]
 CALM = ["--faults", "none", "--duration", "3s"]
 FEW = ["--seeds", "1..3", "--shard", "none"]
+
+# ASan needs terabytes of addresses, and UBSan opens pipes to check pointers.
+needs_plain_build = unittest.skipIf(os.environ.get("PICCOLO_SANITIZE"), "a sanitizer needs more memory, descriptors or time")
 
 
 class RunTest(CliTest):
