@@ -18,6 +18,7 @@
 #include "piccolo/sim/run_world.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/simulation.hpp"
+#include "sanitized.hpp"
 #include "workers/runner.hpp"
 
 namespace piccolo::sim {
@@ -210,9 +211,12 @@ TEST_CASE("a real file is read on from its offset, and a real write is still not
 }
 
 TEST_CASE("a branch that crashes or hangs fails its run, and leaves no process") {
+  // A sanitizer reports SIGSEGV slowly, and with a process of its own.
+  static constexpr int crash_signal = test::sanitized ? SIGABRT : SIGSEGV;
+  static_cast<void>(std::signal(SIGABRT, SIG_DFL));  // not the handler of Catch2
   const WorldDescription world = world_of_steps([](Simulation& sim, Env& env) {
     if (env.clock.now() < TimePoint(3500ms)) return;
-    if (sim.duration() == 4s) static_cast<void>(std::raise(SIGSEGV));
+    if (sim.duration() == 4s) static_cast<void>(std::raise(crash_signal));
     for (volatile bool is_stuck = true; is_stuck;) continue;
   });
   const Scenario scenario(world);
