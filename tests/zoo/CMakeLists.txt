@@ -7,4 +7,7 @@ piccolo_test(zoo_tests
 add_test(NAME zoo:canary COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/canary.py $<TARGET_FILE:zoo>)
 add_test(NAME zoo:twins COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/twins.py $<TARGET_FILE:zoo> 300)
 set_tests_properties("zoo:canary" PROPERTIES LABELS zoo TIMEOUT 300)
-set_tests_properties("zoo:twins" PROPERTIES LABELS zoo TIMEOUT $<IF:$<BOOL:${PICCOLO_SANITIZE}>,3600,600>)
+set_tests_properties("zoo:twins" PROPERTIES LABELS zoo TIMEOUT 600)
+if(PICCOLO_SANITIZE)
+  set_tests_properties("zoo:twins" PROPERTIES TIMEOUT 3600)
+endif()
