@@ -6,7 +6,7 @@
 //   const Result<Digest> digest = co_await offload(env, std::move(work));
 //
 // It runs on one of four workers: see `RealOptions::workers` and `Simulation::set_workers`. In a
-// simulation, the seed chooses how long it keeps its worker, up to 100 ms. There, it is never
+// simulation, the seed chooses how long it keeps its worker, up to 200 ms. There, it is never
 // interrupted, so a simulation finds no data race in it.
 //
 // `work` must own all that it uses, and must not use `Env`. It is queued when the task is awaited.
