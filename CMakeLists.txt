@@ -85,7 +85,7 @@ endforeach()
 
 if(PROJECT_IS_TOP_LEVEL)
   include(cmake/install.cmake)
-  include(packaging/debian.cmake)
+  include(cmake/packaging/debian.cmake)
 else()
   list(TRANSFORM piccolo_libraries PREPEND piccolo_ OUTPUT_VARIABLE own_targets)
   set_target_properties(${own_targets} ${piccolo_programs} PROPERTIES PICCOLO_OWN_TARGET ON)

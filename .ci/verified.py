@@ -2,7 +2,7 @@
 """Reads and writes .ci/verified, which has the last commit that has passed the lint. Run it in the checkout.
 
 commit       prints that commit, or nothing if this clone lacks it
-changed      prints the files that differ from that commit; exit code 1 if this clone lacks it
+changed      prints the files that differ from that commit, and were not only moved; exit code 1 if this clone lacks it
 head         prints HEAD, or nothing if the checkout differs from it. Ask before the lint begins
 record HEAD  notes that this commit has passed, if `head` still prints it
 """
@@ -34,7 +34,7 @@ def changed_files() -> list[str] | None:
     commit = verified_commit()
     if commit is None:
         return None
-    edited = git("diff", "-z", "--name-only", "--no-renames", "--relative", "--diff-filter=d", commit)
+    edited = git("diff", "-z", "--name-only", "--find-renames=100%", "--relative", "--diff-filter=dr", commit)
     added = git("ls-files", "-z", "--others", "--exclude-standard")
     if edited is None or added is None:
         return None

@@ -1,5 +1,5 @@
 # Benchmarks may use the internal headers of sim and os.
-include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/os/include)
+include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/support/os/include)
 
 # The measured work.
 add_library(bench_work STATIC EXCLUDE_FROM_ALL

@@ -8,6 +8,6 @@ endif()
 piccolo_component(net_real DEPENDS piccolo::core PRIVATE_DEPENDS spdlog::spdlog Threads::Threads)
 piccolo_use_boost(piccolo_net_real)
 # os::FileDescriptor is only a header. Linking piccolo::os would make real programs depend on libdw.
-target_include_directories(piccolo_net_real PRIVATE ${PROJECT_SOURCE_DIR}/os/include)
+target_include_directories(piccolo_net_real PRIVATE ${PROJECT_SOURCE_DIR}/support/os/include)
 piccolo_in_pieces(piccolo_net_real)
 piccolo_optimise_less(piccolo_net_real)

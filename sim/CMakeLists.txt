@@ -1,5 +1,5 @@
 # The scenarios are part of the library, so that programs find them in any directory.
-file(GLOB scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/*.toml)
+file(GLOB scenarios CONFIGURE_DEPENDS scenarios/*.toml)
 list(SORT scenarios)
 set(built_in ${CMAKE_CURRENT_BINARY_DIR}/built_in_scenarios.cpp)
 set(embed ${CMAKE_CURRENT_SOURCE_DIR}/cmake/embed_scenarios.cmake)
@@ -30,7 +30,7 @@ piccolo_component(sim
 piccolo_use_boost(piccolo_sim)
 target_include_directories(piccolo_sim PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 # The wire format is only headers, so a simulation need not link piccolo::rpc.
-target_include_directories(piccolo_sim PRIVATE ${PROJECT_SOURCE_DIR}/rpc/include)
+target_include_directories(piccolo_sim PRIVATE ${PROJECT_SOURCE_DIR}/service/rpc/include)
 target_compile_definitions(piccolo_sim PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
 
 # The directories of each unit. Few units compile faster, as each instantiates the same templates.

@@ -5,7 +5,7 @@ list(APPEND CMAKE_MODULE_PATH ${Catch2_DIR})
 include(Catch)
 
 # Tests may use the internal headers of sim and os.
-include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/os/include)
+include_directories(${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/support/os/include)
 
 configure_file(own_cache.cmake.in own_cache.cmake @ONLY)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/own_cache.cmake)

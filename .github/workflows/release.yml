@@ -20,7 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: ./dev package
-      - run: packaging/collect_release "$GITHUB_REF_NAME" build/packages release
+      - run: cmake/packaging/collect_release "$GITHUB_REF_NAME" build/packages release
       - uses: actions/upload-artifact@v4
         with:
           name: debian-${{ matrix.debian }}
@@ -51,6 +51,6 @@ jobs:
           pattern: debian-*
           merge-multiple: true
           path: release
-      - run: packaging/publish_release "$GITHUB_REF_NAME" release
+      - run: cmake/packaging/publish_release "$GITHUB_REF_NAME" release
         env:
           GH_TOKEN: ${{ github.token }}

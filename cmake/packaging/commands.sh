@@ -6,7 +6,7 @@ tarball() {
     need patchelf libzstd-dev
     build_product
     [[ $(uname -m) != x86_64 ]] || build_product piccolo-run-portable
-    packaging/tarball build/release build/packages
+    cmake/packaging/tarball build/release build/packages
 }
 
 debian_packages() {

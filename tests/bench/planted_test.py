@@ -35,7 +35,7 @@ class Places(unittest.TestCase):
 
     def test_all_bugs_of_the_consensus_core_apply(self):
         bugs = read_bugs(ROOT / "tests/raft/planted.toml")
-        self.assertEqual(planted_sources(ROOT / "store/raft/src", bugs).count("planted_bug == "), len(bugs))
+        self.assertEqual(planted_sources(ROOT / "nodes/store/raft/src", bugs).count("planted_bug == "), len(bugs))
 
     def test_the_correct_code_stays_as_the_default(self):
         bugs = [Bug("one", "a.cpp", "a < b", "true"), Bug("two", "a.cpp", "sync();", "", after="void g(")]
@@ -48,7 +48,7 @@ class Places(unittest.TestCase):
         for bugs in ([Bug("x", "a.cpp", "a > b", "")], [Bug("x", "a.cpp", "g(", "")], [Bug("x", "a.cpp", "g(c);", "", "void f(")],
                      [Bug("y", "a.cpp", "a < b", ""), Bug("x", "a.cpp", "g(a < b);", "")]):
             self.assertRaisesRegex(CannotPlant, "^x: ", planted, text, "a.cpp", bugs)
-        self.assertRaisesRegex(CannotPlant, "^x: ", planted_sources, ROOT / "store/raft/src", [Bug("x", "gone.cpp", "a", "b")])
+        self.assertRaisesRegex(CannotPlant, "^x: ", planted_sources, ROOT / "nodes/store/raft/src", [Bug("x", "gone.cpp", "a", "b")])
 
 
 class Measurement(unittest.TestCase):

@@ -16,7 +16,7 @@ ROOT = HERE.parent.parent
 
 @cache
 def current_headers():
-    directories = [each for pattern in ("*/include", "*/*/include") for each in ROOT.glob(pattern)
+    directories = [each for pattern in ("*/include", "*/*/include", "*/*/*/include") for each in ROOT.glob(pattern)
                    if not each.is_relative_to(ROOT / "build")]
     return parse(sorted({header for names in HERE.glob("*/names.txt") for header in released_headers(names.parent)}), directories)
 

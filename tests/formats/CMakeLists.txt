@@ -22,9 +22,9 @@ piccolo_test(formats_tests
   SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp message_texts_test.cpp perfetto_test.cpp trace_difference_test.cpp
     traffic_http2_test.cpp traffic_mysql_test.cpp traffic_rpc_test.cpp traffic_test.cpp
   LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json)
-target_include_directories(formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/rpc/include)
+target_include_directories(formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/service/rpc/include)
 # A program of its own, because the secrets that it adds stay for all later cases.
 piccolo_test(secrets_tests SOURCES secrets_test.cpp LIBRARIES piccolo::sim)
 target_include_directories(secrets_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src)
 
-piccolo_fuzzer(traffic SOURCES traffic_fuzzer.cpp LIBRARIES piccolo::sim INCLUDES rpc/include)
+piccolo_fuzzer(traffic SOURCES traffic_fuzzer.cpp LIBRARIES piccolo::sim INCLUDES service/rpc/include)

@@ -22,7 +22,7 @@ class DevHelp(unittest.TestCase):
     def test_it_lists_each_command_and_no_others(self):
         commands = commands_in_source()
         self.assertLessEqual({"run", "test-long", "bench"}, commands)
-        self.assertEqual(set(re.findall(r"(?m)^  ([a-z][\w-]*)", self.help)), commands, "edit dev-help.sh")
+        self.assertEqual(set(re.findall(r"(?m)^  ([a-z][\w-]*)", self.help)), commands, "edit cmake/dev/help.sh")
 
     def test_it_fits_on_one_screen(self):
         self.assertEqual([line for line in self.help.splitlines() if len(line) > 80], [])

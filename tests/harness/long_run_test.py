@@ -59,7 +59,8 @@ class LongRun(unittest.TestCase):
         self.assertIn("use some of: a b c", self.expect(2, "", "a", "z"))
 
     def test_the_list_of_the_project_has_each_function(self):
-        sources = "".join(each.read_text() for each in [CHECKOUT / "dev", *CHECKOUT.glob("*/*commands.sh")])
+        scripts = [*CHECKOUT.glob("*/*commands.sh"), *CHECKOUT.glob("cmake/*/*.sh")]
+        sources = "".join(each.read_text() for each in [CHECKOUT / "dev", *scripts])
         listed = re.findall(r"(?m)^\w\S*", (CHECKOUT / "tests/long_tests.txt").read_text().replace("-", "_"))
         self.assertCountEqual(re.findall(r"(?m)^test_(\w+)\(\)", sources), ["long", *listed])
 

@@ -58,7 +58,8 @@ class Verified(unittest.TestCase):
         self.git("mv", "moved.py", "né w.py")
         self.git("rm", "-q", "deleted.py")
         self.commit()
-        self.write({"edited.py": "x = 2\n", "untracked.py": ""})
+        self.assertEqual(self.verified("changed").splitlines(), [".ci/verified"])
+        self.write({"edited.py": "x = 2\n", "né w.py": "x = 3\n", "untracked.py": ""})
         self.assertEqual(self.verified("changed").splitlines(), [".ci/verified", "edited.py", "né w.py", "untracked.py"])
 
     def test_an_unknown_commit_has_verified_nothing(self):

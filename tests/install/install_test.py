@@ -167,7 +167,7 @@ class Subproject(UserProject):
                        "-DPICCOLO_UNITY=OFF", *words)
         commands = json.loads((self.root / "build/compile_commands.json").read_text(encoding="utf-8"))
         texts = {}
-        for source in ("net_real/src/loop.cpp", "config/src/pattern.cpp", "sim/src/trace/traffic/http.cpp"):
+        for source in ("net_real/src/loop.cpp", "support/config/src/pattern.cpp", "sim/src/trace/traffic/http.cpp"):
             command = shlex.split(next(each["command"] for each in commands if each["file"].endswith(source)))
             texts[source] = self.run_all(*command[: command.index("-o")], "-E", "-P", PICCOLO / source, cwd=self.root / "build")
         return texts

@@ -18,14 +18,14 @@ target_precompile_headers(kernel_cases PRIVATE case.hpp)
 
 add_executable(kernel_compare compare.cpp on_linux.cpp sandbox.cpp)
 piccolo_in_pieces(kernel_compare)
-target_include_directories(kernel_compare PRIVATE .. ${PROJECT_SOURCE_DIR}/posix/src)
+target_include_directories(kernel_compare PRIVATE .. ${PROJECT_SOURCE_DIR}/programs/posix/src)
 target_link_libraries(kernel_compare PRIVATE piccolo_options piccolo::os piccolo::posix fmt::fmt)
 target_compile_options(kernel_compare PRIVATE -O0)
 target_compile_definitions(kernel_compare PRIVATE PICCOLO_CASES="$<TARGET_FILE:kernel_cases>")
 add_dependencies(kernel_compare kernel_cases)
 
 add_executable(kernel_reference reference.cpp)
-target_include_directories(kernel_reference PRIVATE ${PROJECT_SOURCE_DIR}/posix/src)
+target_include_directories(kernel_reference PRIVATE ${PROJECT_SOURCE_DIR}/programs/posix/src)
 target_link_libraries(kernel_reference PRIVATE piccolo_options piccolo::posix fmt::fmt)
 target_compile_options(kernel_reference PRIVATE -O0)
 piccolo_command_test("kernel:the reference page is up to date"

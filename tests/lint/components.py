@@ -2,7 +2,7 @@
 """Reads cmake/components.txt. As a program, it prints the top-level directories of the product."""
 
 from pathlib import Path
-from typing import Iterable, NamedTuple
+from typing import NamedTuple
 
 
 class Component(NamedTuple):
@@ -11,14 +11,9 @@ class Component(NamedTuple):
     kind: list[str]
 
 
-def top_directories(components: Iterable[Component]) -> tuple[str, ...]:
-    """Each ends with a slash."""
-    return tuple(dict.fromkeys(each.directory.partition("/")[0] + "/" for each in components))
-
-
 _ROWS = (Path(__file__).resolve().parents[2] / "cmake/components.txt").read_text(encoding="utf-8").splitlines()
 COMPONENTS = [Component(name, directory, kind) for name, directory, *kind in (row.split() for row in _ROWS if row[:1].isalpha())]
-PRODUCT = top_directories(COMPONENTS)
+PRODUCT = tuple(dict.fromkeys(each.directory.partition("/")[0] + "/" for each in COMPONENTS))
 
 if __name__ == "__main__":
     print(*(each.rstrip("/") for each in PRODUCT))

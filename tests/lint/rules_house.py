@@ -5,7 +5,7 @@ from fnmatch import fnmatchcase
 from functools import cache
 from pathlib import Path
 
-from components import COMPONENTS, PRODUCT, top_directories
+from components import COMPONENTS
 
 RULES = {
     "arrow": "this directory must not include that one: docs/internals/architecture.md has the order",
@@ -13,7 +13,7 @@ RULES = {
     "boost": "Boost only through boost_asio.hpp, boost_regex.hpp, boost_beast.hpp and boost_containers.hpp, or in an asio_interop header: hide it behind an interface of core",
     "heavy-header": "toml++, spdlog, nlohmann and xxhash only in .cpp files: declare your own type in the header",
     "cli11": "CLI11 only in sim/src/command/args.cpp, because it is slow to compile: use piccolo/sim/detail/args.hpp",
-    "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of os/ instead of a second copy",
+    "one-of-each": "use ChildProcess, FileDescriptor, FileReplacement or Symbolizer of support/os instead of a second copy",
     "simulated": "code must not ask whether it is simulated: hide the difference behind the environment's interfaces",
     "marker": "an unfinished-work marker: finish it, or open an issue",
     "exit-code-ignored": "with this property, ctest ignores the exit code: use piccolo_command_test",
@@ -26,44 +26,42 @@ RULES = {
 # The components that each one may include.
 _ROOMS = {
     "core": {"core"},
-    "config": {"core", "config"},
-    "os": {"core", "os"},
-    "rpc": {"core", "rpc"},
-    "tls": {"core", "config", "tls"},
-    "asio": {"core", "asio"},
-    "net_real": {"core", "os", "net_real"},
+    "support/config": {"core", "support/config"},
+    "support/os": {"core", "support/os"},
+    "service/rpc": {"core", "service/rpc"},
+    "service/tls": {"core", "support/config", "service/tls"},
+    "service/asio": {"core", "service/asio"},
+    "net_real": {"core", "support/os", "net_real"},
     "net_sim": {"core", "net_sim"},
-    "sim": {"core", "config", "os", "rpc", "net_sim", "sim"},
-    "posix": {"core", "os", "net_sim", "posix"},
-    "programs": {"core", "config", "os", "net_sim", "sim", "posix", "programs"},
-    "programs/compose": {"core", "config", "os", "sim", "programs/compose"},
-    "programs/file": {"core", "config", "os", "sim"},
-    "programs/image": {"core", "config", "os", "programs/image"},
-    "programs/bundle": {"core", "config", "os", "sim", "programs", "programs/image", "programs/bundle"},
+    "sim": {"core", "support/config", "support/os", "service/rpc", "net_sim", "sim"},
+    "programs/posix": {"core", "support/os", "net_sim", "programs/posix"},
+    "programs": {"core", "support/config", "support/os", "net_sim", "sim", "programs/posix", "programs"},
+    "programs/compose": {"core", "support/config", "support/os", "sim", "programs/compose"},
+    "programs/file": {"core", "support/config", "support/os", "sim"},
+    "programs/image": {"core", "support/config", "support/os", "programs/image"},
+    "programs/bundle": {"core", "support/config", "support/os", "sim", "programs", "programs/image", "programs/bundle"},
     "cli/run": {"programs/bundle"},
-    "node": {"core", "config", "node"},
-    "store/raft": {"store/raft"},
-    "store/server": {"core", "config", "tls", "node", "store/raft", "store/server"},
-    "node/world": {"core", "config", "net_sim", "sim", "node", "node/world"},
-    "store/world": {"core", "config", "tls", "net_sim", "sim", "node", "node/world", "store/raft", "store/server", "store/world"},
-    "cli": {"core", "config", "os", "tls", "net_real", "net_sim", "sim", "node", "store/raft", "store/server", "store/world", "node/world", "cli"},
+    "nodes/echo": {"core", "support/config", "nodes/echo"},
+    "nodes/store/raft": {"nodes/store/raft"},
+    "nodes/store/server": {"core", "support/config", "service/tls", "nodes/echo", "nodes/store/raft", "nodes/store/server"},
+    "nodes/echo/world": {"core", "support/config", "net_sim", "sim", "nodes/echo", "nodes/echo/world"},
+    "nodes/store/world": {"core", "support/config", "service/tls", "net_sim", "sim", "nodes/echo", "nodes/echo/world", "nodes/store/raft", "nodes/store/server", "nodes/store/world"},
+    "cli": {"core", "support/config", "support/os", "service/tls", "net_real", "net_sim", "sim", "nodes/echo", "nodes/store/raft", "nodes/store/server", "nodes/store/world", "nodes/echo/world", "cli"},
 }
 assert set(_ROOMS) == {each.directory for each in COMPONENTS if not each.directory.startswith("compat")}, \
     "give each component of cmake/components.txt a row in _ROOMS"
-# The store's headers keep their released include paths.
-_HEADER_ROOMS = {"node/raft/": "store/raft", "node/store/": "store/server", "node/world/store_world.hpp": "store/world"}
 # The folders of sim/src: each may include itself and those before it.
 _SIM_FOLDERS = ("faults", "scenario", "secrets", "run", "check", "trace", "results", "workers", "search", "command")
-# The same for posix/src.
+# The same for programs/posix/src.
 _POSIX_FOLDERS = ("machine", "memory", "image", "files", "fs", "time", "sockets", "process", "scheduler", "terminal", "proc", "calls", "debug")
 # The same for programs/src.
 _PROGRAMS_FOLDERS = ("launch", "checks", "output", "health", "phases", "antithesis", "crash_test")
 _ROOT = Path(__file__).resolve().parent.parent.parent
-_DETERMINISTIC = top_directories(each for each in COMPONENTS if "real" not in each.kind)
+_DETERMINISTIC = tuple(each.directory + "/" for each in COMPONENTS if "real" not in each.kind)
 # (files, rules, reason why this is safe)
 _ALLOWED = [
-    ("node/*", {"det-float"}, "the node does not use it for decisions"),
-    ("store/*", {"det-float"}, "the store does not use it for decisions"),
+    ("nodes/echo/*", {"det-float"}, "the node does not use it for decisions"),
+    ("nodes/store/*", {"det-float"}, "the store does not use it for decisions"),
     ("core/*", {"det-float"}, "the runtime does not use it for decisions"),
     ("sim/src/trace/traffic/words.cpp", {"det-float"}, "it only prints the numbers of other programs"),
     ("sim/src/trace/export/perfetto.cpp", {"det-float"}, "the format has times in microseconds, with decimals"),
@@ -79,18 +77,18 @@ _ALLOWED = [
     ("compat/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run, and does not change them"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
-    ("rpc/*", {"det-float"}, "it only encodes the numbers of programs"),
-    ("tls/src/simulated.cpp", {"det-thread-local"}, "a cache whose content does not depend on earlier runs"),
-    ("asio/src/loop.cpp", {"det-thread-local"}, "set only while a handler runs"),
-    ("asio/*/steady_timer.hpp", {"det-clock"}, "the real clock is only for a real io_context"),
-    ("asio/*/websocket.hpp", {"det-random", "det-thread-local"}, "only for a real io_context"),
+    ("service/rpc/*", {"det-float"}, "it only encodes the numbers of programs"),
+    ("service/tls/src/simulated.cpp", {"det-thread-local"}, "a cache whose content does not depend on earlier runs"),
+    ("service/asio/src/loop.cpp", {"det-thread-local"}, "set only while a handler runs"),
+    ("service/asio/*/steady_timer.hpp", {"det-clock"}, "the real clock is only for a real io_context"),
+    ("service/asio/*/websocket.hpp", {"det-random", "det-thread-local"}, "only for a real io_context"),
     ("core/*/executor.hpp", {"det-thread"}, "only notices a use from another thread"),
     ("core/src/thread_role.cpp", {"det-thread-local"}, "only notices a use from another thread"),
     ("net_sim/src/sim_workers.cpp", {"det-thread", "det-sleep"}, "only notices a use from another thread"),
     ("core/*/inbox_state.?pp", {"det-thread"}, "in a simulation, only one thread takes the lock"),
-    ("rpc/*/decode_budget.hpp", {"det-thread-local", "det-static"}, "set only while a message is decoded"),
+    ("service/rpc/*/decode_budget.hpp", {"det-thread-local", "det-static"}, "set only while a message is decoded"),
     ("core/*/block_pool*", {"det-thread-local"}, "recycles memory; programs cannot observe which block they get"),
-    ("store/server/src/scripts/frozen/replay.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
+    ("nodes/store/server/src/scripts/frozen/replay.cpp", {"det-thread-local"}, "the interpreter is reset after each script"),
     ("core/*/frame_pool*", {"det-thread-local"}, "counts the frames of a thread to find leaks"),
 ]
 # A log call with text that was formatted before the call.
@@ -104,10 +102,10 @@ _WRAPPED = re.compile(
     r"|(?:[^\w\s.>:&]|\breturn)\s*(?:v?fork|system|waitpid)|\b(?:popen|posix_spawnp?|dwfl_begin))\s*\("
 )
 # Where the rule applies, and the files there that need the calls themselves.
-_USES_OS = (*(each for each in PRODUCT if each != "os/"), "bench/")
+_USES_OS = (*(each.directory + "/" for each in COMPONENTS if each.name != "os"), "bench/")
 _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
-_PRIVATE_BOOST = ("asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp",
-                  "store/server/src/keyspace/boost_containers.hpp")
+_PRIVATE_BOOST = ("service/asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "support/config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp",
+                  "nodes/store/server/src/keyspace/boost_containers.hpp")
 # The second does not link `sim`.
 _USES_CLI11 = ("sim/src/command/args.cpp", "tests/storage/live/main.cpp")
 _FUNCTION_LINES = 70
@@ -159,12 +157,15 @@ def includes(source):
 
 
 def room_of(path):
-    """The component of a file, or of an included header without `piccolo/`."""
-    for prefix, room in _HEADER_ROOMS.items():
-        if path.startswith(prefix):
-            return room
-    inner = next((room for room in _ROOMS if "/" in room and path.startswith(room + "/")), None)
-    return inner or path.split("/")[0]
+    """The component of a file."""
+    return max((room for room in _ROOMS if path.startswith(room + "/")), key=len, default=path.split("/")[0])
+
+
+@cache
+def _owner_of(header):
+    """The component that has this header, or else its directory. None for headers of other projects."""
+    paths = (header, Path(header).parent) if header.startswith("piccolo/") else ()
+    return next((room for path in paths for room in _ROOMS if (_ROOT / room / "include" / path).exists()), None)
 
 
 @cache
@@ -195,10 +196,10 @@ def _includes(source):
     if room not in _ROOMS:
         return findings
     for line, target in includes(source):
-        own = room_of(target.removeprefix("piccolo/")) if target.startswith("piccolo/") else None
+        own = _owner_of(target)
         forbidden = own in _ROOMS and own not in _ROOMS[room]
         is_out_of_order = (_contradicts_sim_order(source.path, target)
-                           or _contradicts_order(source.path, target, "posix/src/", _POSIX_FOLDERS)
+                           or _contradicts_order(source.path, target, "programs/posix/src/", _POSIX_FOLDERS)
                            or _contradicts_order(source.path, target, "programs/src/", _PROGRAMS_FOLDERS))
         if forbidden or target.startswith("../") or is_out_of_order:
             findings.append((line, "arrow"))

@@ -26,7 +26,7 @@ _TERMS = {
 RULES = {rule: f"not the standard term: write `{term}`, or put a name in backticks" for rule, (_, term) in _TERMS.items()}
 
 _PATTERNS = {rule: re.compile(rf"(?<![\w./])(?:{found})(?![\w/])", re.IGNORECASE) for rule, (found, _) in _TERMS.items()}
-_SAMPLES = ("config.toml", "scenarios/")
+_SAMPLES = ("config.toml", "sim/scenarios/")
 # These name random streams, so a change would change all runs.
 _STREAM_NAMES = {'"connect time-out"', '"reply time-out"', '"idle time-out"'}
 # Code blocks, code spans, and the targets of links.

@@ -8,4 +8,4 @@ piccolo_test(node_tests
   LIBRARIES piccolo::node piccolo::config
   COST 15)
 # For internal headers of config.
-target_include_directories(node_tests PRIVATE ${PROJECT_SOURCE_DIR}/config/src ../unit)
+target_include_directories(node_tests PRIVATE ${PROJECT_SOURCE_DIR}/support/config/src ../unit)

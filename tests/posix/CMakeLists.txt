@@ -37,7 +37,7 @@ target_compile_definitions(posix_tests PRIVATE PICCOLO_SUBJECT="$<TARGET_FILE:po
   PICCOLO_STRIPPED_CODE="$<TARGET_FILE:posix_stripped_code>"
   PICCOLO_LOCKS="$<TARGET_FILE:posix_locks>"
   PICCOLO_SANITIZED="$<TARGET_FILE_DIR:posix_locks>/posix_sanitized_")
-target_include_directories(posix_tests PRIVATE ${PROJECT_SOURCE_DIR}/posix/src)
+target_include_directories(posix_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/posix/src)
 add_dependencies(posix_tests kernel_cases ${programs})
 if(NOT PICCOLO_SANITIZE)
   target_sources(posix_tests PRIVATE suites_test.cpp)

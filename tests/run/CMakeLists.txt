@@ -43,8 +43,8 @@ piccolo_test(run_tests SOURCES parsers_test.cpp check_lines_test.cpp simple_comm
   LIBRARIES piccolo::bundle piccolo::compose)
 target_compile_definitions(run_tests PRIVATE PICCOLO_COMPOSE_SAMPLE="${CMAKE_CURRENT_SOURCE_DIR}/compose_corpus/shop")
 target_include_directories(run_tests PRIVATE ${PROJECT_SOURCE_DIR}/programs/src ${PROJECT_SOURCE_DIR}/programs/file/src
-  ${PROJECT_SOURCE_DIR}/programs/bundle/src ${PROJECT_SOURCE_DIR}/posix/src ${PROJECT_SOURCE_DIR}/sim/src
+  ${PROJECT_SOURCE_DIR}/programs/bundle/src ${PROJECT_SOURCE_DIR}/programs/posix/src ${PROJECT_SOURCE_DIR}/sim/src
   ${PROJECT_SOURCE_DIR}/programs/compose/src)
 
-piccolo_fuzzer(lines SOURCES lines_fuzzer.cpp LIBRARIES piccolo::programs INCLUDES programs/src posix/src)
+piccolo_fuzzer(lines SOURCES lines_fuzzer.cpp LIBRARIES piccolo::programs INCLUDES programs/src programs/posix/src)
 piccolo_fuzzer(compose SOURCES compose_fuzzer.cpp LIBRARIES piccolo::compose)

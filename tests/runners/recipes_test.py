@@ -133,7 +133,7 @@ class Recipes(Case):
     def test_release(self):
         workflow = yaml.safe_load((SOURCES / ".github/workflows/release.yml").read_text(encoding="utf-8"))
         build, publish = (workflow["jobs"][job]["steps"] for job in ("build", "publish"))
-        (self.root / "packaging").symlink_to(SOURCES / "packaging")
+        (self.root / "cmake").symlink_to(SOURCES / "cmake")
         self.write("piccolo/bin/piccolo", "")
         self.write("piccolo/lib/piccolo/libc.so", "")
         for file in ("bin/piccolo", "lib/piccolo/libc.so"):  # a program that needs nothing
@@ -152,7 +152,7 @@ class Recipes(Case):
                     "made on 12",
                     PATH=self.path, GITHUB_REF_NAME=f"v{VERSION}")
         shutil.copy(PROGRAMS / "piccolo-run", self.root / "piccolo/bin")
-        self.expect(1, "./dev; packaging/check_symbols build/packages/*.tar.gz", "bin/piccolo-run needs libarchive.so")
+        self.expect(1, "./dev; cmake/packaging/check_symbols build/packages/*.tar.gz", "bin/piccolo-run needs libarchive.so")
 
 
 if __name__ == "__main__":

@@ -116,14 +116,14 @@ TEST_CASE("loading: directories and files that are too large are refused on one 
 
 TEST_CASE("loading: built-in scenarios equal the files in the repository") {
   std::vector<std::string> files;
-  for (const auto& entry : fs::directory_iterator(PICCOLO_SOURCE_DIR "/scenarios")) {
+  for (const auto& entry : fs::directory_iterator(PICCOLO_SOURCE_DIR "/sim/scenarios")) {
     files.push_back(entry.path().stem().string());
   }
   std::sort(files.begin(), files.end());
   std::vector<std::string> names;
   for (const BuiltInScenario& scenario : built_in_scenarios()) {
     names.push_back(scenario.name);
-    CHECK(scenario.text == text_of_file("scenarios/" + scenario.name + ".toml"));
+    CHECK(scenario.text == text_of_file("sim/scenarios/" + scenario.name + ".toml"));
     CHECK_FALSE(scenario.about.empty());
     CHECK(scenario.text.starts_with("# "));
   }

@@ -33,7 +33,7 @@ CURES = {
 
 
 def errors_of(source):
-    includes = [f"-I{ROOT / each}/include" for each in ("core", "rpc", "asio")]
+    includes = [f"-I{ROOT / each}/include" for each in ("core", "service/rpc", "service/asio")]
     compiled = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"],
                               input=source, capture_output=True, text=True, check=False)
     return [line for line in compiled.stderr.splitlines() if "error:" in line]

@@ -44,7 +44,7 @@ piccolo_test(sim_tests
   LIBRARIES piccolo::node_world fmt::fmt
   COST 40)
 # For the internal function that computes how long a link takes for a message.
-target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/node/world/src)
+target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/echo/world/src)
 target_compile_definitions(sim_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 piccolo_command_test("sim:a correct node passes 3,000 seeds" COMMAND piccolo sim --seeds 1..3000

@@ -16,7 +16,7 @@ piccolo_test(store_tests
   LIBRARIES piccolo::store
   PIECES
     PIECE waiting_commands_test.cpp)
-target_include_directories(store_tests PRIVATE ${PROJECT_SOURCE_DIR}/store/server/src ../unit)
+target_include_directories(store_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/store/server/src ../unit)
 
 add_executable(store_bare_server bare_server.cpp)
 target_link_libraries(store_bare_server PRIVATE piccolo_options piccolo::store piccolo::net_real)

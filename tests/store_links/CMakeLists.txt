@@ -8,4 +8,4 @@ piccolo_test(store_links_tests
   LIBRARIES piccolo::store piccolo::sim
   COST 10)
 # For internal headers of the store.
-target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/store/server/src ../sim)
+target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/store/server/src ../sim)

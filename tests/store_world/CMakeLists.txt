@@ -35,4 +35,4 @@ piccolo_test(store_world_tests
   LIBRARIES piccolo::node_world fmt::fmt
   COST 10)
 # For the internal headers of the world.
-target_include_directories(store_world_tests PRIVATE ${PROJECT_SOURCE_DIR}/store/world/src)
+target_include_directories(store_world_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/store/world/src)

@@ -19,7 +19,7 @@
 #include "piccolo/os/child_process.hpp"
 #include "piccolo/sim/usage.hpp"
 
-// Only defined if `posix` is linked: see posix/src/debug/debugger.cpp.
+// Only defined if `posix` is linked: see programs/posix/src/debug/debugger.cpp.
 extern "C" {
 [[gnu::weak]] void* piccolo_posix_debug_link() noexcept;
 [[gnu::weak]] void piccolo_posix_debug_event() noexcept;
