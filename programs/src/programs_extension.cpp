@@ -41,15 +41,13 @@ std::string ProgramsExtension::measure_deadlines(sim::ChosenWorld& chosen,
 
 sim::RunPolicy ProgramsExtension::policy() const {
   sim::RunPolicy own = FileExtension::policy();
-  own.guards_user_code = false;
-  own.can_keep_state = false;
-  own.can_read_faults = false;
+  own.kind = sim::WorldKind::programs;
   return own;
 }
 
 void ProgramsExtension::fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const {
   FileExtension::fit_policy(scenario, to);
-  to.warns_of_idle_programs = !is_stress_test(scenario);
+  if (is_stress_test(scenario)) to.kind = sim::WorldKind::stress_test;
 }
 
 void ProgramsExtension::test_checks(const sim::WorldDescription& world,

@@ -7,30 +7,18 @@
 #include "section_rules.hpp"
 
 piccolo::sim::RunPolicy piccolo::programs::FileExtension::policy() const {
-  return {.guards = 2,
+  return {.kind = sim::WorldKind::user_programs,
+          .guards = 2,
           .other_seeds = 4,
           .guesses = 2,
-
           .polishing_events = 32'000,
           .nearby_events = 160'000,
           .nearby_runs_min = 16,
           .nearby_runs_max = 40,
           .runs_per_setup = 4,
           .checkpoint_events = 100,
-          .has_independent_checks = true,
-
-          .replies_until_working = 10,   // the first ones are often handshakes or errors
-          .shares_client_probes = true,  // nodes have none
-          .has_fast_network = true,
-          .keeps_fault_history = true,
-          .preempts_at_random = true,
-          .nearby_jitter_percent_max = 100,
-          .requires_progress = false,  // clients need not report their operations
-          .has_optional_faults = true,
-          .warns_of_exits = false,
-          .lists_end_checks = false,
-          .rejects_unread_checks = false,
-          .debugger_hides_simulator = true};
+          .replies_until_working = 10,  // the first ones are often handshakes or errors
+          .nearby_jitter_percent_max = 100};
 }
 
 void piccolo::programs::FileExtension::fit_policy(const sim::Scenario& scenario,

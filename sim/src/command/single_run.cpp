@@ -58,7 +58,7 @@ CampaignHead head_of(const std::string& called, const ChosenWorld& chosen, const
   head.demanded = demanded_faults(*chosen.world, chosen.scenario);
   head.seeds = seeds;
   head.strict = strict;
-  head.has_optional_faults = policy_of(*chosen.world).has_optional_faults;
+  head.has_optional_faults = policy_of(*chosen.world).runs_programs();
   head.subject = subject_of(chosen);
   head.known = chosen.scenario.known;
   return head;

@@ -37,7 +37,7 @@ struct CampaignHead {
   SeedRange seeds;
   Shard shard;
   bool strict = false;  // all enabled faults must have an effect, all `sometimes` must be seen
-  bool has_optional_faults = false;     // see `RunPolicy`
+  bool has_optional_faults = false;     // the kinds of `all` need not have an effect
   std::vector<std::string> known = {};  // the patterns of the scenario; not in logs
   bool stands_alone = false;            // a shard that no `merge` can follow
   std::string subject =

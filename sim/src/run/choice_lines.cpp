@@ -34,7 +34,7 @@ std::string timing_lines(const Simulation::Impl& sim) {
                               "at memory accesses",
                               "at one or a few points in the code"};
   std::string lines;
-  if (!sim.scenario.link && (sim.policy.has_fast_network || sim.options.link == sim.choices.link))
+  if (!sim.scenario.link && (sim.policy.runs_programs() || sim.options.link == sim.choices.link))
     lines += fmt::format("network: {}\n", describe(sim.options.link));
   for (const Fault& each : sim.early_faults(sim.scene()))
     lines += fmt::format("from the start: {}\n", describe(each, sim.scene()));

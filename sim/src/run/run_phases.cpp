@@ -397,7 +397,7 @@ class Run final : PausedRun {
     for (const auto& check : sim_.end_checks) {
       std::string complaint = sim_.attempt("the `at_end` check", check.name, check.complaint);
       if (world_.failure()) return false;
-      if (sim_.policy.lists_end_checks && !sim_.uncounted.contains(check.name))
+      if (!sim_.policy.runs_programs() && !sim_.uncounted.contains(check.name))
         sim_.evidence.evaluated(check.name, 1, 0);
       if (complaint.empty()) continue;
       sim_.fail_check(check.name, std::move(complaint));
@@ -422,7 +422,7 @@ class Run final : PausedRun {
 
 RunResult run_built(Simulation::Impl& simulation, const Scenario& given,
                     const RunControl& control) {
-  if (!simulation.is_own_world()) simulation.guard.start(simulation.world());
+  if (simulation.policy.has_user_code()) simulation.guard.start(simulation.world());
   Run run(simulation, given, control);
   try {
     run.all_phases();

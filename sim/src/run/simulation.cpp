@@ -24,7 +24,7 @@ std::function<Value()> caught(Simulation::Impl& simulation, std::string source,
 }  // namespace
 
 const Scenario& Simulation::scenario() const noexcept {
-  impl_.has_shown_faults = impl_.policy.can_read_faults;
+  impl_.has_shown_faults = impl_.policy.has_user_code();
   return impl_.scenario;
 }
 const Parameters& Simulation::parameters() const noexcept { return impl_.scenario.parameters; }
@@ -151,7 +151,7 @@ void Simulation::progress(std::function<std::uint64_t()> count) {
   PICCOLO_ASSERT(count != nullptr, "progress needs a function that returns its count");
   PICCOLO_ASSERT(!impl_.depth.has_measure(), "a world has only one measure of progress");
   count = caught(impl_, "the function of `progress`", std::move(count));
-  if (impl_.policy.requires_progress) {
+  if (!impl_.policy.runs_programs()) {
     require_in_some_run(
         "the system never made progress; `replay` shows why, or check `Simulation::progress`",
         [count] { return count() > 0; });

@@ -41,9 +41,9 @@ void Simulation::Impl::pause_faults(Duration time) {
 }
 
 void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
-  if (!policy.has_fast_network || !is_of_all_links(fault)) depth.fault_began();
-  if (policy.keeps_fault_history) record(fault, until);
-  if (policy.keeps_fault_history || output.has_programs())
+  if (!policy.runs_programs() || !is_of_all_links(fault)) depth.fault_began();
+  if (policy.runs_programs()) record(fault, until);
+  if (policy.runs_programs() || output.has_programs())
     begun_faults_.began(fault, the_world->now(), until);
   if (fault.kind == FaultKind::pause)
     pauses.push_back({fault.subjects.front(), the_world->now(), until});

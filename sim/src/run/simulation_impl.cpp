@@ -53,7 +53,7 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
       watcher(by),
       random(Random(with).child("world")),
       frames_before(frame_pool::live_blocks()) {
-  options.link = policy.has_fast_network ? fast_link(drawn_link) : drawn_link;
+  options.link = policy.runs_programs() ? fast_link(drawn_link) : drawn_link;
   facts.pause_faults = [this](Duration time) { pause_faults(time); };
   options.ready_order = choices.order;
 }
@@ -146,7 +146,7 @@ FaultScene Simulation::Impl::scene() const {
   if (most == FaultProfile::minority && !hosts.empty()) scene.hosts_max = (hosts.size() - 1) / 2;
   if (most > 0 && most < hosts.size()) scene.hosts_max = most;
   scene.trusted = cast.trusted;
-  scene.runs_programs = policy.shares_client_probes;
+  scene.runs_programs = policy.runs_programs();
   return scene;
 }
 
@@ -165,13 +165,13 @@ FaultPlan Simulation::Impl::plan(FaultScene known) const {
 }
 
 FaultPlan Simulation::Impl::early_faults(const FaultScene& known) const {
-  if (!policy.has_fast_network || is_network_calm() || scenario.link || !scenario.links.empty())
+  if (!policy.runs_programs() || is_network_calm() || scenario.link || !scenario.links.empty())
     return {};
   return network_faults(drawn_link, known, scenario.profile);
 }
 
 bool Simulation::Impl::is_network_calm() const {
-  return policy.has_fast_network && !scenario.link && (scenario.listed || scenario.faults.empty());
+  return policy.runs_programs() && !scenario.link && (scenario.listed || scenario.faults.empty());
 }
 
 void Simulation::Impl::reseed(std::uint64_t to) {
@@ -250,7 +250,7 @@ bool Simulation::Impl::continues_after(std::string_view invariant, const std::st
 
 void Simulation::Impl::fail_check(std::string_view invariant, std::string detail,
                                   std::optional<TimePoint> cause_at) {
-  if (policy.has_independent_checks && continues_after(invariant, detail)) return;
+  if (policy.runs_programs() && continues_after(invariant, detail)) return;
   verdict.fail(*the_world, RunVerdict::Kind::safety, invariant, std::move(detail), cause_at);
 }
 
@@ -270,7 +270,7 @@ void Simulation::Impl::fail_assertion() {
 
 void Simulation::Impl::fail_or_rethrow(std::string_view source, std::string_view name) {
   if (*trap.first) return;  // Catch2's REQUIRE throws
-  if (is_own_world()) throw;
+  if (!policy.has_user_code()) throw;
   world();
   try {
     throw;
@@ -368,7 +368,7 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   restarts.process_ended(process);
   if (killed) return output.killed(process);
   if (the_world->now() == TimePoint() && phase != RunPhase::setup &&
-      policy.warns_of_idle_programs) {
+      policy.kind != WorldKind::stress_test) {
     warn(fmt::format("{} ended as soon as it started; keep it running, so that faults can hit it",
                      the_world->process_name(process)),
          true);
@@ -396,7 +396,7 @@ void Simulation::Impl::program_printed(ProcessId process, std::string_view line)
   if (process < nodes && !output.is_client(process) && phase < RunPhase::shutdown)
     error_lines_.printed(the_world->process_name(process), line);
   if (watcher != nullptr && !is_logging()) watcher->program_printed(process, line);
-  if (process >= nodes && policy.rejects_unread_checks && printed_checks().is_unread(line)) {
+  if (process >= nodes && !policy.runs_programs() && printed_checks().is_unread(line)) {
     reject(the_world->process_name(process) +
            " printed a check, but nothing reads it; link piccolo::programs");
   }

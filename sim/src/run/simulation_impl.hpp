@@ -79,9 +79,6 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool can_faults_wait() const;
   bool is_working() const;
 
-  // Whether it is the world of `piccolo run`, which has no C++ code of the user.
-  bool is_own_world() const noexcept { return !policy.guards_user_code; }
-
   World& world();
   void fail(std::string_view invariant, std::string detail, bool liveness);
   void reject(std::string why);
@@ -104,8 +101,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void limit_stop(ProcessId process);  // kills it after that time
   void stop(ProcessId process);
   void kill_unstopped(ProcessId process);
-  // Like `fail`, for a check whose failure leaves the world able to run. With
-  // `RunPolicy::has_independent_checks`, the run continues if the failure is known.
+  // Like `fail`, for a check whose failure leaves the world able to run. A world of
+  // programs continues if the failure is known.
   void fail_check(std::string_view invariant, std::string detail,
                   std::optional<TimePoint> cause_at = {});
   // Whether notes are printed or recorded.

@@ -49,7 +49,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   }
   std::ranges::move(output.warnings(*the_world, seed), std::back_inserter(totals.warnings));
   for (RunWarning& each : totals.warnings)
-    each.is_expected |= each.exits > 0 && !policy.warns_of_exits;
+    each.is_expected |= each.exits > 0 && policy.runs_programs();
   guard.add_warnings(*the_world, seed, totals.warnings);
   if (used_storage_ && !scenario.storage) {
     totals.warnings.push_back(
@@ -58,7 +58,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
          1, false});
   }
   const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
-  if (!used_network_ && !used_storage_ && policy.warns_of_idle_programs)
+  if (!used_network_ && !used_storage_ && policy.kind != WorldKind::stress_test)
     totals.warnings.push_back(
         {"no program sent a packet; add a client that uses the nodes", 1, true});
   result.program_files = output.files();

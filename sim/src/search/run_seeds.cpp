@@ -30,7 +30,7 @@ class Campaign {
       : scenario_(scenario),
         options_(options),
         extras_(extras),
-        can_keep_state_(policy_of(world).can_keep_state),
+        can_keep_state_(policy_of(world).has_user_code()),
         limit_(options.time_budget, options.interrupted),
         ledger_(options, std::max(options.jobs, 1U) * SeedLedger::window_per_job),
         runner_({world, scenario, &options}, {.jobs = options.jobs,

@@ -16,8 +16,8 @@ struct CampaignExtras {
   bool checks_one_seed_at_first = false;  // instead of ten
 };
 
-// It only depends on its arguments, so all shards check the same seeds. `can_keep_state` is as in
-// `RunPolicy`.
+// It only depends on its arguments, so all shards check the same seeds. `can_keep_state` says that
+// the world can keep state between the runs of a process.
 DeterminismCheck check_of(std::uint64_t seed, const CampaignOptions& options,
                           const CampaignExtras& extras = {}, bool can_keep_state = true) noexcept;
 

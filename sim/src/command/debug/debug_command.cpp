@@ -74,7 +74,7 @@ std::vector<std::string> arguments_of_process() {
   if (std::ranges::find(words.begin(), mark, flags.seed) == mark)
     throw UsageError("SEED: put it before `--`");
   start.breakpoints = stops.locations;
-  start.hides_simulator = policy_of(*chosen.world).debugger_hides_simulator;
+  start.hides_simulator = policy_of(*chosen.world).runs_programs();
   start_gdb(start);
 }
 

@@ -73,7 +73,7 @@ std::string OutDirectory::shrink_and_save(const FailureGroup& group,
     return save_unshrunk(run, "each attempt would wait for the timeout");
   Scenario scenario = chosen_.scenario;
   scenario.repro.reset();  // it is about another seed
-  const bool separates_causes = policy_of(*chosen_.world).has_independent_checks;
+  const bool separates_causes = policy_of(*chosen_.world).runs_programs();
   if (separates_causes)
     std::ranges::move(patterns_of_rivals(group, groups), std::back_inserter(scenario.known));
   auto shrunk = shrink_with_progress(*chosen_.world, scenario, run.seed, options, false);

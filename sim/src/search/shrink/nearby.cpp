@@ -248,7 +248,7 @@ NearbyRuns::NearbyRuns(const WorldDescription& world, const Scenario& scenario)
       repro_(scenario.repro.value_or(Repro())),
       own_(case_of(world, scenario, repro_.seed, true)),
       is_race_(std::ranges::any_of(own_.plan, is_preemption) ||
-               (policy_of(world).preempts_at_random && has_random_preemptions(scenario))),
+               (policy_of(world).runs_programs() && has_random_preemptions(scenario))),
       jitter_percent_max_(policy_of(world).nearby_jitter_percent_max) {}
 
 bool NearbyRuns::can_share_setups() const {
