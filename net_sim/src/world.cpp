@@ -293,7 +293,15 @@ void World::begin_set_up() {
 Duration World::run_set_up(Duration limit) { return impl_->run_set_up(limit); }
 
 void World::report_failure(std::string_view rule, std::string detail) {
-  impl_->fail(rule, std::move(detail));
+  impl_->fail({.process = current_process()}, rule, std::move(detail));
+}
+
+const detail::FailureSource& detail::FailureSource::of(const World& world) noexcept {
+  return world.impl_->failure_source;
+}
+
+void detail::FailureSource::report(World& world, std::string_view rule, std::string detail) const {
+  world.impl_->fail(*this, rule, std::move(detail));
 }
 
 void World::reseed(std::uint64_t seed) { impl_->reseed(seed); }

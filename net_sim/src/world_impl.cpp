@@ -47,9 +47,9 @@ void ScriptedAction::fire() noexcept {
   try {
     action();
   } catch (const std::exception& error) {
-    world->fail("exception", fmt::format("a scripted action threw: {}", error.what()));
+    world->fail_as_exception(fmt::format("a scripted action threw: {}", error.what()));
   } catch (...) {
-    world->fail("exception", "a scripted action threw something that is not a std::exception");
+    world->fail_as_exception("a scripted action threw something that is not a std::exception");
   }
 }
 
@@ -132,11 +132,17 @@ std::uint64_t WorldImpl::tie(std::uint64_t coordinate) noexcept {
   return ordinary_tie(options.ready_order == ReadyOrder::fifo ? ++sequence : coordinate);
 }
 
-void WorldImpl::fail(std::string_view rule, std::string detail, std::string cause) {
+void WorldImpl::fail(detail::FailureSource source, std::string_view rule, std::string text,
+                     std::string cause) {
   if (failure) return;
+  failure_source = source;
   failure =
-      WorldFailure{std::string(rule), std::move(detail), trace.since_origin(now), std::move(cause)};
+      WorldFailure{std::string(rule), std::move(text), trace.since_origin(now), std::move(cause)};
   observe([](Observer& observer) { observer.run_failed(); });
+}
+
+void WorldImpl::fail_as_exception(std::string text, std::optional<ProcessId> process) {
+  fail({detail::FailureOrigin::exception, process}, "exception", std::move(text));
 }
 
 void WorldImpl::observer_threw(const Observer& observer) {
@@ -144,12 +150,12 @@ void WorldImpl::observer_threw(const Observer& observer) {
   try {
     throw;
   } catch (const RuleFailed& error) {
-    fail(error.rule, error.what(), error.cause);
+    fail({error.origin()}, error.rule, error.what(), error.cause);
   } catch (const std::exception& error) {
-    fail("exception", fmt::format("the observer `{}` threw: {}", name, error.what()));
+    fail_as_exception(fmt::format("the observer `{}` threw: {}", name, error.what()));
   } catch (...) {
-    fail("exception",
-         fmt::format("the observer `{}` threw something that is not a std::exception", name));
+    fail_as_exception(
+        fmt::format("the observer `{}` threw something that is not a std::exception", name));
   }
 }
 
@@ -190,12 +196,14 @@ bool WorldImpl::run_until(TimePoint until, bool to_the_end) {
 }
 
 void WorldImpl::fail_as_endless() {
-  fail("endless", fmt::format("the run did not end after {} iterations\n{}", events, tasks()));
+  fail({detail::FailureOrigin::iteration_limit}, "endless",
+       fmt::format("the run did not end after {} iterations\n{}", events, tasks()));
 }
 
 void WorldImpl::fail_as_spinning(const ProcessInstance& instance) {
-  fail("spin", fmt::format("{} resumed tasks {} times without waiting\n{}", instance.process.name,
-                           options.spin_limit, instance.executor.task_tree()));
+  fail({.process = instance.process.id}, "spin",
+       fmt::format("{} resumed tasks {} times without waiting\n{}", instance.process.name,
+                   options.spin_limit, instance.executor.task_tree()));
 }
 
 std::string WorldImpl::tasks() const {
@@ -298,11 +306,12 @@ void WorldImpl::end(Process& process, bool killed) {
     try {
       std::rethrow_exception(exception);
     } catch (const RuleFailed& error) {
-      fail(error.rule, fmt::format("{}: {}", process.name, error.what()), error.cause);
+      fail({error.origin(), process.id}, error.rule,
+           fmt::format("{}: {}", process.name, error.what()), error.cause);
     } catch (const std::exception& error) {
-      fail("exception", fmt::format("{} threw: {}", process.name, error.what()));
+      fail_as_exception(fmt::format("{} threw: {}", process.name, error.what()), process.id);
     } catch (...) {
-      fail("exception", process.name + " threw something that is not a std::exception");
+      fail_as_exception(process.name + " threw something that is not a std::exception", process.id);
     }
   }
   observe([&](Observer& observer) { observer.process_ended(process.id, killed); });
@@ -313,7 +322,7 @@ void WorldImpl::end(Process& process, bool killed) {
   // A destructor may have made another fiber of the process ready.
   std::erase(runnable, dying.get());
   if (const std::size_t open = dying->open_descriptors(); open > 0) {
-    fail("no_leak",
+    fail({.process = process.id}, "no_leak",
          fmt::format("{} has ended, but something outside it still holds {} of its sockets",
                      process.name, open));
     survivors.push_back(std::move(dying));

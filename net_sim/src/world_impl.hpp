@@ -21,6 +21,7 @@
 #include "link.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/net_sim/detail/failure_source.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/detail/program_code.hpp"
@@ -229,7 +230,9 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   [[gnu::noinline]] void fail_as_endless();
   [[gnu::noinline]] void fail_as_spinning(const ProcessInstance& instance);
   std::uint64_t turns_left() const noexcept;
-  void fail(std::string_view rule, std::string detail, std::string cause = {});
+  void fail(detail::FailureSource source, std::string_view rule, std::string text,
+            std::string cause = {});
+  void fail_as_exception(std::string text, std::optional<ProcessId> process = {});
 
   // ---- faults ----
   // Count and record a fault.
@@ -347,6 +350,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   detail::Preemptions preemptions;
   std::vector<std::string> posix_only_losses;
   std::optional<WorldFailure> failure;
+  detail::FailureSource failure_source;
   std::vector<Observer*> observers;
   HostStates states;  // see piccolo/net_sim/detail/world_state.hpp
   std::deque<Host> hosts;

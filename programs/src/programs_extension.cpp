@@ -60,7 +60,7 @@ void ProgramsExtension::test_checks(const sim::WorldDescription& world,
     if (const auto& failure = measure(world, scenario, options.seed_patience).failure) {
       totals.requirements.push_back(
           {fmt::format("when each test command runs once without faults, `{}` fails: {}",
-                       failure->invariant, failure->detail.substr(0, failure->detail.find('\n'))),
+                       failure->invariant, failure->headline()),
            totals.runs, 0, options.seeds.first, false});
     }
   }

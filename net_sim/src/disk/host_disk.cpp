@@ -75,7 +75,7 @@ class DiskOperation final : public BasicOperation<DiskOperation, std::int64_t>, 
     try {
       return (*call_.effect)(*call_.request);
     } catch (const std::bad_alloc&) {
-      user_.world.fail(detail::simulator_limit,
+      user_.world.fail({detail::FailureOrigin::unfinished}, detail::simulator_limit,
                        "the simulator has no memory left for the disks of the hosts; raise `ulimit "
                        "-d`, or lower `disk_size`");
       return -ENOMEM;

@@ -12,6 +12,7 @@
 #include "piccolo/programs/checks.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "run/printed_checks.hpp"
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -73,8 +74,10 @@ ProcessId add_final(sim::Simulation& simulation, posix::Executable program, Dura
       if (checks.must_repeat_final()) checks.recovery_timed_out();
     });
   });
+  const std::string invariant = "final succeeds";
+  simulation.facts().subjects[invariant] = process;
   simulation.eventually(
-      "final succeeds", within,
+      invariant, within,
       [&exit_code, &checks] { return exit_code == 0 && !checks.must_repeat_final(); },
       [&exit_code] {
         return exit_code ? fmt::format("its last exit code was {}", *exit_code)

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "piccolo/config/printable.hpp"
+#include "piccolo/sim/detail/failure.hpp"
 
 namespace piccolo::programs::crash_test {
 namespace {
@@ -234,7 +235,7 @@ std::string describe_end(const FinishedProgram& program) {
                        format_duration(virtual_time_max));
   }
   const std::string_view failure = program.failure;
-  return fmt::format("failed ({})", printable(failure.substr(0, failure.find('\n')), line_max));
+  return fmt::format("failed ({})", printable(piccolo::detail::headline_of(failure), line_max));
 }
 
 std::string describe_end_in_line(const FinishedProgram& program) {

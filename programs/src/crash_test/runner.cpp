@@ -18,6 +18,7 @@
 #include "launch/watchdog.hpp"
 #include "piccolo/net_sim/host_disk.hpp"
 #include "piccolo/net_sim/host_state.hpp"
+#include "piccolo/sim/detail/failure.hpp"
 #include "piccolo/sim/shell.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "report.hpp"
@@ -91,7 +92,7 @@ FinishedProgram Runner::run(LoneHost& host, Program program) {
         if (failure.empty()) failure = failure_reported_by(line);
       });
   if (finished.has_reached_limit)
-    throw sim::UsageError(finished.failure.substr(0, finished.failure.find('\n')));
+    throw sim::UsageError(piccolo::detail::headline_of(finished.failure));
   refused_.merge(finished.refused);
   if (!finished.succeeded()) refused_.merge(finished.probed);
   if (finished.succeeded() && !failure.empty()) {

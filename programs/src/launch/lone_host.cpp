@@ -5,8 +5,8 @@
 #include <typeinfo>
 #include <utility>
 
+#include "piccolo/net_sim/detail/failure_source.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
-#include "piccolo/net_sim/detail/simulator_limit.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -39,7 +39,8 @@ FinishedProgram LoneHost::run(Program program, Duration limit, LineSink on_repor
   world_.start(world_.add_process(host_, world_.host_name(host_), inspected));
   if (!world_.run_until(start + limit)) {
     program_.code.reset();
-    program_.has_reached_limit = world_.failure()->rule == piccolo::detail::simulator_limit;
+    program_.has_reached_limit = piccolo::detail::FailureSource::of(world_).origin ==
+                                 piccolo::detail::FailureOrigin::unfinished;
     program_.failure = fmt::format("{}: {}", world_.failure()->rule, world_.failure()->detail);
   }
   on_report_ = nullptr;

@@ -128,7 +128,7 @@ void run_tests_undisturbed(const sim::WorldDescription& world, const sim::Scenar
   const sim::Violation& failure = *result.groups.front().quickest.violation;
   totals.requirements.push_back(
       {fmt::format("the faults hide a failure: with `--faults none`, seed {} fails `{}`: {}", seed,
-                   failure.invariant, failure.detail.substr(0, failure.detail.find('\n'))),
+                   failure.invariant, failure.headline()),
        totals.runs, 0, seed, false});
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -33,6 +34,7 @@ Recovery::Recovery(sim::Simulation& simulation, const RunProcesses& processes,
     if (!node.ready) continue;
     const std::string name = world_.process_name(node.run) + " becomes ready";
     require_success(*node.ready, name);
+    simulation_.facts().subjects[name] = node.run;
     simulation_.precondition(name);
   }
   for (const RunProcesses::Client& client : processes.clients) {
@@ -46,6 +48,7 @@ Recovery::Recovery(sim::Simulation& simulation, const RunProcesses& processes,
 // be running when the recovery ends.
 void Recovery::require_running(ProcessId node) {
   const std::string name = world_.process_name(node) + " keeps running";
+  simulation_.facts().subjects[name] = node;
   simulation_.eventually(
       name, timeout_, [this, node] { return is_out_of_time() ? is_up(node) : is_complete(); },
       [this, node] { return describe(node); });
@@ -54,6 +57,7 @@ void Recovery::require_running(ProcessId node) {
 
 void Recovery::require_success(ProcessId process, std::string invariant) {
   awaited_.insert(process);
+  simulation_.facts().subjects[invariant] = process;
   simulation_.eventually(
       std::move(invariant), timeout_, [this, process] { return !awaited_.contains(process); },
       [this, process] { return describe_node_of(process) + describe(process); });

@@ -81,7 +81,7 @@ std::string tell_own_failure(const Repro& repro, const Violation& violation) {
 }
 
 std::string first_line_of(const Violation& violation) {
-  const std::string line = violation.detail.substr(0, violation.detail.find('\n'));
+  const std::string line = violation.headline();
   return line.empty() ? line : ": " + printable(line, 300);
 }
 

@@ -100,8 +100,8 @@ std::string note_on_single_seed(const SimFlags& flags) {
                                     bool with_details) {
   static_cast<void>(std::fflush(stdout));
   const std::string& detail = run.violation->detail;
-  const std::size_t end = std::min(detail.find('\n'), detail.size());
-  const std::string why = detail.substr(0, end);
+  const std::string why = run.violation->headline();
+  const std::size_t end = why.size();
   if (run.is_precondition) {
     throw UsageError(
         fmt::format("`{}` fails even without faults: {}", run.violation->invariant, why));

@@ -73,8 +73,7 @@ int run_when(const std::string& called, WhenFlags flags, const Application& prog
   print_aside(extension_of(*chosen.world).missing_inputs().warnings);
   const RunResult& run = report.decision.run;
   if (run.is_wrong_setup || is_unfinished(run)) {
-    const std::string& detail = run.violation->detail;
-    throw UsageError(detail.substr(0, detail.find('\n')));
+    throw UsageError(run.violation->headline());
   }
   if (!run.violation && run.totals.runs_with_known > 0) {
     throw UsageError(fmt::format(

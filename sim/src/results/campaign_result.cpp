@@ -60,8 +60,7 @@ void CampaignResult::Unfinished::add(const Unfinished& other) {
 void CampaignResult::add(const RunResult& run) {
   program_files.insert(run.program_files.begin(), run.program_files.end());
   if (is_unfinished(run)) {
-    const std::string& detail = run.violation->detail;
-    return unfinished.add({1, run.seed, detail.substr(0, detail.find('\n'))});
+    return unfinished.add({1, run.seed, run.violation->headline()});
   }
   totals.add(run.totals);
   if (!run.violation) return;

@@ -48,12 +48,12 @@ std::string strict_posix_text(const std::vector<std::string>& losses, bool has_m
 void describe_failure(RunResult& run) {
   if (!run.violation) return;
   const Failure& failure = run.violation->failure;
-  const std::size_t end = std::min(failure.message.find('\n'), failure.message.size());
-  std::string text = failure.message.substr(0, end);
+  std::string text = failure.headline();
+  const std::size_t end = text.size();
   if (failure.needs_strict_posix) text += strict_posix_text(run.posix_only_losses, end > 0);
   if (const auto& control = failure.without_faults) {
     text += fmt::format("\nwithout faults, `{}` fails too: {}", control->invariant,
-                        control->message.substr(0, control->message.find('\n')));
+                        piccolo::detail::headline_of(control->message));
   }
   text += failure.message.substr(end);
   for (const Failure::Section& section : failure.sections) text += section_text(section);

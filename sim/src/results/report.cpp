@@ -93,9 +93,8 @@ std::string tell_other_wordings(const FailureGroup& group) {
   std::string text;
   for (const RunResult& run : group.examples) {
     if (!told.insert(wording(*run.violation)).second) continue;
-    const std::string_view detail = run.violation->detail;
-    text += fmt::format("  with another message, seed {}: {}\n", run.seed,
-                        detail.substr(0, detail.find('\n')));
+    text +=
+        fmt::format("  with another message, seed {}: {}\n", run.seed, run.violation->headline());
   }
   return text;
 }

@@ -39,10 +39,8 @@ std::string out_of_memory() {
 }
 
 std::optional<std::string> limit_in(const Violation& violation) {
-  const std::string line =
-      violation.failure.message.substr(0, violation.failure.message.find('\n'));
-  if (is_from(violation, Failure::Origin::iteration_limit) &&
-      line.starts_with("the run did not end after"))
+  const std::string line = violation.failure.headline();
+  if (is_from(violation, Failure::Origin::iteration_limit))
     return line + ", the simulator's limit; raise --iterations-max, or use a shorter --duration";
   // The crash of a simulated executable has a cause, and the memory limit of its host.
   const bool is_of_this_process = is_from(violation, Failure::Origin::exception) ||

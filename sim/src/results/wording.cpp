@@ -7,10 +7,9 @@ namespace piccolo::sim {
 
 std::string wording(const Violation& violation) {
   if (violation.cause != violation.invariant) return {};
-  const std::string_view detail = violation.detail;
   std::string line;
   bool is_value = false;
-  for (const char c : detail.substr(0, detail.find('\n'))) {
+  for (const char c : violation.headline()) {
     is_value ^= c == '`';
     if (!is_value) line += c;
   }

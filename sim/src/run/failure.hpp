@@ -6,11 +6,13 @@
 #include <string_view>
 #include <utility>
 
+#include "piccolo/net_sim/detail/failure_source.hpp"
 #include "piccolo/sim/run_result.hpp"
 
 namespace piccolo::sim {
 
 using piccolo::detail::Failure;
+using piccolo::detail::FailureSource;
 
 // Without a `detail`.
 inline Violation violation_of(Failure::Origin origin, std::string invariant, std::string message,

@@ -86,9 +86,8 @@ void KnownFailures::add_to(RunTotals& of_run, bool has_ended_run) const {
 // Only the first line is matched: the others have the log of all programs.
 void excuse_if_known(RunResult& run, std::span<const std::string> patterns) {
   const Violation& violation = *run.violation;
-  const std::string_view detail = violation.failure.message;
   KnownFailures known(patterns, run.seed);
-  const bool is_known = known.recognise(violation.invariant, detail.substr(0, detail.find('\n')),
+  const bool is_known = known.recognise(violation.invariant, violation.failure.headline(),
                                         violation.at, run.totals.faults);
   known.add_to(run.totals, is_known);
   if (is_known) run.violation.reset();

@@ -156,15 +156,10 @@ Failure::Section ProgramOutput::describe(const std::string& name, const Program&
   return timeline(fmt::format("last lines of {}{}", name, exit), std::move(shown));
 }
 
-ProcessId ProgramOutput::subject_of(const WorldFailure& failure, const World& world) const {
-  const auto rank = [&](const auto& each) {
-    const std::string& name = world.process_name(each.first);
-    return std::tuple(
-        failure.rule.starts_with(name + " "),
-        failure.detail.starts_with(name + ":") || failure.detail.starts_with(name + " "),
-        each.second.last_active);
-  };
-  return std::ranges::max_element(programs_, {}, rank)->first;
+ProcessId ProgramOutput::subject_of(const Failure& failure) const {
+  if (failure.process && programs_.contains(*failure.process)) return *failure.process;
+  const auto last_active = [](const auto& each) { return each.second.last_active; };
+  return std::ranges::max_element(programs_, {}, last_active)->first;
 }
 
 // A node that exits with an error says why itself. Otherwise a helper such as `ready`, or another

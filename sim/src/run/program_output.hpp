@@ -40,8 +40,8 @@ class ProgramOutput {
   bool is_existing_program(ProcessId process) const { return programs_.contains(process); }
   bool is_client(ProcessId process) const { return clients_.contains(process); }
   bool has_programs() const noexcept { return !programs_.empty(); }
-  // The program that a failure names, or else the one that was active last. Needs a program.
-  ProcessId subject_of(const WorldFailure& failure, const World& world) const;
+  // The process of the failure, or else the one that was active last. Needs a program.
+  ProcessId subject_of(const Failure& failure) const;
   // Its first error exit since a fault killed it, or since it last succeeded.
   std::optional<TimePoint> failing_since(ProcessId process) const {
     return programs_.at(process).failing_since;

@@ -95,7 +95,7 @@ std::string group_of_replicas(const Violation& violation, const World& world,
   add_shared_names(names, programs.clients);
   const std::string message = without_secrets(violation.failure.message);
   return signature({with_shared_names(without_secrets(violation.invariant), names),
-                    with_shared_names(message.substr(0, message.find('\n')), names)});
+                    with_shared_names(piccolo::detail::headline_of(message), names)});
 }
 
 }  // namespace piccolo::sim

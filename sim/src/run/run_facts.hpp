@@ -3,6 +3,7 @@
 // What a run of existing programs exchanges with the code that judges them.
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -41,6 +42,9 @@ struct RunFacts {
   }
 
   // ---- set by the world during the run ----
+
+  // The process that each invariant is about. For others, it is the one that runs when they fail.
+  std::map<std::string, ProcessId, std::less<>> subjects;
 
   // ---- set by the world, and called after the run ----
 

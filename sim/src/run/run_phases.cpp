@@ -370,7 +370,7 @@ class Run final : PausedRun {
     sim_.fail("clean_stop",
               fmt::format("{} did not stop when asked to\n{}", world_.process_name(process),
                           world_.task_tree()),
-              true);
+              true, process);
     return false;
   }
 

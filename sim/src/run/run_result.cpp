@@ -157,8 +157,7 @@ std::string signature(const Violation& violation) {
   if (violation.cause == violation.invariant) return violation.invariant;
   if (!violation.cause.empty()) return violation.invariant + ": " + violation.cause;
   // Without its numbers, a secret could not be recognised any more.
-  const std::string detail = without_secrets(violation.detail);
-  const std::string_view line = std::string_view(detail).substr(0, detail.find('\n'));
+  const std::string line = piccolo::detail::headline_of(without_secrets(violation.detail));
   return without_numbers(violation.invariant + (line.empty() ? "" : ": "), line);
 }
 

@@ -3,28 +3,15 @@
 #include <utility>
 
 #include "piccolo/config/printable.hpp"
-#include "piccolo/net_sim/detail/simulator_limit.hpp"
-#include "run/frameworks/assertion_trap.hpp"
 
 namespace piccolo::sim {
 
-void RunVerdict::fail(World& world, Kind kind, std::string_view invariant, std::string detail,
-                      std::optional<TimePoint> cause_at) {
+void RunVerdict::fail(World& world, Kind kind, FailureSource source, std::string_view invariant,
+                      std::string detail, std::optional<TimePoint> cause_at) {
   if (world.failure()) return;
   kind_ = kind;
   cause_at_ = cause_at;
-  world.report_failure(invariant, std::move(detail));
-}
-
-// Only the rules that Piccolo itself has named say where they come from.
-Failure::Origin RunVerdict::origin_of(const WorldFailure& failure) const {
-  using enum Failure::Origin;
-  if (kind_ != Kind::of_world && kind_ != Kind::built_in) return check;
-  if (failure.rule == piccolo::detail::simulator_limit) return unfinished;
-  if (failure.rule == "exception") return exception;
-  if (failure.rule == assertion_invariant) return assertion;
-  if (failure.rule == "endless") return iteration_limit;
-  return failure.rule == "crash" && !failure.cause.empty() ? program_crash : check;
+  source.report(world, invariant, std::move(detail));
 }
 
 // A known failure has not ended the run, and another one may have ended it before.
@@ -34,13 +21,11 @@ void RunVerdict::name_value(const World& world, std::string_view invariant, std:
 }
 
 // The message of a failed assertion is in the output of the program that crashes.
-bool RunVerdict::recognise(const World& world, std::string_view invariant,
+bool RunVerdict::recognise(const World& world, FailureSource source, std::string_view invariant,
                            const std::string& detail, TimePoint at) {
   std::string text = detail;
-  for (ProcessId process = 0; process < world.process_count(); ++process) {
-    if (invariant == "crash" && detail.starts_with(world.process_name(process) + ": "))
-      text += output_.last_words(process);
-  }
+  if (source.origin == Failure::Origin::program_crash && source.process)
+    text += output_.last_words(*source.process);
   const auto matches = [&](const std::string& each) {
     return known_.recognise(invariant, each, at.time_since_epoch(), world.fault_counts());
   };
@@ -52,9 +37,9 @@ bool RunVerdict::recognise(const World& world, std::string_view invariant,
   return is_known;
 }
 
-bool RunVerdict::excuses(const World& world, std::string_view invariant, const std::string& detail,
-                         bool is_of_node) {
-  if (world.failure() || !recognise(world, invariant, detail, world.now())) return false;
+bool RunVerdict::excuses(const World& world, FailureSource source, std::string_view invariant,
+                         const std::string& detail, bool is_of_node) {
+  if (world.failure() || !recognise(world, source, invariant, detail, world.now())) return false;
   if (phase_ >= RunPhase::recovery) {
     has_known_in_recovery_ = true;
     has_known_of_node_ |= is_of_node;
@@ -66,11 +51,12 @@ bool RunVerdict::excuses(const World& world, std::string_view invariant, const s
 // But what a client or `final` has found does not explain why a node does not run.
 bool RunVerdict::conclude(const World& world) {
   const auto& failure = world.failure();
-  if (!failure || kind_ == Kind::rejected || origin_of(*failure) == Failure::Origin::unfinished)
+  const FailureSource& source = FailureSource::of(world);
+  if (!failure || kind_ == Kind::rejected || source.origin == Failure::Origin::unfinished)
     return false;
   const bool follows_known =
       is_precondition(failure->rule) ? has_known_of_node_ : has_known_in_recovery_;
-  is_ended_by_known_ = recognise(world, failure->rule, failure->detail, failure->at) ||
+  is_ended_by_known_ = recognise(world, source, failure->rule, failure->detail, failure->at) ||
                        (kind_ == Kind::liveness && follows_known);
   return is_ended_by_known_;
 }
@@ -78,11 +64,13 @@ bool RunVerdict::conclude(const World& world) {
 void RunVerdict::add_to(RunResult& result, const World& world) const {
   known_.add_to(result.totals, is_ended_by_known_);
   const auto& failure = world.failure();
+  const FailureSource& source = FailureSource::of(world);
   if (!failure || is_ended_by_known_) return;
-  Violation violation = violation_of(origin_of(*failure), failure->rule, failure->detail,
-                                     failure->at.time_since_epoch());
+  Violation violation =
+      violation_of(source.origin, failure->rule, failure->detail, failure->at.time_since_epoch());
   violation.liveness = kind_ == Kind::liveness;
   violation.cause = one_line(failure->cause);
+  violation.failure.process = source.process;
   violation.failure.cause_at = cause_at_;
   violation.failure.is_after_recovery = phase_ == RunPhase::shutdown;
   if (failure->cause.empty() && grouped_by_name_.contains(failure->rule))

@@ -46,14 +46,14 @@ class RunVerdict {
   }
 
   // Ends the run, unless it has failed already. `cause_at` is as for `Simulation::violated_since`.
-  void fail(World& world, Kind kind, std::string_view invariant, std::string detail,
-            std::optional<TimePoint> cause_at = {});
+  void fail(World& world, Kind kind, FailureSource source, std::string_view invariant,
+            std::string detail, std::optional<TimePoint> cause_at = {});
   // Call it for each failure of the world, while its event is the latest.
   void note_event(const World& world) { events_before_failure_ = world.trace().count(); }
   // Whether a failure that need not end the run is a known one, which is then counted.
   // `is_of_node`: it was found on the host of a node.
-  bool excuses(const World& world, std::string_view invariant, const std::string& detail,
-               bool is_of_node);
+  bool excuses(const World& world, FailureSource source, std::string_view invariant,
+               const std::string& detail, bool is_of_node);
   // Call it once, after the run. Returns whether a known failure has ended it.
   bool conclude(const World& world);
 
@@ -61,9 +61,8 @@ class RunVerdict {
   void add_to(RunResult& result, const World& world) const;
 
  private:
-  Failure::Origin origin_of(const WorldFailure& failure) const;
-  bool recognise(const World& world, std::string_view invariant, const std::string& detail,
-                 TimePoint at);
+  bool recognise(const World& world, FailureSource source, std::string_view invariant,
+                 const std::string& detail, TimePoint at);
 
   KnownFailures known_;
   const RunPhase& phase_;

@@ -232,15 +232,25 @@ void Simulation::Impl::note(std::string_view text) {
   watcher->note(text);
 }
 
-void Simulation::Impl::fail(std::string_view invariant, std::string detail, bool of_liveness) {
-  using enum RunVerdict::Kind;
-  verdict.fail(*the_world, of_liveness ? liveness : safety, invariant, std::move(detail));
+FailureSource Simulation::Impl::source_of_check(std::string_view invariant) const {
+  const auto subject = facts.subjects.find(invariant);
+  if (subject != facts.subjects.end()) return {.process = subject->second};
+  return {.process = the_world->current_process()};
 }
 
-bool Simulation::Impl::continues_after(std::string_view invariant, const std::string& detail) {
+void Simulation::Impl::fail(std::string_view invariant, std::string detail, bool of_liveness,
+                            std::optional<ProcessId> process) {
+  using enum RunVerdict::Kind;
+  verdict.fail(*the_world, of_liveness ? liveness : safety,
+               process ? FailureSource{.process = process} : source_of_check(invariant), invariant,
+               std::move(detail));
+}
+
+bool Simulation::Impl::continues_after(FailureSource source, std::string_view invariant,
+                                       const std::string& detail) {
   const auto process = the_world->current_process();
   const bool is_of_node = process && the_world->process_host(*process) < hosts.size();
-  if (!verdict.excuses(*the_world, invariant, detail, is_of_node)) return false;
+  if (!verdict.excuses(*the_world, source, invariant, detail, is_of_node)) return false;
   if (is_logging()) {
     note("known failure; continuing: " +
          failure_note({std::string(invariant), detail, the_world->now()}));
@@ -250,21 +260,25 @@ bool Simulation::Impl::continues_after(std::string_view invariant, const std::st
 
 void Simulation::Impl::fail_check(std::string_view invariant, std::string detail,
                                   std::optional<TimePoint> cause_at) {
-  if (policy.runs_programs() && continues_after(invariant, detail)) return;
-  verdict.fail(*the_world, RunVerdict::Kind::safety, invariant, std::move(detail), cause_at);
+  const FailureSource source = source_of_check(invariant);
+  if (policy.runs_programs() && continues_after(source, invariant, detail)) return;
+  verdict.fail(*the_world, RunVerdict::Kind::safety, source, invariant, std::move(detail),
+               cause_at);
 }
 
 bool Simulation::Impl::tolerates_crash(ProcessId process, std::string_view what) {
-  return continues_after("crash", fmt::format("{}: {}", the_world->process_name(process), what));
+  return continues_after({Failure::Origin::program_crash, process}, "crash",
+                         fmt::format("{}: {}", the_world->process_name(process), what));
 }
 
 // The program continues until it waits. If it crashes first, the note is in the crash report.
 void Simulation::Impl::fail_assertion() {
   if (the_world->failure()) return;
   const std::string text = (*trap.first)->text();
-  if (is_logging()) note("an assertion failed: " + text.substr(0, text.find('\n')));
+  if (is_logging()) note("an assertion failed: " + piccolo::detail::headline_of(text));
   const auto process = the_world->current_process();
-  verdict.fail(*the_world, RunVerdict::Kind::built_in, assertion_invariant,
+  verdict.fail(*the_world, RunVerdict::Kind::built_in, {Failure::Origin::assertion, process},
+               assertion_invariant,
                process ? the_world->process_name(*process) + ": " + text : text);
 }
 
@@ -277,16 +291,18 @@ void Simulation::Impl::fail_or_rethrow(std::string_view source, std::string_view
   } catch (const UsageError& error) {
     reject(error.what());
   } catch (const RuleFailed& error) {
-    verdict.fail(*the_world, RunVerdict::Kind::built_in, error.rule, error.what());
+    verdict.fail(*the_world, RunVerdict::Kind::built_in, {error.origin()}, error.rule,
+                 error.what());
   } catch (...) {
     verdict.fail(
-        *the_world, RunVerdict::Kind::built_in, "exception",
+        *the_world, RunVerdict::Kind::built_in, {Failure::Origin::exception}, "exception",
         exception_text(name.empty() ? std::string(source) : fmt::format("{} `{}`", source, name)));
   }
 }
 
 void Simulation::Impl::reject(std::string why) {
-  verdict.fail(*the_world, RunVerdict::Kind::rejected, "set-up", std::move(why));
+  verdict.fail(*the_world, RunVerdict::Kind::rejected, {.process = the_world->current_process()},
+               "set-up", std::move(why));
 }
 
 Duration Simulation::Impl::stop_timeout_of(ProcessId process) const {
@@ -349,7 +365,7 @@ void Simulation::Impl::warn(std::string text, bool only_if_always) {
 }
 
 void Simulation::Impl::misused(ProcessId process, std::string_view what) {
-  fail("misuse", fmt::format("{}: {}", the_world->process_name(process), what), false);
+  fail("misuse", fmt::format("{}: {}", the_world->process_name(process), what), false, process);
 }
 
 void Simulation::Impl::scope_not_joined(ProcessId process, std::string_view what) {
@@ -376,7 +392,7 @@ void Simulation::Impl::process_ended(ProcessId process, bool killed) {
   if (const std::size_t open = the_world->open_sockets(process); open > 0) {
     fail("no_leak",
          fmt::format("{} ended and left {} sockets open", the_world->process_name(process), open),
-         false);
+         false, process);
   }
 }
 

@@ -80,7 +80,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool is_working() const;
 
   World& world();
-  void fail(std::string_view invariant, std::string detail, bool liveness);
+  void fail(std::string_view invariant, std::string detail, bool liveness,
+            std::optional<ProcessId> process = {});
   void reject(std::string why);
   // Call it while an exception is handled. Fails the run, unless the exception cannot be the
   // user's; then throws it again. `source` and `name`, which may be empty, say which function threw
@@ -272,7 +273,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void pause_faults(Duration time);
   void explain_timeout(Failure& failure) const;
   void fail_assertion();
-  bool continues_after(std::string_view invariant, const std::string& detail);
+  FailureSource source_of_check(std::string_view invariant) const;
+  bool continues_after(FailureSource source, std::string_view invariant, const std::string& detail);
   bool has_holder() const;
   void check_invariants();
   void check_eventuals();

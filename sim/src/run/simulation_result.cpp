@@ -123,7 +123,7 @@ void Simulation::Impl::explain(Violation& violation) const {
   std::vector<Failure::Section>& sections = violation.failure.sections;
   if (violation.liveness) sections.push_back(addresses_.hints(ended));
   if (!output.has_programs()) return;
-  const ProcessId subject = output.subject_of(*ended.failure(), ended);
+  const ProcessId subject = output.subject_of(violation.failure);
   sections.push_back(output.refusals(ended, subject));
   sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
   const std::optional<TimePoint> cause = violation.failure.cause_at;

@@ -271,6 +271,7 @@ void pass_failure(auto& way, auto& failure) {
   way(failure.needs_strict_posix);
   pass_texts(way, failure.words);
   way(failure.group);
+  if (has_value(way, failure.process)) pass_as_number(way, *failure.process);
 }
 
 void pass_violation(auto& way, auto& violation) {

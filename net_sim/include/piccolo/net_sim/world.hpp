@@ -24,6 +24,7 @@
 namespace piccolo {
 
 namespace detail {
+struct FailureSource;
 struct Preemptions;
 struct ProgramCode;
 // Users visit `LastingFault` and `InstantFault`, so those cannot grow. Later faults go here.
@@ -217,6 +218,7 @@ class World {
 
  private:
   friend struct DiskAccess;
+  friend struct detail::FailureSource;
   friend struct detail::Preemptions;
   friend struct detail::ProgramCode;
 

@@ -214,7 +214,7 @@ PICCOLO_SIGNAL_SAFE void on_fault(int signal, siginfo_t* info, void* context) {
 void require(long result, const char* what) {
   if (result >= 0) return;
   const std::string why = std::generic_category().message(errno);
-  throw RuleFailed(std::string(detail::simulator_limit),
+  throw RuleFailed(detail::FailureOrigin::unfinished, std::string(detail::simulator_limit),
                    std::string("this machine refuses ") + what + " (" + why +
                        "); run the simulator on x86-64 Linux, without an emulator or sandbox");
 }

@@ -81,7 +81,7 @@ MachineLimit why_no_memory() noexcept {
 }  // namespace
 
 void fail_at_simulator_limit(const std::string& text) {
-  throw RuleFailed(std::string(detail::simulator_limit), text);
+  throw RuleFailed(detail::FailureOrigin::unfinished, std::string(detail::simulator_limit), text);
 }
 
 void report_reached_limit() {

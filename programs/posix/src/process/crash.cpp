@@ -142,7 +142,8 @@ void fail_as_crash(Process& process, const CpuState& cpu, const CrashText& text)
   const bool restarts = process.tree.settings.restarts_after.has_value();
   if (restarts && program_events::is_crash_tolerated(process.env, detail)) return;
   note_failure(process, cpu, text.what + text.address);
-  throw RuleFailed("crash", detail, text.what + text.place);
+  throw RuleFailed(piccolo::detail::FailureOrigin::program_crash, "crash", detail,
+                   text.what + text.place);
 }
 
 std::string place_and_stack(Process& process, const CpuState& cpu) {

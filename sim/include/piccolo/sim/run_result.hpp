@@ -27,6 +27,8 @@ struct Violation {
   std::optional<std::uint64_t> event = {};  // number of the last event before the failure
   std::string value = {};                   // see `Simulation::name_value`; mostly empty
   piccolo::detail::Failure failure = {};    // for Piccolo's own components
+
+  std::string headline() const { return piccolo::detail::headline_of(detail); }  // its first line
 };
 
 // The text by which failures are grouped: the invariant and the cause. Without a cause, it has the

@@ -9,6 +9,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/executor.hpp"
+#include "run/failure.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -65,7 +66,7 @@ void GdbBreakpoint::stop_at_event() noexcept {
 void GdbBreakpoint::run_failed() {
   const WorldFailure& failure = *world().failure();
   link_to_gdb.now = failure.at;
-  const bool was_thrown = failure.rule == "exception";
+  const bool was_thrown = FailureSource::of(world()).origin == Failure::Origin::exception;
   stop("failure",
        failure_note(failure) + (was_thrown ? "; `catch throw` and `run` stop at the throw" : ""));
 }

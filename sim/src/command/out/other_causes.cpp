@@ -32,7 +32,7 @@ std::vector<std::string> patterns_of_rivals(const FailureGroup& group,
   for (const FailureGroup& rival : groups) {
     const Violation& other = *rival.quickest.violation;
     if (&rival == &group || !own.liveness || !other.liveness) continue;
-    const std::string line = other.detail.substr(0, other.detail.find('\n'));
+    const std::string line = other.headline();
     patterns.push_back(pattern_of_line(other.invariant + ": " + line));
   }
   return patterns;

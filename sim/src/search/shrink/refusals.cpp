@@ -19,8 +19,7 @@ std::optional<std::string> why_not_shrinkable(const RunResult& original, std::ui
                        from ? ", or a nearby run, which `replay --as-test` finds" : "");
   }
   if (original.is_wrong_setup || is_unfinished(original)) {
-    const std::string& detail = original.violation->detail;
-    return detail.substr(0, detail.find('\n'));
+    return original.violation->headline();
   }
   if (from && from->invariant != invariant_in(*from, *original.violation)) {
     return fmt::format("the run no longer fails `{}`, but `{}`; change the name in the file",

@@ -14,10 +14,6 @@ std::string count(std::uint64_t number, std::string_view what) {
   return fmt::format("{} {}{}", number, what, number == 1 ? "" : "s");
 }
 
-std::string first_line(const std::string& text) {
-  return printable(text.substr(0, text.find('\n')), 300);
-}
-
 std::string origin(const ShrinkResult& result, std::string_view world) {
   const ShrinkSize& before = result.before;
   const ShrinkSize& after = result.after;
@@ -51,7 +47,7 @@ std::string cut_short(const ShrinkResult& result) {
 std::string repro_toml(const ShrinkResult& result, std::string_view world, std::string_view program,
                        std::string_view file) {
   const Violation& violation = result.violation;
-  const std::string detail = first_line(violation.detail);
+  const std::string detail = printable(violation.headline(), 300);
   return fmt::format("# `{}` fails at {}{}{}\n", violation.invariant, format_duration(violation.at),
                      detail.empty() ? "" : ": ", detail) +
          origin(result, world) + sureness(result) + cut_short(result) +

@@ -98,9 +98,8 @@ class Diagram {
 
   void tell_violation(const ByteSink& sink) const {
     const Violation& violation = *recording_.result.violation;
-    sink(note(
-        {}, fmt::format("{} violation of {}: {}", format_seconds(violation.at), violation.invariant,
-                        violation.detail.substr(0, violation.detail.find('\n')))));
+    sink(note({}, fmt::format("{} violation of {}: {}", format_seconds(violation.at),
+                              violation.invariant, violation.headline())));
   }
 
   void gather() {

@@ -6,9 +6,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "piccolo/core/time.hpp"
+#include "piccolo/net_sim/detail/failure_origin.hpp"
 #include "piccolo/net_sim/faults.hpp"
 
 namespace piccolo::detail {
@@ -37,19 +39,13 @@ struct ValuePath {
   std::size_t omitted = 0;  // less important steps
 };
 
+// A message begins with one line that summarises it. Evidence, such as a stack, can follow.
+inline std::string headline_of(std::string_view message) {
+  return std::string(message.substr(0, message.find('\n')));
+}
+
 struct Failure {
-  // What has found it. The name of an invariant does not tell: a user can choose any.
-  enum class Origin : std::uint8_t {
-    check,  // of the user, of the world or of the simulated kernel
-    exception,
-    assertion,        // of a test framework
-    program_crash,    // of an executable
-    iteration_limit,  // `Scenario::events_max`
-    unfinished,       // a limit of the simulator: the run has neither passed nor failed
-    worker_crash,     // the run has ended the process of the simulator
-    worker_hang,
-    determinism_check,
-  };
+  using Origin = FailureOrigin;
 
   struct Line {
     std::optional<TimePoint> at;  // of all lines of a section, or of none
@@ -83,8 +79,11 @@ struct Failure {
   bool is_after_recovery = false;
   bool needs_strict_posix = false;  // it does not occur on ext4 and XFS
   std::optional<Control> without_faults = {};
-  std::vector<std::string> words = {};  // of `message`, to follow if the failure names no value
-  std::string group = {};               // if not empty, `signature` returns it
+  std::vector<std::string> words = {};    // of `message`, to follow if the failure names no value
+  std::string group = {};                 // if not empty, `signature` returns it
+  std::optional<ProcessId> process = {};  // see `FailureSource`
+
+  std::string headline() const { return headline_of(message); }
 };
 
 }  // namespace piccolo::detail
