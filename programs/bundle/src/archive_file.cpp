@@ -105,7 +105,7 @@ class ArchiveWriter {
 };
 
 [[noreturn]] void throw_damaged(const std::string& why) {
-  throw std::runtime_error("it is damaged: " + why);
+  throw std::runtime_error("it is damaged: " + why + "; download it again");
 }
 
 class ArchiveReader {

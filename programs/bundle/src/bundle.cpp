@@ -63,7 +63,8 @@ std::expected<Bundle, std::string> parse_index(std::string_view text, std::strin
   const std::size_t last = text.rfind("\nchecksum\t");
   if (last == std::string_view::npos ||
       text.substr(last + 1) != checksum_line(text.substr(0, last + 1), repro))
-    return std::unexpected("it is damaged: its index or repro file has a wrong checksum");
+    return std::unexpected(
+        "it is damaged: its index or repro file has a wrong checksum; download it again");
   Bundle bundle;
   bundle.repro = std::move(repro);
   std::size_t number = 1;
@@ -72,8 +73,8 @@ std::expected<Bundle, std::string> parse_index(std::string_view text, std::strin
     rest.remove_prefix(line.size() + 1);
     ++number;
     if (!add_bundle_line(line, bundle))
-      return std::unexpected(
-          fmt::format("it is damaged: line {} of its index is malformed", number));
+      return std::unexpected(fmt::format(
+          "it is damaged: line {} of its index is malformed; download it again", number));
   }
   if (std::string limit = exceeded_limit(bundle.files); !limit.empty())
     return std::unexpected("it is too large: it has " + limit);

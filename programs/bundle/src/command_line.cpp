@@ -55,12 +55,8 @@ const BundleTree& open(const std::string& file, const sim::ExtensionFlags& flags
   std::shared_ptr<BundleTree> tree;
   try {
     tree = std::make_shared<BundleTree>(file, os::current_tree());
-  } catch (const std::system_error& error) {
-    throw sim::UsageError(one_line(fmt::format("{}: {}", file, error.what())));
   } catch (const std::runtime_error& error) {
-    const bool is_damaged = std::string_view(error.what()).starts_with("it is damaged");
-    throw sim::UsageError(one_line(
-        fmt::format("{}: {}{}", file, error.what(), is_damaged ? "; download it again" : "")));
+    throw sim::UsageError(one_line(fmt::format("{}: {}", file, error.what())));
   }
   for (const std::string& each : values_of(flags, "--with"))
     tree->add(parse_overlay(each, tree->bundle()));

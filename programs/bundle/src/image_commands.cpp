@@ -62,7 +62,7 @@ void import_image(const Container& container) {
     image_tree()->load(container.image.text);
   } catch (const image::ImageError& error) {
     const bool is_built = !container.build_command.empty() &&
-                          std::string_view(error.what()).starts_with("has not been pulled");
+                          dynamic_cast<const image::ImageNotPulled*>(&error) != nullptr;
     refuse_image(container,
                  fmt::format("{}{}", error.what(),
                              is_built ? " after `" + container.build_command + "`" : ""));

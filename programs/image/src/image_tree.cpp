@@ -41,7 +41,7 @@ ImageIndex pulled_image(const std::string& text, const Pins& pins, const Cache& 
   const auto pin = pins.find(text);
   const Reference reference = pinned_reference(text, pin == pins.end() ? "" : pin->second);
   if (std::optional<ImageIndex> index = cache.find(reference.text())) return std::move(*index);
-  throw ImageError(fmt::format(
+  throw ImageNotPulled(fmt::format(
       "has not been pulled{}; run `piccolo run pull`{}",
       pin == pins.end() ? "" : fmt::format(" with the digest that {} pins", pins_file_name),
       std::filesystem::exists(text) ? ", or write " + shown("./" + text) + " for the path" : ""));

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "run/run_facts.hpp"
+
 namespace piccolo::programs {
 
 WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& facts,
@@ -25,8 +27,11 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& f
   for (const RunProcesses::Client& each : processes_.clients) {
     const Client& client = clients_[each.run];
     if (each.must_succeed) continue;
-    simulation.require_in_some_run(
-        fmt::format("the client {}{}", world.process_name(each.run), only_failed_complaint),
+    simulation.facts().require(
+        {.complaint = fmt::format("the client {} only failed; correct its command, or let `ready` "
+                                  "wait for what it needs",
+                                  world.process_name(each.run)),
+         .kind = sim::Requirement::Kind::client_succeeds},
         [this, &client, process = each.run] {
           const bool has_failed = client.has_failed || (client.has_failed_alone &&
                                                         !traffic_.of(process).has_reached_peer);
@@ -38,9 +43,11 @@ WorkingClients::WorkingClients(sim::Simulation& simulation, const HealthFacts& f
       "only crashes and recovery were tested: no client printed a check or exited with 0",
       [this] { return has_result(); });
   simulation.at_end("clients make progress", [this] {
-    require_progress(&WorkingClients::progress_of_connections,
+    require_progress(&WorkingClients::progress_of_connections, sim::Requirement::Kind::other,
                      "no connection succeeded; check the command, host and port");
-    require_progress(&WorkingClients::progress_of_requests, failed_requests_complaint);
+    require_progress(&WorkingClients::progress_of_requests,
+                     sim::Requirement::Kind::request_succeeds,
+                     "every request command failed; `replay` shows the errors");
     return std::string();
   });
 }
@@ -111,7 +118,7 @@ WorkingClients::Progress WorkingClients::progress_of_requests(ProcessId process)
 // A test may check on purpose that it is refused. So beside clients that work, or for a
 // `must_succeed` client that has reached its server, that is only a warning.
 void WorkingClients::require_progress(Progress (WorkingClients::*progress_of)(ProcessId) const,
-                                      std::string_view otherwise) {
+                                      sim::Requirement::Kind kind, std::string_view otherwise) {
   using enum Progress;
   std::map<std::string, Progress> sections;
   Progress best = untried;
@@ -121,14 +128,18 @@ void WorkingClients::require_progress(Progress (WorkingClients::*progress_of)(Pr
     if (each.must_succeed && traffic_.of(each.run).has_reached_peer) best = std::max(best, unclear);
   }
   if (best == nowhere || best == some) {
-    simulation_.require_in_some_run(fmt::format("the clients got nowhere: {}", otherwise),
-                                    [best] { return best == some; });
+    simulation_.facts().require(
+        {.complaint = fmt::format("the clients got nowhere: {}", otherwise), .kind = kind},
+        [best] { return best == some; });
   }
   if (best == nowhere) return;
   for (const auto& [name, progress] : sections) {
     if (progress != nowhere && progress != some) continue;
-    simulation_.expect_in_some_run(fmt::format("the client {} got nowhere: {}", name, otherwise),
-                                   [is_met = progress == some] { return is_met; });
+    simulation_.facts().require(
+        {.complaint = fmt::format("the client {} got nowhere: {}", name, otherwise),
+         .is_advisory = true,
+         .kind = kind},
+        [is_met = progress == some] { return is_met; });
   }
 }
 

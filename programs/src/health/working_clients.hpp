@@ -13,13 +13,6 @@
 
 namespace piccolo::programs {
 
-// How the complaint about a client that has done nothing but fail ends.
-inline constexpr std::string_view only_failed_complaint =
-    " only failed; correct its command, or let `ready` wait for what it needs";
-// The same for one whose request commands have all failed.
-inline constexpr std::string_view failed_requests_complaint =
-    "every request command failed; `replay` shows the errors";
-
 class WorkingClients final : public Observer {
  public:
   // The references must outlive this.
@@ -59,7 +52,7 @@ class WorkingClients final : public Observer {
   Progress progress_of_connections(ProcessId process) const;
   Progress progress_of_requests(ProcessId process) const;
   void require_progress(Progress (WorkingClients::*progress_of)(ProcessId) const,
-                        std::string_view otherwise);
+                        sim::Requirement::Kind kind, std::string_view otherwise);
   bool has_result() const;
 
   sim::Simulation& simulation_;

@@ -10,7 +10,6 @@
 #include "checks/check_table.hpp"
 #include "data_loss.hpp"
 #include "health/program_errors.hpp"
-#include "health/working_clients.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
@@ -72,11 +71,11 @@ std::string blind_check_warning(const StoredDataCheck& of) {
 }
 
 bool has_only_failed(const sim::Requirement& each) {
-  return each.met == 0 && each.complaint.ends_with(only_failed_complaint);
+  return each.met == 0 && each.kind == sim::Requirement::Kind::client_succeeds;
 }
 
 bool has_only_failed_requests(const sim::Requirement& each) {
-  return each.met == 0 && each.complaint.ends_with(failed_requests_complaint);
+  return each.met == 0 && each.kind == sim::Requirement::Kind::request_succeeds;
 }
 
 }  // namespace

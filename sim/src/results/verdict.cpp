@@ -12,7 +12,6 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/failure.hpp"
-#include "run/real_calls/real_call_guard.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -198,9 +197,9 @@ void add_wrong_answers(const Report& report, std::vector<Shortfall>& to) {
 
 // By the warning of run/needed_faults.hpp.
 bool was_refuted(std::string_view pattern, const RunTotals& totals) {
-  const std::string begin = fmt::format("a failure that looks like `{}`", printable(pattern, 200));
-  return std::ranges::any_of(totals.warnings,
-                             [&](const RunWarning& each) { return each.text.starts_with(begin); });
+  return std::ranges::any_of(totals.warnings, [pattern](const RunWarning& each) {
+    return each.kind == RunWarning::Kind::refuted_known && each.pattern == pattern;
+  });
 }
 
 void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
@@ -251,7 +250,8 @@ void add_warnings(const Report& report, std::vector<Shortfall>& to) {
   std::size_t seeded = 0;
   for (const auto& [seed, each] : by_seed) {
     if (each.is_remark) continue;
-    if (each.is_expected && !(report.head.strict && says_guard_was_off(each))) continue;
+    if (each.is_expected && !(report.head.strict && each.kind == RunWarning::Kind::guard_off))
+      continue;
     const bool fails = each.is_refusal && report.head.strict;
     if (seed && !each.is_refusal && !report.head.verbose && ++seeded > seeded_shown) continue;
     to.push_back({each.text, warning_text(each, totals.runs), fails});

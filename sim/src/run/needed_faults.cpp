@@ -62,10 +62,12 @@ RunResult with_needs_confirmed(RunResult result, const Scenario& scenario,
     if (unneeded == text.needs.end()) continue;
     std::erase(confirmed.known, entry);
     warnings.push_back(
-        {fmt::format("a failure that looks like `{}` also occurs without `{}`, so it "
-                     "is not known",
-                     printable(entry, 200), fault_kind_name(*unneeded)),
-         1});
+        {.text = fmt::format("a failure that looks like `{}` also occurs without `{}`, so it "
+                             "is not known",
+                             printable(entry, 200), fault_kind_name(*unneeded)),
+         .runs = 1,
+         .kind = RunWarning::Kind::refuted_known,
+         .pattern = entry});
   }
   if (confirmed.known != scenario.known) result = run(confirmed);
   result.totals.warnings.insert(result.totals.warnings.end(), warnings.begin(), warnings.end());

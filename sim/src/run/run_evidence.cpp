@@ -17,11 +17,11 @@ void RunEvidence::evaluated(std::string_view check, std::uint64_t times,
   found->during_faults += during_faults;
 }
 
-void RunEvidence::require_in_some_run(std::string text, std::function<bool()> is_met,
-                                      bool is_advisory) {
-  Conditions& conditions = requirements_[std::move(text)];
+void RunEvidence::require_in_some_run(Requirement requirement, std::function<bool()> is_met) {
+  Conditions& conditions = requirements_[std::move(requirement.complaint)];
   conditions.any_of.push_back(std::move(is_met));
-  conditions.is_advisory = is_advisory;
+  conditions.is_advisory = requirement.is_advisory;
+  conditions.kind = requirement.kind;
 }
 
 void RunEvidence::warn(RunWarning warning) {
@@ -47,7 +47,8 @@ void RunEvidence::add_to(
     } catch (...) {
       threw("the requirement", text);
     }
-    of_run.requirements.push_back({text, 1, is_met ? 1U : 0U, seed, conditions.is_advisory});
+    of_run.requirements.push_back(
+        {text, 1, is_met ? 1U : 0U, seed, conditions.is_advisory, conditions.kind});
   }
   of_run.checks = checks_;
   of_run.warnings = warnings_;

@@ -20,7 +20,7 @@ class RunEvidence {
  public:
   void counter(std::string name, std::function<std::uint64_t()> value);
   void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);
-  void require_in_some_run(std::string text, std::function<bool()> is_met, bool is_advisory);
+  void require_in_some_run(Requirement requirement, std::function<bool()> is_met);
   // Ignores a warning whose text the run already has.
   void warn(RunWarning warning);
   void remark(std::function<std::string()> text) { remarks_.push_back(std::move(text)); }
@@ -41,6 +41,7 @@ class RunEvidence {
   struct Conditions {
     std::vector<std::function<bool()>> any_of;
     bool is_advisory = false;
+    Requirement::Kind kind = Requirement::Kind::other;
   };
 
   std::vector<Counter> counters_;

@@ -35,6 +35,8 @@ struct RunFacts {
   std::vector<BegunFault> faults;  // in the order of their beginning
   // Ends all faults, and begins none for so long. Not for observers.
   std::function<void(Duration)> pause_faults;
+  // As `Simulation::require_in_some_run`, for a requirement with a kind.
+  std::function<void(sim::Requirement, std::function<bool()> is_met)> require;
 
   // For a control run, which harms the programs without a fault of the plan.
   void excuse_all_from(TimePoint time) {

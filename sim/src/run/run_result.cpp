@@ -175,10 +175,12 @@ void RunWarning::add(const RunWarning& other) {
   only_if_always = other.only_if_always;
   is_refusal = other.is_refusal;
   is_remark = other.is_remark;
+  kind = other.kind;
+  pattern = other.pattern;
   exits += other.exits;
-  const auto pattern = [](const LastLine& line) { return without_numbers({}, line.text); };
+  const auto words = [](const LastLine& line) { return without_numbers({}, line.text); };
   for (const LastLine& line : other.last_lines) {
-    const auto alike = std::ranges::find(last_lines, pattern(line), pattern);
+    const auto alike = std::ranges::find(last_lines, words(line), words);
     if (alike == last_lines.end()) {
       last_lines.push_back(line);
     } else if (line.seed <= alike->seed) {  // of one seed, the later line
@@ -204,6 +206,7 @@ void RunTotals::add(const RunTotals& other) {
     to.is_advisory = from.is_advisory && (to.is_advisory || to.runs == 0);
     to.runs += from.runs;
     to.met += from.met;
+    to.kind = from.kind;
   }
   for (std::size_t index = 0; index < other.checks.size(); ++index) {
     Check& check = entry(checks, index, &Check::name, other.checks[index].name);

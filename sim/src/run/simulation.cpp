@@ -200,12 +200,13 @@ void Simulation::sometimes(std::string name, Condition happens) {
 
 void Simulation::require_in_some_run(std::string complaint, Condition is_met) {
   PICCOLO_ASSERT(is_met != nullptr, "a requirement needs a condition");
-  impl_.evidence.require_in_some_run(std::move(complaint), std::move(is_met), false);
+  impl_.evidence.require_in_some_run({std::move(complaint)}, std::move(is_met));
 }
 
 void Simulation::expect_in_some_run(std::string warning, Condition is_met) {
   PICCOLO_ASSERT(is_met != nullptr, "a requirement needs a condition");
-  impl_.evidence.require_in_some_run(std::move(warning), std::move(is_met), true);
+  impl_.evidence.require_in_some_run({.complaint = std::move(warning), .is_advisory = true},
+                                     std::move(is_met));
 }
 
 void Simulation::violated_since(TimePoint cause_at, std::string_view invariant,

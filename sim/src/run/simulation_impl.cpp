@@ -55,6 +55,9 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
       frames_before(frame_pool::live_blocks()) {
   options.link = policy.runs_programs() ? fast_link(drawn_link) : drawn_link;
   facts.pause_faults = [this](Duration time) { pause_faults(time); };
+  facts.require = [this](Requirement requirement, Condition is_met) {
+    evidence.require_in_some_run(std::move(requirement), std::move(is_met));
+  };
   options.ready_order = choices.order;
 }
 

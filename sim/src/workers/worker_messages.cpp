@@ -98,6 +98,16 @@ bool has_value(Reader& way, auto& optional) {
   return has;
 }
 
+// For an enum or a narrower number.
+void pass_as_number(Writer& way, auto value) { way(static_cast<std::uint64_t>(value)); }
+
+template <class Value>
+void pass_as_number(Reader& way, Value& value) {
+  std::uint64_t number = 0;
+  way(number);
+  value = static_cast<Value>(number);
+}
+
 void pass_depth(auto& way, auto& depth) {
   way(depth.runs_with_faults);
   way(depth.runs_with_progress);
@@ -109,6 +119,27 @@ void pass_depth(auto& way, auto& depth) {
     way(probe.before);
     way(probe.during);
     way(probe.after);
+  }
+}
+
+void pass_warnings(auto& way, auto& warnings) {
+  size_of(way, warnings);
+  for (auto& warning : warnings) {
+    way(warning.text);
+    way(warning.runs);
+    way(warning.only_if_always);
+    way(warning.is_refusal);
+    way(warning.is_expected);
+    way(warning.is_remark);
+    pass_as_number(way, warning.kind);
+    way(warning.pattern);
+    if (has_value(way, warning.seed)) way(*warning.seed);
+    way(warning.exits);
+    size_of(way, warning.last_lines);
+    for (auto& line : warning.last_lines) {
+      way(line.seed);
+      way(line.text);
+    }
   }
 }
 
@@ -172,6 +203,7 @@ void pass_totals(auto& way, auto& totals) {
     way(requirement.met);
     way(requirement.seed);
     way(requirement.is_advisory);
+    pass_as_number(way, requirement.kind);
   }
   size_of(way, totals.checks);
   for (auto& check : totals.checks) {
@@ -186,22 +218,7 @@ void pass_totals(auto& way, auto& totals) {
     way(site.passed);
     way(site.fired);
   }
-  size_of(way, totals.warnings);
-  for (auto& warning : totals.warnings) {
-    way(warning.text);
-    way(warning.runs);
-    way(warning.only_if_always);
-    way(warning.is_refusal);
-    way(warning.is_expected);
-    way(warning.is_remark);
-    if (has_value(way, warning.seed)) way(*warning.seed);
-    way(warning.exits);
-    size_of(way, warning.last_lines);
-    for (auto& line : warning.last_lines) {
-      way(line.seed);
-      way(line.text);
-    }
-  }
+  pass_warnings(way, totals.warnings);
   pass_error_lines(way, totals.error_lines);
   pass_attempts(way, totals.attempts);
   pass_observations(way, totals.observations);
@@ -216,16 +233,6 @@ void pass_totals(auto& way, auto& totals) {
   way(totals.runs_with_known);
   way(totals.runs_ended_by_known);
   pass_depth(way, totals.depth);
-}
-
-// For an enum or a narrower number.
-void pass_as_number(Writer& way, auto value) { way(static_cast<std::uint64_t>(value)); }
-
-template <class Value>
-void pass_as_number(Reader& way, Value& value) {
-  std::uint64_t number = 0;
-  way(number);
-  value = static_cast<Value>(number);
 }
 
 void pass_texts(auto& way, auto& texts) {

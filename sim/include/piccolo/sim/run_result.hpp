@@ -47,11 +47,15 @@ struct NamedCount {
 
 // See `Simulation::require_in_some_run`.
 struct Requirement {
+  // Faults can keep the last two from being met, so a run without faults has the last word.
+  enum class Kind : std::uint8_t { other, client_succeeds, request_succeeds };
+
   std::string complaint;
   std::uint64_t runs = 0;    // that had it
   std::uint64_t met = 0;     // of these
   std::uint64_t seed = 0;    // the lowest of these
   bool is_advisory = false;  // see `Simulation::expect_in_some_run`
+  Kind kind = Kind::other;
   bool operator==(const Requirement&) const = default;
 };
 
@@ -72,6 +76,12 @@ struct LastLine {
 
 // A reason why a run tested less than it should.
 struct RunWarning {
+  enum class Kind : std::uint8_t {
+    other,
+    guard_off,      // real system calls of nodes cannot be noticed; shown with `--strict`
+    refuted_known,  // a failure matches `pattern`, but does not need its faults
+  };
+
   std::string text;        // one line; that of a real system call has more, with its stack
   std::uint64_t runs = 0;  // number of runs with this warning
   // Only relevant if all runs have it. For example, a program may end early in some runs.
@@ -86,6 +96,8 @@ struct RunWarning {
   bool is_expected = false;  // such as a client's error during faults; only shown with `--verbose`
   std::optional<std::uint64_t> seed = {};  // the lowest that has it, if reports should name one
   bool is_remark = false;                  // see `Simulation::remark`
+  Kind kind = Kind::other;
+  std::string pattern = {};  // of `Scenario::known`
 
   // Adds a warning with the same text. The result does not depend on the order of seeds.
   void add(const RunWarning& other);

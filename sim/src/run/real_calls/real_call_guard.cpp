@@ -12,9 +12,6 @@
 namespace piccolo::sim {
 namespace {
 
-constexpr std::string_view guard_was_off =
-    "real files, sockets and threads of nodes cannot be noticed ";
-
 struct RealCallWords {
   std::string_view deed;
   std::string_view advice;
@@ -73,8 +70,11 @@ void RealCallGuard::trapped(const TrappedCall& call) noexcept {
 void RealCallGuard::add_warnings(const World& world, std::uint64_t seed,
                                  std::vector<RunWarning>& to) const {
   if (!obstacle_.empty())
-    to.push_back(
-        {.text = std::string(guard_was_off).append(obstacle_), .runs = 1, .is_expected = true});
+    to.push_back({.text = fmt::format(
+                      "real files, sockets and threads of nodes cannot be noticed {}", obstacle_),
+                  .runs = 1,
+                  .is_expected = true,
+                  .kind = RunWarning::Kind::guard_off});
   for (const std::optional<Noticed>& each : noticed_) {
     if (!each) continue;
     const RealCallWords& words = real_call_words[static_cast<std::size_t>(each->call.kind)];
@@ -88,10 +88,6 @@ void RealCallGuard::add_warnings(const World& world, std::uint64_t seed,
          .is_refusal = true,
          .seed = seed});
   }
-}
-
-bool says_guard_was_off(const RunWarning& warning) noexcept {
-  return warning.text.starts_with(guard_was_off);
 }
 
 }  // namespace piccolo::sim

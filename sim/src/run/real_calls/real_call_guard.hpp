@@ -49,7 +49,4 @@ class RealCallGuard final : private CallTrap::Listener {
   std::optional<CallTrap> trap_;
 };
 
-// Whether this warning says that the guard was off. It is an expected one, except with `--strict`.
-bool says_guard_was_off(const RunWarning& warning) noexcept;
-
 }  // namespace piccolo::sim

@@ -10,4 +10,9 @@ class ImageError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+class ImageNotPulled : public ImageError {
+ public:
+  using ImageError::ImageError;
+};
+
 }  // namespace piccolo::image
