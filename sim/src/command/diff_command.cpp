@@ -16,6 +16,7 @@
 #include "piccolo/sim/detail/export.hpp"
 #include "trace/event_text.hpp"
 #include "trace/trace_difference.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -56,7 +57,7 @@ Side side_of(const std::string& text, const DiffFlags& flags,
   const std::uint64_t seed = parse_seed("RUN", text);
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   return {fmt::format("seed {}", seed),
-          record_world(*chosen.world, chosen.scenario, seed, LogLevel::debug, without_packets)};
+          record_run({*chosen.world, chosen.scenario}, seed, LogLevel::debug, without_packets)};
 }
 
 // Shortens the line to the width of a terminal, without splitting a UTF-8 character. Escapes

@@ -14,6 +14,7 @@
 #include "piccolo/sim/usage.hpp"
 #include "results/out/saved_secrets.hpp"
 #include "results/whole_file.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -161,7 +162,7 @@ void export_run(const SingleRunFlags& flags, const ExportFlags& exports,
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   const LogOptions options = log_options(flags.log, chosen, seed);
   const std::vector<Destination> all = open_all(exports);
-  Recording recording = record_world(*chosen.world, chosen.scenario, seed, options.level);
+  Recording recording = record_run({*chosen.world, chosen.scenario}, seed, options.level);
   blank_secrets_in_payloads(recording);
   check_history(exports, recording);
   for (const Destination& each : all) {

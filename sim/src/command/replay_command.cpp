@@ -8,8 +8,8 @@
 #include "command/export_flags.hpp"
 #include "command/repro_run.hpp"
 #include "command/single_run.hpp"
-#include "piccolo/sim/run_world.hpp"
 #include "results/console.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 
@@ -58,7 +58,7 @@ void add_replay_command(args::Command& app, int& exit_code, const Application& p
     if (flags->only_trace_hash) {
       const ChosenWorld chosen = choose_world_to_run(*flags, program.worlds);
       return print(
-          fmt::format("\n{:x}", run_world(*chosen.world, chosen.scenario, seed).trace_hash));
+          fmt::format("\n{:x}", perform_run({*chosen.world, chosen.scenario}, seed).trace_hash));
     }
     flags->quiet = writes_to_output(flags->exports);
     exit_code = run_guarded(called, *flags, program.worlds, seed, [&] {

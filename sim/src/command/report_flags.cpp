@@ -7,6 +7,7 @@
 #include "piccolo/sim/usage.hpp"
 #include "results/whole_file.hpp"
 #include "trace/page/run_page.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 
@@ -40,7 +41,7 @@ void check_report(const ReportFlags& flags) {
 void write_run_page(const ReportFlags& flags, const CampaignHead& head, const ChosenWorld& chosen,
                     std::uint64_t seed, LogLevel level, const std::optional<ValuePath>& path) {
   if (!flags.report) return;
-  const Recording recording = record_world(*chosen.world, chosen.scenario, seed, level);
+  const Recording recording = record_run({*chosen.world, chosen.scenario}, seed, level);
   write_whole_file("--report", *flags.report,
                    run_page(recording, replay_command(head, seed), path));
 }

@@ -15,6 +15,7 @@
 #include "piccolo/sim/usage.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/input_digests.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -214,7 +215,7 @@ std::string test_repro(const WorldDescription& world, const Scenario& scenario) 
   if (!scenario.repro) return "the scenario has no section `[repro]`";
   const std::uint64_t seed = scenario.repro->seed;
   const ChosenWorld chosen{&world, scenario, {}};
-  const RunResult run = with_limits_recognised(run_world(world, scenario, seed));
+  const RunResult run = perform_run({world, scenario}, seed);
   if (is_unfinished(run) && run.violation) return run.violation->detail;
   const ReproVerdict verdict = judge_repro(head_of("", chosen, {seed, seed}, false), chosen, run,
                                            NearbyOptions{.fork = false}, true);

@@ -16,12 +16,12 @@
 #include "command/stepper.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/log_printer.hpp"
-#include "piccolo/sim/run_world.hpp"
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/choice_lines.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "run/run_policy.hpp"
+#include "workers/perform.hpp"
 #include "workers/runner.hpp"
 
 namespace piccolo::sim {
@@ -106,8 +106,7 @@ int finish_run(const SingleRunFlags& flags, const ChosenWorld& chosen, const Cam
 int step_through(const CampaignHead& head, const ChosenWorld& chosen, std::uint64_t seed,
                  const LogOptions& options) {
   Stepper stepper(options, &print_at_once, &line_of_input);
-  const RunResult run =
-      with_limits_recognised(run_world(*chosen.world, chosen.scenario, seed, &stepper));
+  const RunResult run = perform_run({*chosen.world, chosen.scenario}, seed, {&stepper});
   if (stepper.quit()) return exit_passed;
   print(text_of_run(head, run));
   return exit_code_of_run(head, run);
@@ -117,7 +116,7 @@ RunResult run_with_log(const ChosenWorld& chosen, std::uint64_t seed, const LogO
                        std::optional<BreakAt> break_at) {
   const auto sink = [](std::string_view line) { print(std::string(line) + "\n"); };
   const auto run = [&](RunObserver& observer) {
-    return run_world(*chosen.world, chosen.scenario, seed, &observer);
+    return perform_run({*chosen.world, chosen.scenario}, seed, {&observer});
   };
   if (!break_at) {
     LogPrinter printer(sink, options);
@@ -152,11 +151,11 @@ std::pair<RunResult, std::optional<ValuePath>> run_and_follow(const SingleRunFla
                                                               std::uint64_t seed,
                                                               const LogOptions& options) {
   if (flags.follow) {
-    FollowedRun followed = follow_text(*chosen.world, chosen.scenario, seed, *flags.follow);
+    FollowedRun followed = follow_text({*chosen.world, chosen.scenario}, seed, *flags.follow);
     return {std::move(followed.result), std::move(followed.path)};
   }
   RunResult run = flags.json || flags.quiet
-                      ? run_world(*chosen.world, chosen.scenario, seed)
+                      ? perform_run({*chosen.world, chosen.scenario}, seed)
                       : run_with_log(chosen, seed, options, flags.log.break_at);
   if (!run.violation || flags.quiet || flags.log.break_at) return {std::move(run), std::nullopt};
   Observations wants = Observations::path_of(*run.violation);
@@ -188,9 +187,6 @@ int run_single(const std::string& called, const SingleRunFlags& flags,
   if (flags.log.step) return step_through(head, chosen, seed, options);
   auto [run, path] = run_and_follow(flags, chosen, seed, options);
   if (path) run.value_path = path_text(*path);
-  const auto& repro = chosen.scenario.repro;
-  // A repro file that was written for this rule keeps its meaning.
-  if (!repro || repro->invariant != "endless") run = with_limits_recognised(std::move(run));
   head.warnings = chosen.warnings;
   if (silent) print_aside(head.warnings);
   fail_test_for(run);

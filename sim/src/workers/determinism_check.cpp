@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include "piccolo/sim/detail/recording.hpp"
-#include "piccolo/sim/run_world.hpp"
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/frameworks/assertion_trap.hpp"
 #include "trace/trace_difference.hpp"
+#include "workers/perform.hpp"
 #include "workers/printed_lines.hpp"
 
 namespace piccolo::sim {
@@ -124,7 +124,7 @@ void check_determinism(RunResult& run, const PrintedLines& output, const Determi
                        const RunSubject& subject, RunWatch& watch) {
   const auto record = [&] {
     watch.begin_unwatched();
-    return record_world(subject.world, subject.scenario, run.seed, LogLevel::debug, for_comparison);
+    return record_run(subject, run.seed, LogLevel::debug, for_comparison);
   };
   const auto add_difference = [&](const std::string& what, const std::optional<std::string>& line) {
     const Recording one = record();
@@ -146,8 +146,7 @@ void check_determinism(RunResult& run, const PrintedLines& output, const Determi
   if (!check.in_same_process && is_same_in_new_process()) return;
   PrintedLines second_output;
   watch.begin(&second_output);
-  const RunResult second =
-      with_limits_recognised(run_world(subject.world, subject.scenario, run.seed, &watch));
+  const RunResult second = perform_run(subject, run.seed, {&watch});
   if (is_unfinished(second)) {
     return run.totals.warnings.push_back(
         {"the second run of the seed reached a limit of the simulator; raise --seed-timeout, or "

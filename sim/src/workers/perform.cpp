@@ -50,7 +50,7 @@ class Performance {
         control.on_pause = hooks_.on_pause;
         control.pauses = request_.checkpoints;
       }
-      result = run_in(scenario_, control);
+      result = perform_run({subject_.world, scenario_}, request_.seed, control);
     }
     if (!is_unfinished(result) && (is_compared || request_.check.earlier))
       check_determinism(result, output, request_.check,
@@ -62,12 +62,6 @@ class Performance {
   }
 
  private:
-  RunResult run_in(const Scenario& scenario, const RunControl& control) const {
-    RunResult result = run_phases(subject_.world, scenario, request_.seed, control);
-    describe_failure(result);
-    return with_limits_recognised(std::move(result));
-  }
-
   void observe() {
     const Observations& wants = request_.wants;
     hooks_.watch.begin_unwatched();  // decoding is slow
@@ -87,7 +81,8 @@ class Performance {
     }
     const std::unique_ptr<ValueFollower> follower = follower_of(wants.value, wants.words);
     if (wants.has_path()) observers.add(*follower, follower.get());
-    RunResult& result = reply_.result = run_in(scenario_, {.watcher = &observers});
+    RunResult& result = reply_.result =
+        perform_run({subject_.world, scenario_}, request_.seed, {.watcher = &observers});
     if (!wants.has_path() || !result.violation || result.violation->value != wants.value) return;
     result.violation->failure.path = follower->path(
         {.is_shrunk = is_shrunk_failure(scenario_, request_.seed, *result.violation)});
@@ -131,8 +126,7 @@ void try_real_file_systems(RunResult& run, const RunSubject& subject, RunWatch* 
   Scenario on_linux = subject.scenario;
   on_linux.file_system = FileSystem::ext4_xfs;
   if (watch != nullptr) watch->begin();
-  const RunResult control =
-      with_limits_recognised(run_world(subject.world, on_linux, run.seed, watch));
+  const RunResult control = perform_run({subject.world, on_linux}, run.seed, {watch});
   run.violation->failure.needs_strict_posix =
       !is_unfinished(control) &&
       !(control.violation && is_same_failure(*control.violation, *run.violation));
@@ -147,6 +141,23 @@ RunReply perform(const RunRequest& request, const RunSubject& subject, const Run
     if (!limit) throw;
     return {unfinished_run(request.seed, std::move(*limit))};
   }
+}
+
+RunResult perform_run(const RunSubject& subject, std::uint64_t seed, const RunControl& control) {
+  RunResult result = run_phases(subject.world, subject.scenario, seed, control);
+  describe_failure(result);
+  // A repro file that was written for the limit on iterations keeps its meaning.
+  const auto& repro = subject.scenario.repro;
+  if (repro && repro->invariant == "endless") return result;
+  return with_limits_recognised(std::move(result));
+}
+
+Recording record_run(const RunSubject& subject, std::uint64_t seed, LogLevel level,
+                     const RecordLimits& limits) {
+  Recording recording = empty_recording(subject.world, subject.scenario, level);
+  Recorder recorder(recording, level, limits);
+  recording.result = perform_run(subject, seed, {&recorder});
+  return recording;
 }
 
 RunResult run_world(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
@@ -166,11 +177,11 @@ Recording record_world(const WorldDescription& world, const Scenario& scenario, 
   return recording;
 }
 
-FollowedRun follow_text(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                        const std::string& text) {
+FollowedRun follow_text(const RunSubject& subject, std::uint64_t seed, const std::string& text) {
   const std::unique_ptr<ValueFollower> follower = follower_of(text);
-  RunResult result = run_world(world, scenario, seed, follower.get());
-  const bool is_shrunk = result.violation && is_shrunk_failure(scenario, seed, *result.violation);
+  RunResult result = perform_run(subject, seed, {follower.get()});
+  const bool is_shrunk =
+      result.violation && is_shrunk_failure(subject.scenario, seed, *result.violation);
   ValuePath path = follower->path({PathOptions::steps_on_request, is_shrunk}).value();
   return {std::move(result), std::move(path)};
 }

@@ -8,6 +8,7 @@
 
 #include "piccolo/sim/campaign.hpp"
 #include "trace/follow/value_path.hpp"
+#include "trace/recorder.hpp"
 #include "workers/run_request.hpp"
 #include "workers/worker_record.hpp"
 
@@ -32,6 +33,14 @@ std::optional<Scenario> scenario_of(const RunRequest& request, const RunSubject&
 // Throws the exceptions of `run_world`. A run that reaches a limit of the machine is unfinished.
 RunReply perform(const RunRequest& request, const RunSubject& subject, const RunHooks& hooks);
 
+// One run, as all commands and requests make it. Unlike the public `run_world`, it takes a run that
+// reaches a limit of the simulator as unfinished.
+RunResult perform_run(const RunSubject& subject, std::uint64_t seed,
+                      const RunControl& control = {});
+// The same with a recording.
+Recording record_run(const RunSubject& subject, std::uint64_t seed, LogLevel level,
+                     const RecordLimits& limits = {});
+
 // The control run of a failure after a power loss that only POSIX allows. `watch` may be null.
 void try_real_file_systems(RunResult& run, const RunSubject& subject, RunWatch* watch);
 
@@ -40,8 +49,7 @@ struct FollowedRun {
   ValuePath path;
 };
 
-// As `run_world`, with the path of any text that is not empty.
-FollowedRun follow_text(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
-                        const std::string& text);
+// As `perform_run`, with the path of any text that is not empty.
+FollowedRun follow_text(const RunSubject& subject, std::uint64_t seed, const std::string& text);
 
 }  // namespace piccolo::sim

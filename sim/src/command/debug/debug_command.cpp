@@ -17,7 +17,7 @@
 #include "command/repro_run.hpp"
 #include "command/seed_flags.hpp"
 #include "command/single_run.hpp"
-#include "piccolo/sim/run_world.hpp"
+#include "workers/perform.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -88,7 +88,7 @@ int debug(DebugFlags& flags, std::span<const WorldDescription> worlds, const std
   static_cast<void>(std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ));
   print(chosen.warnings);
   const auto run = [&](RunObserver& observer) {
-    return run_world(*chosen.world, chosen.scenario, seed, &observer);
+    return perform_run({*chosen.world, chosen.scenario}, seed, {&observer});
   };
   GdbBreakpoint breakpoint([](std::string_view line) { print(std::string(line) + "\n"); }, options,
                            stops.event, stops.time, run);
