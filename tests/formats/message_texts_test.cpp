@@ -131,7 +131,7 @@ TEST_CASE("exports show the texts of messages") {
 
 TEST_CASE("a text is followed through a world, also if only a description has it") {
   const auto path_of = [](const Conversation& talk, const std::string& text) {
-    return path_text(follow_text(talk.world, talk.scenario, 1, text).path);
+    return path_text(follow_text({talk.world, talk.scenario}, 1, text).path);
   };
   CHECK_THAT(path_of(Conversation(nullptr), "second"),
              contains_text("client -> server: the second vote"));

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <exception>
 #include <filesystem>
 #include <utility>
 
@@ -53,16 +54,16 @@ ImageIndex pulled_image(const std::string& text, const Pins& pins, const Cache& 
 struct ImageTree::Image {
   std::optional<Cache> cache;
   std::optional<ImageIndex> index;
-  std::string directory;  // without links
-  std::string error;
+  std::string directory;     // without links
+  std::exception_ptr error;  // an `ImageError`
 
   Image(const std::string& name, const Pins& pins) {
     try {
       read(name, pins);
-    } catch (const ImageError& refusal) {
-      error = refusal.what();
+    } catch (const ImageError&) {
+      error = std::current_exception();
     } catch (const std::system_error& failure) {
-      error = import_error(failure).what();
+      error = std::make_exception_ptr(import_error(failure));
     }
   }
 
@@ -120,7 +121,7 @@ std::shared_ptr<const ImageTree::Image> ImageTree::image_named(const std::string
 
 void ImageTree::load(const std::string& image) const {
   const std::shared_ptr<const Image> loaded = image_named(image);
-  if (!loaded->error.empty()) throw ImageError(loaded->error);
+  if (loaded->error) std::rethrow_exception(loaded->error);
 }
 
 std::optional<ImageTree::Place> ImageTree::place_of(const std::string& path) const {
@@ -128,7 +129,7 @@ std::optional<ImageTree::Place> ImageTree::place_of(const std::string& path) con
   if (!name) return std::nullopt;
   const std::shared_ptr<const Image> image = image_named(*name);
   const std::string root = os::image_root(*name);
-  if (!image->error.empty()) return std::nullopt;
+  if (image->error) return std::nullopt;
   if (os::is_within(path, root))
     return Place{image, Place::Kind::in_root, path.substr(root.size())};
   if (path == os::image_config(*name)) return Place{image, Place::Kind::config};
