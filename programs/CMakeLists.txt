@@ -1,6 +1,6 @@
 piccolo_component(programs
   DEPENDS piccolo::posix piccolo::sim
-  PRIVATE_DEPENDS piccolo::os piccolo::program_file Threads::Threads
+  PRIVATE_DEPENDS piccolo::os piccolo::program_file OpenSSL::Crypto Threads::Threads
   BUILD_DEPENDS nlohmann_json::nlohmann_json)
 target_include_directories(piccolo_programs PRIVATE file/src ${PROJECT_SOURCE_DIR}/sim/src)
 target_compile_definitions(piccolo_programs PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")

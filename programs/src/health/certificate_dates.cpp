@@ -23,6 +23,16 @@ bool is_public_root(std::string_view path) {
                              [path](std::string_view each) { return os::is_within(path, each); });
 }
 
+// OpenSSL 3.0 also decodes the key of each certificate, which is slow, and most seeds read the same
+// files. The result is valid until the next call.
+const std::vector<CertificateValidity>& cached_validities(std::string_view content) {
+  constexpr std::size_t files_max = 64;
+  thread_local std::map<std::string, std::vector<CertificateValidity>, std::less<>> known;
+  if (const auto found = known.find(content); found != known.end()) return found->second;
+  if (known.size() == files_max) known.clear();
+  return known.emplace(content, validities_in(content)).first->second;
+}
+
 // Only the day, unless the time is needed to compare them.
 std::string date_beside(std::chrono::sys_seconds date, std::chrono::sys_seconds other) {
   const auto day = std::chrono::floor<std::chrono::days>(date);
@@ -56,8 +66,8 @@ void CertificateDates::certificates_read(ProcessId process, std::string_view pat
                                          const piccolo::detail::TrueWallClock& clock) {
   if (!clock_) clock_ = clock;
   if (is_public_root(path)) return;
-  if (std::vector<CertificateValidity> found = validities_in(content); !found.empty())
-    readers_[process].files[std::string(path)] = std::move(found);
+  if (const auto& found = cached_validities(content); !found.empty())
+    readers_[process].files[std::string(path)] = found;
 }
 
 void CertificateDates::program_exited(ProcessId process, int code) {

@@ -1,7 +1,6 @@
 #pragma once
 
-// Reads when X.509 certificates are valid. Worlds that run existing programs need not link OpenSSL
-// for that.
+// Reads when X.509 certificates are valid.
 
 #include <chrono>
 #include <string_view>

@@ -12,6 +12,7 @@
 #include "faults/patterns.hpp"
 #include "piccolo/config/quantities.hpp"
 #include "piccolo/core/time.hpp"
+#include "secrets/byte_encodings.hpp"
 #include "secrets/credentials.hpp"
 #include "secrets/settings.hpp"
 #include "secrets/spelling.hpp"
@@ -88,20 +89,6 @@ bool is_harmless(std::string_view text, bool is_declared, const PublicTexts& sho
           is_simulated_address(text, shown.names));
 }
 
-// The characters that depend only on these bytes, if `skipped` more come before a multiple of 3.
-std::string base64_within(std::string_view bytes, std::size_t skipped) {
-  constexpr std::string_view alphabet =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  std::uint32_t bits = 0;
-  unsigned count = 0;
-  for (const char each : bytes.substr(skipped)) {
-    bits = bits << 8U | static_cast<unsigned char>(each);
-    for (count += 8; count >= 6; count -= 6) text += alphabet[(bits >> (count - 6)) & 63U];
-  }
-  return text;
-}
-
 // What follows the name in `name = value` or `"name": "value",`.
 std::string_view assigned_in(std::string_view line) {
   const std::size_t separator = std::min(line.find('='), line.find(": "));
@@ -133,7 +120,8 @@ class SecretTextList {
     if (!add(text, SecretText::Kind::value, is_declared)) return false;
     text = without_quoting(text);
     for (std::size_t skipped = 0; skipped < 3; ++skipped)
-      add_form(base64_within(text, skipped), SecretText::Kind::part);
+      add_form(encoded_bytes(text.substr(skipped), base64_alphabet, bits_of_base64),
+               SecretText::Kind::part);
     if (std::string pattern = file_pattern(text); pattern.contains('*'))
       add_form(std::move(pattern), SecretText::Kind::part);
     if (std::string words = line_pattern(text); words != text)

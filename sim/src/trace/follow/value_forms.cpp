@@ -3,54 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "secrets/byte_encodings.hpp"
 #include "trace/follow/occurrences.hpp"
 #include "trace/traffic/words.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-constexpr unsigned bits_of_byte = 8;
-constexpr unsigned bits_of_base64 = 6;
-constexpr unsigned bits_of_hex = 4;
 constexpr std::size_t group_characters = 4;  // they encode whole bytes
-constexpr std::string_view base64_alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-constexpr std::string_view base64url_alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-constexpr std::string_view lower_hex_alphabet = "0123456789abcdef";
-constexpr std::string_view upper_hex_alphabet = "0123456789ABCDEF";
-
-// Without a last character that would also depend on the next byte.
-std::string encoded_bytes(std::string_view bytes, std::string_view alphabet, unsigned bits) {
-  std::string text;
-  unsigned pending = 0;
-  unsigned count = 0;
-  for (const char byte : bytes) {
-    pending = (pending << bits_of_byte) | static_cast<unsigned char>(byte);
-    for (count += bits_of_byte; count >= bits; count -= bits)
-      text += alphabet[(pending >> (count - bits)) & ((1U << bits) - 1)];
-  }
-  return text;
-}
-
-// Up to the first character that is not in an alphabet.
-std::string decoded_bytes(std::string_view text, unsigned bits) {
-  const bool is_hex = bits == bits_of_hex;
-  std::string bytes;
-  unsigned pending = 0;
-  unsigned count = 0;
-  for (const char c : text) {
-    const std::size_t digit = std::min((is_hex ? lower_hex_alphabet : base64_alphabet).find(c),
-                                       (is_hex ? upper_hex_alphabet : base64url_alphabet).find(c));
-    if (digit == std::string_view::npos) break;
-    pending = (pending << bits) | static_cast<unsigned>(digit);
-    count += bits;
-    if (count < bits_of_byte) continue;
-    count -= bits_of_byte;
-    bytes += static_cast<char>(pending >> count);
-  }
-  return bytes;
-}
 
 // The characters that depend on the bytes before the value.
 std::size_t shifted_characters(std::size_t shift, unsigned bits) {
