@@ -1,14 +1,29 @@
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*.cpp)
-add_executable(piccolo ${sources})
+# The last two arguments list the packages that the store and piccolo-run lack.
+function(piccolo_add_cli target store_lacks run_lacks)
+  set(here ${CMAKE_CURRENT_FUNCTION_LIST_DIR})
+  file(GLOB_RECURSE sources RELATIVE ${here} CONFIGURE_DEPENDS ${here}/src/*.cpp)
+  set(libraries piccolo::config piccolo::net_real piccolo::echo_world piccolo::os)
+  if(store_lacks)
+    list(FILTER sources EXCLUDE REGEX "/(certs/|cluster/|demo/|store_|private_directory|tls_files)")
+    list(APPEND sources fallback/store_commands.cpp)
+  else()
+    list(APPEND libraries piccolo::node_world piccolo::store piccolo::tls nlohmann_json::nlohmann_json)
+  endif()
+  list(TRANSFORM sources PREPEND ${here}/)
+  add_executable(${target} ${sources})
+  target_include_directories(${target} PRIVATE ${here}/src)
+  list(JOIN store_lacks " and " store_lacks)
+  list(JOIN run_lacks " and " run_lacks)
+  target_compile_definitions(${target} PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}"
+    "PICCOLO_STORE_LACKS=\"${store_lacks}\"" "PICCOLO_RUN_LACKS=\"${run_lacks}\"")
+  target_link_libraries(${target} PRIVATE piccolo_options ${libraries})
+  piccolo_in_pieces(${target})
+endfunction()
+
+piccolo_add_cli(piccolo "${piccolo_store_missing}" "${piccolo_piccolo-run_missing}")
 add_executable(piccolo::piccolo ALIAS piccolo)
 if(NOT PROJECT_IS_TOP_LEVEL)
   set_target_properties(piccolo PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
-target_include_directories(piccolo PRIVATE src)
-target_compile_definitions(piccolo PRIVATE PICCOLO_VERSION="${PROJECT_VERSION}")
-target_link_libraries(piccolo PRIVATE
-  piccolo_options piccolo::config piccolo::net_real piccolo::node_world piccolo::os piccolo::store piccolo::tls
-  nlohmann_json::nlohmann_json)
-piccolo_in_pieces(piccolo)
 # clang-tidy reports exceptions that leave main() if it sees where they come from.
 set_source_files_properties(src/main.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

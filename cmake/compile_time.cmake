@@ -36,7 +36,7 @@ function(piccolo_optimise_less target)
   if(PICCOLO_SANITIZE MATCHES address)
     set(options -O0)
     set(skips_headers ON)  # they were precompiled with optimisation
-  elseif(arg_RELEASE AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  elseif(arg_RELEASE AND piccolo_is_optimised AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # These warnings depend on the optimiser, and misfire in the standard library at lower levels (GCC PR 105651 and similar).
     set(options ${arg_RELEASE} -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
       -Wno-format-truncation -Wno-free-nonheap-object -Wno-mismatched-new-delete)

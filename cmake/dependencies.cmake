@@ -3,6 +3,7 @@
 #   piccolo_NAME_uses      other components
 #   piccolo_NAME_links     dependencies of every program that links the component
 #   piccolo_NAME_compiles  dependencies that only its own sources include; an installed Piccolo does not need them
+#   piccolo_NAME_optional  one of its `links` that it can be built without
 set(piccolo_core_links fmt)
 set(piccolo_core_compiles xxhash)
 set(piccolo_config_uses core)
@@ -10,6 +11,7 @@ set(piccolo_config_links tomlplusplus)
 set(piccolo_config_compiles Boost)
 set(piccolo_os_uses core)
 set(piccolo_os_links libdw)
+set(piccolo_os_optional libdw)
 set(piccolo_rpc_uses core)
 set(piccolo_tls_uses config)
 set(piccolo_tls_links OpenSSL)
@@ -20,6 +22,7 @@ set(piccolo_net_real_compiles Boost)
 set(piccolo_net_sim_uses core)
 set(piccolo_sim_uses config os net_sim)
 set(piccolo_sim_links nghttp2 Threads)
+set(piccolo_sim_optional nghttp2)
 set(piccolo_sim_compiles Boost CLI11 nlohmann_json)
 set(piccolo_posix_uses os net_sim)
 set(piccolo_posix_links libdw zydis)
@@ -28,6 +31,7 @@ set(piccolo_compose_uses program_file)
 set(piccolo_compose_links libfyaml)
 set(piccolo_programs_uses program_file posix)
 set(piccolo_programs_links OpenSSL)
+set(piccolo_programs_optional OpenSSL)
 set(piccolo_image_uses config os)
 set(piccolo_image_links libarchive OpenSSL Threads)
 set(piccolo_image_compiles nlohmann_json)
@@ -42,7 +46,7 @@ set(piccolo_node_world_uses echo_world store)
 set(piccolo_compat_uses net_sim)
 set(piccolo_compat_sim_uses compat echo_world)
 set(piccolo_piccolo-run_uses bundle)
-set(piccolo_piccolo_uses net_real node_world)
+set(piccolo_piccolo_uses net_real echo_world)  # and node_world, if that is built
 
 # Defines `target` with find_package(ARGN), unless the user's project has it already. If it cannot be found, appends the Debian
 # package to `missing`.

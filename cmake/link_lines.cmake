@@ -8,7 +8,7 @@ set(piccolo_store_gained libpiccolo_tls.a)
 # If a library has gained dependencies, libpiccolo_NAME.a is a linker script that adds them, as glibc's libm.a is.
 function(piccolo_install_library name)
   set(destination ${CMAKE_INSTALL_LIBDIR})
-  if(piccolo_${name}_gained)
+  if(piccolo_${name}_gained AND NOT piccolo_${name}_falls_back)
     set(script ${PROJECT_BINARY_DIR}/generated/libpiccolo_${name}.a)
     list(JOIN piccolo_${name}_gained " " gained)
     file(CONFIGURE OUTPUT ${script} CONTENT "/* GNU ld script */\nINPUT(piccolo/libpiccolo_${name}.a ${gained})\n")

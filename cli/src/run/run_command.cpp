@@ -31,6 +31,11 @@ namespace {
                arguments.end());
   words.push_back(nullptr);
   ::execvp(file.c_str(), words.data());
+  if (const char* const lacks = PICCOLO_RUN_LACKS; errno == ENOENT && *lacks != 0) {
+    throw sim::UsageError(fmt::format(
+        "this build has no `piccolo-run`; install {} (as Debian names it), and build Piccolo again",
+        lacks));
+  }
   throw sim::UsageError(
       fmt::format("cannot start `{}`: {}; install it beside `piccolo` or in PATH (x86-64 only)",
                   file, std::generic_category().message(errno)));
