@@ -18,12 +18,6 @@ namespace {
 
 constexpr std::size_t longest_instruction = 15;
 
-struct Decoded : Instruction {
-  bool continues = true;  // with the next instruction
-  bool is_call = false;
-  bool is_indirect_jump = false;
-};
-
 template <std::size_t Count>
 bool is_any(ZydisMnemonic mnemonic, const std::array<ZydisMnemonic, Count>& of) noexcept {
   return std::ranges::find(of, mnemonic) != of.end();
@@ -233,13 +227,14 @@ const Shape& shape_at(std::span<const std::byte> code, std::size_t at) {
           shape.is_jump && !is_direct && !shape.is_relative_to_rip};
 }
 
+}  // namespace
+
 std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at) {
   const Shape& shape = shape_at(code, at);
   if (shape.length == 0) return std::nullopt;
   return placed(shape, code, at);
 }
 
-// Where the bytes at `at` lead if they are a call or a jump with a distance of 32 bits.
 std::optional<std::size_t> far_target(std::span<const std::byte> code, std::size_t at) noexcept {
   const auto opcode = std::to_integer<unsigned>(code[at]);
   const bool is_conditional =
@@ -251,8 +246,6 @@ std::optional<std::size_t> far_target(std::span<const std::byte> code, std::size
   return end + static_cast<std::size_t>(distance);
 }
 
-}  // namespace
-
 // Follows the jumps of one function, only as far as the questions need.
 class Disassembler::Walk {
  public:
@@ -261,6 +254,7 @@ class Disassembler::Walk {
       : code_(code.first(end)),
         begin_(function.begin),
         has_size_(function.size != 0),
+        is_all_code_(function.is_unlisted),
         has_hidden_targets_(function.has_landing_pads),
         lengths_(end - begin_) {
     next_.push(begin_);
@@ -360,10 +354,11 @@ class Disassembler::Walk {
         mentioned_.insert(*each.mentioned);
       has_hidden_targets_ = has_hidden_targets_ || each.is_indirect_jump;
       const bool is_inside = each.target && *each.target >= begin_ && *each.target < code_.size();
-      if (is_inside && lengths_[*each.target - begin_] == 0) next_.push(*each.target);
+      if (is_inside && !is_all_code_ && lengths_[*each.target - begin_] == 0)
+        next_.push(*each.target);
       // Such a call gets the address of the data that follows it.
       const bool skips_data = has_size_ && each.is_call && is_inside && *each.target > each.end;
-      const bool continues = each.continues && !skips_data;
+      const bool continues = is_all_code_ || (each.continues && !skips_data);
       if (from <= wanted && wanted < each.end) {
         if (continues) next_.push(each.end);
         return decode(code_, from);
@@ -386,6 +381,7 @@ class Disassembler::Walk {
   std::span<const std::byte> code_;
   std::size_t begin_;
   bool has_size_;
+  bool is_all_code_;
   bool has_hidden_targets_;
   std::vector<std::uint8_t> lengths_;  // of the instruction that begins at each byte; 0: none
   std::size_t reached_ = 0;            // how many instructions that has
@@ -396,7 +392,8 @@ class Disassembler::Walk {
 
 Disassembler::Disassembler(std::span<const std::byte> code, int file, std::uint64_t offset)
     : code_(code) {
-  std::vector<FunctionRange> all = functions_of(file);
+  auto [all, unknown_percent] = functions_of(file);
+  unknown_percent_ = unknown_percent;
   std::ranges::sort(all, {}, &FunctionRange::begin);
   for (FunctionRange each : all) {
     each.begin -= offset;
@@ -408,6 +405,7 @@ Disassembler::Disassembler(std::span<const std::byte> code, int file, std::uint6
       if (each.begin - last.begin < last.size) {
         each.size = std::max(each.size, last.begin + last.size - each.begin);
         each.has_landing_pads = each.has_landing_pads || last.has_landing_pads;
+        each.is_unlisted = last.is_unlisted;
       }
       if (each.begin == last.begin) {
         each.origin = std::max(each.origin, last.origin);

@@ -42,6 +42,17 @@ struct Instruction {
   bool is_below_rbp = false;             // where code with frame pointers has its local variables
 };
 
+struct Decoded : Instruction {
+  bool continues = true;  // with the next instruction
+  bool is_call = false;
+  bool is_indirect_jump = false;
+};
+
+// Empty if the bytes from `at` on are not a whole instruction.
+std::optional<Decoded> decode(std::span<const std::byte> code, std::size_t at);
+// Where the bytes at `at` lead if they are a call or a jump with a distance of 32 bits.
+std::optional<std::size_t> far_target(std::span<const std::byte> code, std::size_t at) noexcept;
+
 class Disassembler {
  public:
   // `code` has the content of the open file from `offset` on, and must outlive this object.
@@ -58,12 +69,13 @@ class Disassembler {
   // The instruction that continues with this one, which `in_function` has just given.
   [[nodiscard]] std::optional<Instruction> before(const Instruction& next) const;
   // The instructions at those of these ascending places that a known function calls or jumps to, or
-  // that follow soon after such a target. This finds assembler code without symbols and unwind
-  // tables, but reads all of the code.
+  // that follow soon after such a target. This finds unlisted assembler code that is mixed with
+  // data, but reads all of the code.
   [[nodiscard]] std::vector<Instruction> after_jumps(std::span<const std::size_t> places);
 
   // Ascending, as offsets in the code.
   std::span<const FunctionRange> functions() const noexcept { return functions_; }
+  unsigned unknown_percent() const noexcept { return unknown_percent_; }  // see `Functions`
   // The function with this byte, or null.
   const FunctionRange* function_at(std::size_t at) const noexcept;
   // Of one of `functions`, in ascending order. A jump past a prefix makes two of them overlap.
@@ -75,6 +87,7 @@ class Disassembler {
 
   std::span<const std::byte> code_;
   std::vector<FunctionRange> functions_;
+  unsigned unknown_percent_ = 0;
   std::unique_ptr<Walk> walk_;  // through the function of the last question
 };
 

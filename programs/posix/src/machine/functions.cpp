@@ -8,11 +8,17 @@
 #include <bit>
 #include <cstddef>
 #include <cstring>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
+
+#include "machine/caches.hpp"
+#include "machine/unlisted_code.hpp"
+#include "piccolo/core/detail/packing.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -38,6 +44,10 @@ std::string_view text_in(FileBytes bytes, std::uint64_t offset) noexcept {
   const FileBytes part = part_of(bytes, offset);
   const std::string_view rest(reinterpret_cast<const char*>(part.data()), part.size());
   return rest.substr(0, rest.find('\0'));
+}
+
+bool is_code(const GElf_Phdr& segment) noexcept {
+  return segment.p_type == PT_LOAD && (segment.p_flags & PF_X) != 0;
 }
 
 // The size of a pointer in the unwind tables; 0 if it has a form that compilers do not use.
@@ -81,11 +91,31 @@ FrameFormat frame_format(const Dwarf_CIE& common) noexcept {
   return format;
 }
 
+UnlistedCode load_or_find_unlisted(int file, std::uint64_t code_bytes,
+                                   const std::function<CodeLayout()>& layout) {
+  const auto digest = digest_for_cache(file, code_bytes);
+  if (!digest) return find_unlisted_code(layout());
+  detail::Packer key;
+  key(std::string_view("unlisted code"), *digest);
+  UnlistedCode code;
+  if (const std::optional<std::string> entry = os::DiskCache::of_user().find(key.bytes)) {
+    detail::Unpacker in(*entry);
+    in(code.found, code.unknown_bytes);
+    if (in.is_complete()) return code;
+  }
+  code = find_unlisted_code(layout());
+  detail::Packer out;
+  out(code.found, code.unknown_bytes);
+  // A file that is not frozen can have changed during the search.
+  if (os::digest_of_file(file) == digest) os::DiskCache::of_user().store(key.bytes, out.bytes);
+  return code;
+}
+
 // All addresses are those that the linker chose.
 class FunctionFinder {
  public:
   explicit FunctionFinder(Elf* elf);
-  std::vector<FunctionRange> find() &&;
+  Functions find(int file) &&;
 
  private:
   struct Section {
@@ -98,6 +128,9 @@ class FunctionFinder {
   const Section* section(std::string_view name) const noexcept;
   FileBytes bytes_at(std::uint64_t address) const noexcept;  // to the end of their segment
   std::uint64_t pointer_at(std::uint64_t address) const noexcept;
+  // Nothing unless these bytes are in an executable segment.
+  std::optional<std::size_t> code_offset(std::uint64_t address,
+                                         std::uint64_t size = 0) const noexcept;
   void add(std::uint64_t address, std::uint64_t size, CodeOrigin origin = CodeOrigin::own,
            bool has_landing_pads = false);
   void add_symbols(const Section& table);
@@ -106,11 +139,15 @@ class FunctionFinder {
   void add_go_functions();
   bool add_go_table(std::uint64_t address, FileBytes table);
   std::uint64_t go_text(std::uint64_t table) const noexcept;
+  std::vector<CodeSpan> compiled_parts() const;
+  std::vector<CodeSpan> gaps_in(std::span<const CodeSpan> parts) const;
+  CodeLayout layout_of(std::span<const CodeSpan> parts) const;
 
   FileBytes file_;
   std::vector<GElf_Phdr> segments_;
   std::vector<Section> sections_;
   std::vector<FunctionRange> found_;
+  std::vector<CodeSpan> constants_;  // that symbols declare among the code
 };
 
 FunctionFinder::FunctionFinder(Elf* elf) {
@@ -130,14 +167,25 @@ FunctionFinder::FunctionFinder(Elf* elf) {
   }
 }
 
-std::vector<FunctionRange> FunctionFinder::find() && {
+Functions FunctionFinder::find(int file) && {
   if (const auto entry = value_in<Elf64_Ehdr>(file_, 0).e_entry; entry != 0) add(entry, 0);
   for (const Section& each : sections_) {
     if (each.header.sh_type == SHT_SYMTAB || each.header.sh_type == SHT_DYNSYM) add_symbols(each);
   }
   add_unwind_tables();
   add_go_functions();
-  return std::move(found_);
+  const std::vector<CodeSpan> parts = compiled_parts();
+  if (parts.empty()) return {std::move(found_)};
+  std::uint64_t bytes = 0;
+  for (const auto& [begin, end] : parts) bytes += end - begin;
+  const UnlistedCode unlisted =
+      load_or_find_unlisted(file, bytes, [&] { return layout_of(parts); });
+  for (const auto& [begin, end] : unlisted.found)
+    found_.push_back({.begin = begin, .size = end - begin, .is_unlisted = true});
+  constexpr std::uint64_t negligible_bytes = 512;  // such as a few strings
+  const std::uint64_t unknown =
+      unlisted.unknown_bytes > negligible_bytes ? unlisted.unknown_bytes : 0;
+  return {std::move(found_), static_cast<unsigned>(100 * unknown / bytes)};
 }
 
 const FunctionFinder::Section* FunctionFinder::section(std::string_view name) const noexcept {
@@ -167,15 +215,20 @@ std::uint64_t FunctionFinder::pointer_at(std::uint64_t address) const noexcept {
   return 0;
 }
 
-void FunctionFinder::add(std::uint64_t address, std::uint64_t size, CodeOrigin origin,
-                         bool has_landing_pads) {
+std::optional<std::size_t> FunctionFinder::code_offset(std::uint64_t address,
+                                                       std::uint64_t size) const noexcept {
   for (const GElf_Phdr& each : segments_) {
     const std::uint64_t inside = address - each.p_vaddr;
-    if (each.p_type != PT_LOAD || (each.p_flags & PF_X) == 0 || inside >= each.p_filesz) continue;
-    if (size <= each.p_filesz - inside)
-      found_.push_back({each.p_offset + inside, size, has_landing_pads, origin});
-    return;
+    if (is_code(each) && inside < each.p_filesz && size <= each.p_filesz - inside)
+      return each.p_offset + inside;
   }
+  return std::nullopt;
+}
+
+void FunctionFinder::add(std::uint64_t address, std::uint64_t size, CodeOrigin origin,
+                         bool has_landing_pads) {
+  if (const auto offset = code_offset(address, size))
+    found_.push_back({*offset, size, has_landing_pads, origin});
 }
 
 void FunctionFinder::add_symbols(const Section& table) {
@@ -189,6 +242,9 @@ void FunctionFinder::add_symbols(const Section& table) {
     const unsigned type = ELF64_ST_TYPE(symbol.st_info);
     if ((type == STT_FUNC || type == STT_GNU_IFUNC) && symbol.st_shndx != SHN_UNDEF)
       add(symbol.st_value, symbol.st_size, origin_of(text_in(names, symbol.st_name)));
+    if (type != STT_OBJECT) continue;
+    if (const auto offset = code_offset(symbol.st_value, symbol.st_size))
+      constants_.push_back({*offset, *offset + symbol.st_size});
   }
 }
 
@@ -282,14 +338,92 @@ bool FunctionFinder::add_go_table(std::uint64_t address, FileBytes table) {
   return true;
 }
 
+// ---- what the tables leave ----
+
+// Ascending, and without the stubs of the linker.
+std::vector<CodeSpan> FunctionFinder::compiled_parts() const {
+  std::vector<CodeSpan> parts;
+  const auto add_part = [&](std::uint64_t offset, std::uint64_t size) {
+    size = part_of(file_, offset, size).size();
+    if (size > 0) parts.push_back({offset, offset + size});
+  };
+  for (const Section& each : sections_) {
+    const bool has_stubs =
+        each.name.contains("plt") || each.name == ".init" || each.name == ".fini";
+    if ((each.header.sh_flags & SHF_EXECINSTR) != 0 && !has_stubs)
+      add_part(each.header.sh_offset, each.header.sh_size);
+  }
+  for (const GElf_Phdr& each : segments_) {
+    if (sections_.empty() && is_code(each)) add_part(each.p_offset, each.p_filesz);
+  }
+  std::ranges::sort(parts, {}, &CodeSpan::begin);
+  return parts;
+}
+
+std::vector<CodeSpan> FunctionFinder::gaps_in(std::span<const CodeSpan> parts) const {
+  std::vector<CodeSpan> listed = constants_;
+  for (const FunctionRange& each : found_) {
+    if (each.size != 0) listed.push_back({each.begin, each.begin + each.size});
+  }
+  std::ranges::sort(listed, {}, &CodeSpan::begin);
+  std::vector<CodeSpan> gaps;
+  std::size_t at = 0;
+  const auto add_gap = [&](std::size_t end) {
+    if (skip_padding(std::as_bytes(file_), at, end) < end) gaps.push_back({at, end});
+  };
+  auto next = listed.begin();
+  for (const CodeSpan& part : parts) {
+    for (at = std::max(at, part.begin); next != listed.end() && next->begin < part.end; ++next) {
+      add_gap(next->begin);
+      at = std::max(at, next->end);
+    }
+    add_gap(part.end);
+    at = std::max(at, part.end);
+  }
+  return gaps;
+}
+
+CodeLayout FunctionFinder::layout_of(std::span<const CodeSpan> parts) const {
+  CodeLayout layout{std::as_bytes(file_), parts.front(), gaps_in(parts)};
+  for (const GElf_Phdr& each : segments_) {
+    if (!is_code(each)) continue;
+    auto& [begin, end] = layout.executable;
+    begin = std::min(begin, each.p_offset);
+    end = std::min(std::max(end, each.p_offset + each.p_filesz), file_.size());
+    layout.address_bias = each.p_vaddr - each.p_offset;
+  }
+  for (const FunctionRange& each : found_) {
+    if (each.size == 0) layout.entries.push_back(each.begin);
+  }
+  const auto append = [this](std::vector<std::size_t>& to, std::uint64_t address) {
+    if (const auto offset = code_offset(address)) to.push_back(*offset);
+  };
+  for (const Section& each : sections_) {
+    const Elf64_Word type = each.header.sh_type;
+    if ((type == SHT_INIT_ARRAY || type == SHT_FINI_ARRAY) && !each.bytes.empty())
+      append(layout.startup, pointer_at(each.header.sh_addr));
+    for (std::size_t at = 0; type == SHT_RELA && at < each.bytes.size(); at += sizeof(Elf64_Rela)) {
+      const auto entry = value_in<Elf64_Rela>(each.bytes, at);
+      const auto address = static_cast<std::uint64_t>(entry.r_addend);
+      if (entry.r_info == R_X86_64_RELATIVE) append(layout.pointers, address);
+      if (entry.r_info == R_X86_64_IRELATIVE) append(layout.entries, address);
+    }
+    // Without -pie, and with packed relocations, the pointers are in the data itself.
+    const bool has_pointers = type == SHT_INIT_ARRAY || each.name.starts_with(".data");
+    for (std::size_t at = 0; has_pointers && at < each.bytes.size(); at += sizeof(std::uint64_t))
+      append(layout.pointers, value_in<std::uint64_t>(each.bytes, at));
+  }
+  return layout;
+}
+
 }  // namespace
 
-std::vector<FunctionRange> functions_of(int file) {
+Functions functions_of(int file) {
   elf_version(EV_CURRENT);
   const std::unique_ptr<Elf, decltype(&elf_end)> elf(elf_begin(file, ELF_C_READ_MMAP, nullptr),
                                                      &elf_end);
   if (gelf_getclass(elf.get()) != ELFCLASS64) return {};
-  return FunctionFinder(elf.get()).find();
+  return FunctionFinder(elf.get()).find(file);
 }
 
 }  // namespace piccolo::posix

@@ -1,7 +1,8 @@
 #pragma once
 
 // Where the functions of an executable or a library are. Its unwind tables (`.eh_frame`) and its
-// symbols tell, and in a Go program the table of its runtime (`pclntab`).
+// symbols tell, and in a Go program the table of its runtime (`pclntab`). The rest is searched
+// (unlisted_code.hpp).
 
 #include <cstdint>
 #include <vector>
@@ -15,9 +16,15 @@ struct FunctionRange {
   std::uint64_t size = 0;         // 0: unknown
   bool has_landing_pads = false;  // code that only an exception reaches
   CodeOrigin origin = CodeOrigin::own;
+  bool is_unlisted = false;  // it has only instructions, and may be a part of a function or several
 };
 
-// In any order, and some more than once. `file` is a descriptor; other files have no functions.
-std::vector<FunctionRange> functions_of(int file);
+struct Functions {
+  std::vector<FunctionRange> all;  // in any order, and some more than once
+  unsigned unknown_percent = 0;    // of the file's code, which is in none of them
+};
+
+// `file` is a descriptor; other files have no functions.
+Functions functions_of(int file);
 
 }  // namespace piccolo::posix

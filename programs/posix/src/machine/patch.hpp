@@ -47,6 +47,7 @@ struct PatchSites {
   // instructions, if nothing jumps to those.
   std::vector<PaddedSite> padded;
   std::vector<CallSite> unpadded;
+  unsigned unknown_percent = 0;  // see `Functions`
 };
 
 // `push %es`, which 64-bit code does not have. Unlike `ud2`, compilers never use it for a trap.

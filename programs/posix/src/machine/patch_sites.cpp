@@ -216,6 +216,7 @@ void add_unpadded(std::span<const std::byte> code, const Disassembler& disassemb
   std::vector<Instruction> instructions;
   for (const std::uint32_t at : places) {
     const FunctionRange* const function = disassembler.function_at(at);
+    if (function->is_unlisted) continue;  // its neighbours can have short jumps into it
     if (std::exchange(decoded, function) != function)
       instructions = disassembler.instructions_of(*function);
     auto site = unpadded_site(code, instructions, at);
@@ -250,11 +251,13 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
     if (may_be_call(code, at)) calls.push_back(at);
     if (may_be_emulated(code, at)) emulated.push_back(at);
   }
-  if (calls.empty() && emulated.empty()) return sites;
   Disassembler disassembler(code, file, offset);
+  sites.unknown_percent = disassembler.unknown_percent();
   for (const std::uint32_t at : calls) {
     const std::optional<Instruction> found = disassembler.in_function(at);
     if (!found || found->kind != Instruction::Kind::system_call || found->begin != at) continue;
+    // Unwinders recognise the return from a signal handler by its bytes.
+    if (disassembler.function_at(at)->is_unlisted && follows(code, at, {15, 0, 0, 0})) continue;
     if (auto site = site_of(code, disassembler, *found)) sites.calls.push_back(std::move(*site));
   }
   std::vector<std::size_t> elsewhere;

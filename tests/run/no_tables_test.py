@@ -1,0 +1,90 @@
+"""Programs without unwind tables and symbols are tested like others, or the campaign says that they are not."""
+
+import random
+import re
+import subprocess
+from pathlib import Path
+
+from support import main
+from workspace import RunTest
+
+STRESS = ["stress", "--strict", "--shard", "none", "--jobs", "1", "--max-failures", "1"]
+RACE = """
+#include <pthread.h>
+static void* add(void* total) { *(volatile int*)total += 1; return 0; }
+int main(void) {
+  int total = 0;
+  pthread_t a, b;
+  pthread_create(&a, 0, add, &total);
+  pthread_create(&b, 0, add, &total);
+  pthread_join(a, 0);
+  pthread_join(b, 0);
+  return total != 2;
+}
+"""
+STAMPS = """
+#include <stdio.h>
+#define STAMP __builtin_ia32_rdtsc()
+static long in_table(void) { return STAMP; }
+long (*volatile table[])(void) = {in_table};
+static long in_constructor;
+__attribute__((constructor)) static void construct(void) { in_constructor = STAMP; }
+__attribute__((noipa)) static long in_case(int n) {
+  switch (n) {
+    case 0: return puts("a");
+    case 1: return STAMP;
+    case 2: return getchar();
+    case 3: return putchar(n);
+    case 4: return fflush(0);
+    case 5: return 7;
+    default: return 0;
+  }
+}
+int main(int count, char** words) { printf("stamps %ld %ld %ld\\n", in_constructor, table[0](), in_case(count)); }
+"""
+DATA = """
+#include <string.h>
+asm(".pushsection .text; in_code: .incbin \\"data\\"; .section .rodata; in_data: .incbin \\"data\\"; data_end: .popsection");
+extern const char in_code[], in_data[], data_end[];
+int main(void) { return memcmp(in_code, in_data, data_end - in_data) != 0; }
+"""
+COMPILERS = (["cc"], ["cc", "-O0"], ["cc", "-fno-pie", "-no-pie"], ["cc", "-static"], ["musl-gcc", "-static"])
+
+
+def build(source, compiler="cc", *options):
+    subprocess.run([compiler, "-O2", "-s", "-pthread", "-fno-asynchronous-unwind-tables", *options, "-xc", "-", "-o", "subject"],
+                   input=source, text=True, check=True)
+    return "./subject"
+
+
+class NoTables(RunTest):
+    def test_a_lost_update_is_found(self):
+        for compiler in COMPILERS:
+            with self.subTest(compiler):
+                self.expect(1, [*STRESS, "--seeds", "1..1000", "--", build(RACE, *compiler)], "failed `test succeeds`")
+
+    def test_its_fix_passes(self):
+        fixed = RACE.replace("*(volatile int*)total += 1", "__sync_fetch_and_add((int*)total, 1)")
+        for compiler in COMPILERS:
+            with self.subTest(compiler):
+                self.expect(0, [*STRESS, "--seeds", "1..40", "--check", "all", "--", build(fixed, *compiler)])
+
+    def test_code_without_a_direct_call_has_the_simulated_time(self):
+        for compiler in COMPILERS:
+            with self.subTest(compiler):
+                words = ["stress", "replay", "1", "--", build(STAMPS, *compiler)]
+                first, second = (re.search(r"stamps .*", self.expect(0, words))[0] for _ in range(2))
+                self.assertEqual(first, second)
+
+    def test_unknown_bytes_are_unchanged_and_reported(self):
+        numbers = random.Random(1)
+        rdtsc = b"\x0f\x31"
+        Path("data").write_bytes(b"".join(numbers.randbytes(numbers.randrange(60)) + rdtsc for _ in range(10_000)))
+        words = ["--seeds", "1..10", "--", build(DATA)]
+        warning = "99 % of the code of `subject` cannot be decoded"
+        self.assertNotIn(" runs)", self.expect(0, ["stress", "--shard", "none", *words], "all 10 seeds passed", warning))
+        self.expect(6, [*STRESS, *words], warning)
+
+
+if __name__ == "__main__":
+    main()
