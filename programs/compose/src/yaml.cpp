@@ -3,7 +3,11 @@
 #include "yaml.hpp"
 
 #include <fmt/format.h>
+#if __has_include(<libfyaml/libfyaml-core.h>)
+#include <libfyaml/libfyaml-core.h>  // the main header of 0.9.6 does not compile as C++
+#else
 #include <libfyaml.h>
+#endif
 
 #include <algorithm>
 #include <memory>

@@ -18,6 +18,13 @@ namespace {
 #define IPV6_FLOWINFO 11
 #define IPV6_FLOWLABEL_MGR 32
 #define IPV6_FLOWINFO_SEND 33
+// The headers of Linux before 5.19 lack some of these.
+#ifndef SO_RCVMARK
+#define SO_BUF_LOCK 72
+#define SO_RESERVE_MEM 73
+#define SO_TXREHASH 74
+#define SO_RCVMARK 75
+#endif
 
 using O = SocketOptions;
 using Status = SocketOption::Status;

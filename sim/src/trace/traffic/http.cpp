@@ -40,6 +40,12 @@ class HttpParser final : public http::basic_parser<is_request> {
                      BeastError& /*error*/) override {
     parts.add_header(name, value);
   }
+#if BOOST_VERSION >= 109000  // earlier versions pass trailers to the function above
+  void on_trailer_field_impl(http::field field, BeastText name, BeastText value,
+                             BeastError& error) override {
+    on_field_impl(field, name, value, error);
+  }
+#endif
   std::size_t on_body_impl(BeastText bytes, BeastError& /*error*/) override {
     return parts.add_body(bytes);
   }

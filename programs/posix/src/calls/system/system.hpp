@@ -18,6 +18,10 @@
 #include "calls/arguments.hpp"
 #include "calls/make_call.hpp"
 
+#ifndef CLONE_NEWTIME  // before glibc 2.36
+#define CLONE_NEWTIME 0x00000080
+#endif
+
 namespace piccolo::posix {
 
 struct Call;

@@ -1,6 +1,7 @@
 #include "store/reference/reference_collections.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
