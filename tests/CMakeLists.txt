@@ -183,6 +183,13 @@ if(NOT PICCOLO_SANITIZE)
 else()
   piccolo_left_out("store_real" ${needs_plain_build})
 endif()
+if(NOT piccolo_is_complete)
+  list(FILTER folders INCLUDE REGEX
+    "^(netns|unit|config|os|node|raft|net_sim|conformance|service|storage|sim|scenario|campaign|determinism|guards|real|zoo|shrink)$")
+  list(JOIN piccolo_missing_packages ", " missing)
+  piccolo_left_out("all but the framework" "it needs ${missing}")
+  set_property(TEST "all but the framework" APPEND PROPERTY LABELS component:store component:programs)
+endif()
 include(components.cmake)
 piccolo_add_test_directories(${folders})
 set_property(DIRECTORY PROPERTY LABELS component:examples)  # the tests below

@@ -132,7 +132,7 @@ run() {
     run_real_nodes "$checkout/config.toml"
     run_simulation
     run_planted_bug
-    if [[ $(uname -m) == x86_64 ]]; then
+    if ninja -C ../release -t query piccolo-run &>/dev/null && [[ -n $(command -v apt-get redis-server) ]]; then
         heading "4. The same simulator finds a write that an unchanged Redis loses"
         printf '\nThis needs piccolo-run, which is built now.\n'
         cd "$checkout" || exit
@@ -141,7 +141,8 @@ run() {
         cd build/demo || exit
         run_redis
     else
-        printf '\nThe last part tests an unchanged Redis, which needs x86-64.\n'
+        printf '\nThe last part, which tests an unchanged Redis, is left out. It needs redis-server and piccolo-run.\n'
+        cmake -S "$checkout" -B ../release | grep -F piccolo-run
     fi
     cat <<TEXT
 

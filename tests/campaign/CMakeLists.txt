@@ -10,7 +10,7 @@ piccolo_test(campaign_tests
     mischief.cpp
     summary.cpp
     workers_test.cpp
-  LIBRARIES piccolo::node_world fmt::fmt
+  LIBRARIES piccolo::echo_world fmt::fmt
   COST 30)
 
 add_executable(address_world address_world.cpp)

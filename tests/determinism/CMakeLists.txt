@@ -7,7 +7,7 @@ piccolo_test(determinism_tests
     scrambled_heap.cpp
     slices_test.cpp
     threads_test.cpp
-  LIBRARIES piccolo::node_world fmt::fmt
+  LIBRARIES piccolo::echo_world fmt::fmt
   LABELS determinism
   COST 60)
 if(PICCOLO_SANITIZE)

@@ -8,7 +8,7 @@ piccolo_test(scenario_tests
     round_trip_test.cpp
     shipped_test.cpp
     worlds.cpp
-  LIBRARIES piccolo::node_world piccolo::program_file
+  LIBRARIES piccolo::echo_world piccolo::program_file
   COST 40
   PIECES
     PIECE loading_test.cpp)

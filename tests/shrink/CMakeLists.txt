@@ -7,7 +7,7 @@ piccolo_test(shrink_tests
     shrink_test.cpp
     spelled_out_test.cpp
     variants.cpp
-  LIBRARIES piccolo::zoo piccolo::node_world fmt::fmt
+  LIBRARIES piccolo::zoo piccolo::echo_world fmt::fmt
   COST 40)
 target_compile_definitions(shrink_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 

@@ -41,7 +41,7 @@ piccolo_test(sim_tests
     sizes_test.cpp
     themes_test.cpp
     transactions_test.cpp
-  LIBRARIES piccolo::node_world fmt::fmt
+  LIBRARIES piccolo::echo_world fmt::fmt
   COST 40)
 # For the internal function that computes how long a link takes for a message.
 target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/echo/world/src)

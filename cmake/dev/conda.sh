@@ -1,0 +1,28 @@
+# shellcheck shell=bash
+# Dependencies from conda-forge, for systems without apt. `dev` reads this file, and provides `die`.
+
+conda_program() { command -v micromamba || command -v mamba || command -v conda; }
+
+# Installs environment.yml, unless build/environment has it already, and uses it for all later commands.
+use_conda_environment() {
+    local prefix=$PWD/build/environment conda
+    [[ $PATH != *"$prefix/bin:"* ]] || return 0
+    if [[ ! -f $prefix/environment.yml || $(<environment.yml) != "$(<"$prefix/environment.yml")" ]]; then
+        conda=$(conda_program) || die "found neither micromamba nor conda: install one of them"
+        echo "dev: installing environment.yml in build/environment"
+        rm -rf "$prefix"
+        "$conda" env create --yes --quiet --prefix "$prefix" --file environment.yml ||
+            die "$conda could not install environment.yml (see above)"
+        cp environment.yml "$prefix"
+    fi
+    export PATH=$prefix/bin:$PATH CMAKE_PREFIX_PATH=$prefix${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH}
+}
+
+# With these tools, CMake names the libraries that are missing.
+need_without_apt() {
+    local program missing=()
+    if conda_program >/dev/null; then use_conda_environment; fi
+    for program in g++ cmake ninja python3; do command -v "$program" >/dev/null || missing+=("$program"); done
+    ((${#missing[@]} == 0)) ||
+        die "not found: ${missing[*]}. Install micromamba or conda, or else these and the libraries of environment.yml"
+}
