@@ -5,6 +5,7 @@
 
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/stream.hpp"
+#include "piccolo/net_sim/rule_failed.hpp"
 #include "property.hpp"
 #include "toy.hpp"
 
@@ -60,7 +61,25 @@ Task<void> sends(Env& env) {
   if (sent) co_await idles(env);
 }
 
+Task<void> breaks_rule(Env& env, const char* rule) {
+  co_await env.clock.sleep_for(std::chrono::milliseconds(1));
+  throw RuleFailed(rule, "n1: the run did not end after this", "a cause");
+}
+
 }  // namespace
+
+TEST_CASE("the origin and the process of a failure depend on no name and no text") {
+  const char* const rule =
+      GENERATE(as<const char*>(), "simulator limit", "endless", "crash", "exception", "assertion");
+  const Toy toy([rule](Simulation& sim) {
+    sim.add_node(sim.add_host("n1"), "n1", idles);
+    sim.add_node(sim.add_host("n2"), "n2", [rule](Env& env) { return breaks_rule(env, rule); });
+  });
+  const auto run = toy.run();
+  REQUIRE(run.violation);
+  CHECK(run.violation->failure.origin == detail::FailureOrigin::check);
+  CHECK(run.violation->failure.process == ProcessId{1});
+}
 
 TEST_CASE("two simultaneous reads of a stream are a failure that names both tasks") {
   const auto run = one_node(reads_twice_at_once).run();
