@@ -18,6 +18,7 @@ foreach(name IN LISTS piccolo_libraries)
 endforeach()
 foreach(name IN LISTS piccolo_programs)
   add_dependencies(product ${name})
+  set_target_properties(${name} PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)  # for libraries outside of the system
   install(TARGETS ${name} EXPORT piccolo-${name} COMPONENT programs)
 endforeach()
 # A file for each, so that a user's project loads only those whose dependencies it has.
@@ -69,7 +70,7 @@ endif()
 if(TARGET piccolo AND TARGET piccolo_store)
   install(FILES deploy/systemd/piccolo.service DESTINATION lib/systemd/system COMPONENT programs)
 endif()
-install(FILES LICENSE README.md CONTRIBUTING.md config.toml TYPE DOC COMPONENT programs)
+install(FILES LICENSE README.md CONTRIBUTING.md config.toml environment.yml TYPE DOC COMPONENT programs)
 # The manual with what it uses and links to, except the source, and except what running an example in the checkout leaves behind.
 install(DIRECTORY docs TYPE DOC COMPONENT programs)
 install(DIRECTORY deploy examples TYPE DOC USE_SOURCE_PERMISSIONS COMPONENT programs

@@ -161,6 +161,12 @@ class Subproject(UserProject):
         self.assertIn("libpiccolo_compat_sim.a", commands)
         self.assertNotRegex(commands, "libpiccolo_(store|raft|node_world)")
 
+    def test_only_what_is_linked_is_built(self):
+        self.configure(PROJECT.replace(FIND, FETCH), f"-DFETCHCONTENT_SOURCE_DIR_PICCOLO={PICCOLO}")
+        commands = self.run_all("ninja", "-C", self.root / "build", "-t", "commands", "all")
+        self.assertEqual(set(re.findall(r"libpiccolo_(\w+)[.]a", commands)),
+                         {"core", "config", "os", "net_real", "net_sim", "sim", "program_file"})
+
     def preprocess_boost(self, lines, *words):
         """What the compiler sees of a source for each use of Boost, if a project has these lines before Piccolo."""
         self.configure(f'{HEAD}{lines}add_subdirectory("{PICCOLO}" piccolo)\n', "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON",
