@@ -5,7 +5,7 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - gxx
+  - gxx>=12
   - cmake
   - ninja
   - python
@@ -13,15 +13,15 @@ dependencies:
   - elfutils
   - fmt
   - libarchive
-  - libboost-devel
+  - libboost-devel>=1.81
   - libfyaml
   - libnghttp2
   - nlohmann_json
   - openssl=3
-  - spdlog
+  - spdlog>=1.15
   - tomlplusplus
   - xxhash
   # for the tests
-  - catch2
+  - catch2>=3
   - curl
   - rapidcheck

@@ -1,6 +1,6 @@
 #include "rpc.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstring>
 #include <string>

@@ -1,6 +1,6 @@
 // Lines, messages and text.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <string>
 #include <vector>

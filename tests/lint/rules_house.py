@@ -39,7 +39,7 @@ _ROOMS = {
     "programs/compose": {"core", "support/config", "support/os", "sim", "programs/compose"},
     "programs/file": {"core", "support/config", "support/os", "sim"},
     "programs/image": {"core", "support/config", "support/os", "programs/image"},
-    "programs/bundle": {"core", "support/config", "support/os", "sim", "programs", "programs/image", "programs/bundle"},
+    "programs/bundle": {"core", "support/config", "support/os", "sim", "programs", "programs/compose", "programs/image", "programs/bundle"},
     "cli/run": {"programs/bundle"},
     "nodes/echo": {"core", "support/config", "nodes/echo"},
     "nodes/store/raft": {"nodes/store/raft"},

@@ -3,7 +3,7 @@
 //   store_bare_server 7000 &                      [port [connections_max [password]]]
 //   redis-benchmark -p 7000 -t set,get -c 64 -d 100
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdlib>
 #include <system_error>

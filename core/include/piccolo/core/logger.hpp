@@ -41,7 +41,12 @@ class Logger {
 
   template <class... Args>
   void log(LogLevel level, fmt::format_string<Args...> format, Args&&... args) {
-    if (enabled(level)) format_and_write(level, format, fmt::make_format_args(args...));
+#if FMT_VERSION >= 100000
+    const fmt::string_view text = format.get();
+#else
+    const fmt::string_view text = format;
+#endif
+    if (enabled(level)) format_and_write(level, text, fmt::make_format_args(args...));
   }
 
  protected:
