@@ -48,6 +48,12 @@ asm(".pushsection .text; in_code: .incbin \\"data\\"; .section .rodata; in_data:
 extern const char in_code[], in_data[], data_end[];
 int main(void) { return memcmp(in_code, in_data, data_end - in_data) != 0; }
 """
+CONSTANTS = """
+asm(".text; .p2align 4; before: .byte 15, 49, 1, 2, 15, 49, 1, 2; .type load, @function;"
+    "load: mov before(%rip), %rax; xor after(%rip), %rax; ret; after: .byte 15, 49, 1, 2, 1, 2, 0x90, 0xc3");
+long load(void);
+int main(void) { return load() != (0x0201310f0201310f ^ 0xc39002010201310f); }
+"""
 COMPILERS = (["cc"], ["cc", "-O0"], ["cc", "-fno-pie", "-no-pie"], ["cc", "-static"], ["musl-gcc", "-static"])
 
 
@@ -84,6 +90,15 @@ class NoTables(RunTest):
         warning = "99 % of the code of `subject` cannot be decoded"
         self.assertNotIn(" runs)", self.expect(0, ["stress", "--shard", "none", *words], "all 10 seeds passed", warning))
         self.expect(6, [*STRESS, *words], warning)
+        build(DATA.replace("extern", '__attribute__((visibility("hidden"))) extern'), "cc", "-shared", "-fPIC")
+        library = Path("subject").rename("plugin").resolve()
+        loads = f'#include <dlfcn.h>\nint main(void) {{ return !dlopen("{library}", RTLD_NOW); }}'
+        self.expect(6, [*STRESS, "--seeds", "1..10", "--", build(loads)], "of the code of `plugin` cannot be decoded")
+
+    def test_constants_beside_a_function_are_unchanged(self):
+        for compiler in COMPILERS:
+            with self.subTest(compiler):
+                self.expect(0, ["stress", "replay", "1", "--", build(CONSTANTS, *compiler)])
 
 
 if __name__ == "__main__":

@@ -24,6 +24,17 @@ constexpr auto unusual_opcodes = [] {
   return table;
 }();
 
+// As the masks for vector instructions do.
+bool repeats_two_bytes(std::span<const std::byte> bytes) noexcept {
+  constexpr std::size_t vector_bytes = 16;
+  return bytes.size() >= vector_bytes &&
+         std::memcmp(bytes.data(), &bytes[2], vector_bytes - 2) == 0;
+}
+
+bool is_load(const Decoded& each) noexcept {
+  return each.mentioned && each.access != Instruction::Access::none;
+}
+
 class CodeSearch {
  public:
   explicit CodeSearch(const CodeLayout& layout) : layout_(layout) {
@@ -59,6 +70,8 @@ class CodeSearch {
     called = 4,
     referenced = 8,  // something has its address
     left_out = 16,
+    loaded = 32,  // an instruction reads it, so it is data
+    tried = 64,   // a block has reached it
   };
 
   // Consecutive instructions, with padding between functions.
@@ -93,6 +106,7 @@ class CodeSearch {
     std::optional<Decoded> each = decode(file.first(end), at);
     if (!each || unusual_opcodes.at(std::to_integer<std::size_t>(file[each->opcode]))) return {};
     if (file[at] == std::byte{0} && file[at + 1] == std::byte{0}) return {};
+    if (each->access != Instruction::Access::none && repeats_two_bytes(file.subspan(at))) return {};
     const std::size_t target = each->target.value_or(at);
     const bool is_undefined = target + layout_.address_bias == 0;  // a weak function
     if (!is_undefined && (target < layout_.executable.begin || target >= layout_.executable.end))
@@ -109,7 +123,7 @@ class CodeSearch {
     has_emulated_ |= each.kind == Instruction::Kind::emulated;
     if (each.target) pending_.push_back(*each.target);
     if (each.target && each.is_call) mark(*each.target, called);
-    if (each.mentioned) mark(*each.mentioned, referenced);
+    if (each.mentioned) mark(*each.mentioned, is_load(each) ? loaded : referenced);
     // Without -pie, the address of a function is a constant.
     if (std::uint32_t constant = 0;
         marks.size() > sizeof constant && !each.target && !each.mentioned) {
@@ -124,6 +138,8 @@ class CodeSearch {
     const auto is_decoded = [](std::uint8_t byte) { return (byte & decoded) != 0; };
     block_.clear();
     for (std::size_t at = 0; at < marks.size() && !is_decoded(marks[at]);) {
+      if ((marks[at] & (tried | loaded)) != 0) return;
+      marks[at] |= tried;
       const std::optional<Decoded> each = usual_instruction(begin + at, begin + marks.size());
       if (!each || std::ranges::any_of(marks.subspan(at, each->end - each->begin), is_decoded))
         return;
@@ -183,7 +199,12 @@ class CodeSearch {
     Stretch stretch{gap.begin};
     for (std::size_t count = 0; stretch.end < gap.end; ++count) {
       const std::optional<Decoded> each = usual_instruction(stretch.end, gap.end);
-      if (!each || (each->is_call && skips_data(*each))) break;
+      if (!each || has(each->begin, loaded) || (each->is_call && skips_data(*each))) break;
+      if (is_load(*each) && *each->mentioned >= gap.begin && *each->mentioned < gap.end) {
+        // It reads a constant among the code, which must not be in the stretch.
+        if (*each->mentioned < stretch.inner.end) stretch.inner = {};
+        break;
+      }
       stretch.is_linked = stretch.is_linked || is_link(*each, gap);
       stretch.calls += each->is_call && each->target ? 1U : 0U;
       const bool is_last_call =
@@ -209,7 +230,8 @@ class CodeSearch {
     gap.begin = skip_padding(layout_.file, gap.begin, gap.end);
     if (gap.begin == gap.end) return;
     Stretch stretch = stretch_in(gap);
-    if (stretch.end == gap.end && (stretch.is_closed || has(gap.end, first_byte))) {
+    const bool falls_through = has(gap.end, first_byte) && !has(gap.end, called);
+    if (stretch.end == gap.end && (stretch.is_closed || falls_through)) {
       has_unlinked_code_ |= !stretch.is_linked;
       if (stretch.is_linked) accept_all(gap);
       return;

@@ -1,6 +1,5 @@
 #include "process/process.hpp"
 
-#include <fmt/format.h>
 #include <sched.h>
 #include <unistd.h>
 
@@ -14,10 +13,8 @@
 #include "fs/resolve.hpp"
 #include "image/dynamic_symbols.hpp"
 #include "image/late_strings.hpp"
-#include "machine/code_origin.hpp"
 #include "machine/guard.hpp"
 #include "machine/shortcuts.hpp"
-#include "piccolo/net_sim/program_events.hpp"
 #include "piccolo/os/disk_cache.hpp"
 #include "process/line_buffering.hpp"
 #include "process/process_tree.hpp"
@@ -28,25 +25,6 @@
 #include "process/standard_streams.hpp"
 
 namespace piccolo::posix {
-namespace {
-
-// Assembler sources also have large tables among their code, so a smaller share says little.
-void report_unknown_code(Env& env, const AddressSpace& memory) {
-  constexpr unsigned reported_percent_min = 50;
-  for (const auto& [begin, area] : memory.areas().map()) {
-    if (area.object == nullptr || area.object->unknown_code_percent < reported_percent_min)
-      continue;
-    const std::string_view path = area.object->name.path;
-    if (origin_of_file(path) != CodeOrigin::own) continue;
-    program_events::refused(
-        env,
-        fmt::format("{} % of the code of `{}` cannot be decoded, so it is not preempted, and may "
-                    "read real random numbers; build it with unwind tables, and do not pack it",
-                    area.object->unknown_code_percent, path.substr(path.rfind('/') + 1)));
-  }
-}
-
-}  // namespace
 
 Process::Process(ProcessTree& of_tree)
     : tree(of_tree),
@@ -182,7 +160,8 @@ void Process::begin(Thread& thread, std::uint64_t random_at) {
   static_cast<void>(write(random_at, std::as_bytes(std::span(numbers))));
   thread.cpu.random_number = random.next();
   write_late_strings(memory->arguments.begin, started_with);
-  report_unknown_code(env, *memory);
+  for (const auto& [address, area] : memory->areas().map())
+    report_unknown_code(env, area.object.get());
 }
 
 Scope& Process::background() noexcept { return *tree.background; }

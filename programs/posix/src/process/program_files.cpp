@@ -14,6 +14,8 @@
 
 #include "fs/mounts.hpp"
 #include "fs/resolve.hpp"
+#include "machine/code_origin.hpp"
+#include "piccolo/net_sim/program_events.hpp"
 #include "piccolo/os/base_tree.hpp"
 #include "piccolo/os/file_descriptor.hpp"
 #include "process/process.hpp"
@@ -79,6 +81,19 @@ StartState load_executable(Process& process, AddressSpace& space) {
   };
   process.linked_files.clear();
   return load_program(space, process.started_with, {for_loader(process.executable), open});
+}
+
+// Assembler sources also have large tables among their code, so a smaller share says little.
+void report_unknown_code(Env& env, const MappedObject* file) {
+  constexpr unsigned reported_percent_min = 50;
+  if (file == nullptr || file->unknown_code_percent < reported_percent_min) return;
+  const std::string_view path = file->name.path;
+  if (origin_of_file(path) != CodeOrigin::own) return;
+  program_events::refused(
+      env,
+      fmt::format("{} % of the code of `{}` cannot be decoded, so it is not preempted, and may "
+                  "read real random numbers; build it with unwind tables, and do not pack it",
+                  file->unknown_code_percent, path.substr(path.rfind('/') + 1)));
 }
 
 }  // namespace piccolo::posix

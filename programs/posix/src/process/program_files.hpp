@@ -10,6 +10,7 @@
 
 namespace piccolo::posix {
 
+class MappedObject;
 class Process;
 
 // 0, or the error of execve(2) for an invalid ELF file or its interpreter.
@@ -21,5 +22,8 @@ int executable_descriptor(const Process& process);
 
 // Loads `Process::executable` with `started_with`. Throws as `load_program`.
 StartState load_executable(Process& process, AddressSpace& space);
+
+// Warns if most of the code of a mapped file could not be decoded. `file` may be null.
+void report_unknown_code(Env& env, const MappedObject* file);
 
 }  // namespace piccolo::posix

@@ -12,6 +12,7 @@
 
 #include "calls/memory/checks.hpp"
 #include "calls/memory/memory.hpp"
+#include "process/program_files.hpp"
 
 namespace piccolo::posix {
 namespace {
@@ -160,6 +161,8 @@ SysResult sys_mmap(const Call& call, Address address, std::size_t size, Protecti
     return fits;
   const SysResult mapped = or_refusal(call, memory.map(addresses, mapping, offset));
   if (mapped < 0) return mapped;
+  // A prepared program skips its linking, so `Process::begin` reports those libraries.
+  if (!process.is_linking()) report_unknown_code(process.env, mapping.object.get());
   if (mapping.is_locked || (flags.has(MAP_POPULATE) && !flags.has(MAP_NONBLOCK)))
     memory.populate(addresses);
   return mapped;
