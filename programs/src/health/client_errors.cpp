@@ -7,6 +7,8 @@
 #include <csignal>
 #include <utility>
 
+#include "run/run_facts.hpp"
+
 namespace piccolo::programs {
 namespace {
 
@@ -194,9 +196,11 @@ void ClientErrors::report_wrong_answer(const RunProcesses::Client& client, TimeP
                                        std::string text) {
   using enum sim::ProgramSection::WrongAnswer;
   if (client.wrong_answer == warn)
-    facts_.attempts.add_wrong_answer(client.section, std::move(text));
-  else if (client.wrong_answer == fail)
-    simulation_.violated_since(at, world_.process_name(client.run) + " gets right answers", text);
+    return facts_.attempts.add_wrong_answer(client.section, std::move(text));
+  if (client.wrong_answer != fail) return;
+  const std::string invariant = world_.process_name(client.run) + " gets right answers";
+  simulation_.facts().subjects[invariant] = client.run;
+  simulation_.violated_since(at, invariant, std::move(text));
 }
 
 }  // namespace piccolo::programs

@@ -10,6 +10,7 @@
 #include "results/failure_text.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/choice_lines.hpp"
+#include "run/failure.hpp"
 #include "run/repro_invariant.hpp"
 #include "run/run_preemptions.hpp"
 #include "trace/observers.hpp"
@@ -148,7 +149,9 @@ RunResult perform_run(const RunSubject& subject, std::uint64_t seed, const RunCo
   describe_failure(result);
   // A repro file that was written for the limit on iterations keeps its meaning.
   const auto& repro = subject.scenario.repro;
-  if (repro && repro->invariant == "endless") return result;
+  const bool is_endless =
+      result.violation && is_from(*result.violation, Failure::Origin::iteration_limit);
+  if (is_endless && repro && repro->invariant == result.violation->invariant) return result;
   return with_limits_recognised(std::move(result));
 }
 
