@@ -10,7 +10,8 @@ namespace piccolo::cli {
 namespace {
 
 constexpr const char* no_store = "this build has no store; install " PICCOLO_STORE_LACKS
-                                 " (as Debian names it), and build Piccolo again";
+                                 " (as Debian names it), and build Piccolo again. The store needs "
+                                 "a Lua that was compiled as C++";
 constexpr const char* left_out = "Not in this build, which lacks " PICCOLO_STORE_LACKS;
 
 }  // namespace

@@ -141,8 +141,7 @@ run() {
         cd build/demo || exit
         run_redis
     else
-        printf '\nThe last part, which tests an unchanged Redis, is left out. It needs redis-server and piccolo-run.\n'
-        cmake -S "$checkout" -B ../release | grep -F piccolo-run
+        printf '\nThe last part, which tests an unchanged Redis, is left out. It needs redis-server, and piccolo-run: see docs/start/install.md.\n'
     fi
     cat <<TEXT
 
