@@ -8,7 +8,6 @@
 #include <bit>
 #include <cstddef>
 #include <cstring>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -91,10 +90,11 @@ FrameFormat frame_format(const Dwarf_CIE& common) noexcept {
   return format;
 }
 
-UnlistedCode load_or_find_unlisted(int file, std::uint64_t code_bytes,
-                                   const std::function<CodeLayout()>& layout) {
-  const auto digest = digest_for_cache(file, code_bytes);
-  if (!digest) return find_unlisted_code(layout());
+UnlistedCode load_or_find_unlisted(const CodeLayout& layout, int file) {
+  std::uint64_t bytes = 0;
+  for (const auto& [begin, end] : layout.gaps) bytes += end - begin;
+  const auto digest = digest_for_cache(file, bytes);
+  if (!digest) return find_unlisted_code(layout);
   detail::Packer key;
   key(std::string_view("unlisted code"), *digest);
   UnlistedCode code;
@@ -103,7 +103,7 @@ UnlistedCode load_or_find_unlisted(int file, std::uint64_t code_bytes,
     in(code.found, code.unknown_bytes);
     if (in.is_complete()) return code;
   }
-  code = find_unlisted_code(layout());
+  code = find_unlisted_code(layout);
   detail::Packer out;
   out(code.found, code.unknown_bytes);
   // A file that is not frozen can have changed during the search.
@@ -178,8 +178,7 @@ Functions FunctionFinder::find(int file) && {
   if (parts.empty()) return {std::move(found_)};
   std::uint64_t bytes = 0;
   for (const auto& [begin, end] : parts) bytes += end - begin;
-  const UnlistedCode unlisted =
-      load_or_find_unlisted(file, bytes, [&] { return layout_of(parts); });
+  const UnlistedCode unlisted = load_or_find_unlisted(layout_of(parts), file);
   for (const auto& [begin, end] : unlisted.found)
     found_.push_back({.begin = begin, .size = end - begin, .is_unlisted = true});
   constexpr std::uint64_t negligible_bytes = 512;  // such as a few strings
