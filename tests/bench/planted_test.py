@@ -30,7 +30,7 @@ with open(sys.argv[sys.argv.index("--jsonl") + 1], "w") as log:
 
 class Places(unittest.TestCase):
     def test_all_bugs_of_the_store_apply(self):
-        text = "".join(planted_sources(ROOT / f"store/{component}/src", BUGS) for component in ("raft", "server"))
+        text = "".join(planted_sources(ROOT / f"nodes/store/{each}/src", BUGS) for each in ("raft", "server"))
         self.assertEqual((len(BUGS), text.count("planted_bug == ")), (80, 80))
 
     def test_all_bugs_of_the_consensus_core_apply(self):

@@ -164,8 +164,10 @@ def room_of(path):
 @cache
 def _owner_of(header):
     """The component that has this header, or else its directory. None for headers of other projects."""
-    paths = (header, Path(header).parent) if header.startswith("piccolo/") else ()
-    return next((room for path in paths for room in _ROOMS if (_ROOT / room / "include" / path).exists()), None)
+    if not header.startswith("piccolo/"):
+        return None
+    owners = (room for path in (header, Path(header).parent) for room in _ROOMS if (_ROOT / room / "include" / path).exists())
+    return next(owners, header.split("/")[1])
 
 
 @cache
