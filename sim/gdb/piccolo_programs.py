@@ -1,4 +1,7 @@
-"""Existing programs: their threads, and the signals of the simulated kernel. programs/posix/src/debug/debugger.cpp is the other side."""
+"""Existing programs: their threads, and the signals of the simulated kernel.
+
+programs/posix/src/debug/debugger.cpp is the other side.
+"""
 
 import signal
 from collections.abc import Callable

@@ -48,7 +48,8 @@ class Places(unittest.TestCase):
         for bugs in ([Bug("x", "a.cpp", "a > b", "")], [Bug("x", "a.cpp", "g(", "")], [Bug("x", "a.cpp", "g(c);", "", "void f(")],
                      [Bug("y", "a.cpp", "a < b", ""), Bug("x", "a.cpp", "g(a < b);", "")]):
             self.assertRaisesRegex(CannotPlant, "^x: ", planted, text, "a.cpp", bugs)
-        self.assertRaisesRegex(CannotPlant, "^x: ", planted_sources, ROOT / "nodes/store/raft/src", [Bug("x", "gone.cpp", "a", "b")])
+        self.assertRaisesRegex(CannotPlant, "^x: ", planted_sources, ROOT / "nodes/store/raft/src",
+                               [Bug("x", "gone.cpp", "a", "b")])
 
 
 class Measurement(unittest.TestCase):

@@ -250,8 +250,8 @@ void add_warnings(const Report& report, std::vector<Shortfall>& to) {
   std::size_t seeded = 0;
   for (const auto& [seed, each] : by_seed) {
     if (each.is_remark) continue;
-    if (each.is_expected && !(report.head.strict && each.kind == RunWarning::Kind::guard_off))
-      continue;
+    const bool limits_strict = report.head.strict && each.kind == RunWarning::Kind::guard_off;
+    if (each.is_expected && !limits_strict) continue;
     const bool fails = each.is_refusal && report.head.strict;
     if (seed && !each.is_refusal && !report.head.verbose && ++seeded > seeded_shown) continue;
     to.push_back({each.text, warning_text(each, totals.runs), fails});
