@@ -6,6 +6,7 @@ channels:
   - nodefaults
 dependencies:
   - gxx>=12
+  - binutils
   - cmake
   - ninja
   - python
