@@ -54,6 +54,12 @@ asm(".text; .p2align 4; before: .byte 15, 49, 1, 2, 15, 49, 1, 2; .type load, @f
 long load(void);
 int main(void) { return load() != (0x0201310f0201310f ^ 0xc39002010201310f); }
 """
+TEMPLATE = """
+asm(".text; code: rdtsc; ret");
+extern const char code[];
+const char* volatile pointer = code;
+int main(void) { return *pointer != 15; }
+"""
 COMPILERS = (["cc"], ["cc", "-O0"], ["cc", "-fno-pie", "-no-pie"], ["cc", "-static"], ["musl-gcc", "-static"])
 
 
@@ -94,6 +100,9 @@ class NoTables(RunTest):
         library = Path("subject").rename("plugin").resolve()
         loads = f'#include <dlfcn.h>\nint main(void) {{ return !dlopen("{library}", RTLD_NOW); }}'
         self.expect(6, [*STRESS, "--seeds", "1..10", "--", build(loads)], "of the code of `plugin` cannot be decoded")
+
+    def test_a_template_in_a_program_with_tables_is_unchanged(self):
+        self.expect(0, ["stress", "replay", "1", "--", build(TEMPLATE, "cc", "-fasynchronous-unwind-tables")])
 
     def test_constants_beside_a_function_are_unchanged(self):
         for compiler in COMPILERS:

@@ -48,7 +48,7 @@ class CodeSearch {
 
   UnlistedCode run() && {
     follow_startup();
-    for (const std::size_t each : layout_.pointers) mark(each, referenced);
+    const std::size_t startup_bytes = decoded_bytes_;
     follow(layout_.entries);
     // Each round can link further gaps. The limit bounds the time for a chain of them.
     constexpr int rounds_max = 4;
@@ -58,6 +58,10 @@ class CodeSearch {
       for (const CodeSpan& gap : layout_.gaps) fill(gap, round == 0);
       const bool looks_for_callers = round == 0 && has_unlinked_code_;
       if (looks_for_callers) mark_called_places();
+      // Where the tables list all other code, a pointer more likely leads to a template of code.
+      if (has_unlinked_code_ && decoded_bytes_ > startup_bytes) {
+        for (const std::size_t each : layout_.pointers) mark(each, referenced);
+      }
       if (decoded_bytes_ == before && !looks_for_callers) break;
     }
     return result();
