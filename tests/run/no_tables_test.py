@@ -60,6 +60,26 @@ extern const char code[];
 const char* volatile pointer = code;
 int main(void) { return *pointer != 15; }
 """
+COPIES = """
+#include <pthread.h>
+#include <string.h>
+#include <sys/mman.h>
+asm(".text; .p2align 4; code: incl (%rdi); rdtsc; pause; mov $39, %eax; syscall; ret; .nops 10");
+extern const char code[];
+const char* volatile pointer = code;
+static void* run_a_copy(void* count) {
+  void* page = mmap(0, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return ((void* (*)(void*))memcpy(page, pointer, 24))(count);
+}
+int main(void) {
+  int a = 0, b = 0;
+  pthread_t other;
+  pthread_create(&other, 0, run_a_copy, &a);
+  run_a_copy(&b);
+  pthread_join(other, 0);
+  return a + b != 2;
+}
+"""
 COMPILERS = (["cc"], ["cc", "-O0"], ["cc", "-fno-pie", "-no-pie"], ["cc", "-static"], ["musl-gcc", "-static"])
 
 
@@ -103,6 +123,12 @@ class NoTables(RunTest):
 
     def test_a_template_in_a_program_with_tables_is_unchanged(self):
         self.expect(0, ["stress", "replay", "1", "--", build(TEMPLATE, "cc", "-fasynchronous-unwind-tables")])
+
+    def test_copies_of_a_template_run(self):
+        for compiler in COMPILERS:
+            with self.subTest(compiler):
+                subprocess.run([build(COPIES, *compiler)], check=True)
+                self.expect(0, [*STRESS, "--seeds", "1..100", "--", "./subject"])
 
     def test_constants_beside_a_function_are_unchanged(self):
         for compiler in COMPILERS:

@@ -216,7 +216,6 @@ void add_unpadded(std::span<const std::byte> code, const Disassembler& disassemb
   std::vector<Instruction> instructions;
   for (const std::uint32_t at : places) {
     const FunctionRange* const function = disassembler.function_at(at);
-    if (function->is_unlisted) continue;  // its neighbours can have short jumps into it
     if (std::exchange(decoded, function) != function)
       instructions = disassembler.instructions_of(*function);
     auto site = unpadded_site(code, instructions, at);
@@ -253,11 +252,15 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
   }
   Disassembler disassembler(code, file, offset);
   sites.unknown_percent = disassembler.unknown_percent();
+  // Unlisted code can be a template that the program copies. A trap also works in the copy, but a
+  // jump to a stub does not.
+  const auto allows_stubs = [&](std::size_t at) {
+    return !disassembler.function_at(at)->is_unlisted;
+  };
   for (const std::uint32_t at : calls) {
     const std::optional<Instruction> found = disassembler.in_function(at);
     if (!found || found->kind != Instruction::Kind::system_call || found->begin != at) continue;
-    // Unwinders recognise the return from a signal handler by its bytes.
-    if (disassembler.function_at(at)->is_unlisted && follows(code, at, {15, 0, 0, 0})) continue;
+    if (!allows_stubs(at)) continue;
     if (auto site = site_of(code, disassembler, *found)) sites.calls.push_back(std::move(*site));
   }
   std::vector<std::size_t> elsewhere;
@@ -268,7 +271,7 @@ PatchSites find_patch_sites(std::span<const std::byte> code, int file, std::uint
     if (!is_emulated_at(found, at)) continue;
     sites.emulated.push_back(at);
     const bool has_stub = has(code, at, {0xf3, 0x90}) || reads_time(code, at);
-    if (found->begin != at || !has_stub) continue;
+    if (found->begin != at || !has_stub || !allows_stubs(at)) continue;
     const std::uint32_t free = sites.padded.empty() ? 1 : sites.padded.back().nop_end;
     const auto site = padded_site(code, disassembler, at, free);
     site ? sites.padded.push_back(*site) : unpadded.push_back(at);
