@@ -18,7 +18,13 @@ constexpr const char* old_names_group = "Old names";
 
 struct ProgramApp final : CLI::App {
   ProgramApp(const std::string& about, const std::string& name, Command& owner)
-      : App(about, name), command(&owner) {}
+      : App(about, name), command(&owner) {
+    group("Subcommands");  // newer versions of CLI11 have it in capitals
+#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
+    // As in earlier versions, options take effect before the help and the check for missing ones.
+    option_defaults()->callback_priority(CLI::CallbackPriority::FirstPreHelp);
+#endif
+  }
 
   Command* command;
 };
@@ -34,8 +40,11 @@ class HelpFormatter final : public CLI::Formatter {
     // A command that is added later inherits the formatter.
     if (app != app_ || mode == CLI::AppFormatMode::Sub)
       return Formatter::make_help(app, name, mode);
+    // Its label and the blank lines around it differ between versions of CLI11.
+    std::string usage = CLI::detail::trim_copy(make_usage(app, name)) + "\n";
+    if (!usage.starts_with("Usage:")) usage.insert(0, "Usage: ");
     return sim::help_text(
-        *command_, make_usage(app, name),
+        *command_, usage,
         mode == CLI::AppFormatMode::All ? sim::HelpKind::all : sim::HelpKind::main);
   }
 
@@ -116,7 +125,12 @@ std::string Option::positional_name() const {
 std::string Option::get_type_name() const { return option_->get_type_name(); }
 std::string Option::get_default_str() const { return option_->get_default_str(); }
 const std::string& Option::get_description() const { return option_->get_description(); }
-const std::string& Option::get_group() const { return option_->get_group(); }
+
+const std::string& Option::get_group() const {
+  static const std::string by_default = "Options";  // newer versions of CLI11 have it in capitals
+  return option_->get_group() == "OPTIONS" ? by_default : option_->get_group();
+}
+
 bool Option::is_hidden() const { return get_group().empty() || get_group() == old_names_group; }
 bool Option::is_required() const { return option_->get_required(); }
 bool Option::takes_value() const { return option_->get_items_expected_max() > 0; }
@@ -175,7 +189,8 @@ Option* Command::add_option(const std::string& names, std::string& value,
 
 Option* Command::add_option(const std::string& names, std::optional<std::string>& value,
                             const std::string& about) {
-  return impl_->wrap(impl_->app->add_option(names, value, about));
+  // Newer versions of CLI11 would take an empty value for a missing option.
+  return add_option_function(names, [&value](const std::string& text) { value = text; }, about);
 }
 
 Option* Command::add_option(const std::string& names, std::vector<std::string>& values,
