@@ -83,6 +83,10 @@ other_register:
 
 data_between_functions:
   looks_like_code
+.pushsection .data
+  .balign 8
+  .quad data_between_functions
+.popsection
 
 data_after_return:
   .cfi_startproc

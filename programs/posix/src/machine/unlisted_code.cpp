@@ -59,9 +59,7 @@ class CodeSearch {
       const bool looks_for_callers = round == 0 && has_unlinked_code_;
       if (looks_for_callers) mark_called_places();
       // Where the tables list all other code, a pointer more likely leads to a template of code.
-      if (has_unlinked_code_ && decoded_bytes_ > startup_bytes) {
-        for (const std::size_t each : layout_.pointers) mark(each, referenced);
-      }
+      if (has_unlinked_code_ && decoded_bytes_ > startup_bytes) mark_pointers();
       if (decoded_bytes_ == before && !looks_for_callers) break;
     }
     return result();
@@ -86,6 +84,8 @@ class CodeSearch {
     std::size_t calls = 0;   // direct ones
     CodeSpan inner = {};     // whole blocks that are far from both of its ends
   };
+
+  static bool is_decoded(std::uint8_t marks) noexcept { return (marks & decoded) != 0; }
 
   // From this place to the end of its gap; empty outside of the gaps.
   std::span<std::uint8_t> marks_from(std::size_t at) {
@@ -139,7 +139,6 @@ class CodeSearch {
   // Up to a jump or a call. A call may never return, so a bad block after it is dropped alone.
   void follow_block(std::size_t begin) {
     const auto marks = marks_from(begin);
-    const auto is_decoded = [](std::uint8_t byte) { return (byte & decoded) != 0; };
     block_.clear();
     for (std::size_t at = 0; at < marks.size() && !is_decoded(marks[at]);) {
       if ((marks[at] & (tried | loaded)) != 0) return;
@@ -255,6 +254,18 @@ class CodeSearch {
       if (at == begin) continue;
       fill_unknown({gap.begin + begin, gap.begin + at}, looks_for_stretches);
       follow();
+    }
+  }
+
+  // Only in gaps that have other code: a compiler omits the tables of a whole source file.
+  void mark_pointers() {
+    std::vector<CodeSpan> with_code = layout_.gaps;
+    std::erase_if(with_code, [this](const CodeSpan& gap) {
+      return std::ranges::none_of(marks_from(gap.begin), is_decoded);
+    });
+    for (const std::size_t each : layout_.pointers) {
+      const auto gap = std::ranges::upper_bound(with_code, each, {}, &CodeSpan::end);
+      if (gap != with_code.end() && each >= gap->begin) mark(each, referenced);
     }
   }
 
