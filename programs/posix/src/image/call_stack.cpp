@@ -72,8 +72,11 @@ std::string symbol_of(const os::Location& location) {
 
 // A library, or a header whose functions are inlined.
 bool is_of_system(std::string_view path) {
+  const bool is_of_toolchain = path.contains("/include/c++/") || path.contains("/libstdc++.so") ||
+                               path.contains("/libc++.so") || path.contains("/libc++abi.so") ||
+                               path.contains("/libgcc_s.so");
   return path.starts_with("/usr/lib/") || path.starts_with("/lib") ||
-         path.starts_with("/usr/include/");
+         path.starts_with("/usr/include/") || is_of_toolchain;
 }
 
 // clang++ links the code of a sanitizer into the program.
