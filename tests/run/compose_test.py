@@ -311,7 +311,6 @@ class Messages(ComposeTest):
             ("    hostname: b\n  b: {image: x}", "2:3", "in the service `a`: `b` is the name of a host"),
             ("    user:\u00a0u\n    init: true", "", "no-break spaces"),
             ("  b: {build: .}\nname: é", "4:7", "add `name: app`"),
-            ("    user: |\n\n    init: true", "5:1", "the block before this line is empty"),
             ('    user: "a\\ \n      b"', "4:12", "followed by a blank"),
             ("    extends: a", "4:14", "extends itself"),
             ("include: [compose.yaml]", "4:11", "includes itself"),
@@ -320,6 +319,15 @@ class Messages(ComposeTest):
         ]:
             with self.subTest(keys):
                 self.refused(A + keys + "\n", f": compose.yaml:{place}", text)
+
+    def test_an_empty_block_is_read_correctly_or_refused(self):
+        """Older versions of libfyaml take the next key for its text."""
+        self.project(A + "    environment:\n      A: |\n\n      B: b\n")
+        done = piccolo(*SHOW)
+        if done.code == 0:
+            self.assertEqual(tomllib.loads(done.out)["node"]["a"]["env"], ["A=", "B=b"])
+        else:
+            self.assertRegex(done.err, "compose.yaml:6:1: .*the block before this line is empty")
 
     def test_errors_in_piccolo_toml(self):
         self.refused(A + "  web: {image: x}", "piccolo.toml:2:7: `wep` is not a service", "mean `web`?", toml="[node.wep]")

@@ -48,8 +48,9 @@ void check_punctuation(std::string_view text, const Source& source) {
   Place{&source}.fail("the file has more than 100,000 brackets, commas and colons; split it");
 }
 
-std::string_view fix_for(std::string_view error) {
-  if (error.contains("tab")) return "indent with spaces";
+std::string_view fix_for(std::string_view error, std::string_view text) {
+  if (error.contains("tab") || (error.contains("indentation") && text.contains("\n\t")))
+    return "indent with spaces";
   if (error.contains("comment")) return "put a space before `#`";
   if (error.contains("escape")) return "double the backslash, or use single quotes";
   if (error.contains("quote")) return "check the quotes";
@@ -148,7 +149,7 @@ class YamlReader {
     }
     const std::string_view what = error != nullptr ? error->msg : "unexpected text";
     place_.fail(
-        fmt::format("invalid YAML: {}; {}{}", printable(what, 100), fix_for(what),
+        fmt::format("invalid YAML: {}; {}{}", printable(what, 100), fix_for(what, text_),
                     text_.contains("\u00a0") ? "; replace the file's no-break spaces" : ""));
   }
 
