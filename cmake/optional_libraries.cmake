@@ -6,8 +6,8 @@ set(piccolo_adds_libssl-dev "TLS, the store and piccolo-run")
 set(piccolo_adds_libdw-dev "functions and source lines in stacks, and piccolo-run")
 set(piccolo_adds_libnghttp2-dev "decoded HTTP/2 and gRPC in logs and reports")
 set(piccolo_adds_libzydis-dev "tests of unchanged programs, with piccolo-run")
-set(piccolo_adds_libarchive-dev "piccolo-run, which needs it for images and bundles")
-set(piccolo_adds_libfyaml-dev "piccolo-run, which needs it for Compose files")
+set(piccolo_adds_libarchive-dev "container images and bundles")
+set(piccolo_adds_libfyaml-dev "Compose files")
 set(piccolo_adds_node-d3 "report pages")
 set(piccolo_adds_libjs-chart.js "report pages")
 
@@ -27,6 +27,7 @@ endfunction()
 
 # Links the optional library. Without it, a file of the same name in fallback/ replaces the only source that uses it.
 function(piccolo_link_optional component library source)
+  set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # so that a test can link the fallback instead
   if(piccolo_${component}_falls_back)
     cmake_path(GET source FILENAME name)
     set_source_files_properties(${source} PROPERTIES HEADER_FILE_ONLY ON)

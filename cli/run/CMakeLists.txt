@@ -1,6 +1,7 @@
 add_executable(piccolo-run main.cpp)
 add_executable(piccolo::piccolo-run ALIAS piccolo-run)
 target_link_libraries(piccolo-run PRIVATE piccolo_options piccolo::bundle)
+target_link_options(piccolo-run PRIVATE LINKER:--build-id)  # without it, the disk cache must hash the program
 
 # For the tarball. The shared libarchive needs libxml2 and ICU, which are three times as large as all the rest.
 find_library(PICCOLO_STATIC_LIBARCHIVE libarchive.a)

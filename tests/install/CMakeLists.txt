@@ -13,13 +13,35 @@ if(NOT PICCOLO_SANITIZE)
   piccolo_add_cli(piccolo_without_store liblua5.1-0-dev libzydis-dev)
   set_target_properties(piccolo_without_store PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
   target_compile_options(piccolo_without_store PRIVATE -O0)
-  file(GLOB fallbacks ${PROJECT_SOURCE_DIR}/support/*/fallback/*.cpp ${PROJECT_SOURCE_DIR}/sim/fallback/*.cpp
-    ${PROJECT_SOURCE_DIR}/programs/fallback/*.cpp)
-  add_library(fallbacks OBJECT ${fallbacks})
-  target_include_directories(fallbacks PRIVATE ${PROJECT_SOURCE_DIR}/programs/src)
-  target_link_libraries(fallbacks PRIVATE piccolo_options piccolo::core)
+  # Adds the fallbacks of these components to a program. The linker then takes them instead of the libraries' own objects.
+  function(add_fallbacks target)
+    foreach(name IN LISTS ARGN)
+      set(directory ${PROJECT_SOURCE_DIR}/${piccolo_${name}_directory})
+      file(GLOB sources ${directory}/fallback/*.cpp)
+      add_library(${name}_fallback OBJECT ${sources})
+      target_include_directories(${name}_fallback PRIVATE $<TARGET_PROPERTY:piccolo_${name},INCLUDE_DIRECTORIES>)
+      target_link_libraries(${name}_fallback PRIVATE piccolo_options piccolo::core)
+      target_link_libraries(${target} PRIVATE ${name}_fallback piccolo::${name})
+    endforeach()
+    set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR} LINKER_LANGUAGE CXX)
+  endfunction()
+  add_executable(world_with_fallbacks $<TARGET_OBJECTS:crashing_world>)
+  target_link_libraries(world_with_fallbacks PRIVATE piccolo::sim)
+  add_fallbacks(world_with_fallbacks os)
+  piccolo_command_test("install:a stack without elfutils" COMMAND world_with_fallbacks replay 3
+    EXIT_CODE 1 OUTPUT "failed `crash`.*world_with_fallbacks[+]0x")
+  if(TARGET piccolo-run)
+    add_executable(run_with_fallbacks $<TARGET_OBJECTS:piccolo-run>)
+    target_link_libraries(run_with_fallbacks PRIVATE fast_linker)
+    add_fallbacks(run_with_fallbacks bundle compose image programs sim)
+    piccolo_command_test("install:piccolo-run with fallbacks"
+      COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/missing_libraries_test.py $<TARGET_FILE:run_with_fallbacks> Programs
+      EXIT_CODE 0 OUTPUT "\nOK")
+  else()
+    piccolo_left_out("install:piccolo-run with fallbacks" ${needs_x86})
+  endif()
   piccolo_command_test("install:missing libraries"
-    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/missing_libraries_test.py $<TARGET_FILE:piccolo_without_store>
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/missing_libraries_test.py $<TARGET_FILE:piccolo_without_store> Framework
     EXIT_CODE 0 OUTPUT "\nOK")
 else()
   piccolo_left_out("install" ${needs_plain_build})

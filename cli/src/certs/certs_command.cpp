@@ -22,8 +22,8 @@
 namespace piccolo::cli {
 namespace {
 
-using store::CertificateRequest;
-using store::CertificateRole;
+using tls::detail::CertificateRequest;
+using tls::detail::CertificateRole;
 
 constexpr unsigned days_max = 7300;  // also the life of the authority
 constexpr std::size_t holder_name_max = 200;
@@ -129,7 +129,7 @@ bool open_authority(CertsDirectory& directory, bool must_exist, CertificateReque
   own.names = {"Piccolo authority"};
   own.until = request.from + std::chrono::days(days_max + 1);
   own.key = request.authority_key;
-  request.authority = directory.put("ca.crt", or_refuse(store::create_certificate(own)));
+  request.authority = directory.put("ca.crt", or_refuse(tls::detail::create_certificate(own)));
   return true;
 }
 
@@ -145,13 +145,13 @@ void certify(CertsDirectory& directory, Holder& holder, bool renew, CertificateR
                                       directory.path_of(name)));
   }
   if (old && holder.role == CertificateRole::member) {
-    const store::CertificateFacts facts = or_refuse(store::inspect_certificate(*old));
+    const tls::detail::CertificateFacts facts = or_refuse(tls::detail::inspect_certificate(*old));
     for (const std::string& host : facts.hosts) add_once(holder.names, host);
   }
   request.role = holder.role;
   request.names = holder.names;
   request.key = directory.key(holder.stem + ".key");
-  directory.put(name, or_refuse(store::create_certificate(request)));
+  directory.put(name, or_refuse(tls::detail::create_certificate(request)));
 }
 
 // As a string of TOML.
@@ -192,10 +192,10 @@ int run_certs_command(CertsOptions options) {
   // Without members, a new authority would be a mistake: no node trusts it.
   const bool is_new = open_authority(directory, options.renew || options.members.empty(), request);
   if (is_new && options.clients.empty()) options.clients = {"app"};
-  const WallTime end = or_refuse(store::inspect_certificate(request.authority)).until;
+  const WallTime end = or_refuse(tls::detail::inspect_certificate(request.authority)).until;
   if (end <= now) {
     throw sim::UsageError(fmt::format("{} expired on {}; create a CA in a new directory",
-                                      request.authority.name, store::date_of(end)));
+                                      request.authority.name, tls::detail::date_of(end)));
   }
   const std::chrono::days days(parse_number(options.days, 1, days_max).value_or(1));
   request.until = std::min<WallTime>(now + days, end);
@@ -205,7 +205,8 @@ int run_certs_command(CertsOptions options) {
   fmt::print(
       "# {} the CA {}.\n# The certificates are valid until {}. Copy each member's three files to "
       "its machine; no node needs ca.key.\n",
-      is_new ? "Created" : "Used", quoted_path(directory, "ca.crt"), store::date_of(request.until));
+      is_new ? "Created" : "Used", quoted_path(directory, "ca.crt"),
+      tls::detail::date_of(request.until));
   for (const Holder& holder : holders) print_use(directory, holder);
   return sim::exit_passed;
 }

@@ -36,24 +36,24 @@ std::string CertsDirectory::path_of(const std::string& name) const {
   return (std::filesystem::path(path_) / name).string();
 }
 
-std::optional<store::PemFile> CertsDirectory::find(const std::string& name) const {
+std::optional<tls::detail::PemFile> CertsDirectory::find(const std::string& name) const {
   const std::string path = path_of(name);
   auto text = read_small_file(path, "run this as the owner of the file");
-  if (text) return store::PemFile{path, *std::move(text)};
+  if (text) return tls::detail::PemFile{path, *std::move(text)};
   std::error_code ignored;
   if (!std::filesystem::is_symlink(path, ignored)) return std::nullopt;
   throw sim::UsageError(fmt::format("{} is a link to a missing file; restore or remove it", path));
 }
 
-store::PemFile CertsDirectory::key(const std::string& name) {
+tls::detail::PemFile CertsDirectory::key(const std::string& name) {
   if (auto found = find(name)) return *std::move(found);
-  auto created = store::create_key();
+  auto created = tls::detail::create_key();
   if (!created) throw sim::UsageError(created.error());
   changes_.push_back({{path_of(name), *std::move(created)}, true});
   return changes_.back().file;
 }
 
-store::PemFile CertsDirectory::put(const std::string& name, std::string certificate) {
+tls::detail::PemFile CertsDirectory::put(const std::string& name, std::string certificate) {
   changes_.push_back({{path_of(name), std::move(certificate)}, false});
   return changes_.back().file;
 }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "piccolo/node/store/certificates.hpp"
 #include "piccolo/os/file_descriptor.hpp"
+#include "piccolo/tls/detail/certificates.hpp"
 
 namespace piccolo::cli {
 
@@ -18,17 +18,17 @@ class CertsDirectory {
   explicit CertsDirectory(std::string path);
 
   std::string path_of(const std::string& name) const;
-  std::optional<store::PemFile> find(const std::string& name) const;
+  std::optional<tls::detail::PemFile> find(const std::string& name) const;
   // The key that is there, or a new one.
-  store::PemFile key(const std::string& name);
+  tls::detail::PemFile key(const std::string& name);
   // Adds or replaces a certificate.
-  store::PemFile put(const std::string& name, std::string certificate);
+  tls::detail::PemFile put(const std::string& name, std::string certificate);
   // Each file appears completely or not at all.
   void save() const;
 
  private:
   struct Change {
-    store::PemFile file;
+    tls::detail::PemFile file;
     bool is_key = false;
   };
 

@@ -7,8 +7,6 @@
 #include <sys/stat.h>
 
 #include <cerrno>
-#include <filesystem>
-#include <fstream>
 #include <memory>
 #include <set>
 #include <stdexcept>
@@ -200,15 +198,6 @@ void extract(ArchiveReader& reader, const std::string& to, os::TreeContent& cont
 }
 
 }  // namespace
-
-bool is_bundle_file(const std::string& path) {
-  if (path.ends_with(".zst") || path.ends_with(".tar")) return true;
-  std::error_code ignored;
-  if (!std::filesystem::is_regular_file(path, ignored)) return false;
-  std::string start(4, '\0');
-  std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
-  return start == "\x28\xb5\x2f\xfd";
-}
 
 void write_bundle(const std::string& path, const Bundle& bundle) {
   Bundle with_digests = bundle;

@@ -10,9 +10,6 @@
 
 namespace piccolo::bundle {
 
-// By its name or its first bytes.
-bool is_bundle_file(const std::string& path);
-
 // The file appears completely or not at all.
 void write_bundle(const std::string& path, const Bundle& bundle);
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <ranges>
 #include <stdexcept>
@@ -36,6 +37,16 @@
 
 namespace piccolo::bundle {
 namespace {
+
+// By its name or its first bytes.
+bool is_bundle_file(const std::string& path) {
+  if (path.ends_with(".zst") || path.ends_with(".tar")) return true;
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(path, ignored)) return false;
+  std::string start(4, '\0');
+  std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
+  return start == "\x28\xb5\x2f\xfd";
+}
 
 const std::vector<std::string>& values_of(const sim::ExtensionFlags& flags, const char* name) {
   static const std::vector<std::string> none;
