@@ -25,6 +25,12 @@ set(piccolo_pc_nghttp2 libnghttp2)
 set(piccolo_pc_Threads -pthread)
 set(piccolo_pc_zydis -lZydis)
 set(piccolo_pc_lua -l:liblua5.1-c++.a)
+if(TARGET tomlplusplus::tomlplusplus)
+  get_target_property(type tomlplusplus::tomlplusplus TYPE)
+  if(type STREQUAL "INTERFACE_LIBRARY")  # only headers, and no module
+    set(piccolo_pc_tomlplusplus "")
+  endif()
+endif()
 
 # Installs piccolo-NAME.pc. The libraries are static, so it has no private dependencies. Its paths are relative to itself.
 function(piccolo_install_pkg_config name)

@@ -1,9 +1,15 @@
 # Piccolo's own Boost. It is independent of the Boost of the project that adds this directory, and of the program that links Piccolo:
 # private_boost.hpp gives it other names and the default settings.
 
-# Rejects a directory unless its Boost has the internals of Asio that net_real/src/watch.hpp uses.
+# These have the internals of Asio that net_real/src/watch.hpp uses.
+set(piccolo_known_boost "^#define BOOST_VERSION 10(8[1-9]|9[01])")
+
+# A subproject prefers Debian's versions, because the project's own Boost can be incomplete.
 function(piccolo_validate_boost result directory)
-  file(STRINGS ${directory}/boost/version.hpp version REGEX "^#define BOOST_VERSION 108[1-3]")
+  if(NOT PROJECT_IS_TOP_LEVEL)
+    set(piccolo_known_boost "^#define BOOST_VERSION 108[1-3]")
+  endif()
+  file(STRINGS ${directory}/boost/version.hpp version REGEX "${piccolo_known_boost}")
   if(NOT version)
     set(${result} FALSE PARENT_SCOPE)
   endif()
