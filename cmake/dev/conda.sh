@@ -3,6 +3,13 @@
 
 conda_program() { command -v micromamba || command -v mamba || command -v conda; }
 
+# conda_create PREFIX PACKAGE...
+conda_create() {
+    local conda
+    conda=$(conda_program) || die "found neither micromamba nor conda: install one of them"
+    "$conda" create --yes --quiet --override-channels --prefix "$@" --channel conda-forge
+}
+
 # Installs environment.yml, unless build/environment has it already, and uses it for all later commands.
 use_conda_environment() {
     local prefix=$PWD/build/environment conda

@@ -40,6 +40,18 @@ test_install() {
     [[ ${1:-} == packages ]] || as_root tests/install/empty_debian fetch
 }
 
+test_conda() {
+    local work=$PWD/build/conda-package page
+    need python3-markdown-it node-d3 libjs-chart.js
+    rm -rf "$work"
+    conda_create "$work/builder" rattler-build
+    "$work/builder/bin/rattler-build" build --recipe cmake/packaging/conda --output-dir "$work/channel"
+    conda_create "$work/user" --channel "$work/channel" piccolo gxx cmake make
+    for page in install echo-cluster first-world real-nodes write-ahead-log; do
+        PATH=$work/user/bin:$PATH /usr/bin/python3 -B tests/docs/run_page.py "$work/user" "docs/start/$page.md"
+    done
+}
+
 # test_bundles [CASE...]
 test_bundles() {
     need debootstrap
