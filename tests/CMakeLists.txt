@@ -1,5 +1,9 @@
 find_package(Catch2 REQUIRED)  # 2.13 or 3
 find_package(rapidcheck REQUIRED)
+string(REGEX MATCH "stdlib=libc[+][+]" uses_libcxx "${CMAKE_CXX_FLAGS}")
+if(uses_libcxx)  # property.hpp skips the properties, but their generators still name its functions
+  target_link_options(rapidcheck INTERFACE LINKER:--unresolved-symbols=ignore-in-object-files)
+endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 list(APPEND CMAKE_MODULE_PATH ${Catch2_DIR})
 include(Catch)
@@ -21,8 +25,11 @@ target_compile_options(piccolo_test_main PRIVATE -O0)
 function(piccolo_test_settings name)
   add_library(${name}_options INTERFACE)
   target_include_directories(${name}_options INTERFACE . $<TARGET_PROPERTY:piccolo_net_sim,INTERFACE_INCLUDE_DIRECTORIES>)
-  target_link_libraries(${name}_options INTERFACE piccolo_options fmt::fmt Catch2::Catch2 rapidcheck_catch)
+  target_link_libraries(${name}_options INTERFACE piccolo_options fmt::fmt Catch2::Catch2 rapidcheck)
   target_compile_options(${name}_options INTERFACE ${ARGN})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22)
+    target_compile_options(${name}_options INTERFACE "SHELL:-Xclang -Wno-c2y-extensions")  # __COUNTER__; after -Wpedantic
+  endif()
   # An exception in an assertion ends its case, instead of only that assertion.
   target_compile_definitions(${name}_options INTERFACE CATCH_CONFIG_FAST_COMPILE)
   file(CONFIGURE OUTPUT ${name}.cpp CONTENT "")
@@ -37,6 +44,13 @@ endif()
 # GCC PR 105651 and similar: false warnings about optimised copies of std::string.
 piccolo_test_settings(optimised_tests -O1 -Wno-maybe-uninitialized
   "$<$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>:-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
+
+# With the newest Catch2, or with libc++, campaigns in a test need the adapter.
+file(CONFIGURE OUTPUT adapter.cpp CONTENT "#include \"catch.hpp\"\n#include <piccolo/sim/adapters/catch2.hpp>\n")
+add_library(piccolo_test_adapter OBJECT ${CMAKE_CURRENT_BINARY_DIR}/adapter.cpp)
+target_include_directories(piccolo_test_adapter PRIVATE ${PROJECT_SOURCE_DIR}/sim/include)
+target_link_libraries(piccolo_test_adapter PRIVATE plain_tests_options)
+target_precompile_headers(piccolo_test_adapter REUSE_FROM plain_tests)
 
 # lld links a test program in a sixth of the time of GNU ld. The product and the programs under test keep the default linker.
 add_library(fast_linker INTERFACE)
@@ -124,7 +138,7 @@ function(piccolo_test target)
   if(arg_OPTIMISED AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set(settings optimised_tests)
   endif()
-  target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo::os piccolo_test_main)
+  target_link_libraries(${target} PRIVATE ${settings}_options ${arg_LIBRARIES} piccolo::os piccolo_test_main piccolo_test_adapter)
   target_precompile_headers(${target} REUSE_FROM ${settings})
   if(NOT folder MATCHES "^(campaign|guards|os)$")  # these test stack traces and replaced symbols, as users' programs have them
     target_link_libraries(${target} PRIVATE fast_linker)

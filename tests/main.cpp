@@ -5,6 +5,7 @@
 #define CATCH_CONFIG_RUNNER
 #include <atomic>
 #include <iostream>
+#include <new>  // for Catch2 2
 #include <string>
 
 #include "catch.hpp"

@@ -1,38 +1,61 @@
 # shellcheck shell=bash
-# The long tests of other toolchains. `dev` reads this file.
+# shellcheck disable=SC2154 # the lists of packages are those of dev
+# The long tests of other toolchains. Each has a preset of its name. `dev` reads this file.
 
-# build_with NAME OPTION...: an optimised `piccolo` in build/NAME, with plain CMake.
-build_with() {
-    cmake -S . -B "build/$1" -G Ninja -DPICCOLO_WERROR=ON "-DCMAKE_PROJECT_INCLUDE=$PWD/tests/compilers/header_only.cmake" "${@:2}"
-    cmake --build "build/$1" --parallel "$(nproc)" --target piccolo
-}
+framework=(core config os net_sim net_real service sim)
 
-# compare_hashes COMMAND...: the command starts a `piccolo`, which need not have the store.
+fingerprint() { "$@" --shard none --check none --json | grep -o '"fingerprint": *"[0-9a-f]*"'; }
+
+# compare_hashes PRESET ARGUMENT...: a campaign must give the same runs as with Debian's g++.
 compare_hashes() {
-    local campaign=(sim --seeds 1..1000 --shard none --check none --json) ours theirs
-    build_product piccolo
-    ours=$(build/release/bin/piccolo "${campaign[@]}" | grep -o '"fingerprint": *"[0-9a-f]*"')
-    theirs=$("$@" "${campaign[@]}" | grep -o '"fingerprint": *"[0-9a-f]*"')
+    local ours theirs
+    ours=$(fingerprint build/release/bin/piccolo "${@:2}")
+    theirs=$(fingerprint "build/$1/bin/piccolo" "${@:2}")
     [[ $ours == "$theirs" ]] || die "the runs differ: $ours and $theirs; tests/compilers/same_hashes shows where"
-    echo "dev: 1,000 seeds have the trace hashes of build/release"
+    echo "dev: 'piccolo ${*:2}' has the trace hashes of build/release"
 }
 
+# check_framework PRESET
+check_framework() {
+    build "$1" --target "${framework[@]/#/tests_of_}"
+    compare_hashes "$1" sim --seeds 1..1000
+    run_ctest "$1" -L "$(component_labels "${framework[@]}")"
+}
+
+# conda-forge has neither Zydis nor a Lua for C++. These, the C library and the programs under test are Debian's.
+test_newest() {
+    need_all_for_tests
+    build_product piccolo
+    local system_path=$PATH tools=$PWD/build/packages/newest
+    use_conda_environment
+    mkdir -p "$tools"
+    ln -sf "$PWD"/build/environment/bin/{g++,c++,cmake,ctest} "$tools"
+    export PATH=$tools:$system_path CXXFLAGS="--sysroot=/ -idirafter /usr/include/x86_64-linux-gnu -B/usr/lib/x86_64-linux-gnu"
+    build newest
+    [[ build/newest/private_boost/boost -ef build/environment/include/boost ]] ||
+        die "the build took Debian's Boost: add conda-forge's version to cmake/private_boost.cmake"
+    compare_hashes newest sim --seeds 1..1000
+    compare_hashes newest sim --world store --seeds 1..100
+    LDFLAGS=-L$PWD/build/environment/lib run_ctest newest
+}
+
+# Only version 2 of Catch2 is header-only.
 test_libcxx() {
-    local prefix=$PWD/build/packages/libcxx
-    (
-        use_conda_environment
-        [[ -x $prefix/bin/clang++ ]] || "$(conda_program)" create -y -q -c conda-forge -p "$prefix" clangxx libcxx-devel
-        build_with libcxx "-DCMAKE_CXX_COMPILER=$prefix/bin/clang++" -DCMAKE_CXX_FLAGS=-stdlib=libc++ \
-            "-DCMAKE_IGNORE_PREFIX_PATH=/usr;/;/usr/local"
-    )
-    compare_hashes build/libcxx/bin/piccolo
+    need "${build_packages[@]}" nftables curl openssl
+    build_product piccolo
+    local packages
+    mapfile -t packages < <(sed -n '/^dependencies:/,$ {/catch2/d; s/^  - //p}' environment.yml)
+    [[ -d build/packages/libcxx ]] || conda_create "$PWD/build/packages/libcxx" "${packages[@]}" 'catch2<3' clangxx libcxx-devel
+    check_framework libcxx
 }
 
-# It has none of the optional libraries.
 test_aarch64() {
-    # shellcheck disable=SC2154 # the list is that of dev
-    need "${build_packages[@]}" g++-aarch64-linux-gnu qemu-user
-    build_with aarch64 -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ \
-        -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON
-    compare_hashes qemu-aarch64 -L /usr/aarch64-linux-gnu build/aarch64/bin/piccolo
+    if [[ -z ${QEMU_LD_PREFIX:-} ]]; then
+        need "${build_packages[@]}" "${harness_packages[@]}" nftables curl openssl g++-aarch64-linux-gnu qemu-user
+        build_product piccolo
+        [[ -d build/packages/arm64 ]] ||
+            tests/compilers/unpack_arm64 build/packages/arm64 lib{fmt,spdlog,tomlplusplus,ssl,dw,nghttp2,rapidcheck}-dev
+        exec tests/compilers/with_qemu ./dev test-long aarch64 --
+    fi
+    check_framework aarch64
 }

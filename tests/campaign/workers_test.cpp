@@ -141,9 +141,15 @@ TEST_CASE("a call of exit is a violation of its seed") {
 }
 
 TEST_CASE("an exception that leaves a noexcept function is a violation of its seed") {
+#ifdef _LIBCPP_VERSION
+  check_all(told_of(Deed::terminate),
+            "crash: SIGABRT: libc++abi: terminating due to uncaught exception of type "
+            "std::runtime_error: the last straw");
+#else
   check_all(told_of(Deed::terminate),
             "crash: SIGABRT: terminate called after throwing an instance of 'std::runtime_error': "
             "the last straw");
+#endif
 }
 
 TEST_CASE("the report of a crash ends with the last output of the program") {

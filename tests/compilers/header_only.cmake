@@ -1,4 +1,4 @@
-# For a toolchain that cannot link the installed fmt, spdlog and toml++, because they are for another processor or standard library.
+# For a toolchain that cannot link the installed fmt, spdlog and toml++, because they are for another standard library.
 find_path(PICCOLO_HEADER_ONLY fmt/format.h REQUIRED)
 foreach(target IN ITEMS fmt::fmt spdlog::spdlog tomlplusplus::tomlplusplus)
   add_library(${target} INTERFACE IMPORTED)

@@ -126,9 +126,10 @@ class Reader:
 
     def read(self, page):
         """Returns the number of checked blocks."""
-        environment = {name: os.environ[name] for name in ("CXX", "CMAKE_GENERATOR", "TMPDIR") if name in os.environ} | {
+        inherited = ("CXX", "CXXFLAGS", "CMAKE_GENERATOR", "TMPDIR")
+        environment = {name: os.environ[name] for name in inherited if name in os.environ} | {
             "PATH": f"{self.prefix}/bin:{Path(shutil.which('cmake')).parent}:/usr/bin:/bin:/usr/sbin",
-            "CMAKE_PREFIX_PATH": str(self.prefix),
+            "CMAKE_PREFIX_PATH": f"{self.prefix}:{os.environ.get('CMAKE_PREFIX_PATH', '')}",
             "HOME": str(self.home),
             "LANG": "C.UTF-8",
             "COLUMNS": "200",

@@ -5,6 +5,7 @@
 #include <netdb.h>
 #include <sys/random.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -186,6 +187,7 @@ PICCOLO_INTERPOSE_OPENAT(openat64)
 
 static const bool syscall_is_known = know("syscall");
 extern "C" long syscall(long number, ...) noexcept {
+  if (number == SYS_gettid) return gettid();  // libc++ calls this while it initialises a static
   static_cast<void>(syscall_is_known);
   refuse("syscall");
   static const auto next = behind(&syscall, "syscall");

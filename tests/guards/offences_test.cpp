@@ -105,7 +105,7 @@ PICCOLO_PLANT(open, use(::open("/dev/urandom", O_RDONLY)))
 PICCOLO_PLANT(open64, use(open64("/dev/random", O_RDONLY)))
 PICCOLO_PLANT(openat, use(openat(AT_FDCWD, "/dev/urandom", O_RDONLY)))
 PICCOLO_PLANT(openat64, use(openat64(AT_FDCWD, "/dev/random", O_RDONLY)))
-PICCOLO_PLANT(syscall, use(::syscall(SYS_gettid)))
+PICCOLO_PLANT(syscall, use(::syscall(SYS_getppid)))
 
 TEST_CASE("every guarded function has a test") {
   const auto functions = interposed_functions();
@@ -130,6 +130,9 @@ TEST_CASE("a node that reads a file through C++ is caught") {
 }
 
 TEST_CASE("a node that uses the user's locale is caught") {
+#ifdef _LIBCPP_VERSION
+  return test::skip("libc++ leaves this to calls within the C library");
+#endif
   CHECK(said_by([] { use(std::locale("")); }) == "simulated code called getenv\n");
 }
 

@@ -23,8 +23,8 @@ CONFIG = '[node.db]\nrun = "sleep 1000"\n'
 CMAKE_NAMES = {"libfmt-dev": "fmt", "libtomlplusplus-dev": "tomlplusplus", "libspdlog-dev": "spdlog", "libzydis-dev": "zydis",
                "libboost1.81-dev": "Boost", "libcli11-dev": "CLI11", "nlohmann-json3-dev": "nlohmann_json"}  # fmt: skip
 HAS_POSIX = os.uname().machine == "x86_64"
-for _name in ("CXXFLAGS", "CMAKE_BUILD_TYPE"):
-    os.environ.pop(_name, None)
+os.environ.pop("CMAKE_BUILD_TYPE", None)
+os.environ["CXXFLAGS"] = re.sub(r"(^| )-(O|W|std=)\S*", "", os.environ.get("CXXFLAGS", ""))
 
 
 def documented_packages(component, to_build):
@@ -106,7 +106,7 @@ class Installed(UserProject):
         archives = [each for each in self.prefix.glob("lib*/**/libpiccolo_*.a") if each.read_bytes().startswith(b"!<arch>")]
         listed = self.run_all("nm", "--extern-only", "--format=just-symbols", *archives)
         symbols = set(listed.split())
-        for part in ("4asio", "6system", "13re_detail_500", "5beast"):
+        for part in ("4asio", "6system", "13re_detail_", "5beast"):
             self.assertTrue(any(f"13piccolo_boost{part}" in each for each in symbols), part)
         shared = {each for each in symbols if re.search(r"(?<![a-z]_)(boost|asio_)|4mpl_", each) and "piccolo_boost" not in each}
         # Weak references, which tell Piccolo whether the program has Asio's signals or Boost.Test.
@@ -193,7 +193,8 @@ class Subproject(UserProject):
             include_directories(BEFORE "{other}")
             add_compile_definitions(BOOST_ASIO_DISABLE_THREADS BOOST_NO_EXCEPTIONS=1 BOOST_REGEX_MAX_BLOCKS=1)
             add_compile_options(-DBOOST_ASIO_SEPARATE_COMPILATION -DBOOST_BEAST_SEPARATE_COMPILATION)
-            """, f"-DCMAKE_PREFIX_PATH={other.parent}", "-DCMAKE_CXX_FLAGS=-DBOOST_ASIO_DISABLE_EPOLL -DBOOST_ASIO_NO_DEPRECATED")
+            """, f"-DCMAKE_PREFIX_PATH={other.parent}",
+            f"-DCMAKE_CXX_FLAGS={os.environ['CXXFLAGS']} -DBOOST_ASIO_DISABLE_EPOLL -DBOOST_ASIO_NO_DEPRECATED")
         for source, text in alone.items():
             self.assertTrue("namespace piccolo_boost" in text, f"{source} has no private Boost")
             self.assertTrue(text == beside[source], f"the project's Boost changes {source}")
@@ -213,14 +214,14 @@ class Subproject(UserProject):
         (self.root / "other.cpp").touch()
         fetch = re.sub(r"https://\S+", self.repository(), FETCH) + "add_library(other STATIC other.cpp)\n"
         project = PROJECT.replace(FIND, fetch) + (TESTS + RUN_TEST) * HAS_POSIX
-        told = self.configure(project, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "-DCMAKE_CXX_STANDARD=20")
+        told = self.configure(project, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "-DCMAKE_CXX_STANDARD=14")
         self.assertIn("Piccolo's own sources are compiled with -O2", told)
         commands = json.loads((self.root / "build/compile_commands.json").read_text(encoding="utf-8"))
         own = {Path(each["file"]).name: each["command"] for each in commands if Path(each["file"]).parent == self.root}
         self.assertEqual(sorted(own), ["main.cpp", "other.cpp"])
         for command in own.values():
             self.assertNotRegex(command, " -O| -W")
-        self.assertIn("-std=gnu++20", own["other.cpp"])
+        self.assertIn("-std=gnu++14", own["other.cpp"])
         theirs = [each["command"] for each in commands if Path(each["file"]).parent != self.root]
         self.assertEqual(any("/piccolo-run.dir/" in command for command in theirs), HAS_POSIX)
         self.assertGreater(len(theirs), 5)

@@ -9,6 +9,7 @@ import unittest
 from pathlib import Path
 
 CMAKE, BUILD, COMPILER = sys.argv[1:4]
+OWN_FLAGS = [word for name in ("CXXFLAGS", "LDFLAGS") for word in shlex.split(os.environ.get(name, ""))]
 LINES_OF_0_3 = {
     "sim": "-lpiccolo_sim -lpiccolo_net_sim -lpiccolo_os -lpiccolo_config -lpiccolo_core -ldw -lelf -lfmt -ltomlplusplus",
     "store": "-lpiccolo_store -lpiccolo_raft -lpiccolo_node -lpiccolo_config -lpiccolo_core -llua5.1-c++ -lssl -lcrypto -lfmt "
@@ -36,7 +37,8 @@ class LinkLines(unittest.TestCase):
         symbols = [line.split()[2] for line in output_of("nm", "--defined-only", archive).splitlines() if " T " in line]
         self.assertTrue(symbols, name)
         Path("wanted").write_text("".join(f"-u {each}\n" for each in symbols))
-        done = subprocess.run([COMPILER, "main.o", "-Wl,@wanted", *flags], capture_output=True, text=True, check=False)
+        command = [COMPILER, *OWN_FLAGS, "main.o", "-Wl,@wanted", *flags]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, f"{name}: {flags}\n{done.stderr[:2000]}")
 
     def test_pkg_config_has_all_that_each_library_needs(self):

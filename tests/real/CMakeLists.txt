@@ -1,4 +1,3 @@
-find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers)
 piccolo_test(test_real
   SOURCES
     allocation_test.cpp
@@ -16,11 +15,12 @@ piccolo_test(test_real
     stream_test.cpp
     support.cpp
     world_test.cpp
-  LIBRARIES piccolo::node piccolo::net_real Boost::headers
+  LIBRARIES piccolo::node piccolo::net_real
   PIECES
     PIECE allocations.cpp
     PIECE own_asio_test.cpp
     PIECE forget_test.cpp resolver_test.cpp share_test.cpp stream_test.cpp)
+target_include_directories(test_real SYSTEM PRIVATE ${piccolo_boost_directory})
 target_compile_definitions(test_real PRIVATE PICCOLO_SANITIZE="${PICCOLO_SANITIZE}")
 if(PICCOLO_SANITIZE)
   target_compile_definitions(test_real PRIVATE PICCOLO_SANITIZED)

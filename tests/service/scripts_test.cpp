@@ -17,6 +17,9 @@ using conformance::Backend;
 
 // The script is a function of its seed.
 void check_scripts(int count, const std::function<std::string(Draws)>& differences_of) {
+#ifdef _LIBCPP_VERSION
+  return piccolo::test::skip("the packages of rapidcheck need libstdc++");
+#endif
   rc::detail::TestParams settings = rc::detail::configuration().testParams;
   settings.maxSuccess = settings.maxSuccess * count / rc::detail::TestParams().maxSuccess;
   settings.disableShrinking = true;

@@ -34,7 +34,8 @@ struct Server final : store::LinkHandler {
 
   void received(raft::Message message) override {
     for (const MemberStatus& member : links->members()) {
-      if (member.hello->server == message.from) clusters.push_back(member.hello->cluster);
+      if (member.hello && member.hello->server == message.from)
+        clusters.push_back(member.hello->cluster);
     }
     messages.push_back(std::move(message));
   }

@@ -34,7 +34,7 @@ piccolo_test(unit_tests
 
 # A dropped task must fail to compile with this project's warnings. The same file compiles if the task is awaited, so the error
 # has no other cause.
-set(compile_task ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only -Werror=unused-result
+set(compile_task ${CMAKE_CXX_COMPILER} -std=c++23 -fsyntax-only -Werror=unused-result -Werror=unused-value
     -I${PROJECT_SOURCE_DIR}/core/include ${CMAKE_CURRENT_SOURCE_DIR}/compile/dropped_task.cpp)
 piccolo_command_test("unit:task: a dropped task does not compile" COMMAND ${compile_task}
   EXIT_CODE 1 OUTPUT "error: [^\n]*a task that is not awaited never runs")
