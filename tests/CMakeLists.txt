@@ -56,7 +56,7 @@ target_precompile_headers(piccolo_test_adapter REUSE_FROM plain_tests)
 add_library(fast_linker INTERFACE)
 find_program(PICCOLO_LLD ld.lld)
 mark_as_advanced(PICCOLO_LLD)
-if(PICCOLO_LLD AND NOT PICCOLO_SANITIZE)
+if(PICCOLO_LLD AND NOT PICCOLO_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   target_link_options(fast_linker INTERFACE -fuse-ld=lld)
 endif()
 

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # the lists of packages are those of dev
-# The long tests of other toolchains. Each has a preset of its name. `dev` reads this file.
+# The long tests of other toolchains. Each has a preset of its name. Its packages keep their versions until `./dev clean`.
+# A skip fails them as in CI. `dev` reads this file.
 
 framework=(core config os net_sim net_real service sim)
 
@@ -19,7 +20,7 @@ compare_hashes() {
 check_framework() {
     build "$1" --target "${framework[@]/#/tests_of_}"
     compare_hashes "$1" sim --seeds 1..1000
-    run_ctest "$1" -L "$(component_labels "${framework[@]}")"
+    CI=true run_ctest "$1" -L "$(component_labels "${framework[@]}")"
 }
 
 # conda-forge has neither Zydis nor a Lua for C++. These, the C library and the programs under test are Debian's.
@@ -36,7 +37,7 @@ test_newest() {
         die "the build took Debian's Boost: add conda-forge's version to cmake/private_boost.cmake"
     compare_hashes newest sim --seeds 1..1000
     compare_hashes newest sim --world store --seeds 1..100
-    LDFLAGS=-L$PWD/build/environment/lib run_ctest newest
+    CI=true LDFLAGS=-L$PWD/build/environment/lib run_ctest newest
 }
 
 # Only version 2 of Catch2 is header-only.
@@ -45,17 +46,18 @@ test_libcxx() {
     build_product piccolo
     local packages
     mapfile -t packages < <(sed -n '/^dependencies:/,$ {/catch2/d; s/^  - //p}' environment.yml)
-    [[ -d build/packages/libcxx ]] || conda_create "$PWD/build/packages/libcxx" "${packages[@]}" 'catch2<3' clangxx libcxx-devel
+    [[ -x build/packages/libcxx/bin/clang++ ]] ||
+        conda_create "$PWD/build/packages/libcxx" "${packages[@]}" 'catch2<3' clangxx libcxx-devel
     check_framework libcxx
 }
 
 test_aarch64() {
-    if [[ -z ${QEMU_LD_PREFIX:-} ]]; then
+    if [[ -z ${DEV_HAS_QEMU:-} ]]; then
         need "${build_packages[@]}" "${harness_packages[@]}" nftables curl openssl g++-aarch64-linux-gnu qemu-user
         build_product piccolo
         [[ -d build/packages/arm64 ]] ||
             tests/compilers/unpack_arm64 build/packages/arm64 lib{fmt,spdlog,tomlplusplus,ssl,dw,nghttp2,rapidcheck}-dev
-        exec tests/compilers/with_qemu ./dev test-long aarch64 --
+        DEV_HAS_QEMU=1 exec tests/compilers/with_qemu ./dev test-long aarch64 --
     fi
     check_framework aarch64
 }

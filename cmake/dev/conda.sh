@@ -27,10 +27,10 @@ use_conda_environment() {
 
 # With these tools, CMake names the libraries that are missing.
 need_without_apt() {
-    local program missing=()
+    local program absent=()
     # A tree that was configured with the libraries of the system keeps them.
     if [[ -d build/environment || ! -f build/release/build.ninja ]] && conda_program >/dev/null; then use_conda_environment; fi
-    for program in g++ cmake ninja python3; do command -v "$program" >/dev/null || missing+=("$program"); done
-    ((${#missing[@]} == 0)) ||
-        die "not found: ${missing[*]}. Install micromamba or conda, or else these and the libraries of environment.yml"
+    for program in g++ cmake ninja python3; do command -v "$program" >/dev/null || absent+=("$program"); done
+    ((${#absent[@]} == 0)) ||
+        die "not found: ${absent[*]}. Install micromamba or conda, or else these and the libraries of environment.yml"
 }

@@ -42,7 +42,7 @@ test_install() {
 
 test_conda() {
     local work=$PWD/build/conda-package page
-    need python3-markdown-it node-d3 libjs-chart.js
+    need python3-markdown-it
     rm -rf "$work"
     conda_create "$work/builder" rattler-build
     "$work/builder/bin/rattler-build" build --recipe cmake/packaging/conda --output-dir "$work/channel"

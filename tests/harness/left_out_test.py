@@ -20,7 +20,8 @@ def silent_conditions(text):
         elif line.startswith("endif("):
             condition, branches = blocks.pop()
             with_tests = sum(any(map(ADDS_TESTS.match, lines)) for lines in branches)
-            if with_tests == (0 if "return()" in branches[0] else 1):
+            only_lists = {line.split("(")[0] for line in filter(ADDS_TESTS.match, branches[0])} == {"piccolo_left_out"}
+            if with_tests == (0 if "return()" in branches[0] else 1) and not only_lists:
                 found.append(condition)
             blocks[-1][1][-1].extend(filter(ADDS_TESTS.match, branches[0]))
         else:
@@ -37,7 +38,8 @@ class LeftOut(unittest.TestCase):
     def test_it_finds_each_form(self):
         for body in ("add_test(x)", "return()", "add_subdirectory(x)", "else()\npiccolo_test(x)"):
             self.assertEqual(silent_conditions(f"if(A)\n{body}\nendif()"), ["if(A)"])
-        for body in ("set(x)", "add_test(x)\nelse()\npiccolo_left_out(x y)", "piccolo_left_out(x y)\nreturn()"):
+        for body in ("set(x)", "add_test(x)\nelse()\npiccolo_left_out(x y)", "piccolo_left_out(x y)\nreturn()",
+                     "piccolo_left_out(x y)"):
             self.assertEqual(silent_conditions(f"if(A)\n{body}\nendif()"), [])
 
 

@@ -1,4 +1,4 @@
-# The framework and the program piccolo. conda-forge lacks libraries that the store and piccolo-run need.
+# The framework and the program piccolo. conda-forge lacks libraries that the store, piccolo-run and report pages need.
 # `./dev test-long conda` builds and tests this recipe.
 package:
   name: piccolo
@@ -46,6 +46,4 @@ tests:
 about:
   summary: A networking framework for C++, with a deterministic simulator that injects faults
   license: Apache-2.0
-  license_file:
-    - LICENSE
-    - cmake/packaging/copyright
+  license_file: LICENSE
