@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -42,6 +43,17 @@ int flags_of(OpenMode mode) noexcept {
 struct CloseFolder {
   void operator()(DIR* folder) const noexcept { static_cast<void>(::closedir(folder)); }
 };
+
+ssize_t append_to(int file, const iovec& bytes) noexcept {
+  const ssize_t took = ::pwritev2(file, &bytes, 1, 0, RWF_APPEND);
+  if (took >= 0 || errno != EOPNOTSUPP) return took;
+  // qemu lacks that call. O_APPEND on the descriptor itself would also move other writes.
+  if (::write(file, bytes.iov_base, 0) < 0) return -1;  // it is not open for writing
+  std::array<char, 32> path{};
+  static_cast<void>(std::snprintf(path.data(), path.size(), "/proc/self/fd/%d", file));
+  const os::FileDescriptor appending(::open(path.data(), O_WRONLY | O_APPEND | O_CLOEXEC));
+  return appending.valid() ? ::writev(appending.get(), &bytes, 1) : -1;
+}
 
 }  // namespace
 
@@ -173,10 +185,10 @@ void FileCall::read() noexcept {
 void FileCall::write() noexcept {
   while (number < size_) {
     const iovec rest{bytes_.get() + number, size_ - number};
-    const bool appends = kind_ == Kind::append;
-    const off_t at = appends ? 0 : static_cast<off_t>(offset_ + number);
-    const ssize_t took =
-        uninterrupted([&] { return ::pwritev2(file_, &rest, 1, at, appends ? RWF_APPEND : 0); });
+    const auto at = static_cast<off_t>(offset_ + number);
+    const ssize_t took = uninterrupted([&] {
+      return kind_ == Kind::append ? append_to(file_, rest) : ::pwritev2(file_, &rest, 1, at, 0);
+    });
     if (took < 0) return check(-1);
     number += static_cast<std::uint64_t>(took);
   }
