@@ -64,7 +64,7 @@ endif()
 set(skip_code 4)
 
 set(default_timeout 300)  # seconds
-if(PICCOLO_SANITIZE)
+if(PICCOLO_SANITIZE OR CMAKE_CROSSCOMPILING)
   set(default_timeout 1200)
 endif()
 

@@ -46,7 +46,7 @@ test_conda() {
     rm -rf "$work"
     conda_create "$work/builder" rattler-build
     "$work/builder/bin/rattler-build" build --recipe cmake/packaging/conda --output-dir "$work/channel"
-    conda_create "$work/user" --channel "$work/channel" piccolo gxx cmake make
+    conda_create "$work/user" --channel "$work/channel" piccolo gxx cmake make rapidcheck
     for page in install echo-cluster first-world real-nodes write-ahead-log; do
         PATH=$work/user/bin:$PATH /usr/bin/python3 -B tests/docs/run_page.py "$work/user" "docs/start/$page.md"
     done

@@ -14,6 +14,6 @@ target_compile_definitions(shrink_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SO
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME "shrink:command"
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/command_test.py $<TARGET_FILE:zoo>)
-set_tests_properties("shrink:command" PROPERTIES LABELS shrink TIMEOUT 300)
+set_tests_properties("shrink:command" PROPERTIES LABELS shrink TIMEOUT ${default_timeout})
 
 piccolo_add_test(NAME shrink:regressions COMMAND zoo REPROS ../regressions PROPERTIES LABELS shrink TIMEOUT ${default_timeout})
