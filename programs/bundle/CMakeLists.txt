@@ -3,4 +3,4 @@ piccolo_component(bundle DEPENDS piccolo::programs PRIVATE_DEPENDS piccolo::os p
   piccolo::compose)
 target_include_directories(piccolo_bundle PRIVATE ../src ../file/src ${PROJECT_SOURCE_DIR}/sim/src)
 piccolo_in_pieces(piccolo_bundle)
-piccolo_link_optional(bundle piccolo_libarchive src/archive_file.cpp)
+piccolo_link_optional(bundle libarchive piccolo_libarchive src/archive_file.cpp)

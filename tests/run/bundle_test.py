@@ -34,7 +34,7 @@ class BundleTest(Project):
     def setUp(self):
         super().setUp()
         self.write("client.sh", CLIENT)
-        self.write("settings", "limit=1\n", 0o600)
+        self.write("settings", "limit=1\n", 0o644)
         self.write("données/a b", "")
         Path(os.fsdecode(b"donn\xc3\xa9es/\xff\n%41")).touch()
         self.write("unread.txt", "")
@@ -207,6 +207,24 @@ class Damage(BundleTest):
         done = piccolo("replay", "huge.tar", preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_DATA, (1 << 28, 1 << 28)))
         self.assertEqual(done.code, 2)
         self.assertIn("too large", done.err)
+
+
+class PrivateFiles(BundleTest):
+    def test_modes_and_git_decide(self):
+        kept = {"committed": 0o600, "new": 0o644, "dist/main.js": 0o644, "deps/a.js": 0o644, "deps/b.js": 0o644,
+                "deps/c.js": 0o644, "deps/package.json": 0o644}
+        private = {"closed": 0o600, "ignored": 0o644, "local/account": 0o644, "local/keys.py": 0o644, "deps/token": 0o640}
+        for name, mode in (kept | private).items():
+            self.write(name, "x", mode)
+        self.write("tls", "-----BEGIN %s-----" % "PRIVATE KEY")
+        self.write(".gitignore", "ignored\nlocal/\ndeps/*\ndist\n")
+        self.write("client.sh", f"cat tls {' '.join(kept | private)}; echo; echo @fail bug\n")
+        self.write("piccolo.toml", '[node.a]\nrun = "sleep 99"\n[client.c]\nrun = "sh client.sh dist/main.js"\n')
+        subprocess.run("git init -q && git add committed && git -c user.name=a -c user.email=a@b commit -qm a",
+                       shell=True, check=True)
+        self.make("--faults", "none", texts=["leaves out the private file"])
+        left_out = {os.path.relpath(line.split()[2]) for line in self.listing.splitlines() if line.endswith("(private)")}
+        self.assertEqual(left_out, {"tls", *private})
 
 
 if __name__ == "__main__":

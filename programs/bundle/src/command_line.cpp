@@ -149,6 +149,7 @@ Selection selection_of(const sim::ChosenWorld& chosen) {
                       {}};
   sim::Programs programs = chosen.scenario.programs;
   for (const sim::ProgramSection* const each : programs.sections()) {
+    selection.commands += each->run.text + '\n';
     const std::string path = programs::search_path_of(*each);
     for (const auto entry : std::views::split(path, ':')) {
       if (std::string_view(entry).starts_with('/'))
@@ -171,6 +172,12 @@ std::string warnings_of(const Selected& selected) {
         "{}\n",
         one_line(selected.left_private.front()),
         count > 1 ? fmt::format(" and {} more", count - 1) : "", count > 1 ? "them" : "it");
+  }
+  for (const std::string& each : selected.unread_repositories) {
+    text += fmt::format(
+        "  warning: `git status` fails in `{}`, so the bundle may have files that Git ignores; fix "
+        "that, or use --bundle-exclude\n",
+        one_line(each));
   }
   for (const std::string& each : selected.kept_secret) {
     text += fmt::format(

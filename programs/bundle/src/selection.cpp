@@ -14,6 +14,7 @@
 #include <set>
 
 #include "piccolo/os/image_paths.hpp"
+#include "private_files.hpp"
 #include "secret_files.hpp"
 #include "secret_keys.hpp"
 #include "secrets/masking.hpp"
@@ -167,7 +168,9 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
   const Exclusions exclusions(bundle, selection.excluded);
   const SecretCopies copies(bundle, selection);
   std::set<std::string> unused(selection.excluded.begin(), selection.excluded.end());
+  const PrivateFiles own = private_files_in_project(bundle, selection.commands);
   Selected selected;
+  selected.unread_repositories = own.unread_repositories;
   for (const auto& [path, content] : bundle.files.contents) {
     const auto is_match = [&](const std::string& pattern) {
       return matches(pattern, path, bundle.project);
@@ -196,6 +199,9 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
       } else if (const std::string name = copies.secret_in(path, content); !name.empty()) {
         reason = "has the secret " + name;
         selected.left_secret.push_back(path);
+      } else if (own.paths.contains(path)) {
+        reason = "private";
+        selected.left_private.push_back(path);
       }
     }
     if (!reason.empty()) bundle.left_out.insert(path);

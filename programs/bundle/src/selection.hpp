@@ -19,14 +19,16 @@ struct Selection {
   std::vector<std::string> included;     // although they are private or secret
   std::vector<std::string> search_path;  // the absolute directories of the programs' `PATH`
   std::set<std::string> inherited = {};  // the paths whose contents come from another bundle
+  std::string commands = {};             // of the programs, each on a line
 };
 
 struct Selected {
   std::vector<std::string> left_private;  // paths that were left out because they are private
   std::vector<std::string> left_secret;   // likewise, because they have secrets
   std::vector<std::string> kept_secret;   // those with secrets that stay because they are inherited
-  std::vector<std::string> unused_patterns;  // of `excluded`
-  std::string list;                          // a line for each file, for people
+  std::vector<std::string> unused_patterns;   // of `excluded`
+  std::set<std::string> unread_repositories;  // see `PrivateFiles`
+  std::string list;                           // a line for each file, for people
 };
 
 // Whether a pattern of `included` is its name or matches its file, or it comes from a bundle and is
