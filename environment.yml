@@ -12,6 +12,7 @@ dependencies:
   - python
   - cli11
   - elfutils
+  - expat
   - fmt
   - libarchive
   - libboost-devel>=1.81

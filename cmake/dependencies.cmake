@@ -3,7 +3,7 @@
 #   piccolo_NAME_uses      other components
 #   piccolo_NAME_links     dependencies of every program that links the component
 #   piccolo_NAME_compiles  dependencies that only its own sources include; an installed Piccolo does not need them
-#   piccolo_NAME_optional  one of its `links` that it can be built without
+#   piccolo_NAME_optional  those of its `links` that it can be built without
 set(piccolo_core_links fmt)
 set(piccolo_core_compiles xxhash)
 set(piccolo_config_uses core)
@@ -31,8 +31,8 @@ set(piccolo_compose_uses program_file)
 set(piccolo_compose_links libfyaml)
 set(piccolo_compose_optional libfyaml)
 set(piccolo_programs_uses program_file posix)
-set(piccolo_programs_links OpenSSL)
-set(piccolo_programs_optional OpenSSL)
+set(piccolo_programs_links OpenSSL expat)
+set(piccolo_programs_optional OpenSSL expat)
 set(piccolo_image_uses config os)
 set(piccolo_image_links libarchive OpenSSL Threads)
 set(piccolo_image_optional libarchive)
@@ -111,6 +111,8 @@ macro(piccolo_find_dependency name)
     piccolo_find_files(piccolo_libarchive libarchive-dev archive.h archive)
   elseif("${name}" STREQUAL "libfyaml")
     piccolo_find_files(piccolo_libfyaml libfyaml-dev libfyaml.h fyaml)
+  elseif("${name}" STREQUAL "expat")
+    piccolo_find_files(piccolo_expat libexpat1-dev expat.h expat)
   elseif("${name}" STREQUAL "nghttp2")
     piccolo_find_files(piccolo_nghttp2 libnghttp2-dev nghttp2/nghttp2.h nghttp2)
   elseif("${name}" STREQUAL "lua")  # built as C++: its errors are exceptions, which run destructors

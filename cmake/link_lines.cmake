@@ -2,13 +2,17 @@
 
 # The dependencies that a library has gained since its first release, which hand-written link lines therefore lack.
 set(piccolo_sim_gained -lnghttp2)
-set(piccolo_programs_gained -lcrypto)
+set(piccolo_programs_gained -lcrypto -lexpat)
 set(piccolo_store_gained libpiccolo_tls.a)
 
 # If a library has gained dependencies, libpiccolo_NAME.a is a linker script that adds them, as glibc's libm.a is.
 function(piccolo_install_library name)
   set(destination ${CMAKE_INSTALL_LIBDIR})
-  if(piccolo_${name}_gained AND NOT piccolo_${name}_falls_back)
+  foreach(dependency IN LISTS piccolo_${name}_lacks)
+    string(REPLACE OpenSSL crypto library ${dependency})
+    list(REMOVE_ITEM piccolo_${name}_gained -l${library})
+  endforeach()
+  if(piccolo_${name}_gained)
     set(script ${PROJECT_BINARY_DIR}/generated/libpiccolo_${name}.a)
     list(JOIN piccolo_${name}_gained " " gained)
     file(CONFIGURE OUTPUT ${script} CONTENT "/* GNU ld script */\nINPUT(piccolo/libpiccolo_${name}.a ${gained})\n")

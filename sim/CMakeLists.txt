@@ -47,7 +47,7 @@ endforeach()
 piccolo_in_pieces(piccolo_sim ${pieces} PIECE src/command/stepper.cpp src/results/when_report.cpp src/trace/export/tcp_bytes.cpp
   PIECE src/command/in_test/check.cpp src/command/in_test/restart.cpp
   PIECE src/command/args.cpp)  # CLI11, which an edit of a command need not compile again
-piccolo_link_optional(sim piccolo_nghttp2 src/trace/traffic/hpack.cpp)
+piccolo_link_optional(sim nghttp2 piccolo_nghttp2 src/trace/traffic/hpack.cpp)
 # Generated sources are long and only exist after a build. clang-tidy does not check them.
 set_source_files_properties(${built_in} ${report_pages} ${gdb_script} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 

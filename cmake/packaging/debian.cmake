@@ -38,7 +38,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(depends "piccolo (= ${CPACK_DEBIAN_PACKAGE_VERSION})" libdw-dev libfmt-dev liblua5.1-0-dev libnghttp2-dev libspdlog-dev
   libssl-dev libtomlplusplus-dev python3)
 if(TARGET piccolo_posix)
-  list(APPEND depends libarchive-dev libfyaml-dev libzydis-dev)
+  list(APPEND depends libarchive-dev libexpat1-dev libfyaml-dev libzydis-dev)
 endif()
 list(JOIN depends ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "cmake, g++")

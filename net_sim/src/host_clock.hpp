@@ -28,6 +28,11 @@ class HostClock {
 
   void drift(TimePoint now, std::int32_t ppm) noexcept;
   void step_wall(Duration by) noexcept;
+  // `wall_is_off` stays, because a program still meets the times that the wrong clock has left.
+  void correct_wall(Duration error) noexcept {
+    step_wall(-error);
+    missed_ -= error;
+  }
   // The clocks stand still between these two calls, and `reaches` must not be called. Then the wall
   // clock catches up.
   void stop(TimePoint now) noexcept;
@@ -45,7 +50,7 @@ class HostClock {
   std::int32_t ppm_ = 0;    // how much too fast they run
   std::int32_t drift_ = 0;  // the same, unless they stand still
   Duration wall_ahead_{0};  // of the monotonic clock
-  Duration missed_{0};      // by the monotonic clock, while it stood still
+  Duration missed_{0};      // by the monotonic clock, while it stood still, and with corrections
 };
 
 }  // namespace piccolo

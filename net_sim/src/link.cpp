@@ -26,7 +26,7 @@ void Link::send(Packet& packet) noexcept {
 }
 
 void Link::keep(Packet& packet) noexcept {
-  if (!collects_ && !is_suspended_) ++world_.faults[FaultKind::hold].observed;
+  if (!collects_ && !is_suspended_) world_.took_effect(FaultKind::hold, {to, from});
   held_.push_back(&packet);
 }
 
@@ -60,7 +60,7 @@ void Link::travel(Packet& packet) noexcept {
 void Link::travel_through_model(Packet& packet) noexcept {
   Draws draws(packet.coordinate ^ draws_);
   const PacketFate fate = model.send(world_.now, packet.wire_bytes, packet.flow->at, draws);
-  count(fate);
+  count(fate, packet.subject);
   if (fate.copies == 0) return lose(packet, fate.loss);
   packet.in_order = !fate.reordered;
   packet.departs = fate.departs;
@@ -101,20 +101,20 @@ bool Link::arrives(Packet& packet) noexcept {
   return true;
 }
 
-void Link::count_cut() noexcept {
-  if (swizzled > 0) ++world_.faults[FaultKind::swizzle].observed;
-  if (model.cuts() > swizzled) ++world_.faults[FaultKind::partition].observed;
+void Link::count_cut(std::uint64_t flow) noexcept {
+  if (swizzled > 0) world_.took_effect(FaultKind::swizzle, {to, from, flow});
+  if (model.cuts() > swizzled) world_.took_effect(FaultKind::partition, {to, from, flow});
 }
 
 void Link::lose(Packet& packet, PacketFate::Loss why) noexcept {
-  if (why == PacketFate::Loss::cut) count_cut();
+  if (why == PacketFate::Loss::cut) count_cut(packet.subject);
   record(EventKind::packet_lost, PacketStep::lost, packet);
   packet.recycle();
 }
 
-void Link::count(const PacketFate& fate) noexcept {
-  const auto bit = [this](bool happened, FaultKind kind) {
-    if (happened) ++world_.faults[kind].observed;
+void Link::count(const PacketFate& fate, std::uint64_t flow) noexcept {
+  const auto bit = [this, flow](bool happened, FaultKind kind) {
+    if (happened) world_.took_effect(kind, {to, from, kind == FaultKind::loss ? flow : 0});
   };
   bit(fate.delayed_by_fault, FaultKind::delay);
   bit(fate.loss == PacketFate::Loss::fault, FaultKind::loss);

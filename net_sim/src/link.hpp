@@ -28,7 +28,7 @@ class Link {
   // The packet is at the end of the link. Returns false if it is lost there, and so recycled.
   bool arrives(Packet& packet) noexcept;
 
-  void count_cut() noexcept;  // counts a loss because the link is cut
+  void count_cut(std::uint64_t flow) noexcept;  // counts a loss because the link is cut
 
   void reseed(std::uint64_t draws) noexcept { draws_ = draws; }
 
@@ -71,7 +71,7 @@ class Link {
   [[gnu::noinline]] void lose(Packet& packet, PacketFate::Loss why) noexcept;
   void record(EventKind kind, PacketStep step, const Packet& packet) noexcept;
   [[gnu::noinline]] void show(PacketStep step, const Packet& packet) noexcept;
-  void count(const PacketFate& fate) noexcept;
+  void count(const PacketFate& fate, std::uint64_t flow) noexcept;
   void redistribute();  // after a change of the rate: new times for the packets in the queue
 
   WorldImpl& world_;

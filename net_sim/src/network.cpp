@@ -92,7 +92,7 @@ Result<Listener> SimNetwork::listen(const Endpoint& local, const ListenOptions& 
              (!options.reuse_address && !options.share_port && lingers(host, wanted))) {
     return failure(std::errc::address_in_use);
   } else if (host.taken_ports.contains(bound.port)) {
-    ++world_.faults[FaultKind::port_taken].observed;
+    world_.took_effect(FaultKind::port_taken, {host.id});
     return failure(std::errc::address_in_use);
   }
   holder_.process.last_port = bound.port;
@@ -115,7 +115,7 @@ Result<Listener> SimNetwork::bind_stream(const Endpoint& local, const BindSettin
   } else if (bind_conflicts(host, wanted, nullptr)) {
     return failure(std::errc::address_in_use);
   } else if (host.taken_ports.contains(bound.port)) {
-    ++world_.faults[FaultKind::port_taken].observed;
+    world_.took_effect(FaultKind::port_taken, {host.id});
     return failure(std::errc::address_in_use);
   }
   auto* const listener = new SimListener(world_, host, holder_, wanted, 0);

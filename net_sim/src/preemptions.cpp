@@ -59,7 +59,7 @@ void Preemptions::count_effects(Env& env, std::uint64_t effects) noexcept {
 }
 
 void Preemptions::count_stall(Env& env) noexcept {
-  ++holder_of(env).world.faults[FaultKind::pause].observed;
+  holder_of(env).world.took_effect(FaultKind::pause, {holder_of(env).host.id});
 }
 
 }  // namespace piccolo::detail

@@ -7,7 +7,7 @@
 namespace piccolo {
 
 WallTime SimClock::wall_now() const noexcept {
-  if (host_.clock.wall_is_off()) ++world_.faults[FaultKind::clock_step].observed;
+  if (host_.clock.wall_is_off()) world_.took_effect(FaultKind::clock_step, {host_.id});
   return host_.clock.wall(world_.now, world_.options.wall_start);
 }
 
@@ -33,7 +33,7 @@ void SimClock::set_alarm() noexcept {
 }
 
 void SimClock::fire() noexcept {
-  if (host_.clock.drifts()) ++world_.faults[FaultKind::clock_drift].observed;
+  if (host_.clock.drifts()) world_.took_effect(FaultKind::clock_drift, {host_.id});
   Timer& due = armed_.pop();
   set_alarm();
   due.fire();

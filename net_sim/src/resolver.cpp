@@ -62,11 +62,12 @@ std::vector<Endpoint> records_of(WorldImpl& world, std::span<const HostId> hosts
   return records;
 }
 
-Result<std::vector<Endpoint>> records_of_shared(WorldImpl& world, std::string_view name,
-                                                std::uint16_t port) {
+Result<std::vector<Endpoint>> records_of_shared(WorldImpl& world, HostId asking,
+                                                std::string_view name, std::uint16_t port) {
   const auto known = world.shared_names.find(name);
   if (known == world.shared_names.end()) return failure(Errc::host_not_found);
   std::vector<HostId> hosts = known->second;
+  for (const HostId each : hosts) world.connects[link_id(asking, each)].has_looked_up = true;
   const auto first = world.random.stream("shared name", ++world.shared_lookups).below(hosts.size());
   std::ranges::rotate(hosts, hosts.begin() + static_cast<std::ptrdiff_t>(first));
   return records_of(world, hosts, port);
@@ -76,18 +77,18 @@ Result<std::vector<Endpoint>> records_of_shared(WorldImpl& world, std::string_vi
 std::optional<NameAnswer> ask_name_server(WorldImpl& world, HostId asking, std::string_view name,
                                           std::uint16_t port) {
   if (Link* const cut = cut_off_by(world, asking)) {
-    cut->count_cut();
+    cut->count_cut(0);
     return std::nullopt;
   }
   NameAnswer answer{failure(Errc::host_not_found), world.options.resolve_latency};
   const auto known = world.host_by_name.find(name);
   if (known == world.host_by_name.end()) {
-    answer.endpoints = records_of_shared(world, name, port);
+    answer.endpoints = records_of_shared(world, asking, name, port);
     return answer;
   }
   HostId meant = known->second;
   if (const auto trouble = world.hosts[meant].name_trouble) {
-    ++world.faults[FaultKind::names].observed;
+    world.took_effect(FaultKind::names, {meant});
     if (trouble->what == NameTrouble::What::unanswered) return std::nullopt;
     if (trouble->what == NameTrouble::What::unknown) return answer;
     if (trouble->what == NameTrouble::What::late) {
@@ -95,6 +96,7 @@ std::optional<NameAnswer> ask_name_server(WorldImpl& world, HostId asking, std::
     }
     if (trouble->what == NameTrouble::What::moved) meant = trouble->moved_to;
   }
+  world.connects[link_id(asking, meant)].has_looked_up = true;
   answer.endpoints = world.hosts[meant].dead_networks.empty()
                          ? world.hosts[meant].endpoints(port)
                          : records_of(world, {&meant, 1}, port);

@@ -290,7 +290,7 @@ void WorldImpl::start(Process& process) {
   if (process.alive || !host.up) return;
   if (host.recreation != nullptr) prepare_files_for_start(process);
   ++process.starts;
-  if (std::exchange(process.awaits_upgrade, false)) ++faults[FaultKind::upgrade].observed;
+  if (std::exchange(process.awaits_upgrade, false)) took_effect(FaultKind::upgrade, {host.id});
   record(EventKind::process_started, process.id, process.starts);
   process.alive = std::make_unique<ProcessInstance>(*this, process, host);
   observe([&](Observer& observer) { observer.process_started(process.id); });
@@ -438,7 +438,7 @@ void WorldImpl::answer_syn(TcpEnd& server, const Segment& syn) {
   SimListener* const listener = host.listener_for(target, client);
   const bool refused =
       host.refusing > 0 || is_refused(syn.link->from, host.id, server.connection());
-  if (refused && listener != nullptr) ++faults[FaultKind::refuse].observed;
+  if (refused && listener != nullptr) took_effect(FaultKind::refuse, {host.id, syn.link->from});
   if (listener == nullptr || refused) {
     server.refuse(link(host.id, syn.link->from), syn);
     return;

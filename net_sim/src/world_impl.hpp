@@ -22,6 +22,7 @@
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_sim/detail/failure_source.hpp"
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/net_sim/detail/host_limits.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
 #include "piccolo/net_sim/detail/program_code.hpp"
@@ -95,7 +96,11 @@ struct Host {
   // ---- faults ----
   std::uint32_t refusing = 0;  // number of faults in place
   // Faults that wait for a segment to this host, by a number that identifies them.
-  std::map<std::uint64_t, Hup::InsideMessage> message_cuts;
+  struct MessageCut {
+    Hup::InsideMessage fault;
+    std::shared_ptr<detail::WatchedFault> watched;  // can be null
+  };
+  std::map<std::uint64_t, MessageCut> message_cuts;
   std::uint64_t message_cuts_made = 0;
   std::uint32_t short_io = 0;                          // number of faults in place
   std::map<std::uint16_t, std::uint32_t> taken_ports;  // number of faults in place, by port
@@ -166,6 +171,7 @@ struct Process {
 // Connects from one host to another.
 struct Connects {
   std::uint64_t begun = 0;
+  bool has_looked_up = false;
   std::set<std::uint64_t> refused;  // by number, from 1
 };
 
@@ -238,6 +244,11 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   // Count and record a fault.
   void fault_begins(FaultKind kind, std::uint64_t subject, std::int64_t amount = 0) noexcept;
   void fault_ends(FaultKind kind, std::uint64_t subject, std::int64_t amount = 0) noexcept;
+  void took_effect(FaultKind kind, const detail::EffectSite& site,
+                   std::uint64_t times = 1) noexcept {
+    faults[kind].observed += times;
+    if (times > 0 && effects.watches(kind)) effects.add(kind, site, trace.since_origin(now));
+  }
   // The handle of a fault that `heal` ends.
   InjectedFault handle(std::function<void()> heal) { return {weak_from_this(), std::move(heal)}; }
   // The same, and also records the beginning and the end of the fault.
@@ -370,6 +381,7 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   std::vector<std::unique_ptr<Segment>> segments;
   Segment* free_segments = nullptr;
   Datagrams datagrams;
+  detail::FaultEffects effects;
 };
 
 }  // namespace piccolo

@@ -15,6 +15,7 @@
 #include "checks/checks.hpp"
 #include "health/certificate_dates.hpp"
 #include "health/client_errors.hpp"
+#include "health/dropped_requests.hpp"
 #include "health/program_errors.hpp"
 #include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
@@ -101,6 +102,8 @@ class Builder {
     }
     if (composer_ != nullptr) composer_->observe(facts);
     errors_.emplace(sim_, facts, checks_);
+    if (std::ranges::any_of(programs_.nodes, &ProgramSection::drains))
+      sim_.keep<DroppedRequests>(sim_, facts);
     client_errors_.emplace(sim_, facts, checks_);
     clients_.emplace(sim_, facts, checks_);
     sim_.keep<QuietPeriods>(sim_);
@@ -208,6 +211,11 @@ class Builder {
     program.waited_in_vain = [&clients = clients_, process] {
       if (clients) clients->waited_in_vain(process);
     };
+    const auto take_results = [&errors = client_errors_, process](const std::string& content,
+                                                                  int error) {
+      return !errors || errors->cases().take_results(process, content, error);
+    };
+    if (!section.results.empty()) program.result_file = {section.results, take_results};
     const bool has_own_host = section.on.empty();
     if (has_own_host) {
       sim_.add_client(claim(client.name), posix::executable(std::move(program)));
@@ -225,7 +233,7 @@ class Builder {
       sim_.set_stop_timeout(process, recovery_timeout_ / 2);
     checks_.add(process, Checks::Source::client, &section);
     processes_.clients.push_back(
-        {process, section.must_succeed, section.name, has_own_host, false, section.wrong_answer});
+        {process, section.must_succeed, section.name, has_own_host, false, &section});
   }
 
   void use_cached_init(const std::string& host, const std::vector<Instance>& nodes) {

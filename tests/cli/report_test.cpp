@@ -247,7 +247,7 @@ TEST_CASE("similar failures are one group with a count and its shortest run") {
   CHECK_THAT(text, contains_text("seed 1 failed"));
   CHECK_THAT(text, !contains_text("seed 2 failed"));
   CHECK_THAT(text,
-             contains_text("same failure in 24 more: 2 3 4 …; shortest run: seed 25 (975 events)"));
+             contains_text("also fails in 24 more: 2 3 4 …; shortest run: seed 25 (975 events)"));
   CHECK_THAT(text, contains_text("25 of 100 seeds FAILED"));
 }
 

@@ -74,6 +74,8 @@ class Programs(MissingLibraries):
     def test_an_input_that_needs_a_library_says_what_to_install(self):
         Path(self.directory, "compose.yaml").write_text("services: {}\n")
         self.output("tar", "cf", "a.tar", "compose.yaml")
+        suite = '[node.a]\nrun = "sleep 99"\n[client.t]\nrun = "echo x > r"\nmust_succeed = true\nresults = "r"\n'
+        self.assertIn("install libexpat1-dev", self.run_file(suite, code=2))
         self.assertIn("install libfyaml-dev", self.run_file('compose = "compose.yaml"\n', code=2))
         self.assertIn("install libarchive-dev", self.run_file('[node.a]\nimage = "./a.tar"\nrun = "sh"\n', code=2))
         self.assertIn("install libarchive-dev", self.output(sys.argv[1], "replay", "a.tar", code=2))

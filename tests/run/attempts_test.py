@@ -31,6 +31,7 @@ for my $path (@ARGV) {
     $head =~ / 200 / or die "FAILED: $path\n";
 }
 """
+WARN = 'wrong_answer = "warn"'
 FIFTH_FAILS = "$n == 5 ? 500 : 200"
 READY = "ready = \"bash -c 'exec 3<>/dev/tcp/127.0.0.1/80'\""
 
@@ -102,7 +103,10 @@ class Excuses(AttemptsTest):
 class WrongAnswers(AttemptsTest):
     FAULT = ["1500ms kill db, restart in 1s"]
 
-    def service(self, status, keys=""):
+    def project(self, nodes, command="perl client.pl /", keys=f"must_succeed = true\n{WARN}"):
+        super().project(nodes, command, keys)
+
+    def service(self, status, keys=WARN):
         web = f'my $db = IO::Socket::INET->new("db:80"); $db && call($db) ? 200 : {status}'
         self.project(self.node("web", web) + self.node("db", "200"), "perl client.pl /order", "must_succeed = true\n" + keys)
 
@@ -114,7 +118,7 @@ class WrongAnswers(AttemptsTest):
         self.expect(6, ["merge", "log"], quote, "1 disturbed")
 
     def test_a_lookup_without_an_answer_is_none(self):
-        self.project(self.node("web", "200"), "perl client.pl / && sleep 1 && getent hosts web", "must_succeed = true\n")
+        self.project(self.node("web", "200"), "perl client.pl / && sleep 1 && getent hosts web")
         self.assertNotIn("got a reply", self.seed(0, ["500ms isolate web for 25s"], "1 disturbed", more=["--duration", "30s"]))
 
     def test_an_outage_is_none(self):
@@ -162,7 +166,7 @@ class Deadlines(AttemptsTest):
         self.seed(3, [fault], "tests has been running since 0", "raise `recovery_timeout`", more=["--recovery-timeout", "1m"])
 
     def test_a_timeout_lists_the_requests_without_a_reply(self):
-        self.project(self.node("web", "sleep 1; 200"), "perl client.pl /orders/42")
+        self.project(self.node("web", "sleep 1; 200"), "echo @begin get 1; perl client.pl /orders/42")
         self.seed(3, ["500ms power off web, back in 200ms"], "requests that were never answered:",
                   "tests -> web: GET /orders/42; hit by `power off web, back in 200ms` at 0.500000 s")
 

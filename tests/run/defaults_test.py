@@ -176,11 +176,11 @@ class Defaults(RunTest):
                                    'run = "test -e a || { touch a; sleep 2; echo @fail other; }; echo @fail steady; sleep 99"')
         self.expect(0, ["replay", "1", "--fault", "1s kill a, restart in 1s"], "a seed fails `other` without `crash`")
 
-    def test_a_passing_campaign_lists_rare_error_lines(self):
+    def test_the_result_counts_the_error_lines_of_nodes(self):
         node = "a=echo error: no peers yet; test $PICCOLO_SEED = 17 && echo FATAL: page 7 is torn; sleep 99"
-        output = self.expect(0, ["--seeds", "1..20", "--node", node, *CALM],
-                             "rare error lines of nodes, which no check has judged:\n  seed 17: a: FATAL: page 7 is torn\n")
-        self.assertNotIn("a: error: no peers", output)
+        lines = self.result(0, ["--seeds", "1..20", "--node", node, *CALM])["error_lines"]
+        self.assertEqual({each["example"]: each["seeds"] for each in lines},
+                         {"a: FATAL: page 7 is torn": 1, "a: error: no peers yet": 20})
 
 
 if __name__ == "__main__":

@@ -326,8 +326,8 @@ TEST_CASE("rare error lines do not depend on the order of the runs") {
   }
   CHECK(up.error_lines == down.error_lines);
   CHECK(up.error_lines.size() == 2);
-  CHECK(sim::rare_error_lines(up) == std::vector<sim::RunTotals::ErrorLine>{
-                                         {"page is CORRUPT", 2, 30, "db: page 30 is CORRUPT"}});
+  CHECK(sim::rarest_first(up.error_lines).front() ==
+        sim::RunTotals::ErrorLine{"page is CORRUPT", 2, 30, "db: page 30 is CORRUPT"});
 }
 
 }  // namespace piccolo::test

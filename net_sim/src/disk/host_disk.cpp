@@ -39,7 +39,8 @@ std::uint64_t pages_within(const detail::HostLimits& limits, bool is_in_memory) 
 bool observes(Env& env, std::uint32_t DiskFaults::* active, FaultKind kind) noexcept {
   ProcessInstance& user = disk_user(env);
   if (user.host.disk_faults.*active == 0) return false;
-  ++user.world.faults[kind].observed;
+  user.world.took_effect(kind,
+                         {.host = user.host.id, .is_sync = active == &DiskFaults::failing_syncs});
   return true;
 }
 
@@ -200,7 +201,7 @@ std::int64_t HostDisk::read(Env& env, const DiskNode& node, std::uint64_t offset
   if (offset < node.file->size() && !into.empty() && fails_reads(env)) return -EIO;
   const std::size_t bytes = node.file->read(offset, into);
   if (node.file->has_flipped_bit(offset, bytes))
-    ++disk_user(env).world.faults[FaultKind::damage].observed;
+    disk_user(env).world.took_effect(FaultKind::damage, {disk_user(env).host.id});
   return static_cast<std::int64_t>(bytes);
 }
 
@@ -307,7 +308,8 @@ std::int64_t HostDisk::sync_file(Env& env, DiskNode& node, Extent extent, bool w
     return -EIO;
   }
   if (ignores_syncs(env)) {
-    if (!file.is_synced()) ++disk_user(env).world.faults[FaultKind::ignored_sync].observed;
+    if (!file.is_synced())
+      disk_user(env).world.took_effect(FaultKind::ignored_sync, {disk_user(env).host.id});
     return 0;
   }
   if (extent.begin == 0 && extent.end == file_size_max) {
@@ -332,7 +334,7 @@ std::int64_t HostDisk::sync_all(Env& env) {
   if (fails_syncs(env)) return -EIO;
   volume_->sync_names();
   if (ignores_syncs(env)) {
-    ++disk_user(env).world.faults[FaultKind::ignored_sync].observed;
+    disk_user(env).world.took_effect(FaultKind::ignored_sync, {disk_user(env).host.id});
   } else {
     volume_->sync_files();
   }

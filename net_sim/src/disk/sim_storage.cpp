@@ -85,7 +85,7 @@ void SimStorage::begin(Timer& work, const StorageRequest& request, std::uint64_t
   const DiskOptions& disk = holder_.host.disk;
   const Duration slower = holder_.host.disk_faults.slower;
   Duration time = disk.call + slower;
-  if (slower.count() > 0) ++holder_.world.faults[FaultKind::slow_disk].observed;
+  if (slower.count() > 0) holder_.world.took_effect(FaultKind::slow_disk, {holder_.host.id});
   if (request.is_sync() || request.and_sync) {
     const std::uint64_t bytes = request.data.size() + unsynced_bytes;
     time += disk.sync;
@@ -109,7 +109,7 @@ void SimStorage::start(StorageJob& job) {
 bool SimStorage::hold_back(Timer& work, std::string_view path) {
   const OnFile faults(holder_, path);
   if (holder_.host.disk_faults.stalled == 0) return false;
-  ++holder_.world.faults[FaultKind::slow_disk].observed;
+  holder_.world.took_effect(FaultKind::slow_disk, {holder_.host.id});
   stalled_.push_back(&work);
   return true;
 }
@@ -163,19 +163,19 @@ std::string_view traced_path(const StorageRequest& request, const Volume& volume
 // The error that a fault of the disk causes instead of the operation, if any.
 std::error_code SimStorage::error_by_fault(const StorageRequest& request) {
   const DiskFaults& faults = holder_.host.disk_faults;
-  FaultCounts& counts = holder_.world.faults;
   if (faults.full > 0 && takes_space(request, holder_.process.volume())) {
-    ++counts[FaultKind::full_disk].observed;
+    holder_.world.took_effect(FaultKind::full_disk, {holder_.host.id});
     return std::make_error_code(std::errc::no_space_on_device);
   }
   if (faults.failing_reads > 0 && request.kind == Kind::read) {
-    ++counts[FaultKind::read_error].observed;
+    holder_.world.took_effect(FaultKind::read_error, {holder_.host.id});
     return std::make_error_code(std::errc::io_error);
   }
   const bool fails = request.is_sync() ? faults.failing_syncs > 0
                                        : faults.failing_writes > 0 && request.changes_content();
   if (!fails) return {};
-  ++counts[FaultKind::disk_error].observed;
+  holder_.world.took_effect(FaultKind::disk_error,
+                            {.host = holder_.host.id, .is_sync = request.is_sync()});
   if (request.kind == Kind::sync)
     static_cast<SimFile*>(request.file)->file->fail_sync(holder_.world.now);
   return std::make_error_code(std::errc::io_error);
@@ -214,7 +214,7 @@ bool SimStorage::misdirected(DiskFile& file, std::uint64_t offset,
   const std::uint64_t size = std::max(file.size(), offset + data.size());
   const std::uint64_t other_places = size - data.size();
   if (other_places == 0) return false;
-  ++holder_.world.faults[FaultKind::damage].observed;
+  holder_.world.took_effect(FaultKind::damage, {holder_.host.id});
   file.resize(size, stamp());
   std::uint64_t place = next_draws().below(other_places);
   if (place >= offset) ++place;
@@ -229,7 +229,7 @@ bool SimStorage::misdirected(DiskFile& file, std::uint64_t offset,
 
 void SimStorage::sync(DiskFile& file) {
   if (holder_.host.disk_faults.ignoring_syncs == 0) return file.sync();
-  if (!file.is_synced()) ++holder_.world.faults[FaultKind::ignored_sync].observed;
+  if (!file.is_synced()) holder_.world.took_effect(FaultKind::ignored_sync, {holder_.host.id});
 }
 
 StorageAnswer SimStorage::open(const StorageRequest& request) {
@@ -285,7 +285,7 @@ StorageAnswer SimStorage::perform_on(SimFile& file, const StorageRequest& reques
     case Kind::read:
       answer.number = content.read(request.offset, request.buffer);
       if (content.has_flipped_bit(request.offset, answer.number)) {
-        ++holder_.world.faults[FaultKind::damage].observed;
+        holder_.world.took_effect(FaultKind::damage, {holder_.host.id});
       }
       break;
     case Kind::write:

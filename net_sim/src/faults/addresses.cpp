@@ -3,9 +3,38 @@
 
 #include <algorithm>
 
-#include "world_impl.hpp"
+#include "process_instance.hpp"
 
 namespace piccolo {
+
+namespace {
+
+void boot_at_new_address(WorldImpl& world, Host& host) {
+  world.move_to_next_network(host);
+  world.fault_ends(FaultKind::new_address, host.id, Host::network_in(host.v4));
+  host.has_dead_ends = true;
+  world.boot(host);
+}
+
+InjectedFault move_orderly(WorldImpl& world, Host& host) {
+  for (Process& process : world.processes) {
+    if (process.host != host.id || !process.alive) continue;
+    world.observe([&](Observer& observer) { observer.process_asked_to_stop(process.id); });
+    process.alive->ask_to_stop();
+  }
+  world.took_effect(FaultKind::new_address, {host.id});
+  return world.handle([&world, &host] {
+    if (!host.up)
+      return world.fault_ends(FaultKind::new_address, host.id, Host::network_in(host.v4));
+    for (Process& process : world.processes) {
+      if (process.host == host.id && process.alive) world.end(process, true);
+    }
+    world.switch_off(host, FaultKind::new_address);
+    boot_at_new_address(world, host);
+  });
+}
+
+}  // namespace
 
 InjectedFault DeadAddress::apply(WorldImpl& world) const {
   constexpr std::uint32_t networks = 256 - Host::first_dead_network;
@@ -30,13 +59,10 @@ InjectedFault NewAddress::apply(WorldImpl& world) const {
   Host& target = world.host(host);
   if (!target.up || world.fixed_addresses.contains(target.v4)) return {};
   world.fault_begins(kind, host);
+  if (is_orderly) return move_orderly(world, target);
   world.switch_off(target, kind);
   return world.handle([&world, &target, boots = target.boots] {
-    if (target.boots != boots) return;
-    world.move_to_next_network(target);
-    world.fault_ends(kind, target.id, Host::network_in(target.v4));
-    target.has_dead_ends = true;
-    world.boot(target);
+    if (target.boots == boots) boot_at_new_address(world, target);
   });
 }
 

@@ -45,7 +45,7 @@ std::optional<FaultKind> stopping_fault(WorldImpl& world, Packet& packet) {
 
 bool is_stopped_on_arrival(WorldImpl& world, Packet& packet) {
   const std::optional<FaultKind> kind = stopping_fault(world, packet);
-  if (kind) ++world.faults[*kind].observed;
+  if (kind) world.took_effect(*kind, {packet.link->to, packet.link->from, packet.subject});
   return kind.has_value();
 }
 

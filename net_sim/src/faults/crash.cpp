@@ -9,12 +9,12 @@ InjectedFault Crash::apply(WorldImpl& world) const {
   if (!target.alive) return {};
   world.fault_begins(kind, process);
   for (const TcpEnd* const end : target.alive->ends) {
-    if (end->state() != TcpEnd::State::dead) ++world.faults[kind].observed;
+    if (end->state() != TcpEnd::State::dead) world.took_effect(kind, {target.host});
   }
-  world.faults[kind].observed += target.alive->listeners.size() +
-                                 target.alive->datagram_sockets.size() +
-                                 target.alive->storage.open_files() +
-                                 static_cast<std::size_t>(target.alive->files_in_use.use_count());
+  world.took_effect(kind, {target.host},
+                    target.alive->listeners.size() + target.alive->datagram_sockets.size() +
+                        target.alive->storage.open_files() +
+                        static_cast<std::size_t>(target.alive->files_in_use.use_count()));
   world.end(target, true);
   return world.handle([&world, &target, starts = target.starts] {
     if (target.starts == starts) world.start(target);

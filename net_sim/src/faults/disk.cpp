@@ -100,7 +100,7 @@ InjectedFault NewDisk::apply(WorldImpl& world) const {
   for (Process& process : world.processes) {
     if (process.host != host) continue;
     if (process.alive) world.end(process, true);
-    if (process.files != nullptr) ++world.faults[kind].observed;
+    if (process.files != nullptr) world.took_effect(kind, {process.host});
     process.files = nullptr;
   }
   target.files = nullptr;

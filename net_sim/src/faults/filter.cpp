@@ -123,7 +123,7 @@ void ResetFlows::apply(WorldImpl& world) const {
   const std::vector<TcpEnd*> ends = selected_ends(world, a, b, connections);
   if (ends.empty()) return;
   world.fault_begins(kind, link_id(a, b), std::ssize(ends));
-  world.faults[kind].observed += ends.size();
+  world.took_effect(kind, {b, a}, ends.size());
   for (TcpEnd* const end : ends) {
     if (both_ends) {
       end->connection().client.reset_by_gateway();

@@ -7,7 +7,17 @@
 namespace piccolo {
 namespace {
 
-void hang_up_both(Connection& connection, HangUp how) {
+// Null if the code of a world is injecting it.
+std::shared_ptr<detail::WatchedFault> beginning_hup(const WorldImpl& world) {
+  auto latest = world.effects.latest(FaultKind::hup);
+  return latest && latest->from == world.trace.since_origin(world.now) ? latest : nullptr;
+}
+
+void hang_up_both(Connection& connection, HangUp how, detail::WatchedFault* watched) {
+  if (watched != nullptr) {
+    watched->hung_up = connection.id;
+    watched->add({connection.world.trace.since_origin(connection.world.now)});
+  }
   connection.world.fault_begins(FaultKind::hup, connection.id, static_cast<std::int64_t>(how));
   connection.client.hang_up(how);
   connection.server.hang_up(how);
@@ -15,7 +25,9 @@ void hang_up_both(Connection& connection, HangUp how) {
 
 // `pick` selects one of `ends`.
 void hang_up_one(const std::vector<TcpEnd*>& ends, HangUp how, std::uint64_t pick) {
-  if (!ends.empty()) hang_up_both(ends[scale_to(mix64(pick), ends.size())]->connection(), how);
+  if (ends.empty()) return;
+  Connection& connection = ends[scale_to(mix64(pick), ends.size())]->connection();
+  hang_up_both(connection, how, beginning_hup(connection.world).get());
 }
 
 bool is_open(const TcpEnd& end) noexcept {
@@ -48,7 +60,7 @@ InjectedFault Hup::InsideMessage::apply(WorldImpl& world) const {
   world.host(from);  // must exist
   Host& receiver = world.host(to);
   const std::uint64_t number = receiver.message_cuts_made++;
-  receiver.message_cuts.emplace(number, *this);
+  receiver.message_cuts.emplace(number, Host::MessageCut{*this, beginning_hup(world)});
   return world.handle([&receiver, number] { receiver.message_cuts.erase(number); });
 }
 
@@ -57,12 +69,12 @@ bool TcpEnd::cuts_message(const Segment& segment) noexcept {
     return false;
   const HostId sender = world().host_of(remote_.address, host_->id);
   const auto found = std::ranges::find_if(
-      host_->message_cuts, [sender](const auto& each) { return each.second.from == sender; });
+      host_->message_cuts, [sender](const auto& each) { return each.second.fault.from == sender; });
   if (found == host_->message_cuts.end()) return false;
-  const Hup::InsideMessage cut = host_->message_cuts.extract(found).mapped();
+  const auto [cut, watched] = host_->message_cuts.extract(found).mapped();
   incoming_.take(segment.sequence, static_cast<std::uint32_t>(1 + cut.pick % (segment.length - 1)));
   readiness_changed(Cause::input);
-  hang_up_both(connection_, cut.how);
+  hang_up_both(connection_, cut.how, watched.get());
   return true;
 }
 

@@ -13,7 +13,7 @@ InjectedFault NoDescriptors::apply(WorldImpl& world) const {
 }
 
 bool ProcessInstance::lacks_descriptor() noexcept {
-  if (no_descriptors) ++world.faults[FaultKind::no_descriptors].observed;
+  if (no_descriptors) world.took_effect(FaultKind::no_descriptors, {host.id});
   return no_descriptors;
 }
 

@@ -37,7 +37,7 @@ void ProcessInstance::freeze() noexcept {
 bool ProcessInstance::holds_back() noexcept {
   if (!paused) [[likely]]
     return false;
-  ++world.faults[has_pause ? FaultKind::pause : FaultKind::suspend].observed;
+  world.took_effect(has_pause ? FaultKind::pause : FaultKind::suspend, {host.id});
   return true;
 }
 
@@ -55,7 +55,7 @@ void ProcessInstance::resume() {
   for (TcpEnd* const end : ends) end->serve_operations();
   for (SimListener* const listener : listeners) listener->serve_accept();
   for (SimDatagram* const socket : datagram_sockets) socket->serve_receive();
-  if (clock.resume()) ++world.faults[FaultKind::pause].observed;
+  if (clock.resume()) world.took_effect(FaultKind::pause, {host.id});
   if (std::exchange(stop_asked, false)) root->cancel();
 }
 

@@ -25,8 +25,8 @@ void lose_changes(WorldImpl& world, Process& process, const Host& host, const Po
     if (world.posix_only_losses.size() == most_lines) break;
     world.posix_only_losses.push_back(host.name + ": " + loss);
   }
-  world.faults[FaultKind::power_loss].observed += undoing.losses.size();
-  world.faults[FaultKind::torn_write].observed += undoing.torn;
+  world.took_effect(FaultKind::power_loss, {host.id}, undoing.losses.size());
+  world.took_effect(FaultKind::torn_write, {host.id}, undoing.torn);
   for (const std::string& loss : undoing.losses) {
     world.observe([&](Observer& observer) { observer.disk_lost(process.id, loss); });
   }

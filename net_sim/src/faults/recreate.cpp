@@ -79,7 +79,7 @@ InjectedFault NewDisk::Recreate::apply(WorldImpl& world) const {
   if (!target.up || target.recreation == nullptr) return {};
   InjectedFault fault = world.lasting_fault(kind, host, 0, [&world, &target] {
     kill_processes(world, target, nullptr);
-    world.faults[kind].observed += revert_files(world, target);
+    world.took_effect(kind, {target.id}, revert_files(world, target));
     for (Process& process : world.processes) {
       if (process.host == target.id && process.autostarts) world.start(process);
     }

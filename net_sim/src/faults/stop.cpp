@@ -8,7 +8,7 @@ InjectedFault detail::Stop::apply(WorldImpl& world) const {
   Process& target = world.process(process);
   if (!target.alive) return {};
   InjectedFault fault = world.lasting_fault(kind, process, 0, [] {});
-  ++world.faults[kind].observed;
+  world.took_effect(kind, {target.host});
   world.observe([this](Observer& observer) { observer.process_asked_to_stop(process); });
   target.alive->ask_to_stop();
   return fault;
@@ -18,7 +18,7 @@ void detail::Action::apply(WorldImpl& world) const {
   Process& command = world.process(helper);
   if (!world.process(node).alive || command.alive) return;
   world.fault_begins(kind, node, helper);
-  ++world.faults[kind].observed;
+  world.took_effect(kind, {command.host});
   world.start(command);
 }
 

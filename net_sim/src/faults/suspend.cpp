@@ -35,7 +35,7 @@ void WorldImpl::wake(Host& host) {
   if (host.wall_clock_stepped) host.wall_clock_stepped();
   for (const Process& process : processes) {
     if (process.host != host.id || !process.alive) continue;
-    ++faults[FaultKind::suspend].observed;
+    took_effect(FaultKind::suspend, {host.id});
     process.alive->resume();
   }
 }

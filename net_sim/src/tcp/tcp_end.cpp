@@ -219,7 +219,7 @@ std::uint64_t TcpEnd::shortened(std::uint64_t length, std::uint64_t site,
     return length;
   Draws draws(mix(mix(draws_, site), offset));
   const std::uint64_t less = 1 + draws.below(length);
-  if (less < length) ++world().faults[FaultKind::short_io].observed;
+  if (less < length) world().took_effect(FaultKind::short_io, {host_->id});
   return less;
 }
 

@@ -114,6 +114,8 @@ class TcpEnd final : public StreamBackend {
 
   State state() const noexcept { return state_; }
   bool held() const noexcept { return held_; }
+  bool has_lost_power() const noexcept { return lost_power_; }
+  bool has_received_fin() const noexcept { return fin_received_; }
   bool finished() const noexcept;
   Role role() const noexcept { return role_; }
   Connection& connection() const noexcept { return connection_; }

@@ -37,7 +37,7 @@ void TcpEnd::arrive(const Segment& segment) {
 
 void TcpEnd::arrive_without_connection(const Segment& segment) {
   if (segment.has(Segment::rst)) return;
-  if (lost_power_) ++world().faults[FaultKind::power_loss].observed;
+  if (lost_power_) world().took_effect(FaultKind::power_loss, {segment.link->to});
   refuse(world().link(segment.link->to, segment.link->from), segment);
   if (host_ != nullptr) hurry_successor();
 }

@@ -70,10 +70,29 @@ reply=$(timeout 2 redis-cli -e -h db SADD numbers $n) && echo @acked writes $n
 [faults]
 kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists them
 # hosts_max = 1                   # at most this many hosts are faulty at once
+
+# A test suite needs no such lines.
+# [client.tests]
+# run = "pytest --junitxml=junit.xml"
+# must_succeed = true             # only a fault excuses its errors
+)toml";
+
+// How common clients say that a server cannot be reached. A bare `timeout` or `500` would also
+// match arguments and amounts.
+constexpr std::string_view first_outages =
+    R"toml(# results = "junit.xml"           # without it, the last line is the message
+# outages = [                     # a case that fails with any other message fails the seed
+#   '(?i)connection ?(error|refused|reset|aborted|closed|broken)|closed (idle )?connection|broken pipe|socket hang up',
+#   'ECONN|EPIPE|\bEOF\b|RemoteDisconnected|IncompleteRead|fetch failed|AggregateError|AbortError|Error: aborted',
+#   '(?i)timed ?out|TimeoutError|i/o timeout|due to timeout|deadline exceeded|unreach|no route to host',
+#   'name resolution|service not known|no such host|server misbehaving|ENOTFOUND|EAI_AGAIN',
+#   'curl: \((6|7|18|28|52|55|56)\)',
+#   '(?i)(status|code|\berror|HTTPError|response|HTTP)(\W{1,3}| \d+, got )50[0234]\b',
+# ]
 )toml";
 
 // {0}: the keys that name the files. {1} and {3}: one of its services, as a key and as a string.
-// {2}: the sections of its dependencies.
+// {2}: the sections of its dependencies. {4}: `first_outages`.
 constexpr std::string_view file_for_compose =
     R"toml(# What `piccolo run` tests: each service becomes a node, and gets faults.
 {0}
@@ -83,10 +102,16 @@ constexpr std::string_view file_for_compose =
 # After the faults, until it exits with 0. Each value of `@acked` must be in its `@has`.
 # final = "./list_orders.sh"
 
+# What the system promises to survive. A `-` before a word removes all faults with its
+# effect. Two more families are `moves` and `failed-syncs`.
+[faults]
+kinds = "deploys,network,stalls,kills,power,clocks,disks"
+
 {2}# A section with the name of a service adds keys to it, or replaces them.
 # [node.{1}]
 # trusted = true                  # a dependency: it gets outages, but keeps its data
 # durable = true                  # with trusted: it also gets clean restarts
+# drains = true                   # at a clean stop, it answers the requests that it has read
 # never_prints = "panic|corrupt"  # a line that fails the seed
 # count = 0                       # leaves the service out
 # image = ""                      # no image: `run` starts a program of this machine
@@ -95,9 +120,9 @@ constexpr std::string_view file_for_compose =
 # A client runs during the faults, and reaches the services by their names, not
 # through `ports`. If it has the name of a service, it is that service.
 # [client.tests]
-# run = "pytest tests/"           # as for `sh -c`, in this directory
+# run = "pytest --junitxml=junit.xml"  # as for `sh -c`, in this directory
 # must_succeed = true             # only a fault excuses its errors
-# service = {3:<21} # it runs in the image of this service, with its variables
+{4}# service = {3:<21} # it runs in the image of this service, with its variables
 #
 # A test that a fault has disturbed may fail, and is restarted. For what must
 # hold even then, let it print these lines, which Piccolo checks:
@@ -220,7 +245,7 @@ std::string text_for_compose(const FoundCompose& found) {
         "# `durable` says that its data survives a clean restart, which it then gets.\n");
   if (example.empty()) example = "NAME";
   return fmt::format(file_for_compose, keys_of_files(found), sim::toml_key(example), sections,
-                     sim::toml_string(example));
+                     sim::toml_string(example), first_outages);
 }
 
 // `option`: empty, or that which names the file.
@@ -256,7 +281,8 @@ void write_first_file(const ProgramFlags& flags, const std::string& called,
         fmt::format("`{}` exists; remove it, or choose another name with -f", file));
   }
   const auto found = find_compose(std::filesystem::path(file).parent_path(), extension);
-  sim::write_whole_file("-f", file, found ? text_for_compose(*found) : std::string(first_file));
+  sim::write_whole_file(
+      "-f", file, found ? text_for_compose(*found) : std::string(first_file).append(first_outages));
   if (file == "-") return;
   const std::string option = flags.file ? " -f " + sim::shell_word(file) : "";
   if (found) return sim::print(next_steps(*found, sim::shell_word(file), called, option));

@@ -107,6 +107,29 @@ std::string PatternValue::text(const std::optional<Pattern>& pattern) {
   return pattern ? sim::toml_string(pattern->text()) : "";
 }
 
+void PatternsValue::read(const KeyInput& input, Patterns& patterns) {
+  const ConfigValue& value = input.value;
+  if (value.value().type != TomlValue::Type::list) return value.wrong_type("a list");
+  std::vector<Pattern>& all = patterns.emplace();
+  for (const TomlValue& entry : value.value().items) {
+    const ConfigValue item(entry, value.key(), "['timed out']", value.problems());
+    std::optional<Pattern> pattern;
+    PatternValue::read({item, input.source_name}, pattern);
+    if (!pattern) continue;
+    if (pattern->is_in("") && pattern->is_in("x"))
+      item.report(
+          fmt::format("`{}` matches every message, and would hide all bugs; name an error, {}",
+                      printable(pattern->text()), item.for_example()));
+    all.push_back(std::move(*pattern));
+  }
+}
+
+std::string PatternsValue::text(const Patterns& patterns) {
+  if (!patterns) return {};
+  return fmt::format("[{}]",
+                     fmt::join(*patterns | std::views::transform(&PatternValue::text), ", "));
+}
+
 std::string DirectoryValue::text(const std::string& path) {
   return sim::toml_string(path.empty() ? "." : path);
 }

@@ -46,6 +46,13 @@ struct PatternValue {
   static std::string text(const std::optional<Pattern>& pattern);
 };
 
+struct PatternsValue {
+  using Patterns = std::optional<std::vector<Pattern>>;
+  static constexpr std::string_view valid = "a list of regular expressions";
+  static void read(const KeyInput& input, Patterns& patterns);
+  static std::string text(const Patterns& patterns);
+};
+
 struct FlagValue {
   static constexpr std::string_view valid = "true or false";
   static void read(const KeyInput& input, bool& flag) { input.value.boolean(flag); }

@@ -172,6 +172,8 @@ constexpr auto of_nodes = with_shared_keys(std::array{
     key<FlagValue, &Section::durable>(
         "durable", "true", "false",
         "its data survives a clean restart, so the fault `stop` hits it although it is trusted"),
+    key<FlagValue, &Section::drains>(
+        "drains", "true", "false", "at a clean stop, it must answer each request that it has read"),
     key<FlagValue, &Section::job>("job", "true", "false",
                                   "it runs once, during the setup, and must exit with 0"),
     key<RestartValue, &Section::restart>("restart", R"("on-failure")", "always",
@@ -192,9 +194,13 @@ constexpr auto of_clients = with_shared_keys(std::array{
     key<FlagValue, &Section::must_succeed>(
         "must_succeed", "true", "false; true for `--client`",
         "only a fault excuses its errors, and it must exit with 0 after the faults"),
-    key<WrongAnswerValue, &Section::wrong_answer>(
-        "wrong_answer", R"("fail")", "warn",
-        "for `must_succeed`: an error during a fault, although each request got a regular reply"),
+    key<PatternsValue, &Section::outages>(
+        "outages", "['ConnectionError', 'timed out']", "",
+        "for `must_succeed`: a failed test case with any other message fails the seed"),
+    key<TextValue, &Section::results>("results", R"("junit.xml")", "its last line is the message",
+                                      "for `must_succeed`: the JUnit file that it writes"),
+    key<WrongAnswerValue, &Section::wrong_answer>("wrong_answer", R"("fail")", "allow",
+                                                  "deprecated; use `outages`"),
     key<HostValue, &Section::on>(
         "on", R"("db")", "",
         "it runs on the hosts of that node, or on that host, and shares their disks and faults"),

@@ -64,6 +64,11 @@ FoundProblem check_keys(const ProgramSection& section) {
                     {"stateless", section.stateless}},
                    "belongs to a host; move it to the node that `on` names");
   }
+  if (!found && !section.must_succeed) {
+    found = forbid(
+        section, {{"outages", section.outages.has_value()}, {"results", !section.results.empty()}},
+        "is for a test; add `must_succeed = true`, or remove this key");
+  }
   if (!found && section.job) {
     found = forbid(section,
                    {{"init", static_cast<bool>(section.init)},
@@ -71,6 +76,7 @@ FoundProblem check_keys(const ProgramSection& section) {
                     {"upgrade", static_cast<bool>(section.upgrade)},
                     {"actions", !section.actions.empty()},
                     {"leader", section.leader.has_value()},
+                    {"drains", section.drains},
                     {"stress", section.stress}},
                    "does not apply to a job, which runs once; remove this key or `job`");
   }

@@ -9,7 +9,7 @@
 
 #include "check_line.hpp"
 #include "fail_line.hpp"
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -56,7 +56,7 @@ Json shallow_json(std::string_view text) {
 std::string place_of(const Json& location) {
   const auto file = location.find("file");
   if (file == location.end() || !file->is_string()) return {};
-  const std::string name = printable(file->get<std::string>(), check_name_bytes_max);
+  const std::string name = sim::cut_line(file->get<std::string>(), check_name_bytes_max);
   if (name.empty()) return {};
   const auto line = location.find("begin_line");
   return line != location.end() && line->is_number() ? name + ':' + line->dump() : name;
@@ -94,11 +94,11 @@ std::expected<AssertionLine, std::string> assertion_in(const Json& object) {
   AssertionLine assertion{static_cast<AssertionLine::Type>(type - types.begin()),
                           member("hit").get<bool>(), member("must_hit").get<bool>(), *condition};
   const std::string message = text("message");
-  assertion.message = printable(message.empty() ? text("id") : message, details_max);
+  assertion.message = sim::cut_line(message.empty() ? text("id") : message, details_max);
   if (assertion.message.empty()) return std::unexpected("`message` must be a string with a name");
   assertion.place = place_of(member("location"));
   if (const Json details = member("details"); !details.empty())
-    assertion.details = printable(details.dump(), details_max);
+    assertion.details = sim::cut_line(details.dump(), details_max);
   return assertion;
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -19,7 +19,8 @@ std::optional<FailLine> parse_plain_line(std::string_view line) {
   const std::size_t colon = std::min(line.find(':'), line.size());
   const std::string_view name = without_blanks(line.substr(0, colon));
   const std::string_view text = without_blanks(line.substr(std::min(colon + 1, line.size())));
-  return FailLine{printable(name.empty() ? keyword : name, name_max), printable(text, text_max)};
+  return FailLine{sim::cut_line(name.empty() ? keyword : name, name_max),
+                  sim::cut_line(text, text_max)};
 }
 
 }  // namespace

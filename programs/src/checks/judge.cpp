@@ -6,6 +6,7 @@
 
 #include "check_line.hpp"
 #include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 
@@ -68,7 +69,7 @@ std::string Judge::when(const LineOrigin& origin) {
 }
 
 std::string Judge::shown(std::string_view field) {
-  return fmt::format("`{}`", printable(field, check_name_bytes_max));
+  return fmt::format("`{}`", sim::cut_line(field, check_name_bytes_max));
 }
 
 }  // namespace piccolo::programs

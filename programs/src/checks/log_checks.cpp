@@ -8,6 +8,7 @@
 
 #include "check_line.hpp"
 #include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -40,9 +41,10 @@ std::string as_field(std::string_view text) {
 
 LoggedCheck fill(std::string_view check, std::span<const std::string> groups) {
   if (const std::optional<FailLine> failure = parse_fail_line(check)) {
-    const std::string name = printable(with_groups(failure->name, groups), check_name_bytes_max);
+    const std::string name =
+        sim::cut_line(with_groups(failure->name, groups), check_name_bytes_max);
     return FailLine{name.empty() ? failure->name : name,
-                    printable(with_groups(failure->text, groups), 1000)};
+                    sim::cut_line(with_groups(failure->text, groups), 1000)};
   }
   const std::optional<std::vector<std::string>> fields = split_fields(check);
   if (!fields) return std::string(check);

@@ -78,7 +78,22 @@ void OpenRequests::report_hang(ProcessId process,
   const auto hung = std::ranges::find_if(dropped_, [&](const Request& each) {
     return each.second.process == process && !is_excused(each.second.at);
   });
-  if (hung != dropped_.end()) report(*hung, "when a timeout ends its client", dropped_.size());
+  if (hung != dropped_.end())
+    return report(*hung, "when a timeout ends its client", dropped_.size());
+  // It has not had the whole recovery, so this is no failure.
+  sim::Simulation& simulation = judge_.simulation;
+  const Duration calm =
+      simulation.scenario().recovery_timeout.value_or(std::chrono::minutes(1)) / 4;
+  const TimePoint since = simulation.world().now() - calm;
+  for (const auto& [key, begun] : dropped_) {
+    if (begun.process != process || begun.at > since || is_excused(since)) continue;
+    simulation.expect_in_some_run(
+        fmt::format(
+            "a request of `@begin {}` had been open for {} without a fault when a timeout ended "
+            "its client; remove that timeout to see whether it hangs, or print `@end` after it",
+            one_line(key.first), format_duration(calm)),
+        [] { return false; });
+  }
 }
 
 void OpenRequests::remove(const LineOrigin& begun) {

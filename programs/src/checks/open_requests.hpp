@@ -27,6 +27,9 @@ class OpenRequests final : public Check {
   void report_hang(ProcessId process, const std::function<bool(TimePoint)>& is_excused) const;
   // Whether the recovery must wait for a request.
   bool is_waiting() const noexcept { return awaited_ > 0; }
+  bool has_open(ProcessId process) const {
+    return open_.contains(process) && !open_.at(process).empty();
+  }
   // `action` is called when the last awaited request ends during the recovery.
   void when_all_ended(std::function<void()> action) { when_all_ended_ = std::move(action); }
 

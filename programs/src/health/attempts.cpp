@@ -33,6 +33,11 @@ void Attempts::excuse(const std::string& command) {
   ++counts_.at(command).disturbed;
 }
 
+void Attempts::withdraw_excuse(const std::string& command) {
+  ++counts_.at(command).failed;
+  --counts_.at(command).disturbed;
+}
+
 void Attempts::add_wrong_answer(const std::string& command, std::string text) {
   sim::RunTotals::Attempts& counts = counts_.at(command);
   if (counts.wrong_answers++ == 0) counts.wrong_answer = {world_.seed(), std::move(text)};

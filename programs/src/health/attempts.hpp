@@ -37,6 +37,7 @@ class Attempts final : public Observer {
 
   // Corrects the count of an attempt that was recorded as failed.
   void excuse(const std::string& command);
+  void withdraw_excuse(const std::string& command);
   void add_wrong_answer(const std::string& command, std::string text);
 
  private:

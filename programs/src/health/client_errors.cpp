@@ -37,6 +37,10 @@ std::string unconnected_pass_of(std::string_view section) {
 ClientErrors::ClientErrors(sim::Simulation& simulation, HealthFacts& facts, Checks& checks)
     : simulation_(simulation), world_(simulation.world()), facts_(facts), checks_(checks) {
   world_.add_observer(*this);
+  for (const RunProcesses::Client& each : facts.processes.clients) {
+    if (each.must_succeed && each.keys->wrong_answer != sim::ProgramSection::WrongAnswer::allow)
+      simulation_.remark([] { return "`wrong_answer` is deprecated; `outages` finds more"; });
+  }
   simulation_.at_end("errors of clients", [this] {
     judge_doubts();
     return std::string();
@@ -48,6 +52,7 @@ void ClientErrors::request_ended(ProcessId process, int code) {
 }
 
 void ClientErrors::program_exited(ProcessId process, int code) {
+  if (process == facts_.processes.final && code != 0) return note_repeated_final(process);
   const std::vector<RunProcesses::Client>& clients = facts_.processes.clients;
   const auto client = std::ranges::find(clients, process, &RunProcesses::Client::run);
   if (client == clients.end() || client->ends_by_itself) return;
@@ -58,7 +63,18 @@ void ClientErrors::program_exited(ProcessId process, int code) {
   if (!client->must_succeed) return;
   const bool is_disturbed = error != nullptr && error->is_disturbed;
   if (!simulation_.healed() && !is_disturbed) simulation_.evaluated(invariant_of(*client), 1, 1);
+  if (is_exit_of_timeout(code)) {
+    cases_.list(client->section, {{}, "a timeout or a signal has ended it"}, {});
+  } else if (cases_.judge(*client, code)) {
+    if (is_disturbed) facts_.attempts.withdraw_excuse(client->section);
+    return;
+  }
   if (error != nullptr) judge(*client, *error);
+}
+
+void ClientErrors::note_repeated_final(ProcessId final) {
+  cases_.list(world_.process_name(final), {{}, facts_.states.of(final).last_line},
+              "it was repeated");
 }
 
 // A timeout within the program, as that of `curl -m`, only shows in the traffic.
@@ -195,9 +211,9 @@ std::optional<std::string> ClientErrors::wrong_answer_of(ProcessId client,
 void ClientErrors::report_wrong_answer(const RunProcesses::Client& client, TimePoint at,
                                        std::string text) {
   using enum sim::ProgramSection::WrongAnswer;
-  if (client.wrong_answer == warn)
+  if (client.keys->wrong_answer == warn)
     return facts_.attempts.add_wrong_answer(client.section, std::move(text));
-  if (client.wrong_answer != fail) return;
+  if (client.keys->wrong_answer != fail) return;
   const std::string invariant = world_.process_name(client.run) + " gets right answers";
   simulation_.facts().subjects[invariant] = client.run;
   simulation_.violated_since(at, invariant, std::move(text));

@@ -12,6 +12,7 @@
 #include "attempts.hpp"
 #include "checks/checks.hpp"
 #include "health_facts.hpp"
+#include "test_cases.hpp"
 
 namespace piccolo::programs {
 
@@ -26,6 +27,7 @@ class ClientErrors final : public Observer {
 
   // See `Executable::request_ended`.
   void request_ended(ProcessId process, int code);
+  TestCases& cases() noexcept { return cases_; }
 
  private:
   // An error whose verdict waits for the end of the run.
@@ -40,6 +42,7 @@ class ClientErrors final : public Observer {
   void program_started(ProcessId process) override { timed_out_.erase(process); }
   void program_exited(ProcessId process, int code) override;
 
+  void note_repeated_final(ProcessId final);
   void report_hang(ProcessId client, int code);
   void note_unconnected_pass(const RunProcesses::Client& client);
   void judge(const RunProcesses::Client& client, const Attempts::Error& error);
@@ -55,6 +58,7 @@ class ClientErrors final : public Observer {
   World& world_;
   HealthFacts& facts_;
   Checks& checks_;
+  TestCases cases_{simulation_, facts_};
   std::set<ProcessId> timed_out_;      // in this attempt, a timeout has ended one of their requests
   std::set<std::string> unconnected_;  // sections
   std::vector<Doubt> doubts_;

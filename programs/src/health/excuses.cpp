@@ -33,6 +33,10 @@ bool acts_when_observed(FaultKind kind) {
   return std::ranges::count(kinds, kind) > 0;
 }
 
+bool was_observed(const BegunFault& fault) {
+  return fault.watched == nullptr || fault.watched->has_acted();
+}
+
 bool leaves_only_connections(const BegunFault& fault) {
   using enum FaultKind;
   constexpr std::array kinds{refuse,    delay, hup,      partition, loss,    pause,
@@ -51,13 +55,9 @@ Excuses::Excuses(sim::Simulation& simulation, const RunProcesses& processes,
   world_.add_observer(*this);
 }
 
-bool Excuses::was_observed(const BegunFault& fault) const {
-  return world_.fault_counts()[fault.kind].observed > fault.observed_before;
-}
-
 Excuses::Faults Excuses::effective() const {
   Faults faults;
-  std::ranges::copy_if(begun_, std::back_inserter(faults), [this](const BegunFault& each) {
+  std::ranges::copy_if(begun_, std::back_inserter(faults), [](const BegunFault& each) {
     return each.kind != FaultKind::action && (!acts_when_observed(each.kind) || was_observed(each));
   });
   return faults;
@@ -241,17 +241,22 @@ Excuses::Faults Excuses::of_link(HostPair hosts, TimePoint since) const {
   return faults;
 }
 
-bool Excuses::is_held_up(HostId host, TimePoint since) const {
+bool Excuses::is_held_up(HostId host, TimePoint since, const BegunFault* ignored) const {
+  const auto is_ignored = [ignored](const BegunFault& each) {
+    return ignored != nullptr && each.watched == ignored->watched;
+  };
   Faults faults = effective();
   std::ranges::copy(exits_, std::back_inserter(faults));
-  std::erase_if(faults, [since](const BegunFault& each) { return each.until < since; });
+  std::erase_if(faults,
+                [&](const BegunFault& each) { return each.until < since || is_ignored(each); });
   const bool is_slow = std::erase_if(faults, std::mem_fn(&BegunFault::is_of_all_links)) > 0;
   const std::set<HostId> dependencies = connections_.dependencies_of(host);
   return concerns(faults, host) || std::ranges::any_of(connections_.open(), [&](const auto& entry) {
            const Connections::Connection& each = entry.second;
            return dependencies.contains(each.hosts.caller) &&
                   (each.unread[0] > 0 || each.unread[1] > 0) &&
-                  (is_slow || !of_link(each.hosts, each.delivered).empty());
+                  (is_slow ||
+                   !std::ranges::all_of(of_link(each.hosts, each.delivered), is_ignored));
          });
 }
 

@@ -58,7 +58,7 @@ class Excuses final : public Observer {
   Faults of_link(HostPair hosts, TimePoint since) const;
   // Whether a fault or a restart has been in progress there since that time, or data is still on
   // its way because of one.
-  bool is_held_up(HostId host, TimePoint since) const;
+  bool is_held_up(HostId host, TimePoint since, const BegunFault* ignored = nullptr) const;
 
   // Whether a node waits for a reply, or has lost a request or failed to connect since that time.
   bool has_missed_reply(TimePoint since) const;
@@ -70,7 +70,7 @@ class Excuses final : public Observer {
   void program_started(ProcessId process) override;
 
   Faults effective() const;
-  bool was_observed(const BegunFault& fault) const;
+
   std::vector<HostPair> links_since(HostId host, TimePoint began) const;
   Faults current(HostId host, TimePoint began, const Proof& proof, bool is_outage) const;
   bool is_unproven(const BegunFault& fault, const std::vector<HostPair>& links,

@@ -25,7 +25,7 @@ struct RunProcesses {
     std::string section = {};
     bool has_own_host = true;
     bool ends_by_itself = false;  // soon after the faults, so it is only stopped if it is late
-    sim::ProgramSection::WrongAnswer wrong_answer = {};
+    const sim::ProgramSection* keys = nullptr;  // null for test commands
   };
 
   std::vector<Node> nodes;

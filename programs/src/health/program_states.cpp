@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -49,11 +49,11 @@ std::string ProgramState::describe_exit() const {
   if (last_exit->last_line.empty()) return fmt::format("{}, without any output", last_exit->code);
   const std::string& error = last_exit->error;
   return fmt::format("{}, after `{}`", last_exit->code,
-                     error.empty() ? printable(last_exit->last_line, last_line_max) : error);
+                     error.empty() ? sim::cut_line(last_exit->last_line, last_line_max) : error);
 }
 
 std::string ProgramState::describe_command() const {
-  return fmt::format("{}: `{}`", command.place, printable(command.text, 200));
+  return fmt::format("{}: `{}`", command.place, sim::cut_line(command.text, 200));
 }
 
 void ProgramStates::program_started(ProcessId process) {

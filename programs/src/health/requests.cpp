@@ -5,17 +5,18 @@
 #include <algorithm>
 
 #include "connections.hpp"
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
 
 constexpr std::size_t message_characters_max = 120;
+constexpr std::size_t last_exchanges_max = 8;
 constexpr std::uint64_t last_write = 0;  // in place of an exchange
 
 std::string shown_message(const sim::traffic::Message& message) {
   if (message.text.empty()) return fmt::format("{} bytes", message.end - message.begin);
-  return printable(message.text, message_characters_max);
+  return sim::cut_line(message.text, message_characters_max);
 }
 
 void end_connect(AttemptTraffic& attempt, const Endpoint& server) {
@@ -104,7 +105,12 @@ void Requests::wrote(const StreamEnd& end, std::span<const std::byte> data) {
     const std::uint64_t exchange = message.needs_reply ? message.exchange : last_write;
     const auto [request, is_new] = stream->attempt->unanswered.try_emplace(
         {end.connection, exchange}, world_.now(), stream->connected_at, end.remote);
-    if (is_new) request->second.text = shown_message(message);
+    if (!is_new) continue;
+    request->second.text = shown_message(message);
+    if (!message.needs_reply) continue;
+    auto& last = stream->attempt->last_exchanges;
+    if (last.size() == last_exchanges_max) last.erase(last.begin());
+    last.emplace_back(request->first, request->second.text + " (no reply)");
   }
 }
 
@@ -122,6 +128,9 @@ void Requests::read(const StreamEnd& end, std::span<const std::byte> data) {
       continue;
     }
     request->second.reply = shown_message(message);
+    for (auto& [key, text] : attempt.last_exchanges) {
+      if (key == request->first) text = request->second.text + " => " + request->second.reply;
+    }
     if (message.is_complete || message.is_error) answered(*stream, request);
   }
   attempt.is_opaque |= !stream->is_decoded;

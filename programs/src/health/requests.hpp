@@ -31,6 +31,9 @@ struct AttemptTraffic {
   bool has_server_error = false;       // in a reply
   bool is_opaque = false;              // some replies cannot be judged
   std::string last_exchange = {};      // "GET /a => 404 Not Found"
+  // The same for the last few requests, also those without a reply, with their keys in
+  // `unanswered`.
+  std::vector<std::pair<std::pair<ConnectionId, std::uint64_t>, std::string>> last_exchanges = {};
   // By connection and exchange. In a protocol that is not decoded, the last write is a request.
   std::map<std::pair<ConnectionId, std::uint64_t>, SentRequest> unanswered = {};
   std::vector<SentRequest> connects = {};  // that have not succeeded

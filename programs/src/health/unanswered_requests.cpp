@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -68,7 +68,7 @@ void add_of_others(const World& world, const HealthFacts& facts, LinesByTime& li
     lines.emplace(each.request_at,
                   fmt::format("{} -> {}: {}{}", world.process_name(each.caller),
                               world.host_name(each.hosts.server),
-                              printable(messages.front().text, characters_max), faults));
+                              sim::cut_line(messages.front().text, characters_max), faults));
   }
 }
 

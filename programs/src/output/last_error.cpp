@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "panic_scanner.hpp"
-#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/error_words.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -84,10 +84,10 @@ std::string LastError::failed() {
     if ((!is_error && !tells_of_failure(line)) || is_only_warning(line) || is_routine(line))
       continue;
     if (is_error && (error.empty() || !is_farewell(line)))
-      error = printable(line, error_characters_max);
+      error = sim::cut_line(line, error_characters_max);
     failure = line;
   }
-  return error.empty() ? printable(failure, error_characters_max) : error;
+  return error.empty() ? sim::cut_line(failure, error_characters_max) : error;
 }
 
 }  // namespace piccolo::programs

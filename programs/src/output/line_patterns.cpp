@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checks/fail_line.hpp"
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 
@@ -35,7 +35,7 @@ void LinePatterns::program_printed(ProcessId process, std::string_view line) {
   try {
     if (matches(section.never_prints)) {
       simulation_.violated("never_prints",
-                           fmt::format("{} printed `{}`", name, printable(line, 1000)));
+                           fmt::format("{} printed `{}`", name, sim::cut_line(line, 1000)));
     } else if (section.never_prints) {
       const bool is_during_faults = !simulation_.is_setting_up() && !simulation_.healed();
       simulation_.evaluated("never_prints", 1, is_during_faults ? 1 : 0);

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t scanned_bytes_max = 1000;
 
 Panic panic_of(std::string_view message, bool needs_exit) {
-  return {printable(message, 200), needs_exit};
+  return {sim::cut_line(message, 200), needs_exit};
 }
 
 bool is_indented(std::string_view line) { return line.starts_with(' ') || line.starts_with('\t'); }

@@ -170,8 +170,12 @@ class BlindChecks {
       scenario.duration = scenario.duration.value_or(world.duration) / brief_divisor;
     if (which == Comparison::without_clients_and_setup) scenario.programs.setup = {"setup"};
     if (which == Comparison::outage) scenario.programs.final = {"final"};
-    for (sim::ProgramSection& client : scenario.programs.clients)
-      client.must_succeed &= kind == ControlKind::workload;
+    for (sim::ProgramSection& client : scenario.programs.clients) {
+      if (kind == ControlKind::workload) continue;
+      client.must_succeed = false;
+      client.outages.reset();
+      client.results.clear();
+    }
     // A link may name the host of `setup` and `final`.
     if (kind != ControlKind::workload) scenario.links.clear();
     scenario.known.clear();

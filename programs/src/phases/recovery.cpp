@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "piccolo/config/printable.hpp"
 #include "run/run_facts.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -99,6 +99,12 @@ void Recovery::begin() {
   // Before the verdicts of this class, because a failed check says more.
   world_.at(*deadline_, [this] { checks_.recovery_timed_out(); });
   states_.begin_recovery();
+  // Not at once, so that the tests' own timeouts come first.
+  const auto is_test = [](const RunProcesses::Client& each) { return each.must_succeed; };
+  if (!simulation_.facts().faults.empty() && std::ranges::any_of(processes_.clients, is_test)) {
+    for (const Duration after : {timeout_ / 4, timeout_ / 2})
+      world_.at(world_.now() + after, [this] { free_tests(); });
+  }
   for (const RunProcesses::Client& client : processes_.clients) {
     if (client.ends_by_itself)
       world_.at(world_.now() + timeout_ / 3, [this, &client] { simulation_.stop(client.run); });
@@ -111,6 +117,18 @@ void Recovery::begin() {
     if (!program.is_stopping) ask_if_ready(node);
   }
   if (!checks_.requests().is_waiting()) stop_clients();
+}
+
+// A test without timeouts says nothing about its service. With `@begin`, the client is itself under
+// test.
+void Recovery::free_tests() {
+  for (const RunProcesses::Client& client : processes_.clients) {
+    if (!awaited_.contains(client.run) || checks_.requests().has_open(client.run)) continue;
+    if (detail::FaultEffects::reset_dead_connections(world_, client.run) > 0)
+      simulation_.note(
+          fmt::format("{} still has connections that a fault has killed; they are reset",
+                      world_.process_name(client.run)));
+  }
 }
 
 void Recovery::ask_if_ready(const RunProcesses::Node& node) {
@@ -203,7 +221,7 @@ std::string Recovery::describe_node_of(ProcessId ready) const {
   const ProgramState& program = states_.of(node->run);
   if (program.last_line.empty() || world_.now() - program.last_line_since < timeout_ / 2) return {};
   return fmt::format("{} last printed `{}`; `ready`: ", world_.process_name(node->run),
-                     printable(program.last_line, 300));
+                     sim::cut_line(program.last_line, 300));
 }
 
 std::string Recovery::describe(ProcessId process) const {

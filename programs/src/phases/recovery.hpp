@@ -37,6 +37,7 @@ class Recovery final : public Observer {
   void require_success(ProcessId process, std::string invariant);
   void begin();
   void ask_if_ready(const RunProcesses::Node& node);
+  void free_tests();
   void stop_clients();
   void advance();
   void limit_attempt(ProcessId ready, Duration limit);

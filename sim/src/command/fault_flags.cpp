@@ -6,6 +6,7 @@
 #include <fstream>
 #include <utility>
 
+#include "faults/families.hpp"
 #include "faults/stable_sort.hpp"
 #include "piccolo/config/text_input.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -56,8 +57,8 @@ void add_fault_flags(args::Command& command, WorldFlags& flags, const FaultSet& 
       command
           .add_option("--faults", flags.faults,
                       "Random fault kinds: all, none, a list (loss,hup), or "
-                      "exclusions (all,-hup). Kinds: " +
-                          FaultSet::known())
+                      "exclusions (all,-hup). A family stands for its kinds: " +
+                          families_text(all_families, ",") + ". Kinds: " + FaultSet::known())
           ->type_name("KINDS")
           ->default_str(otherwise.to_string());
   command

@@ -26,6 +26,7 @@
 #include "results/lost_output.hpp"
 #include "results/verdict.hpp"
 #include "results/whole_file.hpp"
+#include "search/cause_search.hpp"
 #include "search/run_seeds.hpp"
 #include "workers/runner.hpp"
 
@@ -129,10 +130,23 @@ std::optional<OutDirectory> out_of(const std::string& called, const SimFlags& fl
   return OutDirectory(*flags.out, called, chosen, flags.json ? &print_aside : &print);
 }
 
+// If the group has several causes, the most ordinary one is shrunk first, and the others are tried
+// next.
+FailureGroup by_its_causes(FailureGroup group, const Report& report) {
+  std::vector<RunResult> runs;
+  for (const FailureCause& each : report.causes) {
+    if (each.group == group.signature) runs.push_back(each.run);
+  }
+  if (runs.size() < 2) return group;
+  group.quickest = runs.front();
+  group.examples.insert(group.examples.begin(), runs.begin() + 1, runs.end());
+  return group;
+}
+
 // After an interruption, the runs are saved without shrinking. Returns the line with the next
 // command.
-std::string save_groups(const OutDirectory& out, const SimFlags& flags,
-                        const CampaignResult& result) {
+std::string save_groups(const OutDirectory& out, const SimFlags& flags, const Report& report) {
+  const CampaignResult& result = report.result;
   static_cast<void>(std::fflush(stdout));
   const Interruption interruption;
   const std::atomic<bool> always{true};
@@ -141,7 +155,8 @@ std::string save_groups(const OutDirectory& out, const SimFlags& flags,
   std::string next;
   for (const FailureGroup& group : result.groups) {
     try {
-      const std::string replay = out.shrink_and_save(group, result.groups, options);
+      const std::string replay =
+          out.shrink_and_save(by_its_causes(group, report), result.groups, options);
       if (next.empty()) next = fmt::format("next: {}\n", replay);
     } catch (const LostOutput& lost) {
       report_lost_output(lost);
@@ -174,7 +189,7 @@ int run_one(const std::string& called, const SimFlags& flags, const Application&
   commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
   report.result.planned = 0;  // a single run
   if (flags.junit) write_whole_file("--junit", *flags.junit, junit_report(report));
-  if (saves) save_groups(*out, flags, report.result);
+  if (saves) save_groups(*out, flags, report);
   return exit_code;
 }
 
@@ -236,7 +251,9 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
     options.interrupted = &interruption.flag();
     if (!flags.is_in_test)
       options.progress = [&progress](const CampaignProgress& now) { progress.show(now); };
-    options.failed = [&log, &found, &flags, &wrong_setup, &chosen](const RunResult& run) {
+    CauseSearch causes;
+    options.failed = [&](const RunResult& run) {
+      if (!flags.is_in_test) causes.add(run);
       if (log) commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
       if (flags.report) found.add(run);
       if (log) log->failed(run);
@@ -254,6 +271,8 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
         result.end != CampaignEnd::interrupted)
       report.head.warnings +=
           commands_of(*chosen.world).explain_failures(*chosen.world, chosen.scenario, options);
+    if (!wrong_setup)
+      report.causes = std::move(causes).run(*chosen.world, chosen.scenario, options, result);
     if (is_merged) inputs.merge(observed_inputs(chosen, options, result));
   }
   if (log) log->finished(report.result, inputs);
@@ -266,7 +285,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   if (flags.json || is_only_rejected) print_aside(report.head.warnings);
   found.write_page(flags, report);
   if (wrong_setup) throw_wrong_setup(report.head, *wrong_setup, is_only_rejected);
-  const std::string next = out && report.result.failed > 0 ? save_groups(*out, flags, report.result)
+  const std::string next = out && report.result.failed > 0 ? save_groups(*out, flags, report)
                                                            : next_command_line(report);
   if (!flags.json) print(verdict(report) + next);
   return exit_code_of(report);

@@ -50,7 +50,8 @@ std::string opt_out(const Fault& fault, const FaultScene& scene, FaultSet kinds)
 std::vector<std::string> unusual_faults(const WorldDescription& world, const Scenario& campaign,
                                         const Scenario& shrunk) {
   std::vector<std::string> lines;
-  if (campaign.listed || campaign.faults.by_name() || campaign.profile.aim != FaultAim())
+  if (shrunk.repro->is_cut_short || campaign.listed || campaign.faults.by_name() ||
+      campaign.profile.aim != FaultAim())
     return lines;
   Simulation::Impl simulation(world, shrunk, shrunk.repro->seed, nullptr);
   if (simulation.build()) return lines;

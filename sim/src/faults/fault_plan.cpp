@@ -46,6 +46,7 @@ struct KindChoice {
   FaultAim aim;
   FaultTargets targets;
   std::vector<bool> is_wanted;  // by form; empty: all are
+  bool moves_servers = false;
 };
 
 std::vector<bool> wanted_forms(FaultKind kind, const std::string& text) {
@@ -70,7 +71,9 @@ std::optional<Fault> draw_fault(const FaultScene& scene, const KindChoice& choic
                                      longest_usual_fault);
       fault.lasting = std::max(fault.lasting, draws.between(most / 2, most));
     }
-    if (choice.kind == FaultKind::recreate) {  // as in an upgrade, the node has time to stop
+    if (choice.moves_servers) fault.form = MoveForm::orderly;
+    if (choice.kind == FaultKind::recreate ||
+        choice.moves_servers) {  // as in an upgrade, the node has time to stop
       fault.lasting = draws.between(random_faults.stop_min, random_faults.stop_max);
       if (fault.lasting > scene.duration - fault.at) continue;
     }
@@ -148,7 +151,8 @@ void draw_kind(const FaultScene& scene, const RandomKind& chosen, const FaultPro
                           chosen.strength,
                           aim,
                           FaultTargets(kind, aim.targets, scene),
-                          wanted_forms(kind, of_kind.form)};
+                          wanted_forms(kind, of_kind.form),
+                          chosen.moves_servers};
   if (choice.targets.empty()) return;
   if (kind == FaultKind::stop && of_kind == KindProfile() && aim == FaultAim())
     add_rolling_restart(scene, of_kind, subject.stream("rolling restart"), faults);
@@ -235,6 +239,8 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const SeedChoices& choices,
          draw_upgrades(scene, profile.of(FaultKind::upgrade), random.stream("upgrades")))
       faults.push_back(std::move(fault));
   }
+  std::erase_if(faults,
+                [&](const Fault& each) { return !choices.enabled.admits(each.kind, each.form); });
   FaultPlan plan = stably_sorted(std::move(faults), &Fault::at);
   limit_hosts(plan, scene);
   limit_counts(plan, profile, {});

@@ -7,6 +7,7 @@
 #include "faults/subjects.hpp"
 #include "faults/trusted_nodes.hpp"
 #include "piccolo/core/random.hpp"
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 
 namespace piccolo {
 namespace {
@@ -148,6 +149,13 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
     return std::unexpected(is_stop ? "the target is `trusted`, and not `durable`"
                                    : "the target is `trusted`");
   }
+  const auto needs_address = [&](const Fault& part) {
+    return is_orderly_move(part) &&
+           !detail::FaultEffects::is_found_by_name(occasion.world, part.subjects.front());
+  };
+  std::erase_if(parts, needs_address);
+  if (is_of_all ? parts.empty() : needs_address(fault))
+    return std::unexpected("nobody had looked up the target, or a caller had not");
   if (is_of_all ? std::ranges::all_of(parts, claimed) : claimed(fault)) {
     return std::unexpected(is_upgrade ? "the node had already been upgraded"
                                       : "the target already had a fault of this kind");

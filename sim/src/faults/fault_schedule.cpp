@@ -226,7 +226,9 @@ void FaultSchedule::begin_now(Entry& entry) {
 void FaultSchedule::begin(Entry& entry, TimePoint until) {
   if (entry.is_canceled) return;
   entry.is_due = true;
-  if (world_.now() < paused_until_) return;
+  if (world_.now() < paused_until_ ||
+      (family_of(entry.fault.kind, entry.fault.form) & dropped_) != 0)
+    return;
   if (notes_moments_) note_moments_of(entry.fault);
   std::expected<FaultPlan, const SkippedFault*> parts =
       resolver_ == nullptr

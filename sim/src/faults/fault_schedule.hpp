@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "faults/activity.hpp"
+#include "faults/families.hpp"
 #include "faults/fault_resolver.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/sim/fault_plan.hpp"
@@ -40,6 +41,8 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   void add(Fault fault);
   // The faults that were added so far do not begin any more, except those of all links.
   void cancel() noexcept;
+  // No fault of these families begins.
+  void drop(Families families) noexcept { dropped_ = families; }
   // Ends all faults now, and drops those that are due before this time.
   void pause_until(TimePoint time);
   // Whether all would have been the same so far if the fault phase ended at this time.
@@ -114,6 +117,7 @@ class FaultSchedule final : public Observer, public Activity::Listener {
   TimePoint phase_end_;
   TimePoint horizon_;  // the latest time that was limited by `phase_end_`, or could have been
   TimePoint paused_until_;
+  Families dropped_ = 0;
   Listener* const listener_;
   FaultResolver* const resolver_;
   std::deque<Entry> entries_;     // actions refer to its elements

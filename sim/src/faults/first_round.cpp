@@ -45,6 +45,7 @@ constexpr std::array trials{
     trial<FaultKind::pause>(anything, &Incidents::clocks),
     trial<FaultKind::partition>(network),
     long_trial<FaultKind::slow_disk>(&Incidents::long_disk_stall),
+    trial<FaultKind::pause>(network, &Incidents::paused_client),
     trial<FaultKind::slow_disk>(anything),
     trial<FaultKind::hold>(network),
     trial<FaultKind::refuse>(network),

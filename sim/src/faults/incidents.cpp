@@ -107,6 +107,12 @@ void Incidents::long_restart() { keep_away(FaultKind::crash, scene_.used_links.e
 
 void Incidents::long_disk_stall() { keep_away(FaultKind::slow_disk, true); }
 
+void Incidents::paused_client() {
+  now_ += tempos(tuning::rounds.first_incident);
+  if (can_disturb_clients(scene_))
+    add(FaultKind::pause, {any_client}, tuning::first_round.client_pause);
+}
+
 void Incidents::restarts() { repeat(&Incidents::strike_at_rare_step, tuning::restarts.period); }
 
 void Incidents::clocks() { repeat(&Incidents::step_clock, tuning::clocks.period); }

@@ -59,6 +59,7 @@ class Incidents {
   void dead_connections();
   void long_restart();
   void long_disk_stall();
+  void paused_client();
 
   std::vector<Fault> take() noexcept { return std::move(faults_); }
 

@@ -137,6 +137,9 @@ struct LinkForm {  // of all kinds that affect one link
 struct DelayForm {
   enum : std::uint8_t { all_with_jitter = LinkForm::all + 1, all_with_rare_jitter };
 };
+struct MoveForm {
+  enum : std::uint8_t { abrupt, orderly };
+};
 struct PartitionForm {
   enum : std::uint8_t { cut, pair, isolate, split, ring };
 };
@@ -167,6 +170,10 @@ struct RefuseForm {
 struct SlowDiskForm {
   enum : std::uint8_t { slow, stalled };
 };
+
+inline bool is_orderly_move(const Fault& fault) noexcept {
+  return fault.kind == FaultKind::new_address && fault.form == MoveForm::orderly;
+}
 
 // ---- random choices that several kinds share ----
 

@@ -17,11 +17,20 @@ ReadyOrder draw_order(Draws draws) {
   return ReadyOrder::pct(static_cast<std::uint8_t>(depth));
 }
 
+bool stands_for_moves(FaultKind kind, const FaultSet& kinds) noexcept {
+  return kind == FaultKind::new_address && kinds.names(FaultSet::Family::moves);
+}
+
 bool comes_at_random_times(FaultKind kind, const SeedChoices& choices, const KindProfile& profile) {
   const Theme& theme = *choices.theme;
   if (!choices.enabled.has(kind) || is_always_enabled(kind)) return false;
   if (kind == FaultKind::torn_write && choices.tears_pages) return false;
-  if (choices.enabled.by_name() || profile != KindProfile()) return true;
+  if (choices.enabled.names(kind) || profile != KindProfile()) return true;
+  if (stands_for_moves(kind, choices.enabled)) {
+    return !theme.needs.empty() && theme.phase == Theme::Phase::usual &&
+           (std::ranges::count(theme.background, kind) > 0 ||
+            happens(tuning::seeds.moves_servers, choices.random.stream("moves")));
+  }
   // Those that `all` does not include were added by name.
   if (rules_of(kind).usual == Usual::by_name) return !theme.needs.empty();
   return std::ranges::count(theme.background, kind) > 0 &&
@@ -55,14 +64,15 @@ std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const Faul
       strength->rate = tuning::first_round.rate;
       strength->shortest = tuning::first_round.shortest_magnitude;
     }
-    kinds.push_back({kind, *strength});
+    kinds.push_back({kind, *strength, stands_for_moves(kind, choices.enabled)});
   };
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     if (comes_at_random_times(kind, choices, profile.of(kind))) add(kind);
   }
   if (adds_recreations(choices)) add(FaultKind::recreate);
-  if (!choices.enabled.empty()) add(FaultKind::action);
+  if (!choices.enabled.empty() && choices.enabled.admits(FaultKind::action, 0))
+    add(FaultKind::action);
   return kinds;
 }
 

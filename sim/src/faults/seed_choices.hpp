@@ -18,6 +18,7 @@ namespace piccolo {
 struct RandomKind {
   FaultKind kind = FaultKind::refuse;
   Strength strength;
+  bool moves_servers = false;
 
   bool is_possible_in(const FaultScene& scene) const noexcept;
 };

@@ -155,7 +155,8 @@ std::vector<Fault> draw_incidents(const SeedChoices& choices, const FaultScene& 
       std::ranges::move(without_callers(each, scene), std::back_inserter(faults));
   }
   for (Fault& each : faults) avoid_trusted(each, scene);
-  if (scene.runs_programs) stall_instead_of_some_pauses(faults);
+  if (scene.runs_programs && choices.theme->incidents != &Incidents::paused_client)
+    stall_instead_of_some_pauses(faults);
   return faults;
 }
 
@@ -176,7 +177,8 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
   SystemTraits assumed = traits;
   assumed.has_several_nodes |= kinds.by_name();
   const Theme& theme = theme_at(seed, assumed);
-  if (kinds.by_name() && (theme.needs.empty() || theme.name == table::some_kinds.name))
+  if ((kinds.by_name() || kinds.is_list_of_families()) &&
+      (theme.needs.empty() || theme.name == table::some_kinds.name))
     return table::everything;
   return is_enabled(theme, kinds) ? theme : table::everything;
 }

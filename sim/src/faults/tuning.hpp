@@ -53,12 +53,14 @@ inline constexpr struct Seeds {
   Chance recreates_hosts{1, 2};    // if its theme has crashes
   Chance allows_damage{1, 3};      // damage excuses a node that forgets, and so hides bugs
   Chance heals_subset{1, 2};
+  Chance moves_servers{1, 2};   // with the family `moves`
   Chance spares_callers{1, 2};  // unless its theme is about restarts
 } seeds;
 
 inline constexpr struct FirstRound {
   std::uint64_t first_seed = 2, period = 3;
   Duration phase = 6s;
+  Duration client_pause = 4s;  // longer than a short lease
   FaultRate rate{30, 1min};
   std::uint64_t shortest_magnitude = 1;  // so that a fault meets some work
 } first_round;

@@ -54,7 +54,7 @@ void avoid_trusted(Fault& fault, const FaultScene& scene) {
       fault.subjects = {*node};
     }
     fault.kind = FaultKind::stop;
-  } else if (!others.empty() && (is_id(subject) || subject == busiest_node)) {
+  } else if (!others.empty() && subject == busiest_node) {
     fault = pick_by_time(std::move(others));
     fault.files.clear();
   }

@@ -8,8 +8,8 @@
 
 namespace piccolo {
 
-// A fault that a trusted node would be spared goes to another node. If there is none, or the fault
-// was meant for that node, a clean stop replaces its kill.
+// A clean stop replaces the kill of a trusted node, and other faults of such a node are later
+// skipped. A fault that was left to `busiest` chooses among the untrusted nodes.
 void avoid_trusted(Fault& fault, const FaultScene& scene);
 
 // A restart heals a worker that an earlier fault has left stuck, before any check can notice. So

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -88,38 +89,86 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
   return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));
 }
 
-std::string tell_other_wordings(const FailureGroup& group) {
-  std::set<std::string> told{wording(*group.examples.front().violation)};
-  std::string text;
-  for (const RunResult& run : group.examples) {
-    if (!told.insert(wording(*run.violation)).second) continue;
-    text +=
-        fmt::format("  with another message, seed {}: {}\n", run.seed, run.violation->headline());
+// One entry of the summary: a cause, or a group whose causes are not known.
+struct Finding {
+  const FailureGroup* group = nullptr;
+  const FailureCause* cause = nullptr;
+
+  const RunResult& run() const { return cause != nullptr ? cause->run : group->examples.front(); }
+};
+
+std::vector<Finding> findings_of(const Report& report) {
+  const std::vector<FailureGroup>& groups = report.result.groups;
+  std::vector<Finding> findings;
+  std::vector<Finding> further;  // causes of a group that has a finding already
+  for (const FailureCause& cause : report.causes) {
+    const auto group = std::ranges::find(groups, cause.group, &FailureGroup::signature);
+    if (group == groups.end()) continue;
+    (std::ranges::count(findings, &*group, &Finding::group) == 0 ? findings : further)
+        .push_back({&*group, &cause});
   }
-  return text;
+  for (const FailureGroup& group : groups) {
+    if (std::ranges::count(findings, &group, &Finding::group) == 0) findings.push_back({&group});
+  }
+  findings.insert(findings.end(), further.begin(), further.end());
+  return findings;
 }
 
-std::string tell_group(const CampaignHead& head, const FailureGroup& group, bool in_full) {
-  std::string text = tell_violation(head, group.examples.front(), in_full);
-  if (group.seeds == 1) return text;
-  text += fmt::format("  same failure in {} more:", grouped(group.seeds - 1));
-  for (std::size_t at = 1; at < std::min(group.examples.size(), examples_shown + 1); ++at) {
-    text += fmt::format(" {}", group.examples[at].seed);
+std::string tell_needs(const FailureCause& cause) {
+  std::map<Families, std::vector<std::uint64_t>> by_needs;
+  for (const FailureCause::Seed& each : cause.seeds) by_needs[each.needs].push_back(each.seed);
+  std::string text;
+  for (auto& [needs, seeds] : by_needs) {
+    const bool is_cut = seeds.size() > examples_shown + 1;
+    if (is_cut) seeds.resize(examples_shown + 1);
+    text += fmt::format("{}{} (seed{} {}{})", text.empty() ? "" : ", or ",
+                        needs == 0 ? "timing" : families_text(needs, " + "),
+                        seeds.size() == 1 ? "" : "s", fmt::join(seeds, " "), is_cut ? " …" : "");
   }
-  if (group.seeds > std::min(group.examples.size(), examples_shown + 1)) text += " …";
-  text += fmt::format("; shortest run: seed {} ({} events)\n", group.quickest.seed,
-                      grouped(group.quickest.totals.events));
-  return text + tell_other_wordings(group);
+  return "  needs at most: " + text + "\n";
+}
+
+// The seeds of the group that no finding names.
+std::string tell_others(const FailureGroup& group, const std::vector<Finding>& findings) {
+  std::set<std::uint64_t> named;
+  std::set<std::string> told;
+  for (const Finding& each : findings) {
+    if (each.group != &group) continue;
+    told.insert(wording(*each.run().violation));
+    named.insert(each.run().seed);
+    if (each.cause == nullptr) continue;
+    for (const FailureCause::Seed& examined : each.cause->seeds) named.insert(examined.seed);
+  }
+  std::string messages;
+  std::string seeds;
+  std::size_t listed = 0;
+  for (const RunResult& run : group.examples) {
+    if (told.insert(wording(*run.violation)).second)
+      messages +=
+          fmt::format("  with another message, seed {}: {}\n", run.seed, run.violation->headline());
+    if (named.contains(run.seed) || listed == examples_shown) continue;
+    seeds += fmt::format("{} {}", listed == 0 ? ":" : "", run.seed);
+    ++listed;
+  }
+  const std::uint64_t others = group.seeds - named.size();
+  if (others == 0) return messages;
+  return fmt::format("  also fails in {} more{}{}; shortest run: seed {} ({} events)\n{}",
+                     grouped(others), seeds, listed > 0 && others > listed ? " …" : "",
+                     group.quickest.seed, grouped(group.quickest.totals.events), messages);
 }
 
 std::string tell_groups(const Report& report) {
   std::string text;
-  const auto& groups = report.result.groups;
-  for (std::size_t at = 0; at < std::min(groups.size(), groups_shown); ++at) {
-    text += tell_group(report.head, groups[at], at < groups_in_full || report.head.verbose);
+  const std::vector<Finding> findings = findings_of(report);
+  std::set<std::string> told;
+  for (std::size_t at = 0; at < std::min(findings.size(), groups_shown); ++at) {
+    const Finding& each = findings[at];
+    text += tell_violation(report.head, each.run(), at < groups_in_full || report.head.verbose);
+    if (each.cause != nullptr) text += tell_needs(*each.cause);
+    if (told.insert(each.group->signature).second) text += tell_others(*each.group, findings);
   }
-  if (groups.size() > groups_shown) {
-    text += fmt::format("and {} more kinds of failure\n", groups.size() - groups_shown);
+  if (findings.size() > groups_shown) {
+    text += fmt::format("and {} more kinds of failure\n", findings.size() - groups_shown);
   }
   return text;
 }
@@ -181,6 +230,18 @@ std::string tell_tried_kinds(const CampaignHead& head, const RunTotals& totals) 
                        tried.empty() ? "timing" : fmt::to_string(fmt::join(tried, ", ")));
   return fmt::format("faults: tried {} kinds, but not {}\n", tried.size(),
                      fmt::join(untried, ", "));
+}
+
+std::string tell_tried_families(const CampaignHead& head, const RunTotals& totals) {
+  if (head.faults.empty()) return {};
+  const Families untried = all_families & ~totals.families;
+  if (untried == 0) return "families: tried all\n";
+  std::string rest = families_text(untried);
+  constexpr std::string_view moves = "moves";
+  if (const std::size_t at = rest.find(moves); at != std::string::npos)
+    rest.insert(at + moves.size(), " (a server at a new address)");
+  return fmt::format("families: tried {}; not {}\n",
+                     totals.families == 0 ? "none" : families_text(totals.families), rest);
 }
 
 std::string tell_progress(const Depth& depth) {
@@ -276,15 +337,19 @@ std::string tell_remarks(const CampaignHead& head, const RunTotals& totals) {
   return text;
 }
 
-std::string tell_rare_errors(const Report& report) {
-  std::string text;
-  if (report.result.failed > 0) return text;
-  for (const RunTotals::ErrorLine& line : rare_error_lines(report.result.totals)) {
+std::string tell_excused(const CampaignHead& head, const RunTotals& totals) {
+  constexpr std::size_t messages_shown = 10;
+  const std::vector<RunTotals::ErrorLine> lines = rarest_first(totals.excused);
+  if (lines.empty()) return {};
+  const std::size_t shown = head.verbose ? lines.size() : std::min(lines.size(), messages_shown);
+  std::string text = "excused messages, the rarest first:\n";
+  for (const RunTotals::ErrorLine& line : std::span(lines).first(shown)) {
     text += fmt::format("  seed {}{}: {}\n", line.seed,
                         line.runs == 1 ? "" : fmt::format(" and {} more", grouped(line.runs - 1)),
                         line.example);
   }
-  return text.empty() ? text : "rare error lines of nodes, which no check has judged:\n" + text;
+  if (shown == lines.size()) return text;
+  return text + fmt::format("  and {} more; --verbose lists them\n", lines.size() - shown);
 }
 
 // Ten times as many seeds, after those that have passed. A time budget can leave the rest unused.
@@ -300,6 +365,7 @@ std::string next_command(const Report& report) {
   const CampaignHead& head = report.head;
   const CampaignResult& result = report.result;
   if (result.planned == 0 || result.end == CampaignEnd::wrong_setup) return {};
+  if (!report.causes.empty()) return shrink_command(head, report.causes.front().run.seed);
   if (!result.groups.empty()) {
     // Safety violations take precedence.
     const RunResult& run =
@@ -345,9 +411,9 @@ std::string text_of_findings(const Report& report) {
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
   if (report.result.planned > 1 && report.result.failed == 0 && totals.runs > 0)
-    text += tell_tried_kinds(head, totals);
-  text += tell_remarks(head, totals);
-  return printable_lines(text + tell_rare_errors(report) + head.warnings + tell_shortfalls(report));
+    text += tell_tried_kinds(head, totals) + tell_tried_families(head, totals);
+  text += tell_excused(head, totals) + tell_remarks(head, totals);
+  return printable_lines(text + head.warnings + tell_shortfalls(report));
 }
 
 std::string next_command_line(const Report& report) {

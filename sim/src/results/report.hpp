@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "faults/families.hpp"
 #include "piccolo/sim/campaign.hpp"
 
 namespace piccolo::sim {
@@ -53,9 +54,21 @@ struct CampaignHead {
 // So many failures are told with their details, unless the report is verbose.
 inline constexpr std::size_t groups_in_full = 3;
 
+// The examined failures of a group that agree in the least ordinary family that they need.
+struct FailureCause {
+  struct Seed {
+    Families needs = 0;  // it still fails if all other faults are removed
+    std::uint64_t seed = 0;
+  };
+  std::string group;        // its signature
+  std::vector<Seed> seeds;  // the most ordinary first
+  RunResult run;            // of the first
+};
+
 struct Report {
   CampaignHead head;
   CampaignResult result;
+  std::vector<FailureCause> causes = {};  // the most ordinary first
 };
 
 // The report of a single run. `planned` is 0, because it is not a campaign.

@@ -39,6 +39,14 @@ std::string hex(std::uint64_t number) { return fmt::format("{:016x}", number); }
 
 std::uint64_t unhex(const Json& text) { return std::stoull(text.get<std::string>(), nullptr, 16); }
 
+Json json_of_families(Families families) {
+  Json names = Json::array();
+  for (std::size_t index = 0; index < family_names.size(); ++index) {
+    if ((families >> index & 1U) != 0) names.push_back(family_names[index]);
+  }
+  return names;
+}
+
 Json json_of_faults(const FaultCounts& faults) {
   Json object = Json::object();
   for (std::size_t index = 0; index < fault_kinds; ++index) {
@@ -275,6 +283,8 @@ Json json_of_totals(const RunTotals& totals) {
           {"faults", json_of_faults(totals.faults)},
           {"warnings", json_of_warnings(totals.warnings)},
           {"error_lines", json_of_error_lines(totals.error_lines)},
+          {"excused", json_of_error_lines(totals.excused)},
+          {"families", json_of_families(totals.families)},
           {"attempts", json_of_attempts(totals.attempts)},
           {"known", json_of_known(totals)},
           {"fingerprint", hex(totals.fingerprint)}};
@@ -296,6 +306,11 @@ RunTotals totals_in(const Json& json) {
   totals.faults = faults_in(json.at("faults"));
   totals.warnings = warnings_in(json.at("warnings"));
   totals.error_lines = error_lines_in(json.value("error_lines", Json::array()));
+  totals.excused = error_lines_in(json.value("excused", Json::array()));
+  for (const Json& name : json.value("families", Json::array())) {
+    if (const auto family = parse_family(name.get<std::string>()))
+      totals.families |= family_bit(*family);
+  }
   totals.attempts = attempts_in(json.value("attempts", Json::array()));
   totals.fingerprint = unhex(json.at("fingerprint"));
   if (json.contains("known")) read_known_counts(json.at("known"), totals);
@@ -385,6 +400,12 @@ std::string json_report(const Report& report) {
     failures.push_back(json_of_group(report.head, group));
   }
   json["failures"] = failures;
+  for (const FailureCause& cause : report.causes) {
+    Json shown = json_of_failure(report.head, cause.run);
+    for (const FailureCause::Seed& each : cause.seeds)
+      shown["seeds"].push_back({{"seed", each.seed}, {"needs", json_of_families(each.needs)}});
+    json["causes"].push_back(std::move(shown));
+  }
   return json_text(json, 2) + "\n";
 }
 

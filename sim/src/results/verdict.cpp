@@ -162,6 +162,21 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
                 false});
 }
 
+// Not each family applies to each system, but one of a list must.
+void add_families_without_effect(const Report& report, std::vector<Shortfall>& to) {
+  const FaultSet& faults = report.head.faults;
+  if (!faults.is_list_of_families() || !is_whole(report)) return;
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    const FaultCount& count = report.result.totals.faults[kind];
+    const bool kills = (families_of(kind) & with_effect_of(FaultFamily::kills)) != 0;
+    if (kind != FaultKind::preempt && (kills ? count.injected : count.observed) > 0) return;
+  }
+  to.push_back({"the families take effect",
+                "no fault of the chosen families had an effect; run more seeds, or choose others",
+                true});
+}
+
 // A run that fails ends early, so then it means nothing that a check did not run.
 void add_unmet_requirements(const Report& report, std::vector<Shortfall>& to) {
   if (report.result.failed > 0) return;
@@ -296,6 +311,7 @@ std::vector<Shortfall> shortfalls(const Report& report) {
   }
   add_known_shortfalls(report, found);
   add_faults_without_effect(report, found);
+  add_families_without_effect(report, found);
   add_unmet_requirements(report, found);
   add_wrong_answers(report, found);
   for (const std::string& name : never_seen(totals)) {

@@ -12,7 +12,7 @@ void CleanRestarts::fault_began(const Fault& fault, TimePoint until) {
   const auto keep_down = [&](ProcessId node) {
     down_until_[node] = std::max(down_until_[node], until);
   };
-  if (fault.kind == recreate || fault.kind == new_disk) {
+  if (fault.kind == recreate || fault.kind == new_disk || is_orderly_move(fault)) {
     for (const ProcessId each : sim_.processes) {
       if (world.process_host(each) == fault.subjects.front()) keep_down(each);
     }

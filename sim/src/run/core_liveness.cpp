@@ -78,7 +78,8 @@ std::vector<BrokenHost::Way> CoreLiveness::ways_to_choose() const {
     return sim_.scenario.heal == Heal::core || faults.has(kind);
   };
   std::vector<BrokenHost::Way> chosen;
-  if (allowed(FaultKind::power_loss)) chosen.push_back(without_power);
+  if (allowed(FaultKind::power_loss) && faults.admits(FaultKind::power_loss, 0))
+    chosen.push_back(without_power);
   if (allowed(FaultKind::partition)) chosen.push_back(cut_off);
   if (allowed(FaultKind::pause)) chosen.push_back(paused);
   if (allowed(FaultKind::partition)) chosen.insert(chosen.end(), {unheard, deaf});
@@ -126,11 +127,15 @@ std::vector<BrokenHost> CoreLiveness::choose() const {
 }
 
 void CoreLiveness::inject(const std::vector<BrokenHost>& broken) {
-  if (broken.empty()) return;
-  auto& core = sim_.core.emplace(sim_.hosts.begin(), sim_.hosts.end());
   for (const BrokenHost& each : broken) {
+    FaultFamily family = FaultFamily::network;
+    if (each.way == BrokenHost::Way::without_power) family = FaultFamily::power;
+    if (each.way == BrokenHost::Way::paused) family = FaultFamily::stalls;
+    if ((sim_.scenario.dropped_families & family_bit(family)) != 0) continue;
+    sim_.families |= family_bit(family);
+    if (!sim_.core) sim_.core.emplace(sim_.hosts.begin(), sim_.hosts.end());
     break_host(each);
-    core.erase(each.host);
+    sim_.core->erase(each.host);
   }
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "faults/patterns.hpp"
-#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/error_words.hpp"
 #include "secrets/masking.hpp"
 
@@ -44,7 +43,7 @@ void ErrorLines::printed(std::string_view node, std::string_view line) {
   std::string blanked(line);  // the writer of the outputs would not recognise a secret's words
   blank_secrets(blanked);
   const auto [found, is_new] = examples_.try_emplace(line_pattern(blanked));
-  if (is_new) found->second = std::string(node) + ": " + printable(line, characters_max);
+  if (is_new) found->second = std::string(node) + ": " + cut_line(line, characters_max);
 }
 
 std::vector<ErrorLine> ErrorLines::totals(std::uint64_t seed) const {
@@ -69,14 +68,10 @@ void add_error_lines(std::vector<ErrorLine>& to, const std::vector<ErrorLine>& f
   if (to.size() > lines_max) to.resize(lines_max);
 }
 
-std::vector<ErrorLine> rare_error_lines(const RunTotals& totals) {
-  constexpr std::size_t shown_max = 5;
-  std::vector<ErrorLine> rare = totals.error_lines;
-  std::erase_if(rare, [&totals](const ErrorLine& line) { return line.runs > totals.runs / 20; });
+std::vector<ErrorLine> rarest_first(std::vector<ErrorLine> lines) {
   std::ranges::sort(
-      rare, {}, [](const ErrorLine& line) { return std::tie(line.runs, line.seed, line.words); });
-  if (rare.size() > shown_max) rare.resize(shown_max);
-  return rare;
+      lines, {}, [](const ErrorLine& line) { return std::tie(line.runs, line.seed, line.words); });
+  return lines;
 }
 
 }  // namespace piccolo::sim

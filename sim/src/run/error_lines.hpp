@@ -26,7 +26,6 @@ class ErrorLines {
 void add_error_lines(std::vector<RunTotals::ErrorLine>& to,
                      const std::vector<RunTotals::ErrorLine>& from);
 
-// A few of those in at most 5% of the runs, the rarest first.
-std::vector<RunTotals::ErrorLine> rare_error_lines(const RunTotals& totals);
+std::vector<RunTotals::ErrorLine> rarest_first(std::vector<RunTotals::ErrorLine> lines);
 
 }  // namespace piccolo::sim

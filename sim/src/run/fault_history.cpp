@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "faults/families.hpp"
 #include "faults/patterns.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
@@ -21,6 +22,13 @@ bool destroys_state(FaultKind kind) {
   return kind == crash || kind == power_loss || kind == torn_write || kind == disk_error ||
          kind == full_disk || kind == damage || kind == new_disk || kind == upgrade ||
          kind == recreate || kind == stop || kind == action;
+}
+
+// These act even if no packet or call meets them.
+bool stops_programs(const Fault& fault) {
+  const Families stopping = with_effect_of(FaultFamily::kills) | family_bit(FaultFamily::deploys);
+  return fault.kind != FaultKind::torn_write &&
+         (effects_of(fault.kind, fault.form) & stopping) != 0;
 }
 
 bool never_heals(FaultKind kind) {
@@ -83,16 +91,21 @@ std::string FaultHistory::describe_outside_volumes(std::vector<std::string> file
 }
 
 FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
-                                          const FaultScene& scene, const FaultCounts& counts,
-                                          bool is_shrunk) const {
+                                          const FaultScene& scene, bool is_shrunk) const {
   std::vector<std::size_t> before;  // the nearest first
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
     const Begun& each = faults_[index];
-    if (counts[each.fault.kind].observed == 0 && !destroys_state(each.fault.kind)) continue;
+    if (!each.watched->has_acted() && !stops_programs(each.fault)) continue;
     (each.at > cause || (looks_ahead && each.at == cause) ? after : before).push_back(index);
   }
-  std::ranges::reverse(before);
+  // A hang-up can wait long for its message.
+  std::ranges::sort(before, std::greater(), [&](std::size_t index) {
+    const Begun& each = faults_[index];
+    const TimePoint hit =
+        each.fault.kind == FaultKind::hup ? each.watched->effects.front().at : each.at;
+    return std::pair(hit <= cause ? hit : each.at, index);
+  });
   std::set<std::size_t> chosen;
   std::vector<Failure::Suspect> likely;
   const auto choose = [&](const std::vector<std::size_t>& from, int most, const auto& is_wanted) {
@@ -110,6 +123,15 @@ FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
   choose(suspects, 1, [](const Begun& each) {
     return each.fault.kind == FaultKind::recreate && !each.outside_volumes.empty();
   });
+  // An earlier fault can have left a wrong state, so the nearest of each kind is shown, too.
+  constexpr std::size_t shown_max = 10;
+  std::set<FaultKind> kinds;
+  for (const std::size_t index : suspects) {
+    const FaultKind kind = faults_[index].fault.kind;
+    const bool is_wanted = kinds.insert(kind).second || kind == FaultKind::clock_step ||
+                           suspects.size() <= shown_max / 2;
+    if (is_wanted && chosen.size() < shown_max) chosen.insert(index);
+  }
   // Preemptions have a section of their own.
   for (std::size_t index = 0; is_shrunk && index < faults_.size(); ++index) {
     if (faults_[index].fault.kind != FaultKind::preempt) chosen.insert(index);

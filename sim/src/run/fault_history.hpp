@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/sim/fault.hpp"
 #include "run/program_output.hpp"
 
@@ -13,8 +14,10 @@ namespace piccolo::sim {
 
 class FaultHistory {
  public:
-  void began(const Fault& fault, TimePoint now, TimePoint until) {
-    faults_.push_back({fault, now, until});
+  using Watched = std::shared_ptr<const piccolo::detail::WatchedFault>;
+
+  void began(const Fault& fault, const Watched& watched, TimePoint until) {
+    faults_.push_back({fault, watched, watched->from, until});
   }
   // A power loss has undone a write, or a file outside the volumes is gone; see
   // `Observer::disk_lost`.
@@ -25,18 +28,19 @@ class FaultHistory {
   // As in `RunResult`.
   const std::vector<std::string>& lost_files() const noexcept { return lost_files_; }
 
-  // A few of the faults up to `cause`, and with `looks_ahead`, of those after it. A write is lost
-  // by a later fault, but an error is caused by an earlier one. With `is_shrunk`, all of them.
+  // Of the faults that have acted, a few up to `cause`, and with `looks_ahead`, of those after it.
+  // A write is lost by a later fault, but an error is caused by an earlier one. With `is_shrunk`,
+  // all of them.
   struct Around {
     std::vector<TimedLine> lines;
     std::vector<Failure::Suspect> suspects;
   };
-  Around around(TimePoint cause, bool looks_ahead, const FaultScene& scene,
-                const FaultCounts& counts, bool is_shrunk) const;
+  Around around(TimePoint cause, bool looks_ahead, const FaultScene& scene, bool is_shrunk) const;
 
  private:
   struct Begun {
     Fault fault;
+    Watched watched;
     TimePoint at;
     TimePoint until;
     std::string first_loss = {};

@@ -10,6 +10,33 @@
 
 namespace piccolo::sim {
 
+namespace {
+
+std::vector<NeededFault> named_in(const FaultSet& set) {
+  std::vector<NeededFault> needs;
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    if (const auto kind = static_cast<FaultKind>(index); set.names(kind))
+      needs.push_back({fault_kind_name(kind), kind});
+  }
+  for (std::size_t index = 0; index < family_names.size(); ++index) {
+    if (const auto family = static_cast<FaultFamily>(index); set.names(family))
+      needs.push_back({family_names[index], {}, with_effect_of(family)});
+  }
+  return needs;
+}
+
+bool was_injected(const NeededFault& need, const FaultCounts& faults) {
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    if (faults[kind].injected > 0 &&
+        (kind == need.kind || (families_of(kind) & need.families) != 0))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace
+
 KnownFailures::KnownFailures(std::span<const std::string> patterns, std::uint64_t seed)
     : seed_(seed) {
   for (const std::string& pattern : patterns) {
@@ -18,16 +45,14 @@ KnownFailures::KnownFailures(std::span<const std::string> patterns, std::uint64_
   }
 }
 
-// If a word after `needs` is not a kind of fault, the whole text is the regular expression.
+// If a word after `needs` is neither a kind nor a family, the whole text is the regular expression.
 KnownText split_known(std::string_view text) {
   constexpr std::string_view keyword = "needs ";
-  std::vector<FaultKind> needs;
+  std::vector<NeededFault> needs;
   const std::size_t colon = text.find(": ");
   if (text.starts_with(keyword) && colon != std::string_view::npos) {
     const auto kinds = FaultSet::parse(text.substr(keyword.size(), colon - keyword.size()));
-    for (std::size_t index = 0; kinds && kinds->by_name() && index < fault_kinds; ++index) {
-      if (const auto kind = static_cast<FaultKind>(index); kinds->has(kind)) needs.push_back(kind);
-    }
+    if (kinds && (kinds->by_name() || kinds->is_list_of_families())) needs = named_in(*kinds);
     if (!needs.empty()) text.remove_prefix(colon + 2);
   }
   return {text, std::move(needs)};
@@ -55,7 +80,7 @@ bool KnownFailures::recognise(std::string_view invariant, std::string_view text,
   constexpr std::size_t example_characters_max = 300;
   while (compiled_.size() < counts_.size())
     compiled_.push_back(compile(counts_[compiled_.size()].pattern));
-  const auto has_had = [&faults](FaultKind kind) { return faults[kind].injected > 0; };
+  const auto has_had = [&faults](const NeededFault& need) { return was_injected(need, faults); };
   const std::string whole = fmt::format("{}: {}", invariant, text);
   bool is_known = false;
   for (std::size_t index = 0; index < counts_.size(); ++index) {

@@ -2,20 +2,29 @@
 
 // Matches the failures of one run with `Scenario::known`, and counts them.
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "faults/families.hpp"
 #include "piccolo/config/pattern.hpp"
 #include "piccolo/sim/run_result.hpp"
 
 namespace piccolo::sim {
 
+// A kind or a family after `needs`.
+struct NeededFault {
+  std::string_view name;
+  std::optional<FaultKind> kind = {};
+  Families families = 0;  // those with the effect of the named one
+};
+
 // An entry of `Scenario::known`. The pattern is a part of its text.
 struct KnownText {
   std::string_view pattern;
-  std::vector<FaultKind> needs;  // from `needs KIND,…: `
+  std::vector<NeededFault> needs;  // from `needs KIND,…: `
 };
 KnownText split_known(std::string_view text);
 
@@ -34,7 +43,7 @@ class KnownFailures {
  private:
   struct Known {
     Pattern pattern;
-    std::vector<FaultKind> needs;
+    std::vector<NeededFault> needs;
   };
 
   static Known compile(std::string_view entry);

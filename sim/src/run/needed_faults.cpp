@@ -20,7 +20,10 @@ bool has_matched(const RunResult& run, std::string_view pattern) {
 }
 
 // The other faults stay as they are.
-Scenario without_kind(Scenario scenario, FaultKind kind) {
+Scenario without_need(Scenario scenario, const NeededFault& need) {
+  scenario.dropped_families |= need.families;
+  if (!need.kind) return scenario;
+  const FaultKind kind = *need.kind;
   scenario.profile.of(kind).count_max = 0;
   if (scenario.listed) {
     std::erase_if(*scenario.listed,
@@ -44,16 +47,18 @@ RunResult with_needs_confirmed(RunResult result, const Scenario& scenario,
   for (const std::string& entry : scenario.known) {
     if (!has_matched(result, entry)) continue;
     const KnownText text = split_known(entry);
-    const auto is_not_needed = [&](FaultKind kind) {
-      Scenario control = without_kind(scenario, kind);
+    const auto is_not_needed = [&](const NeededFault& need) {
+      Scenario control = without_need(scenario, need);
       control.known.emplace_back(text.pattern);
       const RunResult other = run(control);
       const bool has_failed_alike = has_matched(other, text.pattern);
       if (other.violation && !has_failed_alike) {
         warnings.push_back(
             {fmt::format("`{0}` is unconfirmed, because a seed fails `{1}` without `{2}`; "
-                         "find that with `--faults-max {2}=0`",
-                         printable(entry, 200), other.violation->invariant, fault_kind_name(kind)),
+                         "find that with `{3}`",
+                         printable(entry, 200), other.violation->invariant, need.name,
+                         need.kind ? fmt::format("--faults-max {}=0", need.name)
+                                   : fmt::format("--faults all,-{}", need.name)),
              1});
       }
       return has_failed_alike;
@@ -64,7 +69,7 @@ RunResult with_needs_confirmed(RunResult result, const Scenario& scenario,
     warnings.push_back(
         {.text = fmt::format("a failure that looks like `{}` also occurs without `{}`, so it "
                              "is not known",
-                             printable(entry, 200), fault_kind_name(*unneeded)),
+                             printable(entry, 200), unneeded->name),
          .runs = 1,
          .kind = RunWarning::Kind::refuted_known,
          .pattern = entry});

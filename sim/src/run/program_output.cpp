@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "faults/stable_sort.hpp"
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -20,12 +20,12 @@ constexpr std::size_t program_files_max = 256;
 constexpr std::size_t refusals_per_program = 32;
 
 void add_bounded(std::set<std::string, std::less<>>& texts, std::string_view text) {
-  if (texts.size() < refusals_per_program) texts.insert(printable(text, line_characters_max));
+  if (texts.size() < refusals_per_program) texts.insert(cut_line(text, line_characters_max));
 }
 
 std::string shown_line(std::string text) {
   std::ranges::replace(text, '\t', ' ');
-  return printable(text, line_characters_max);
+  return cut_line(text, line_characters_max);
 }
 
 }  // namespace
@@ -80,7 +80,7 @@ void ProgramOutput::exited(ProcessId process, int code, const World& world, std:
   RunWarning once;
   once.exits = 1;
   if (program.new_lines > 0)
-    once.last_lines.push_back({seed, printable(program.lines.back().text, line_characters_max)});
+    once.last_lines.push_back({seed, cut_line(program.lines.back().text, line_characters_max)});
   const auto [found, is_new] = program.errors.try_emplace(code);
   RunWarning& warning = found->second;
   if (is_new) {

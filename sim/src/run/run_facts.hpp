@@ -5,9 +5,11 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/sim/run_result.hpp"
 
 namespace piccolo::detail {
@@ -17,10 +19,11 @@ struct BegunFault {
   std::string line;  // without its time
   TimePoint from;
   TimePoint until;
-  std::vector<HostId> hosts;          // that it names; none if it can hit any
-  bool is_of_link = false;            // only between its two `hosts`
-  bool is_of_all_links = false;       // a slow or lossy network
-  std::uint64_t observed_before = 0;  // `FaultCount::observed` of its kind
+  std::vector<HostId> hosts;                              // that it names; none if it can hit any
+  bool is_of_link = false;                                // only between its two `hosts`
+  bool is_of_all_links = false;                           // a slow or lossy network
+  std::shared_ptr<const WatchedFault> watched = nullptr;  // null if it is no fault of the plan
+  std::optional<ProcessId> process = {};                  // if it names one
 };
 
 struct RunFacts {
@@ -47,6 +50,9 @@ struct RunFacts {
 
   // The process that each invariant is about. For others, it is the one that runs when they fail.
   std::map<std::string, ProcessId, std::less<>> subjects;
+  // Those of the clients that have declared their outages.
+  std::set<HostId> hosts_of_tests;
+  std::vector<sim::RunTotals::ErrorLine> excused;  // as in `RunTotals`
 
   // ---- set by the world, and called after the run ----
 

@@ -73,6 +73,7 @@ class Run final : PausedRun {
     if (sim_.scenario.listed &&
         (control_.notes_moments || piccolo::detail::Preemptions::of(world_).explains))
       sim_.schedule->note_moments();
+    sim_.schedule->drop(sim_.scenario.dropped_families);
     plan_ = sim_.early_faults(scene_);
     for (; armed_ < plan_.size(); ++armed_) sim_.schedule->add(plan_[armed_]);
     if (!wait_for_work()) return false;
@@ -258,6 +259,7 @@ class Run final : PausedRun {
 
   // Ends the fault phase and waits for the `eventually` conditions.
   bool recover() {
+    sim_.set_clocks_right();
     core_.inject(core_.choose());
     if (sim_.is_logging()) {
       sim_.note(sim_.core ? core_.description()

@@ -221,6 +221,8 @@ void RunTotals::add(const RunTotals& other) {
   }
   add_warnings(warnings, other.warnings);
   add_error_lines(error_lines, other.error_lines);
+  add_error_lines(excused, other.excused);
+  families |= other.families;
   add_attempts(attempts, other.attempts);
   add_observations(observations, other.observations);
   fingerprint += other.fingerprint;

@@ -162,13 +162,15 @@ FaultPlan Simulation::Impl::plan(FaultScene known) const {
   if (!choices.theme->adapts) known.exchange = Duration(0);
   FaultPlan drawn = draw_fault_plan(known, choices, scenario.profile);
   limit_damage(drawn, known, description, scenario, choices);
+  spare_tests(drawn);
   if (early.empty()) return drawn;
   std::ranges::move(drawn, std::back_inserter(early));
   return early;
 }
 
 FaultPlan Simulation::Impl::early_faults(const FaultScene& known) const {
-  if (!policy.runs_programs() || is_network_calm() || scenario.link || !scenario.links.empty())
+  if (!policy.runs_programs() || is_network_calm() || scenario.link || !scenario.links.empty() ||
+      scenario.faults.leaves_out(FaultFamily::network))
     return {};
   return network_faults(drawn_link, known, scenario.profile);
 }

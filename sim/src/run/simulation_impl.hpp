@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "faults/cast.hpp"
+#include "faults/families.hpp"
 #include "faults/fault_schedule.hpp"
 #include "faults/seed_choices.hpp"
 #include "piccolo/sim/run_observer.hpp"
@@ -70,6 +71,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   FaultPlan plan(FaultScene known) const;
   // The first faults of that plan, if it is random: those that begin before the system works.
   FaultPlan early_faults(const FaultScene& known) const;
+  void set_clocks_right();
   // Whether only listed faults can make its network slow.
   bool is_network_calm() const;
   // Continues with the random numbers and the choices of this seed. Links and task order stay.
@@ -260,6 +262,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   bool has_shown_faults = false;
   bool has_shown_duration = false;
   ProgramOutput output;
+  Families families = 0;  // as in `RunTotals`
   RunDepth depth;
   RunEvidence evidence;
   piccolo::detail::RunFacts facts;
@@ -269,7 +272,10 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void call_build();
   void cast_trusted_nodes();
   void interrupt();
+  void watch(const Fault& fault, TimePoint until);
   void record(const Fault& fault, TimePoint until);
+  void note_clock_fault(const Fault& fault, bool has_ended);
+  void spare_tests(FaultPlan& plan) const;
   void pause_faults(Duration time);
   void explain_timeout(Failure& failure) const;
   void fail_assertion();
@@ -282,6 +288,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void count_invariants(RunTotals& totals) const;
   void explain(Violation& violation) const;
 
+  std::map<HostId, Duration> clock_errors_;
   AddressHints addresses_;
   ErrorLines error_lines_;
   FaultHistory begun_faults_;

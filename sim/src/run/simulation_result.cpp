@@ -40,6 +40,8 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   totals.fingerprint = mix(seed, result.trace_hash);
   count_invariants(totals);
   totals.error_lines = error_lines_.totals(seed);
+  totals.families = families;
+  if (!the_world->failure()) totals.excused = facts.excused;
   for (const Sometimes& each : possibilities) {
     totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});
     if (each.seen) totals.depth.probes.push_back(RunDepth::count(each.name, each.phases));
@@ -131,7 +133,7 @@ void Simulation::Impl::explain(Violation& violation) const {
       violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
   auto [faults, suspects] =
       begun_faults_.around(cause.value_or(since.value_or(ended.now())), cause.has_value(), scene(),
-                           ended.fault_counts(), is_shrunk_failure(scenario, seed, violation));
+                           is_shrunk_failure(scenario, seed, violation));
   violation.failure.suspects = std::move(suspects);
   if (cause) {
     std::vector<TimedLine> lines = output.lines_around(*cause, ended);

@@ -68,7 +68,7 @@ using FaultKey = Key<FaultTarget>;
 constexpr std::array of_faults{
     FaultKey{"faults", "kinds", R"("all,-hup")", read_kinds,
              "all, none, KIND,KIND or all,-KIND; or a list of these", "the world's",
-             "kinds of random faults"},
+             "kinds or families of random faults"},
     FaultKey{
         "faults", "swarm", "true",
         [](const ConfigValue& value, FaultTarget& into) {

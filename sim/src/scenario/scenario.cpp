@@ -71,13 +71,16 @@ FaultSet usable(const Scenario& scenario) {
   const auto is_default = [&scenario](FaultKind kind) {
     return scenario.profile.of(kind) == KindProfile();
   };
-  if (is_default(FaultKind::stop) && !(kinds.has(FaultKind::crash) && is_default(FaultKind::crash)))
+  const bool keeps_stops = kinds.leaves_out(FaultSet::Family::kills) || kinds.is_list_of_families();
+  if (!keeps_stops && is_default(FaultKind::stop) &&
+      !(kinds.has(FaultKind::crash) && is_default(FaultKind::crash)))
     kinds.remove(FaultKind::stop);
-  if (!kinds.has(FaultKind::names)) kinds.remove(FaultKind::dead_address);
+  if (!kinds.has(FaultKind::names) && !kinds.names(FaultKind::dead_address))
+    kinds.remove(FaultKind::dead_address);
   if (scenario.storage) return kinds;
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
-    if (rules_of(kind).usual == Usual::with_storage) kinds.remove(kind);
+    if (rules_of(kind).usual == Usual::with_storage && !kinds.names(kind)) kinds.remove(kind);
   }
   return kinds;
 }
@@ -101,7 +104,8 @@ FaultSet demanded_faults(const WorldDescription& world, const Scenario& scenario
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     const auto& rate = scenario.profile.of(kind).rate;
-    if (enabled.has(kind) && rate && rate->count > 0) demanded.add(kind);
+    if ((!is_default && enabled.names(kind)) || (enabled.has(kind) && rate && rate->count > 0))
+      demanded.add(kind);
   }
   return demanded;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "piccolo/config/printable.hpp"
 #include "secrets/fragments.hpp"
 #include "secrets/secret_texts.hpp"
 #include "secrets/spelling.hpp"
@@ -139,6 +140,16 @@ std::string without_secrets(std::string_view output) {
     copied = each.end;
   }
   return safe.append(output.substr(copied));
+}
+
+std::string cut_line(std::string_view text, std::size_t characters_max) {
+  constexpr std::size_t searched_bytes_max = std::size_t{16} << 10U;
+  if (text.size() <= characters_max || secret_texts().empty())
+    return printable(text, characters_max);
+  const bool is_longer = text.size() > searched_bytes_max;
+  return printable(
+      without_secrets(std::string(text.substr(0, searched_bytes_max)) + (is_longer ? "..." : "")),
+      characters_max);
 }
 
 bool blank_secrets(std::span<char> bytes) {

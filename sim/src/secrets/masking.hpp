@@ -25,6 +25,9 @@ std::vector<SecretMatch> find_secrets(std::string_view text, bool with_arguments
 
 // Replaces each by `${secret.NAME}`. JSON, TOML and pages stay valid. Binary data keeps its size.
 std::string without_secrets(std::string_view output);
+// Like `printable`. If it must cut the text, it first replaces the secrets, because a short remnant
+// cannot be recognised later.
+std::string cut_line(std::string_view text, std::size_t characters_max);
 // Overwrites each with `*`. Returns whether there was one.
 bool blank_secrets(std::span<char> bytes);
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "piccolo/config/printable.hpp"
 #include "secrets/masking.hpp"
 #include "trace/event_text.hpp"
 
@@ -87,7 +86,7 @@ std::string tell(const Recording& recording, std::uint64_t number) {
   if (const LogLine* const line = line_printed_at(recording, number)) {
     constexpr std::size_t characters_max = 200;
     return fmt::format("{} {} prints `{}`", when, recording.processes[event.subject].name,
-                       printable(line->text, characters_max));
+                       cut_line(line->text, characters_max));
   }
   // Recordings that were read from a file have no wakes.
   if (event.kind == EventKind::event && recording.wakes.empty()) {

@@ -103,7 +103,8 @@ class Performance {
 }  // namespace
 
 std::optional<Scenario> scenario_of(const RunRequest& request, const RunSubject& subject) {
-  if (request.scenario.empty() && request.branches.empty() && !request.is_without_faults)
+  if (request.scenario.empty() && request.branches.empty() && !request.is_without_faults &&
+      request.dropped_families == 0)
     return std::nullopt;
   Scenario scenario = subject.scenario;
   if (!request.scenario.empty()) {
@@ -113,6 +114,7 @@ std::optional<Scenario> scenario_of(const RunRequest& request, const RunSubject&
     scenario = std::move(loaded->scenario);
   }
   for (const Scenario::Branch& each : request.branches) add_branch(scenario, each);
+  scenario.dropped_families = request.dropped_families;
   if (!request.is_without_faults) return scenario;
   scenario = settled(subject.world, std::move(scenario), request.seed);
   scenario.listed.emplace();

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/log_line.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -33,7 +33,9 @@ void PrintedLines::add(TimePoint at, std::string_view program, std::string_view 
 std::string PrintedLines::tell(std::size_t index, std::size_t from) const {
   if (index == lines_.size()) return "  no further line";
   const Line& line = lines_[index];
-  const std::string text = printable(line.text.substr(from), characters_shown);
+  std::string blanked(line.text);
+  if (from > 0) blank_secrets(blanked);
+  const std::string text = cut_line(blanked.substr(from), characters_shown);
   return format_log_line(line.at, line.program, from > 0 ? "..." + text : text);
 }
 

@@ -45,6 +45,7 @@ struct RunRequest {
   std::string scenario = {};  // as TOML, without programs; empty: the scenario of the runner
   std::vector<Scenario::Branch> branches = {};  // in addition to those of the scenario
   bool is_without_faults = false;               // a control run, in which all hosts recover
+  std::uint64_t dropped_families = 0;           // as in `Scenario`
   RunEnd until = RunEnd::shutdown;
   Observations wants = {};
   DeterminismCheck check = {};

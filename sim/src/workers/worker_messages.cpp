@@ -220,6 +220,8 @@ void pass_totals(auto& way, auto& totals) {
   }
   pass_warnings(way, totals.warnings);
   pass_error_lines(way, totals.error_lines);
+  pass_error_lines(way, totals.excused);
+  way(totals.families);
   pass_attempts(way, totals.attempts);
   pass_observations(way, totals.observations);
   way(totals.fingerprint);
@@ -343,6 +345,7 @@ void pass(auto& way, auto& message)
   }
   pass_as_number(way, request.until);
   auto& wants = request.wants;
+  way(request.dropped_families);
   for (auto* const flag : {&message.keep_log, &request.is_without_faults, &wants.explanation,
                            &wants.moments, &wants.choices, &wants.plan, &wants.log,
                            &request.check.in_same_process, &request.check.in_new_process})

@@ -302,6 +302,8 @@ struct DeadAddress {
 struct NewAddress {
   static constexpr FaultKind kind = FaultKind::new_address;
   HostId host = 0;
+  // True: its processes are asked to stop, and it only goes down for an instant, at the heal.
+  bool is_orderly = false;
   InjectedFault apply(WorldImpl& world) const;
 };
 

@@ -25,6 +25,7 @@ namespace piccolo {
 
 namespace detail {
 struct FailureSource;
+class FaultEffects;
 struct Preemptions;
 struct ProgramCode;
 // Users visit `LastingFault` and `InstantFault`, so those cannot grow. Later faults go here.
@@ -219,6 +220,7 @@ class World {
  private:
   friend struct DiskAccess;
   friend struct detail::FailureSource;
+  friend class detail::FaultEffects;
   friend struct detail::Preemptions;
   friend struct detail::ProgramCode;
 

@@ -148,20 +148,6 @@ void note_removal(Env& env, const DentryPtr& removed) {
   if (!removed->inode().is_directory()) report_to_inode(removed->inode(), IN_ATTRIB);
 }
 
-std::int64_t remove_now(Env& env, Place& place, bool is_directory) {
-  look_again(place);
-  if (const std::int64_t error = check_removal(place, is_directory); error < 0) return error;
-  StoredInode& directory = stored_inode(place.directory);
-  const std::array names{HostDisk::NewName{directory.node, place.name, nullptr}};
-  directory.disk().change_names(env, names, stored_inode(place.found).node,
-                                disk_path(*place.found));
-  directory.note_modification(env);
-  note_removal(env, place.found);
-  place.found.reset();  // IN_DELETE_SELF comes first
-  report_name(directory, place.name, IN_DELETE | (is_directory ? IN_ISDIR : 0U));
-  return 0;
-}
-
 // ---- renaming ----
 
 bool is_same_file(const Place& from, const Place& to) noexcept {
@@ -279,6 +265,20 @@ Task<std::int64_t> link_file(Env& env, DentryPtr file, Place place) {
   const StorageRequest request = creation(false, path);
   const HostDisk::Effect effect = [&](StorageRequest&) { return link_now(env, file, place); };
   co_return co_await disk.run(env, request, effect);
+}
+
+std::int64_t remove_now(Env& env, Place& place, bool is_directory) {
+  look_again(place);
+  if (const std::int64_t error = check_removal(place, is_directory); error < 0) return error;
+  StoredInode& directory = stored_inode(place.directory);
+  const std::array names{HostDisk::NewName{directory.node, place.name, nullptr}};
+  directory.disk().change_names(env, names, stored_inode(place.found).node,
+                                disk_path(*place.found));
+  directory.note_modification(env);
+  note_removal(env, place.found);
+  place.found.reset();  // IN_DELETE_SELF comes first
+  report_name(directory, place.name, IN_DELETE | (is_directory ? IN_ISDIR : 0U));
+  return 0;
 }
 
 Task<std::int64_t> remove_name(Env& env, Place place, bool is_directory) {

@@ -24,6 +24,8 @@ DentryPtr create_unnamed(const Caller& caller, const std::shared_ptr<Store>& sto
 
 Task<std::int64_t> link_file(Env& env, DentryPtr file, Place place);
 Task<std::int64_t> remove_name(Env& env, Place place, bool is_directory);
+// The same without taking time.
+std::int64_t remove_now(Env& env, Place& place, bool is_directory);
 // `flags`: RENAME_NOREPLACE or RENAME_EXCHANGE.
 Task<std::int64_t> rename_file(Env& env, Place from, Place to, unsigned flags);
 

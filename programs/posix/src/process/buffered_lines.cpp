@@ -25,10 +25,13 @@ constexpr std::uint64_t largest_buffer = std::uint64_t{1} << 24U;
 constexpr std::uint64_t default_buffer = 8192;  // of Perl, Rust and Java
 constexpr std::size_t record_words = 16;
 
-// Counts the lines that begin with `@`, up to two.
+// More checks than this are not printed in one go.
+constexpr int checks_at_once_max = 3;
+
+// Counts the lines that begin with `@`, up to one more than that.
 int marked_lines(std::string_view text) noexcept {
   int count = text.starts_with('@') ? 1 : 0;
-  for (auto at = text.find("\n@"); at != std::string_view::npos && count < 2;
+  for (auto at = text.find("\n@"); at != std::string_view::npos && count <= checks_at_once_max;
        at = text.find("\n@", at + 1))
     ++count;
   return count;
@@ -94,8 +97,10 @@ std::string text_of_java_array(std::span<const std::byte> elements) {
 
 void find_pending_text(Process& process, Extent pages, std::set<std::string>& found) {
   const bool is_silent_java = process.name() == "java" && !process.has_written_check;
-  const auto keep = [&found](std::string text) {
-    if (marked_lines(text) > 0) found.insert(std::move(text));
+  // A program that flushes its lines can be killed just before it does.
+  const int excused = std::min(process.flushed_checks, checks_at_once_max);
+  const auto keep = [&found, excused](std::string text) {
+    if (marked_lines(text) > excused) found.insert(std::move(text));
   };
   const auto* const end = std::bit_cast<const std::uint64_t*>(pages.end);
   std::array<std::uint64_t, record_words> last{};  // the pages after these are zeros
@@ -126,6 +131,7 @@ void report_late_lines(Process& process, File& file, std::span<const std::byte> 
   const int lines = text.contains('@') && can_carry_checks(&file) ? marked_lines(text) : 0;
   if (lines == 0) return;
   process.has_written_check = true;
+  if (text.ends_with('\n')) process.flushed_checks = std::max(process.flushed_checks, lines);
   const HeldInput input = std::exchange(process.held_input, {});
   const bool has_held =
       !input.first.empty() && input.since < process.env.clock.now() && text.contains(input.first);

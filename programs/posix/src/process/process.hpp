@@ -159,6 +159,7 @@ class Process {
   bool has_sent_request = false;         // see `Executable::request_ended`
   bool has_slept = false;                // in a call with a deadline; for buffered_lines.hpp
   bool has_written_check = false;        // a line that begins with `@`
+  int flushed_checks = 0;                // the most such lines in a write that ended with a newline
   bool has_gone_on = false;              // see `Executable::goes_on`
   int last_writer = 0;                   // a thread; 0 once it has gone on
   HeldInput held_input;

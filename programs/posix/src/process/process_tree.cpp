@@ -11,6 +11,7 @@
 #include "files/pipe.hpp"
 #include "piccolo/net_sim/host_state.hpp"
 #include "process/buffered_lines.hpp"
+#include "process/result_file.hpp"
 #include "process/robust_list.hpp"
 
 namespace piccolo::posix {
@@ -97,6 +98,7 @@ Task<int> ProcessTree::run(std::shared_ptr<const StartInfo> program) {
   running_.emplace(env.executor);
   Process& first = processes_.front();
   Thread& thread = first.threads().front();
+  result_file_error_ = remove_result_file(first);
   thread.name_after(settings.path);
   first.execute(thread, *program);
   start(first, thread);
@@ -144,12 +146,15 @@ Task<void> ProcessTree::end(Process* process) {
   if (process->terminal != nullptr) process->terminal->process_ends(*process);
   const bool was_first = is_first(*process);
   const int status = process->status();
+
   if (process->has_sent_request && settings.request_ended)
     settings.request_ended(shell_exit_code(status));
   if (settings.process_ended) settings.process_ended(process->id, shell_exit_code(status));
   const bool is_daemon = settings.may_daemonize && !is_main() && process->parent == init_id &&
                          find(first_id_) == nullptr;
   if (was_first || (is_daemon && first_status_ == 0)) first_status_ = status;
+  if (was_first && !report_result_file(*process, result_file_error_) && status == 0)
+    first_status_ = W_EXITCODE(1, 0);
   table->retire(*process);
   processes_.remove_if([process](const Process& each) { return &each == process; });
   // Otherwise a helper that lives on would hide that the server has failed.

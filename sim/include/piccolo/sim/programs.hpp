@@ -100,9 +100,10 @@ struct ProgramSection {
   std::optional<Pattern> leader = {};
   // Only for clients: it keeps running after the faults, until it has exited with 0.
   bool must_succeed = false;
-  // What it means if it fails during a fault, although each of its requests got a regular reply.
+  // Deprecated; use `outages`. What it means if it fails during a fault, although each of its
+  // requests got a regular reply.
   enum class WrongAnswer : std::uint8_t { warn, fail, allow };
-  WrongAnswer wrong_answer = WrongAnswer::warn;
+  WrongAnswer wrong_answer = WrongAnswer::allow;
   // For all sections:
   bool children_may_crash = false;
   bool may_panic = true;  // after a fault; false makes a panic or an uncaught exception a failure
@@ -131,6 +132,12 @@ struct ProgramSection {
   std::vector<ShellCommand> actions = {};  // run on its hosts, at times that the seed chooses
   std::vector<LogCheck> log_checks = {};
   bool durable = false;  // its data survives a clean restart, so it is stopped although `trusted`
+  bool drains = false;   // at a clean stop, it answers each request that it has read
+
+  // Only with `must_succeed`:
+  std::string results = {};  // the JUnit file that it writes, relative to its working directory
+  // If set, a failed test case fails the seed, unless one of these matches its message.
+  std::optional<std::vector<Pattern>> outages = {};
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;

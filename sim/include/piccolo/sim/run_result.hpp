@@ -192,6 +192,8 @@ struct RunTotals {
   std::vector<ErrorLine> error_lines = {};  // sorted by their words; at most the first 1000
   std::vector<Attempts> attempts = {};
   std::vector<Observation> observations = {};  // sorted by name; not in logs
+  std::vector<ErrorLine> excused = {};         // the messages of failed tests, like `error_lines`
+  std::uint64_t families = 0;  // a bit for each `FaultSet::Family` of which a fault has begun
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

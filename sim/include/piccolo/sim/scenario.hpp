@@ -117,6 +117,9 @@ struct Scenario {
   std::optional<WallTime> date;  // of the hosts' clocks at the start; if not set, the world's
   // Deprecated, and without effect: programs always start cold. Files of 0.4.0 can have it.
   std::optional<bool> saved_starts;
+  // For control runs, and not in files: a bit for each `FaultSet::Family` whose faults are planned,
+  // but not injected.
+  std::uint64_t dropped_families = 0;
 
   bool operator==(const Scenario&) const = default;
 };

@@ -31,7 +31,7 @@ std::vector<std::string> patterns_of_rivals(const FailureGroup& group,
   std::vector<std::string> patterns;
   for (const FailureGroup& rival : groups) {
     const Violation& other = *rival.quickest.violation;
-    if (&rival == &group || !own.liveness || !other.liveness) continue;
+    if (rival.signature == group.signature || !own.liveness || !other.liveness) continue;
     const std::string line = other.headline();
     patterns.push_back(pattern_of_line(other.invariant + ": " + line));
   }

@@ -1,5 +1,6 @@
 // A host stops, and returns with a new address. A program that is configured with addresses
-// cannot recover from it, so `all` only moves hosts that nobody calls.
+// cannot recover from it, so `all` only moves hosts that nobody calls. The family `moves` has the
+// second form.
 
 #include <algorithm>
 
@@ -16,15 +17,21 @@ std::string complaint_about_new_address(const Fault& fault, const FaultScene& sc
 
 }  // namespace
 
-const FaultRules new_address_rules{.kind = FaultKind::new_address,
-                                   .needs = "packets to the old address of a host",
-                                   .forms = {"move {host} to a new address, back in {for}"},
-                                   .draw = draw_one_host,
-                                   .inject = inject_on_subject<NewAddress>,
-                                   .claims = first_subject,
-                                   .complain = complaint_about_new_address,
-                                   .usual = Usual::by_name,
-                                   .is_usual_for_programs = true,
-                                   .spares_some_hosts = true};
+const FaultRules new_address_rules{
+    .kind = FaultKind::new_address,
+    .needs =
+        "packets to the old address of a host, or for `moves` an untrusted server that its callers "
+        "find by name",
+    .forms = {"move {host} to a new address, back in {for}",
+              "move {host} to a new address, back in {for}, if it is found by name"},
+    .draw = draw_one_host,
+    .inject = [](World& world, const Fault& fault) -> Injected {
+      return {world.inject(NewAddress{fault.subjects[0], fault.form == MoveForm::orderly})};
+    },
+    .claims = first_subject,
+    .complain = complaint_about_new_address,
+    .usual = Usual::by_name,
+    .is_usual_for_programs = true,
+    .spares_some_hosts = true};
 
 }  // namespace piccolo

@@ -168,7 +168,8 @@ void add_simpler_kinds(Faults& faults, const Fault& fault, const FaultScene& sce
     faults.emplace_back(fault).kind = FaultKind::crash;
     faults.emplace_back(fault).kind = FaultKind::stop;
   }
-  if (fault.kind == FaultKind::new_address) faults.emplace_back(fault).kind = FaultKind::power_loss;
+  if (fault.kind == FaultKind::new_address && !is_orderly_move(fault))
+    faults.emplace_back(fault).kind = FaultKind::power_loss;
   if (fault.kind == FaultKind::suspend) {
     add_isolations(faults, fault, fault.subjects);
     for (const std::uint32_t process : processes_on(fault.subjects[0], scene)) {

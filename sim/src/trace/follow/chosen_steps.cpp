@@ -22,13 +22,17 @@ using StepKind = PathStep::Kind;
 // It only decides which times are printed.
 constexpr Duration noticeable_delay = std::chrono::seconds(1);
 
+std::string unread_text(const LoggedStep& step) {
+  return step.is_partly_read ? "only partly read" : "never read";
+}
+
 void add_remarks(LoggedStep& step) {
   if (step.previous != nullptr) {
     const std::string word = step.previous->has_failed() ? "retry" : "again";
     step.add_remark(step.attempt == 2 ? word : fmt::format("{}, attempt {}", word, step.attempt));
   }
   if (step.is_unread) {
-    step.add_remark("never read");
+    step.add_remark(unread_text(step));
     step.rank = step.rank == StepRank::useful ? StepRank::important : step.rank;
   } else if (*step.read_at - step.at > noticeable_delay) {
     step.add_remark(fmt::format("read at {} s", format_seconds(step.read_at->time_since_epoch())));
@@ -159,7 +163,8 @@ std::vector<PathStep> lines_of(const Steps& steps) {
     }
     PathStep& line = lines.emplace_back(static_cast<const PathStep&>(step));
     if (step.answer != nullptr && std::ranges::count(steps, step.answer) == 0)
-      line.reply = step.answer->text + (step.answer->is_unread ? " (never read)" : "");
+      line.reply = step.answer->text +
+                   (step.answer->is_unread ? " (" + unread_text(*step.answer) + ")" : "");
   }
   return lines;
 }

@@ -48,7 +48,7 @@ bool add_direct_hits(StepLog& log, const LoggedStep& message, TimePoint until, S
       return true;
     }
     if (message.connection == 0 || !names_its_way(fault, message) ||
-        !log.faults.has_acted(fault, message.at, until, message.connection))
+        !fault.has_acted(message.at, until, message.connection))
       continue;
     log.hit(fault, rank);
     is_hit = true;
@@ -65,7 +65,7 @@ void add_hits_of_failed(StepLog& log, const LoggedStep& message, std::optional<T
     return;
   for (const RunFault& fault : log.faults.all()) {
     if (fault.at <= until.value_or(message.at) && can_hinder(fault.kind, message) &&
-        names_its_way(fault, message) && log.faults.has_acted(fault, message.at, end))
+        names_its_way(fault, message) && fault.has_acted(message.at, end))
       log.hit(fault, std::max(rank, StepRank::important));
   }
 }
@@ -78,12 +78,25 @@ void add_hits_of_late(StepLog& log, const LoggedStep& message) {
     if (fault.until > end || !names_its_way(fault, message)) continue;
     const bool hinders = can_hinder(fault.kind, message);
     if ((hinders || message.connection != 0) &&
-        log.faults.has_acted(fault, message.at, end, hinders ? 0 : message.connection))
+        fault.has_acted(message.at, end, hinders ? 0 : message.connection))
       log.hit(fault, std::max(message.rank, StepRank::useful));
   }
 }
 
+// Shows a name that led to the receiver when the sender connected.
+void add_misdirection(StepLog& log, const LoggedStep& message) {
+  if (message.is_from_server) return;
+  const TimePoint at = message.connection == 0 ? message.at : message.opened_at;
+  for (const RunFault& fault : log.faults.all()) {
+    if (fault.kind == FaultKind::names && fault.is_of_link &&
+        fault.hosts.back() == message.hosts.back() && at <= fault.until &&
+        fault.has_acted(fault.at, at))
+      log.hit(fault, message.rank);
+  }
+}
+
 void add_hits_of_message(StepLog& log, const LoggedStep& message) {
+  add_misdirection(log, message);
   if (message.has_failed()) {
     const LoggedStep& request = message.request != nullptr ? *message.request : message;
     add_hits_of_failed(log, message, request.settled_at, message.rank);

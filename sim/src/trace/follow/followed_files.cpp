@@ -96,7 +96,7 @@ void FollowedFiles::used(ProcessId process, std::string_view path, const Storage
 // A disk can also be full without a fault.
 void FollowedFiles::show_fault(ProcessId process, FaultKind kind, StepRank rank) {
   const RunFault* const fault = log_.faults.latest(log_.world.process_host(process), kind);
-  if (fault != nullptr && log_.world.fault_counts()[kind].observed > 0) log_.hit(*fault, rank);
+  if (fault != nullptr && fault->watched->has_acted()) log_.hit(*fault, rank);
 }
 
 // Of the failures of other data, only the first one of each file that has the value is logged.

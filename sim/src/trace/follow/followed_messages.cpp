@@ -135,6 +135,8 @@ void FollowedMessages::wrote(const StreamEnd& end, const Message& message) {
   step->opened_at = connection.opened_at.value_or(step->at);
   step->receiver = connection.processes[1 - index_of(end.role)];
   if (step->receiver) step->to = one_line(log_.world.process_name(*step->receiver));
+  step->stream_offset = message.begin;
+  step->is_partly_read = direction.read > message.begin;
   direction.last = step;
   direction.last_begin = message.begin;
   direction.unread.emplace_back(step, message.end);
@@ -154,6 +156,7 @@ void FollowedMessages::read(const StreamEnd& end, std::size_t bytes) {
   Direction& direction = connection.directions[1 - index_of(end.role)];
   direction.read += bytes;
   std::erase_if(direction.unread, [&](const auto& each) {
+    each.first->is_partly_read = direction.read > each.first->stream_offset;
     if (each.second <= direction.read) received(*each.first, end.process);
     return each.second <= direction.read;
   });

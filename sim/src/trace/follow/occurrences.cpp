@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 #include "trace/traffic/words.hpp"
 
 namespace piccolo::sim {
@@ -40,6 +41,8 @@ std::size_t find_value(std::string_view data, std::string_view value, bool is_bi
 }
 
 std::string excerpt(std::string_view text, std::string_view value, std::size_t bytes_max) {
+  const std::string masked = without_secrets(text);  // a cut could hide a secret from later masking
+  text = masked;
   const auto part = [text](std::size_t begin, std::size_t end) {
     begin = traffic::character_start(text, begin);
     end = traffic::character_start(text, end);

@@ -25,26 +25,16 @@ void RunFaults::began(const Fault& fault, const FaultScene& scene, TimePoint unt
   for (const std::uint32_t subject : fault.subjects) {
     if (is_id(subject)) added.hosts.push_back(host_of_subject(subject, fault, scene));
   }
+  added.watched = piccolo::detail::FaultEffects::of(world_).latest(fault.kind);
   const bool is_split = fault.kind == FaultKind::partition && fault.form == PartitionForm::split;
   added.is_of_link = added.hosts.size() == 2 && !is_split && fault.kind != FaultKind::swizzle;
 }
 
-// An effect is counted after the last event, or just before the event of the packet that it loses.
 void RunFaults::recorded(const TraceEvent& event) {
-  const bool is_loss = event.kind == EventKind::packet_lost;
-  const Effect effect = is_loss ? Effect{event.at, event.subject} : Effect{last_event_at_};
-  for (std::size_t index = 0; index < fault_kinds; ++index) {
-    const auto kind = static_cast<FaultKind>(index);
-    if (world_.fault_counts()[kind].observed == counts_[kind].observed) continue;
-    counts_[kind] = world_.fault_counts()[kind];
-    if (effects_[index].empty() || effects_[index].back() != effect)
-      effects_[index].push_back(effect);
-  }
-  last_event_at_ = event.at;
   constexpr std::uint64_t hup_begins = 2 * static_cast<std::uint64_t>(FaultKind::hup) + 1;
   if (event.kind != EventKind::fault || event.a != hup_begins) return;
   for (RunFault& fault : faults_ | std::views::reverse) {
-    if (fault.kind != FaultKind::hup || fault.connection != 0 || fault.until < event.at) continue;
+    if (fault.connection != 0 || fault.watched->hung_up != event.subject) continue;
     fault.connection = event.subject;
     fault.until = event.at;
     return;
@@ -98,15 +88,12 @@ const RunFault* RunFaults::latest(HostId host, FaultKind kind) const {
   return nullptr;
 }
 
-bool RunFaults::has_acted(const RunFault& fault, TimePoint from, TimePoint until,
-                          ConnectionId connection) const {
-  const bool never_ends =
-      fault.kind == FaultKind::dead_flow || fault.kind == FaultKind::new_address;
-  if (!never_ends) until = std::min(until, fault.until);
-  const std::vector<Effect>& effects = effects_[static_cast<std::size_t>(fault.kind)];
-  for (auto each = std::ranges::lower_bound(effects, std::max(from, fault.at), {}, &Effect::at);
-       each != effects.end() && each->at <= until; ++each) {
-    if (connection == 0 || each->connection == connection) return true;
+bool RunFault::has_acted(TimePoint begin, TimePoint end, ConnectionId lost_from) const {
+  const auto& effects = watched->effects;
+  for (auto each =
+           std::ranges::lower_bound(effects, begin, {}, &piccolo::detail::WatchedFault::Effect::at);
+       each != effects.end() && each->at <= end; ++each) {
+    if (lost_from == 0 || each->lost_from == lost_from) return true;
   }
   return false;
 }

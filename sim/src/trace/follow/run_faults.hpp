@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/fault.hpp"
 
@@ -40,7 +41,10 @@ struct RunFault {
   ConnectionId connection = 0;  // that it has reset, at `until`
   std::string first_disk_change = {};
   std::size_t disk_changes = 0;
+  std::shared_ptr<const piccolo::detail::WatchedFault> watched = nullptr;
 
+  // In this time. With `lost_from`, only a lost packet of that connection counts.
+  bool has_acted(TimePoint begin, TimePoint end, ConnectionId lost_from = 0) const;
   bool is_power_loss() const noexcept {
     return kind == FaultKind::power_loss || kind == FaultKind::torn_write;
   }
@@ -62,26 +66,13 @@ class RunFaults {
   const std::deque<RunFault>& all() const noexcept { return faults_; }
   // The last one of this kind on the host, or null.
   const RunFault* latest(HostId host, FaultKind kind) const;
-  // Whether the fault was active in this time, while its kind was counted as observed. With a
-  // connection, only a lost packet of that connection counts.
-  bool has_acted(const RunFault& fault, TimePoint from, TimePoint until,
-                 ConnectionId connection = 0) const;
 
  private:
-  struct Effect {
-    TimePoint at;
-    ConnectionId connection = 0;  // that has lost a packet
-    bool operator==(const Effect&) const = default;
-  };
-
   RunFault* latest_on(HostId host, const std::function<bool(const RunFault&)>& is_wanted);
 
   const World& world_;
   std::deque<RunFault> faults_;
   std::map<ProcessId, TimePoint> started_at_;
-  FaultCounts counts_;  // at the last event
-  TimePoint last_event_at_;
-  std::array<std::vector<Effect>, fault_kinds> effects_;
 };
 
 }  // namespace piccolo::sim

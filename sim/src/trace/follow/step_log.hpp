@@ -41,6 +41,8 @@ struct LoggedStep : PathStep {
   bool is_binary = false;
   bool needs_reply = false;
   bool is_error = false;
+  std::uint64_t stream_offset = 0;  // of its first byte
+  bool is_partly_read = false;
   std::optional<TimePoint> read_at = {};
   const LoggedStep* answer = nullptr;
   // When its sender read the reply, or gave up.

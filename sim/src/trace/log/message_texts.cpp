@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <exception>
 
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 #include "trace/traffic/decoder.hpp"
 #include "trace/traffic/words.hpp"
 
@@ -62,7 +62,7 @@ std::string MessageTexts::describe(std::span<const std::byte> bytes, std::uint16
     if (!applies(describer, port, other_port)) continue;
     std::string text = call(describer, as_text(bytes));
     text.erase(text.find_last_not_of("\r\n") + 1);
-    if (!text.empty()) return printable(text, characters_max);
+    if (!text.empty()) return sim::cut_line(text, characters_max);
   }
   return {};
 }

@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim::traffic {
 namespace {
@@ -67,6 +68,9 @@ std::string on_one_line(std::string_view text) {
 }
 
 std::string shortened(std::string_view text, std::size_t bytes_max) {
+  if (text.size() <= bytes_max) return one_line(text);
+  const std::string safe = without_secrets(text);  // a cut could hide a secret from later masking
+  text = safe;
   if (text.size() <= bytes_max) return one_line(text);
   const std::size_t tail = bytes_max / 6;
   return one_line(text.substr(0, character_start(text, bytes_max - tail))) + "..." +

@@ -131,6 +131,17 @@ struct Executable {
   // Called when such a wait of a request command (see `request_ended`) ends with its timeout or a
   // signal.
   std::function<void()> waited_in_vain = {};
+
+  // A file in which the program reports its results. It is removed before each start.
+  struct ResultFile {
+    static constexpr std::uint64_t bytes_max = std::uint64_t{16} << 20U;
+    std::string path;  // relative to `directory`
+    // Called when the first process ends, with the content or an error number: ENOENT, EFBIG,
+    // EINVAL if it is no regular file, or why an earlier one could not be removed.
+    // If it returns false, an exit code of 0 becomes 1.
+    std::function<bool(std::string content, int error)> read;
+  };
+  std::optional<ResultFile> result_file = {};
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

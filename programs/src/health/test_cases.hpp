@@ -1,0 +1,43 @@
+#pragma once
+
+// Judges the failed cases of a test by the `outages` that it has declared, and lists the messages
+// that were excused.
+
+#include <map>
+#include <string>
+
+#include "health_facts.hpp"
+#include "output/failed_cases.hpp"
+
+namespace piccolo::programs {
+
+class TestCases {
+ public:
+  // The arguments must outlive this.
+  TestCases(sim::Simulation& simulation, const HealthFacts& facts);
+
+  // See `Executable::ResultFile::read`.
+  bool take_results(ProcessId process, const std::string& content, int error);
+  // For a `must_succeed` client that has exited by itself. Returns whether that has failed the
+  // seed, or is a known failure.
+  bool judge(const RunProcesses::Client& client, int code);
+  // For the summary. `reason` can be empty.
+  void list(const std::string& command, const FailedCase& failed, std::string_view reason);
+
+ private:
+  struct File {
+    bool is_absent = true;
+    std::expected<JunitFile, std::string> parsed = {};
+  };
+
+  std::expected<std::vector<FailedCase>, std::string> read_cases(const RunProcesses::Client& client,
+                                                                 int code);
+  void fail(const RunProcesses::Client& client, const FailedCase& failed);
+
+  sim::Simulation& simulation_;
+  const HealthFacts& facts_;
+  std::map<ProcessId, File> files_;
+  std::map<std::string, std::uint64_t> cases_;  // that have run, by section
+};
+
+}  // namespace piccolo::programs

@@ -1,0 +1,120 @@
+#include "junit_file.hpp"
+
+#include <expat.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "checks/fail_line.hpp"
+#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+// Runners copy the output of tests into the file, with bytes that XML forbids.
+std::string with_legal_characters(std::string_view xml) {
+  if (xml.starts_with("\xff\xfe") || xml.starts_with("\xfe\xff")) return std::string(xml);
+  xml.remove_prefix(std::min(xml.size(), xml.find_first_not_of(" \t\r\n")));
+  std::string text = without_colours(xml);
+  std::ranges::replace(text, '\t', ' ');
+  std::erase(text, '\r');
+  const bool is_latin1 = xml.substr(0, xml.find('>')).contains("-8859-1");
+  return is_latin1 ? text : printable_lines(text);
+}
+
+std::string attribute(const char** pairs, std::string_view name) {
+  for (; *pairs != nullptr; pairs += 2) {
+    if (*pairs == name) return pairs[1];
+  }
+  return {};
+}
+
+class JunitReader {
+ public:
+  std::expected<JunitFile, std::string> read(const std::string& xml) && {
+    XML_ParserStruct* const parser = parser_.get();
+    if (parser == nullptr) throw std::bad_alloc();
+    XML_SetUserData(parser, this);
+    XML_SetElementHandler(
+        parser,
+        [](void* self, const char* name, const char** pairs) {
+          static_cast<JunitReader*>(self)->open(name, pairs);
+        },
+        [](void* self, const char* name) { static_cast<JunitReader*>(self)->close(name); });
+    XML_SetCharacterDataHandler(parser, [](void* self, const char* text, int size) {
+      static_cast<JunitReader*>(self)->add_text({text, static_cast<std::size_t>(size)});
+    });
+    XML_SetEntityDeclHandler(parser, [](void* self, auto...) {
+      static_cast<JunitReader*>(self)->refuse("it declares entities");
+    });
+    if (XML_Parse(parser, xml.data(), static_cast<int>(xml.size()), 1) == XML_STATUS_OK)
+      return std::move(file_);
+    return std::unexpected(
+        fmt::format("line {}: {}; let the runner write JUnit XML there, and nothing else",
+                    XML_GetCurrentLineNumber(parser),
+                    refusal_.empty() ? XML_ErrorString(XML_GetErrorCode(parser)) : refusal_));
+  }
+
+ private:
+  void open(std::string_view element, const char** pairs) {
+    constexpr int depth_max = 100;
+    constexpr std::size_t name_max = 200;
+    if (++depth_ > depth_max) return refuse("its elements are nested more than 100 deep");
+    if (depth_ == 1 && element != "testsuites" && element != "testsuite")
+      return refuse(
+          fmt::format("it begins with `<{}>`, and not with `<testsuite>`", printable(element)));
+    if (element == "testcase") {
+      name_ = sim::cut_line(without_blanks(attribute(pairs, "name")), name_max);
+      class_name_ = sim::cut_line(attribute(pairs, "classname"), name_max);
+      is_skipped_ = attribute(pairs, "status") == "notrun";
+      is_todo_ = false;
+    } else if (element == "skipped") {
+      is_skipped_ = true;
+      is_todo_ = attribute(pairs, "type") == "todo";  // node:test expects it to fail
+    } else if ((element == "failure" || element == "error") && !is_todo_) {
+      file_.failures.push_back(
+          {name_, class_name_, attribute(pairs, "type"), attribute(pairs, "message")});
+      is_in_failure_ = true;
+    }
+  }
+
+  void close(std::string_view element) {
+    --depth_;
+    if (element == "failure" || element == "error") is_in_failure_ = false;
+    if (element != "testcase") return;
+    if (!is_skipped_) ++file_.cases;
+    name_.clear();
+    class_name_.clear();
+    is_todo_ = false;
+  }
+
+  void add_text(std::string_view text) {
+    if (is_in_failure_) file_.failures.back().body += text;
+  }
+
+  void refuse(std::string why) {
+    refusal_ = std::move(why);
+    XML_StopParser(parser_.get(), XML_FALSE);
+  }
+
+  std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser_{XML_ParserCreate(nullptr),
+                                                                       &XML_ParserFree};
+  JunitFile file_;
+  std::string refusal_;
+  std::string name_;
+  std::string class_name_;
+  int depth_ = 0;
+  bool is_skipped_ = false;
+  bool is_todo_ = false;
+  bool is_in_failure_ = false;
+};
+
+}  // namespace
+
+std::expected<JunitFile, std::string> parse_junit(std::string_view xml) {
+  return JunitReader().read(with_legal_characters(xml));
+}
+
+}  // namespace piccolo::programs

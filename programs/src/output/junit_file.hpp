@@ -1,0 +1,31 @@
+#pragma once
+
+// Reads the JUnit XML of a test runner.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/core/result.hpp"
+
+namespace piccolo::programs {
+
+struct JunitFile {
+  // A `<failure>` or an `<error>`.
+  struct Failure {
+    std::string name;  // of its case; empty outside of any
+    std::string class_name;
+    std::string type;
+    std::string message;
+    std::string body = {};
+  };
+
+  std::uint64_t cases = 0;  // that were not skipped
+  std::vector<Failure> failures;
+};
+
+// The error is one line that says what is wrong, and how to fix it.
+std::expected<JunitFile, std::string> parse_junit(std::string_view xml);
+
+}  // namespace piccolo::programs

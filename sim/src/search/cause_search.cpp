@@ -1,0 +1,150 @@
+#include "search/cause_search.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include "faults/patterns.hpp"
+#include "faults/stable_sort.hpp"
+#include "results/failure_text.hpp"
+#include "run/failure.hpp"
+#include "search/time_limit.hpp"
+#include "workers/runner.hpp"
+
+namespace piccolo::sim {
+namespace {
+
+constexpr std::uint64_t cause_runs_min = 32;
+constexpr std::uint64_t cause_runs_max = 64;
+
+// A slow network is not among `RunTotals::families`.
+Families families_in(const RunTotals& totals) {
+  using enum FaultKind;
+  const auto was_injected = [&totals](FaultKind kind) { return totals.faults[kind].injected > 0; };
+  const bool is_slow =
+      std::ranges::any_of(std::array{delay, loss, duplicate, reorder, throttle}, was_injected);
+  return totals.families | (is_slow ? family_bit(FaultFamily::network) : 0);
+}
+
+}  // namespace
+
+class CauseSearch::Reduction {
+ public:
+  Reduction(const WorldDescription& world, const Scenario& scenario, const CampaignOptions& options)
+      : limit_(options.time_budget ? std::optional(*options.time_budget / 4) : std::nullopt,
+               options.interrupted),
+        runner_({world, scenario}, {.jobs = options.jobs,
+                                    .patience = options.seed_patience,
+                                    .ends_slow_runs = true,
+                                    .checkpoints = CheckpointLimits()}) {}
+
+  // Tries the least ordinary family first.
+  void reduce(Candidate& candidate) {
+    if (candidate.untried == 0) return;
+    const Families family = std::bit_floor(candidate.untried);
+    const Families rest = candidate.needs & ~family;
+    const bool is_explained =
+        candidate.run.violation && candidate.run.violation->failure.needs_strict_posix;
+    runner_.add({.seed = candidate.run.seed,
+                 .dropped_families = all_families & ~rest,
+                 .wants = {.explanation = is_explained}},
+                [this, &candidate, family, rest](const RunReply& reply) {
+                  const std::optional<Violation>& found = reply.result.violation;
+                  if (found && signature(*found) == candidate.group &&
+                      line_pattern(found->headline()) == candidate.words)
+                    candidate.needs = rest;
+                  candidate.untried &= ~family;
+                  reduce(candidate);
+                });
+  }
+
+  void follow_value(RunResult& run) {
+    if (!run.violation || run.violation->failure.path) return;
+    const Observations wants = Observations::path_of(*run.violation);
+    if (!wants.has_path()) return;
+    runner_.add({.seed = run.seed, .wants = wants},
+                [&run, &failure = run.violation->failure](const RunReply& reply) {
+                  if (reply.result.violation) failure.path = reply.result.violation->failure.path;
+                  describe_failure(run);
+                });
+  }
+
+  Duration elapsed() const { return limit_.elapsed(); }
+
+  void wait() {
+    while (!runner_.idle() && !limit_.reached(limit_.elapsed())) runner_.wait();
+  }
+
+ private:
+  TimeLimit limit_;
+  Runner runner_;
+};
+
+void CauseSearch::add(const RunResult& run) {
+  if (!run.violation) return;
+  const Violation& violation = *run.violation;
+  // A worker that has died does not report its faults.
+  if (run.trace_hash == 0 || is_from(violation, Failure::Origin::determinism_check)) return;
+  Candidate added{
+      {}, signature(violation), line_pattern(violation.headline()), families_in(run.totals)};
+  for (const Candidate& each : candidates_) {
+    if (each.group != added.group) continue;
+    added.likeness = std::max<std::size_t>(added.likeness, 1);
+    if (each.words != added.words) continue;
+    added.likeness += (each.needs & ~added.needs) == 0 ? 4U : 1U;
+  }
+  if (candidates_.size() == cause_runs_max) {
+    const auto worst = std::ranges::max_element(candidates_, {}, &Candidate::likeness);
+    if (worst->likeness <= added.likeness) return;
+    candidates_.erase(worst);
+  }
+  added.run = run;
+  candidates_.push_back(std::move(added));
+}
+
+void CauseSearch::keep_affordable(std::uint64_t runs) {
+  for (Candidate& each : stably_sorted(std::exchange(candidates_, {}), &Candidate::likeness)) {
+    const auto cost = static_cast<std::uint64_t>(std::popcount(each.needs));
+    if (cost > runs) continue;
+    runs -= cost;
+    candidates_.push_back(std::move(each));
+  }
+}
+
+std::vector<FailureCause> CauseSearch::causes() {
+  std::vector<const Candidate*> examined;
+  for (const Candidate& each : candidates_) {
+    if (each.untried == 0) examined.push_back(&each);
+  }
+  std::ranges::sort(examined, {},
+                    [](const Candidate* each) { return std::pair(each->needs, each->run.seed); });
+  std::vector<FailureCause> all;
+  for (const Candidate* const each : examined) {
+    auto cause = std::ranges::find_if(all, [each](const FailureCause& known) {
+      return known.group == each->group &&
+             std::bit_floor(known.seeds.front().needs) == std::bit_floor(each->needs);
+    });
+    if (cause == all.end()) cause = all.insert(cause, {each->group, {}, each->run});
+    cause->seeds.push_back({each->needs, each->run.seed});
+  }
+  return all;
+}
+
+std::vector<FailureCause> CauseSearch::run(const WorldDescription& world, const Scenario& scenario,
+                                           const CampaignOptions& options,
+                                           CampaignResult& campaign) && {
+  if (candidates_.empty() || campaign.totals.runs < 2 || options.failures_max == 1 ||
+      scenario.listed || scenario.faults.empty() || !options.fork)
+    return {};
+  keep_affordable(std::clamp(campaign.totals.runs, cause_runs_min, cause_runs_max));
+  Reduction reduction(world, scenario, options);
+  for (Candidate& each : candidates_) reduction.reduce(each);
+  reduction.wait();
+  std::vector<FailureCause> found = causes();
+  for (std::size_t at = 0; at < std::min(found.size(), groups_in_full); ++at)
+    reduction.follow_value(found[at].run);
+  reduction.wait();
+  campaign.wall_time += reduction.elapsed();
+  return found;
+}
+
+}  // namespace piccolo::sim
