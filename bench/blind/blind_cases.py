@@ -27,6 +27,7 @@ class Subject(Packages):
 
     source: Path
     file: str = "piccolo.toml"
+    faults: str = ""
     env: dict[str, str] = field(default_factory=dict)
 
 
@@ -79,6 +80,8 @@ def blind_file(subject: Subject) -> str:
         for name, program in keys.get(section, {}).items():
             lines += ["", f"[{section}.{name}]"]
             lines += [f"{key} = {toml_value(value)}" for key, value in program.items() if key not in NODE_AIMING]
+    if subject.faults:
+        lines += ["", "[faults]", f"kinds = {toml_value(subject.faults)}"]
     return "\n".join(lines) + "\n"
 
 

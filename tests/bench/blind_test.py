@@ -27,6 +27,8 @@ if sys.argv[1] == "replay":
     failure = failures.get(int(sys.argv[2]))
     print(failure and failure[1])
     sys.exit(1 if failure else 0)
+if "--keep-going" in sys.argv:
+    sys.exit(print(*(f"seed {{seed}} failed" for seed in failures if seed != 13), sep="\\n"))
 first = int(sys.argv[sys.argv.index("--seeds") + 1].split("..")[0])
 seeds = [seed for seed in failures if seed >= first]
 while not seeds and signal.SIGINT not in signal.sigpending():
@@ -79,6 +81,7 @@ class Cases(unittest.TestCase):
             if subject.env:
                 expected.setdefault("env", {}).update(subject.env)
             blind = tomllib.loads(blind_file(subject))
+            self.assertEqual(blind.pop("faults", {"kinds": ""}), {"kinds": subject.faults})
             self.assertEqual(blind, expected)
             # A new key may be a new way to aim.
             self.assertLessEqual(set(blind), {"node", "client", "setup", "final", "env", "path", "recovery_timeout", "has_waits",
@@ -126,6 +129,9 @@ class Measurement(unittest.TestCase):
         done = self.measure({2: ("crash", CAUSE[1]), 3: (CAUSE[0], "no evidence"), 7: CAUSE}, {})
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertRegex(done.stdout, r"tuning +found +[0-9.]+ +7 +1 .* seed 7 .*other causes: 1 `crash`, 1 `never_prints`\n")
+
+    def test_a_find_that_the_summary_omits_does_not_count(self):
+        self.assertRegex(self.measure({2: ("crash", ""), 13: CAUSE}, {}).stdout, r"(?s)tuning +hidden .*found 0 of 1")
 
     def test_finds_are_counted_and_compared_with_a_baseline(self):
         with tempfile.TemporaryDirectory() as directory:
