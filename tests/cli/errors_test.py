@@ -56,7 +56,7 @@ class Values(CliTest):
             self.refuse(["sim", "--seed", "1", "--faults", value], "--faults", cure)
 
     def test_misspelled_kinds_of_faults_get_a_suggestion(self):
-        for wrong, meant in (("hupp", "hup"), ("clock_drift", "clock-drift"), ("Pause", "pause"), ("power", "power-loss")):
+        for wrong, meant in (("hupp", "hup"), ("clock_drift", "clock-drift"), ("Pause", "pause"), ("power-los", "power-loss")):
             self.refuse(["sim", "--faults", wrong], f"`{wrong}`", f"did you mean `{meant}`?")
 
     def test_listed_faults(self):

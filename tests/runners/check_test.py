@@ -60,7 +60,7 @@ class GoogleTestWithoutAdapter(Report):
 
     def test_an_assertion_fails_its_seed_and_shrinks(self):
         report = self.expect(1, self.only("Counter.Expect"), "server: ", place("google_cases.cpp", "void expect_rise"),
-                             "it began again", "also fails in")
+                             "it began again", "needs at most")
         self.assertEqual(report.count("it began again"), 1)
         self.assertNotIn("[ RUN", self.expect(1, self.line("replay", report), errors=subprocess.DEVNULL))
         told = self.shrinks(report, "assertion")

@@ -253,7 +253,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       options.progress = [&progress](const CampaignProgress& now) { progress.show(now); };
     CauseSearch causes;
     options.failed = [&](const RunResult& run) {
-      if (!flags.is_in_test) causes.add(run);
+      causes.add(run);
       if (log) commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);
       if (flags.report) found.add(run);
       if (log) log->failed(run);

@@ -232,16 +232,15 @@ std::string tell_tried_kinds(const CampaignHead& head, const RunTotals& totals) 
                      fmt::join(untried, ", "));
 }
 
-std::string tell_tried_families(const CampaignHead& head, const RunTotals& totals) {
-  if (head.faults.empty()) return {};
+std::string tell_tried_families(const RunTotals& totals) {
+  if (totals.families == 0) return {};
   const Families untried = all_families & ~totals.families;
   if (untried == 0) return "families: tried all\n";
   std::string rest = families_text(untried);
   constexpr std::string_view moves = "moves";
   if (const std::size_t at = rest.find(moves); at != std::string::npos)
     rest.insert(at + moves.size(), " (a server at a new address)");
-  return fmt::format("families: tried {}; not {}\n",
-                     totals.families == 0 ? "none" : families_text(totals.families), rest);
+  return fmt::format("families: tried {}; not {}\n", families_text(totals.families), rest);
 }
 
 std::string tell_progress(const Depth& depth) {
@@ -411,7 +410,7 @@ std::string text_of_findings(const Report& report) {
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
   if (report.result.planned > 1 && report.result.failed == 0 && totals.runs > 0)
-    text += tell_tried_kinds(head, totals) + tell_tried_families(head, totals);
+    text += tell_tried_kinds(head, totals) + tell_tried_families(totals);
   text += tell_excused(head, totals) + tell_remarks(head, totals);
   return printable_lines(text + head.warnings + tell_shortfalls(report));
 }
