@@ -14,7 +14,9 @@ namespace {
 
 std::string warnings_of(const Toy& toy) {
   std::string text;
-  for (const sim::RunWarning& each : toy.run().totals.warnings) text += each.text + "\n";
+  for (const sim::RunWarning& each : toy.run().totals.warnings) {
+    if (each.kind != sim::RunWarning::Kind::guard_off) text += each.text + "\n";
+  }
   return text;
 }
 

@@ -214,7 +214,7 @@ TEST_CASE("a theme stops a trusted node instead of killing it") {
   CHECK(lines_with("kill db", faults) == 0);
   CHECK(lines_with("stop db", faults) > 0);
   // Other faults keep their target, and are skipped when they are due.
-CHECK(lines_with("free pages on the disk of db", faults_of_theme("disk errors", scene)) > 0);
+  CHECK(lines_with("free pages on the disk of db", faults_of_theme("disk errors", scene)) > 0);
 }
 
 TEST_CASE("only hosts that allow it are recreated, and the other faults stay the same") {
