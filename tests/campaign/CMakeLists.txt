@@ -15,9 +15,13 @@ piccolo_test(campaign_tests
 
 add_executable(address_world address_world.cpp)
 target_link_libraries(address_world PRIVATE piccolo_options piccolo::sim)
-piccolo_command_test("campaign:a new process finds a node that depends on addresses"
-  COMMAND address_world sim --seeds 1..3
-  EXIT_CODE 4 OUTPUT "runs differently in a newly started process")
+if(CMAKE_CROSSCOMPILING)
+  piccolo_left_out("campaign:a node that depends on addresses" "qemu gives each process the same addresses")
+else()
+  piccolo_command_test("campaign:a new process finds a node that depends on addresses"
+    COMMAND address_world sim --seeds 1..3
+    EXIT_CODE 4 OUTPUT "runs differently in a newly started process")
+endif()
 
 # Each command must report a crash. Arguments: the name of the test, the exit code, the output, and the words of the command.
 function(crash_is_told name exit_code output)

@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <utility>
 
 #include "catch.hpp"
@@ -56,6 +57,12 @@ Told told_of(Deed deed, unsigned jobs = 2) {
   CHECK(result.end == sim::CampaignEnd::all_seeds);
   CHECK(result.groups.size() == 1);
   return told;
+}
+
+constexpr const char* qemu_prints = "qemu prints a last line of its own at a crash";
+
+bool is_under_qemu() {
+  return std::getenv("QEMU_LD_PREFIX") != nullptr;  // NOLINT(concurrency-mt-unsafe): nobody sets it
 }
 
 void check_all(const Told& told, const std::string& text) {
@@ -124,6 +131,7 @@ TEST_CASE("no seed is lost if an assertion fails on every seed") {
 TEST_CASE("a null pointer access is a violation of its seed") {
   const auto told = told_of(Deed::dereference_null);
   check_all(told, "crash: SIGSEGV");
+  if (is_under_qemu()) return test::skip(qemu_prints);
   if (sanitized) {
     WARN("sanitized: the stack of the crash is not checked");
     return;
@@ -153,6 +161,7 @@ TEST_CASE("an exception that leaves a noexcept function is a violation of its se
 }
 
 TEST_CASE("the report of a crash ends with the last output of the program") {
+  if (is_under_qemu()) return test::skip(qemu_prints);
   const auto told = told_of(Deed::write_and_crash);
   check_all(told, "crash: SIGABRT: and this is why\n");
   check_all(told, "line 9999 of many\n  and this is why");
