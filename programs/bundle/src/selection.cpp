@@ -190,7 +190,8 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
         std::ranges::none_of(sim::known_secrets(), is_in_file)) {
       if (selection.inherited.contains(path)) {
         if (holds_secrets(path)) selected.kept_secret.push_back(path);
-      } else if (privacy.is_private(path)) {
+      } else if (privacy.is_private(path) || (own.paths.contains(path) && !holds_secrets(path) &&
+                                              copies.secret_in(path, content).empty())) {
         reason = "private";
         selected.left_private.push_back(path);
       } else if (holds_secrets(path)) {
@@ -199,9 +200,6 @@ Selected select_files(Bundle& bundle, const Selection& selection) {
       } else if (const std::string name = copies.secret_in(path, content); !name.empty()) {
         reason = "has the secret " + name;
         selected.left_secret.push_back(path);
-      } else if (own.paths.contains(path)) {
-        reason = "private";
-        selected.left_private.push_back(path);
       }
     }
     if (!reason.empty()) bundle.left_out.insert(path);
