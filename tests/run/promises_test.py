@@ -71,7 +71,7 @@ class Outages(AttemptsTest):
     def test_the_list_of_init_knows_outages_from_wrong_answers(self):
         text = self.expect(0, ["init", "-f", "-"])
         patterns = tomllib.loads(re.sub("(?m)^# ", "", text[text.index("# outages"):]))["outages"]
-        for message, is_outage in (("curl: (52) Empty reply", True), ("TypeError: fetch failed", True), ("<Response [503]>", True),
+        for message, is_outage in (("curl: (52) Empty", True), ("TypeError: fetch failed", True), ("<Response [503]>", True),
                                    ("AssertionError: 500 != get(timeout=5)", False), ("(22) returned error: 404", False)):
             self.assertEqual(any(re.search(each, message) for each in patterns), is_outage, message)
 

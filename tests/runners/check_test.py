@@ -61,7 +61,7 @@ class GoogleTestWithoutAdapter(Report):
     def test_an_assertion_fails_its_seed_and_shrinks(self):
         report = self.expect(1, self.only("Counter.Expect"), "server: ", place("google_cases.cpp", "void expect_rise"),
                              "it began again", "needs at most")
-        self.assertEqual(report.count("it began again"), 1)
+        self.assertEqual(report.count("it began again"), 3)  # once for each cause
         self.assertNotIn("[ RUN", self.expect(1, self.line("replay", report), errors=subprocess.DEVNULL))
         told = self.shrinks(report, "assertion")
         self.assertIn("shrunk to 1 of", told)
@@ -174,7 +174,7 @@ class Doctest(Report):
 
     def test_an_assertion_fails_its_seed_and_shrinks(self):
         report = self.expect(self.failed, self.only("checks"), place(self.source, "(count > previous)"))
-        self.assertEqual(report.count("it began again"), 1, report)
+        self.assertEqual(report.count("it began again"), 3, report)  # once for each cause
         self.assertNotIn("adapters/", report)
         self.replays(report, "assertion")
         self.shrinks(report, "assertion")
@@ -192,7 +192,7 @@ class Doctest(Report):
         for name, code in (("passes", 0), ("checks", self.failed)):
             self.expect(code, [*self.only(name), *self.xml_options])
             text = "".join(ET.parse(self.root / "log.xml").getroot().itertext())
-            self.assertEqual(text.count("count > previous"), int(code != 0))
+            self.assertEqual(text.count("count > previous"), 3 if code else 0)  # once for each cause
 
     def test_a_forgotten_adapter_loses_no_failure(self):
         self.program = PROGRAMS / f"{self.framework}_bare"

@@ -25,7 +25,7 @@ async def user(db: "redis.Redis[str]") -> None:
 
 
 async def main() -> None:
-    db = redis.Redis(host="db", decode_responses=True)
+    db: "redis.Redis[str]" = redis.Redis(host="db", decode_responses=True)
     await asyncio.gather(user(db), user(db), user(db))
 
 
