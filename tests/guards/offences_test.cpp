@@ -42,10 +42,11 @@ std::string said_by(Offence offence) {
   NodeParts parts;
   parts.echo = &offend;
   const test::Cluster cluster(2, FaultSet::none(), std::chrono::seconds(1), parts);
-  return test::abort_message([&cluster] {
+  const std::string said = test::abort_message([&cluster] {
     const SimulatedCode guard;
     cluster.run(1);
   });
+  return said.substr(0, said.find("qemu: uncaught"));
 }
 
 std::set<std::string>& planted_names() {
