@@ -54,6 +54,14 @@ class Outages(AttemptsTest):
         self.suite(command="timeout 2 sh suite.sh /a")
         self.seed(0, ["1500ms isolate web for 3s"], "a timeout or a signal has ended it")
 
+    def test_a_random_hang_up_delivers_no_part_of_a_reply(self):
+        command = """bash -c 'exec 3<>/dev/tcp/web/80; printf "GET / HTTP/1.1\\r\\n\\r\\n" >&3
+            read -N 42 reply <&3 || { echo "got ${#reply} bytes"; exit 1; }'"""
+        keys = "must_succeed = true\noutages = ['got 0 bytes']\n[faults.hup]\nform = 'inside'"
+        self.project(self.node("web", "200"), command, keys)
+        self.expect(0, ["--seeds", "1..9", "--shard", "none", "--faults", "hup"], "got 0 bytes")
+        self.seed(1, ["1s hang up (RST) inside a message web -> tests within 2s #4"], "got 5 bytes")
+
     def test_a_wrong_file_is_named(self):
         for command, code, text in (("true", 2, "has not written it"), ("echo '<testsuite>' >junit.xml", 2, "line 2: no element"),
                                     ("truncate -s 1G junit.xml", 2, "16 MiB"), ("mkdir junit.xml", 2, "not a regular file"),

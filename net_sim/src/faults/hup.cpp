@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "piccolo/net_sim/detail/message_cut.hpp"
 #include "process_instance.hpp"
 
 namespace piccolo {
@@ -72,8 +73,11 @@ bool TcpEnd::cuts_message(const Segment& segment) noexcept {
       host_->message_cuts, [sender](const auto& each) { return each.second.fault.from == sender; });
   if (found == host_->message_cuts.end()) return false;
   const auto [cut, watched] = host_->message_cuts.extract(found).mapped();
-  incoming_.take(segment.sequence, static_cast<std::uint32_t>(1 + cut.pick % (segment.length - 1)));
-  readiness_changed(Cause::input);
+  if (cut.pick != detail::cut_before_message) {
+    incoming_.take(segment.sequence,
+                   static_cast<std::uint32_t>(1 + cut.pick % (segment.length - 1)));
+    readiness_changed(Cause::input);
+  }
   hang_up_both(connection_, cut.how, watched.get());
   return true;
 }

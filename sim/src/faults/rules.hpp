@@ -129,7 +129,15 @@ struct FullDiskForm {
   enum : std::uint8_t { no_pages, some_pages };
 };
 struct HupForm {
-  enum : std::uint8_t { reset_between, end_between, reset_any, end_any, reset_inside, end_inside };
+  enum : std::uint8_t {
+    reset_between,
+    end_between,
+    reset_any,
+    end_any,
+    reset_inside,
+    end_inside,
+    reset_before
+  };
 };
 struct LinkForm {  // of all kinds that affect one link
   enum : std::uint8_t { one_way, both_ways, all };
@@ -138,7 +146,7 @@ struct DelayForm {
   enum : std::uint8_t { all_with_jitter = LinkForm::all + 1, all_with_rare_jitter };
 };
 struct MoveForm {
-  enum : std::uint8_t { abrupt, orderly };
+  enum : std::uint8_t { abrupt, orderly, abrupt_by_name };
 };
 struct PartitionForm {
   enum : std::uint8_t { cut, pair, isolate, split, ring };

@@ -20,14 +20,15 @@ void Simulation::Impl::cast_trusted_nodes() {
   }
 }
 
-// A reply that ends early without an error gives messages that no pattern can tell from a wrong
-// answer.
+// Half a reply gives messages that no pattern can tell from a wrong answer, even after a reset.
 void Simulation::Impl::spare_tests(FaultPlan& plan) const {
   const auto is_of_test = [this](HostId host) { return facts.hosts_of_tests.contains(host); };
   for (Fault& each : plan) {
-    if (each.kind != FaultKind::hup) continue;
-    if (each.form == HupForm::end_inside && is_of_test(each.subjects[1]))
-      each.form = HupForm::reset_inside;
+    if (each.kind != FaultKind::hup || each.form < HupForm::reset_inside ||
+        !is_of_test(each.subjects[1]))
+      continue;
+    each.form = HupForm::reset_before;
+    each.pick = 0;
   }
 }
 

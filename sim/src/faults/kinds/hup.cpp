@@ -3,6 +3,7 @@
 // Inside a message, it is the stream of the next one, and `pick` chooses the byte.
 
 #include "faults/rules.hpp"
+#include "piccolo/net_sim/detail/message_cut.hpp"
 
 namespace piccolo {
 namespace {
@@ -22,6 +23,8 @@ void draw_hup(Fault& fault, const FaultScene& scene, Draws& draws) {
 Injected inject_hup(World& world, const Fault& fault) {
   const HangUp how = has_value(fault, "(RST)") ? HangUp::reset : HangUp::end_of_stream;
   const auto& ends = fault.subjects;
+  if (fault.form == HupForm::reset_before)
+    return {world.inject(Hup::InsideMessage{ends[0], ends[1], how, detail::cut_before_message})};
   if (fault.form >= HupForm::reset_inside)
     return {world.inject(Hup::InsideMessage{ends[0], ends[1], how, fault.pick})};
   if (ends.empty()) {
@@ -41,7 +44,8 @@ const FaultRules hup_rules{
               "hang up (FIN) on a stream {end} <-> {end} #{pick}",
               "hang up (RST) on any stream #{pick}", "hang up (FIN) on any stream #{pick}",
               "hang up (RST) inside a message {end} -> {end} within {for} #{pick}",
-              "hang up (FIN) inside a message {end} -> {end} within {for} #{pick}"},
+              "hang up (FIN) inside a message {end} -> {end} within {for} #{pick}",
+              "hang up (RST) before a message {end} -> {end} within {for}"},
     .draw = draw_hup,
     .inject = inject_hup,
     .traced = Traced::connection,
