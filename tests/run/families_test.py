@@ -61,9 +61,17 @@ class Moves(AttemptsTest):
         self.call("web")
         self.expect(0, seeds(9, "moves"), "families: tried moves;")
 
+    def test_only_with_kills_they_can_be_abrupt(self):
+        self.call("web")
+        for faults, expected in (("moves", False), ("moves,kills", True), ("moves,kills,-crash", False)):
+            logs = [self.expect(0, ["replay", str(seed), "--faults", faults]) for seed in range(1, 17)]
+            self.assertEqual(any("fault: move web to a new address abruptly" in log for log in logs), expected, faults)
+
     def test_a_server_that_is_called_by_its_address_stays(self):
         self.call("10.0.0.1")
         self.expect(6, seeds(9, "moves"), "an untrusted server that its callers find by name")
+        self.expect(0, ["replay", "1", "--fault", "1s move web to a new address abruptly, back in 1s, if it is found by name"],
+                    "nobody had looked up the target")
 
 
 class Causes(AttemptsTest):

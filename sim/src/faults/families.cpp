@@ -56,6 +56,7 @@ Families family_of(FaultKind kind, std::uint8_t form) noexcept {
     case torn_write:
       return family_bit(power);
     case new_address:
+      if (form == MoveForm::abrupt_by_name) return family_bit(moves) | family_bit(kills);
       return family_bit(form == MoveForm::orderly ? moves : kills);
     case clock_step:
     case clock_drift:
@@ -95,7 +96,7 @@ Families effects_of(FaultKind kind, std::uint8_t form) noexcept {
   return effects;
 }
 
-// Only the first two forms of a kind can differ in their family.
+// The first two forms of a kind have all its families.
 Families families_of(FaultKind kind) noexcept { return family_of(kind, 0) | family_of(kind, 1); }
 
 }  // namespace piccolo

@@ -27,7 +27,7 @@ constexpr Families family_bit(FaultFamily family) noexcept {
 std::optional<FaultFamily> parse_family(std::string_view name) noexcept;
 std::string families_text(Families families, std::string_view separator = ", ");
 
-// `form` is that of `Fault`. A preemption has no family.
+// `form` is that of `Fault`. A preemption has no family, and the abrupt move of a server has two.
 Families family_of(FaultKind kind, std::uint8_t form) noexcept;
 // The family, and those whose faults all have its effect.
 Families with_effect_of(FaultFamily family) noexcept;

@@ -46,7 +46,7 @@ struct KindChoice {
   FaultAim aim;
   FaultTargets targets;
   std::vector<bool> is_wanted;  // by form; empty: all are
-  bool moves_servers = false;
+  std::optional<std::uint8_t> move_form = {};
 };
 
 std::vector<bool> wanted_forms(FaultKind kind, const std::string& text) {
@@ -71,9 +71,9 @@ std::optional<Fault> draw_fault(const FaultScene& scene, const KindChoice& choic
                                      longest_usual_fault);
       fault.lasting = std::max(fault.lasting, draws.between(most / 2, most));
     }
-    if (choice.moves_servers) fault.form = MoveForm::orderly;
+    if (choice.move_form) fault.form = *choice.move_form;
     if (choice.kind == FaultKind::recreate ||
-        choice.moves_servers) {  // as in an upgrade, the node has time to stop
+        choice.move_form) {  // as in an upgrade, the node has time to stop
       fault.lasting = draws.between(random_faults.stop_min, random_faults.stop_max);
       if (fault.lasting > scene.duration - fault.at) continue;
     }
@@ -132,6 +132,27 @@ void add_rolling_restart(const FaultScene& scene, const KindProfile& profile, Dr
   }
 }
 
+// A caller that keeps addresses only fails when all replicas have moved.
+void add_rolling_move(const FaultScene& scene, Duration from, std::uint8_t form, Draws draws,
+                      std::vector<Fault>& faults) {
+  const std::size_t hosts = scene.node_hosts();
+  if (hosts < 2 || !happens(random_faults.moves_all, draws)) return;
+  Duration at = draws.between(from, from + (scene.duration - from) / 2);
+  const std::uint64_t first = draws.below(hosts);
+  for (std::size_t step = 0; step < hosts; ++step) {
+    Fault fault;
+    fault.kind = FaultKind::new_address;
+    fault.form = form;
+    fault.at = at;
+    fault.lasting = draws.between(random_faults.stop_min, random_faults.stop_max);
+    fault.subjects = {static_cast<std::uint32_t>((first + step) % hosts)};
+    if (fault.lasting > scene.duration - at) return;
+    if (!rules_of(fault.kind).complain(fault, scene).empty()) continue;
+    at += fault.lasting + draws.between(Duration(0), random_faults.gap_max);
+    faults.push_back(std::move(fault));
+  }
+}
+
 // Omits faults that contradict an earlier one. They still use their random numbers, so the others
 // do not depend on them.
 void draw_kind(const FaultScene& scene, const RandomKind& chosen, const FaultProfile& profile,
@@ -152,10 +173,13 @@ void draw_kind(const FaultScene& scene, const RandomKind& chosen, const FaultPro
                           aim,
                           FaultTargets(kind, aim.targets, scene),
                           wanted_forms(kind, of_kind.form),
-                          chosen.moves_servers};
+                          chosen.move_form};
   if (choice.targets.empty()) return;
   if (kind == FaultKind::stop && of_kind == KindProfile() && aim == FaultAim())
     add_rolling_restart(scene, of_kind, subject.stream("rolling restart"), faults);
+  if (chosen.move_form && of_kind == KindProfile() && aim == FaultAim())
+    add_rolling_move(scene, window->first, *chosen.move_form, subject.stream("rolling move"),
+                     faults);
   for (std::uint64_t number = 0; number < count; ++number) {
     std::optional<Fault> drawn = draw_fault(scene, choice, subject.stream("fault", number));
     if (!drawn) continue;

@@ -150,7 +150,7 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
                                    : "the target is `trusted`");
   }
   const auto needs_address = [&](const Fault& part) {
-    return is_orderly_move(part) &&
+    return part.kind == FaultKind::new_address && part.form != MoveForm::abrupt &&
            !detail::FaultEffects::is_found_by_name(occasion.world, part.subjects.front());
   };
   std::erase_if(parts, needs_address);

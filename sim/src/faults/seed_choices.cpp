@@ -21,6 +21,16 @@ bool stands_for_moves(FaultKind kind, const FaultSet& kinds) noexcept {
   return kind == FaultKind::new_address && kinds.names(FaultSet::Family::moves);
 }
 
+// A refused connection makes many clients look the name up again. Silence does not.
+std::optional<std::uint8_t> draw_move_form(FaultKind kind, const SeedChoices& choices) {
+  if (!stands_for_moves(kind, choices.enabled)) return std::nullopt;
+  const bool is_abrupt =
+      !choices.enabled.leaves_out(FaultSet::Family::kills) &&
+      choices.enabled.has(FaultKind::crash) &&
+      happens(tuning::seeds.moves_abruptly, choices.random.stream("abrupt moves"));
+  return is_abrupt ? MoveForm::abrupt_by_name : MoveForm::orderly;
+}
+
 bool comes_at_random_times(FaultKind kind, const SeedChoices& choices, const KindProfile& profile) {
   const Theme& theme = *choices.theme;
   if (!choices.enabled.has(kind) || is_always_enabled(kind)) return false;
@@ -64,7 +74,7 @@ std::vector<RandomKind> draw_random_kinds(const SeedChoices& choices, const Faul
       strength->rate = tuning::first_round.rate;
       strength->shortest = tuning::first_round.shortest_magnitude;
     }
-    kinds.push_back({kind, *strength, stands_for_moves(kind, choices.enabled)});
+    kinds.push_back({kind, *strength, draw_move_form(kind, choices)});
   };
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);

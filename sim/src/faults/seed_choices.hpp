@@ -4,6 +4,7 @@
 // decides. A scenario or a world can overrule some of it; run/choice_lines.hpp says what is left.
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "faults/fault_strength.hpp"
@@ -18,7 +19,7 @@ namespace piccolo {
 struct RandomKind {
   FaultKind kind = FaultKind::refuse;
   Strength strength;
-  bool moves_servers = false;
+  std::optional<std::uint8_t> move_form = {};  // a `MoveForm`, for the family `moves`
 
   bool is_possible_in(const FaultScene& scene) const noexcept;
 };

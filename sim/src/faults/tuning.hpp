@@ -54,6 +54,7 @@ inline constexpr struct Seeds {
   Chance allows_damage{1, 3};      // damage excuses a node that forgets, and so hides bugs
   Chance heals_subset{1, 2};
   Chance moves_servers{1, 2};   // with the family `moves`
+  Chance moves_abruptly{1, 2};  // if it may also kill
   Chance spares_callers{1, 2};  // unless its theme is about restarts
 } seeds;
 
@@ -83,6 +84,7 @@ inline constexpr struct RandomFaults {
   std::int64_t upgrade_divisor = 2;       // a node is down for at most so much of its turn
   Chance restarts_all{1, 2};              // once, if a seed stops nodes
   Duration down_min = 10ms, down_max = 2s, gap_max = 2s;  // of each node in that rolling restart
+  Chance moves_all{1, 2};                                 // once, if a seed moves servers
   std::uint64_t tears_one_in = 2;  // the other power losses test the loss of whole pages
   Chance keeps_names{1, 2};        // of those others, for existing programs
   Chance skips_step{1, 2};

@@ -1,6 +1,6 @@
 // A host stops, and returns with a new address. A program that is configured with addresses
 // cannot recover from it, so `all` only moves hosts that nobody calls. The family `moves` has the
-// second form.
+// other forms.
 
 #include <algorithm>
 
@@ -23,7 +23,8 @@ const FaultRules new_address_rules{
         "packets to the old address of a host, or for `moves` an untrusted server that its callers "
         "find by name",
     .forms = {"move {host} to a new address, back in {for}",
-              "move {host} to a new address, back in {for}, if it is found by name"},
+              "move {host} to a new address, back in {for}, if it is found by name",
+              "move {host} to a new address abruptly, back in {for}, if it is found by name"},
     .draw = draw_one_host,
     .inject = [](World& world, const Fault& fault) -> Injected {
       return {world.inject(NewAddress{fault.subjects[0], fault.form == MoveForm::orderly})};
