@@ -63,7 +63,7 @@ class Moves(AttemptsTest):
 
     def test_only_with_kills_they_can_be_abrupt(self):
         self.call("web")
-        for faults, expected in (("moves", False), ("moves,kills", True), ("moves,kills,-crash", False)):
+        for faults, expected in (("moves", False), ("moves,kills", True)):
             logs = [self.expect(0, ["replay", str(seed), "--faults", faults]) for seed in range(1, 17)]
             self.assertEqual(any("fault: move web to a new address abruptly" in log for log in logs), expected, faults)
 

@@ -56,7 +56,7 @@ class Outages(AttemptsTest):
 
     def test_a_random_hang_up_delivers_no_part_of_a_reply(self):
         command = """bash -c 'exec 3<>/dev/tcp/web/80; printf "GET / HTTP/1.1\\r\\n\\r\\n" >&3
-            read -N 42 reply <&3 || { echo "got ${#reply} bytes"; exit 1; }'"""
+            n=$(head -c 42 <&3 | wc -c); ((n == 42)) || { echo "got $n bytes"; exit 1; }'"""
         keys = "must_succeed = true\noutages = ['got 0 bytes']\n[faults.hup]\nform = 'inside'"
         self.project(self.node("web", "200"), command, keys)
         self.expect(0, ["--seeds", "1..9", "--shard", "none", "--faults", "hup"], "got 0 bytes")
@@ -103,6 +103,14 @@ class Drains(AttemptsTest):
     def test_an_answered_one_is_counted(self):
         self.service("$SIG{TERM} = sub { alarm 1 }; sleep 1; 200")
         self.seed(0, [self.STOP], "check `web drains`: evaluated 1 time", more=["--strict"])
+
+    def test_an_upgrade_is_a_clean_stop(self):
+        self.service("sleep 1; 200", 'drains = true\nupgrade = "perl web.pl new"')
+        self.seed(1, ["500ms upgrade web, restart in 2s"], "failed `web drains`")
+
+    def test_tls_is_not_passed_in_silence(self):
+        self.service("200", command="""bash -c 'printf "\\x16\\x03\\x01" >/dev/tcp/web/80'""")
+        self.seed(6, [self.STOP], "`drains` cannot see the requests to web within TLS", more=["--strict"])
 
     def test_other_losses_are_excused(self):
         self.service('$SIG{TERM} = "IGNORE"; sleep 1; 200')

@@ -97,6 +97,16 @@ class Origins(SecretsTest):
         self.assert_nowhere("hunter2", "Kq83x")
         self.assertIn("failed `${secret.SHORT}`", (self.found / "failure.txt").read_text())
 
+    def test_a_secret_is_masked_before_its_line_is_cut(self):
+        self.write("piccolo.toml", HEAD.format(""))
+        for start, width, code in (("@fail bug:", 997, 1), ("@acked a b c", 84, 2)):
+            with self.subTest(start):
+                done = piccolo("--seeds", "1..1", "--faults", "none", "--node", "db=sleep 1000", "--client",
+                               f'echo "{start} {"x" * width}$LONG"', env=os.environ | {"SHORT": "", "LONG": "Kq83x-made-up" * 9})
+                self.assertEqual(done.code, code, done.out + done.err)
+                self.assertIn("xxxxx", done.out + done.err)
+                self.assertNotIn("Kq8", done.out + done.err)
+
     def test_a_setting_does_not_rename_a_check(self):
         self.write(".env", "DB_NAME=payments\nQUEUE=Order-events2\nSTAGE=checkout\nDB_PASSWORD=swordfish\nSTRIPE=sk_4eC39Hq")
         lines = "@once Order-events2 1\n@reached checkout\n@reached swordfish sk_4eC39Hq\n@fail payments: one is lost\n"

@@ -15,6 +15,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/posix/check_files.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -382,7 +383,7 @@ void Checks::reject(ProcessId process, std::string_view verb, std::string_view l
                     std::string_view why) {
   constexpr std::size_t characters_max = 100;
   std::string text = fmt::format("{} {} `{}`: {}", judge_.who(process), verb,
-                                 printable(line, characters_max), why);
+                                 sim::cut_line(line, characters_max), why);
   if (mode_ != Mode::implicit) return simulation_.reject(std::move(text));
   if (!std::exchange(has_bad_line_, true))
     simulation_.expect_in_some_run(std::move(text), [] { return false; });

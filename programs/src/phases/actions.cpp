@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "piccolo/config/printable.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 
@@ -13,7 +13,7 @@ Actions::Actions(sim::Simulation& simulation, const ProgramStates& states)
 
 void Actions::add(ProcessId node, ProcessId helper) {
   simulation_.add_action(node, helper);
-  commands_[helper] = printable(states_.of(helper).command.text, 200);
+  commands_[helper] = sim::cut_line(states_.of(helper).command.text, 200);
 }
 
 void Actions::program_started(ProcessId process) {

@@ -15,6 +15,7 @@
 #include "piccolo/sim/usage.hpp"
 #include "results/simulator_limits.hpp"
 #include "run/input_digests.hpp"
+#include "secrets/masking.hpp"
 #include "workers/perform.hpp"
 
 namespace piccolo::sim {
@@ -83,7 +84,7 @@ std::string tell_own_failure(const Repro& repro, const Violation& violation) {
 
 std::string first_line_of(const Violation& violation) {
   const std::string line = violation.headline();
-  return line.empty() ? line : ": " + printable(line, 300);
+  return line.empty() ? line : ": " + cut_line(line, 300);
 }
 
 // Empty if no command has loaded the scenario.

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "piccolo/config/printable.hpp"
 #include "piccolo/sim/detail/shrink.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "results/shell_word.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -47,7 +47,7 @@ std::string cut_short(const ShrinkResult& result) {
 std::string repro_toml(const ShrinkResult& result, std::string_view world, std::string_view program,
                        std::string_view file) {
   const Violation& violation = result.violation;
-  const std::string detail = printable(violation.headline(), 300);
+  const std::string detail = cut_line(violation.headline(), 300);
   return fmt::format("# `{}` fails at {}{}{}\n", violation.invariant, format_duration(violation.at),
                      detail.empty() ? "" : ": ", detail) +
          origin(result, world) + sureness(result) + cut_short(result) +
