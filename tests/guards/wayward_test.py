@@ -17,13 +17,15 @@ FILE, SOCKET, THREAD = "a wrote a real file", "a used a real socket", "a started
 
 
 class Case(unittest.TestCase):
+    wrapper = []
+
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
 
     def expect(self, code, words, *texts):
         """Runs a command with its output in a regular file, and returns the output."""
         with (self.root / "output").open("w") as output:
-            done = subprocess.run([PROGRAM, *words], cwd=self.root, stdout=output, stderr=output, check=False)
+            done = subprocess.run([*self.wrapper, PROGRAM, *words], cwd=self.root, stdout=output, stderr=output, check=False)
         told = (self.root / "output").read_text(encoding="utf-8")
         self.assertEqual(done.returncode, code, told)
         for text in texts:
@@ -105,6 +107,31 @@ class RealCalls(Case):
 
         self.assertIn("warning: real files, sockets and threads of nodes cannot be noticed under a debugger", traced("--strict"))
         self.assertNotIn("real", traced())
+
+
+class Outbound(Case):
+    """In a network namespace without a route, where a call that is not refused fails with ENETUNREACH."""
+
+    wrapper = ["unshare", "--net", *([] if os.geteuid() == 0 else ["--map-root-user"])]
+
+    def replay(self, code, world, *texts, allow=0):
+        return self.expect(code, ["replay", "1", "--world", world, "--allow", str(allow)], *texts)
+
+    def test_a_call_beyond_the_loopback_is_refused_and_fails_the_seed(self):
+        for world in ("connect", "sendto", "sendmsg", "sendmmsg", "ipv6", "mapped", "from-thread"):
+            with self.subTest(world):
+                address = "[fd00::1]" if world == "ipv6" else "10.0.0.1"
+                self.replay(1, world, "errno 1;", "`real_socket`", f"tried to reach {address}:7000", "wayward::reach")
+        self.campaign(1, "connect", "--only 3", "seed 3 failed `real_socket`", "wayward::reach")
+
+    def test_its_stack_is_also_shown_if_the_program_fails_first(self):
+        self.campaign(1, "then-throw", "", "no database", "a tried to reach 10.0.0.1:7000", "stack of connect")
+
+    def test_the_loopback_and_allowed_sockets_are_not_refused(self):
+        self.replay(0, "loopback", "errno 101;", "warning: " + SOCKET)
+        self.replay(0, "connect", "errno 101;", allow=2)
+        self.replay(0, "from-thread", "errno 101;", allow=2)
+        self.replay(1, "from-thread", "errno 1;", allow=4)
 
 
 class Exceptions(Case):

@@ -1,6 +1,8 @@
 // Worlds whose nodes bypass their `Env`, or whose functions throw. wayward_test.py runs them.
 
 #include <fcntl.h>
+#include <ifaddrs.h>
+#include <net/if.h>
 #include <netdb.h>
 #include <poll.h>
 #include <sys/mman.h>
@@ -10,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -183,6 +186,47 @@ class Worlds {
   sim::Application program;
 };
 
+// Prints the error of one call. It only runs where no interface is up.
+void reach(const char* address, std::string_view how) {
+  ifaddrs* interfaces = nullptr;
+  require(getifaddrs(&interfaces) == 0);
+  for (const ifaddrs* each = interfaces; each != nullptr; each = each->ifa_next)
+    require((each->ifa_flags & IFF_UP) == 0);
+  freeifaddrs(interfaces);
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  hints.ai_socktype = how == "connect" ? SOCK_STREAM : SOCK_DGRAM;
+  addrinfo* to = nullptr;
+  require(getaddrinfo(address, "7000", &hints, &to) == 0);
+  const int opened = socket(to->ai_family, to->ai_socktype, 0);
+  mmsghdr message{};
+  message.msg_hdr.msg_name = to->ai_addr;
+  message.msg_hdr.msg_namelen = to->ai_addrlen;
+  long result = 0;
+  if (how == "connect") result = connect(opened, to->ai_addr, to->ai_addrlen);
+  if (how == "sendto") result = sendto(opened, "x", 1, 0, to->ai_addr, to->ai_addrlen);
+  if (how == "sendmsg") result = sendmsg(opened, &message.msg_hdr, 0);
+  if (how == "sendmmsg") result = sendmmsg(opened, &message, 1, 0);
+  std::cerr << "errno " + std::to_string(result < 0 ? errno : 0) + ";\n";
+  close(opened);
+  freeaddrinfo(to);
+}
+
+void add_outbound_calls(Worlds& all) {
+  for (const char* const how : {"connect", "sendto", "sendmsg", "sendmmsg"})
+    all.add_deed(how, [how] { reach("10.0.0.1", how); });
+  all.add_deed("ipv6", [] { reach("fd00::1", "connect"); });
+  all.add_deed("mapped", [] { reach("::ffff:10.0.0.1", "connect"); });
+  all.add_deed("loopback", [] { reach("127.0.0.1", "connect"); });
+  all.add_deed("from-thread", [] {
+    std::thread([] { std::thread(&reach, "10.0.0.1", "connect").join(); }).join();
+  });
+  all.add_deed("then-throw", [] {
+    reach("10.0.0.1", "connect");
+    throw std::runtime_error("no database");
+  });
+}
+
 void add_real_calls(Worlds& all) {
   all.add_deed("stream", &write_stream);
   all.add_deed("fopen", [] { require(std::fclose(std::fopen("ticket", "a")) == 0); });
@@ -290,6 +334,7 @@ int main(int argc, char** argv) {
   wayward::Worlds all;
   all.program.name = "wayward_worlds";
   wayward::add_real_calls(all);
+  wayward::add_outbound_calls(all);
   wayward::add_throwers(all);
   return piccolo::sim::run(argc, argv, all.program);
 }

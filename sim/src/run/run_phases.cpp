@@ -433,6 +433,10 @@ RunResult run_built(Simulation::Impl& simulation, const Scenario& given,
   }
   if (control.plan != nullptr) *control.plan = run.plan_as_lines();
   simulation.guard.stop();
+  if (!simulation.world().failure()) {
+    if (auto refusal = simulation.guard.take_refusal(simulation.world()))
+      simulation.fail("real_socket", std::move(refusal->text), false, refusal->process);
+  }
   report_skipped_faults(simulation);
   RunTotals measured = simulation.measure();
   if (const auto& failure = simulation.world().failure(); failure && simulation.is_logging())

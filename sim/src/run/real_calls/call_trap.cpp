@@ -5,6 +5,7 @@
 #ifdef __x86_64__
 
 #include <fcntl.h>
+#include <sched.h>
 #include <sys/syscall.h>
 #include <ucontext.h>
 #include <unwind.h>
@@ -26,6 +27,13 @@ void piccolo_return_from_signal(void* context);
 void piccolo_call_stubs();
 [[gnu::visibility("hidden")]] extern std::array<greg_t, 512> piccolo_stub_returns;
 
+// The stub of `clone` or `clone3` can jump to these. The new thread then calls
+// `piccolo_trap_new_thread`, and both threads continue at return 0 or 1.
+void piccolo_after_clone0();
+void piccolo_after_clone1();
+[[gnu::visibility("hidden")]] void piccolo_trap_new_thread() noexcept;
+[[gnu::visibility("hidden")]] extern std::array<greg_t, 2> piccolo_clone_returns;
+
 // NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): of the sanitizers
 // Not `__tsan_init`, by which tools and the simulated kernel recognise a sanitized program.
 [[gnu::weak]] void __tsan_acquire(void*);
@@ -45,10 +53,14 @@ asm(R"(
 .hidden piccolo_stub_returns
 piccolo_stub_returns:
   .zero 8 * 512
+.globl piccolo_clone_returns
+.hidden piccolo_clone_returns
+piccolo_clone_returns:
+  .zero 8 * 2
 .popsection
 
 .pushsection .text
-.irp name, untrapped_begin, untrapped_end, untrapped_call, return_from_signal, call_stubs
+.irp name, untrapped_begin, untrapped_end, untrapped_call, return_from_signal, call_stubs, after_clone0, after_clone1
   .globl piccolo_\name
   .hidden piccolo_\name
 .endr
@@ -81,6 +93,26 @@ piccolo_call_stubs:
   .endr
   .cfi_endproc
 piccolo_untrapped_end:
+.irp which, 0, 1
+piccolo_after_clone\which:
+  test %rax, %rax
+  jnz 1f
+  call .Lpiccolo_in_new_thread
+1:
+  jmp *piccolo_clone_returns + 8 * \which(%rip)
+.endr
+.Lpiccolo_in_new_thread:
+  .irp register, rax, rdx, rdi, rsi, r8, r9, r10, rbp
+    push %\register
+  .endr
+  mov %rsp, %rbp
+  and $-16, %rsp
+  call piccolo_trap_new_thread
+  mov %rbp, %rsp
+  .irp register, rbp, r10, r9, r8, rsi, rdi, rdx, rax
+    pop %\register
+  .endr
+  ret
 .popsection
 )");
 // clang-format on
@@ -116,6 +148,8 @@ struct ActiveTrap {
 };
 
 thread_local ActiveTrap active_trap;
+thread_local volatile char selector_of_new_thread = 0;
+std::atomic<CallTrap::Listener*> listener_of_new_threads = nullptr;
 KernelAction other_sigsys_action;  // for each SIGSYS that is not from the trap
 
 long word_of(const volatile void* pointer) noexcept { return std::bit_cast<long>(pointer); }
@@ -130,6 +164,12 @@ SignalMask change_mask(int how, SignalMask mask) noexcept {
   SignalMask before = 0;
   untrapped_call(SYS_rt_sigprocmask, how, word_of(&mask), word_of(&before), sizeof mask);
   return before;
+}
+
+long start_dispatch(const volatile char& selector) noexcept {
+  const long begin = word_of(&piccolo_untrapped_begin);
+  return untrapped_call(SYS_prctl, pr_set_syscall_user_dispatch, 1, begin,
+                        word_of(&piccolo_untrapped_end) - begin, word_of(&selector));
 }
 
 // ---- SIGSYS must never be blocked, because a trapped call would then kill the process ----
@@ -212,6 +252,21 @@ greg_t stub_for(greg_t place) noexcept {
   return 0;
 }
 
+// The stub for a call that starts a thread of the C library, or 0.
+greg_t stub_that_traps_thread(const TrappedCall& call, CallTrap::Listener* listener) noexcept {
+  constexpr long of_pthread = CLONE_THREAD | CLONE_SETTLS | CLONE_CHILD_CLEARTID;
+  const bool is_clone3 = call.number == sys_clone3 && call.arguments[0] != 0;
+  if (listener == nullptr || (!is_clone3 && call.number != SYS_clone)) return 0;
+  const long flags = is_clone3 ? *std::bit_cast<const long*>(call.arguments[0]) : call.arguments[0];
+  if ((flags & of_pthread) != of_pthread) return 0;
+  const greg_t place = word_of(call.instruction);
+  greg_t found = 0;
+  const std::atomic_ref target(piccolo_clone_returns[is_clone3 ? 1 : 0]);
+  if (!target.compare_exchange_strong(found, place) && found != place) return 0;
+  listener_of_new_threads = listener;
+  return stub_for(word_of(is_clone3 ? &piccolo_after_clone1 : &piccolo_after_clone0));
+}
+
 [[gnu::noinline]] void on_trapped_call(const siginfo_t& info, ucontext_t& context) noexcept {
   greg_t* const registers = context.uc_mcontext.gregs;
   *active_trap.selector = 0;
@@ -233,9 +288,11 @@ greg_t stub_for(greg_t place) noexcept {
     registers[REG_RAX] = emulate_sigprocmask(call, context.uc_sigmask.__val[0]);
   } else if (call.number == SYS_rt_sigaction) {
     registers[REG_RAX] = emulate_sigaction(call);
+  } else if (const auto decision = active_trap.listener->trapped(call); decision.is_refused) {
+    registers[REG_RAX] = -EPERM;
   } else {
-    active_trap.listener->trapped(call);
-    registers[REG_RIP] = stub;
+    const greg_t of_thread = stub_that_traps_thread(call, decision.of_new_thread);
+    registers[REG_RIP] = of_thread != 0 ? of_thread : stub;
   }
   *active_trap.selector = 1;
 }
@@ -342,9 +399,7 @@ CallTrap::CallTrap(volatile char& selector, Listener& listener) noexcept {
   static const std::string_view of_process = obstacle_in_process();
   obstacle_ = of_process;
   if (!obstacle_.empty()) return;
-  const long begin = word_of(&piccolo_untrapped_begin);
-  if (untrapped_call(SYS_prctl, pr_set_syscall_user_dispatch, 1, begin,
-                     word_of(&piccolo_untrapped_end) - begin, word_of(&selector)) != 0) {
+  if (start_dispatch(selector) != 0) {
     obstacle_ = "on a kernel without Syscall User Dispatch (Linux 5.11)";
     return;
   }
@@ -372,6 +427,13 @@ bool is_code_of_call_trap(const void* address) noexcept {
 }
 
 }  // namespace piccolo::sim
+
+[[gnu::used]] void piccolo_trap_new_thread() noexcept {
+  using namespace piccolo::sim;
+  active_trap = {&selector_of_new_thread, listener_of_new_threads, true};
+  start_dispatch(selector_of_new_thread);
+  selector_of_new_thread = 1;
+}
 
 #else
 

@@ -1,10 +1,10 @@
 #pragma once
 
-// Shows the real system calls of this thread to a listener, and then lets them proceed unchanged.
+// Shows the real system calls of this thread to a listener, which can refuse them.
 //
 // It uses Linux's Syscall User Dispatch: while a byte of memory is 1, each system call raises
 // SIGSYS. So turning the trap on and off costs one store, and it also sees the calls that are
-// internal to the C library. Threads and processes that the thread starts are not affected.
+// internal to the C library. Processes that the thread starts are not affected.
 
 #include <array>
 #include <cstddef>
@@ -26,10 +26,17 @@ struct TrappedCall {
 
 class CallTrap {
  public:
+  class Listener;
+  struct Decision {
+    bool is_refused = false;  // the call fails with EPERM
+    // Gets all calls of the thread that this call starts, if any. It must always be the same one.
+    Listener* of_new_thread = nullptr;
+  };
+
   class Listener {
    public:
     // Runs in a signal handler, maybe inside `malloc`. Its own system calls are not trapped.
-    virtual void trapped(const TrappedCall& call) noexcept = 0;
+    virtual Decision trapped(const TrappedCall& call) noexcept = 0;
 
    protected:
     ~Listener() = default;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "piccolo/config/printable.hpp"
 #include "run/stack_text.hpp"
@@ -58,13 +59,42 @@ bool RealCallGuard::without_real_calls(const std::function<bool()>& action) {
   return result;
 }
 
-void RealCallGuard::trapped(const TrappedCall& call) noexcept {
-  const std::optional<RealCall> real = real_call_in(call);
-  if (!real) return;
-  const auto kind = static_cast<std::size_t>(real->kind);
-  if (allowed_[kind] || noticed_[kind]) return;
-  Noticed& noticed = noticed_[kind].emplace(Noticed{*real, code_->process});
-  noticed.frame_count = call.unwind(noticed.frames);
+void RealCallGuard::stop() noexcept {
+  if (trap_ && !refused_) refused_ = take_outbound_call_of_threads();
+  trap_.reset();
+}
+
+CallTrap::Decision RealCallGuard::trapped(const TrappedCall& call) noexcept {
+  if (const std::optional<RealCall> real = real_call_in(call)) {
+    const auto kind = static_cast<std::size_t>(real->kind);
+    if (!allowed_[kind] && !noticed_[kind]) {
+      Noticed& noticed = noticed_[kind].emplace(Noticed{*real, code_->process});
+      noticed.frame_count = call.unwind(noticed.frames);
+    }
+  }
+  if (allowed_[static_cast<std::size_t>(RealCall::Kind::socket)]) return {};
+  const std::optional<OutboundCall> outbound = outbound_call_in(call);
+  if (outbound && !refused_) {
+    refused_ = outbound;
+    refused_in_ = code_->process;
+  }
+  return {.is_refused = outbound.has_value(), .of_new_thread = &guard_of_threads()};
+}
+
+std::string RealCallGuard::refusal_text(const World& world, const OutboundCall& call) const {
+  return fmt::format(
+      "{} tried to reach {} with a real socket, which was refused\n  use `env.network`, a "
+      "`bridge::Context` or a `posix::function_node`, or call `sim.allow_real_sockets()`\n  stack "
+      "of {}:{}",
+      refused_in_ ? world.process_name(*refused_in_) : "a real thread of this or an earlier seed",
+      call.to ? call.to->to_string() : "the network", call.name,
+      stack_lines({call.frames.data(), call.frame_count}));
+}
+
+std::optional<RealCallGuard::Refusal> RealCallGuard::take_refusal(const World& world) {
+  const std::optional<OutboundCall> call = std::exchange(refused_, std::nullopt);
+  if (!call) return std::nullopt;
+  return Refusal{refusal_text(world, *call), refused_in_};
 }
 
 void RealCallGuard::add_warnings(const World& world, std::uint64_t seed,
@@ -75,6 +105,9 @@ void RealCallGuard::add_warnings(const World& world, std::uint64_t seed,
                   .runs = 1,
                   .is_expected = true,
                   .kind = RunWarning::Kind::guard_off});
+  if (refused_)
+    to.push_back(
+        {.text = refusal_text(world, *refused_), .runs = 1, .is_refusal = true, .seed = seed});
   for (const std::optional<Noticed>& each : noticed_) {
     if (!each) continue;
     const RealCallWords& words = real_call_words[static_cast<std::size_t>(each->call.kind)];
