@@ -21,7 +21,7 @@ endforeach()
 piccolo_test(formats_tests
   SOURCES json_lines_test.cpp jsonl_test.cpp mermaid_test.cpp message_texts_test.cpp perfetto_test.cpp trace_difference_test.cpp
     warnings_json_test.cpp
-    traffic_http2_test.cpp traffic_mysql_test.cpp traffic_rpc_test.cpp traffic_test.cpp
+    traffic_http2_test.cpp traffic_mysql_test.cpp traffic_rpc_test.cpp traffic_test.cpp traffic_websocket_test.cpp
   LIBRARIES piccolo::config piccolo::node_world fmt::fmt nlohmann_json::nlohmann_json)
 target_include_directories(formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/sim/src ${PROJECT_SOURCE_DIR}/service/rpc/include)
 # A program of its own, because the secrets that it adds stay for all later cases.

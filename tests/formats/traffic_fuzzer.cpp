@@ -40,7 +40,7 @@ constexpr auto mysql_new_login =
     "size-charset-and-filler.\x08\0\0\0"sv;
 constexpr auto mysql_ok = "\7\0\0\2\0\0\0\2\0\0\0"sv;
 
-constexpr std::array<Start, 12> starts{
+constexpr std::array<Start, 13> starts{
     {{},
      {"POST / HTTP/1.1\r\n"},
      {"GET / HTTP/1.1\r\n\r\n"},
@@ -50,6 +50,7 @@ constexpr std::array<Start, 12> starts{
      {http2_start},
      {http2_start, "", grpc_call, grpc_reply},
      {"GET / HTTP/1.1\r\n\r\n", "HTTP/1.1 101 \r\nUpgrade: h2c\r\n\r\n", http2_start},
+     {"GET / HTTP/1.1\r\n\r\n", "HTTP/1.1 101 \r\nUpgrade: websocket\r\n\r\n"},
      {"", mysql_greeting},
      {"", mysql_greeting, mysql_old_login, mysql_ok},
      {"", mysql_greeting, mysql_new_login, mysql_ok}}};

@@ -10,3 +10,4 @@
 #define BOOST_DISABLE_ASSERTS
 
 #include <boost/beast/http/basic_parser.hpp>
+#include <boost/beast/zlib/inflate_stream.hpp>

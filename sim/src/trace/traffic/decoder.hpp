@@ -63,6 +63,8 @@ std::unique_ptr<Decoder> make_http2_decoder();
 // After `Upgrade: h2c`. Stream 1 has the reply to that request, which was in this exchange.
 std::unique_ptr<Decoder> make_upgraded_http2_decoder(std::uint64_t exchange, bool is_reply_secret);
 
+// After `Upgrade: websocket`.
+std::unique_ptr<Decoder> make_websocket_decoder(bool is_reply_secret);
 // Each write is a message. Its text is shown until its direction has had a byte that is not text.
 std::unique_ptr<Decoder> make_text_decoder();
 // The same without any text.

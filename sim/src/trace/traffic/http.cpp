@@ -181,7 +181,11 @@ class HttpDecoder final : public Decoder {
     if (parts.is_interim()) return;
     ++side.finished;
     if (is_request) return;
-    if (parts.status == 101) requests_.fallback = replies_.fallback = make_text_decoder();
+    if (parts.status == 101) {
+      requests_.fallback = replies_.fallback = parts.upgrade == "websocket"
+                                                   ? make_websocket_decoder(parts.is_body_secret)
+                                                   : make_text_decoder();
+    }
     if (!awaited_.empty()) awaited_.pop_front();
   }
 

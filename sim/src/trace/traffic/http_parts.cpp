@@ -55,7 +55,7 @@ void HttpParts::add_header(std::string_view name, std::string_view value) {
   // Their numbers would be taken for values.
   if (lower != "content-length" && lower != "date")
     content.append(name).append(": ").append(value).append("\n");
-  names_h2c |= lower == "upgrade" && lower_case(value) == "h2c";
+  if (lower == "upgrade") upgrade = lower_case(value);
   if (is_routine(lower)) return;
   headers.append(headers.empty() ? "" : ", ").append(name).append(": ");
   headers += is_secret_name(name) ? std::string(mask) : masked(value);

@@ -22,7 +22,7 @@ struct HttpParts {
   std::string body;
   std::size_t binary_bytes = 0;  // of the body
   bool is_body_secret = false;   // the request names a secret, so all of the body is masked
-  bool names_h2c = false;        // in `Upgrade`
+  std::string upgrade;           // that header, in lower case
   MaskedPieces pieces;
   RequestPieces request;  // the body of a request
   std::string content;
@@ -37,8 +37,10 @@ struct HttpParts {
   bool begin_next_part();
 
   bool is_large() const noexcept { return content.size() > std::size_t{2} * header_bytes_max; }
-  bool switches_to_http2() const noexcept { return status == 101 && names_h2c; }
-  bool is_interim() const noexcept { return status / 100 == 1 && (status != 101 || names_h2c); }
+  bool switches_to_http2() const noexcept { return status == 101 && upgrade == "h2c"; }
+  bool is_interim() const noexcept {
+    return status / 100 == 1 && (status != 101 || upgrade == "h2c");
+  }
   // A timeout (408), early data (425) and a rate limit (429) ask the client to try again.
   bool is_client_error() const noexcept {
     return status / 100 == 4 && status != 408 && status != 425 && status != 429;
