@@ -25,6 +25,7 @@ foreach(unit IN ITEMS machine memory processes calls rarely_used)
   file(GLOB ${unit} ${${unit}})
   list(APPEND pieces PIECE ${${unit}})
 endforeach()
-piccolo_in_pieces(piccolo_posix ${pieces})
+# Only the programs that use `function_node` get its initialiser.
+piccolo_in_pieces(piccolo_posix ${pieces} PIECE ${CMAKE_CURRENT_SOURCE_DIR}/src/function_node.cpp)
 piccolo_optimise_less(piccolo_posix RELEASE -O2 UNITS_OF ${processes} ${calls})
 piccolo_optimise_less(piccolo_posix RELEASE -Og UNITS_OF ${rarely_used})

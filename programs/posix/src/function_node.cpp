@@ -1,0 +1,80 @@
+#include "piccolo/posix/function_node.hpp"
+
+#include <fmt/format.h>
+#include <link.h>
+
+#include <algorithm>
+#include <bit>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <span>
+#include <stdexcept>
+#include <utility>
+
+namespace piccolo::posix {
+
+using Initializer = void (*)(int argc, char** argv, char** environment);
+
+// NOLINTBEGIN(modernize-avoid-c-arrays): the linker defines them
+[[gnu::visibility("hidden")]] extern const Initializer initializers_begin[] asm(
+    "__init_array_start");
+[[gnu::visibility("hidden")]] extern const Initializer initializers_end[] asm("__init_array_end");
+// NOLINTEND(modernize-avoid-c-arrays)
+
+namespace {
+
+// Its value is the number of the function's parameters, and then its offset from `start_function`.
+constexpr const char* function_variable = "PICCOLO_FUNCTION_NODE";
+
+// NOLINTBEGIN(concurrency-mt-unsafe): this does what the C library does around `main`
+void start_function(int argc, char** argv, char** environment) {
+  const char* const chosen = secure_getenv(function_variable);
+  if (chosen == nullptr || *chosen == '\0') return;
+  const auto address =
+      std::bit_cast<std::intptr_t>(&start_function) + std::strtol(chosen + 1, nullptr, 10);
+  unsetenv(function_variable);
+  const Initializer* each = std::find(initializers_begin, initializers_end, &start_function);
+  while (++each < initializers_end) (*each)(argc, argv, environment);
+  std::exit(*chosen == '0' ? std::bit_cast<int (*)()>(address)()
+                           : std::bit_cast<int (*)(int, char**)>(address)(argc, argv));
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
+// Link-time optimisation would merge a `constructor` with others.
+[[gnu::used, gnu::section(".init_array")]] const Initializer function_starter = &start_function;
+
+bool is_in_executable(std::uintptr_t address) {
+  const auto in_first_object = [](dl_phdr_info* object, std::size_t /*size*/, void* wanted) {
+    const std::uintptr_t offset = *static_cast<std::uintptr_t*>(wanted) - object->dlpi_addr;
+    for (const auto& each : std::span(object->dlpi_phdr, object->dlpi_phnum)) {
+      if (each.p_type == PT_LOAD && offset - each.p_vaddr < each.p_memsz) return 1;
+    }
+    return -1;
+  };
+  return dl_iterate_phdr(in_first_object, &address) == 1;
+}
+
+Program program_at(std::uintptr_t address, int parameters, Executable how) {
+  const auto start = std::bit_cast<std::uintptr_t>(&start_function);
+  if (!is_in_executable(address) || !is_in_executable(start))
+    throw std::invalid_argument(
+        "`function_node` needs its function and piccolo::posix in the executable, and not in a "
+        "shared library; pass a lambda that calls the function");
+  how.path = std::filesystem::read_symlink("/proc/self/exe");
+  how.environment.push_back(fmt::format("{}={}{:+012}", function_variable, parameters,
+                                        static_cast<std::intptr_t>(address - start)));
+  return executable(std::move(how));
+}
+
+}  // namespace
+
+Program function_node(int (*function)(), Executable how) {
+  return program_at(std::bit_cast<std::uintptr_t>(function), 0, std::move(how));
+}
+
+Program function_node(int (*function)(int argc, char** argv), Executable how) {
+  return program_at(std::bit_cast<std::uintptr_t>(function), 2, std::move(how));
+}
+
+}  // namespace piccolo::posix
