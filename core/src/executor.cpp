@@ -40,6 +40,8 @@ std::uint64_t Executor::order_base(std::uint64_t fiber_id) const noexcept {
 
 void Executor::enqueue(Fiber& fiber) noexcept {
   check_thread();
+  if (fiber.queued()) [[unlikely]]
+    return;  // the bridge to Asio starts operations for a fiber that may be ready
   const bool was_idle = ready_.empty();
   if (was_idle) resumed_ = 0;
   ready_.push(ready_key(fiber), fiber);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "piccolo/core/assert.hpp"
+#include "piccolo/core/detail/node_clock.hpp"
 #include "piccolo/core/function_name.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "process_instance.hpp"
@@ -25,6 +26,7 @@ void destroy_tasks(detail::ProgramCode& code, ProcessInstance& instance) noexcep
   const detail::OutsideProgram of_killer(code);
   const ProcessId killer = code.process;
   enter_program(code, instance);
+  const detail::NodeClock clock(instance.is_cxx ? &instance.clock : nullptr);
   instance.root.reset();
   instance.workers.clear();
   code.process = killer;
@@ -230,6 +232,7 @@ void WorldImpl::drain() {
     runnable.pop_back();
     stirred = true;
     enter_program(code, instance);
+    const detail::NodeClock clock(instance.is_cxx ? &instance.clock : nullptr);
     while (!instance.paused && !instance.executor.idle()) {
       const std::uint64_t ran = instance.executor.run(turns_left());
       resumed += ran;

@@ -14,11 +14,11 @@
 #include <boost/beast/websocket.hpp>
 #include <boost/beast/websocket/ssl.hpp>
 
+#include "asio_cases.hpp"
 #include "captures.hpp"
 #include "piccolo/asio/serve_options.hpp"
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
-#include "support.hpp"
 
 namespace asio = boost::asio;
 using namespace piccolo;  // which must not make `asio` ambiguous
@@ -174,17 +174,8 @@ asio::awaitable<std::string> use_timers() {
   co_return log + std::to_string(first.index());
 }
 
-BOTH_WORLDS("a steady_timer behaves as Asio's own") {
-  const auto log = co_await bridge::run(env, use_timers());
-  CHECK(log == "11a-b-1");
-}
-
-TEST_CASE("a steady_timer of a real io_context is Asio's own") {
-  asio::io_context io;
-  std::string log;
-  asio::co_spawn(io, use_timers(),
-                 [&log](const std::exception_ptr&, std::string got) { log = std::move(got); });
-  io.run();
+ASIO_CASE("the waits of a timer are canceled in order, also after a move") {
+  const std::string log = co_await use_timers();
   CHECK(log == "11a-b-1");
 }
 
@@ -239,17 +230,14 @@ BOTH_WORLDS("callbacks accept, cancel and call tasks, and their exception reache
   CHECK(log == "--thrown");
 }
 
-asio::awaitable<void> forget_first_cancellation(std::shared_ptr<int> /*held*/) {
+asio::awaitable<void> wait_for_an_hour(std::shared_ptr<int> /*held*/) {
   const auto executor = co_await asio::this_coro::executor;
   auto timer = use_awaitable.as_default_on(asio::steady_timer(executor, 1h));
-  error_code ignored;
-  co_await timer.async_wait(asio::redirect_error(use_awaitable, ignored));
-  co_await asio::this_coro::reset_cancellation_state();
   co_await timer.async_wait();
 }
 
 Task<void> run_holding(bridge::Context* context, std::shared_ptr<int> held) {
-  co_await context->run(forget_first_cancellation(std::move(held)));
+  co_await context->run(wait_for_an_hour(std::move(held)));
 }
 
 BOTH_WORLDS("a coroutine ends with its task, however that ends") {

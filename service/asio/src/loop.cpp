@@ -1,6 +1,11 @@
 #include "piccolo/asio/detail/loop.hpp"
 
-#include <chrono>
+#include <fmt/format.h>
+
+#include <climits>
+#include <optional>
+#include <stdexcept>
+#include <string>
 #include <utility>
 
 #include "piccolo/core/with_grace.hpp"
@@ -11,9 +16,44 @@ namespace {
 
 // Then other tasks run, so that handlers which post each other starve nobody.
 constexpr unsigned handlers_in_turn = 16;
-constexpr Duration cancel_interval = std::chrono::milliseconds(10);
+constexpr unsigned calls_before_cancel_max = 4096;
 
 constinit thread_local Loop* calling_loop = nullptr;
+
+class TaskExceptions final : public std::error_category {
+ public:
+  const char* name() const noexcept override { return "piccolo.bridge"; }
+  std::string message(int /*number*/) const override {
+    return "the task of `async_run` threw an exception";
+  }
+};
+
+const std::error_category& task_exceptions() noexcept {
+  static const TaskExceptions category;
+  return category;
+}
+
+class Cancellations final : public Completion {
+ public:
+  Cancellations(Loop& loop, std::vector<std::shared_ptr<Run>> runs) noexcept
+      : Completion(loop), runs_(std::move(runs)) {}
+  void complete() override {
+    const std::vector<std::shared_ptr<Run>> runs = std::move(runs_);
+    delete this;
+    for (const std::shared_ptr<Run>& each : runs) {
+      if (!each->has_ended) each->cancel();
+    }
+  }
+
+ private:
+  std::vector<std::shared_ptr<Run>> runs_;
+};
+
+std::exception_ptr refusal(std::string_view action, std::string_view cure) {
+  return std::make_exception_ptr(std::logic_error(fmt::format(
+      "code on a piccolo::bridge::Context cannot {}: {}, or make it a `posix::function_node`",
+      action, cure)));
+}
 
 }  // namespace
 
@@ -27,20 +67,30 @@ void Canceler::cancel() noexcept {
   if (completion_ != nullptr) completion_->cancel();
 }
 
-Completion::Completion(Loop& loop) noexcept : loop_(loop) { loop_.pending_.push(*this); }
+Completion::Completion(Loop& loop) noexcept : loop_(loop) {
+  loop_.check_thread();
+  loop_.pending_.push(*this);
+  if (!std::exchange(loop_.counts_as_work_, true)) loop_.count_as_work(true);
+}
 
 Completion::~Completion() {
   if (canceler_ != nullptr) canceler_->completion_ = nullptr;
   (is_finished_ ? loop_.finished_ : loop_.pending_).erase(*this);
 }
 
-void Completion::finish(std::error_code result, std::size_t transferred) noexcept {
+void Completion::finish(std::error_code result, std::size_t number) noexcept {
   error_ = result;
-  bytes_ = transferred;
+  value_ = number;
   is_finished_ = true;
   loop_.pending_.erase(*this);
   loop_.finished_.push(*this);
   loop_.has_work_.notify();
+}
+
+IoObject::IoObject(Loop& in) noexcept : loop(in) { loop.objects_.push(*this); }
+
+IoObject::~IoObject() {
+  if (!is_released_) loop.objects_.erase(*this);
 }
 
 // Handlers are only called while there is one, so that their exceptions reach a task.
@@ -57,11 +107,17 @@ struct Loop::Runner {
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
-  bool has_ended() const noexcept { return run != nullptr && run->has_ended; }
+  bool has_ended() const noexcept {
+    if (loop.is_stopped()) return true;
+    return run != nullptr ? run->has_ended : ends_without_work && !loop.has_work();
+  }
   Changes& changed() noexcept { return run != nullptr ? run->changed : failed; }
 
   Loop& loop;
   Run* run;
+  const Fiber* fiber = nullptr;
+  bool ends_without_work = false;
+  std::optional<bool> is_signaled;  // known once all are canceled
   std::exception_ptr exception;
   Changes failed;
   Runner* previous = nullptr;
@@ -72,31 +128,104 @@ Loop::Loop(Env& of) : env(of), fibers(of.executor, site_hash("asio")) { fibers.s
 
 Loop* Loop::current() noexcept { return calling_loop; }
 
+void Loop::check_thread() const noexcept {
+  PICCOLO_ASSERT(std::this_thread::get_id() == owner_,
+                 "another thread used a piccolo::bridge::Context: use `offload` or an `Inbox`, or "
+                 "make this code a `posix::function_node`");
+}
+
 Task<void> Loop::dispatch() {
   for (unsigned called = 0;;) {
-    Completion* const first = finished_.front();
-    if (first == nullptr || runners_.front() == nullptr) {
+    Completion* const first = next_handler();
+    if (first == nullptr) {
+      become_idle();
       co_await has_work_.wait();
       called = 0;
       continue;
     }
     calling_loop = this;
-    try {
-      first->complete();
-    } catch (...) {
-      fail(std::current_exception());
-    }
+    call(*first);
     calling_loop = nullptr;
     if (++called % handlers_in_turn == 0) co_await yield();
   }
 }
 
+// Asio forgets a cancellation that comes between two steps of an operation. So cancellations wait
+// until no handler is ready.
+Completion* Loop::next_handler() {
+  if (runners_.front() == nullptr || is_stopped()) return nullptr;
+  if (to_cancel_.empty()) return finished_.front();
+  if (finished_.front() == nullptr) {
+    for (IoObject* each = objects_.front(); each != nullptr; each = each->next) each->collect();
+  }
+  if (finished_.front() != nullptr && ++calls_before_cancel_ < calls_before_cancel_max)
+    return finished_.front();
+  calls_before_cancel_ = 0;
+  return new Cancellations(*this, std::exchange(to_cancel_, {}));
+}
+
+// While it is stopped, it counts as work, so that the stop is not taken for a lack of work.
+void Loop::become_idle() {
+  if (!has_refused_reactor_ && has_reactor()) {
+    has_refused_reactor_ = true;
+    fail(
+        refusal("use a descriptor, pipe, serial port or file of Asio, nor a socket or timer that "
+                "was compiled without the bridge",
+                "link each target that uses this context to piccolo::asio"));
+  }
+  const bool counts = pending_.front() != nullptr || finished_.front() != nullptr || is_stopped();
+  if (std::exchange(counts_as_work_, counts) != counts) count_as_work(counts);
+  if (has_work() && !is_stopped()) return;
+  for (Runner* each = runners_.front(); each != nullptr; each = each->next) {
+    if (each->has_ended()) each->changed().notify();
+  }
+}
+
+void Loop::refuse(std::string_view action, std::string_view cure) {
+  const std::exception_ptr exception = refusal(action, cure);
+  fail(exception);
+  std::rethrow_exception(exception);
+}
+
+void Loop::refuse_blocking(std::string_view operation) {
+  refuse(fmt::format("block in `{}`", operation), fmt::format("use `async_{}`", operation));
+}
+
+std::error_code Loop::store_exception() {
+  constexpr std::size_t stored_max = 256;
+  const int number = stored_.empty() ? 1 : stored_.back().first % INT_MAX + 1;
+  if (runner_without_coroutine() != nullptr) {
+    fail(std::current_exception());
+    return {-1, task_exceptions()};
+  }
+  if (stored_.size() == stored_max) stored_.pop_front();
+  stored_.emplace_back(number, std::current_exception());
+  try {
+    throw;
+  } catch (const std::exception& error) {
+    env.log.error("The task of `async_run` threw: {}", error.what());
+  } catch (...) {
+    env.log.error("The task of `async_run` threw something that is not a std::exception");
+  }
+  return {number, task_exceptions()};
+}
+
+void Loop::rethrow_if_stored(const std::error_code& error) const {
+  for (const auto& [number, exception] : stored_) {
+    if (error == std::error_code(number, task_exceptions())) std::rethrow_exception(exception);
+  }
+}
+
+Loop::Runner* Loop::runner_without_coroutine() const noexcept {
+  Runner* each = runners_.front();
+  while (each != nullptr && each->run != nullptr) each = each->next;
+  return each;
+}
+
 // The exception cannot be traced to a coroutine, so a runner without one is the best to take it.
 void Loop::fail(std::exception_ptr exception) noexcept {
-  Runner* chosen = runners_.front();
-  for (Runner* each = chosen; each != nullptr; each = each->next) {
-    if (each->run == nullptr) chosen = each;
-  }
+  Runner* chosen = runner_without_coroutine();
+  if (chosen == nullptr) chosen = runners_.front();
   std::exception_ptr& kept = chosen != nullptr ? chosen->exception : exception_;
   if (!kept) kept = std::move(exception);
   if (chosen != nullptr) chosen->changed().notify();
@@ -109,16 +238,33 @@ Task<void> Loop::wait_for_end(Runner* runner, bool ends_at_exception) {
   }
 }
 
-// Asio forgets a cancellation that comes between two steps of an operation, so it is repeated.
-Task<void> Loop::call_handlers(std::shared_ptr<Run> run) {
+// A node learns of its stop by the cancellation of all its tasks.
+void Loop::signal_stop() noexcept {
+  for (const Runner* each = runners_.front(); each != nullptr; each = each->next) {
+    if (!each->fiber->cancel_requested()) return;
+  }
+  bool is_told = false;
+  for (IoObject* each = objects_.front(); each != nullptr; each = each->next)
+    is_told |= each->signal_stop();
+  for (Runner* each = runners_.front(); each != nullptr; each = each->next) {
+    each->is_signaled = is_told;
+    each->ends_without_work |= is_told;
+  }
+}
+
+Task<void> Loop::call_handlers(std::shared_ptr<Run> run, bool ends_without_work) {
   Runner runner(*this, run.get());
+  runner.fiber = co_await this_fiber();
+  runner.ends_without_work = ends_without_work;
   runner.exception = std::exchange(exception_, nullptr);
   co_await wait_for_end(&runner, true);
-  while (run && !run->has_ended) {
-    run->cancel();
-    Task<Result<void>> wait =
-        with_timeout(env.clock, cancel_interval, wait_for_end(&runner, false));
-    co_await with_grace(env.clock, Duration::max(), std::move(wait));
+  if (!runner.has_ended() && !runner.exception && !runner.is_signaled) signal_stop();
+  if (runner.is_signaled == true)
+    co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner, true));
+  if (run && !runner.has_ended()) {
+    to_cancel_.push_back(run);
+    wake();
+    co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner, false));
   }
   if (runner.exception) std::rethrow_exception(runner.exception);
 }
@@ -138,6 +284,16 @@ void Loop::clear() noexcept {
     each->run->changed.notify();
   }
   is_clearing_ = false;
+  wake();
+}
+
+void Loop::shut_down() noexcept {
+  clear();
+  while (IoObject* const first = objects_.pop()) {
+    first->is_released_ = true;
+    first->release();
+  }
+  fibers.clear();
 }
 
 }  // namespace piccolo::bridge::detail

@@ -2,123 +2,124 @@
 
 #include <algorithm>
 #include <array>
-#include <new>
 #include <string_view>
 #include <utility>
+
+#include "piccolo/core/detail/node_clock.hpp"
 
 namespace piccolo::bridge::detail {
 
 // ---- timers ----
 
-void TimerWait::start(std::shared_ptr<List> list, TimePoint until) {
+// NOLINTNEXTLINE(readability-make-member-function-const): the waits leave it
+std::size_t TimerWaits::cancel(std::size_t most) noexcept {
+  std::size_t count = 0;
+  for (; count < most && front() != nullptr; ++count) front()->operation->cancel();
+  return count;
+}
+
+void TimerWait::start(TimerWaits& list) {
   // `ssl::stream` uses waits without an end as locks. Those must not keep a simulation running.
-  if (until != TimePoint::max()) loop_.env.clock.arm(*this, std::max(until, loop_.env.clock.now()));
-  list_ = std::move(list);
-  list_->push(link_);
+  if (const TimePoint until = next_check(); until != TimePoint::max())
+    loop_.env.clock.arm(*this, std::max(until, loop_.env.clock.now()));
+  list_ = &list;
+  list.push(link_);
 }
 
 void TimerWait::detach() noexcept {
   if (queued()) loop_.env.clock.disarm(*this);
-  if (list_) std::exchange(list_, nullptr)->erase(link_);
+  if (list_ != nullptr) std::exchange(list_, nullptr)->erase(link_);
 }
 
-void TimerWait::cancel() noexcept {
-  if (!list_) return;
+void TimerWait::end(std::error_code error, std::size_t number) noexcept {
+  if (list_ == nullptr) return;
   detach();
-  finish(std::make_error_code(std::errc::operation_canceled));
+  finish(error, number);
 }
 
+// A simulation fires timers outside of their program.
 void TimerWait::fire() noexcept {
-  detach();
-  finish();
+  const piccolo::detail::NodeClock of_program(loop_.simulated_clock);
+  const TimePoint now = loop_.env.clock.now();
+  const TimePoint until = next_check();
+  until > now ? loop_.env.clock.arm(*this, until) : end({});
+}
+
+// ---- signals ----
+
+std::error_code SignalState::set(int number, bool is_member) noexcept {
+  if (number <= 0 || number >= NSIG || (is_member && (number == SIGKILL || number == SIGSTOP)))
+    return std::make_error_code(std::errc::invalid_argument);
+  members_[static_cast<std::size_t>(number)] = is_member;
+  return {};
+}
+
+void SignalState::require_stop_signal() const {
+  if (members_.any() && !members_[SIGTERM] && !members_[SIGINT])
+    loop.refuse("get other signals than SIGTERM and SIGINT", "remove this `signal_set`");
+}
+
+void SignalState::start(TimerWait& wait) {
+  wait.start(waits_);
+  if (undelivered_ != 0) wait.end({}, std::exchange(undelivered_, 0));
+}
+
+bool SignalState::signal_stop() noexcept {
+  const std::size_t number = members_[SIGTERM] ? SIGTERM : SIGINT;
+  if (!members_[number]) return false;
+  if (waits_.front() == nullptr) undelivered_ = number;
+  while (const auto* const first = waits_.front()) first->operation->end({}, number);
+  return true;
 }
 
 // ---- sockets ----
 
-SocketState::~SocketState() {
+void TimedSocket::disarm() noexcept {
   if (queued()) loop.env.clock.disarm(*this);
-  for (Direction* const direction : {&reading_, &writing_}) {
-    if (direction->fiber != nullptr) loop.fibers.destroy(*direction->fiber);
-    while (const auto* const first = direction->transfers.front()) {
-      first->operation->leave();
-      first->operation->finish(std::make_error_code(std::errc::operation_canceled));
-    }
-  }
 }
 
-void SocketState::start(Transfer& transfer, bool is_write) {
-  Direction& direction = is_write ? writing_ : reading_;
-  if (has_expired_) return transfer.finish(std::make_error_code(std::errc::timed_out));
-  if (transfer.into.empty() && transfer.from.empty()) return transfer.finish();
-  if (direction.fiber == nullptr) direction.fiber = &loop.fibers.spawn(serve(&direction));
-  direction.transfers.push(transfer.link_);
-  transfer.direction_ = &direction;
-  direction.has_transfer.notify();
+void TimedSocket::release() noexcept {
+  disarm();
+  SocketState::release();
 }
 
-Task<void> SocketState::serve(Direction* direction) {
-  for (;;) {
-    while (direction->transfers.front() == nullptr) co_await direction->has_transfer.wait();
-    Transfer& transfer = *direction->transfers.front()->operation;
-    transfer.has_begun_ = true;
-    Result<std::size_t> done;
-    try {
-      if (direction == &writing_) {
-        done = co_await stream.write_some(transfer.from);
-      } else {
-        done = co_await stream.read_some(transfer.into);
-      }
-    } catch (const std::bad_alloc&) {
-      done = failure(std::errc::not_enough_memory);
-    }
-    if (transfer.aborted_) direction->fiber->retract_cancel();
-    if (done && *done == 0) done = failure(Errc::end_of_stream);
-    if (!done && transfer.aborted_ && is_canceled(done.error())) done = failure(*transfer.aborted_);
-    transfer.leave();
-    transfer.finish(done ? std::error_code() : done.error(), done.value_or(0));
-  }
-}
-
-void SocketState::cancel(std::errc why) noexcept {
-  for (const Direction* const direction : {&reading_, &writing_}) {
-    for (const auto* each = direction->transfers.front(); each != nullptr;)
-      std::exchange(each, each->next)->operation->abort(why);
-  }
+void TimedSocket::cancel_all(std::errc why) noexcept {
+  cancel(why);
   ++cancellations_;
   if (user_ != nullptr) user_->request_cancel();
 }
 
-void SocketState::set_deadline(TimePoint at) {
-  if (queued()) loop.env.clock.disarm(*this);
+void TimedSocket::set_deadline(TimePoint at) {
+  disarm();
   has_expired_ = false;
   if (at != TimePoint::max()) loop.env.clock.arm(*this, at);
 }
 
-void SocketState::fire() noexcept {
+void TimedSocket::fire() noexcept {
   has_expired_ = true;
-  cancel(std::errc::timed_out);
+  cancel_all(std::errc::timed_out);
 }
 
-Task<Result<void>> SocketState::use(std::shared_ptr<SocketState> socket, Task<Result<void>> task) {
+Task<Result<void>> TimedSocket::use(std::shared_ptr<TimedSocket> socket, Task<Result<void>> task) {
   const std::uint64_t so_far = socket->cancellations_;
   return use_since(so_far, std::move(socket), std::move(task));
 }
 
-Task<Result<void>> SocketState::use_since(std::uint64_t cancellations,
-                                          std::shared_ptr<SocketState> socket,
+Task<Result<void>> TimedSocket::use_since(std::uint64_t cancellations,
+                                          std::shared_ptr<TimedSocket> socket,
                                           Task<Result<void>> task) {
   if (socket->user_ != nullptr) co_return failure(std::errc::connection_already_in_progress);
   if (socket->has_expired_) co_return failure(std::errc::timed_out);
   if (socket->cancellations_ != cancellations) co_return failure(std::errc::operation_canceled);
-  const auto forget = [](SocketState* state) { state->user_ = nullptr; };
-  const std::unique_ptr<SocketState, decltype(forget)> in_use(socket.get());
+  const auto forget = [](TimedSocket* state) { state->user_ = nullptr; };
+  const std::unique_ptr<TimedSocket, decltype(forget)> in_use(socket.get());
   socket->user_ = co_await this_fiber();
   const Result<void> done = co_await std::move(task);
   if (!done && socket->has_expired_) co_return failure(std::errc::timed_out);
   co_return done;
 }
 
-Task<Result<void>> SocketState::connect(std::string host, int port) {
+Task<Result<void>> TimedSocket::connect(std::string host, int port) {
   Result<Stream> connected = co_await loop.env.network.connect(host, port);
   if (!connected) co_return failure(connected.error());
   if (user_->cancel_requested()) co_return failure(std::errc::operation_canceled);
@@ -126,7 +127,7 @@ Task<Result<void>> SocketState::connect(std::string host, int port) {
   co_return Result<void>();
 }
 
-Task<Result<void>> SocketState::tear_down(bool is_server) {
+Task<Result<void>> TimedSocket::tear_down(bool is_server) {
   if (is_server) static_cast<void>(stream.shutdown_send());  // the read finds an error too
   std::array<std::byte, 1024> ignored{};
   Result<std::size_t> got = 1;
@@ -134,23 +135,6 @@ Task<Result<void>> SocketState::tear_down(bool is_server) {
   stream.close();
   if (!got) co_return failure(got.error());
   co_return Result<void>();
-}
-
-// Bytes that the stream has transferred already are still reported.
-void Transfer::abort(std::errc why) noexcept {
-  if (direction_ == nullptr || aborted_) return;
-  if (has_begun_) {
-    aborted_ = why;
-    return direction_->fiber->request_cancel();
-  }
-  leave();
-  finish(std::make_error_code(why));
-}
-
-void Transfer::detach() noexcept {
-  if (direction_ == nullptr) return;
-  if (has_begun_) loop_.fibers.destroy(*std::exchange(direction_->fiber, nullptr));
-  leave();
 }
 
 // ---- tasks ----
@@ -162,8 +146,7 @@ Task<void> TaskRun::run(Task<void> task) {
   try {
     co_await std::move(task);
   } catch (...) {
-    loop_.fail(std::current_exception());
-    error = std::make_error_code(std::errc::operation_canceled);
+    error = loop_.store_exception();
   }
   fiber_ = nullptr;
   finish(error);
@@ -175,10 +158,6 @@ void TaskRun::cancel() noexcept {
 
 void TaskRun::detach() noexcept {
   if (fiber_ != nullptr) loop_.fibers.destroy(*std::exchange(fiber_, nullptr));
-}
-
-Task<Result<Stream>> accept(std::shared_ptr<Listener> listener) {
-  co_return co_await listener->accept();
 }
 
 // In each of these libraries, error 1 is the end of the stream.

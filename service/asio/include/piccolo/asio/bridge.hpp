@@ -1,14 +1,15 @@
 #pragma once
 
-// Runs code for Boost.Asio's streams, such as Beast and `asio::ssl`, on an `Env`, and so both
-// simulated and for real: docs/guide/asio.md. It is the library piccolo::asio, and is compiled
-// against your Boost, 1.81 or later.
+// Runs code for Boost.Asio, such as Beast and Boost.Redis, on an `Env`, and so both simulated and
+// for real: docs/guide/asio.md. It is the library piccolo::asio, and is compiled against your
+// Boost, 1.81 or later.
 //
-//   asio::awaitable<void> session(bridge::Socket socket);     // ordinary Beast code
-//   co_await bridge::serve(env, Endpoint(Address(), 8080), &session);
+//   bridge::Context io(env);   // an `io_context`
+//   Server server(io, 8080);   // ordinary Asio code
+//   co_await io.run();
 //
-// It replaces `asio::steady_timer`, so it must come before Asio in every file of the program that
-// uses Asio. The CMake target sees to that. `asio::deadline_timer` is not available.
+// It changes Asio's sockets, timers, resolvers and signal sets, so it must come before Asio in
+// every file that uses them on a `Context`. The CMake target sees to that.
 
 // clang-format off
 #include "piccolo/asio/detail/boost.hpp"
@@ -50,6 +51,7 @@ struct Sessions {
     while (!fiber->cancel_requested()) {
       try {
         co_await context.run();
+        context.restart();  // a session may have stopped it
       } catch (...) {
         handle_failure(env.failures, std::current_exception());
       }

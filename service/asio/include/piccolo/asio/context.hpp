@@ -1,6 +1,6 @@
 #pragma once
 
-// An execution context of Asio on an `Env`, and the ways between tasks and Asio's operations.
+// An `io_context` on an `Env`, and the ways between tasks and Asio's operations.
 
 #include <exception>
 #include <memory>
@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "piccolo/asio/detail/handlers.hpp"
+#include "piccolo/asio/detail/internals/io_objects.hpp"
 #include "piccolo/core/race.hpp"
 #include "piccolo/core/with_timeout.hpp"
 
@@ -26,15 +27,9 @@ inline std::error_code error_of(const std::exception_ptr& thrown) {
 }
 
 template <class T>
-struct Spawned final : Run, std::enable_shared_from_this<Spawned<T>> {
-  explicit Spawned(Executor on) noexcept : executor(on) {}
-  void cancel() override {
-    executor.execute([self = this->shared_from_this()] {
-      if (!self->has_ended) self->signal.emit(net::cancellation_type::terminal);
-    });
-  }
+struct Spawned final : Run {
+  void cancel() override { signal.emit(net::cancellation_type::terminal); }
 
-  Executor executor;
   net::cancellation_signal signal;
   std::exception_ptr thrown;
   Result<T> result = failure(std::errc::operation_canceled);
@@ -53,52 +48,52 @@ net::awaitable<void> keep_value(net::awaitable<T> work, std::shared_ptr<Spawned<
 
 }  // namespace detail
 
-// Use it where code has an `io_context`. It needs no thread or descriptor, and only its own thread
-// may use it. Handlers run one at a time, in the order in which they became ready, and only while a
-// task awaits `run`. Destroying it destroys the handlers that are left.
-class Context : public boost::asio::execution_context {
+// An `io_context` whose sockets, resolvers, timers and signal sets are those of an `Env`. It needs
+// no thread or descriptor, and only its own thread may use it. Handlers run one at a time, in the
+// order in which they became ready, and only while a task awaits one of the functions below.
+// Destroying it destroys the handlers that are left, and closes all its sockets.
+//
+// What an `Env` cannot do, such as a blocking read, throws a `logic_error` that names the cure, and
+// `run` rethrows that too. The `run` and `poll` of the base class abort with a message.
+//
+// If all tasks that run it are canceled, and a `signal_set` has SIGTERM or SIGINT, it gets that
+// signal instead. The tasks then go on until their work ends. `stop()` ends them at once.
+class Context : public boost::asio::io_context {
  public:
-  using executor_type = detail::Executor;
-
-  explicit Context(Env& env) : loop_(env) {
-    boost::asio::use_service<detail::LoopService>(*this).loop = &loop_;
-  }
-  ~Context() {
-    loop_.clear();
-    shutdown();
-    loop_.clear();
-    destroy();
-  }
+  explicit Context(Env& env) : loop_(detail::LoopService::add_to(*this, env)) {}
+  ~Context() { loop_.clear(); }
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
-  executor_type get_executor() noexcept { return {*this, loop_}; }
-
   // Runs a coroutine of Asio to its end. Several tasks may do so at once. Canceling the task, as
-  // `with_timeout` does, cancels the coroutine and waits for it. A `system_error` of the coroutine
-  // becomes the result. Its other exceptions are rethrown, and so are those of other
-  // handlers, after the coroutine is canceled. If the task is destroyed, as by a crash, so are all
-  // handlers of the context.
+  // `with_timeout` does, cancels the coroutine once, and waits for it. A `system_error` of the
+  // coroutine becomes the result. Its other exceptions are rethrown, and so are those of other
+  // handlers, after the coroutine is canceled. If the task is destroyed, as by a crash, or the
+  // context is stopped, all handlers of the context are destroyed.
   template <class T>
-  Task<Result<T>> run(boost::asio::awaitable<T> work) {
-    const auto spawned = std::make_shared<detail::Spawned<T>>(get_executor());
+  Task<Result<T>> run(boost::asio::awaitable<T> coroutine) {
+    const auto spawned = std::make_shared<detail::Spawned<T>>();
     const auto ended = [spawned](const std::exception_ptr& thrown) {
       spawned->thrown = thrown;
       spawned->has_ended = true;
       spawned->changed.notify();
     };
-    boost::asio::co_spawn(get_executor(), detail::keep_value(std::move(work), spawned),
+    boost::asio::co_spawn(get_executor(), detail::keep_value(std::move(coroutine), spawned),
                           boost::asio::bind_cancellation_slot(spawned->signal.slot(), ended));
     co_await loop_.call_handlers(spawned);
-    if (spawned->thrown) co_return failure(detail::error_of(spawned->thrown));
-    co_return std::move(spawned->result);
+    if (!spawned->thrown) co_return std::move(spawned->result);
+    const std::error_code error = detail::error_of(spawned->thrown);
+    loop_.rethrow_if_stored(error);
+    co_return failure(error);
   }
   // For code with callbacks: calls handlers until the task is canceled, even if there are none.
   // While it runs, it gets the exceptions of handlers.
   Task<void> run() { return loop_.call_handlers(nullptr); }
+  // The same, but it also ends when there is no more work, as `io_context::run` does.
+  Task<void> run_until_done() { return loop_.call_handlers(nullptr, true); }
 
  private:
-  detail::Loop loop_;
+  detail::Loop& loop_;
 };
 
 // `Context::run` with a context of its own. The coroutine gets the executor with
@@ -110,7 +105,9 @@ Task<Result<T>> run(Env& env, boost::asio::awaitable<T> work) {
 }
 
 // The other way: a task or operation of Piccolo that gives a `Result<T>`, as an operation of Asio
-// with the signature `void(error_code, T)`. It supports cancellation.
+// with the signature `void(error_code, T)`. It supports cancellation. If the task throws, the
+// handler gets an error code. `Context::run()` rethrows the exception; without one, it is logged,
+// and rethrown by the `run` of a coroutine that ends with that code.
 //
 //   const auto reply = co_await bridge::async_run(executor, peer.call(get, 1s), use_awaitable);
 template <class Awaitable, class Token>

@@ -2,17 +2,18 @@
 
 // `Stream` and `Listener` as I/O objects of Asio. They must not outlive their `Context`.
 
-#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "piccolo/asio/detail/handlers.hpp"
+#include "piccolo/asio/detail/transfers.hpp"
 
 namespace piccolo::bridge {
 
-// Use it where code has a `tcp::socket` or a `beast::tcp_stream`. It is an AsyncReadStream and an
+// For any `Stream`, such as one of `serve_connections`. It is an AsyncReadStream and an
 // AsyncWriteStream, and has no blocking operations. Errors are those of Asio.
 class Socket {
  public:
@@ -22,7 +23,7 @@ class Socket {
   // The executor is that of a `Context`, or a strand on it. The stream can be one of `tls::Tls`.
   explicit Socket(executor_type executor, Stream stream = Stream())
       : executor_(std::move(executor)),
-        state_(std::make_shared<detail::SocketState>(detail::required_loop(executor_),
+        state_(std::make_shared<detail::TimedSocket>(detail::required_loop(executor_),
                                                      std::move(stream))) {}
   Socket(Socket&&) noexcept = default;
   Socket& operator=(Socket&& other) noexcept {
@@ -46,7 +47,7 @@ class Socket {
 
   // Pending operations end with `operation_aborted`.
   void cancel() noexcept {
-    if (state_) state_->cancel();
+    if (state_) state_->cancel_all();
   }
   void close() noexcept {
     cancel();
@@ -101,7 +102,7 @@ class Socket {
  private:
   template <class Token>
   auto use(Task<Result<void>> task, Token&& token) {
-    return detail::initiate_task<void>(executor_, detail::SocketState::use(state_, std::move(task)),
+    return detail::initiate_task<void>(executor_, detail::TimedSocket::use(state_, std::move(task)),
                                        std::forward<Token>(token));
   }
 
@@ -109,45 +110,18 @@ class Socket {
   auto transfer(const Buffers& buffers, Token&& token) {
     const auto start = [state = state_.get()]<class Handler>(const executor_type& executor,
                                                              Handler handler, const Buffers& all) {
-      auto* const added = new detail::Handled<detail::Transfer, Handler, executor_type>(
-          state->loop, std::move(handler), executor);
-      constexpr bool is_write = std::is_same_v<Buffer, boost::asio::const_buffer>;
-      const auto first = first_of<Buffer>(all);
-      if constexpr (is_write) {
-        gather(all, first, *added);
+      if constexpr (std::is_same_v<Buffer, boost::asio::const_buffer>) {
+        state->start(detail::make_send(*state, all, handler, executor));
       } else {
-        added->into = {static_cast<std::byte*>(first.data()), first.size()};
+        state->start(detail::make_receive(*state, all, handler, executor));
       }
-      state->start(*added, is_write);
     };
     return detail::initiate<void(boost::system::error_code, std::size_t)>(
         executor_, start, std::forward<Token>(token), buffers);
   }
 
-  template <class Buffer, class Buffers>
-  static Buffer first_of(const Buffers& all) {
-    const auto end = boost::asio::buffer_sequence_end(all);
-    for (auto each = boost::asio::buffer_sequence_begin(all); each != end; ++each) {
-      if (const Buffer buffer(*each); buffer.size() > 0) return buffer;
-    }
-    return {};
-  }
-
-  // Small buffers go into one write, as with `writev`.
-  template <class Buffers>
-  static void gather(const Buffers& all, boost::asio::const_buffer first, detail::Transfer& write) {
-    constexpr std::size_t gathered_bytes_max = std::size_t{16} << 10U;
-    write.from = {static_cast<const std::byte*>(first.data()), first.size()};
-    if (std::is_convertible_v<Buffers, boost::asio::const_buffer> ||
-        first.size() >= gathered_bytes_max)
-      return;
-    write.gathered = ByteBuffer(gathered_bytes_max);
-    const boost::asio::mutable_buffer space(write.gathered.data(), gathered_bytes_max);
-    write.from = write.gathered.bytes().first(boost::asio::buffer_copy(space, all));
-  }
-
   executor_type executor_;
-  std::shared_ptr<detail::SocketState> state_;  // null after a move
+  std::shared_ptr<detail::TimedSocket> state_;  // null after a move
 };
 
 // For code with an accept loop of its own. `bridge::serve` needs none.
@@ -157,7 +131,9 @@ class Acceptor {
 
   Acceptor(executor_type executor, Listener listener)
       : executor_(std::move(executor)),
-        listener_(std::make_shared<Listener>(std::move(listener))) {}
+        state_(std::make_shared<detail::SocketState>(detail::required_loop(executor_))) {
+    state_->listener = std::move(listener);
+  }
   // Throws `system_error` if it cannot listen.
   Acceptor(const executor_type& executor, const Endpoint& local)
       : Acceptor(executor, listen(executor, local)) {}
@@ -168,16 +144,22 @@ class Acceptor {
   ~Acceptor() { close(); }
 
   const executor_type& get_executor() const noexcept { return executor_; }
-  Endpoint local_endpoint() const noexcept { return listener_->local_endpoint(); }
-  bool is_open() const noexcept { return listener_ && listener_->is_open(); }
+  Endpoint local_endpoint() const noexcept { return state_->listener.local_endpoint(); }
+  bool is_open() const noexcept { return state_ && state_->listener.is_open(); }
   void close() noexcept {
-    if (listener_) listener_->close();
+    if (state_) state_->close();
   }
-  // `void(error_code, Socket)`; one at a time.
+  // `void(error_code, Socket)`
   template <class Token = detail::DefaultToken>
   auto async_accept(Token&& token = Token()) {
-    return detail::initiate_task<Socket>(executor_, detail::accept(listener_),
-                                         std::forward<Token>(token));
+    const auto start = [state = state_](const executor_type& executor, auto handler) {
+      const auto make = [executor](detail::Accept& request) {
+        return std::tuple(Socket(executor, std::move(request.accepted)));
+      };
+      detail::make_handled<detail::Accept>(*state, handler, executor, make).start();
+    };
+    return detail::initiate<void(boost::system::error_code, Socket)>(executor_, start,
+                                                                     std::forward<Token>(token));
   }
 
  private:
@@ -189,7 +171,7 @@ class Acceptor {
   }
 
   executor_type executor_;
-  std::shared_ptr<Listener> listener_;
+  std::shared_ptr<detail::SocketState> state_;  // null after a move
 };
 
 }  // namespace piccolo::bridge

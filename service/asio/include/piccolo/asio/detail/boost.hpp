@@ -7,10 +7,6 @@
     "Include <piccolo/asio/bridge.hpp> before Boost.Asio, in every file: link piccolo::asio in CMake, or compile with `-include piccolo/asio/bridge.hpp`"
 #endif
 
-// So that `ssl::stream` uses `steady_timer`.
-#ifndef BOOST_ASIO_DISABLE_BOOST_DATE_TIME
-#define BOOST_ASIO_DISABLE_BOOST_DATE_TIME
-#endif
 // websocket.hpp has another one.
 #define BOOST_BEAST_WEBSOCKET_DETAIL_PRNG_IPP
 
@@ -20,6 +16,8 @@
 #error "piccolo::asio needs Boost 1.81 or later"
 #endif
 
+#include "piccolo/asio/detail/internals/symbols.hpp"
+// That comes before the classes which it declares.
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/associated_cancellation_slot.hpp>
 #include <boost/asio/associated_executor.hpp>
@@ -29,9 +27,13 @@
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detail/handler_work.hpp>
+#include <boost/asio/detail/reactor.hpp>
+#include <boost/asio/detail/scheduler_thread_info.hpp>
 #include <boost/asio/dispatch.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/execution_context.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/multiple_exceptions.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/socket_base.hpp>

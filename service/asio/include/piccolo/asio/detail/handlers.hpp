@@ -1,18 +1,19 @@
 #pragma once
 
-// The executor of the bridge, and its operations together with Asio's handlers.
+// The operations of the bridge together with Asio's handlers.
 
 #include <memory>
 #include <system_error>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
 #include "piccolo/asio/detail/boost.hpp"
+#include "piccolo/asio/detail/internals/scheduler.hpp"
 #include "piccolo/asio/detail/operations.hpp"
 
 namespace piccolo::bridge::detail {
 
-namespace net = boost::asio;
 using ErrorCode = boost::system::error_code;
 using DefaultToken = net::default_completion_token<net::any_io_executor>::type;
 
@@ -20,6 +21,7 @@ inline ErrorCode asio_error(const std::error_code& code) {
   if (!code) return {};
   if (code == Errc::end_of_stream) return net::error::eof;
   if (code == Errc::host_not_found) return net::error::host_not_found;
+  if (code == Errc::resolve_again) return net::error::host_not_found_try_again;
   if (code.category() == std::generic_category())
     return {code.value(), boost::system::system_category()};
   return code;
@@ -28,94 +30,63 @@ inline ErrorCode asio_error(const std::error_code& code) {
 inline std::error_code piccolo_error(const ErrorCode& code) {
   if (code == net::error::eof) return Errc::end_of_stream;
   if (code == net::error::host_not_found) return Errc::host_not_found;
+  if (code == net::error::host_not_found_try_again) return Errc::resolve_again;
   if (code.category() == boost::system::system_category())
     return {code.value(), std::generic_category()};
   return code;
 }
 
-// Tells the context of a bridge from others.
-class LoopService final : public net::execution_context::service {
- public:
-  using key_type = LoopService;
-  static inline net::execution_context::id id;  // NOLINT(det-static): only its address counts
-
-  explicit LoopService(net::execution_context& context) : service(context) {}
-
-  Loop* loop = nullptr;
-
- private:
-  void shutdown() override {}
-};
-
-// Null unless the executor is that of a bridge, or a strand on it.
 template <class Executor>
-Loop* loop_of(const Executor& executor) {
-  net::execution_context& context = net::query(executor, net::execution::context);
-  return net::has_service<LoopService>(context) ? net::use_service<LoopService>(context).loop
-                                                : nullptr;
+net::execution_context& context_of(const Executor& executor) {
+  if constexpr (net::execution::is_executor<Executor>::value) {
+    return net::query(executor, net::execution::context);
+  } else {
+    return executor.context();
+  }
+}
+
+// Null unless it is the context of a bridge.
+inline Loop* loop_in(net::execution_context& context) {
+  return net::has_service<LoopService>(context) ? &net::use_service<LoopService>(context) : nullptr;
 }
 
 inline Loop& required_loop(const net::any_io_executor& executor) {
-  Loop* const loop = loop_of(executor);
+  Loop* const loop = loop_in(context_of(executor));
   PICCOLO_ASSERT(loop != nullptr, "this needs the executor of a piccolo::bridge::Context");
   return *loop;
 }
 
-template <class Function>
-class Posted final : public Completion {
- public:
-  Posted(Loop& loop, Function function) : Completion(loop), function_(std::move(function)) {}
-  void complete() override {
-    std::unique_ptr<Posted> self(this);
-    Function function = std::move(function_);
-    self.reset();
-    function();
-  }
-
- private:
-  Function function_;
+// What a handler gets after the error code.
+struct NoValue {
+  std::tuple<> operator()(const Completion& /*of*/) const noexcept { return {}; }
+};
+struct ByteCount {
+  std::tuple<std::size_t> operator()(const Completion& of) const noexcept { return of.value(); }
 };
 
-class Executor {
- public:
-  Executor(net::execution_context& context, Loop& loop) noexcept
-      : context_(&context), loop_(&loop) {}
-
-  net::execution_context& query(net::execution::context_t) const noexcept { return *context_; }
-  static constexpr auto query(net::execution::blocking_t) noexcept {
-    return net::execution::blocking_t::never;
+template <class Handler, class Values>
+struct HandlerCall {
+  void operator()() { call(std::make_index_sequence<std::tuple_size_v<Values>>()); }
+  template <std::size_t... index>
+  void call(std::index_sequence<index...> /*all*/) {
+    std::move(handler)(ErrorCode(error), std::move(std::get<index>(values))...);
   }
-  Executor require(net::execution::blocking_t::never_t) const noexcept { return *this; }
-  template <class Function>
-  void execute(Function function) const {
-    (new Posted<Function>(*loop_, std::move(function)))->finish();
-  }
-  bool operator==(const Executor&) const noexcept = default;
 
- private:
-  net::execution_context* context_;
-  Loop* loop_;
+  Handler handler;
+  ErrorCode error;
+  Values values;
 };
 
-// Calls the handler on its executor: at once, unless that is a strand or foreign.
-template <class Handler, class IoExecutor, class... Results>
-void deliver(Handler handler, const IoExecutor& fallback, Results... results) {
-  const auto executor = net::get_associated_executor(handler, fallback);
-  bool is_own = std::is_same_v<decltype(executor), const Executor>;
-  if constexpr (requires { executor.target_type(); })
-    is_own = executor.target_type() == typeid(Executor);
-  if (is_own) return static_cast<void>(std::move(handler)(std::move(results)...));
-  net::dispatch(executor, [called = std::move(handler), ... each = std::move(results)]() mutable {
-    std::move(called)(std::move(each)...);
-  });
-}
-
-// An operation with a handler. `Base` is a `TimerWait` or a `Transfer`.
-template <class Base, class Handler, class IoExecutor>
+// An operation with a handler. `Base` is a `Completion`, and `GetValues` is like `NoValue`.
+template <class Base, class Handler, class IoExecutor, class GetValues>
 class Handled final : public Base {
  public:
-  Handled(Loop& loop, Handler handler, IoExecutor executor)
-      : Base(loop), handler_(std::move(handler)), executor_(std::move(executor)) {
+  template <class Owner>
+  Handled(Owner& owner, Handler& handler, const IoExecutor& executor, GetValues get_values)
+      : Base(owner),
+        get_values_(std::move(get_values)),
+        handler_(std::move(handler)),
+        work_(handler_, executor) {
     auto slot = net::get_associated_cancellation_slot(handler_);
     if (slot.is_connected()) slot.template emplace<Canceler>(*this);
   }
@@ -125,60 +96,45 @@ class Handled final : public Base {
 
   void complete() override {
     std::unique_ptr<Handled> self(this);
-    const ErrorCode error = asio_error(this->error_);
-    [[maybe_unused]] const std::size_t bytes = this->bytes_;
-    Handler handler = std::move(handler_);
-    const IoExecutor executor = std::move(executor_);
+    auto values = get_values_(static_cast<Base&>(*this));
+    HandlerWork<Handler, IoExecutor> work(std::move(work_));
+    HandlerCall<Handler, decltype(values)> call{std::move(handler_), asio_error(this->error()),
+                                                std::move(values)};
     self.reset();
-    if constexpr (std::is_same_v<Base, Transfer>) {
-      detail::deliver(std::move(handler), executor, error, bytes);
-    } else {
-      detail::deliver(std::move(handler), executor, error);
-    }
+    work.complete(call, call.handler);
   }
 
  private:
+  GetValues get_values_;
   Handler handler_;
-  IoExecutor executor_;
+  HandlerWork<Handler, IoExecutor> work_;
 };
 
-// `Value` is what the handler gets besides the error: `T`, or something made of the executor and
-// it.
-template <class T, class Value, class Handler>
-class HandledTask final : public TaskRun {
- public:
-  HandledTask(Loop& loop, Handler handler, net::any_io_executor executor, Task<Result<T>> task)
-      : TaskRun(loop), handler_(std::move(handler)), executor_(std::move(executor)) {
-    auto slot = net::get_associated_cancellation_slot(handler_);
-    if (slot.is_connected()) slot.template emplace<Canceler>(*this);
-    start(keep(std::move(task)));
-  }
-  ~HandledTask() override { detach(); }
-  HandledTask(const HandledTask&) = delete;
-  HandledTask& operator=(const HandledTask&) = delete;
+// Moves from `handler`. The loop owns the result.
+template <class Base, class Owner, class Handler, class IoExecutor, class GetValues>
+Base& make_handled(Owner& owner, Handler& handler, const IoExecutor& executor, GetValues values) {
+  return *new Handled<Base, Handler, IoExecutor, GetValues>(owner, handler, executor,
+                                                            std::move(values));
+}
 
-  void complete() override {
-    std::unique_ptr<HandledTask> self(this);
-    Result<T> result = std::move(result_);
-    Handler handler = std::move(handler_);
-    const net::any_io_executor executor = std::move(executor_);
-    self.reset();
-    const ErrorCode error = result ? ErrorCode() : asio_error(result.error());
+template <class T>
+class TaskWithResult : public TaskRun {
+ public:
+  using TaskRun::TaskRun;
+
+  void start_with(Task<Result<T>> task) { start(keep(std::move(task))); }
+  static auto take_value(TaskWithResult& of) {
+    if (!of.error_ && !of.result_) of.error_ = of.result_.error();
     if constexpr (std::is_void_v<T>) {
-      detail::deliver(std::move(handler), executor, error);
-    } else if constexpr (std::is_same_v<T, Value>) {
-      detail::deliver(std::move(handler), executor, error, result ? std::move(*result) : T());
+      return std::tuple<>();
     } else {
-      detail::deliver(std::move(handler), executor, error,
-                      Value(executor, result ? std::move(*result) : T()));
+      return std::tuple<T>(of.result_ ? std::move(*of.result_) : T());
     }
   }
 
  private:
   Task<void> keep(Task<Result<T>> task) { result_ = co_await std::move(task); }
 
-  Handler handler_;
-  net::any_io_executor executor_;
   Result<T> result_ = failure(std::errc::operation_canceled);
 };
 
@@ -212,13 +168,14 @@ struct SignatureOf<void> {
   using type = void(ErrorCode);
 };
 
-template <class Value, class T, class Token>
+template <class T, class Token>
 auto initiate_task(const net::any_io_executor& executor, Task<Result<T>> task, Token&& token) {
   const auto start = []<class Handler>(const net::any_io_executor& on, Handler handler,
                                        Task<Result<T>> work) {
-    new HandledTask<T, Value, Handler>(required_loop(on), std::move(handler), on, std::move(work));
+    make_handled<TaskWithResult<T>>(required_loop(on), handler, on, &TaskWithResult<T>::take_value)
+        .start_with(std::move(work));
   };
-  return detail::initiate<typename SignatureOf<Value>::type>(
+  return detail::initiate<typename SignatureOf<T>::type>(
       executor, start, std::forward<Token>(token), std::move(task));
 }
 

@@ -4,10 +4,15 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <exception>
 #include <functional>
 #include <memory>
+#include <string_view>
 #include <system_error>
+#include <thread>
+#include <utility>
+#include <vector>
 
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
@@ -18,6 +23,14 @@ namespace piccolo::bridge::detail {
 
 class Completion;
 class Loop;
+
+// Its place among the operations of one I/O object, oldest first.
+template <class T>
+struct Link {
+  T* operation;
+  Link* previous = nullptr;
+  Link* next = nullptr;
+};
 
 // For a cancellation slot of Asio, which may live longer or shorter than the operation.
 class Canceler {
@@ -49,11 +62,14 @@ class Completion {
   Completion& operator=(const Completion&) = delete;
 
   // Queues the call of the handler.
-  void finish(std::error_code result = {}, std::size_t transferred = 0) noexcept;
+  void finish(std::error_code result = {}, std::size_t number = 0) noexcept;
   // Finishes it soon, if it is not finished.
   virtual void cancel() noexcept {}
   // Destroys this, and then calls the handler.
   virtual void complete() = 0;
+
+  const std::error_code& error() const noexcept { return error_; }
+  std::size_t value() const noexcept { return value_; }  // bytes, or a signal
 
   static void* operator new(std::size_t size) { return block_pool::allocate(size); }
   static void operator delete(void* memory, std::size_t size) noexcept {
@@ -69,7 +85,7 @@ class Completion {
 
   Loop& loop_;
   std::error_code error_;
-  std::size_t bytes_ = 0;
+  std::size_t value_ = 0;
 
  private:
   friend class Canceler;
@@ -89,41 +105,117 @@ struct Run {
   Changes changed;
 };
 
+// The state of a socket, resolver or signal set. A cycle of pointers can keep it alive for longer
+// than its loop, which then releases it.
+class IoObject {
+ public:
+  explicit IoObject(Loop& in) noexcept;
+  virtual ~IoObject();
+  IoObject(const IoObject&) = delete;
+  IoObject& operator=(const IoObject&) = delete;
+
+  // Finishes the operations whose results the `Env` has.
+  virtual void collect() noexcept {}
+  // Lets go of all that belongs to the loop or the `Env`.
+  virtual void release() noexcept = 0;
+  // The node is to stop. True if this tells the program.
+  virtual bool signal_stop() noexcept { return false; }
+
+  Loop& loop;
+  IoObject* previous = nullptr;
+  IoObject* next = nullptr;
+
+ private:
+  friend class Loop;
+  bool is_released_ = false;
+};
+
+// Asio's objects stay usable after a move.
+template <class State>
+class LazyState {
+ public:
+  explicit LazyState(Loop& in) noexcept : loop_(&in) {}
+
+  Loop& loop() const noexcept { return *loop_; }
+  bool has_state() const noexcept { return state_ != nullptr; }
+  State& state() {
+    if (!state_) state_ = std::make_unique<State>(*loop_);
+    return *state_;
+  }
+
+ private:
+  Loop* loop_;
+  std::unique_ptr<State> state_;
+};
+
 class Loop {
  public:
-  explicit Loop(Env& of);
-  ~Loop() {
-    clear();
-    fibers.clear();
-  }
   Loop(const Loop&) = delete;
   Loop& operator=(const Loop&) = delete;
 
   // Calls handlers until `run` has ended. A cancellation is passed on to it. Without `run`,
-  // until it is canceled. Rethrows the exception of a handler.
-  Task<void> call_handlers(std::shared_ptr<Run> run);
+  // until it is canceled, or else has no work. Rethrows the exception of a handler.
+  Task<void> call_handlers(std::shared_ptr<Run> run, bool ends_without_work = false);
   void fail(std::exception_ptr exception) noexcept;
   // Destroys all handlers without calling them.
   void clear() noexcept;
   // The loop whose handler this thread is calling, or null.
   static Loop* current() noexcept;
 
+  // Throw `logic_error`, and also `fail` with it, because a detached coroutine would swallow it.
+  [[noreturn]] void refuse(std::string_view action, std::string_view cure);
+  [[noreturn]] void refuse_blocking(std::string_view operation);
+
+  // Handlers only take error codes, so the current exception, which is that of a task, becomes one.
+  std::error_code store_exception();
+  void rethrow_if_stored(const std::error_code& error) const;
+
   Env& env;
+  const piccolo::Clock* const simulated_clock = clock_of_simulation();  // or null
   piccolo::detail::FiberSet fibers;
   std::function<std::uint32_t()> masks;  // for WebSocket; null until it is needed
 
+ protected:
+  explicit Loop(Env& of);
+  virtual ~Loop() = default;
+
+  void wake() noexcept { has_work_.notify(); }
+  void check_thread() const noexcept;
+  // Destroys all handlers, and closes all sockets.
+  void shut_down() noexcept;
+
  private:
   friend class Completion;
+  friend class IoObject;
   struct Runner;
 
+  // ---- of the `io_context` ----
+  virtual void call(Completion& completion) noexcept = 0;
+  virtual void count_as_work(bool counts) noexcept = 0;
+  virtual bool has_work() const noexcept = 0;
+  virtual bool is_stopped() const noexcept = 0;
+  virtual bool has_reactor() = 0;
+
+  static const piccolo::Clock* clock_of_simulation() noexcept;
   Task<void> dispatch();
-  Task<void> wait_for_end(Runner* runner, bool ends_at_exception);
+  Completion* next_handler();
+  void become_idle();
+  static Task<void> wait_for_end(Runner* runner, bool ends_at_exception);
+  void signal_stop() noexcept;
+  Runner* runner_without_coroutine() const noexcept;
 
   piccolo::detail::WaitList<Completion> pending_;
   piccolo::detail::WaitList<Completion> finished_;
   piccolo::detail::WaitList<Runner> runners_;
+  piccolo::detail::WaitList<IoObject> objects_;
+  std::vector<std::shared_ptr<Run>> to_cancel_;
+  unsigned calls_before_cancel_ = 0;
   Changes has_work_;
   std::exception_ptr exception_;  // for the next runner
+  std::deque<std::pair<int, std::exception_ptr>> stored_;
+  std::thread::id owner_ = std::this_thread::get_id();
+  bool counts_as_work_ = false;
+  bool has_refused_reactor_ = false;
   bool is_clearing_ = false;
 };
 

@@ -2,6 +2,8 @@
 
 // The operations of the bridge, without their handlers, and so without Boost.
 
+#include <bitset>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -11,100 +13,94 @@
 #include <utility>
 
 #include "piccolo/asio/detail/loop.hpp"
+#include "piccolo/asio/detail/socket_state.hpp"
 #include "piccolo/core/byte_buffer.hpp"
 
 namespace piccolo::bridge::detail {
 
-// Its place among the operations of one I/O object, oldest first.
-template <class T>
-struct Link {
-  T* operation;
-  Link* previous = nullptr;
-  Link* next = nullptr;
+class TimerWait;
+
+// Those of one timer or signal set.
+struct TimerWaits : piccolo::detail::WaitList<Link<TimerWait>> {
+  TimerWaits() noexcept = default;
+  ~TimerWaits() { cancel(); }
+  TimerWaits(const TimerWaits&) = delete;
+  TimerWaits& operator=(const TimerWaits&) = delete;
+
+  // Returns their number.
+  std::size_t cancel(std::size_t most = SIZE_MAX) noexcept;
 };
 
 class TimerWait : public Completion, private Timer {
  public:
-  using List = piccolo::detail::WaitList<Link<TimerWait>>;  // those of one timer
-
   using Completion::Completion;
-  void start(std::shared_ptr<List> list, TimePoint until);
-  void cancel() noexcept final;
+  void start(TimerWaits& list);
+  void end(std::error_code error, std::size_t number = 0) noexcept;
+  void cancel() noexcept final { end(std::make_error_code(std::errc::operation_canceled)); }
 
  protected:
   ~TimerWait() override = default;
   void detach() noexcept final;
 
  private:
+  // It has expired if that is not in the future.
+  virtual TimePoint next_check() const { return TimePoint::max(); }
   void fire() noexcept final;
 
-  std::shared_ptr<List> list_;  // null unless it waits
+  TimerWaits* list_ = nullptr;  // null unless it waits
   Link<TimerWait> link_{this};
 };
 
-class Transfer;
-
-// A stream with one fiber for reads and one for writes, so that an operation needs no task.
-class SocketState final : private Timer {
+class SignalState final : public IoObject {
  public:
-  struct Direction {
-    piccolo::detail::WaitList<Link<Transfer>> transfers;
-    Fiber* fiber = nullptr;
-    Changes has_transfer;
-  };
+  using IoObject::IoObject;
 
-  SocketState(Loop& in, Stream open) noexcept : loop(in), stream(std::move(open)) {}
-  ~SocketState();
-  SocketState(const SocketState&) = delete;
-  SocketState& operator=(const SocketState&) = delete;
+  std::error_code set(int number, bool is_member) noexcept;
+  void clear() noexcept { members_.reset(); }
+  // Throws as `Loop::refuse` if a wait could never end.
+  void require_stop_signal() const;
+  void start(TimerWait& wait);
 
-  void start(Transfer& transfer, bool is_write);
-  void cancel(std::errc why = std::errc::operation_canceled) noexcept;
+  void release() noexcept override { waits_.cancel(); }
+  bool signal_stop() noexcept override;
+
+ private:
+  std::bitset<NSIG> members_;
+  std::size_t undelivered_ = 0;
+  TimerWaits waits_;
+};
+
+// What `bridge::Socket` adds to a socket: a deadline, and operations with several steps.
+class TimedSocket final : public SocketState, private Timer {
+ public:
+  TimedSocket(Loop& in, Stream open) noexcept : SocketState(in) { stream = std::move(open); }
+  ~TimedSocket() override { disarm(); }
+  TimedSocket(const TimedSocket&) = delete;
+  TimedSocket& operator=(const TimedSocket&) = delete;
+
+  template <class Transfer>
+  void start(Transfer& transfer) noexcept {
+    has_expired_ ? transfer.finish(std::make_error_code(std::errc::timed_out)) : transfer.start();
+  }
+  void cancel_all(std::errc why = std::errc::operation_canceled) noexcept;
   void set_deadline(TimePoint at);
-  // Runs a task that `cancel` and the deadline affect.
-  static Task<Result<void>> use(std::shared_ptr<SocketState> socket, Task<Result<void>> task);
+  // Runs a task that `cancel_all` and the deadline affect.
+  static Task<Result<void>> use(std::shared_ptr<TimedSocket> socket, Task<Result<void>> task);
   Task<Result<void>> connect(std::string host, int port);
   // Closes the connection as RFC 6455 asks: the server first.
   Task<Result<void>> tear_down(bool is_server);
 
-  Loop& loop;
-  Stream stream;
+  void release() noexcept override;
 
  private:
   static Task<Result<void>> use_since(std::uint64_t cancellations,
-                                      std::shared_ptr<SocketState> socket, Task<Result<void>> task);
-  Task<void> serve(Direction* direction);
+                                      std::shared_ptr<TimedSocket> socket, Task<Result<void>> task);
+  void disarm() noexcept;
   void fire() noexcept override;
 
-  Direction reading_;
-  Direction writing_;
   Fiber* user_ = nullptr;
   std::uint64_t cancellations_ = 0;
   bool has_expired_ = false;
-};
-
-class Transfer : public Completion {
- public:
-  using Completion::Completion;
-  void cancel() noexcept final { abort(std::errc::operation_canceled); }
-
-  std::span<std::byte> into;
-  std::span<const std::byte> from;
-  ByteBuffer gathered;  // for `from`, if the write has several buffers
-
- protected:
-  ~Transfer() override = default;
-  void detach() noexcept final;
-
- private:
-  friend class SocketState;
-  void abort(std::errc why) noexcept;
-  void leave() noexcept { std::exchange(direction_, nullptr)->transfers.erase(link_); }
-
-  Link<Transfer> link_{this};
-  SocketState::Direction* direction_ = nullptr;  // null unless it is pending
-  std::optional<std::errc> aborted_;
-  bool has_begun_ = false;
 };
 
 // Runs a task in a fiber of its own.
@@ -123,8 +119,6 @@ class TaskRun : public Completion {
 
   Fiber* fiber_ = nullptr;
 };
-
-Task<Result<Stream>> accept(std::shared_ptr<Listener> listener);
 
 // Whether a connection that ended with this error is no news: the peer has left.
 bool is_usual_end(const std::error_code& error) noexcept;
