@@ -91,7 +91,7 @@ set(of_bench_preset piccolo_bench memory_bench bench_echo_server fidelity zoo_be
 add_custom_target(benchmarks)
 add_dependencies(benchmarks ${of_bench_preset} budget_work piccolo_planted service_grpc service_http service_overload service_rpc
   store_load)
-foreach(program IN ITEMS crash_states edited_zoo)
+foreach(program IN ITEMS crash_states edited_zoo service_echo_world)
   if(TARGET ${program})
     add_dependencies(benchmarks ${program})
   endif()

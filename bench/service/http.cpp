@@ -1,4 +1,5 @@
-// The same HTTP server of Beast on the bridge (`bridge`), and on Asio's own socket (`asio`).
+// An HTTP server of Beast and an echo server, on a plain `io_context` (`asio`, `asio-echo`) and on
+// a `bridge::Context` (`env`, `env-echo`). `bridge` is the first with `bridge::serve`.
 
 #include "piccolo/asio/bridge.hpp"
 // Boost comes after the bridge.
@@ -8,13 +9,13 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http.hpp>
 
+#include "echo.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "roles.hpp"
 
 namespace piccolo::bench {
 namespace {
 
-namespace asio = boost::asio;
 namespace http = boost::beast::http;
 
 template <class Socket>
@@ -28,15 +29,17 @@ asio::awaitable<void> answer(Socket socket) {
   }
 }
 
-asio::awaitable<void> serve_on_asio() {
-  const auto executor = co_await asio::this_coro::executor;
-  asio::ip::tcp::acceptor acceptor(executor, {asio::ip::address_v4::loopback(), 0});
+void start_server(asio::io_context& io, bool echoes) {
+  asio::ip::tcp::acceptor acceptor(io, {asio::ip::address_v4::loopback(), 0});
   announce(acceptor.local_endpoint().port());
-  for (;;) {
-    auto socket = co_await acceptor.async_accept(asio::use_awaitable);
-    socket.set_option(asio::ip::tcp::no_delay(true));
-    asio::co_spawn(executor, answer(std::move(socket)), asio::detached);
-  }
+  const AsioSession session = echoes ? &echo : AsioSession(&answer<asio::ip::tcp::socket>);
+  asio::co_spawn(io, accept_all(std::move(acceptor), session), asio::detached);
+}
+
+Task<void> serve_on_env(Env& env, bool echoes) {
+  bridge::Context io(env);
+  start_server(io, echoes);
+  co_await io.run();
 }
 
 Task<void> serve_on_bridge(Env& env) {
@@ -50,14 +53,18 @@ Task<void> serve_on_bridge(Env& env) {
 
 int main(int argc, char** argv) try {
   using namespace piccolo;
-  if (bench::Role({argv, static_cast<std::size_t>(argc)}).kind == "asio") {
+  const std::string kind = bench::Role({argv, static_cast<std::size_t>(argc)}).kind;
+  const bool echoes = kind.ends_with("-echo");
+  if (kind.starts_with("asio")) {
     boost::asio::io_context io(BOOST_ASIO_CONCURRENCY_HINT_UNSAFE);
-    boost::asio::co_spawn(io, bench::serve_on_asio(), boost::asio::detached);
+    bench::start_server(io, echoes);
     io.run();
     return 1;
   }
   RealWorld world{RealOptions()};
-  world.start(0, &bench::serve_on_bridge);
+  world.start(0, [&](Env& env) {
+    return kind == "bridge" ? bench::serve_on_bridge(env) : bench::serve_on_env(env, echoes);
+  });
   world.run();
 } catch (const std::exception& error) {
   std::cerr << error.what() << '\n';
