@@ -24,13 +24,13 @@ test_campaigns() {
     build/release/bin/piccolo sim --seeds 1..10000 --shard none
 }
 
-# The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge.
+# The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge, and that Boost's client libraries.
 test_new_boost() {
     local boost=$PWD/build/packages/boost
     command -v micromamba >/dev/null || die "'test-long new-boost' needs micromamba, for conda-forge's Boost"
     need "${build_packages[@]}" "${harness_packages[@]}"
     rm -rf "$boost"
-    micromamba create -y -q -c conda-forge -p "$boost" libboost-headers openssl=3
+    micromamba create -y -q -c conda-forge -p "$boost" libboost libboost-headers openssl=3
     grep '^#define BOOST_LIB_VERSION' "$boost/include/boost/version.hpp"
     cmake --preset release "-DPICCOLO_OTHER_BOOST=$boost/include" >/dev/null
     build release --target bridge_tests_with_other_boost service_tests
@@ -39,6 +39,13 @@ test_new_boost() {
     ln -s "$boost"/lib/lib{ssl,crypto}.so.3 "$boost/openssl"
     LD_LIBRARY_PATH=$boost/openssl build/release/bin/bridge_tests_with_other_boost
     LD_LIBRARY_PATH=$boost/openssl build/release/bin/service_tests
+    need curl iproute2 mariadb-server-core python3-markdown-it
+    need_server redis-server redis-server redis-server
+    need_server mosquitto /usr/sbin/mosquitto mosquitto
+    build release --target client_of_{redis,mysql,mqtt5}
+    python3 -B tests/service/libraries/libraries_test.py build/release/bin
+    install_product "$boost/piccolo"
+    /usr/bin/python3 -B tests/docs/run_page.py "$boost/piccolo" docs/start/likes.md
 }
 
 # Each source by itself, with g++.

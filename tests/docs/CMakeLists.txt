@@ -24,6 +24,7 @@ set_tests_properties("docs:remove Piccolo" PROPERTIES FIXTURES_CLEANUP installed
 # Each page that has something to check: see run_page.py.
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/docs/*.md)
 file(GLOB notes CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/examples/*/README.md)
+list(REMOVE_ITEM pages docs/start/likes.md)  # it downloads Boost: ./dev test-long new-boost
 foreach(page IN LISTS pages notes ITEMS README.md)
   set(path ${PROJECT_SOURCE_DIR}/${page})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
