@@ -34,6 +34,14 @@ TEST_CASE("junit: the message of a case has neither its source nor its log") {
   }
 }
 
+TEST_CASE("junit: a failure that node:test only counts is not lost") {
+  const std::string start =
+      "<testsuites><testsuite><testcase/></testsuite><testsuite><testcase><failure/></testcase>"
+      "<testcase><failure/></testcase></testsuite>";
+  CHECK(parse_junit(start + "<!-- fail 3 --></testsuites>").value().failures.size() == 2);
+  CHECK(parse_junit(start + "<!-- fail 4 --></testsuites>").value().failures.size() == 3);
+}
+
 TEST_CASE("junit: encodings, colours and line ends do not matter") {
   const auto with = [](const std::string& body) {
     return "<testsuite>\r\n\t<testcase name='a'><failure>" + body +

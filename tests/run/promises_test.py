@@ -5,7 +5,7 @@ import tomllib
 from pathlib import Path
 
 from attempts_test import READY, AttemptsTest
-from support import main
+from support import main, piccolo
 
 RESTART = ["1500ms kill web, restart in 1s"]
 # Each path is a case. It appends, so a file that was not removed would be invalid.
@@ -72,6 +72,7 @@ class Outages(AttemptsTest):
 
     def test_wrong_keys_are_refused(self):
         for keys, text in (("outages = ['x']", "add `must_succeed = true`"), ("outages = 'x'", "a list"),
+                           ('outages = ["\\bdown"]', "is a backspace"),
                            ("outages = ['x|']", "matches every message"), ("outages = ['(']", "piccolo.toml:8")):
             self.project(self.node("web", "200"), keys=keys)
             self.seed(2, [], text)
@@ -80,6 +81,7 @@ class Outages(AttemptsTest):
         text = self.expect(0, ["init", "-f", "-"])
         patterns = tomllib.loads(re.sub("(?m)^# ", "", text[text.index("# outages"):]))["outages"]
         for message, is_outage in (("curl: (52) Empty", True), ("TypeError: fetch failed", True), ("<Response [503]>", True),
+                                   ("assert 503 == 200", True), ("{ status: 404, timedOut: false }", False),
                                    ("AssertionError: 500 != get(timeout=5)", False), ("(22) returned error: 404", False)):
             self.assertEqual(any(re.search(each, message) for each in patterns), is_outage, message)
 
@@ -103,6 +105,13 @@ class Drains(AttemptsTest):
     def test_an_answered_one_is_counted(self):
         self.service("$SIG{TERM} = sub { alarm 1 }; sleep 1; 200")
         self.seed(0, [self.STOP], "check `web drains`: evaluated 1 time", more=["--strict"])
+
+    def test_a_campaign_that_never_tests_it_says_so(self):
+        words = ["--seeds", "1..12", "--shard", "none", "--faults", "deploys", "--strict"]
+        self.service("200", command="bash -c 'exec 3<>/dev/tcp/web/80'")
+        self.expect(6, words, "its `drains` was not tested")
+        self.service("$SIG{TERM} = sub { alarm 1 }; sleep 1; 200")
+        self.assertNotIn("`drains` was not tested", piccolo(*words).out)
 
     def test_an_upgrade_is_a_clean_stop(self):
         self.service("sleep 1; 200", 'drains = true\nupgrade = "perl web.pl new"')

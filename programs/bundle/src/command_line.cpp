@@ -169,7 +169,7 @@ std::string warnings_of(const Selected& selected) {
   if (const std::size_t count = selected.left_private.size(); count > 0) {
     text += fmt::format(
         "  warning: the bundle leaves out the private file `{}`{}; --bundle-include PATTERN adds "
-        "{}\n",
+        "{}\n  what programs print or send of such a file is not masked\n",
         one_line(selected.left_private.front()),
         count > 1 ? fmt::format(" and {} more", count - 1) : "", count > 1 ? "them" : "it");
   }

@@ -84,10 +84,11 @@ constexpr std::string_view first_outages =
 # outages = [                     # a case that fails with any other message fails the seed
 #   '(?i)connection ?(error|refused|reset|aborted|closed|broken)|closed (idle )?connection|broken pipe|socket hang up',
 #   'ECONN|EPIPE|\bEOF\b|RemoteDisconnected|IncompleteRead|fetch failed|AggregateError|AbortError|Error: aborted',
-#   '(?i)timed ?out|TimeoutError|i/o timeout|due to timeout|deadline exceeded|unreach|no route to host',
+#   '(?i)timed out|ETIMEDOUT|TimeoutError|i/o timeout|due to timeout|deadline exceeded|unreach|no route to host',
 #   'name resolution|service not known|no such host|server misbehaving|ENOTFOUND|EAI_AGAIN',
 #   'curl: \((6|7|18|28|52|55|56)\)',
 #   '(?i)(status|code|\berror|HTTPError|response|HTTP)(\W{1,3}| \d+, got )50[0234]\b',
+#   '\b50[0234] [!=]==? 20[0124]\b',
 # ]
 )toml";
 

@@ -116,6 +116,8 @@ void PatternsValue::read(const KeyInput& input, Patterns& patterns) {
     std::optional<Pattern> pattern;
     PatternValue::read({item, input.source_name}, pattern);
     if (!pattern) continue;
+    if (pattern->text().contains('\b'))
+      item.report("in double quotes, `\\b` is a backspace; put this pattern in single quotes");
     if (pattern->is_in("") && pattern->is_in("x"))
       item.report(
           fmt::format("`{}` matches every message, and would hide all bugs; name an error, {}",

@@ -12,10 +12,21 @@ namespace piccolo::programs {
 DroppedRequests::DroppedRequests(sim::Simulation& simulation, const HealthFacts& facts)
     : simulation_(simulation), world_(simulation.world()), facts_(facts) {
   world_.add_observer(*this);
+  const sim::Scenario& scenario = simulation.scenario();
   for (const RunProcesses::Node& node : facts.processes.nodes) {
     if (!node.section->drains) continue;
     simulation_.evaluated(invariant_of(node.run), 0, 0);
     simulation_.group_by_name(invariant_of(node.run));
+    if (scenario.listed || !scenario.faults.has(FaultKind::stop)) continue;
+    simulation_.expect_in_some_run(
+        fmt::format("no clean stop has met a request to `{}`, so its `drains` was not tested; use "
+                    "more seeds, or `--faults deploys`",
+                    node.section->name),
+        [this, section = node.section] {
+          return std::ranges::any_of(tested_, [&](ProcessId each) {
+            return facts_.processes.nodes[each].section == section;
+          });
+        });
   }
   simulation_.at_end("dropped requests", [this] {
     for (const auto& [connection, drop] : drops_) {
@@ -84,6 +95,7 @@ void DroppedRequests::wrote(const StreamEnd& end, std::span<const std::byte> dat
       served->answered_early.insert(message.exchange);
     } else if (stop_after(end.process, request.mapped()) != nullptr) {
       simulation_.evaluated(invariant_of(end.process), 1, 1);
+      tested_.insert(end.process);
     }
   }
 }
@@ -153,6 +165,7 @@ void DroppedRequests::program_exited(ProcessId process, int code) {
 void DroppedRequests::report(const Drop& drop, std::string_view consequence) {
   const std::string invariant = invariant_of(drop.node);
   simulation_.evaluated(invariant, 1, 1);
+  tested_.insert(drop.node);
   simulation_.facts().subjects[invariant] = drop.node;
   simulation_.violated_since(drop.at, invariant, drop.text + std::string(consequence));
 }

@@ -64,6 +64,7 @@ class DroppedRequests final : public Observer {
   std::map<ConnectionId, Served> served_;
   std::map<ConnectionId, Drop> drops_;
   std::set<ProcessId> with_tls_;
+  std::set<ProcessId> tested_;
 };
 
 }  // namespace piccolo::programs

@@ -16,7 +16,8 @@ constexpr std::size_t pattern_shown_max = 40;
 
 std::string problem_with_results(int error) {
   if (error == 0 || error == ENOENT)
-    return "the test exited with 0, and has not written it; give its runner the same path, as in "
+    return "the test exited with 0, and has not written it; give its runner the same path, without "
+           "wildcards, as in "
            "`pytest --junitxml=junit.xml`";
   if (error == EFBIG)
     return "it is larger than the limit of 16 MiB; keep the output of the tests out of it";
@@ -153,6 +154,11 @@ void TestCases::fail(const RunProcesses::Client& client, const FailedCase& faile
   if (failed.name.empty() && !client.keys->results.empty())
     add(fmt::format("the message is the last line of {}, which has written no failed case to `{}`",
                     who, client.keys->results));
+  if (client.keys->results.empty())
+    add(
+        fmt::format("the message is the last line of {}; if that only counts the failures, name "
+                    "its JUnit file in `results`",
+                    who));
   add("the message is none of the `outages`; before you add a pattern, make sure that the test "
       "checks the status of each request");
 }

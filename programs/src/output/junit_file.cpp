@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <memory>
 
 #include "checks/fail_line.hpp"
@@ -46,6 +47,9 @@ class JunitReader {
     XML_SetCharacterDataHandler(parser, [](void* self, const char* text, int size) {
       static_cast<JunitReader*>(self)->add_text({text, static_cast<std::size_t>(size)});
     });
+    XML_SetCommentHandler(parser, [](void* self, const char* text) {
+      static_cast<JunitReader*>(self)->add_comment(text);
+    });
     XML_SetEntityDeclHandler(parser, [](void* self, auto...) {
       static_cast<JunitReader*>(self)->refuse("it declares entities");
     });
@@ -77,17 +81,33 @@ class JunitReader {
       file_.failures.push_back(
           {name_, class_name_, attribute(pairs, "type"), attribute(pairs, "message")});
       is_in_failure_ = true;
+      failed_elements_ += std::max(depth_ - 1 - std::exchange(failed_depth_, depth_ - 1), 0);
     }
   }
 
   void close(std::string_view element) {
     --depth_;
+    failed_depth_ = std::min(failed_depth_, depth_);
     if (element == "failure" || element == "error") is_in_failure_ = false;
     if (element != "testcase") return;
     if (!is_skipped_) ++file_.cases;
     name_.clear();
     class_name_.clear();
     is_todo_ = false;
+  }
+
+  // node:test writes a test with subtests as a suite, without its error, but counts it.
+  void add_comment(std::string_view text) {
+    constexpr std::string_view label = " fail ";
+    if (depth_ != 1 || !text.starts_with(label)) return;
+    int failed = 0;
+    std::from_chars(text.data() + label.size(), text.data() + text.size(), failed);
+    if (failed <= failed_elements_) return;
+    file_.failures.push_back(
+        {"a test with subtests",
+         {},
+         {},
+         "node:test does not write its error; move its requests into subtests"});
   }
 
   void add_text(std::string_view text) {
@@ -106,6 +126,8 @@ class JunitReader {
   std::string name_;
   std::string class_name_;
   int depth_ = 0;
+  int failed_elements_ = 0;  // the cases and suites that contain a failure, without the root
+  int failed_depth_ = 1;     // the open elements down to this depth are counted
   bool is_skipped_ = false;
   bool is_todo_ = false;
   bool is_in_failure_ = false;
