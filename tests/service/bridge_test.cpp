@@ -10,6 +10,7 @@
 #include <boost/asio/strand.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
+#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket.hpp>
 #include <boost/beast/websocket/ssl.hpp>
@@ -27,7 +28,6 @@ namespace http = boost::beast::http;
 namespace websocket = boost::beast::websocket;
 using asio::use_awaitable;
 using boost::system::error_code;
-using Secure = asio::ssl::stream<bridge::Socket>;
 
 asio::ssl::context ssl_context(const tls::Identity& identity) {
   asio::ssl::context context(asio::ssl::context::tls);
@@ -39,7 +39,9 @@ asio::ssl::context ssl_context(const tls::Identity& identity) {
 }
 
 // Echoes bodies over HTTPS, and then messages of a WebSocket.
-asio::awaitable<void> session(bridge::Socket socket, asio::ssl::context& ssl) {
+template <class Socket>
+asio::awaitable<void> session(Socket socket, asio::ssl::context& ssl) {
+  using Secure = asio::ssl::stream<Socket>;
   socket.expires_after(1h);
   Secure stream(std::move(socket), ssl);
   co_await stream.async_handshake(asio::ssl::stream_base::server, use_awaitable);
@@ -61,11 +63,17 @@ asio::awaitable<void> session(bridge::Socket socket, asio::ssl::context& ssl) {
   }
 }
 
+using Client = boost::beast::tcp_stream;
+
 asio::awaitable<std::string> visit(HostPort server, asio::ssl::context& ssl, bool stays) {
+  using Secure = asio::ssl::stream<Client>;
   const auto executor = co_await asio::this_coro::executor;
-  Secure stream(bridge::Socket(executor), ssl);
+  Secure stream(Client(executor), ssl);
   stream.set_verify_callback(asio::ssl::host_name_verification(server.host));
-  co_await stream.next_layer().async_connect(server.host, server.port, use_awaitable);
+  asio::ip::tcp::resolver resolver(executor);
+  const auto found =
+      co_await resolver.async_resolve(server.host, std::to_string(server.port), use_awaitable);
+  co_await stream.next_layer().async_connect(found, use_awaitable);
   co_await stream.async_handshake(asio::ssl::stream_base::client, use_awaitable);
   http::request<http::string_body> request(http::verb::post, "/", 11, std::string(50'000, 'x'));
   request.prepare_payload();
@@ -113,6 +121,17 @@ Task<void> visit_on_loopback(Env& env, bool stays) {
 
 BOTH_WORLDS("HTTPS and WebSocket work, and garbage loses only its connection") {
   co_await visit_on_loopback(env, false);
+}
+
+ASIO_CASE("HTTPS and WebSocket work on a tcp_stream") {
+  asio::ssl::context ssl = ssl_context(Authority().member("127.0.0.1"));
+  asio::ip::tcp::acceptor acceptor(io, {asio::ip::address_v4::loopback(), 0});
+  acceptor.async_accept([&](error_code, asio::ip::tcp::socket socket) {
+    asio::co_spawn(io, session(Client(std::move(socket)), ssl), asio::detached);
+  });
+  const HostPort address("127.0.0.1", acceptor.local_endpoint().port());
+  const std::string got = co_await visit(address, ssl, false);
+  CHECK(got == "50000 hello ticket");
 }
 
 TEST_CASE("sim: the idle timeout of a WebSocket fires in virtual time") {

@@ -166,6 +166,60 @@ BOTH_WORLDS("what an Env cannot do is refused, even in a detached coroutine") {
   }
 }
 
+BOTH_WORLDS("a refused operation ends the run of the coroutine that awaits it") {
+  bridge::Context io(env);
+  asio::signal_set signals(io, SIGUSR1);
+  std::string message;
+  try {
+    co_await io.run(signals.async_wait(use_awaitable));
+  } catch (const std::logic_error& error) {
+    message = error.what();
+  }
+  CHECK(message.contains("other signals"));
+}
+
+BOTH_WORLDS("a task can stop a context that has no work") {
+  bridge::Context io(env);
+  Scope scope(env.executor);
+  scope.spawn(io.run());
+  co_await env.clock.sleep_for(1ms);
+  io.stop();
+  co_await scope.join();
+  CHECK(io.stopped());
+}
+
+void post_throwers(asio::io_context& io, std::string& log) {
+  for (const char* const name : {"a", "b"})
+    asio::post(io, [name] { throw std::runtime_error(name); });
+  asio::post(io, [&log] { log += "c"; });
+}
+
+TEST_CASE("asio: each exception of a handler ends a run, before the next handler") {
+  asio::io_context io;
+  std::string log;
+  for (post_throwers(io, log); !log.contains('c');) {
+    try {
+      io.run();
+    } catch (const std::runtime_error& error) {
+      log += error.what();
+    }
+  }
+  CHECK(log == "abc");
+}
+
+BOTH_WORLDS("each exception of a handler ends a run, before the next handler") {
+  bridge::Context io(env);
+  std::string log;
+  for (post_throwers(io, log); !log.contains('c');) {
+    try {
+      co_await io.run_until_done();
+    } catch (const std::runtime_error& error) {
+      log += error.what();
+    }
+  }
+  CHECK(log == "abc");
+}
+
 Task<void> use_context(Env& env, Use use) {
   bridge::Context io(env);
   co_await io.run(use_in_coroutine(io, use));
@@ -185,8 +239,9 @@ TEST_CASE("another thread and a blocking run stop the program with a message") {
   CHECK(message_of(from_thread).contains("use `offload`"));
 }
 
-TEST_CASE("a library that was compiled without the bridge works on its own io_context") {
+BOTH_WORLDS("a library that was compiled without the bridge works on its own io_context") {
   CHECK(unbridged::stream_times_out());
+  co_return;
 }
 
 // `leaked` stands for a session that owns itself.

@@ -70,7 +70,7 @@ void Canceler::cancel() noexcept {
 Completion::Completion(Loop& loop) noexcept : loop_(loop) {
   loop_.check_thread();
   loop_.pending_.push(*this);
-  if (!std::exchange(loop_.counts_as_work_, true)) loop_.count_as_work(true);
+  loop_.hold_work();
 }
 
 Completion::~Completion() {
@@ -102,11 +102,21 @@ struct Loop::Runner {
   // If its task is destroyed, the coroutine must not outlive what it refers to.
   ~Runner() {
     loop.runners_.erase(*this);
+    if (ends_without_work && --loop.finite_runners_ == 0) loop.hold_work();
+    resume_handlers();
     if (run != nullptr && !run->has_ended) loop.clear();
   }
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
 
+  void resume_handlers() noexcept {
+    if (loop.failing_ == this) loop.failing_ = nullptr;
+    loop.wake();
+  }
+  void end_without_work() noexcept {
+    if (!std::exchange(ends_without_work, true)) ++loop.finite_runners_;
+    loop.wake();
+  }
   bool has_ended() const noexcept {
     if (loop.is_stopped()) return true;
     return run != nullptr ? run->has_ended : ends_without_work && !loop.has_work();
@@ -117,6 +127,7 @@ struct Loop::Runner {
   Run* run;
   const Fiber* fiber = nullptr;
   bool ends_without_work = false;
+  bool is_ending = false;           // it waits for its canceled coroutine
   std::optional<bool> is_signaled;  // known once all are canceled
   std::exception_ptr exception;
   Changes failed;
@@ -132,6 +143,10 @@ void Loop::check_thread() const noexcept {
   PICCOLO_ASSERT(std::this_thread::get_id() == owner_,
                  "another thread used a piccolo::bridge::Context: use `offload` or an `Inbox`, or "
                  "make this code a `posix::function_node`");
+}
+
+void Loop::hold_work() noexcept {
+  if (!std::exchange(counts_as_work_, true)) count_as_work(true);
 }
 
 Task<void> Loop::dispatch() {
@@ -153,7 +168,7 @@ Task<void> Loop::dispatch() {
 // Asio forgets a cancellation that comes between two steps of an operation. So cancellations wait
 // until no handler is ready.
 Completion* Loop::next_handler() {
-  if (runners_.front() == nullptr || is_stopped()) return nullptr;
+  if (runners_.front() == nullptr || is_stopped() || failing_ != nullptr) return nullptr;
   if (to_cancel_.empty()) return finished_.front();
   if (finished_.front() == nullptr) {
     for (IoObject* each = objects_.front(); each != nullptr; each = each->next) each->collect();
@@ -164,16 +179,18 @@ Completion* Loop::next_handler() {
   return new Cancellations(*this, std::exchange(to_cancel_, {}));
 }
 
-// While it is stopped, it counts as work, so that the stop is not taken for a lack of work.
+// A call of `stop` looks like a lack of work. So the loop counts as work unless a task waits for
+// that.
 void Loop::become_idle() {
   if (!has_refused_reactor_ && has_reactor()) {
-    has_refused_reactor_ = true;
+    has_refused_reactor_ = has_refused_ = true;
     fail(
         refusal("use a descriptor, pipe, serial port or file of Asio, nor a socket or timer that "
                 "was compiled without the bridge",
-                "link each target that uses this context to piccolo::asio"));
+                "use only sockets and timers, from targets that link piccolo::asio"));
   }
-  const bool counts = pending_.front() != nullptr || finished_.front() != nullptr || is_stopped();
+  const bool counts = finite_runners_ == 0 || pending_.front() != nullptr ||
+                      finished_.front() != nullptr || is_stopped();
   if (std::exchange(counts_as_work_, counts) != counts) count_as_work(counts);
   if (has_work() && !is_stopped()) return;
   for (Runner* each = runners_.front(); each != nullptr; each = each->next) {
@@ -184,6 +201,7 @@ void Loop::become_idle() {
 void Loop::refuse(std::string_view action, std::string_view cure) {
   const std::exception_ptr exception = refusal(action, cure);
   fail(exception);
+  has_refused_ = true;
   std::rethrow_exception(exception);
 }
 
@@ -228,7 +246,9 @@ void Loop::fail(std::exception_ptr exception) noexcept {
   if (chosen == nullptr) chosen = runners_.front();
   std::exception_ptr& kept = chosen != nullptr ? chosen->exception : exception_;
   if (!kept) kept = std::move(exception);
-  if (chosen != nullptr) chosen->changed().notify();
+  if (chosen == nullptr || chosen->is_ending) return;
+  failing_ = chosen;
+  chosen->changed().notify();
 }
 
 Task<void> Loop::wait_for_end(Runner* runner, bool ends_at_exception) {
@@ -248,22 +268,24 @@ void Loop::signal_stop() noexcept {
     is_told |= each->signal_stop();
   for (Runner* each = runners_.front(); each != nullptr; each = each->next) {
     each->is_signaled = is_told;
-    each->ends_without_work |= is_told;
+    if (is_told) each->end_without_work();
   }
 }
 
 Task<void> Loop::call_handlers(std::shared_ptr<Run> run, bool ends_without_work) {
   Runner runner(*this, run.get());
   runner.fiber = co_await this_fiber();
-  runner.ends_without_work = ends_without_work;
+  if (ends_without_work) runner.end_without_work();
   runner.exception = std::exchange(exception_, nullptr);
   co_await wait_for_end(&runner, true);
   if (!runner.has_ended() && !runner.exception && !runner.is_signaled) signal_stop();
   if (runner.is_signaled == true)
     co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner, true));
-  if (run && !runner.has_ended()) {
+  // After a refusal, the coroutine may wait for an operation that no longer exists.
+  if (run && !runner.has_ended() && !(runner.exception && has_refused_)) {
     to_cancel_.push_back(run);
-    wake();
+    runner.is_ending = true;
+    runner.resume_handlers();
     co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner, false));
   }
   if (runner.exception) std::rethrow_exception(runner.exception);

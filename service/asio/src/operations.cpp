@@ -5,8 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "piccolo/core/detail/node_clock.hpp"
-
 namespace piccolo::bridge::detail {
 
 // ---- timers ----
@@ -37,9 +35,7 @@ void TimerWait::end(std::error_code error, std::size_t number) noexcept {
   finish(error, number);
 }
 
-// A simulation fires timers outside of their program.
 void TimerWait::fire() noexcept {
-  const piccolo::detail::NodeClock of_program(loop_.simulated_clock);
   const TimePoint now = loop_.env.clock.now();
   const TimePoint until = next_check();
   until > now ? loop_.env.clock.arm(*this, until) : end({});

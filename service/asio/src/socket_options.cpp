@@ -39,6 +39,12 @@ constexpr auto known_options = std::to_array<KnownOption>({
     {SOL_SOCKET, SO_ERROR},
     {IPPROTO_TCP, TCP_NODELAY},
     {IPPROTO_TCP, TCP_QUICKACK, 1},
+    {IPPROTO_TCP, TCP_CORK},
+    {IPPROTO_TCP, TCP_FASTOPEN},
+    {IPPROTO_TCP, TCP_DEFER_ACCEPT},
+    {SOL_SOCKET, SO_PRIORITY},
+    {SOL_SOCKET, SO_RCVTIMEO},  // these two only affect calls that block
+    {SOL_SOCKET, SO_SNDTIMEO},
     {IPPROTO_IP, IP_TOS},
     {IPPROTO_IPV6, IPV6_TCLASS},
     {asio_level, 1},  // `enable_connection_aborted`
@@ -69,8 +75,8 @@ std::error_code SocketState::set_option(int level, int name, std::span<const std
   const KnownOption& known = required_option(loop, level, name);
   if ((level == IPPROTO_IPV6 && family != AF_INET6) || (level == IPPROTO_TCP && is_datagram))
     return std::make_error_code(std::errc::no_protocol_option);
-  std::vector<int> words(2);
-  std::memcpy(words.data(), value.data(), std::min(value.size(), sizeof(linger)));
+  std::vector<int> words(4);
+  std::memcpy(words.data(), value.data(), std::min(value.size(), words.size() * sizeof(int)));
   if (words[0] < known.least || words[0] > known.most)
     return std::make_error_code(std::errc::invalid_argument);
   if (level == SOL_SOCKET && words[0] != 0) {
@@ -86,10 +92,10 @@ std::error_code SocketState::set_option(int level, int name, std::span<const std
 std::error_code SocketState::get_option(int level, int name, std::span<std::byte> value) const {
   if (!is_open()) return check_open();
   const auto set = options.find({level, name});
-  const std::vector<int> words = set != options.end()
-                                     ? set->second
-                                     : std::vector{required_option(loop, level, name).initial, 0};
-  std::memcpy(value.data(), words.data(), std::min(value.size(), sizeof(linger)));
+  const std::vector<int> words =
+      set != options.end() ? set->second
+                           : std::vector{required_option(loop, level, name).initial, 0, 0, 0};
+  std::memcpy(value.data(), words.data(), std::min(value.size(), words.size() * sizeof(int)));
   return {};
 }
 

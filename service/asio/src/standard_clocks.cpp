@@ -10,22 +10,33 @@
 
 namespace {
 
-std::chrono::nanoseconds read_clock(clockid_t which) noexcept {
-  if (const piccolo::Clock* const clock = piccolo::detail::NodeClock::current()) {
-    return which == CLOCK_MONOTONIC ? clock->now().time_since_epoch()
-                                    : clock->wall_now().time_since_epoch();
-  }
+std::chrono::nanoseconds read_real_clock(clockid_t which) noexcept {
   timespec now{};
   clock_gettime(which, &now);
   return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
 }
 
+// Virtual time stands still while a program runs. If it waits for real, in an ordinary `io_context`
+// or in a loop on the clock, the real time is added until it returns to the simulator.
+std::chrono::nanoseconds real_wait(piccolo::detail::NodeClock& node) noexcept {
+  using piccolo::bridge::detail::is_in_real_context;
+  constexpr std::uint64_t reads_max = 1'000'000;
+  if (node.waits_since) return read_real_clock(CLOCK_MONOTONIC) - *node.waits_since;
+  if (++node.reads > reads_max || (is_in_real_context != nullptr && is_in_real_context()))
+    node.waits_since = read_real_clock(CLOCK_MONOTONIC);
+  return {};
+}
+
+std::chrono::nanoseconds read_clock(clockid_t which) noexcept {
+  piccolo::detail::NodeClock* const node = piccolo::detail::NodeClock::innermost();
+  if (node == nullptr || node->clock == nullptr) return read_real_clock(which);
+  return real_wait(*node) + (which == CLOCK_MONOTONIC ? node->clock->now().time_since_epoch()
+                                                      : node->clock->wall_now().time_since_epoch());
+}
+
 }  // namespace
 
-// Each loop calls this, which also makes the linker take this file.
-const piccolo::Clock* piccolo::bridge::detail::Loop::clock_of_simulation() noexcept {
-  return piccolo::detail::NodeClock::current();
-}
+bool (*piccolo::bridge::detail::is_in_real_context)() noexcept = nullptr;
 
 // They are weak, so that a program with clocks of its own still links.
 [[gnu::weak]] auto std::chrono::steady_clock::now() noexcept -> time_point {

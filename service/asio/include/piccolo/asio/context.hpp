@@ -73,13 +73,16 @@ class Context : public boost::asio::io_context {
   template <class T>
   Task<Result<T>> run(boost::asio::awaitable<T> coroutine) {
     const auto spawned = std::make_shared<detail::Spawned<T>>();
-    const auto ended = [spawned](const std::exception_ptr& thrown) {
-      spawned->thrown = thrown;
+    // If the start of an operation throws, Asio destroys this handler without calling it.
+    const auto end = [spawned](detail::Run* /*same*/) {
       spawned->has_ended = true;
       spawned->changed.notify();
     };
-    boost::asio::co_spawn(get_executor(), detail::keep_value(std::move(coroutine), spawned),
-                          boost::asio::bind_cancellation_slot(spawned->signal.slot(), ended));
+    auto ended = [guard = std::shared_ptr<detail::Spawned<T>>(spawned.get(), end)](
+                     const std::exception_ptr& thrown) { guard->thrown = thrown; };
+    boost::asio::co_spawn(
+        get_executor(), detail::keep_value(std::move(coroutine), spawned),
+        boost::asio::bind_cancellation_slot(spawned->signal.slot(), std::move(ended)));
     co_await loop_.call_handlers(spawned);
     if (!spawned->thrown) co_return std::move(spawned->result);
     const std::error_code error = detail::error_of(spawned->thrown);

@@ -14,6 +14,13 @@
 
 namespace piccolo::bridge::detail {
 
+// Timers are also fired by a simulation, and set by the actions of its world.
+template <class Traits>
+auto now_in(const Loop& loop) {
+  const piccolo::detail::NodeClock of_program(loop.simulated_clock);
+  return Traits::now();
+}
+
 template <class Traits>
 class ExpiryWait : public TimerWait {
  public:
@@ -28,7 +35,7 @@ class ExpiryWait : public TimerWait {
       return TimePoint(expiry.time_since_epoch());
     } else {
       if (is_endless()) return TimePoint::max();
-      const Time now = Traits::now();
+      const Time now = now_in<Traits>(loop_);
       if (!Traits::less_than(now, expiry)) return TimePoint::min();
       // As Asio does, it reads a clock that can step at least every five minutes.
       constexpr std::int64_t most = 300'000'000;
@@ -61,13 +68,13 @@ class EnvTimer {
 
   Time expiry() const { return expiry_; }
   Time expires_at() const { return expiry_; }
-  Span expires_from_now() const { return Traits::subtract(expiry_, Traits::now()); }
+  Span expires_from_now() const { return Traits::subtract(expiry_, now_in<Traits>(*loop_)); }
   std::size_t expires_at(const Time& at, ErrorCode& error) {
     expiry_ = at;
     return cancel(error);
   }
   std::size_t expires_after(const Span& after, ErrorCode& error) {
-    return expires_at(Traits::add(Traits::now(), after), error);
+    return expires_at(Traits::add(now_in<Traits>(*loop_), after), error);
   }
   std::size_t expires_from_now(const Span& after, ErrorCode& error) {
     return expires_after(after, error);

@@ -17,6 +17,7 @@
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/changes.hpp"
 #include "piccolo/core/detail/fiber_set.hpp"
+#include "piccolo/core/detail/node_clock.hpp"
 #include "piccolo/core/env.hpp"
 
 namespace piccolo::bridge::detail {
@@ -31,6 +32,9 @@ struct Link {
   Link* previous = nullptr;
   Link* next = nullptr;
 };
+
+// Whether this thread is running an ordinary `io_context`. Set by each file with Asio.
+extern bool (*is_in_real_context)() noexcept;  // NOLINT(det-static): always the same function
 
 // For a cancellation slot of Asio, which may live longer or shorter than the operation.
 class Canceler {
@@ -171,7 +175,7 @@ class Loop {
   void rethrow_if_stored(const std::error_code& error) const;
 
   Env& env;
-  const piccolo::Clock* const simulated_clock = clock_of_simulation();  // or null
+  const piccolo::Clock* const simulated_clock = piccolo::detail::NodeClock::current();  // or null
   piccolo::detail::FiberSet fibers;
   std::function<std::uint32_t()> masks;  // for WebSocket; null until it is needed
 
@@ -181,6 +185,7 @@ class Loop {
 
   void wake() noexcept { has_work_.notify(); }
   void check_thread() const noexcept;
+  void hold_work() noexcept;
   // Destroys all handlers, and closes all sockets.
   void shut_down() noexcept;
 
@@ -196,7 +201,6 @@ class Loop {
   virtual bool is_stopped() const noexcept = 0;
   virtual bool has_reactor() = 0;
 
-  static const piccolo::Clock* clock_of_simulation() noexcept;
   Task<void> dispatch();
   Completion* next_handler();
   void become_idle();
@@ -214,7 +218,10 @@ class Loop {
   std::exception_ptr exception_;  // for the next runner
   std::deque<std::pair<int, std::exception_ptr>> stored_;
   std::thread::id owner_ = std::this_thread::get_id();
+  const Runner* failing_ = nullptr;  // it has yet to see its exception
+  std::size_t finite_runners_ = 0;   // with `ends_without_work`
   bool counts_as_work_ = false;
+  bool has_refused_ = false;
   bool has_refused_reactor_ = false;
   bool is_clearing_ = false;
 };

@@ -119,8 +119,10 @@ class Receive : public SocketRequest {
   ByteBuffer to_scatter;  // for `into`, if the read has several buffers
   Endpoint sender;
 
+ protected:
+  bool advance(Lane& lane) override;
+
  private:
-  bool advance(Lane& lane) final;
   bool read(Lane& lane, std::span<std::byte> buffer, bool may_wait);
   bool look_ahead(Lane& lane);
   bool take_lookahead() noexcept;

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <tuple>
 #include <type_traits>
 
 #include "piccolo/asio/detail/handlers.hpp"
@@ -55,25 +54,59 @@ std::size_t scatter(const Receive& receive, const Buffers& all) {
   return receive.value();
 }
 
+template <class Buffers, class Also = NoValue>
+struct TransferOf {
+  SocketState& socket;
+  const Buffers& buffers;
+  Also also = {};
+};
+
+// These keep a copy of the sequence, which may own its memory.
+template <class Buffers>
+class SendBuffers : public Send {
+ public:
+  explicit SendBuffers(const TransferOf<Buffers>& of) : Send(of.socket), buffers_(of.buffers) {
+    detail::set_buffers(socket_, *this, buffers_);
+  }
+
+ private:
+  Buffers buffers_;
+};
+
+template <class Buffers, class Also>
+class ReceiveBuffers : public Receive {
+ public:
+  explicit ReceiveBuffers(const TransferOf<Buffers, Also>& of)
+      : Receive(of.socket), buffers_(of.buffers), also_(of.also) {
+    detail::set_buffers(socket_, *this, buffers_);
+  }
+
+ private:
+  // The memory may be gone by the time of the handler, if the socket was closed.
+  bool advance(Lane& lane) final {
+    if (!Receive::advance(lane)) return false;
+    detail::scatter(*this, buffers_);
+    also_(*this);
+    return true;
+  }
+
+  Buffers buffers_;
+  Also also_;
+};
+
 // These two return the request, which the caller starts.
 template <class Buffers, class Handler, class Executor>
 Send& make_send(SocketState& socket, const Buffers& all, Handler& handler,
                 const Executor& executor) {
-  Send& added = make_handled<Send>(socket, handler, executor, ByteCount());
-  detail::set_buffers(socket, added, all);
-  return added;
+  const TransferOf<Buffers> of{socket, all};
+  return make_handled<SendBuffers<Buffers>>(of, handler, executor, ByteCount());
 }
 
 template <class Buffers, class Handler, class Executor, class Also = NoValue>
 Receive& make_receive(SocketState& socket, const Buffers& all, Handler& handler,
                       const Executor& executor, Also also = {}) {
-  const auto bytes = [all, also](const Receive& receive) {
-    also(receive);
-    return std::tuple(detail::scatter(receive, all));
-  };
-  Receive& added = make_handled<Receive>(socket, handler, executor, bytes);
-  detail::set_buffers(socket, added, all);
-  return added;
+  const TransferOf<Buffers, Also> of{socket, all, also};
+  return make_handled<ReceiveBuffers<Buffers, Also>>(of, handler, executor, ByteCount());
 }
 
 }  // namespace piccolo::bridge::detail

@@ -3,7 +3,7 @@
 // Each I/O object of Asio has an `io_object_impl`, through which it calls a service. This replaces
 // that class. In the context of a bridge, the calls go to an object on its `Env`. In any other,
 // they go to Asio's service, and the bytes are as without the bridge. So code that was compiled
-// without it can share classes such as `beast::tcp_stream`.
+// without it can share classes that contain such objects.
 
 #include <memory>
 #include <type_traits>

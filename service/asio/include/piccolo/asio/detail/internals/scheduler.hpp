@@ -63,9 +63,16 @@ class LoopService final : public net::execution_context::service,
     added.members_.get_task = [](net::execution_context& owner) -> scheduler_task* {
       return &net::use_service<LoopService>(owner);
     };
+    added.hold_work();
     added.scheduler_.init_task();
     added.members_.is_task_interrupted = false;
     return added;
+  }
+
+  static bool is_other_context_running() noexcept {
+    const auto* const top = top_of_thread_call_stack();
+    const auto* const own = dynamic_cast<const LoopService*>(current());
+    return top != nullptr && (own == nullptr || top != &own->thread_);
   }
 
   // `use_service` needs the default, but is only called if the service exists.
@@ -157,5 +164,8 @@ class LoopService final : public net::execution_context::service,
   SchedulerMembers members_ = members_of(scheduler_);
   net::detail::scheduler_thread_info thread_{};  // also recycles the memory of handlers
 };
+
+// This also makes the linker take standard_clocks.cpp.
+inline const auto real_context_test = is_in_real_context = &LoopService::is_other_context_running;
 
 }  // namespace piccolo::bridge::detail

@@ -36,6 +36,10 @@ class signal_set_service;
 }  // namespace detail
 
 }  // namespace boost::asio
+
+namespace boost::beast {
+template <class Protocol, class Executor, class RatePolicy> PICCOLO_BRIDGED basic_stream;
+}
 // clang-format on
 // NOLINTEND(readability-identifier-naming)
 
