@@ -114,8 +114,7 @@ void WorldImpl::end_programs() noexcept {
     for (SimListener* const listener : process.alive->listeners) listener->close(true);
     for (SimDatagram* const socket : process.alive->datagram_sockets) socket->close();
     process.alive->sockets_closed = true;
-    process.alive->root.reset();
-    process.alive->workers.clear();
+    destroy_tasks(code, *process.alive);
   }
 }
 

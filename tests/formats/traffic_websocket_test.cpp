@@ -58,6 +58,7 @@ TEST_CASE("WebSocket: the content of any message is its payload") {
 TEST_CASE("WebSocket: secrets are masked, and damage is printable") {
   check_secrets_are_masked(
       {upgraded(frame('\x01', "seen {\"pass", "abcd") + frame('\x80', "word\": \"ZQ\"}", "abcd")),
+       upgraded(frame('\x81', "seen password=") + frame('\x81', "ZQ")),
        upgraded(frame('\x81', "seen get api_token"), frame('\x81', "ZQ"))});
   check_damage_is_printable({conversation()});
   CHECK(texts_of(upgraded("\x81\x7f" + std::string(8, '\xff') + "text")).back().empty());

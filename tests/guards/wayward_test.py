@@ -127,6 +127,9 @@ class Outbound(Case):
     def test_its_stack_is_also_shown_if_the_program_fails_first(self):
         self.campaign(1, "then-throw", "", "no database", "a tried to reach 10.0.0.1:7000", "stack of connect")
 
+    def test_so_is_that_of_a_destructor_after_a_failure(self):
+        self.replay(1, "after-failure", "errno 1;")
+
     def test_the_loopback_and_allowed_sockets_are_not_refused(self):
         self.replay(0, "loopback", "errno 101;", "warning: " + SOCKET)
         self.replay(0, "connect", "errno 101;", allow=2)

@@ -212,7 +212,16 @@ void reach(const char* address, std::string_view how) {
   freeaddrinfo(to);
 }
 
+Task<void> reaches_when_destroyed(Env& env) {
+  const std::shared_ptr<void> at_end(nullptr, [](void*) { reach("10.0.0.1", "connect"); });
+  co_await env.clock.sleep_for(1h);
+}
+
 void add_outbound_calls(Worlds& all) {
+  all.add("after-failure", [](Simulation& sim) {
+    sim.add_node(sim.add_host("a"), "a", &reaches_when_destroyed);
+    sim.at_heal([&sim] { sim.violated("x", ""); });
+  });
   for (const char* const how : {"connect", "sendto", "sendmsg", "sendmmsg"})
     all.add_deed(how, [how] { reach("10.0.0.1", how); });
   all.add_deed("ipv6", [] { reach("fd00::1", "connect"); });

@@ -31,13 +31,15 @@ inline std::string outcome() {
   how.arguments = {"hello"};
   how.printed = [&told](std::string_view line) { told += line; };
   how.ended = [&told](int code) { told += "(" + std::to_string(code) + ")"; };
-  sim::WorldDescription world{"functions", "", {}, [&how](sim::Simulation& sim) {
+  sim::WorldDescription world{"functions", "", {}, [&](sim::Simulation& sim) {
                                 sim.add_node(sim.add_host("a"), "a",
                                              posix::function_node(&greet, how));
                                 sim.add_client("b", posix::function_node([] { return 7; }, how));
+                                sim.eventually("both end", std::chrono::hours(25),
+                                               [&told] { return told.ends_with("(0)"); });
                               }};
   world.faults = FaultSet::none();
-  world.duration = std::chrono::hours(25);
+
   const auto run = sim::run_world(world, sim::Scenario(world), 1);
   return run.violation ? run.violation->invariant + ": " + run.violation->detail : told;
 }

@@ -157,7 +157,9 @@ std::string save_groups(const OutDirectory& out, const SimFlags& flags, const Re
     try {
       const std::string replay =
           out.shrink_and_save(by_its_causes(group, report), result.groups, options);
-      if (next.empty()) next = fmt::format("next: {}\n", replay);
+      if (next.empty() ||
+          (!report.causes.empty() && report.causes.front().group == group.signature))
+        next = fmt::format("next: {}\n", replay);
     } catch (const LostOutput& lost) {
       report_lost_output(lost);
     }

@@ -63,7 +63,10 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
 
 Simulation::Impl::~Impl() {
   trap.on_first = nullptr;
+  // After a failure, programs are left, and their destructors can use real sockets.
+  if (the_world && policy.has_user_code() && the_world->failure()) guard.start(*the_world);
   if (the_world) the_world->end_programs();
+  guard.stop();
   kept.clear();
 }
 

@@ -223,17 +223,20 @@ long emulate_sigaction(const TrappedCall& call) noexcept {
 }
 
 // A signal handler that runs during such a call has the call's mask, which may block SIGSYS.
-bool waits_with_own_mask(long number, const greg_t* registers) noexcept {
+bool waits_without_sigsys(long number, const greg_t* registers) noexcept {
+  const auto blocks = [](greg_t mask) {
+    return mask != 0 && (*std::bit_cast<const SignalMask*>(mask) & sigsys_bit) != 0;
+  };
   switch (number) {
     case SYS_rt_sigsuspend:
-      return true;
+      return blocks(registers[REG_RDI]);
     case SYS_ppoll:
-      return registers[REG_R10] != 0;
+      return blocks(registers[REG_R10]);
     case SYS_epoll_pwait:
     case sys_epoll_pwait2:
-      return registers[REG_R8] != 0;
+      return blocks(registers[REG_R8]);
     case SYS_pselect6:
-      return registers[REG_R9] != 0;
+      return registers[REG_R9] != 0 && blocks(*std::bit_cast<const greg_t*>(registers[REG_R9]));
     default:
       return false;
   }
@@ -273,7 +276,7 @@ greg_t stub_that_traps_thread(const TrappedCall& call, CallTrap::Listener* liste
   // Handlers may have changed since the first trap. This is too slow for runs that make no call.
   if (!std::exchange(active_trap.has_trapped, true)) unblock_in_all_handlers();
   const bool can_watch =
-      info.si_arch == audit_arch_x86_64 && !waits_with_own_mask(info.si_syscall, registers);
+      info.si_arch == audit_arch_x86_64 && !waits_without_sigsys(info.si_syscall, registers);
   const greg_t stub = can_watch ? stub_for(registers[REG_RIP]) : 0;
   if (stub == 0) {  // repeats the call in place; the trap is off until the selector is set again
     registers[REG_RIP] -= syscall_bytes;

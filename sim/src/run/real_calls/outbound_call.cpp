@@ -55,7 +55,7 @@ std::optional<OutboundCall> destination_of(const TrappedCall& call) noexcept {
 class ThreadGuard final : public CallTrap::Listener {
  public:
   CallTrap::Decision trapped(const TrappedCall& call) noexcept override {
-    const std::optional<OutboundCall> outbound = outbound_call_in(call);
+    const std::optional<OutboundCall> outbound = allows_all ? std::nullopt : outbound_call_in(call);
     if (outbound && !is_taken_.exchange(true)) {
       first_ = outbound;
       is_stored_ = true;
@@ -69,6 +69,8 @@ class ThreadGuard final : public CallTrap::Listener {
     is_taken_ = false;
     return first;
   }
+
+  std::atomic<bool> allows_all = false;
 
  private:
   std::atomic<bool> is_taken_ = false;
@@ -87,6 +89,10 @@ std::optional<OutboundCall> outbound_call_in(const TrappedCall& call) noexcept {
 }
 
 CallTrap::Listener& guard_of_threads() noexcept { return thread_guard; }
+
+void allow_outbound_calls_of_threads(bool are_allowed) noexcept {
+  thread_guard.allows_all = are_allowed;
+}
 
 std::optional<OutboundCall> take_outbound_call_of_threads() noexcept { return thread_guard.take(); }
 

@@ -24,6 +24,8 @@ std::optional<OutboundCall> outbound_call_in(const TrappedCall& call) noexcept;
 
 // Refuses such calls of the threads that programs have started, which can outlive their run.
 CallTrap::Listener& guard_of_threads() noexcept;
+// Such a thread can also serve a later run that allows real sockets.
+void allow_outbound_calls_of_threads(bool are_allowed) noexcept;
 // The first one that it has refused since the last call of this.
 std::optional<OutboundCall> take_outbound_call_of_threads() noexcept;
 

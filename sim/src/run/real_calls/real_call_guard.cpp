@@ -41,6 +41,7 @@ const std::string& stack_lines(std::span<void* const> frames) {
 }  // namespace
 
 void RealCallGuard::start(const World& world) noexcept {
+  allow_outbound_calls_of_threads(allowed_[static_cast<std::size_t>(RealCall::Kind::socket)]);
   if (std::ranges::count(allowed_, false) == 0) return;
   piccolo::detail::ProgramCode& code = piccolo::detail::ProgramCode::of(world);
   code_ = &code;

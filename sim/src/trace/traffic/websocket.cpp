@@ -106,7 +106,8 @@ class WebSocketDecoder final : public Decoder {
     }
 
     std::string buffer;
-    Message message;  // its fragments so far
+    Message message;      // its fragments so far
+    MaskedPieces pieces;  // a tunnel splits text anywhere
     bool is_within_message = false;
     bool is_compressed = false;
     boost::beast::zlib::inflate_stream inflater;
@@ -145,24 +146,22 @@ class WebSocketDecoder final : public Decoder {
   // sends until the server answers, and that answer.
   void describe(Role from, Message& message) {
     const bool is_request = from == Role::client;
-    if (std::exchange(is_answered_, !is_request) && is_request) {
-      ++exchange_;
-      is_reply_secret_ = false;
-    }
+    if (std::exchange(is_answered_, !is_request) && is_request) ++exchange_;
+    is_reply_secret_ |= is_request && asks_for_secret(message.content);
     message.exchange = exchange_;
     message.is_binary = !is_text(message.content);
     if (message.is_binary || message.content.empty()) {
       message.text = size_text(message.content.size());
       return;
     }
-    is_reply_secret_ |= is_request && asks_for_secret(message.content);
-    message.text = !is_request && is_reply_secret_ ? std::string(mask) : masked(message.content);
+    message.text = sides_[std::to_underlying(from)].pieces.add(message.content).value_or("");
+    if (message.text.empty() || (!is_request && is_reply_secret_)) message.text = mask;
   }
 
   std::array<Side, 2> sides_;                         // by role
   std::uint64_t exchange_ = std::uint64_t{1} << 40U;  // above those of HTTP
   bool is_answered_ = false;
-  bool is_reply_secret_;
+  bool is_reply_secret_;  // for good, because any later message can be that reply
 };
 
 }  // namespace
