@@ -1,5 +1,7 @@
 // An echo server of Asio in a node, or with `--executable 1` on the simulated kernel.
 
+#include "piccolo/asio/bridge.hpp"
+// Boost comes after the bridge.
 #include "echo.hpp"
 #include "piccolo/posix/executable.hpp"
 #include "piccolo/sim.hpp"

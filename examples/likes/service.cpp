@@ -2,6 +2,12 @@
 
 #include "service.hpp"
 
+#include "piccolo/asio/bridge.hpp"
+
+#if BOOST_VERSION < 109000
+#error "This needs a newer Boost than Debian's: see docs/start/likes.md"
+#endif
+
 #include <boost/asio.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
@@ -48,7 +54,8 @@ asio::awaitable<void> accept_clients(tcp::endpoint local, redis::connection& db)
   const auto executor = co_await asio::this_coro::executor;
   tcp::acceptor acceptor(executor, local);
   for (;;) {
-    boost::beast::tcp_stream stream(co_await acceptor.async_accept());
+    tcp::socket socket = co_await acceptor.async_accept();
+    boost::beast::tcp_stream stream(std::move(socket));
     asio::co_spawn(executor, answer(std::move(stream), db), asio::detached);
   }
 }

@@ -13,7 +13,8 @@ std::string frame(char flags, std::string payload, const std::string& key = {}) 
   if (size > 125)
     length = size < 65'536 ? '\x7e' + big_endian(size, 2) : '\x7f' + big_endian(size, 8);
   if (!key.empty()) length[0] |= '\x80';
-  for (std::size_t at = 0; !key.empty() && at < size; ++at) payload[at] ^= key[at % 4];
+  for (std::size_t at = 0; !key.empty() && at < size; ++at)
+    payload[at] = static_cast<char>(payload[at] ^ key[at % 4]);
   return flags + length + key + payload;
 }
 

@@ -20,6 +20,7 @@ if(NOT PICCOLO_SANITIZE)
       file(GLOB sources ${directory}/fallback/*.cpp)
       add_library(${name}_fallback OBJECT ${sources})
       target_include_directories(${name}_fallback PRIVATE $<TARGET_PROPERTY:piccolo_${name},INCLUDE_DIRECTORIES>)
+      piccolo_use_boost(${name}_fallback)  # as a system directory, because the lint borrows all others
       target_link_libraries(${name}_fallback PRIVATE piccolo_options piccolo::core)
       target_link_libraries(${target} PRIVATE ${name}_fallback piccolo::${name})
     endforeach()

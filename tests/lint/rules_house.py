@@ -79,7 +79,7 @@ _ALLOWED = [
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
     ("service/rpc/*", {"det-float"}, "it only encodes the numbers of programs"),
     ("service/tls/src/simulated.cpp", {"det-thread-local"}, "a cache whose content does not depend on earlier runs"),
-    ("service/asio/*/loop.?pp", {"det-thread", "det-thread-local"}, "notices another thread; set only while a handler runs"),
+    ("service/asio/*/loop.?pp", {"det-thread", "det-sleep", "det-thread-local"}, "notices another thread; set only while a handler runs"),
     ("service/asio/*_timer.hpp", {"det-clock"}, "in a node, the standard clocks are those of its Env"),
     ("service/asio/src/standard_clocks.cpp", {"det-clock"}, "reads the real clock only outside of simulated programs"),
     ("core/*/node_clock.hpp", {"det-thread-local"}, "set only while a program runs"),

@@ -151,7 +151,10 @@ ASIO_CASE("waits, peeks and calls without blocking lose no byte") {
   for (error.clear(); !error;) sent += c.client.write_some(asio::buffer(data), error);
   CHECK(error == errors::would_block);
   c.client.async_wait(tcp::socket::wait_write, c.log());
-  while (sent > 0) sent -= co_await c.server.async_read_some(asio::buffer(data), use_awaitable);
+  while (sent > 0) {
+    const std::size_t got = co_await c.server.async_read_some(asio::buffer(data), use_awaitable);
+    sent -= got;
+  }
   co_await c.log.is("=0;");
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "piccolo/sim/detail/error_words.hpp"
+#include "piccolo/sim/scenario.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {

@@ -39,6 +39,7 @@ void Request::abort(std::errc why) noexcept {
 }
 
 // The next request begins later, because its buffers may be about to be destroyed too.
+// NOLINTNEXTLINE(bugprone-exception-escape): emptying a variant does not throw
 void Request::detach() noexcept {
   if (lane_ == nullptr) return;
   Lane& lane = *std::exchange(lane_, nullptr);

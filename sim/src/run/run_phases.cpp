@@ -483,11 +483,6 @@ RunResult run_once(const WorldDescription& world, const Scenario& scenario, std:
 
 }  // namespace
 
-std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
-  const SeedChoices choices = choices_of(scenario, seed);
-  return std::string(choices.enabled.empty() ? "" : choices.theme->name);
-}
-
 RunResult run_phases(const WorldDescription& world, const Scenario& scenario, std::uint64_t seed,
                      const RunControl& control) {
   if (!has_known_with_needs(scenario)) return run_once(world, scenario, seed, control);

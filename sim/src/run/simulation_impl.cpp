@@ -10,6 +10,7 @@
 #include "faults/fault_targets.hpp"
 #include "faults/network_faults.hpp"
 #include "faults/subjects.hpp"
+#include "faults/themes.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
@@ -19,6 +20,7 @@
 #include "run/damage_limit.hpp"
 #include "run/numbered_hosts.hpp"
 #include "run/printed_checks.hpp"
+#include "run/run_phases.hpp"
 #include "run/world_names.hpp"
 #include "scenario/traits_of.hpp"
 
@@ -33,6 +35,11 @@ constexpr std::uint32_t site_on_ppm = 250'000;
 SeedChoices choices_of(const Scenario& scenario, std::uint64_t seed) {
   const FaultSet kinds = scenario.listed ? FaultSet::none() : enabled_faults(scenario);
   return {seed, kinds, scenario.profile, scenario.storage, traits_of(scenario)};
+}
+
+std::string theme_name(const Scenario& scenario, std::uint64_t seed) {
+  const SeedChoices choices = choices_of(scenario, seed);
+  return std::string(choices.enabled.empty() ? "" : choices.theme->name);
 }
 
 std::string exception_text(std::string_view source) {

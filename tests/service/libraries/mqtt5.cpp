@@ -1,3 +1,9 @@
+#include "piccolo/asio/bridge.hpp"
+
+#if BOOST_VERSION < 109000
+#error "This needs a newer Boost than Debian's: see docs/start/likes.md"
+#endif
+
 #include <boost/asio.hpp>
 #include <boost/mqtt5/mqtt_client.hpp>
 

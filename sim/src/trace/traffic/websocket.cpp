@@ -44,7 +44,8 @@ struct WebSocketFrame {
   bool is_control() const noexcept { return opcode() >= close && opcode() <= pong; }
   std::string payload_in(std::string_view bytes) const {
     std::string payload(bytes.substr(header_size, size));
-    for (std::size_t at = 0; !key.empty() && at < payload.size(); ++at) payload[at] ^= key[at % 4];
+    for (std::size_t at = 0; !key.empty() && at < payload.size(); ++at)
+      payload[at] = static_cast<char>(payload[at] ^ key[at % 4]);
     return payload;
   }
 

@@ -91,6 +91,7 @@ class Context : public boost::asio::io_context {
   }
   // For code with callbacks: calls handlers until the task is canceled, even if there are none.
   // While it runs, it gets the exceptions of handlers.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): that one cannot work
   Task<void> run() { return loop_.call_handlers(nullptr); }
   // The same, but it also ends when there is no more work, as `io_context::run` does.
   Task<void> run_until_done() { return loop_.call_handlers(nullptr, true); }

@@ -16,6 +16,8 @@
 #error "piccolo::asio needs Boost 1.81 or later"
 #endif
 
+#include <boost/asio/detail/config.hpp>
+
 #include "piccolo/asio/detail/internals/symbols.hpp"
 // That comes before the classes which it declares.
 #include <boost/asio/any_io_executor.hpp>

@@ -140,15 +140,14 @@ class EnvSocket : public AnyEnvSocket {
   template <class Option>
   void set_option(const Option& option, ErrorCode& error) {
     const Protocol of = local_endpoint(error).protocol();
-    const auto* const data =
-        static_cast<const std::byte*>(static_cast<const void*>(option.data(of)));
+    const auto* const data = reinterpret_cast<const std::byte*>(option.data(of));
     error =
         asio_error(state().set_option(option.level(of), option.name(of), {data, option.size(of)}));
   }
   template <class Option>
   void get_option(Option& option, ErrorCode& error) {
     const Protocol of = local_endpoint(error).protocol();
-    auto* const data = static_cast<std::byte*>(static_cast<void*>(option.data(of)));
+    auto* const data = reinterpret_cast<std::byte*>(option.data(of));
     error =
         asio_error(state().get_option(option.level(of), option.name(of), {data, option.size(of)}));
   }

@@ -3,8 +3,6 @@
 // Gives the classes that io_objects.hpp changes symbols of their own. Otherwise the linker would
 // mix their functions with those of a library that was compiled without the bridge.
 
-#include <boost/asio/detail/config.hpp>
-
 #ifdef BOOST_ASIO_VERSION_NAMESPACE
 #error "piccolo::asio does not know this layout of Asio: compile without its version namespace"
 #endif
