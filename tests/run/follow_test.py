@@ -63,6 +63,16 @@ list = {json.dumps(faults)}
         self.assertNotIn("c2hvcDpodW50ZXIy", log + page)
         self.assertNotIn("GET /pay", self.expect(0, ["replay", "1"]))
 
+    def test_a_value_is_followed_through_a_masked_websocket_frame(self):
+        frame = b"\x81\x8e" + b"\x91" * 4 + bytes(each ^ 0x91 for each in b"pay order-4711")
+        Path("frame").write_bytes(frame)
+        self.write("server.sh", r"read line; printf 'HTTP/1.1 101 \r\nUpgrade: websocket\r\n\r\n'; cat >/dev/null")
+        self.write("client.sh", r"sleep 1; exec 3<>/dev/tcp/db/80; printf 'GET / HTTP/1.1\r\n\r\n' >&3; read line <&3; "
+                   "cat frame >&3; sleep 1; echo @fail paid: order-4711")
+        self.write("piccolo.toml", '[node.db]\nrun = "busybox nc -l -p 80 -e sh server.sh"\n'
+                   '[client.c]\nrun = "bash client.sh"\n[faults]\nkinds = "none"\n')
+        self.assertIn("c -> db: pay order-4711", self.path_in(self.expect(1, ONE)))
+
     def test_a_lost_write_is_told_wherever_its_failure_is(self):
         self.system(PAY.format("pay"), HAS, POWER_LOSS)
         steps = ["shop -> db: GET /pay/order-4711 [Authorization: ***]", "db: writes it to `ledger` (not synced)",
