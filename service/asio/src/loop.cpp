@@ -161,7 +161,9 @@ Task<void> Loop::dispatch() {
     calling_loop = this;
     call(*first);
     calling_loop = nullptr;
-    if (++called % handlers_in_turn == 0) co_await yield();
+    // A simulation notices a busy loop by the number of resumptions.
+    const bool may_spin = simulated_clock != nullptr && called > handlers_in_turn;
+    if (++called % handlers_in_turn == 0 || may_spin) co_await yield();
   }
 }
 
