@@ -50,14 +50,23 @@ bool (*piccolo::bridge::detail::is_in_real_context)() noexcept = nullptr;
 // Shared libraries do not see these: OpenSSL would reject certificates with real dates.
 asm(".hidden time\n.hidden gettimeofday");
 
+// clang links a sanitizer first, whose weak functions would win.
+#define PICCOLO_C_CLOCK [[gnu::weak, gnu::used]]
+#ifdef __has_feature
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
+#undef PICCOLO_C_CLOCK
+#define PICCOLO_C_CLOCK [[gnu::used]]
+#endif
+#endif
+
 // NOLINTBEGIN(readability-inconsistent-declaration-parameter-name): glibc's are reserved
-extern "C" [[gnu::weak, gnu::used]] time_t time(time_t* copy) noexcept {
+extern "C" PICCOLO_C_CLOCK time_t time(time_t* copy) noexcept {
   const time_t now = read_clock(CLOCK_REALTIME) / std::chrono::seconds(1);
   if (copy != nullptr) *copy = now;
   return now;
 }
 
-extern "C" [[gnu::weak, gnu::used]] int gettimeofday(timeval* now, void* zone) noexcept {
+extern "C" PICCOLO_C_CLOCK int gettimeofday(timeval* now, void* zone) noexcept {
   using namespace std::chrono_literals;
   const std::chrono::nanoseconds since_epoch = read_clock(CLOCK_REALTIME);
   *now = {since_epoch / 1s, since_epoch % 1s / 1us};

@@ -60,6 +60,7 @@ class EnvTimer {
   using Span = Traits::duration_type;
 
   explicit EnvTimer(Loop& loop) : loop_(&loop) {}
+  // NOLINTNEXTLINE(bugprone-exception-escape): a default `ptime` is valid
   EnvTimer(EnvTimer&& other) noexcept
       : loop_(other.loop_),
         waits_(std::move(other.waits_)),

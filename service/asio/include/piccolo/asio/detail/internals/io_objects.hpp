@@ -160,6 +160,8 @@ class boost::asio::detail::io_object_impl<Service, Executor> {
   template <class Context>
   io_object_impl(int /*tag*/, int /*tag*/, Context& context)
       : object_(context), executor_(context.get_executor()) {}
+  // As in Asio, the source keeps its executor. A default `ptime` does not throw.
+  // NOLINTBEGIN(bugprone-exception-escape,performance-move-constructor-init)
   io_object_impl(io_object_impl&& other) noexcept
       : object_(std::in_place, other.object_), executor_(other.get_executor()) {}
   template <class OtherService, class OtherExecutor>
@@ -171,6 +173,7 @@ class boost::asio::detail::io_object_impl<Service, Executor> {
     std::construct_at(this, std::move(other));
     return *this;
   }
+  // NOLINTEND(bugprone-exception-escape,performance-move-constructor-init)
   io_object_impl(const io_object_impl&) = delete;
   io_object_impl& operator=(const io_object_impl&) = delete;
   ~io_object_impl() {
