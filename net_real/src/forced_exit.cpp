@@ -19,7 +19,9 @@ enum class ExitTimer : std::uint8_t { none, changing, armed };
 std::atomic<ExitTimer> exit_timer_state = ExitTimer::none;
 std::atomic<timer_t> exit_timer{};
 std::atomic<int> waiting_worlds = 0;
-std::atomic<int> signals_seen = 0;
+std::atomic<int> signals_seen = 0;  // without SIGHUP
+std::atomic<int> hangups_seen = 0;
+std::atomic<bool> hangups_count = true;
 std::atomic<int> last_signal = 0;
 
 bool claim_exit_timer(ExitTimer from) noexcept {
@@ -33,7 +35,8 @@ void disarm_unless_waiting() noexcept {
 }
 
 void arm_after_second_signal() noexcept {
-  if (signals_seen < 2 || waiting_worlds == 0 || !claim_exit_timer(ExitTimer::none)) return;
+  const int seen = signals_seen + (hangups_count ? hangups_seen.load() : 0);
+  if (seen < 2 || waiting_worlds == 0 || !claim_exit_timer(ExitTimer::none)) return;
   sigevent event{};
   event.sigev_notify = SIGEV_SIGNAL;
   event.sigev_signo = last_signal;
@@ -65,14 +68,17 @@ ForcedExit::~ForcedExit() {
 }
 
 void ForcedExit::count_signal(int number) noexcept {
+  if (number == SIGHUP && !hangups_count) return;
   const int interrupted_errno = errno;
   if (has_exit_timer_expired()) ::_exit(signal_exit_base + number);
   last_signal = number;
-  ++signals_seen;
+  ++(number == SIGHUP ? hangups_seen : signals_seen);
   arm_after_second_signal();
   errno = interrupted_errno;
 }
 
-void ForcedExit::forget_signals() noexcept { signals_seen = 0; }
+void ForcedExit::forget_signals() noexcept { signals_seen = hangups_seen = 0; }
+
+void ForcedExit::count_hangups(bool counts) noexcept { hangups_count = counts; }
 
 }  // namespace piccolo::real

@@ -16,6 +16,8 @@ class ForcedExit {
   // For the signal handler. The exit code is 128 plus the number.
   static void count_signal(int number) noexcept;
   static void forget_signals() noexcept;
+  // Whether SIGHUP asks to stop. This also applies to those that have arrived already.
+  static void count_hangups(bool counts) noexcept;
 };
 
 }  // namespace piccolo::real

@@ -35,6 +35,7 @@ class Loop {
   Env& env() noexcept { return env_; }
   boost::asio::io_context& io() noexcept { return io_; }
   RealNetwork& network() noexcept { return network_; }
+  RealWorkers& workers() noexcept { return workers_; }
 
   // These may be called from any thread:
   void start(RealWorld::Program program);

@@ -43,8 +43,10 @@ class RealWorld::Impl {
   unsigned loops() const noexcept { return static_cast<unsigned>(loops_.size()); }
   void run();
   void stop();
+  void reload();
 
  private:
+  void take_reloads(unsigned asking_loop);
   void signaled(int number);
   std::optional<real::ForcedExit> exit_after_second_signal() const noexcept {
     return signals_ ? std::optional<real::ForcedExit>(std::in_place) : std::nullopt;
@@ -57,6 +59,7 @@ class RealWorld::Impl {
   std::vector<std::unique_ptr<Loop>> loops_;
   std::optional<real::SignalWatch> signals_;  // reported to loop 0
   bool signaled_before_ = false;
+  std::atomic<bool> takes_reloads_ = false;
 };
 
 namespace {
@@ -81,15 +84,32 @@ RealWorld::Impl::Impl(const RealOptions& options) : pool_(options.workers) {
     if (index > 0) name += "/" + std::to_string(index);
     loops_.push_back(std::make_unique<Loop>(name, options.log_level, sink, ports_, resolver_,
                                             folder, pool_, mix(seed, index)));
+    loops_.back()->workers().asked_for_reloads = [this, index] { take_reloads(index); };
   }
   if (!options.handle_signals) return;
   signals_.emplace(loops_[0]->io(), [this](int number) { signaled(number); });
 }
 
+void RealWorld::Impl::take_reloads(unsigned asking_loop) {
+  if (takes_reloads_.exchange(true) || !signals_) return;
+  real::ForcedExit::count_hangups(false);
+  if (asking_loop == 0) return signals_->report_ignored_hangups();
+  boost::asio::post(loops_[0]->io(), [this] { signals_->report_ignored_hangups(); });
+}
+
+void RealWorld::Impl::reload() {
+  if (!takes_reloads_) return stop();
+  for (const auto& each : loops_)
+    boost::asio::post(each->io(), [&reloads = each->workers().reloads] { reloads.add_one(); });
+}
+
 void RealWorld::Impl::signaled(int number) {
   const char* const name = ::sigabbrev_np(number);
   Logger& log = loops_[0]->env().log;
-  if (!std::exchange(signaled_before_, true)) {
+  if (number == SIGHUP && takes_reloads_) {
+    log.info("Received SIGHUP, reloading");
+    reload();
+  } else if (!std::exchange(signaled_before_, true)) {
     log.info("Received SIG{}, shutting down", name);
     stop();
   } else {
@@ -158,5 +178,7 @@ Result<Listener> RealWorld::share_listener(unsigned loop, const Endpoint& local)
 void RealWorld::run() { impl_->run(); }
 
 void RealWorld::stop() { impl_->stop(); }
+
+void RealWorld::reload() { impl_->reload(); }
 
 }  // namespace piccolo

@@ -58,6 +58,7 @@ sigset_t SignalWatch::set() noexcept {
 SignalWatch::SignalWatch(boost::asio::io_context& io, std::function<void(int)> on_signal)
     : signals_(io.get_executor()), on_signal_(std::move(on_signal)) {
   ForcedExit::forget_signals();
+  ForcedExit::count_hangups(true);
   for (std::size_t index = 0; index < numbers.size(); ++index) {
     const int number = numbers[index];
     before_[index] = action_of(number);
@@ -95,6 +96,13 @@ void SignalWatch::share_with_program() noexcept {
     if (has_set || is_of_programs_asio(before_[index].sa_handler)) before_[index] = now;
     take_signal(numbers[index], now);
   }
+}
+
+void SignalWatch::report_ignored_hangups() {
+  const struct sigaction now = action_of(SIGHUP);
+  if (now.sa_handler != SIG_IGN) return;
+  signals_.add(SIGHUP);
+  take_signal(SIGHUP, now);
 }
 
 void SignalWatch::wait() {

@@ -29,6 +29,8 @@ class SignalWatch {
   // `signal_set`, and removes it afterwards. If that has happened since the last call, this takes
   // the signal back. Both then get it, like two sets of one Asio.
   void share_with_program() noexcept;
+  // From now on, SIGHUP is reported even if it was ignored.
+  void report_ignored_hangups();
 
  private:
   using SignalSet = boost::asio::basic_signal_set<boost::asio::io_context::executor_type>;

@@ -41,6 +41,13 @@ class RealWorkers final : public detail::Workers {
   void start(std::shared_ptr<detail::Job> job) override { pool_.start(io_, job); }
   void abandon(const detail::Job& job) noexcept override { pool_.abandon(job); }
   std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
+  detail::Reloads& ask_for_reloads() override {
+    asked_for_reloads();
+    return reloads;
+  }
+
+  detail::Reloads reloads;
+  std::function<void()> asked_for_reloads;  // set by the world
 
  private:
   boost::asio::io_context& io_;

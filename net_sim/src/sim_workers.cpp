@@ -47,6 +47,17 @@ void SimWorkers::start(std::shared_ptr<detail::Job> job) {
              [this](std::shared_ptr<detail::Job> first) { fibers_.spawn(work(std::move(first))); });
 }
 
+Task<void> SimWorkers::deliver_hangup(Logger& log, std::function<void()> stop) {
+  const Duration delay = random_.stream("wake", ++drawn_).between(Duration(1), longest_wake_delay);
+  co_await clock_.sleep_for(delay);
+  log.info("Received SIGHUP, {}", takes_reloads_ ? "reloading" : "shutting down");
+  takes_reloads_ ? reloads_.add_one() : stop();
+}
+
+void SimWorkers::hang_up(Logger& log, std::function<void()> stop) {
+  fibers_.spawn(deliver_hangup(log, std::move(stop)));
+}
+
 std::function<void()> SimWorkers::waker_of(std::shared_ptr<Changes> changes) {
   return [this, changes = std::move(changes), thread = std::this_thread::get_id()] {
     PICCOLO_ASSERT(thread == std::this_thread::get_id(),

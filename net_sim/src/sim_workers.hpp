@@ -5,11 +5,14 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
+#include <utility>
 
 #include "piccolo/core/clock.hpp"
 #include "piccolo/core/detail/fiber_set.hpp"
 #include "piccolo/core/detail/job_queue.hpp"
 #include "piccolo/core/detail/workers.hpp"
+#include "piccolo/core/logger.hpp"
 #include "piccolo/core/random.hpp"
 #include "piccolo/net_sim/options.hpp"
 
@@ -28,10 +31,26 @@ class SimWorkers final : public detail::Workers {
   void start(std::shared_ptr<detail::Job> job) override;
   void abandon(const detail::Job& job) noexcept override { queue_.abandon(job); }
   std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
+  detail::Reloads& ask_for_reloads() override {
+    takes_reloads_ = true;
+    return reloads_;
+  }
+  void peer_joined(const Endpoint& local, const Endpoint& remote) override {
+    peer_connections.emplace(local.canonical(), remote.canonical());
+  }
+  void peer_lost(const Endpoint& local, const Endpoint& remote) noexcept override {
+    peer_connections.erase({local.canonical(), remote.canonical()});
+  }
+
+  // Delivers SIGHUP soon. Calls `stop` if the program has not asked for it by then.
+  void hang_up(Logger& log, std::function<void()> stop);
   void clear() noexcept { fibers_.clear(); }
+
+  std::set<std::pair<Endpoint, Endpoint>> peer_connections;  // local, remote
 
  private:
   Task<void> work(std::shared_ptr<detail::Job> job);
+  Task<void> deliver_hangup(Logger& log, std::function<void()> stop);
   Duration draw_time();
 
   Executor& executor_;
@@ -40,6 +59,8 @@ class SimWorkers final : public detail::Workers {
   const WorldOptions& options_;
   std::uint64_t drawn_ = 0;
   detail::JobQueue<detail::Job> queue_;
+  detail::Reloads reloads_;
+  bool takes_reloads_ = false;
   detail::FiberSet fibers_;
 };
 

@@ -161,6 +161,26 @@ void World::stop(ProcessId process) {
   of.alive->ask_to_stop();
 }
 
+void World::reload(ProcessId process) {
+  ProcessInstance* const alive = impl_->process(process).alive.get();
+  if (alive == nullptr) return;
+  PICCOLO_ASSERT(
+      alive->is_cxx,
+      "`reload` is for C++ programs; give an existing program an action that runs `kill -HUP`");
+  alive->workers.hang_up(alive->log, [alive] { alive->ask_to_stop(); });
+}
+
+bool World::has_joined(ProcessId process, ProcessId peer) const {
+  if (!running(process) || !running(peer)) return false;
+  const auto& connections = impl_->process(process).alive->workers.peer_connections;
+  const auto& ends = impl_->process(peer).alive->ends;
+  return std::any_of(ends.begin(), ends.end(), [&](const TcpEnd* end) {
+    const Endpoint from = end->remote_endpoint().canonical();
+    return connections.contains({from, end->local_endpoint().canonical()}) &&
+           (!from.address.is_loopback() || process_host(process) == process_host(peer));
+  });
+}
+
 void World::reached(ProcessId process, std::string_view probe) {
   impl_->observe([&](Observer& observer) { observer.reached(process, probe); });
 }

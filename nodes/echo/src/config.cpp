@@ -12,6 +12,8 @@
 #include "piccolo/config/config_reader.hpp"
 #include "piccolo/config/old_keys.hpp"
 #include "piccolo/config/printable.hpp"
+#include "piccolo/config/suggest.hpp"
+#include "piccolo/node/peer_options_file.hpp"
 
 namespace piccolo {
 namespace {
@@ -121,6 +123,10 @@ constexpr std::array keys{
         [](const ConfigValue& value, NodeConfig& config) {
           read_hosts(value, config.discovery.hosts);
         }},
+    Key{"discovery", "groups", R"(["nodes.default.svc.cluster.local:19919"])",
+        [](const ConfigValue& value, NodeConfig& config) {
+          read_hosts(value, config.discovery.groups);
+        }},
     Key{"discovery", "bind_host", R"("127.0.0.1")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_host(value, config.discovery.bind_host);
@@ -156,6 +162,10 @@ constexpr std::array keys{
     Key{"timing", "idle_timeout", R"("30s")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_positive(value, config.timing.idle_timeout);
+        }},
+    Key{"timing", "lookup_interval", R"("10s")",
+        [](const ConfigValue& value, NodeConfig& config) {
+          read_positive(value, config.timing.lookup_interval);
         }},
     Key{"limits", "message_bytes", "4",
         [](const ConfigValue& value, NodeConfig& config) {
@@ -417,6 +427,34 @@ NodeConfig parse_config(std::string_view text, std::string_view source_name) {
   check_tls(*root, tls, problems);
   raise(problems, source_name);
   return config;
+}
+
+PeerOptions parse_peer_options(std::string_view text, std::string_view source_name) {
+  const auto root = parse_toml(text);
+  if (!root) throw ConfigError(place(source_name, root.error().at) + ": " + root.error().what);
+  NodeConfig config;
+  Problems problems;
+  constexpr std::array<std::string_view, 2> own{"discovery", "timing"};
+  for (const TomlValue& entry : root->items) {
+    const auto is_typo = [&entry](std::string_view each) {
+      return edit_distance(entry.key, each) == 1;
+    };
+    if (std::ranges::count(own, entry.key) > 0) {
+      if (require_section(entry, problems)) read_section(entry, config, problems);
+    } else if (entry.is_section() && std::ranges::any_of(own, is_typo)) {
+      report_unknown(entry, "section", own, problems);
+    }
+  }
+  check_retry_max(*root, config, problems);
+  raise(problems, source_name);
+  if (root->find("discovery") == nullptr)
+    throw ConfigError(fmt::format(
+        "{}: there is no section `[discovery]`; add it, with the `hosts` of the cluster",
+        source_name));
+  PeerOptions options;
+  options.discovery = std::move(config.discovery);
+  options.timing = config.timing;
+  return options;
 }
 
 // The longest round of the task for one peer:

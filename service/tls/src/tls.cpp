@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "identity.hpp"
+#include "piccolo/core/offload.hpp"
+#include "piccolo/core/reload_signal.hpp"
 #include "piccolo/tls/detail/channel.hpp"
 #include "piccolo/tls/detail/negotiation.hpp"
 
@@ -15,6 +17,27 @@ namespace {
 Tls& owner_of_wrap(const std::weak_ptr<Tls*>& self) {
   if (const auto alive = self.lock()) return **alive;
   throw std::logic_error("a `Tls` must outlive its acceptors and connectors; declare it first");
+}
+
+Task<void> keep_replacing(Env& env, Tls& tls, ReloadSignal reloads,
+                          std::function<Identity()> read) {
+  for (;;) {
+    const Result<void> signaled = co_await reloads.wait();
+    if (!signaled) co_return;
+    std::expected<void, std::string> replaced;
+    try {
+      const Result<Identity> identity = co_await offload(env, read);
+      if (!identity) co_return;
+      replaced = tls.replace(*identity);
+    } catch (const std::runtime_error& error) {
+      replaced = std::unexpected(error.what());
+    }
+    if (replaced) {
+      env.log.info("Reloaded the certificates");
+    } else {
+      env.log.error("Keeping the old certificates: {}", replaced.error());
+    }
+  }
 }
 
 }  // namespace
@@ -91,6 +114,18 @@ Tls::Wrap Tls::acceptor() {
   return [self = std::weak_ptr(impl_->self)](Stream stream) {
     return owner_of_wrap(self).accept(std::move(stream));
   };
+}
+
+std::function<Task<Result<Stream>>(Stream, std::string)> Tls::peer_connector() {
+  return [self = std::weak_ptr(impl_->self)](Stream stream, std::string host) {
+    return owner_of_wrap(self).connect(std::move(stream), std::move(host));
+  };
+}
+
+Task<void> Tls::replace_on_reload(std::function<Identity()> read) {
+  if (!read)
+    throw std::invalid_argument("Tls::replace_on_reload needs a function that reads the identity");
+  return keep_replacing(impl_->env, *this, ReloadSignal(impl_->env), std::move(read));
 }
 
 Task<Result<void>> Tls::flush() { return impl_->channels.streams.flush(); }

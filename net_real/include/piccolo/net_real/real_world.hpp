@@ -72,6 +72,8 @@ class RealWorld {
 
   // May be called from any thread, while `run` is running. Has the same effect as the first signal.
   void stop();
+  // The same for SIGHUP: see `ReloadSignal`.
+  void reload();
 
  private:
   class Impl;

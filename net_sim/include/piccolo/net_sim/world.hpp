@@ -100,6 +100,8 @@ class World {
   // Cancels the program, which can take as long as it needs to end. A paused program is canceled
   // when it is resumed.
   void stop(ProcessId process);
+  // SIGHUP for a C++ program: wakes each `ReloadSignal`, or stops a program that never had one.
+  void reload(ProcessId process);
   // SIGKILL: the kernel closes the sockets, with FIN or RST like Linux. Then the coroutine frames
   // are destroyed, and their destructors no longer reach the network. Counts as a fault of the kind
   // `crash`.
@@ -125,6 +127,8 @@ class World {
   // The number of streams, listeners and datagram sockets that the process holds now.
   std::size_t open_sockets(ProcessId process) const;
   std::size_t live_fibers(ProcessId process) const;
+  // Whether `peer` has joined a set of peers of `process`, and holds its end of that connection.
+  bool has_joined(ProcessId process, ProcessId peer) const;
   // The number of ports with a listener, a datagram socket or a connection, including connections
   // in TIME_WAIT.
   std::size_t ports_in_use(HostId host) const;

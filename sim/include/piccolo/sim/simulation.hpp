@@ -118,6 +118,9 @@ class Simulation {
   // Lets faults start a helper while the node runs, such as one that makes it reload. They come on
   // top of the other kinds: `run action #2 of n1` starts the second one of that node.
   void add_action(ProcessId node, ProcessId helper);
+  // Adds an action that sends SIGHUP to a C++ node: see `ReloadSignal`. It is a helper, so call
+  // this after adding all clients.
+  void add_reloads(ProcessId node);
 
   // Creates an object that lives until all programs have been destroyed. Programs and invariants
   // can share it, and it can be an observer for `world().add_observer`. A stream or task that a
@@ -146,7 +149,8 @@ class Simulation {
   // No fault reaches a real file, socket or thread. So if a C++ node, client or helper uses one,
   // even through a library, reports warn with the stack of the system call, and `--strict` exits
   // with 6. Each of these functions allows one kind. Reading files, printing, and all code outside
-  // of programs, such as `build`, invariants and observers, are always allowed.
+  // of programs, such as `build`, invariants and observers, are always allowed. A connection or
+  // datagram that would leave the loopback is refused and fails the run.
   void allow_real_files() noexcept;
   void allow_real_sockets() noexcept;
   void allow_real_threads() noexcept;  // and child processes
@@ -159,6 +163,10 @@ class Simulation {
   // Must be true at some moment after the fault phase, at most `within` after its end.
   // `Scenario::recovery_timeout` replaces `within`.
   void eventually(std::string name, Duration within, Condition comes_true, State state = nullptr);
+  // The `eventually` condition "all peers meet again": each of these nodes has joined a `PeerSet`
+  // or `rpc::PeerSet` of each other one. Without a list, it is about all nodes added so far. If
+  // only a core recovers, the others are left out.
+  void peers_meet_again(Duration within, std::vector<ProcessId> nodes = {});
   // Should be true in at least one run of a campaign; otherwise the campaign prints a warning.
   // Programs can also report it with `Probes::reached`; `happens` may then be null.
   void sometimes(std::string name, Condition happens = nullptr);

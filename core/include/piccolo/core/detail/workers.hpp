@@ -1,6 +1,6 @@
 #pragma once
 
-// What an environment implements for `offload` and `Inbox`.
+// What an environment implements for `offload`, `Inbox`, `ReloadSignal` and sets of peers.
 
 #include <cstdint>
 #include <exception>
@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/endpoint.hpp"
 
 namespace piccolo::detail {
 
@@ -35,6 +36,16 @@ class Job {
   virtual void call() = 0;
 };
 
+struct Reloads {
+  void add_one() noexcept {
+    ++count;
+    arrived.notify();
+  }
+
+  std::uint64_t count = 0;
+  Changes arrived;
+};
+
 class Workers {
  public:
   // Runs the job, and notifies `finished` in a later event.
@@ -44,6 +55,11 @@ class Workers {
   // Returns a function that notifies `changes` in a later event. Any thread may call it, once, and
   // only while this environment exists.
   virtual std::function<void()> waker_of(std::shared_ptr<Changes> changes) = 0;
+  // From now on, SIGHUP is counted there, and does not stop the program.
+  virtual Reloads& ask_for_reloads() = 0;
+  // For `Simulation::peers_meet_again`: the connection of a peer that has joined.
+  virtual void peer_joined(const Endpoint& /*local*/, const Endpoint& /*remote*/) {}
+  virtual void peer_lost(const Endpoint& /*local*/, const Endpoint& /*remote*/) noexcept {}
 
  protected:
   ~Workers() = default;

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <iterator>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -14,51 +15,12 @@
 namespace piccolo::store {
 namespace {
 
-class MetricsWriter {
- public:
-  explicit MetricsWriter(std::string& text) noexcept : text_(text) {}
-
-  // Begins a metric. It is a counter if its name ends in "_total", and otherwise a gauge.
-  void describe(std::string_view name, std::string_view help) {
-    name_ = name;
-    fmt::format_to(std::back_inserter(text_), "# HELP piccolo_{0} {1}\n# TYPE piccolo_{0} {2}\n",
-                   name, help, name.ends_with("_total") ? "counter" : "gauge");
-  }
-  void sample(std::string_view label, std::string_view text, std::uint64_t value) {
-    fmt::format_to(std::back_inserter(text_), "piccolo_{}{{{}=\"", name_, label);
-    for (const char letter : text) {
-      if (letter == '"' || letter == '\\' || letter == '\n') text_ += '\\';
-      text_ += letter == '\n' ? 'n' : letter;
-    }
-    fmt::format_to(std::back_inserter(text_), "\"}} {}\n", value);
-  }
-  void number(std::string_view name, std::string_view help, std::uint64_t value) {
-    describe(name, help);
-    fmt::format_to(std::back_inserter(text_), "piccolo_{} {}\n", name, value);
-  }
-  void flag(std::string_view name, std::string_view help, bool is_set) {
-    number(name, help, is_set ? 1 : 0);
-  }
-
-  void histogram(std::string_view name, std::string_view help, const Histogram& durations) {
-    const auto to = std::back_inserter(text_);
-    fmt::format_to(to, "# HELP piccolo_{0} {1}\n# TYPE piccolo_{0} histogram\n", name, help);
-    const auto seconds = [](auto us) { return fmt::to_string(static_cast<double>(us) / 1e6); };
-    std::uint64_t count = 0;
-    for (std::size_t bucket = 0; bucket < durations.counts.size(); ++bucket) {
-      count += durations.counts[bucket];
-      const bool is_last = bucket == Histogram::bounds.size();
-      fmt::format_to(to, "piccolo_{}_bucket{{le=\"{}\"}} {}\n", name,
-                     is_last ? "+Inf" : seconds(Histogram::bounds[bucket]), count);
-    }
-    fmt::format_to(to, "piccolo_{0}_sum {1}\npiccolo_{0}_count {2}\n", name,
-                   seconds(durations.sum_us), count);
-  }
-
- private:
-  std::string& text_;
-  std::string_view name_;
-};
+// A page must not have two samples for one address.
+std::map<std::string, const MemberView*> members_by_address(const NodeStatus& status) {
+  std::map<std::string, const MemberView*> members;
+  for (const MemberView& each : status.members) members[each.address] = &each;
+  return members;
+}
 
 void write_members(const NodeStatus& status, MetricsWriter& metrics) {
   const bool is_leader = status.role == "leader";
@@ -71,16 +33,16 @@ void write_members(const NodeStatus& status, MetricsWriter& metrics) {
                  status.commit_index);
   metrics.number("applied_index", "The last entry that this node has applied.",
                  status.applied_index);
-  metrics.describe("member_connected", "Whether this node reaches the member.");
-  for (const MemberView& member : status.members) {
-    const bool is_connected = member.state == "self" || member.state == "connected";
-    metrics.sample("member", member.address, is_connected ? 1 : 0);
+  for (const auto& [address, member] : members_by_address(status)) {
+    const bool is_connected = member->state == "self" || member->state == "connected";
+    metrics.flag("member_connected", "Whether this node reaches the member.", is_connected,
+                 {{"member", address}});
   }
   if (!is_leader) return;
-  metrics.describe("member_lag_entries", "Log entries by which the member lags behind the leader.");
-  for (const MemberView& member : status.members) {
-    metrics.sample("member", member.address,
-                   status.last_index - std::min(status.last_index, member.match_index));
+  for (const auto& [address, member] : members_by_address(status)) {
+    metrics.number("member_lag_entries", "Log entries by which the member lags behind the leader.",
+                   status.last_index - std::min(status.last_index, member->match_index),
+                   {{"member", address}});
   }
 }
 
@@ -142,17 +104,15 @@ void write_process(const NodeStatus& status, MetricsWriter& metrics) {
 }  // namespace
 
 std::string metrics_text(const NodeStatus& status) {
-  std::string text;
-  MetricsWriter metrics(text);
-  metrics.describe("build_info", "The version of Piccolo.");
-  metrics.sample("version", PICCOLO_STORE_VERSION, 1);
+  MetricsWriter metrics("piccolo_");
+  metrics.number("build_info", "The version of Piccolo.", 1, {{"version", PICCOLO_STORE_VERSION}});
   metrics.number("uptime_seconds", "The time since this node was started.",
                  static_cast<std::uint64_t>(status.uptime / std::chrono::seconds(1)));
   write_members(status, metrics);
   write_data(status, metrics);
   write_clients(status, metrics);
   write_process(status, metrics);
-  return text;
+  return metrics.text();
 }
 
 }  // namespace piccolo::store

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "monitoring/histogram.hpp"
+#include "piccolo/core/metrics.hpp"
 #include "piccolo/core/time.hpp"
 #include "piccolo/node/store/client_port.hpp"
 
@@ -27,9 +27,9 @@ struct MemberView {
 struct Statistics {
   ClientCounters clients;
   std::uint64_t failed_commands = 0;  // with TRYAGAIN, UNKNOWN or DISKFULL
-  Histogram reads;                    // answered commands of this member's clients
-  Histogram writes;
-  Histogram syncs;                          // of the log
+  DurationHistogram reads;            // answered commands of this member's clients
+  DurationHistogram writes;
+  DurationHistogram syncs;                  // of the log
   std::optional<TimePoint> unsynced_since;  // the beginning of the next one
 };
 

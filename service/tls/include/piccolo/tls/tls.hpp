@@ -102,9 +102,15 @@ class Tls {
   // The same as functions, for `rpc::Peer`, `rpc::Server` and `ServeOptions`.
   Wrap connector(std::string host);
   Wrap acceptor();
+  // `connect` as a function, for `PeerOptions::wrap`.
+  std::function<Task<Result<Stream>>(Stream, std::string)> peer_connector();
 
   // Uses a renewed identity for new connections. After an error, the old one stays in use.
   std::expected<void, std::string> replace(const Identity& identity);
+  // Until it is canceled: after each SIGHUP from this call on (`ReloadSignal`), calls `read` with
+  // `offload`, and passes the result to `replace`. Open connections stay. It logs the errors of
+  // `replace`, and a std::runtime_error of `read`.
+  Task<void> replace_on_reload(std::function<Identity()> read);
   // A stream that is closed or destroyed is closed gracefully, but only while this object exists.
   // This waits for all of them. It fails like `close_gracefully` if one may have lost bytes since
   // the last call, and with `too_many_files_open` if one was given up for `closing_max`.

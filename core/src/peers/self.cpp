@@ -1,4 +1,4 @@
-#include "piccolo/node/self.hpp"
+#include "piccolo/core/detail/self.hpp"
 
 #include <algorithm>
 

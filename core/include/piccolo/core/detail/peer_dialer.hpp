@@ -1,0 +1,62 @@
+#pragma once
+
+// Keeps one host connected, unless it is this node, or is connected under another name.
+
+#include <span>
+
+#include "piccolo/core/detail/peer_table.hpp"
+#include "piccolo/core/detail/self.hpp"
+#include "piccolo/core/discovery_config.hpp"
+#include "piccolo/core/env.hpp"
+#include "piccolo/core/task.hpp"
+
+namespace piccolo::detail {
+
+class PeerDialer {
+ public:
+  PeerDialer(Env& env, HostPort host, const TimingConfig& timing, const Self& self,
+             PeerTable& table) noexcept
+      : env_(env), host_(std::move(host)), timing_(timing), self_(self), table_(table) {}
+  virtual ~PeerDialer() = default;
+  PeerDialer(const PeerDialer&) = delete;
+  PeerDialer& operator=(const PeerDialer&) = delete;
+
+  // Until it is canceled. Ends at once if the host is an address of this node.
+  Task<void> run();
+
+ protected:
+  // Returns when the connection has ended. After a failure, the next address is tried.
+  virtual Task<Result<void>> use(Stream stream) = 0;
+  virtual void lookup_failed(const std::error_code& error) = 0;
+  virtual void resolved(std::span<const Endpoint> /*addresses*/) {}
+  virtual void connect_failed(const std::error_code& error) = 0;  // at all addresses
+  virtual void left_out() {}  // as this node, or as a second name
+  // The host is left out as this node, but it has an address of another machine too.
+  virtual void hides_other_node(const Endpoint& /*other*/) {}
+
+  Env& env_;
+  const HostPort host_;
+  const TimingConfig& timing_;
+
+ private:
+  enum class Attempt : std::uint8_t {
+    failed,     // no address was reachable
+    connected,  // a stream was established and has ended
+    is_self,    // the host is this node
+    claimed,    // another task of this node is connected to this peer
+  };
+
+  Task<Attempt> try_host();
+  Task<Result<void>> connect_and_use(Endpoint target);
+  bool any_is_self(std::span<const Endpoint> targets);
+
+  const Self& self_;
+  PeerTable& table_;
+  bool was_self_ = false;
+};
+
+// Tries the port, and then the next higher ones up to `last_port`, while they are in use.
+Result<Listener> bind_first_free(Env& env, Endpoint at, std::uint16_t last_port = UINT16_MAX);
+Task<Result<Endpoint>> resolve_bind_host(Env& env, const DiscoveryConfig& config);
+
+}  // namespace piccolo::detail

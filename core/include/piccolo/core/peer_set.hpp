@@ -1,0 +1,123 @@
+#pragma once
+
+// The other nodes of a cluster, each with one outgoing connection: docs/guide/peers.md. For RPC,
+// use `rpc::PeerSet`.
+//
+//   PeerSet peers(env, options);
+//   auto listener = co_await peers.listen();
+//   if (!listener) co_return;
+//   scope.spawn(serve_connections(env, std::move(*listener), &answer));
+//   scope.spawn(peers.run(&talk));
+//
+// The set compares addresses to leave this node out, and to connect only once to a peer with two
+// names. It cannot see through a forwarder.
+
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "piccolo/core/changes.hpp"
+#include "piccolo/core/detail/peer_list.hpp"
+#include "piccolo/core/detail/peer_table.hpp"
+#include "piccolo/core/detail/self.hpp"
+#include "piccolo/core/discovery_config.hpp"
+#include "piccolo/core/metrics.hpp"
+
+namespace piccolo {
+
+namespace detail {
+class PeerMember;
+}
+
+// `read_peer_options` in piccolo/node/peer_options_file.hpp reads them from a config.toml.
+struct PeerOptions {
+  PeerOptions() = default;  // needed: g++ 12 miscompiles aggregates in awaits
+  // Listens on all IPv4 addresses. The list may contain this node.
+  PeerOptions(std::uint16_t port, std::vector<HostPort> hosts)
+      : discovery{std::move(hosts), "0.0.0.0", port} {}
+
+  DiscoveryConfig discovery;
+  TimingConfig timing;  // `hold` is not used
+  // Makes a new connection secure, within `connect_timeout`: `Tls::peer_connector()`. It gets the
+  // host of the peer, or that of its group.
+  std::function<Task<Result<Stream>>(Stream, std::string)> wrap;
+};
+
+// What the sets for plain streams and for RPC have in common. A set must outlive its tasks.
+class BasicPeerSet {
+ public:
+  using Observer = std::function<void(const HostPort& peer, bool has_joined)>;
+
+  BasicPeerSet(const BasicPeerSet&) = delete;
+  BasicPeerSet& operator=(const BasicPeerSet&) = delete;
+
+  // Binds `bind_host` and `bind_port`, or the next higher port that is free. Await it before `run`,
+  // so that the set knows this node; a client leaves it out.
+  //
+  // Other machines only try the ports that they have listed. So it climbs no higher than the ports
+  // in `hosts` and `groups`, unless there are none or `bind_host` is a loopback address. It waits
+  // for a free port, for descriptors and for the name server. It logs other errors, and fails.
+  Task<Result<Listener>> listen();
+
+  // These work before and during `run`, and return false if nothing has changed. Removing a host
+  // closes its connection, unless it is the member of a group too.
+  bool add(const HostPort& host) { return list_.add(host); }
+  bool remove(const HostPort& host) noexcept { return list_.remove(host); }
+  // Adds and removes hosts, so that these remain.
+  void set_hosts(const std::vector<HostPort>& wanted);
+  // Sorted. They can include this node, but not the members of groups.
+  std::vector<HostPort> hosts() const { return list_.hosts(); }
+
+  // The peers that have joined, and have not been lost since; sorted. The member of a group has its
+  // address as its host.
+  std::vector<HostPort> connected() const { return {connected_.begin(), connected_.end()}; }
+  // `Result<void>`: waits for the next change of `connected`.
+  [[nodiscard]] Changes::Wait changed() noexcept { return changed_.wait(); }
+  // It is called after each join and each loss, also those by `remove` and by the end of `run`.
+  void on_change(Observer observer) { observer_ = std::move(observer); }
+
+  void write_metrics(MetricsWriter& metrics, const MetricsWriter::Labels& labels = {}) const;
+
+ protected:
+  // Throws std::invalid_argument for a time that is not above 0.
+  BasicPeerSet(Env& env, PeerOptions options);
+  ~BasicPeerSet() = default;
+
+  Env& env_;
+  const PeerOptions options_;
+  detail::PeerList list_;
+  Address bound_;
+  std::set<HostPort> left_out_;  // this node, and second names of peers
+
+ private:
+  friend class detail::PeerMember;
+
+  virtual void write_peers(MetricsWriter& /*metrics*/,
+                           const MetricsWriter::Labels& /*labels*/) const {}
+
+  Self self_;
+  PeerTable table_;
+  std::set<HostPort> connected_;
+  Changes changed_;
+  Observer observer_;
+  std::uint64_t joins_ = 0;
+};
+
+class PeerSet final : public BasicPeerSet {
+ public:
+  using Session = std::function<Task<void>(const HostPort& peer, Stream& stream)>;
+
+  PeerSet(Env& env, PeerOptions options) : BasicPeerSet(env, std::move(options)) {}
+
+  // Once, until it is canceled. Runs `session` for each connection. The peer joins when that
+  // begins, and is lost when it returns, so it must read or write to notice a loss. TCP's
+  // keep-alive fails the stream of a dead host after about `idle_timeout`.
+  //
+  // A session is canceled if its peer is removed, or its name loses this address. The set then
+  // closes the stream gracefully, with `reply_timeout`; after a cancellation, for half a second at
+  // most. For real, an exception only ends its connection; in a simulation, it fails the run.
+  Task<void> run(Session session);
+};
+
+}  // namespace piccolo

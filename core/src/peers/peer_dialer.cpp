@@ -1,0 +1,122 @@
+#include "piccolo/core/detail/peer_dialer.hpp"
+
+#include <algorithm>
+
+#include "piccolo/core/detail/retry_delays.hpp"
+#include "piccolo/core/in_words.hpp"
+#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/core/yield.hpp"
+
+namespace piccolo::detail {
+
+Task<Result<Endpoint>> resolve_bind_host(Env& env, const DiscoveryConfig& config) {
+  auto found = co_await env.network.resolve(config.bind_host, config.bind_port);
+  if (!found) {
+    env.log.error("Cannot resolve bind_host [{}]: {}", config.bind_host, in_words(found.error()));
+    co_return failure(found.error());
+  }
+  co_return found->front();
+}
+
+Result<Listener> bind_first_free(Env& env, Endpoint at, std::uint16_t last_port) {
+  for (;;) {
+    env.log.info("Binding {}...", at);
+    auto listener = env.network.listen(at);
+    if (listener) {
+      env.log.info("Server bound on {}", listener->local_endpoint());
+      return listener;
+    }
+    if (listener.error() != std::errc::address_in_use || at.port == 0 || at.port >= last_port) {
+      env.log.error("Cannot bind {}: {}", at, in_words(listener.error()));
+      return listener;
+    }
+    env.log.warn("Port [{}] taken, trying higher", at.port);
+    ++at.port;
+  }
+}
+
+Task<Result<void>> PeerDialer::connect_and_use(Endpoint target) {
+  env_.log.debug("Connecting to external node [{}]...", target);
+  auto stream =
+      co_await with_timeout(env_.clock, timing_.connect_timeout, env_.network.connect(target));
+  if (!stream) {
+    env_.log.debug("Connecting to [{}] failed: {}", target, in_words(stream.error()));
+    co_return failure(stream.error());
+  }
+  co_return co_await use(std::move(*stream));
+}
+
+// If one of the addresses is our own, the host is this node, and its other addresses lead here too.
+bool PeerDialer::any_is_self(std::span<const Endpoint> targets) {
+  std::vector<Address> local;
+  if (self_.needs_addresses()) local = env_.network.local_addresses().value_or(local);
+  const auto is_own = [&](const Endpoint& each) { return self_.is_self(each, local); };
+  const auto own = std::ranges::find_if(targets, is_own);
+  if (own == targets.end()) return false;
+  const auto other = std::ranges::find_if(targets, [&](const Endpoint& each) {
+    return each.address.family() == own->address.family() && !is_own(each);
+  });
+  if (other != targets.end() && !was_self_) hides_other_node(*other);
+  return true;
+}
+
+// Tries the addresses of the host in turn until one answers.
+Task<PeerDialer::Attempt> PeerDialer::try_host() {
+  auto targets = co_await with_timeout(env_.clock, timing_.connect_timeout,
+                                       env_.network.resolve(host_.host, host_.port));
+  if (!targets) {
+    env_.log.debug("Resolving [{}] failed: {}", host_, in_words(targets.error()));
+    lookup_failed(targets.error());
+    co_return Attempt::failed;
+  }
+  if (any_is_self(*targets)) co_return Attempt::is_self;
+  const PeerTable::Claim claim = table_.claim(*targets);
+  if (!claim) co_return Attempt::claimed;
+  resolved(*targets);
+  std::error_code error;
+  for (const Endpoint& target : *targets) {
+    const auto connected = co_await connect_and_use(target);
+    if (connected) co_return Attempt::connected;
+    if (!error) error = connected.error();
+  }
+  connect_failed(error);
+  co_return Attempt::failed;
+}
+
+Task<void> PeerDialer::run() {
+  RetryDelays backoff(timing_.retry, timing_.retry_max, timing_.retry_jitter_percent,
+                      env_.random.stream("node.backoff", site_hash(host_.to_string())));
+  const bool literal = Address::parse(host_.host).has_value();
+  bool was_claimed = false;
+  for (;;) {
+    Attempt result = Attempt::failed;
+    try {
+      result = co_await try_host();
+      if (result == Attempt::is_self || result == Attempt::claimed) left_out();
+    } catch (...) {
+      handle_failure(env_.failures, std::current_exception());
+    }
+    if (result == Attempt::is_self && !was_self_) {
+      env_.log.info("Not connecting to [{}]: that is this node", host_);
+    }
+    if (result != Attempt::failed) was_self_ = result == Attempt::is_self;
+    // Only once, because two entries of one peer take turns.
+    if (result == Attempt::claimed && !std::exchange(was_claimed, true)) {
+      env_.log.info("Not connecting to [{}]: it is connected under another name", host_);
+    }
+    // A name may lead to another host later; an address always leads to the same one.
+    if (result == Attempt::is_self && literal) co_return;
+    if (result == Attempt::connected) backoff.reset();
+    try {
+      const auto slept = co_await env_.clock.sleep_for(backoff.next());
+      if (!slept) co_return;
+      continue;
+    } catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): no memory for the timer
+    }
+    // At least let the other tasks run.
+    const auto yielded = co_await yield();
+    if (!yielded) co_return;
+  }
+}
+
+}  // namespace piccolo::detail

@@ -1,0 +1,135 @@
+#include "piccolo/core/detail/peer_list.hpp"
+
+#include <algorithm>
+#include <memory>
+
+#include "piccolo/core/in_words.hpp"
+#include "piccolo/core/rare_line.hpp"
+#include "piccolo/core/with_timeout.hpp"
+
+namespace piccolo::detail {
+
+namespace {
+
+// A machine with both families would otherwise count twice.
+std::set<HostPort> members_of_group(const std::vector<Endpoint>& found, Address::Family preferred) {
+  const auto is_preferred = [preferred](const Endpoint& each) {
+    return each.address.family() == preferred;
+  };
+  const bool has_preferred = std::ranges::any_of(found, is_preferred);
+  std::set<HostPort> members;
+  for (const Endpoint& each : found) {
+    if (is_preferred(each) || !has_preferred) members.emplace(each.address.to_string(), each.port);
+  }
+  return members;
+}
+
+}  // namespace
+
+PeerList::PeerList(Env& env, const DiscoveryConfig& discovery, const TimingConfig& timing)
+    : env_(env), discovery_(discovery), timing_(timing) {
+  unstarted_.reserve(discovery.hosts.size());
+  for (const HostPort& host : discovery.hosts)
+    unstarted_.push_back(entries_.emplace(host, Entry{.is_listed = true}));
+}
+
+PeerList::Entry& PeerList::entry_of(const HostPort& peer) {
+  if (const auto known = entries_.find(peer); known != entries_.end()) return known->second;
+  added_.notify();
+  return unstarted_.emplace_back(entries_.emplace(peer, Entry()))->second;
+}
+
+bool PeerList::add(const HostPort& host) { return !std::exchange(entry_of(host).is_listed, true); }
+
+bool PeerList::remove(const HostPort& host) noexcept {
+  const auto entry = entries_.find(host);
+  if (entry == entries_.end() || !std::exchange(entry->second.is_listed, false)) return false;
+  end_if_unwanted(entry);
+  return true;
+}
+
+void PeerList::end_if_unwanted(Entries::iterator entry) noexcept {
+  Entry& state = entry->second;
+  if (state.is_wanted()) return;
+  if (state.has_ended) {
+    entries_.erase(entry);
+  } else if (!std::exchange(state.is_canceled, true) && state.fiber != nullptr) {
+    state.fiber->request_cancel();
+  }
+}
+
+std::vector<HostPort> PeerList::hosts() const {
+  std::vector<HostPort> listed;
+  for (const auto& [host, entry] : entries_) {
+    if (entry.is_listed) listed.push_back(host);
+  }
+  return listed;
+}
+
+bool PeerList::contains(const HostPort& peer) const noexcept {
+  const auto entry = entries_.find(peer);
+  return entry != entries_.end() && entry->second.is_wanted();
+}
+
+Task<void> PeerList::keep_entry(Entries::iterator place) {
+  const auto end = [this, place](Entry* ended) {
+    ended->fiber = nullptr;
+    ended->has_ended = true;
+    end_if_unwanted(place);
+  };
+  const std::unique_ptr<Entry, decltype(end)> entry(&place->second, end);
+  entry->fiber = co_await this_fiber();
+  if (entry->is_canceled) entry->fiber->request_cancel();
+  for (;;) {
+    const std::string& name = entry->groups > 0 ? *entry->group_name : place->first.host;
+    co_await keep_(place->first, name);
+    if (!entry->is_canceled || !entry->is_wanted()) co_return;
+    entry->is_canceled = false;
+    entry->fiber->retract_cancel();
+  }
+}
+
+// A failed lookup removes nobody, so that an outage of the name server does not split the cluster.
+Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferred) {
+  std::set<HostPort> members;
+  RareLine failures(LogLevel::warn);
+  for (Result<void> slept; slept;) {
+    const auto found = co_await with_timeout(env_.clock, timing_.connect_timeout,
+                                             env_.network.resolve(group.host, group.port));
+    if (found) {
+      const std::set<HostPort> before = std::exchange(members, members_of_group(*found, preferred));
+      for (const HostPort& each : members) {
+        Entry& entry = entry_of(each);
+        entry.group_name = &group.host;
+        ++entry.groups;
+      }
+      for (const HostPort& each : before) {
+        --entry_of(each).groups;
+        end_if_unwanted(entries_.find(each));
+      }
+    } else if (!is_canceled(found.error())) {
+      env_.log.log(failures.count(env_.clock.now()),
+                   "Cannot look up the group [{}]: {}; keeping its {} peers", group,
+                   in_words(found.error()), members.size());
+    }
+    const Duration pause =
+        found ? timing_.lookup_interval : std::min(timing_.lookup_interval, timing_.retry_max);
+    slept = co_await env_.clock.sleep_for(pause);
+  }
+}
+
+Task<void> PeerList::run(Address own, Keep keep) {
+  PICCOLO_ASSERT(!has_started(), "a set of peers runs only once; create a new one");
+  keep_ = std::move(keep);
+  Scope tasks(env_.executor, env_.failures);
+  for (const HostPort& group : discovery_.groups)
+    tasks.spawn(follow_group(group, own.is_unspecified() ? Address::Family::v4 : own.family()));
+  for (Result<void> waited; waited;) {
+    for (const Entries::iterator each : std::exchange(unstarted_, {}))
+      tasks.spawn(keep_entry(each));
+    waited = co_await added_.wait();
+  }
+  co_await tasks.join();
+}
+
+}  // namespace piccolo::detail

@@ -1,0 +1,103 @@
+#include "piccolo/core/detail/peer_member.hpp"
+
+#include <algorithm>
+
+#include "piccolo/core/close_gracefully.hpp"
+#include "piccolo/core/detail/workers.hpp"
+#include "piccolo/core/in_words.hpp"
+#include "piccolo/core/race.hpp"
+#include "piccolo/core/with_grace.hpp"
+
+namespace piccolo::detail {
+
+std::string PeerMember::cause_text(const std::error_code& error) const {
+  if (is_canceled(error)) return set_.list_.contains(host_) ? "this node stops" : "it was removed";
+  return error ? fmt::format("{}", in_words(error)) : "its session has ended";
+}
+
+void PeerMember::connect_failed(const std::error_code& error) {
+  if (is_canceled(error) || std::exchange(last_error_, error) == error) return;
+  env_.log.warn("Cannot reach peer [{}]: {}; trying again", host_, cause_text(error));
+}
+
+void PeerMember::hides_other_node(const Endpoint& other) {
+  env_.log.warn(
+      "[{}] is both this node and [{}]; if it stands for several nodes, move it from `hosts` to "
+      "`groups`",
+      host_, other);
+}
+
+void PeerMember::join() {
+  set_.connected_.insert(host_);
+  has_joined_ = true;
+  last_error_.clear();
+  ++set_.joins_;
+  if (env_.workers != nullptr) env_.workers->peer_joined(local_, remote_);
+  env_.log.info("Connected to peer [{}]", host_);
+  set_.changed_.notify();
+  if (set_.observer_) set_.observer_(host_, true);
+}
+
+void PeerMember::leave() noexcept {
+  if (!std::exchange(has_joined_, false)) return;
+  set_.connected_.erase(host_);
+  if (env_.workers != nullptr) env_.workers->peer_lost(local_, remote_);
+}
+
+void PeerMember::report_loss(LogLevel level, std::string_view why) {
+  leave();
+  env_.log.log(level, "Lost peer [{}]: {}", host_, why);
+  set_.changed_.notify();
+  if (set_.observer_) set_.observer_(host_, false);
+}
+
+// A connection to the former owner of a name could stay healthy forever.
+Task<void> PeerMember::until_moved() {
+  const bool is_address = Address::parse(host_.host).has_value();
+  if (is_address) {
+    Changes never;
+    co_await never.wait();
+    co_return;
+  }
+  for (;;) {
+    const auto slept = co_await env_.clock.sleep_for(timing_.lookup_interval);
+    if (!slept) co_return;
+    const auto found = co_await with_timeout(env_.clock, timing_.connect_timeout,
+                                             env_.network.resolve(host_.host, host_.port));
+    if (found && std::ranges::count(*found, remote_.canonical(), &Endpoint::canonical) == 0)
+      co_return;
+  }
+}
+
+Task<Result<void>> PeerMember::use(Stream stream) {
+  constexpr Duration closing_grace = std::chrono::milliseconds(500);
+  const Fiber* const fiber = co_await this_fiber();
+  local_ = stream.local_endpoint();
+  remote_ = stream.remote_endpoint();
+  // TCP connects a socket to itself if its ephemeral port is the one at which nobody listens.
+  if (local_ == remote_) co_return failure(std::errc::connection_refused);
+  if (set_.options_.wrap) {
+    Task<Result<Stream>> handshake = set_.options_.wrap(std::move(stream), name_);
+    auto secure = co_await with_timeout(env_.clock, timing_.connect_timeout, std::move(handshake));
+    if (!secure) co_return failure(secure.error());
+    stream = std::move(*secure);
+  }
+  RaceOutcome<std::error_code, void> end;
+  try {
+    end = co_await race(env_.executor, converse(stream), until_moved());
+  } catch (...) {
+    if (has_joined_) report_loss(LogLevel::warn, "an exception");
+    throw;
+  }
+  if (fiber->cancel_requested()) end = std::make_error_code(std::errc::operation_canceled);
+  const std::error_code* const why = std::get_if<std::error_code>(&end);
+  if (!has_joined_) co_return why != nullptr ? failure(*why) : failure(std::errc::timed_out);
+  report_loss(why == nullptr || is_planned(*why) ? LogLevel::info : LogLevel::warn,
+              why != nullptr ? cause_text(*why) : "its name has another address now");
+  if (stream.is_open())
+    co_await with_grace(env_.clock, closing_grace,
+                        close_gracefully(env_.clock, std::move(stream), timing_.reply_timeout));
+  co_return Result<void>();
+}
+
+}  // namespace piccolo::detail
