@@ -1,5 +1,7 @@
 // How a `bridge::Context` runs, stops and dies, and what it refuses.
 
+#include <boost/asio/redirect_error.hpp>
+
 #include "../unit/death.hpp"
 #include "asio_cases.hpp"
 #include "piccolo/sim.hpp"
@@ -125,6 +127,46 @@ BOTH_WORLDS("the exception of a task reaches only the coroutine that awaits it")
   scope.spawn(note_outcome(io, ended, true, of_thrower));
   co_await scope.join();
   CHECK((of_bystander == "ok" && of_thrower == "bad input"));
+}
+
+asio::awaitable<void> ignore_the_error(bridge::Context& io, Flag& ended) {
+  boost::system::error_code ignored;
+  auto token = asio::redirect_error(use_awaitable, ignored);
+  co_await bridge::async_run(io.get_executor(), throw_or_wait(ended, true), token);
+}
+
+BOTH_WORLDS("the exception of a task is rethrown even if its coroutine ignores the error") {
+  bridge::Context io(env);
+  Flag ended;
+  std::string message;
+  try {
+    co_await io.run(ignore_the_error(io, ended));
+  } catch (const std::runtime_error& error) {
+    message = error.what();
+  }
+  CHECK(message == "bad input");
+}
+
+Task<void> note_signals(Env& env, std::vector<int>& numbers) {
+  bridge::Context io(env);
+  asio::signal_set signals(io, SIGHUP, SIGTERM);
+  while (numbers.empty() || numbers.back() == SIGHUP) {
+    const Result<int> number = co_await io.run(signals.async_wait(use_awaitable));
+    numbers.push_back(number.value_or(0));
+  }
+}
+
+TEST_CASE("a signal set gets the reloads of its node, and then its stop") {
+  std::vector<int> numbers;
+  World world(1, WorldOptions());
+  const ProcessId node = world.add_process(world.add_host("n"), "n",
+                                           [&](Env& env) { return note_signals(env, numbers); });
+  world.start(node);
+  for (const auto send : {&World::reload, &World::reload, &World::stop}) {
+    (world.*send)(node);
+    CHECK(world.run_until_idle());
+  }
+  CHECK(numbers == std::vector<int>{SIGHUP, SIGHUP, SIGTERM});
 }
 
 asio::awaitable<void> use_in_coroutine(asio::io_context& io, Use use) { co_return use(io); }

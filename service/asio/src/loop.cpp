@@ -213,13 +213,13 @@ void Loop::refuse_blocking(std::string_view operation) {
 
 std::error_code Loop::store_exception() {
   constexpr std::size_t stored_max = 256;
-  const int number = stored_.empty() ? 1 : stored_.back().first % INT_MAX + 1;
+  last_stored_ = last_stored_ % INT_MAX + 1;
   if (runner_without_coroutine() != nullptr) {
     fail(std::current_exception());
     return {-1, task_exceptions()};
   }
   if (stored_.size() == stored_max) stored_.pop_front();
-  stored_.emplace_back(number, std::current_exception());
+  stored_.emplace_back(last_stored_, std::current_exception());
   try {
     throw;
   } catch (const std::exception& error) {
@@ -227,12 +227,20 @@ std::error_code Loop::store_exception() {
   } catch (...) {
     env.log.error("The task of `async_run` threw something that is not a std::exception");
   }
-  return {number, task_exceptions()};
+  return {last_stored_, task_exceptions()};
 }
 
-void Loop::rethrow_if_stored(const std::error_code& error) const {
-  for (const auto& [number, exception] : stored_) {
-    if (error == std::error_code(number, task_exceptions())) std::rethrow_exception(exception);
+void Loop::rethrow_if_stored(const std::error_code& error) {
+  for (auto& [number, exception] : stored_) {
+    if (exception && error == std::error_code(number, task_exceptions()))
+      std::rethrow_exception(std::exchange(exception, nullptr));
+  }
+}
+
+void Loop::rethrow_if_ignored() {
+  if (runners_.front() != nullptr) return;
+  for (auto& [number, exception] : stored_) {
+    if (exception) std::rethrow_exception(std::exchange(exception, nullptr));
   }
 }
 

@@ -43,30 +43,52 @@ void TimerWait::fire() noexcept {
 
 // ---- signals ----
 
-std::error_code SignalState::set(int number, bool is_member) noexcept {
+std::error_code SignalState::set(int number, bool is_member) {
   if (number <= 0 || number >= NSIG || (is_member && (number == SIGKILL || number == SIGSTOP)))
     return std::make_error_code(std::errc::invalid_argument);
   members_[static_cast<std::size_t>(number)] = is_member;
+  if (members_[SIGHUP] && !forwarder_ && loop.env.workers != nullptr) {
+    piccolo::detail::Reloads& reloads = loop.env.workers->ask_for_reloads();
+    forwarder_.emplace(loop.env.executor, site_hash("signals"))
+        .spawn(forward_reloads(&reloads, reloads.count));
+  }
   return {};
 }
 
-void SignalState::require_stop_signal() const {
-  if (members_.any() && !members_[SIGTERM] && !members_[SIGINT])
-    loop.refuse("get other signals than SIGTERM and SIGINT", "remove this `signal_set`");
+Task<void> SignalState::forward_reloads(piccolo::detail::Reloads* reloads, std::uint64_t seen) {
+  for (Result<void> waited; waited;) {
+    if (std::exchange(seen, reloads->count) != reloads->count) deliver(SIGHUP);
+    waited = co_await reloads->arrived.wait();
+  }
+}
+
+void SignalState::require_known_signal() const {
+  if (members_.any() && !members_[SIGTERM] && !members_[SIGINT] && !members_[SIGHUP])
+    loop.refuse("get other signals than SIGTERM, SIGINT and SIGHUP", "remove this `signal_set`");
 }
 
 void SignalState::start(TimerWait& wait) {
   wait.start(waits_);
-  if (undelivered_ != 0) wait.end({}, std::exchange(undelivered_, 0));
+  for (std::size_t number = 1; number < undelivered_.size(); ++number) {
+    if (!undelivered_[number]) continue;
+    undelivered_[number] = false;
+    return wait.end({}, number);
+  }
 }
 
-bool SignalState::signal_stop() noexcept {
-  const std::size_t number = members_[SIGTERM] ? SIGTERM : SIGINT;
+void SignalState::release() noexcept {
+  cancel();
+  forwarder_.reset();
+}
+
+bool SignalState::deliver(std::size_t number) noexcept {
   if (!members_[number]) return false;
-  if (waits_.front() == nullptr) undelivered_ = number;
+  if (waits_.front() == nullptr) undelivered_[number] = true;
   while (const auto* const first = waits_.front()) first->operation->end({}, number);
   return true;
 }
+
+bool SignalState::signal_stop() noexcept { return deliver(SIGTERM) || deliver(SIGINT); }
 
 // ---- sockets ----
 

@@ -84,10 +84,12 @@ class Context : public boost::asio::io_context {
         get_executor(), detail::keep_value(std::move(coroutine), spawned),
         boost::asio::bind_cancellation_slot(spawned->signal.slot(), std::move(ended)));
     co_await loop_.call_handlers(spawned);
-    if (!spawned->thrown) co_return std::move(spawned->result);
-    const std::error_code error = detail::error_of(spawned->thrown);
-    loop_.rethrow_if_stored(error);
-    co_return failure(error);
+    if (spawned->thrown) {
+      spawned->result = failure(detail::error_of(spawned->thrown));
+      loop_.rethrow_if_stored(spawned->result.error());
+    }
+    loop_.rethrow_if_ignored();
+    co_return std::move(spawned->result);
   }
   // For code with callbacks: calls handlers until the task is canceled, even if there are none.
   // While it runs, it gets the exceptions of handlers.
@@ -111,7 +113,8 @@ Task<Result<T>> run(Env& env, boost::asio::awaitable<T> work) {
 // The other way: a task or operation of Piccolo that gives a `Result<T>`, as an operation of Asio
 // with the signature `void(error_code, T)`. It supports cancellation. If the task throws, the
 // handler gets an error code. `Context::run()` rethrows the exception; without one, it is logged,
-// and rethrown by the `run` of a coroutine that ends with that code.
+// and rethrown by the `run` of a coroutine that ends with that code, or else by the last `run` to
+// end.
 //
 //   const auto reply = co_await bridge::async_run(executor, peer.call(get, 1s), use_awaitable);
 template <class Awaitable, class Token>

@@ -1,6 +1,7 @@
 #pragma once
 
-// Asio's `signal_set` for the stop of a node. The functions are those of Asio's service.
+// Asio's `signal_set` for the stop and the reloads of a node. The functions are those of Asio's
+// service.
 
 #include <tuple>
 
@@ -25,11 +26,11 @@ class EnvSignals : private LazyState<SignalState> {
   }
   void cancel(ErrorCode& error) {
     error.clear();
-    state().release();
+    state().cancel();
   }
   template <class Handler, class Executor>
   void async_wait(Handler& handler, const Executor& executor) {
-    state().require_stop_signal();
+    state().require_known_signal();
     const auto number = [](const Completion& wait) {
       return std::tuple(static_cast<int>(wait.value()));
     };

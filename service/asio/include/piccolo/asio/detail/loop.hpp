@@ -172,7 +172,9 @@ class Loop {
 
   // Handlers only take error codes, so the current exception, which is that of a task, becomes one.
   std::error_code store_exception();
-  void rethrow_if_stored(const std::error_code& error) const;
+  void rethrow_if_stored(const std::error_code& error);
+  // Once no task runs the loop, no coroutine can end with such a code any more.
+  void rethrow_if_ignored();
 
   Env& env;
   const piccolo::Clock* const simulated_clock = piccolo::detail::NodeClock::current();  // or null
@@ -217,6 +219,7 @@ class Loop {
   Changes has_work_;
   std::exception_ptr exception_;  // for the next runner
   std::deque<std::pair<int, std::exception_ptr>> stored_;
+  int last_stored_ = 0;
   std::thread::id owner_ = std::this_thread::get_id();
   const Runner* failing_ = nullptr;  // it has yet to see its exception
   std::size_t finite_runners_ = 0;   // with `ends_without_work`

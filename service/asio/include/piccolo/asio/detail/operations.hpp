@@ -15,6 +15,7 @@
 #include "piccolo/asio/detail/loop.hpp"
 #include "piccolo/asio/detail/socket_state.hpp"
 #include "piccolo/core/byte_buffer.hpp"
+#include "piccolo/core/detail/workers.hpp"
 
 namespace piccolo::bridge::detail {
 
@@ -55,19 +56,23 @@ class SignalState final : public IoObject {
  public:
   using IoObject::IoObject;
 
-  std::error_code set(int number, bool is_member) noexcept;
+  std::error_code set(int number, bool is_member);
   void clear() noexcept { members_.reset(); }
   // Throws as `Loop::refuse` if a wait could never end.
-  void require_stop_signal() const;
+  void require_known_signal() const;
   void start(TimerWait& wait);
-
-  void release() noexcept override { waits_.cancel(); }
+  void cancel() noexcept { waits_.cancel(); }
+  void release() noexcept override;
   bool signal_stop() noexcept override;
 
  private:
+  bool deliver(std::size_t number) noexcept;
+  Task<void> forward_reloads(piccolo::detail::Reloads* reloads, std::uint64_t seen);
+
   std::bitset<NSIG> members_;
-  std::size_t undelivered_ = 0;
+  std::bitset<NSIG> undelivered_;
   TimerWaits waits_;
+  std::optional<piccolo::detail::FiberSet> forwarder_;
 };
 
 // What `bridge::Socket` adds to a socket: a deadline, and operations with several steps.
