@@ -45,6 +45,21 @@ TEST_CASE("RPC: requests show their names and fields, however the writes are spl
   }
 }
 
+TEST_CASE("RPC: a stream shows its messages, however its frames split them, but no secrets") {
+  const auto prefixed = [](const std::string& bytes) {
+    return std::string(3, '\0') + static_cast<char>(bytes.size()) + bytes;
+  };
+  const std::string two = prefixed(body(1)) + prefixed(body(std::string("two")));
+  const std::string secret = prefixed(body(std::string("hunter2")));
+  const Decoded all = decoded(
+      {hello() + frame(Kind::open, 1, "Tail", body(7)) + frame(Kind::open, 2, "Login", body()),
+       hello() + frame(Kind::data, 1, {}, two.substr(0, 5)) + frame(Kind::data, 2, {}, secret) +
+           frame(Kind::data, 1, {}, two.substr(5)) + frame(Kind::end, 1)});
+  for (const char* each :
+       {"#1 open Tail [7]", "#1 message [1], [\"two\"]", "#2 message [***]", "#1 end"})
+    CHECK(all.shown.contains(each));
+}
+
 TEST_CASE("RPC: credentials are masked, and garbage is not decoded") {
   const std::string secret = "hunter2";
   const Decoded all =

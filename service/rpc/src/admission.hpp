@@ -28,6 +28,8 @@ struct Method {
   bool is_slow = false;            // the same; it may have blocked the loop
   std::size_t running = 0;
   TimePoint estimated_at = {};
+  StreamHandler stream_handler = nullptr;  // instead of `handler`
+  CallCounts* counts = nullptr;
 };
 using Methods = std::map<std::string, Method, std::less<>>;
 

@@ -3,11 +3,25 @@
 #include <new>
 #include <utility>
 
+#include "caller_channel.hpp"
 #include "errors.hpp"
 
 namespace piccolo::rpc::detail {
 
+std::error_code CallQueue::never_sent() noexcept {
+  try {
+    if (!has_started)
+      env.log.log(not_started.count(env.clock.now()),
+                  "A call of [{}] waited in vain: spawn `run()` of its rpc::Peer", address);
+  } catch (const std::bad_alloc&) {  // NOLINT(bugprone-empty-catch): only a hint is lost
+  }
+  return std::make_error_code(std::errc::not_connected);
+}
+
 void CallQueue::send_waiting() noexcept {
+  while (!waiting_streams.empty() && link != nullptr && link->connection().is_open() &&
+         !link->connection().is_congested())
+    waiting_streams.front()->open(*link);
   while (!waiting.empty() && link != nullptr && link->has_room()) {
     Call& next = order.is_newest_next() ? *waiting.back() : *waiting.front();
     next.leave_queue();
@@ -17,6 +31,7 @@ void CallQueue::send_waiting() noexcept {
 }
 
 void CallQueue::fail_waiting(const std::error_code& error) noexcept {
+  while (!waiting_streams.empty()) waiting_streams.front()->close(error);
   while (!waiting.empty()) {
     Call& next = *waiting.front();
     next.leave_queue();
@@ -62,6 +77,7 @@ Link::~Link() {
   const std::error_code reset = std::make_error_code(std::errc::connection_reset);
   fail_calls_after(0, reset);
   retire(reset);
+  connection_.channels.close_after(0, reset);
 }
 
 Task<void> Link::run() {
@@ -115,12 +131,12 @@ void Link::give_up(std::uint64_t id) noexcept {
 
 void Link::opened() {
   status_.opened_at = queue_.env.clock.now();
-  queue_.env.log.info("Connected to [{}]", queue_.address);
+  status_.changed.notify();
   buffers_changed();
 }
 
 void Link::buffers_changed() noexcept {
-  if (retired_ && calls_.empty()) connection_.close(retired_);
+  if (retired_ && calls_.empty() && connection_.channels.by_id.empty()) connection_.close(retired_);
   queue_.send_waiting();
 }
 
@@ -128,12 +144,21 @@ bool Link::received(const Frame& frame) {
   if (frame.kind == Kind::goodbye) {
     fail_calls_after(frame.id, Error::shutting_down);
     retire(Error::shutting_down);
+    connection_.channels.close_after(frame.id, Error::shutting_down);
   } else if (frame.kind != Kind::reply && frame.kind != Kind::error) {
     return false;
   } else if (const auto call = calls_.find(frame.id); call != calls_.end()) {
     call->second->finish(frame.kind == Kind::reply ? Result<std::string>(frame.body)
                                                    : failure(error_of(frame)));
     calls_.erase(call);
+  } else if (Channel* const stream = connection_.channels.find(frame.id)) {
+    if (frame.kind == Kind::reply) return false;
+    const std::error_code error = stream_error_of(frame);
+    stream->close(error);
+    if (error == Error::unknown_request && !retired_) {
+      status_.may_have_moved = true;
+      status_.changed.notify();
+    }
   }
   buffers_changed();
   return true;

@@ -12,10 +12,12 @@
 #include "connection.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/core/detail/overload_order.hpp"
+#include "piccolo/core/rare_line.hpp"
 
 namespace piccolo::rpc::detail {
 
 class Call;
+class CallerChannel;
 class Link;
 
 struct CallQueue {
@@ -24,13 +26,19 @@ struct CallQueue {
   CallQueue(Env& in, const HostPort& to) noexcept : env(in), address(to) {}
   void send_waiting() noexcept;
   void fail_waiting(const std::error_code& error) noexcept;
+  // The error of a call that has waited in vain.
+  std::error_code never_sent() noexcept;
 
   Env& env;
   const HostPort& address;
   Link* link = nullptr;  // the one that takes new calls
   Calls waiting;         // oldest first
+  std::list<CallerChannel*> waiting_streams;
   piccolo::detail::OverloadOrder order;
   std::uint64_t last_id = 0;
+  bool has_started = false;  // `Peer::run`
+  RareLine not_started{LogLevel::error};
+  RareLine old_server{LogLevel::warn};
 };
 
 // It is sent as soon as there is room. Unless it has a result, its end cancels it.
@@ -68,7 +76,8 @@ class Link final : private Connection::Owner {
   // Written while the link takes new calls, and must exist so long.
   struct Status {
     std::optional<TimePoint> opened_at;
-    std::error_code retired;  // why it takes no more
+    std::error_code retired;      // why it takes no more
+    bool may_have_moved = false;  // the server does not know the name of a stream
     Changes changed;
   };
 
@@ -80,11 +89,12 @@ class Link final : private Connection::Owner {
   Task<void> run();
   // Takes no more calls, and closes after the open ones.
   void retire(const std::error_code& why) noexcept;
-  const Connection& connection() const noexcept { return connection_; }
+  Connection& connection() noexcept { return connection_; }
 
   bool has_room() const noexcept;
   void send(Call& call, Duration timeout) noexcept;
   void give_up(std::uint64_t id) noexcept;
+  void buffers_changed() noexcept override;
 
  private:
   using Calls = std::map<std::uint64_t, Call*, std::less<>,
@@ -92,7 +102,7 @@ class Link final : private Connection::Owner {
 
   void opened() override;
   bool received(const Frame& frame) override;
-  void buffers_changed() noexcept override;
+
   void fail_calls_after(std::uint64_t id, const std::error_code& error) noexcept;
 
   CallQueue& queue_;

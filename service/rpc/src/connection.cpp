@@ -54,6 +54,11 @@ Options checked(const Options& options) {
   require(options.connections_max > 0 && options.requests_max > 0 &&
               options.requests_per_connection_max > 0,
           "the limits of connections and requests must be at least 1");
+  require(options.streams_max > 0 && options.streams_per_connection_max > 0,
+          "the limits of streams must be at least 1");
+  require(options.stream_window_bytes >= first_credit_bytes &&
+              options.stream_window_bytes <= std::size_t{1} << 30U,
+          "`stream_window_bytes` must be from 16 KiB to 1 GiB");
   return options;
 }
 
@@ -75,10 +80,11 @@ Connection::Connection(Env& env, const Options& options, Stream stream, Owner& o
       input_(first_input_bytes),
       tick_(options.silence_timeout / ticks_per_silence) {
   const std::size_t requests = is_server ? options.requests_per_connection_max : 0;
-  outbox_.add(Hello{
-      .silence_ms = whole_milliseconds(options.silence_timeout),
-      .message_bytes_max = static_cast<std::uint32_t>(options.message_bytes_max),
-      .requests_max = static_cast<std::uint32_t>(std::min<std::size_t>(requests, UINT32_MAX))});
+  outbox_.add(
+      Hello{.silence_ms = whole_milliseconds(options.silence_timeout),
+            .message_bytes_max = static_cast<std::uint32_t>(options.message_bytes_max),
+            .requests_max = static_cast<std::uint32_t>(std::min<std::size_t>(requests, UINT32_MAX)),
+            .features = feature_streams});
 }
 
 Connection::~Connection() { disarm(); }
@@ -210,7 +216,11 @@ bool Connection::take_frames() {
     if (!theirs_ && !can_begin_hello(unread)) return reject(Error::bad_protocol);
     if (unread.size() < length_bytes) break;
     const std::size_t size = big_endian(unread.substr(0, length_bytes));
-    if (size > header_bytes_max + options_.message_bytes_max) return reject(Errc::message_too_long);
+    const bool may_be_data = unread.size() == length_bytes
+                                 ? size <= header_bytes_max + data_bytes_max
+                                 : static_cast<Kind>(unread[length_bytes]) == Kind::data;
+    const std::size_t body_bytes_max = may_be_data ? data_bytes_max : options_.message_bytes_max;
+    if (size > header_bytes_max + body_bytes_max) return reject(Errc::message_too_long);
     if (unread.size() - length_bytes < size) break;
     if (!theirs_) {
       begin_ += length_bytes + size;
@@ -219,17 +229,25 @@ bool Connection::take_frames() {
     }
     const std::optional<Frame> frame = parse_frame(unread.substr(length_bytes, size));
     if (!frame) return reject(Error::bad_protocol);
-    if (frame->body.size() > options_.message_bytes_max) return reject(Errc::message_too_long);
-    if (frame->kind == Kind::request) {
+    if (frame->body.size() > body_bytes_max) return reject(Errc::message_too_long);
+    if (frame->is_request()) {
       if (!may_take_request(size)) return false;
       has_taken_request_ = true;
       awaited_for_ = std::max<Duration>(awaited_for_, frame->timeout_ms * 1ms);
     }
     begin_ += length_bytes + size;
-    log("From", *frame);
-    if (frame->kind != Kind::heartbeat && !owner_.received(*frame)) close(Error::bad_protocol);
+    if (!dispatch(*frame)) close(Error::bad_protocol);
   }
   return !why_;
+}
+
+// Returns false if the frame is not allowed.
+bool Connection::dispatch(const Frame& frame) {
+  if (frame.kind == Kind::heartbeat) return true;
+  if (frame.kind != Kind::data && frame.kind != Kind::credit) log("From", frame);
+  if (frame.kind < Kind::data) return owner_.received(frame);
+  Channel* const channel = channels.find(frame.id);
+  return channel == nullptr || channel->received(frame);  // this side may have closed it
 }
 
 void Connection::take_hello(std::string_view bytes) {
@@ -246,8 +264,17 @@ void Connection::take_hello(std::string_view bytes) {
   owner_.opened();
 }
 
+void Connection::queue_stream_frames() {
+  if (channels.scheduled.front() == nullptr || outbox_.has_stream_frames()) return;
+  std::string frames = channels.take_frames();
+  note_size(frames.size());
+  outbox_.add_stream_frames(std::move(frames));
+  has_sent_ = true;
+}
+
 Task<void> Connection::keep_writing() {
   while (!why_ && (phase_ == Phase::open || outbox_.frames() > 0)) {
+    queue_stream_frames();
     if (outbox_.frames() == 0) {
       const auto waited = co_await has_output_.wait();
       if (!waited) close(waited.error());

@@ -7,6 +7,7 @@
 #include <string>
 #include <system_error>
 
+#include "channel.hpp"
 #include "outbox.hpp"
 #include "piccolo/core/byte_buffer.hpp"
 #include "piccolo/core/changes.hpp"
@@ -64,6 +65,15 @@ class Connection final : private Timer {
   std::size_t output_bytes() const noexcept { return outbox_.bytes() + writing_.size(); }
   const Stream& stream() const noexcept { return stream_; }
   const Endpoint& remote() const noexcept { return remote_; }
+  bool is_server() const noexcept { return is_server_; }
+
+  // ---- for streams ----
+
+  void wake_writer() noexcept { has_output_.notify(); }
+  // The body of data must be one message.
+  void log(std::string_view verb, const Frame& frame) const;
+
+  Channels channels;  // its owner closes them
 
  private:
   Task<void> keep_reading();
@@ -75,7 +85,8 @@ class Connection final : private Timer {
   void note_size(std::size_t frame_bytes) noexcept;
   void note_progress() noexcept;
   bool is_not_reading() const noexcept;
-  void log(std::string_view verb, const Frame& frame) const;
+  bool dispatch(const Frame& frame);
+  void queue_stream_frames();
   void arm(Duration after) noexcept;
   void disarm() noexcept;
   void fire() noexcept override;

@@ -20,19 +20,23 @@ std::error_code make_error_code(Error error) noexcept {
   return {static_cast<int>(error), category};
 }
 
+std::error_code make_error_code(StreamError error) noexcept {
+  return {static_cast<int>(error), make_error_code(Error::overloaded).category()};
+}
+
 bool may_have_been_executed(const std::error_code& code) noexcept {
   return code != std::errc::not_connected && code != Error::unknown_request &&
          code != Error::bad_request && code != Error::overloaded && code != Error::shutting_down &&
-         code != Error::request_too_long;
+         code != Error::request_too_long && code != StreamError::streams_not_supported;
 }
 
 namespace detail {
 
 static_assert(static_cast<int>(Error::reply_too_long) == remote_codes);
-static_assert(static_cast<std::size_t>(Error::peer_not_reading) == error_names.size());
+static_assert(static_cast<std::size_t>(StreamError::streams_not_supported) == error_names.size());
 
-Frame error_frame(std::uint64_t id, Error error) noexcept {
-  return {.kind = Kind::error, .id = id, .code = static_cast<std::uint16_t>(error)};
+Frame error_frame(std::uint64_t id, const std::error_code& of_rpc) noexcept {
+  return {.kind = Kind::error, .id = id, .code = static_cast<std::uint16_t>(of_rpc.value())};
 }
 
 // The errors of a nested call must not look like those of this one.
@@ -56,6 +60,17 @@ std::error_code error_of(const Frame& frame) noexcept {
   const bool is_known =
       (is_posix || frame.origin == Origin::piccolo) && handler_error_frame(0, error);
   return is_known ? error : Error::handler_failed;
+}
+
+std::error_code stream_error_of(const Frame& frame) noexcept {
+  if (frame == error_frame(frame.id, StreamError::drained)) return StreamError::drained;
+  const std::error_code error = error_of(frame);
+  return error == Errc::end_of_stream ? Error::handler_failed : error;
+}
+
+std::string_view why_undecodable(const DecodeBudget& budget) noexcept {
+  return budget.is_exceeded() ? "it decodes to more than `memory_bytes_max`"
+                              : "use the same fields on both sides";
 }
 
 std::string_view explanation_of(const std::error_code& error) noexcept {

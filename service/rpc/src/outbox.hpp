@@ -27,6 +27,13 @@ class Outbox {
     push(std::move(added));
   }
 
+  // It holds only one batch of the frames of streams, so that a call never waits behind many.
+  bool has_stream_frames() const noexcept { return has_stream_frames_; }
+  void add_stream_frames(std::string frames) {
+    push({.bytes = std::move(frames), .is_of_streams = true});
+    has_stream_frames_ = true;
+  }
+
   // Removes a request or a reply. Returns false if it has been taken.
   bool withdraw(std::uint64_t id) noexcept {
     const auto found = std::ranges::find(frames_, id, &Queued::id);
@@ -52,11 +59,13 @@ class Outbox {
   struct Queued {
     std::uint64_t id = 0;  // 0: it cannot be withdrawn
     std::string bytes = {};
+    bool is_of_streams = false;
   };
 
   void push(Queued frame) { bytes_ += frames_.emplace_back(std::move(frame)).bytes.size(); }
   std::string pop() noexcept {
     std::string first = std::move(frames_.front().bytes);
+    if (frames_.front().is_of_streams) has_stream_frames_ = false;
     frames_.pop_front();
     bytes_ -= first.size();
     return first;
@@ -64,6 +73,7 @@ class Outbox {
 
   std::list<Queued, block_pool::Allocator<Queued>> frames_;
   std::size_t bytes_ = 0;
+  bool has_stream_frames_ = false;
 };
 
 }  // namespace piccolo::rpc::detail

@@ -5,13 +5,17 @@
 #include <optional>
 #include <utility>
 
+#include "access.hpp"
+#include "caller_channel.hpp"
 #include "calls.hpp"
 #include "errors.hpp"
+#include "peer_impl.hpp"
 #include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/with_timeout.hpp"
+#include "piccolo/rpc/metrics.hpp"
 
 namespace piccolo::rpc {
 namespace {
@@ -31,52 +35,24 @@ Task<void> run_link(std::unique_ptr<Link> link) { co_await link->run(); }
 
 }  // namespace
 
-class Peer::Impl {
- public:
-  Impl(Env& env, HostPort address, Wrap wrap, const Options& options)
-      : env_(env),
-        address_(std::move(address)),
-        wrap_(std::move(wrap)),
-        options_(detail::checked(options)) {}
-
-  Task<void> run();
-  bool is_connected() const noexcept {
-    return queue_.link != nullptr && queue_.link->connection().is_open();
-  }
-  Task<Result<std::string>> call(std::string_view name, std::string body, Duration timeout);
-  Task<Result<std::string>> insist(std::string_view name, std::string body, Duration timeout);
-  Logger& log() const noexcept { return env_.log; }
-  const Options& options() const noexcept { return options_; }
-
- private:
-  Task<Result<Stream>> connect();
-  Task<std::error_code> use_connection(Scope& links);
-  void log_end(const std::error_code& why);
-  RetryDelays retry_delays() const;
-  std::error_code never_sent();
-  Task<bool> leave_if_moved(Endpoint remote);
-
-  Env& env_;
-  const HostPort address_;
-  const Wrap wrap_;
-  const Options options_;
-  enum class State : std::uint8_t { not_started, running, ended } state_ = State::not_started;
-  detail::CallQueue queue_{env_, address_};
-  Link::Status status_;
-  std::error_code last_error_;
-  RareLine failures_{LogLevel::warn};
-  RareLine not_started_{LogLevel::error};
-};
-
 RetryDelays Peer::Impl::retry_delays() const {
   const std::uint64_t subject = env_.random.between(std::uint64_t{0}, UINT64_MAX);
   return {options_.retry, options_.retry_max, retry_jitter_percent,
           env_.random.stream("rpc retry", subject)};
 }
 
+void Peer::Impl::begin() {
+  PICCOLO_ASSERT(!is_running_, "rpc::Peer::run was started twice");
+  queue_.has_started = is_running_ = true;
+}
+
+void Peer::Impl::end() noexcept {
+  is_running_ = false;
+  queue_.fail_waiting(queue_.never_sent());
+}
+
 Task<void> Peer::Impl::run() {
-  PICCOLO_ASSERT(state_ != State::running, "rpc::Peer::run was started twice");
-  state_ = State::running;
+  begin();
   RetryDelays delays = retry_delays();
   Scope links(env_.executor);  // also those to servers that drain
   for (;;) {
@@ -92,8 +68,7 @@ Task<void> Peer::Impl::run() {
   }
   links.cancel();
   co_await links.join();
-  state_ = State::ended;
-  queue_.fail_waiting(never_sent());
+  end();
 }
 
 Task<Result<Stream>> Peer::Impl::connect() {
@@ -105,13 +80,38 @@ Task<Result<Stream>> Peer::Impl::connect() {
 // Returns when the connection takes no more calls.
 Task<std::error_code> Peer::Impl::use_connection(Scope& links) {
   status_.opened_at.reset();
-  status_.retired.clear();
+
   Result<Stream> stream = co_await with_timeout(env_.clock, options_.silence_timeout, connect());
   if (!stream) co_return stream.error();
-  links.spawn(run_link(
-      std::make_unique<Link>(queue_, options_, std::move(*stream), wrap_ != nullptr, status_)));
-  const Result<void> waited = co_await status_.changed.wait();
-  co_return waited ? status_.retired : waited.error();
+  const std::function<void()> opened = [this] { env_.log.info("Connected to [{}]", address_); };
+  co_return co_await use(std::move(*stream), wrap_ != nullptr, links, opened);
+}
+
+Task<std::error_code> Peer::Impl::use(Stream stream, bool is_wrapped, Scope& links,
+                                      const std::function<void()>& opened) {
+  const Endpoint remote = stream.remote_endpoint();
+  status_.opened_at.reset();
+  status_.retired.clear();
+  links.spawn(
+      run_link(std::make_unique<Link>(queue_, options_, std::move(stream), is_wrapped, status_)));
+  const auto abandon = [](detail::CallQueue* queue) {
+    const std::error_code why = std::make_error_code(std::errc::operation_canceled);
+    if (Link* const link = queue->link) {
+      link->connection().close(why);
+      link->retire(why);
+    }
+  };
+  const std::unique_ptr<detail::CallQueue, decltype(abandon)> guard(&queue_);
+  for (bool has_told = false;;) {
+    if (status_.opened_at && !std::exchange(has_told, true)) opened();
+    if (status_.retired) co_return status_.retired;
+    if (std::exchange(status_.may_have_moved, false)) {
+      co_await leave_if_moved(remote);
+      continue;
+    }
+    const Result<void> waited = co_await status_.changed.wait();
+    if (!waited) co_return waited.error();
+  }
 }
 
 void Peer::Impl::log_end(const std::error_code& why) {
@@ -142,28 +142,35 @@ Task<bool> Peer::Impl::leave_if_moved(Endpoint remote) {
   co_return true;
 }
 
-std::error_code Peer::Impl::never_sent() {
-  if (state_ == State::not_started) {
-    env_.log.log(not_started_.count(env_.clock.now()),
-                 "A call of [{}] waited in vain: spawn `run()` of its rpc::Peer", address_);
-  }
-  return std::make_error_code(std::errc::not_connected);
+std::unique_ptr<detail::MessagePipe> Peer::Impl::open_stream(std::string_view name,
+                                                             std::string body, Duration timeout) {
+  auto stream = std::make_unique<detail::CallerChannel>(queue_, options_, stream_memory_,
+                                                        counts_.of(name), name, std::move(body));
+  stream->set_timeout(timeout);
+  if (has_ended()) stream->close(queue_.never_sent());
+  queue_.send_waiting();
+  return stream;
 }
 
 Task<Result<std::string>> Peer::Impl::call(std::string_view name, std::string body,
                                            Duration timeout) {
   Fiber* const fiber = co_await this_fiber();
   const Deadline deadline(*fiber, env_.clock, timeout);
-  if (state_ == State::ended && !fiber->cancel_requested()) co_return failure(never_sent());
+  const auto counted = [this, &counts = counts_.of(name),
+                        began = env_.clock.now()](Result<std::string> reply) {
+    counts.add(env_.clock.now() - began, reply ? std::error_code() : reply.error());
+    return reply;
+  };
+  if (has_ended() && !fiber->cancel_requested()) co_return counted(failure(queue_.never_sent()));
   detail::Call call(queue_, *fiber, name, std::move(body), timeout);
   if (!call.result) co_await call.finished.wait();
   if (call.result && !*call.result && call.result->error() == Error::unknown_request) {
     const bool has_moved = co_await leave_if_moved(*call.sent_to);
-    if (has_moved) co_return failure(std::errc::not_connected);
+    if (has_moved) co_return counted(failure(std::errc::not_connected));
   }
-  if (call.result) co_return std::move(*call.result);
-  if (!deadline.expired()) co_return failure(std::errc::operation_canceled);
-  co_return call.sent_to ? failure(std::errc::timed_out) : failure(never_sent());
+  if (call.result) co_return counted(std::move(*call.result));
+  if (!deadline.expired()) co_return counted(failure(std::errc::operation_canceled));
+  co_return counted(call.sent_to ? failure(std::errc::timed_out) : failure(queue_.never_sent()));
 }
 
 Task<Result<std::string>> Peer::Impl::insist(std::string_view name, std::string body,
@@ -190,13 +197,32 @@ std::size_t Peer::memory_bytes_max() const noexcept { return impl_->options().me
 
 Task<Result<std::string>> Peer::refuse(std::string_view name, std::string why) {
   impl_->log().error("Cannot send the request {:?}: {}", name, why);
+  impl_->counts().of(name).add(Duration(0), Error::bad_request);
   co_return failure(make_error_code(Error::bad_request));
+}
+
+std::error_code Peer::count_error(std::string_view name, Error error) {
+  impl_->counts().of(name).add_error(error);
+  return error;
 }
 
 Task<Result<std::string>> Peer::exchange(std::string_view name, std::string body, Duration timeout,
                                          bool insists) {
   if (insists) return impl_->insist(name, std::move(body), timeout);
   return impl_->call(name, std::move(body), timeout);
+}
+
+std::unique_ptr<detail::MessagePipe> detail::open_stream(Peer& peer, std::string_view name,
+                                                         std::string body, Duration timeout) {
+  return Access::of(peer).open_stream(name, std::move(body), timeout);
+}
+
+void write_metrics(MetricsWriter& metrics, const Peer& peer, MetricsWriter::Labels labels) {
+  Peer::Impl& impl = detail::Access::of(peer);
+  labels.emplace_back("peer", impl.address().to_string());
+  metrics.flag("rpc_client_connected", "Whether the peer is connected.", peer.is_connected(),
+               labels);
+  impl.counts().write(metrics, "client", labels);
 }
 
 }  // namespace piccolo::rpc

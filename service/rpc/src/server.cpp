@@ -6,9 +6,11 @@
 #include <stdexcept>
 #include <utility>
 
+#include "access.hpp"
 #include "piccolo/core/detail/accept_loop.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/serve_options.hpp"
+#include "piccolo/rpc/metrics.hpp"
 #include "server_impl.hpp"
 
 namespace piccolo::rpc {
@@ -73,9 +75,20 @@ Server::~Server() = default;
 void Server::add(std::string_view name, std::size_t reply_bytes, detail::AnyHandler handler) {
   detail::Served& served = impl_->served;
   const std::size_t estimate = std::min(reply_bytes, served.options.message_bytes_max);
-  if (served.methods.emplace(name, detail::Method{std::move(handler), estimate}).second) return;
-  throw std::invalid_argument(fmt::format(
-      "rpc::Server has two handlers for `{}`: give each request a name of its own", name));
+  served.add(name, {std::move(handler), estimate});
+}
+
+void detail::add_stream_handler(Server& server, std::string_view name, StreamHandler handler) {
+  Access::of(server).served.add(name, {.handler = nullptr, .stream_handler = std::move(handler)});
+}
+
+void detail::Served::add(std::string_view name, Method method) {
+  if (methods.contains(name))
+    throw std::invalid_argument(fmt::format(
+        "rpc::Server has two handlers for `{}`: give each request a name of its own", name));
+  method.counts = &counts.of(name);
+  method.counts->is_stream = method.stream_handler != nullptr;
+  methods.emplace(name, std::move(method));
 }
 
 Task<void> Server::run(Endpoint local, Duration grace) {
@@ -92,6 +105,21 @@ std::size_t Server::open_requests() const noexcept {
   return impl_->served.admission.open_requests();
 }
 
-std::size_t Server::memory_bytes() const noexcept { return impl_->served.admission.memory_bytes(); }
+std::size_t Server::memory_bytes() const noexcept {
+  return impl_->served.admission.memory_bytes() + impl_->served.stream_memory.buffered_bytes +
+         impl_->served.stream_memory.requests.used;
+}
+
+void write_metrics(MetricsWriter& metrics, const Server& server,
+                   const MetricsWriter::Labels& labels) {
+  const detail::Served& served = detail::Access::of(server).served;
+  metrics.number("rpc_server_connections", "Open connections.", server.connections(), labels);
+  metrics.number("rpc_server_open_requests", "Calls that wait or run.", server.open_requests(),
+                 labels);
+  metrics.number("rpc_server_open_streams", "Streams that are open.", served.streams, labels);
+  metrics.number("rpc_server_memory_bytes", "The memory of requests, replies and messages.",
+                 server.memory_bytes(), labels);
+  served.counts.write(metrics, "server", labels);
+}
 
 }  // namespace piccolo::rpc

@@ -24,14 +24,56 @@ struct Served {
 
   // One line a minute for each cause, so that a port scan hides nothing else.
   LogLevel level_of(const std::string& cause);
+  // Logs why a request has failed, and returns the frame that says so.
+  Frame refusal(const Caller& caller, std::uint64_t id, std::string_view name, Error error,
+                std::string_view why);
+  // For real, it only logs it.
+  void handler_threw(const Caller& caller, std::string_view name,
+                     const std::exception_ptr& exception) const;
+  void add(std::string_view name, Method method);
 
   Env& env;
   const Options options;
   Methods methods;
   Admission admission{env.clock, options, methods};
+  StreamMemory stream_memory{options};
+  CallTable counts;
   std::size_t sessions = 0;
+  std::size_t streams = 0;
   std::size_t canceled_requests = 0;  // at the end of the grace
   std::map<std::string, RareLine> lines;
+};
+
+class ServedChannel final : public Channel, private IncomingStream {
+ public:
+  ServedChannel(Served& served, Connection& connection, const Caller& from, const Frame& frame,
+                const Methods::value_type& named);
+  ~ServedChannel() override;
+  ServedChannel(const ServedChannel&) = delete;
+  ServedChannel& operator=(const ServedChannel&) = delete;
+
+  // Runs the handler, and sends the rest of its messages and the end.
+  Task<void> run(std::uint32_t timeout_ms);
+  void drain() noexcept;
+
+ private:
+  void decoded(bool is_valid, const DecodeBudget& budget) override;
+  void failed(const std::error_code& error) noexcept override { interrupt(error); }
+  void closed() noexcept override {
+    interrupt(std::make_error_code(std::errc::operation_canceled));
+  }
+  void interrupt(const std::error_code& why) noexcept;
+  Task<Frame> run_handler();
+  Frame last_frame_for(const Result<void>& outcome);
+
+  Served& served_;
+  const std::string& name_;
+  const StreamHandler& handler_;
+  const std::size_t encoded_bytes_;
+  std::size_t request_bytes_ = 0;  // its part of `StreamMemory::requests`
+  Fiber* fiber_ = nullptr;         // while the handler runs
+  std::error_code interruption_;
+  std::optional<Frame> refusal_;
 };
 
 class Session final : private Connection::Owner {
@@ -52,6 +94,7 @@ class Session final : private Connection::Owner {
     const std::uint64_t id;
     const std::string& name;
     const AnyHandler& handler;
+    CallCounts& counts;
     Admission::Ticket ticket;
     Fiber* fiber = nullptr;    // once its task runs
     std::string_view why_bad;  // if it could not be decoded
@@ -66,15 +109,19 @@ class Session final : private Connection::Owner {
   Task<void> drain_after(Task<Result<void>> notice);
   void admit(const Frame& frame);
   void cancel(std::uint64_t id) noexcept;
-  void refuse(std::uint64_t id, std::string_view name, Error error, std::string_view why);
+  void refuse(const Frame& frame, Error error, std::string_view why);
+  void admit_stream(const Frame& frame, const Methods::value_type& named);
+  Task<void> execute_stream(std::list<ServedChannel>::iterator stream, std::uint32_t timeout_ms);
+  void finish_if_drained() noexcept;
   Task<void> execute(Requests::iterator request, std::uint32_t timeout_ms);
-  void answer(const Request& request, const Result<std::string>& reply);
+  Frame answer_to(const Request& request, const Result<std::string>& reply);
 
   Served& served_;
   Connection connection_;
   const Caller caller_;
   Admission::Account account_;
   Requests requests_;
+  std::list<ServedChannel> streams_;
   std::uint64_t last_id_ = 0;
   bool is_draining_ = false;
   Scope tasks_;

@@ -17,10 +17,27 @@ LogLevel Served::level_of(const std::string& cause) {
   return lines.try_emplace(cause, LogLevel::warn).first->second.count(env.clock.now());
 }
 
+Frame Served::refusal(const Caller& caller, std::uint64_t id, std::string_view name, Error error,
+                      std::string_view why) {
+  const std::error_code code = error;
+  // Clients choose unknown names, so those share one line.
+  const std::string cause = fmt::format("{} {}", error == Error::unknown_request ? "" : name, why);
+  env.log.log(level_of(cause), "Request {:?} from [{}] failed: {} ({})", name, caller.address,
+              in_words(code), why);
+  return error_frame(id, error);
+}
+
+void Served::handler_threw(const Caller& caller, std::string_view name,
+                           const std::exception_ptr& exception) const {
+  if (env.failures == nullptr) std::rethrow_exception(exception);
+  env.failures->failed_in(exception, fmt::format("Request {:?}", name), caller.address.to_string());
+}
+
 Session::Request::Request(Session& session, const Frame& frame, Methods::value_type& named)
     : id(frame.id),
       name(named.first),
       handler(named.second.handler),
+      counts(*named.second.counts),
       ticket(session.account_, named.second, frame.body.size()) {
   body = frame.body;
   caller = &session.caller_;
@@ -29,9 +46,7 @@ Session::Request::Request(Session& session, const Frame& frame, Methods::value_t
 
 void Session::Request::decoded(bool is_valid, const DecodeBudget& budget) {
   ticket.decoded(is_valid ? budget.used() : 0);
-  if (is_valid) return;
-  why_bad = budget.is_exceeded() ? "it decodes to more than `memory_bytes_max`"
-                                 : "use the same fields on both sides";
+  if (!is_valid) why_bad = why_undecodable(budget);
 }
 
 Session::Session(Served& served, Stream stream, bool is_wrapped)
@@ -47,13 +62,14 @@ Task<void> Session::run(Task<Result<void>> drain_notice) {
   tasks_.spawn(drain_after(std::move(drain_notice)));
   const std::error_code why = co_await connection_.run();
   buffers_changed();
-  if (is_canceled(why)) served_.canceled_requests += requests_.size();
+  if (is_canceled(why)) served_.canceled_requests += requests_.size() + streams_.size();
   const bool is_usual = why == Errc::end_of_stream || why == std::errc::connection_reset ||
                         why == std::errc::broken_pipe || is_canceled(why);
   served_.env.log.log(is_usual ? LogLevel::debug : served_.level_of(why.message()),
                       "Closed the connection from [{}]: {}{}", caller_.address, in_words(why),
                       explanation_of(why));
   for (Request& each : requests_) each.ticket.abandon();
+  connection_.channels.close_after(0, std::make_error_code(std::errc::connection_reset));
   tasks_.cancel();
   co_await tasks_.join();
 }
@@ -64,13 +80,18 @@ Task<void> Session::drain_after(Task<Result<void>> notice) {
   if (!drains) co_return;
   is_draining_ = true;
   connection_.send({.kind = Kind::goodbye, .id = last_id_});
-  if (requests_.empty()) connection_.finish();
+  for (ServedChannel& each : streams_) each.drain();
+  finish_if_drained();
+}
+
+void Session::finish_if_drained() noexcept {
+  if (is_draining_ && requests_.empty() && streams_.empty()) connection_.finish();
 }
 
 bool Session::received(const Frame& frame) {
   if (frame.kind == Kind::cancel) {
     cancel(frame.id);
-  } else if (frame.kind == Kind::request && frame.id > last_id_) {
+  } else if (frame.is_request() && frame.id > last_id_) {
     last_id_ = frame.id;
     if (!is_draining_) admit(frame);  // else the goodbye has answered it
   } else {
@@ -81,6 +102,8 @@ bool Session::received(const Frame& frame) {
 }
 
 void Session::cancel(std::uint64_t id) noexcept {
+  if (Channel* const stream = connection_.channels.find(id))
+    return stream->close(std::make_error_code(std::errc::operation_canceled));
   served_.admission.caller_gave_up();
   connection_.withdraw(id);
   const auto request = std::ranges::find(requests_, id, &Request::id);
@@ -94,28 +117,54 @@ void Session::admit(const Frame& frame) {
   const Options& options = served_.options;
   const auto method = served_.methods.find(frame.name);
   if (method == served_.methods.end())
-    return refuse(frame.id, frame.name, Error::unknown_request, "the server has no handler for it");
+    return refuse(frame, Error::unknown_request, "the server has no handler for it");
+  const bool is_stream = method->second.stream_handler != nullptr;
+  if (is_stream != (frame.kind == Kind::open))
+    return refuse(
+        frame, Error::bad_request,
+        is_stream ? "it is a stream here, and not a call" : "it is a call here, and not a stream");
+  if (is_stream) return admit_stream(frame, *method);
   if (account_.awaited() >= options.requests_per_connection_max)
-    return refuse(frame.id, frame.name, Error::overloaded, "at `requests_per_connection_max`");
+    return refuse(frame, Error::overloaded, "at `requests_per_connection_max`");
   if (served_.admission.awaited() >= options.requests_max)
-    return refuse(frame.id, frame.name, Error::overloaded, "at `requests_max`");
+    return refuse(frame, Error::overloaded, "at `requests_max`");
   const auto request = requests_.emplace(requests_.end(), *this, frame, *method);
   tasks_.spawn(execute(request, frame.timeout_ms));
 }
 
-void Session::refuse(std::uint64_t id, std::string_view name, Error error, std::string_view why) {
-  const std::error_code code = error;
-  // Clients choose unknown names, so those share one line.
-  const std::string cause = fmt::format("{} {}", error == Error::unknown_request ? "" : name, why);
-  served_.env.log.log(served_.level_of(cause), "Request {:?} from [{}] failed: {} ({})", name,
-                      caller_.address, in_words(code), why);
-  connection_.send(error_frame(id, error));
+void Session::admit_stream(const Frame& frame, const Methods::value_type& named) {
+  if (connection_.channels.by_id.size() >= served_.options.streams_per_connection_max)
+    return refuse(frame, Error::overloaded, "at `streams_per_connection_max`");
+  if (served_.streams >= served_.options.streams_max)
+    return refuse(frame, Error::overloaded, "at `streams_max`");
+  const auto stream = streams_.emplace(streams_.end(), served_, connection_, caller_, frame, named);
+  tasks_.spawn(execute_stream(stream, frame.timeout_ms));
+}
+
+Task<void> Session::execute_stream(std::list<ServedChannel>::iterator stream,
+                                   std::uint32_t timeout_ms) {
+  try {
+    co_await stream->run(timeout_ms);
+  } catch (...) {
+    connection_.close(Error::handler_failed);  // or its client would wait for the end forever
+    throw;
+  }
+  streams_.erase(stream);
+  finish_if_drained();
+}
+
+void Session::refuse(const Frame& frame, Error error, std::string_view why) {
+  served_.counts.of(error == Error::unknown_request ? "(unknown)" : frame.name)
+      .add(Duration(0), error);
+  connection_.send(served_.refusal(caller_, frame.id, frame.name, error, why));
 }
 
 Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms) {
   Fiber* const fiber = co_await this_fiber();
   request->fiber = fiber;
   Admission::Ticket& ticket = request->ticket;
+  const TimePoint began = served_.env.clock.now();
+  std::error_code error = std::make_error_code(std::errc::operation_canceled);
   std::exception_ptr exception;
   try {
     std::optional<Deadline> deadline;
@@ -130,33 +179,36 @@ Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms
       if (!ticket.is_abandoned()) served_.admission.caller_gave_up();
       reply = failure(std::errc::timed_out);
     }
-    if (!ticket.is_abandoned() && connection_.is_open()) answer(*request, reply);
+    if (!ticket.is_abandoned() && connection_.is_open()) {
+      const Frame answer = answer_to(*request, reply);
+      connection_.send(answer);
+      error = answer.kind == Kind::error ? error_of(answer) : std::error_code();
+    }
   } catch (...) {
     exception = std::current_exception();
+    error = Error::handler_failed;
   }
+  request->counts.add(served_.env.clock.now() - began, error);
   const std::uint64_t id = request->id;
   const std::string& name = request->name;
   requests_.erase(request);
   if (exception) connection_.send(error_frame(id, Error::handler_failed));
-  if (is_draining_ && requests_.empty()) connection_.finish();
+  finish_if_drained();
   buffers_changed();
-  if (!exception) co_return;
-  if (served_.env.failures == nullptr) std::rethrow_exception(exception);
-  served_.env.failures->failed_in(exception, fmt::format("Request {:?}", name),
-                                  caller_.address.to_string());
+  if (exception) served_.handler_threw(caller_, name, exception);
 }
 
-void Session::answer(const Request& request, const Result<std::string>& reply) {
-  const std::uint64_t id = request.id;
-  if (!request.why_bad.empty())
-    return refuse(id, request.name, Error::bad_request, request.why_bad);
+Frame Session::answer_to(const Request& request, const Result<std::string>& reply) {
+  const auto refusal = [&](Error error, std::string_view why) {
+    return served_.refusal(caller_, request.id, request.name, error, why);
+  };
+  if (!request.why_bad.empty()) return refusal(Error::bad_request, request.why_bad);
   if (reply && reply->size() > connection_.theirs().message_bytes_max)
-    return refuse(id, request.name, Error::reply_too_long,
-                  "raise the caller's `message_bytes_max`");
-  if (reply) return connection_.send({.kind = Kind::reply, .id = id, .body = *reply});
-  if (const std::optional<Frame> frame = handler_error_frame(id, reply.error()))
-    return connection_.send(*frame);
-  refuse(id, request.name, Error::handler_failed, error_name(reply.error()));
+    return refusal(Error::reply_too_long, "raise the caller's `message_bytes_max`");
+  if (reply) return {.kind = Kind::reply, .id = request.id, .body = *reply};
+  if (const std::optional<Frame> frame = handler_error_frame(request.id, reply.error()))
+    return *frame;
+  return refusal(Error::handler_failed, error_name(reply.error()));
 }
 
 }  // namespace piccolo::rpc::detail

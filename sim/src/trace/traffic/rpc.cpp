@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -32,7 +33,7 @@ class RpcDecoder final : public Decoder {
       if (size <= message_bytes_max && size > unread.size()) break;
       Message message{.begin = begin, .end = begin + size};
       if (size > message_bytes_max ||
-          !describe(unread.substr(wire::length_bytes, size - wire::length_bytes), message)) {
+          !describe(unread.substr(wire::length_bytes, size - wire::length_bytes), side, message)) {
         side.rest = make_binary_decoder();
         side.rest->decode({write.from, begin, unread}, messages);
         unread = {};
@@ -47,10 +48,11 @@ class RpcDecoder final : public Decoder {
  private:
   struct Side {
     std::string buffer;
-    std::unique_ptr<Decoder> rest;  // after bytes that are not a frame
+    std::unique_ptr<Decoder> rest;               // after bytes that are not a frame
+    std::map<std::uint64_t, std::string> parts;  // the incomplete message of each stream
   };
 
-  bool describe(std::string_view bytes, Message& message) {
+  bool describe(std::string_view bytes, Side& side, Message& message) {
     if (message.begin == 0) {
       const std::optional<wire::Hello> hello = wire::parse_hello(bytes);
       if (hello) message.text = fmt::format("hello, piccolo-rpc {}", hello->version);
@@ -58,19 +60,46 @@ class RpcDecoder final : public Decoder {
     }
     const std::optional<wire::Frame> frame = wire::parse_frame(bytes);
     if (!frame || !is_text(frame->name)) return false;
-    const bool is_request = frame->kind == wire::Kind::request;
+    if (frame->kind == wire::Kind::data) return describe_data(*frame, side, message);
+    const bool is_request = frame->is_request();
+
     const bool is_answer = frame->kind == wire::Kind::reply || frame->kind == wire::Kind::error;
     // Fields have no names on the wire, so only the request can tell that they are credentials.
     bool is_secret =
         is_request ? is_grpc_login(fmt::format("/{}", frame->name)) || has_secret_name(frame->name)
                    : is_answer && secret_requests_.erase(frame->id) > 0;
     const std::string body = body_text(frame->body, is_secret, message);
-    if (is_request && is_secret) secret_requests_.insert(frame->id);
+    if (frame->kind == wire::Kind::request && is_secret) secret_requests_.insert(frame->id);
+    if (frame->kind == wire::Kind::open && is_secret) secret_streams_.insert(frame->id);
     message.text = wire::frame_text(*frame, body);
     message.text.erase(message.text.find_last_not_of(' ') + 1);
     message.exchange = is_request || is_answer ? frame->id : 0;
-    message.needs_reply = is_request;
+    message.needs_reply = frame->kind == wire::Kind::request;
     message.is_error = frame->kind == wire::Kind::error;
+    return true;
+  }
+
+  // Shows the messages that this frame completes.
+  bool describe_data(const wire::Frame& frame, Side& side, Message& message) {
+    std::string& part = side.parts[frame.id];
+    std::string_view unread = part.append(frame.body);
+    bool is_secret = secret_streams_.contains(frame.id);
+    std::string bodies;
+    while (unread.size() >= wire::length_bytes) {
+      const std::size_t size = wire::big_endian(unread.substr(0, wire::length_bytes));
+      if (size > message_bytes_max) return false;
+      if (size > unread.size() - wire::length_bytes) break;
+      Message one;
+      bodies.append(bodies.empty() ? "" : ", ")
+          .append(body_text(unread.substr(wire::length_bytes, size), is_secret, one));
+      message.content.append(one.content).append("\n");
+      message.is_binary = message.is_binary || one.is_binary;
+      unread.remove_prefix(wire::length_bytes + size);
+    }
+    if (is_secret) secret_streams_.insert(frame.id);
+    message.text = wire::frame_text(frame, unread.size() == part.size() ? "(a part)" : bodies);
+    part.erase(0, part.size() - unread.size());
+    if (part.empty()) side.parts.erase(frame.id);
     return true;
   }
 
@@ -99,6 +128,7 @@ class RpcDecoder final : public Decoder {
 
   std::array<Side, 2> sides_;  // by role
   std::set<std::uint64_t> secret_requests_;
+  std::set<std::uint64_t> secret_streams_;
 };
 
 }  // namespace

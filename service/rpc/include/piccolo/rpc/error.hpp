@@ -27,7 +27,8 @@ std::error_code make_error_code(Error error) noexcept;
 
 // False if it is certain that no handler has seen the request of a failed `Peer::call`: for
 // `not_connected`, `unknown_request`, `bad_request`, `overloaded`, `shutting_down` and
-// `request_too_long`. A server never passes these on from a handler.
+// `request_too_long`; of a stream, also for `streams_not_supported`. A server never passes these on
+// from a handler.
 bool may_have_been_executed(const std::error_code& code) noexcept;
 
 }  // namespace piccolo::rpc

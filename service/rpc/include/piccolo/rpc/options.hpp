@@ -47,9 +47,20 @@ struct Options {
   // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it. Both
   // sides refuse a message that decodes to more than this and to more than 64 times its size.
   std::size_t memory_bytes_max = std::size_t{256} << 20U;
+
+  // ---- streams (streams.hpp) ----
+
+  // How far a sender can be ahead of this side's `receive`, and so how much a stream carries in a
+  // round trip. From 16 KiB to 1 GiB.
+  std::size_t stream_window_bytes = std::size_t{256} << 10U;
+  // A server refuses further ones with `overloaded`. Streams do not count as requests.
+  std::size_t streams_per_connection_max = 1024;
+  std::size_t streams_max = 4096;
 };
 
 namespace detail {
+
+struct Access;
 
 template <class Request>
 concept IsRequest = requires {

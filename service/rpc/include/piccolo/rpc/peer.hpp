@@ -56,22 +56,26 @@ class Peer {
   class Impl;
 
  private:
+  friend struct detail::Access;
+
   template <class Request>
   auto start(const Request& request, Duration timeout, bool insists) {
     if constexpr (detail::check_request<Request>()) {
       using Reply = Request::Reply;
       try {
         return decoded<Reply>(
+            Request::name,
             exchange(Request::name, Codec<Request>::encode(request), timeout, insists));
       } catch (const detail::TooDeep& error) {
-        return decoded<Reply>(refuse(Request::name, error.what()));
+        return decoded<Reply>(Request::name, refuse(Request::name, error.what()));
       }
     } else {
-      return decoded<void>(exchange({}, {}, timeout, insists));
+      return decoded<void>({}, exchange({}, {}, timeout, insists));
     }
   }
   template <class Reply>
-  Task<Result<Reply>> decoded(Task<Result<std::string>> exchanging) {
+  Task<Result<Reply>> decoded([[maybe_unused]] std::string_view name,
+                              Task<Result<std::string>> exchanging) {
     const Result<std::string> bytes = co_await std::move(exchanging);
     if (!bytes) co_return failure(bytes.error());
     if constexpr (std::is_void_v<Reply>) {
@@ -82,13 +86,14 @@ class Peer {
       Result<Reply> reply = Codec<Reply>::decode(*bytes);
       if (!reply)
         co_return failure(
-            make_error_code(budget.is_exceeded() ? Error::reply_too_long : Error::bad_reply));
+            count_error(name, budget.is_exceeded() ? Error::reply_too_long : Error::bad_reply));
       co_return std::move(reply);
     }
   }
   Task<Result<std::string>> exchange(std::string_view name, std::string body, Duration timeout,
                                      bool insists);
   Task<Result<std::string>> refuse(std::string_view name, std::string why);
+  std::error_code count_error(std::string_view name, Error error);
   std::size_t memory_bytes_max() const noexcept;
 
   std::unique_ptr<Impl> impl_;

@@ -143,6 +143,10 @@ class Server {
     }
   }
 
+  // The same for a stream: include piccolo/rpc/streams.hpp.
+  template <class Request, class Handler>
+  void on_stream(Handler handler);
+
   // Serves until it is canceled, and listens again after errors. Then it drains: it closes the
   // port, refuses new requests with `shutting_down`, and gives open ones `grace` to finish and to
   // deliver their replies. The rest are canceled, and awaited.
@@ -158,6 +162,8 @@ class Server {
   class Impl;
 
  private:
+  friend struct detail::Access;
+
   // `reply_bytes` is the first estimate of a reply.
   void add(std::string_view name, std::size_t reply_bytes, detail::AnyHandler handler);
 

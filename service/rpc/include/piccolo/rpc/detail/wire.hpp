@@ -23,17 +23,35 @@ inline constexpr std::size_t name_bytes_max = 255;
 // Of a request: kind, id, timeout, and the name with its length.
 inline constexpr std::size_t header_bytes_max = 1 + 8 + 4 + 1 + name_bytes_max;
 
+// Of the body of a data frame.
+inline constexpr std::size_t data_bytes_max = std::size_t{64} << 10U;
+// Each side of a stream may send so many bytes before it gets a credit.
+inline constexpr std::size_t first_credit_bytes = std::size_t{16} << 10U;
+inline constexpr std::uint8_t feature_streams = 1;
+
 // The first frame in each direction.
 struct Hello {
   std::uint8_t version = protocol_version;
   std::uint32_t silence_ms = 0;  // the sender closes a connection that is silent for so long
   std::uint32_t message_bytes_max = 0;
   std::uint32_t requests_max = 0;  // open ones on this connection; 0 from a client
+  std::uint8_t features = 0;
 
   bool operator==(const Hello&) const = default;
 };
 
-enum class Kind : std::uint8_t { request = 1, reply, error, cancel, heartbeat, goodbye };
+enum class Kind : std::uint8_t {
+  request = 1,
+  reply,
+  error,
+  cancel,
+  heartbeat,
+  goodbye,
+  open,
+  data,
+  end,
+  credit
+};
 
 // Whose number `Frame::code` is.
 enum class Origin : std::uint8_t { rpc, posix, piccolo };
@@ -43,19 +61,23 @@ struct Frame {
   std::uint64_t id = 0;          // goodbye: that of the last request that may be executed
   std::uint32_t timeout_ms = 0;  // of a request; 0: none
   std::string_view name = {};    // of a request
-  std::string_view body = {};    // of a request or reply
+  std::string_view body = {};    // of a request, a reply or data
   Origin origin = Origin::rpc;   // of an error
   std::uint16_t code = 0;
+  std::uint32_t credit_bytes = 0;
+
+  bool is_request() const noexcept { return kind == Kind::request || kind == Kind::open; }
 
   bool operator==(const Frame&) const = default;
 };
 
-// The codes of `Origin::rpc`, and then the errors that never cross the network.
+// The codes of `Origin::rpc`, then the errors that never cross the network, and then those of
+// streams.
 inline constexpr std::uint16_t remote_codes = 6;
-inline constexpr std::array<std::string_view, 12> error_names{
-    "unknown_request", "bad_request",    "overloaded",       "shutting_down",
-    "handler_failed",  "reply_too_long", "request_too_long", "bad_reply",
-    "bad_protocol",    "other_version",  "peer_silent",      "peer_not_reading"};
+inline constexpr std::array<std::string_view, 14> error_names{
+    "unknown_request", "bad_request",      "overloaded", "shutting_down",        "handler_failed",
+    "reply_too_long",  "request_too_long", "bad_reply",  "bad_protocol",         "other_version",
+    "peer_silent",     "peer_not_reading", "drained",    "streams_not_supported"};
 
 inline std::string_view rpc_error_name(int code) noexcept {
   const auto index = static_cast<std::size_t>(code) - 1;
@@ -63,10 +85,13 @@ inline std::string_view rpc_error_name(int code) noexcept {
 }
 
 inline void append_hello(std::string& out, const Hello& hello) {
-  put_big_endian(out, protocol_name.size() + 1 + 3 * sizeof(std::uint32_t), length_bytes);
+  put_big_endian(
+      out, protocol_name.size() + 1 + 3 * sizeof(std::uint32_t) + (hello.features != 0 ? 1 : 0),
+      length_bytes);
   out.append(protocol_name).push_back(static_cast<char>(hello.version));
   for (const std::uint32_t each : {hello.silence_ms, hello.message_bytes_max, hello.requests_max})
     put_big_endian(out, each, sizeof each);
+  if (hello.features != 0) put_big_endian(out, hello.features, 1);
 }
 
 // Whether these first bytes of a stream, however few, can begin a hello.
@@ -87,6 +112,7 @@ inline std::optional<Hello> parse_hello(std::string_view bytes) noexcept {
     *each = static_cast<std::uint32_t>(big_endian(bytes.substr(0, sizeof *each)));
     bytes.remove_prefix(sizeof *each);
   }
+  hello.features = static_cast<std::uint8_t>(big_endian(bytes.substr(0, 1)));
   return hello;
 }
 
@@ -99,16 +125,19 @@ inline std::optional<Frame> parse_frame(std::string_view bytes) noexcept {
     return part;
   };
   Frame frame{.kind = static_cast<Kind>(big_endian(take(1)))};
-  if (frame.kind < Kind::request || frame.kind > Kind::goodbye) return {};
+  if (frame.kind < Kind::request || frame.kind > Kind::credit) return {};
   if (frame.kind != Kind::heartbeat) frame.id = big_endian(take(sizeof frame.id));
-  if (frame.kind == Kind::request) {
+  if (frame.is_request()) {
     frame.timeout_ms = static_cast<std::uint32_t>(big_endian(take(sizeof frame.timeout_ms)));
     frame.name = take(big_endian(take(1)));
   } else if (frame.kind == Kind::error) {
     frame.origin = static_cast<Origin>(big_endian(take(1)));
     frame.code = static_cast<std::uint16_t>(big_endian(take(sizeof frame.code)));
+  } else if (frame.kind == Kind::credit) {
+    frame.credit_bytes = static_cast<std::uint32_t>(big_endian(take(sizeof frame.credit_bytes)));
   }
-  if (frame.kind == Kind::request || frame.kind == Kind::reply) frame.body = take(bytes.size());
+  if (frame.is_request() || frame.kind == Kind::reply || frame.kind == Kind::data)
+    frame.body = take(bytes.size());
   if (is_short || !bytes.empty()) return {};
   return frame;
 }
@@ -116,18 +145,21 @@ inline std::optional<Frame> parse_frame(std::string_view bytes) noexcept {
 // Changes nothing if it throws std::bad_alloc.
 inline void append_frame(std::string& out, const Frame& frame) {
   std::size_t size = 1 + frame.body.size() + (frame.kind == Kind::heartbeat ? 0 : sizeof frame.id);
-  if (frame.kind == Kind::request) size += sizeof frame.timeout_ms + 1 + frame.name.size();
+  if (frame.is_request()) size += sizeof frame.timeout_ms + 1 + frame.name.size();
   if (frame.kind == Kind::error) size += 1 + sizeof frame.code;
+  if (frame.kind == Kind::credit) size += sizeof frame.credit_bytes;
   out.reserve(out.size() + length_bytes + size);
   put_big_endian(out, size << 8U | static_cast<std::uint8_t>(frame.kind), length_bytes + 1);
   if (frame.kind != Kind::heartbeat) put_big_endian(out, frame.id, sizeof frame.id);
-  if (frame.kind == Kind::request) {
+  if (frame.is_request()) {
     put_big_endian(out, frame.timeout_ms, sizeof frame.timeout_ms);
     put_big_endian(out, frame.name.size(), 1);
     out += frame.name;
   } else if (frame.kind == Kind::error) {
     put_big_endian(out, static_cast<std::uint8_t>(frame.origin), 1);
     put_big_endian(out, frame.code, sizeof frame.code);
+  } else if (frame.kind == Kind::credit) {
+    put_big_endian(out, frame.credit_bytes, sizeof frame.credit_bytes);
   }
   out += frame.body;
 }
@@ -150,6 +182,14 @@ inline std::string frame_text(const Frame& frame, std::string_view body) {
       return text.append(" error ").append(error_text(frame));
     case Kind::cancel:
       return text.append(" cancel");
+    case Kind::open:
+      return text.append(" open ").append(frame.name).append(" ").append(body);
+    case Kind::data:
+      return text.append(" message ").append(body);
+    case Kind::end:
+      return text.append(" end");
+    case Kind::credit:
+      return text.append(" credit ").append(std::to_string(frame.credit_bytes));
     case Kind::goodbye:
       return "goodbye after " + text;
     case Kind::heartbeat:

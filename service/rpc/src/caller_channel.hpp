@@ -1,0 +1,40 @@
+#pragma once
+
+// The client's side of a stream.
+
+#include <list>
+
+#include "calls.hpp"
+#include "channel.hpp"
+
+namespace piccolo::rpc::detail {
+
+class CallerChannel final : public Channel, private Timer {
+ public:
+  // It waits in the queue until a link opens it.
+  CallerChannel(CallQueue& queue, const Options& how, StreamMemory& memory, CallCounts& counts,
+                std::string_view name, std::string body);
+  ~CallerChannel() override { give_up(std::make_error_code(std::errc::operation_canceled)); }
+  CallerChannel(const CallerChannel&) = delete;
+  CallerChannel& operator=(const CallerChannel&) = delete;
+
+  void set_timeout(Duration timeout);
+  void open(Link& link) noexcept;
+
+ private:
+  void failed(const std::error_code& error) noexcept override { give_up(error); }
+  void closed() noexcept override;
+  void fire() noexcept override;
+  void give_up(const std::error_code& why) noexcept;
+  void leave_queue() noexcept;
+
+  CallQueue& queue_;
+  const std::string_view name_;
+  std::string body_;
+  const TimePoint began_;
+  TimePoint deadline_ = TimePoint::max();
+  std::optional<std::list<CallerChannel*>::iterator> place_;
+  Link* link_ = nullptr;  // while it is open there
+};
+
+}  // namespace piccolo::rpc::detail

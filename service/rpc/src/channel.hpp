@@ -1,0 +1,139 @@
+#pragma once
+
+// The buffers and the flow control of streams, as both sides need them.
+//
+// A side only gives credit for bytes that it has memory for. So a connection can always read on,
+// and a slow stream delays nothing else.
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "call_counts.hpp"
+#include "piccolo/rpc/detail/message_pipe.hpp"
+#include "piccolo/rpc/detail/wire.hpp"
+
+namespace piccolo::rpc::detail {
+
+class Connection;
+
+// Streams have memory of their own, so that they cannot hold up calls.
+struct StreamMemory {
+  struct Pool {
+    bool try_take(std::size_t bytes) noexcept {
+      if (used > 0 && used + bytes > limit) return false;
+      used += bytes;
+      return true;
+    }
+
+    std::size_t limit = 0;
+    std::size_t used = 0;
+  };
+
+  explicit StreamMemory(const Options& options) noexcept
+      : windows{options.memory_bytes_max / 4}, messages(windows), requests(windows) {}
+
+  Pool windows;   // those above the first credit, which they keep until their streams end
+  Pool messages;  // those that are larger than their windows, while they are received
+  Pool requests;  // of a server's open streams
+  std::vector<Changes*> waiting;  // for `messages`
+  std::size_t buffered_bytes = 0;
+};
+
+class ByteQueue {
+ public:
+  explicit ByteQueue(std::size_t& total) noexcept : total_(total) {}
+  ~ByteQueue() { total_ -= size(); }
+  ByteQueue(const ByteQueue&) = delete;
+  ByteQueue& operator=(const ByteQueue&) = delete;
+
+  std::string_view bytes() const noexcept { return {bytes_.data() + begin_, size()}; }
+  std::size_t size() const noexcept { return bytes_.size() - begin_; }
+  // Adds both or nothing.
+  void add(std::string_view first, std::string_view second = {});
+  void remove(std::size_t count) noexcept;
+
+ private:
+  std::size_t& total_;
+  std::string bytes_;
+  std::size_t begin_ = 0;
+};
+
+class Channel : public MessagePipe {
+ public:
+  Channel(const Options& how, StreamMemory& memory, CallCounts& counts) noexcept
+      : MessagePipe(how),
+        memory_(memory),
+        counts_(counts),
+        input_(memory.buffered_bytes),
+        output_(memory.buffered_bytes) {}
+  ~Channel() override;
+  Channel(const Channel&) = delete;
+  Channel& operator=(const Channel&) = delete;
+
+  Task<Result<void>> send(std::string message) final;
+  void finish() noexcept final { finish_with({.kind = Kind::end}); }
+  std::optional<Result<std::string_view>> peek() final;
+  void pop() final;
+  void fail(const std::error_code& error) noexcept final;
+
+  // Takes data, an end or a credit. Returns false if that breaks the protocol.
+  bool received(const Frame& frame);
+  // Appends the frames that are due, with at most one of data.
+  void write_frames(std::string& out);
+  // Leaves the connection, and drops the output. Messages that have arrived can still be read.
+  void close(const std::error_code& why) noexcept;
+
+  Channel* previous = nullptr;  // among those that have frames to write
+  Channel* next = nullptr;
+
+ protected:
+  void attach(Connection& connection, std::uint64_t id);
+  // This frame follows the last message.
+  void finish_with(const Frame& last) noexcept;
+  virtual void failed(const std::error_code& error) noexcept = 0;
+  virtual void closed() noexcept = 0;
+
+  StreamMemory& memory_;
+  CallCounts& counts_;
+  Connection* connection_ = nullptr;  // from `attach` to `close`
+  std::uint64_t id_ = 0;
+  std::error_code why_closed_;
+  Changes writable_;
+
+ private:
+  void make_room_for(std::size_t bytes);
+  void widen_window() noexcept;
+  void release_message() noexcept;
+  void give_credit(std::size_t least) noexcept;
+  void schedule() noexcept;
+  void detach() noexcept;
+
+  ByteQueue input_;
+  std::error_code input_end_;
+  std::size_t window_ = first_credit_bytes;
+  std::size_t large_message_ = 0;  // its part of `StreamMemory::messages`
+  std::size_t their_credit_ = first_credit_bytes;
+  std::size_t unsent_credit_ = 0;  // a part of that
+  bool waits_for_memory_ = false;
+  bool has_failed_ = false;
+
+  ByteQueue output_;
+  std::uint64_t own_credit_ = first_credit_bytes;
+  std::optional<Frame> last_frame_;  // until it is written
+  bool is_finished_ = false;
+  bool is_scheduled_ = false;
+};
+
+// The open streams of a connection.
+struct Channels {
+  Channel* find(std::uint64_t id) const noexcept;
+  void close_after(std::uint64_t id, const std::error_code& why) const noexcept;
+  // For one write. The streams take turns.
+  std::string take_frames();
+
+  std::map<std::uint64_t, Channel*> by_id;
+  piccolo::detail::WaitList<Channel> scheduled;
+};
+
+}  // namespace piccolo::rpc::detail
