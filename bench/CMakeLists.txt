@@ -90,7 +90,7 @@ target_link_libraries(shrink_bench PRIVATE piccolo_options piccolo::zoo fmt::fmt
 set(of_bench_preset piccolo_bench memory_bench bench_echo_server fidelity zoo_bench detection_bench shrink_bench)
 add_custom_target(benchmarks)
 add_dependencies(benchmarks ${of_bench_preset} budget_work piccolo_planted service_grpc service_http service_overload service_rpc
-  store_load)
+  service_peers store_load)
 foreach(program IN ITEMS crash_states edited_zoo service_echo_world)
   if(TARGET ${program})
     add_dependencies(benchmarks ${program})

@@ -1,6 +1,8 @@
 # The programs of `./dev bench micro service`.
 add_executable(service_rpc EXCLUDE_FROM_ALL rpc.cpp)
 target_link_libraries(service_rpc PRIVATE piccolo_options piccolo::net_real piccolo::rpc)
+add_executable(service_peers EXCLUDE_FROM_ALL peers.cpp ../memory/heap.cpp)
+target_link_libraries(service_peers PRIVATE piccolo_options piccolo::net_real piccolo::rpc)
 add_executable(service_http EXCLUDE_FROM_ALL http.cpp)
 target_link_libraries(service_http PRIVATE piccolo_options piccolo::net_real piccolo::asio)
 if(TARGET piccolo_posix)

@@ -15,6 +15,11 @@ inline constexpr int connections = 64;
 inline constexpr int trips_per_connection = 500;  // `measure` knows the product
 inline constexpr std::size_t message_bytes = 64;
 
+// On each connection, for the kind `stream`. `measure` knows these too.
+constexpr std::size_t messages_per_stream(std::size_t bytes) noexcept {
+  return bytes > message_bytes ? 500 : 5000;
+}
+
 struct Role {
   explicit Role(std::span<char*> words)
       : kind(words.size() > 1 ? words[1] : ""),

@@ -1,14 +1,17 @@
 // Echoes with piccolo::rpc (`rpc`), with a loop on `read_message` (`loop`), or without looking at
-// the bytes (`raw`). Also the load of the HTTP servers (`http`).
+// the bytes (`raw`). Also the load of the HTTP servers (`http`), and streams from the client to the
+// server (`stream`).
 
 #include "piccolo/rpc/rpc.hpp"
 
+#include <map>
 #include <stdexcept>
 
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/serve_connections.hpp"
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/rpc/streams.hpp"
 #include "roles.hpp"
 
 namespace piccolo::bench {
@@ -22,6 +25,23 @@ struct Echo {
   std::string text;
   auto fields() { return std::tie(text); }
 };
+
+struct Upload {
+  static constexpr std::string_view name = "Upload";
+  using ClientMessage = std::string;
+  using ServerMessage = std::size_t;  // the bytes of all messages
+  static auto fields() { return std::tie(); }
+};
+
+Task<void> count_bytes(const Upload& /*request*/, rpc::ServerStream<Upload>& stream) {
+  std::size_t bytes = 0;
+  for (;;) {
+    const auto message = co_await stream.receive();
+    if (!message) break;
+    bytes += message->size();
+  }
+  co_await stream.send(bytes);
+}
 
 Task<void> echo_messages(Stream stream) {
   for (;;) {
@@ -45,6 +65,7 @@ Task<void> serve(Env& env, const Role& role) {
   announce(listener.local_endpoint().port);
   rpc::Server server(env);
   server.on<Echo>([](Echo request) { return std::move(request.text); });
+  server.on_stream<Upload>(&count_bytes);
   if (role.kind == "rpc") {
     co_await server.run(std::move(listener), 0s);
   } else {
@@ -62,6 +83,21 @@ Task<void> call(Env& env, const Role& role) {
     const auto reply = co_await peer.call(request, 10s);
     if (reply != request.text) throw std::runtime_error("a wrong reply");
   }
+  scope.cancel();
+  co_await scope.join();
+}
+
+Task<void> upload(Env& env, const Role& role) {
+  rpc::Peer peer(env, HostPort("127.0.0.1", role.port));
+  Scope scope(env.executor);
+  scope.spawn(peer.run());
+  rpc::ClientStream stream(peer, Upload());
+  const std::string message(role.bytes, 'x');
+  const std::size_t count = messages_per_stream(role.bytes);
+  for (std::size_t each = 0; each < count; ++each) co_await stream.send(message);
+  stream.finish();
+  const auto bytes = co_await stream.receive();
+  if (bytes != count * role.bytes) throw std::runtime_error("a wrong count");
   scope.cancel();
   co_await scope.join();
 }
@@ -85,9 +121,9 @@ Task<void> get_pages(Env& env, const Role& role) {
 }
 
 Task<void> load(Env& env, const Role& role) {
-  auto* const client = role.kind == "rpc"    ? &call
-                       : role.kind == "loop" ? &send_messages
-                                             : &get_pages;
+  const std::map<std::string, Task<void> (*)(Env&, const Role&)> clients{
+      {"rpc", &call}, {"stream", &upload}, {"loop", &send_messages}, {"http", &get_pages}};
+  auto* const client = clients.at(role.kind);
   Scope scope(env.executor);
   for (int each = 0; each < connections; ++each) scope.spawn(client(env, role));
   co_await scope.join();
