@@ -4,6 +4,7 @@ endif()
 
 add_subdirectory(counter)
 add_subdirectory(forgetful)
+add_subdirectory(gateway)
 add_subdirectory(hello)
 add_subdirectory(journal)
 add_subdirectory(tickets)
@@ -16,10 +17,14 @@ if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
 endif()
 
 # The worlds spend their time in the simulator. The programs under test keep their options, on which their repro files depend.
-foreach(target IN ITEMS counter hello journal journal_node journal_pages journal_world tickets piccolo_zoo zoo asio raft)
+foreach(target IN ITEMS counter gateway gateway_web gateway_world hello journal journal_world tickets piccolo_zoo zoo asio raft)
   if(TARGET ${target} AND NOT PICCOLO_SANITIZE)
     piccolo_optimise_less(${target} RELEASE -Og)
   endif()
+endforeach()
+
+foreach(target IN ITEMS gateway_node journal_node)  # only their command lines
+  piccolo_optimise_less(${target} RELEASE -O0)
 endforeach()
 
 # The target `examples` builds them all.

@@ -42,7 +42,7 @@ test_newest() {
 
 # Only version 2 of Catch2 is header-only.
 test_libcxx() {
-    need "${build_packages[@]}" nftables curl openssl
+    need "${build_packages[@]}" nftables curl openssl python3-{prometheus-client,websocket}
     build_product piccolo
     local packages
     mapfile -t packages < <(sed -n '/^dependencies:/,$ {/catch2/d; s/^  - //p}' environment.yml)
@@ -53,7 +53,7 @@ test_libcxx() {
 
 test_aarch64() {
     if [[ -z ${DEV_HAS_QEMU:-} ]]; then
-        need "${build_packages[@]}" "${harness_packages[@]}" nftables curl openssl g++-aarch64-linux-gnu qemu-user
+        need "${build_packages[@]}" "${harness_packages[@]}" nftables curl openssl python3-{prometheus-client,websocket} g++-aarch64-linux-gnu qemu-user
         build_product piccolo
         [[ -d build/packages/arm64 ]] ||
             tests/compilers/unpack_arm64 build/packages/arm64 lib{fmt,spdlog,tomlplusplus,ssl,dw,nghttp2,rapidcheck}-dev

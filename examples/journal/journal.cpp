@@ -1,134 +1,177 @@
 #include "journal.hpp"
 
-#include <list>
-#include <map>
-
 #include "piccolo/core/checksum.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/offload.hpp"
-#include "piccolo/core/record_log.hpp"
+#include "piccolo/core/race.hpp"
 #include "piccolo/core/with_grace.hpp"
+#include "piccolo/rpc/metrics.hpp"
+#include "piccolo/rpc/peer_set.hpp"
+#include "piccolo/rpc/streams.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
-using Record = std::tuple<std::uint64_t, std::uint64_t, std::string>;  // id, seal, text
+
+namespace {
+
+constexpr std::size_t text_bytes_max = 1'000'000;  // so that its record fits into a message
+
+// The backup says how many records it has, first and after each one that the primary sends.
+struct Replicate {
+  static constexpr std::string_view name = "Replicate";
+  struct ClientMessage {
+    std::uint64_t number = 0;
+    Record record;
+    auto fields() { return std::tie(number, record); }
+  };
+  struct ServerMessage {
+    std::uint64_t durable = 0;
+    auto fields() { return std::tie(durable); }
+  };
+  static auto fields() { return std::tie(); }
+};
+
 std::uint64_t seal_of(const std::string& text) {
   return checksum(std::as_bytes(std::span(text)));  // a real one would take long
 }
 
-struct Copy {
-  static constexpr std::string_view name = "Copy";
-  using Reply = std::uint64_t;  // the number of the first record that the backup lacks
-  std::uint64_t number = 0;
-  Record record;
-  auto fields() { return std::tie(number, record); }
-};
-
-class Journal {
+class Primary {
  public:
-  Journal(Env& env, const Settings& how, tls::Tls* tls) : env_(env), settings_(how), tls_(tls) {}
+  Primary(Env& env, Records& records) : env_(env), records_(records) {}
 
-  // Returns when it is asked to stop, or when its log has failed.
-  Task<Result<void>> run() {
-    const auto opened = co_await log_.open();
-    if (!opened) co_return opened;
-    for (std::uint64_t number = 1; number < log_.end(); ++number) {
-      const auto record = co_await read(number);
-      if (!record) co_return failure(record.error());
-      numbers_[ids_.emplace_back(std::get<0>(*record))] = number;
+  Task<Result<std::uint64_t>> submit(const Submit& request) {
+    if (request.text.size() > text_bytes_max) co_return failure(Errc::message_too_long);
+    const auto seal = co_await offload(env_, std::bind_front(seal_of, request.text));
+    if (!seal) co_return failure(seal.error());
+
+    std::optional<std::uint64_t> number = records_.number_of(request.id);
+    if (!number) number = records_.add({request.id, *seal, request.text});
+    Result<void> done = co_await records_.sync();
+    while (done && copied_ < *number) done = co_await copied_more_.wait();
+    if (!done) co_return failure(done.error());
+    co_return *number;
+  }
+
+  // Runs for each backup.
+  Task<void> keep_replicating(const HostPort& /*address*/, rpc::Peer& backup) {
+    for (;;) {
+      co_await replicate(backup);
+      const Result<void> slept = co_await env_.clock.sleep_for(100ms);
+      if (!slept) co_return;
     }
-    rpc::Server server(env_, tls_ ? tls_->acceptor() : nullptr);
-    if (settings_.backups.empty()) server.on<Copy>(std::bind_front(&Journal::copy, this));
-    if (!settings_.backups.empty()) server.on<Submit>(std::bind_front(&Journal::submit, this));
-    std::list<rpc::Peer> peers;
-    Scope copiers(env_.executor), servers(env_.executor);
-    for (const HostPort& backup : settings_.backups) {
-      auto& peer = peers.emplace_back(env_, backup, tls_ ? tls_->connector(backup.host) : nullptr);
-      copiers.spawn(peer.run());
-      copiers.spawn(copy_to(peer));
-    }
-    servers.spawn(server.run(settings_.rpc, 500ms));
-    servers.spawn(serve_pages(env_, settings_.http, [this] { return log_.end() - 1; }));
-    const auto error = co_await errors_.receive();
-    servers.cancel();  // the copiers go on, so that open requests can finish
-    co_await servers.join();
-    copiers.cancel();
-    co_await copiers.join();
-    co_await with_grace(env_.clock, 200ms, sync());
-    co_return failure(error ? *error : error.error());
   }
 
  private:
-  Task<Result<std::uint64_t>> submit(const Submit& request) {
-    if (request.text.size() > 1'000'000) co_return failure(Errc::message_too_long);  // for `Copy`
-    const auto seal = co_await offload(env_, std::bind_front(seal_of, request.text));
-    if (!seal) co_return failure(seal.error());
-    if (!numbers_.contains(request.id)) add({request.id, *seal, request.text});
-    const std::uint64_t number = numbers_.at(request.id);
-    Result<void> done = co_await sync();
-    while (done && copied_ < number) done = co_await changed_.wait();
-    co_return done ? Result<std::uint64_t>(number) : failure(done.error());
+  Task<void> replicate(rpc::Peer& backup) {
+    rpc::ClientStream stream(backup, Replicate());
+    const auto first = co_await stream.receive();
+    if (!first) co_return;
+    note_copied(first->durable);
+    co_await race(env_.executor, send_records(stream, first->durable + 1), count_copies(stream));
   }
 
-  Task<void> copy_to(rpc::Peer& backup) {
-    Copy request{1, {}};
-    for (Result<void> waited; waited;) {
-      while (waited && request.number >= log_.end()) waited = co_await changed_.wait();
-      const auto record = co_await read(request.number);
+  Task<void> send_records(rpc::ClientStream<Replicate>& stream, std::uint64_t first) {
+    for (std::uint64_t number = first;; ++number) {
+      const Result<Record> record = co_await records_.read(number);
       if (!record) co_return;
-      request.record = *record;
-      const auto lacks = co_await backup.insist(request, 4s);
-      if (!lacks) waited = co_await env_.clock.sleep_for(100ms);
-      if (lacks) copied_ = std::max(copied_, (request.number = *lacks) - 1);
-      changed_.notify();
+      const Replicate::ClientMessage copy{number, *record};
+      const Result<void> sent = co_await stream.send(copy);
+      if (!sent) co_return;
     }
   }
 
-  Task<Result<std::uint64_t>> copy(const Copy& request) {
-    if (request.number == ids_.size() + 1) add(request.record);
-    const auto synced = co_await sync();
-    co_return synced ? Result<std::uint64_t>(durable_ + 1) : failure(synced.error());
+  Task<void> count_copies(rpc::ClientStream<Replicate>& stream) {
+    for (;;) {
+      const auto state = co_await stream.receive();
+      if (!state) co_return;
+      note_copied(state->durable);
+    }
   }
 
-  void add(const Record& record) {
-    const std::string bytes = rpc::Codec<Record>::encode(record);
-    numbers_[ids_.emplace_back(std::get<0>(record))] = log_.add(std::as_bytes(std::span(bytes)));
-  }
-  Task<Result<void>> sync() {
-    const auto synced = co_await log_.sync();
-    for (; durable_ + 1 < log_.end(); ++durable_) settings_.stored(durable_ + 1, ids_[durable_]);
-    changed_.notify();
-    co_return synced ? synced : fail(synced.error());
-  }
-  Task<Result<Record>> read(std::uint64_t number) {
-    const auto bytes = co_await log_.read(number);
-    if (!bytes) co_return fail(bytes.error());
-    co_return rpc::Codec<Record>::decode(*bytes);
-  }
-  std::unexpected<std::error_code> fail(std::error_code error) {
-    if (!is_canceled(error)) errors_.try_send(error);
-    return failure(error);
+  void note_copied(std::uint64_t count) {
+    copied_ = std::max(copied_, count);
+    copied_more_.notify();
   }
 
   Env& env_;
-  const Settings& settings_;
-  tls::Tls* tls_;
-  RecordLog log_{env_, "journal"};
-  std::map<std::uint64_t, std::uint64_t> numbers_;  // by id
-  std::vector<std::uint64_t> ids_;                  // of all records
-  std::uint64_t durable_ = 0, copied_ = 0;          // so many are here, and on a backup
-  Changes changed_;
-  Mailbox<std::error_code> errors_{1};
+  Records& records_;
+  std::uint64_t copied_ = 0;  // so many records are on at least one backup
+  Changes copied_more_;
 };
 
-Task<void> run_journal(Env& env, const Settings& settings) {
-  const auto clients = settings.backups.empty() ? tls::Clients::members : tls::Clients::certified;
-  std::optional<tls::Tls> secure;
-  if (settings.identity) secure.emplace(env, *settings.identity, clients);
-  for (Result<void> slept; slept;) {
-    Journal journal(env, settings, secure ? &*secure : nullptr);
-    const auto ended = co_await journal.run();
-    slept = co_await env.clock.sleep_for(500ms);
-    if (slept) env.log.warn("Opening the log again after {}", in_words(ended.error()));
+// All that a backup does.
+Task<Result<void>> store_copies(Records& records, const Replicate& /*request*/,
+                                rpc::ServerStream<Replicate>& stream) {
+  for (;;) {
+    const Result<void> synced = co_await records.sync();
+    if (!synced) co_return synced;
+    const Replicate::ServerMessage state{records.durable()};
+    const Result<void> sent = co_await stream.send(state);
+    if (!sent) co_return sent;
+    const auto copy = co_await stream.receive();
+    if (!copy) co_return failure(copy.error());
+    // An earlier stream may have brought it already.
+    if (copy->number == records.added() + 1) records.add(copy->record);
   }
+}
+
+// Returns why it has ended: it was canceled, or its disk has failed.
+Task<std::error_code> serve(Env& env, const Settings& settings, std::optional<tls::Tls>& tls) {
+  Records records(env, settings.stored);
+  const Result<void> opened = co_await records.open();
+  if (!opened) co_return opened.error();
+
+  PeerOptions options = settings.peers;
+  if (tls) options.wrap = tls->peer_connector();
+  rpc::PeerSet peers(env, options);
+  Result<Listener> listener = co_await peers.listen();
+  if (!listener && is_canceled(listener.error())) co_return listener.error();
+  if (!listener) throw std::system_error(listener.error(), "cannot listen");
+
+  Primary primary(env, records);
+  rpc::Server server(env, tls ? tls->acceptor() : nullptr);
+  Scope outgoing(env.executor);
+  if (settings.is_primary) {
+    server.on<Submit>(std::bind_front(&Primary::submit, &primary));
+    outgoing.spawn(peers.run(std::bind_front(&Primary::keep_replicating, &primary)));
+  } else {
+    server.on_stream<Replicate>(std::bind_front(&store_copies, std::ref(records)));
+    outgoing.spawn(peers.run());
+  }
+
+  const auto write_metrics = [&](MetricsWriter& metrics) {
+    metrics.number("records", "Records that are durable on this node.", records.durable());
+    rpc::write_metrics(metrics, server);
+    peers.write_metrics(metrics);
+  };
+  Scope servers(env.executor);
+  if (settings.metrics) servers.spawn(serve_metrics(env, *settings.metrics, write_metrics));
+  servers.spawn(server.run(std::move(*listener), 500ms));
+
+  const std::error_code why = co_await records.until_failed();
+  servers.cancel();  // replication goes on, so that open requests can finish
+  co_await servers.join();
+  outgoing.cancel();
+  co_await outgoing.join();
+  co_await with_grace(env.clock, 200ms, records.sync());
+  co_return why;
+}
+
+}  // namespace
+
+Task<void> run_journal(Env& env, const Settings& settings) {
+  std::optional<tls::Tls> tls;
+  Scope reloading(env.executor);
+  if (settings.read_identity) {
+    const auto clients = settings.is_primary ? tls::Clients::certified : tls::Clients::members;
+    tls.emplace(env, settings.read_identity(), clients);
+    reloading.spawn(tls->replace_on_reload(settings.read_identity));
+  }
+  for (;;) {
+    const std::error_code why = co_await serve(env, settings, tls);
+    const Result<void> slept = co_await env.clock.sleep_for(500ms);
+    if (!slept) break;
+    env.log.warn("Opening the log again after {}", in_words(why));
+  }
+  co_await reloading.join();
 }

@@ -3,8 +3,9 @@
 // A journal with one primary and some backups. The primary seals each text with an expensive
 // digest, stores it once, and confirms it when a backup has it too: docs/start/journal.md.
 
-#include "piccolo/rpc/rpc.hpp"
+#include "piccolo/core/peer_set.hpp"
 #include "piccolo/tls/tls.hpp"
+#include "records.hpp"
 
 struct Submit {
   static constexpr std::string_view name = "Submit";
@@ -15,14 +16,12 @@ struct Submit {
 };
 
 struct Settings {
-  piccolo::Endpoint rpc = {}, http = {};
-  std::vector<piccolo::HostPort> backups;          // empty on a backup
-  std::optional<piccolo::tls::Identity> identity;  // none: no TLS
-  // For tests: this record is durable.
-  std::function<void(std::uint64_t number, std::uint64_t id)> stored = [](auto, auto) {};
+  bool is_primary = false;
+  piccolo::PeerOptions peers;
+  std::optional<piccolo::Endpoint> metrics;
+  std::function<piccolo::tls::Identity()> read_identity;  // null: no TLS
+  Records::Observer stored;                               // for tests
 };
 
-using Count = std::function<std::uint64_t()>;
-// These run until they are canceled.
+// Runs until it is canceled. Throws std::runtime_error if it cannot start.
 piccolo::Task<void> run_journal(piccolo::Env& env, const Settings& settings);
-piccolo::Task<void> serve_pages(piccolo::Env& env, piccolo::Endpoint local, const Count& records);

@@ -1,55 +1,73 @@
-// The simulated world: a primary, two backups, and a client that submits 200 texts.
+// The simulated world: a primary, two backups, and a client that submits texts.
 
 #include "journal.hpp"
+#include "piccolo/rpc/rpc.hpp"
 #include "piccolo/sim.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
 
+namespace {
+
 struct Seen {
-  std::map<std::uint64_t, std::uint64_t> on_primary, on_backup;  // the number of each id
+  void stored(bool is_primary, std::uint64_t number, std::uint64_t id) {
+    auto& numbers = is_primary ? on_primary : on_backup;
+    if (numbers.contains(id) && numbers[id] != number) has_duplicate = true;
+    numbers[id] = number;
+  }
+
+  std::map<std::uint64_t, std::uint64_t> on_primary;  // the number of each id
+  std::map<std::uint64_t, std::uint64_t> on_backup;
   std::uint64_t confirmed = 0;
-  bool has_duplicate = false, has_early_reply = false;
+  std::uint64_t confirmed_at_heal = 0;
+  bool has_duplicate = false;
+  bool has_early_reply = false;
 };
 
-Task<void> client(Env& env, std::optional<tls::Identity> own, Seen& seen) {
+Task<void> client(Env& env, std::optional<tls::Identity> identity, Seen& seen) {
   std::optional<tls::Tls> tls;
-  rpc::Peer primary(env, {"n1", 7000}, own ? tls.emplace(env, *own).connector("n1") : nullptr);
+  if (identity) tls.emplace(env, *identity);
+  rpc::Peer primary(env, HostPort("n1", 7000), tls ? tls->connector("n1") : nullptr);
   Scope scope(env.executor);
   scope.spawn(primary.run());
-  for (Submit request{1, "text"}; request.id <= 200;) {
-    const auto slept = co_await env.clock.sleep_for(env.random.between(0ms, 400ms));
+  for (;;) {
+    const Result<void> slept = co_await env.clock.sleep_for(env.random.between(0ms, 400ms));
     if (!slept) break;
-    const auto number = co_await primary.insist(request, 6s);
+    const Submit request{seen.confirmed + 1, "text"};
+    const Result<std::uint64_t> number = co_await primary.insist(request, 6s);
     if (!number) continue;
-    seen.has_early_reply |= seen.on_backup[request.id] != *number;
-    seen.confirmed = request.id++;
+    if (seen.on_backup[request.id] != *number) seen.has_early_reply = true;
+    seen.confirmed = request.id;
   }
-  scope.cancel();
   co_await scope.join();
 }
 
 void build(sim::Simulation& sim) {
   auto& seen = sim.keep<Seen>();
-  const auto identity_of = [&sim](const std::string& host) {
-    return sim.parameters().count("tls") ? std::optional(tls::simulated(sim, host)) : std::nullopt;
-  };
+  const bool uses_tls = sim.parameters().count("tls") == 1;
   for (const std::string name : {"n1", "n2", "n3"}) {
-    auto& own = sim.keep<Settings>(Settings{{{}, 7000}, {{}, 8080}, {}, identity_of(name)});
-    if (name == "n1") own.backups = {{"n2", 7000}, {"n3", 7000}};
-    own.stored = [&seen, &ids = name == "n1" ? seen.on_primary : seen.on_backup](auto at, auto id) {
-      seen.has_duplicate |= ids.emplace(id, at).first->second != at;
-    };
-    sim.add_node(sim.add_host(name), name, [&own](Env& env) { return run_journal(env, own); });
+    Settings settings;
+    settings.is_primary = name == "n1";
+    settings.peers = PeerOptions(7000, {{"n1", 7000}, {"n2", 7000}, {"n3", 7000}});
+    if (uses_tls) settings.read_identity = [own = tls::simulated(sim, name)] { return own; };
+    settings.stored = std::bind_front(&Seen::stored, &seen, settings.is_primary);
+    sim.add_node(sim.add_host(name), name,
+                 [settings](Env& env) { return run_journal(env, settings); });
   }
-  sim.add_client("c", [&, own = identity_of("c")](Env& env) { return client(env, own, seen); });
+  std::optional<tls::Identity> identity;
+  if (uses_tls) identity = tls::simulated(sim, "c");
+  sim.add_client("c", [&seen, identity](Env& env) { return client(env, identity, seen); });
+
   sim.never("a text is stored twice", [&] { return seen.has_duplicate; });
   sim.never("a text is confirmed before a backup has it", [&] { return seen.has_early_reply; });
-  auto& before = sim.keep<std::uint64_t>();
-  sim.at_heal([&] { before = std::min<std::uint64_t>(seen.confirmed, 199); });
-  sim.eventually("texts are confirmed again", 120s, [&] { return seen.confirmed > before; });
+  sim.at_heal([&] { seen.confirmed_at_heal = seen.confirmed; });
+  sim.eventually("texts are confirmed again", 120s,
+                 [&] { return seen.confirmed > seen.confirmed_at_heal; });
+  sim.peers_meet_again(120s);
   sim.progress([&] { return seen.confirmed; });
 }
+
+}  // namespace
 
 int main(int argc, char** argv) {
   const auto tls = sim::Parameter::count("tls", "1: with TLS", 0, 0, 1);

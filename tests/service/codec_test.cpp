@@ -93,9 +93,32 @@ TEST_CASE("frames have the bytes of the protocol's page") {
   wire::append_frame(bytes, {wire::Kind::request, 1, 2000, "Put",
                              Codec<std::tuple<std::string, int>>::encode({"k", 7})});
   CHECK(bytes == "\0\0\0\x15\1\0\0\0\0\0\0\0\1\0\0\x07\xd0\3Put\x82\x41k\7"s);
+  bytes.clear();
+  wire::append_frame(bytes, {.kind = wire::Kind::data, .id = 2, .body = "\0\0\0\1\7"s});
+  wire::append_frame(bytes, {.kind = wire::Kind::credit, .id = 2, .credit_bytes = 256});
+  CHECK(bytes == "\0\0\0\x0e\x08\0\0\0\0\0\0\0\2\0\0\0\1\7\0\0\0\x0d\x0a\0\0\0\0\0\0\0\2\0\0\1\0"s);
+
+  rc::prop(
+      "any hello and any frame of a stream survive their encoding",
+      [](std::uint8_t features, std::uint64_t id, std::uint32_t number, const std::string& body) {
+        const wire::Hello hello{1, number, number, number, features};
+        std::string encoded;
+        wire::append_hello(encoded, hello);
+        RC_ASSERT(wire::parse_hello(std::string_view(encoded).substr(4)).value() == hello);
+        const std::vector<wire::Frame> frames{
+            {wire::Kind::open, id, number, "Tail", body},
+            {.kind = wire::Kind::data, .id = id, .body = body},
+            {wire::Kind::end, id},
+            {.kind = wire::Kind::credit, .id = id, .credit_bytes = number}};
+        for (const wire::Frame& each : frames) {
+          encoded.clear();
+          wire::append_frame(encoded, each);
+          RC_ASSERT(wire::parse_frame(std::string_view(encoded).substr(4)).value() == each);
+        }
+      });
   rc::prop("a frame that parses has exactly these bytes",
            [](std::uint8_t kind, std::uint64_t id, std::uint8_t size, const std::string& rest) {
-             std::string frame(1, static_cast<char>(kind % 8));
+             std::string frame(1, static_cast<char>(kind % 12));
              if (size % 4 > 0) wire::put_big_endian(frame, id, 8);
              if (size % 4 > 1) frame += size % 4 == 2 ? "\1\0\2"s : "\0\0\0\1\1"s + rest;
              const auto parsed = wire::parse_frame(frame);

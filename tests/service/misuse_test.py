@@ -10,13 +10,14 @@ COMPILER = sys.argv.pop(1)
 START = """
 #include <piccolo/core/offload.hpp>
 #include <piccolo/core/with_grace.hpp>
-#include <piccolo/rpc/rpc.hpp>
+#include <piccolo/rpc/streams.hpp>
 using namespace piccolo;
 struct Named { static constexpr std::string_view name = "Named"; using Reply = int; };
 struct Good : Named { int number; auto fields() { return std::tie(number); } };
 struct Nameless { using Reply = int; };
 struct Pointer : Named { int* pointer; auto fields() { return std::tie(pointer); } };
 struct Copies : Named { int number; auto fields() { return std::tuple(number); } };
+struct Lines : Good { using ServerMessage = int; };
 Task<int> task();
 Task<void> use(Env& env, rpc::Peer& peer, rpc::Server& server) {
   co_await peer.call(Good(), Duration());
@@ -26,6 +27,8 @@ CURES = {
     "co_await peer.call(Pointer(), Duration());": "give it `auto fields()",
     "co_await peer.call(Copies(), Duration());": "`fields()` must return references",
     "server.on<Good>([](Good) { return std::string(); });": "a handler must take `const Request&`",
+    "rpc::ClientStream stream(peer, Good());": "the request of a stream needs `using ServerMessage",
+    "server.on_stream<Lines>([](Lines) {});": "the handler of a stream must take",
     "co_await offload(env, 7);": "offload needs a function without parameters",
     "co_await offload(env, &task);": "offload needs a plain function",
     "co_await with_grace(env.clock, Duration(), &task);": "with_grace needs a Task or an operation",

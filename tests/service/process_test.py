@@ -8,6 +8,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from functools import partial
 
 SUBJECT = sys.argv.pop(1)
 
@@ -35,6 +36,14 @@ class ProcessTest(unittest.TestCase):
             node.send_signal(signal.SIGINT)
             node.send_signal(signal.SIGTERM)
             self.assertIn(node.wait() - 128, (signal.SIGINT, signal.SIGTERM))
+
+    def test_reloads_do_not_stop_a_program_that_asks_for_them_even_under_nohup(self):
+        for action in (signal.SIG_DFL, signal.SIG_IGN):
+            node = self.start("reloads", preexec_fn=partial(signal.signal, signal.SIGHUP, action))
+            for number in [signal.SIGHUP] * 3 + [signal.SIGTERM]:
+                self.assertEqual(node.stdout.readline(), "waiting\n")
+                node.send_signal(number)
+            self.assertEqual(node.wait(), 0)
 
     def test_a_worker_survives_a_closed_pipe_and_its_programs_get_signals(self):
         masks = dict(line.split() for line in self.start("program").communicate()[0].splitlines())

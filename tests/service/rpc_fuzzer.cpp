@@ -1,4 +1,5 @@
-// For libFuzzer. A server and a peer each get a hello and then the input, in a simulated world.
+// For libFuzzer. A server and a peer each get a hello and then the input, in a simulated world. On
+// both, stream 1 is open.
 
 #include <chrono>
 #include <cstdint>
@@ -7,7 +8,7 @@
 #include "piccolo/core/scope.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/rpc/detail/wire.hpp"
-#include "piccolo/rpc/rpc.hpp"
+#include "piccolo/rpc/streams.hpp"
 #include "sample_message.hpp"
 
 namespace piccolo::service_test {
@@ -15,9 +16,27 @@ namespace {
 
 using namespace std::chrono_literals;
 
+struct Talk {
+  static constexpr std::string_view name = "T";
+  using ClientMessage = std::string;
+  using ServerMessage = std::string;
+  static auto fields() { return std::tie(); }
+};
+
+template <class Side>
+Task<void> echo_all(const Talk& /*request*/, Side& stream) {
+  for (;;) {
+    const Result<std::string> message = co_await stream.receive();
+    if (!message) co_return;
+    co_await stream.send(*message);
+  }
+}
+
 Task<void> send_after_hello(Result<Stream> stream, std::uint32_t requests, std::string_view input) {
   std::string bytes;
-  rpc::detail::append_hello(bytes, {1, 10'000, 1000, requests});
+  rpc::detail::append_hello(bytes, {1, 10'000, 1000, requests, rpc::detail::feature_streams});
+  if (requests == 0)
+    rpc::detail::append_frame(bytes, {rpc::detail::Kind::open, 1, 0, Talk::name, "\x80"});
   // With its first bit, the input has its own hello.
   if (!input.empty() && (static_cast<unsigned char>(input.front()) & 1U) != 0) bytes.clear();
   if (!input.empty()) bytes += input.substr(1);
@@ -32,10 +51,14 @@ Task<void> feed(Env& env, std::string_view input) {
   rpc::Server server(env, nullptr, options);
   server.on<Sample>([](Sample request) { return request; });
   rpc::Peer peer(env, HostPort("127.0.0.1", 2), nullptr, options);
+  server.on_stream<Talk>(&echo_all<rpc::ServerStream<Talk>>);
+  const Talk talk;
+  rpc::ClientStream stream(peer, talk);
   auto listener = env.network.listen(2);
   Scope scope(env.executor);
   scope.spawn(server.run(env.network.listen(1).value(), 1s));
   scope.spawn(peer.run());
+  scope.spawn(echo_all(talk, stream));
   auto accepted = co_await listener->accept();
   scope.spawn(send_after_hello(std::move(accepted), 1, input));
   const Sample request;

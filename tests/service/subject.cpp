@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "piccolo/core/offload.hpp"
+#include "piccolo/core/reload_signal.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/serve_options.hpp"
 #include "piccolo/net_real/real_world.hpp"
@@ -54,6 +55,16 @@ void never_return() {
 Task<void> get_stuck(Env& env, const Words& words) {
   if (words.at(1) == "loop") never_return();
   co_await offload(env, &never_return);
+}
+
+// A second after two signals that stop it, a process would be ended by force.
+Task<void> count_reloads(Env& env, const Words& /*words*/) {
+  ReloadSignal reloads(env);
+  for (Result<void> signaled; signaled;) {
+    std::ifstream timers("/proc/self/timers");
+    say(timers.peek() == EOF ? "waiting" : "doomed");
+    signaled = co_await reloads.wait();
+  }
 }
 
 void start_program() {
@@ -104,6 +115,7 @@ int main(int argc, char** argv) try {
   const std::map<std::string, Task<void> (*)(Env&, const Words&)> cases{
       {"thread", &use_from_thread},
       {"stuck", &get_stuck},
+      {"reloads", &count_reloads},
       {"program", &offload_program},
       {"serve", &serve}};
   hold_signals();
