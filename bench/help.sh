@@ -12,7 +12,7 @@ usage: ./dev bench COMMAND [PART] [OPTION...]
   linux    whether the simulated TCP and disk behave like those of Linux (root)
 
 './dev bench COMMAND --help' lists the parts of a command. The results are in
-docs/internals/performance.md and docs/results/benchmarks.md.
+docs/results/benchmarks.md.
 TEXT
 }
 

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Prints the table of docs/internals/performance.md from measurements: table.py [--into PAGE] [--only PATTERN] FILE.json...
+"""Prints the table of docs/results/benchmarks.md from measurements: table.py [--into PAGE] [--only PATTERN] FILE.json...
 
 With --into, replaces the table between the two marks in that file instead. The measurements come from
 `./dev bench micro --json FILE` and `./dev bench micro memory --json FILE`. If several files contain a case, the last one counts.
 
 The page has only the main cases:
 
-    bench/support/table.py --into docs/internals/performance.md --only 'echo/(1|1000)|seeds/.*' all.json
+    bench/support/table.py --into docs/results/benchmarks.md --only 'echo/(1|1000)|seeds/.*' all.json
 """
 
 import argparse

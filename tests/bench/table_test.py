@@ -1,4 +1,4 @@
-"""bench/support/table.py writes measurements as the table of docs/internals/performance.md."""
+"""bench/support/table.py writes measurements as the table of docs/results/benchmarks.md."""
 
 import json
 import tempfile

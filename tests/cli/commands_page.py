@@ -61,17 +61,17 @@ STRESS_DEFAULTS = {"--seeds": "1..1000", "--time-budget": "1m, unless you choose
 
 NOTES = {
     "init": "See [the tutorial](../start/existing-server.md).",
-    "pull": "See [Images](images.md).",
+    "pull": "See [Images](compose.md#images).",
     "cache": "See [The cache](cache.md).",
     "sim": "See [Campaigns](../guide/campaigns.md).",
     "crash-test": "See [Every crash point of a program](../guide/crash-test.md).",
     "stress": "It is a short form of [`piccolo run sim`](#sim), and takes that command's options, with the defaults below. "
               "Put all options before the `--`. The commands `replay`, `shrink`, `when`, `debug` and `diff` can go "
               "there too. See [Find the race in a flaky test](../guide/stress.md).",
-    "merge": "See [Continuous integration](../guide/ci.md).",
+    "merge": "See [Continuous integration](../guide/campaigns.md#continuous-integration).",
     "replay": "See [Replaying a run](../guide/replay.md), and [Exports](exports.md) for the files that it can write.",
     "shrink": "See [Shrinking](../guide/shrinking.md).",
-    "when": "See [the guide to `when`](../guide/when.md).",
+    "when": "See [the guide to `when`](../guide/shrinking.md#finding-the-moment-that-decided-a-failure).",
     "debug": "See [Debugging](../guide/debugging.md).",
     "scenario keys": "See [Scenario files](piccolo-toml.md#scenarios).",
     "demo": "See the [overview of the store](../store/overview.md).",

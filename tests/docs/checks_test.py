@@ -5,6 +5,7 @@ import io
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 import links
 from run_page import Failure, Reader
@@ -28,6 +29,7 @@ class WithFiles(unittest.TestCase):
         return root
 
 
+@mock.patch("outputs.HAS_PROGRAMS_OF_MANUAL", True)
 class Pages(WithFiles):
     def follow(self, page, is_strict=True):
         root = self.directory({"page.md": page, "other.md": NOTES + block("sh", "false"), "a prefix/share/data": "installed"})
@@ -41,7 +43,7 @@ class Pages(WithFiles):
             NOTES + block("text excerpt=notes", "one", "// …", "three"),
             block("text source=LICENSE", "Apache License"),
             block("console exit=3", "$ echo unchecked", "$ echo a >&2; (exit 3)", "…", "a", "…"),
-            block("console sample=0", "$ seq -f 'a %g' 2", "a 1,000", "  other"),
+            block("console sample=0", "$ seq -f 'a %g' 2", "a 1,000", "  …"),
             block("console exit=1,0", "$ false", "$ cat /usr/local/share/data", "installed"),
             block("console", "$ echo '1/9 seeds, 0 failed, 1/s' >&2; echo done", "done"),
             block("sh", "printf 'a = 1  # one\\n# two\\nb = 2' > f") + block("toml excerpt=f", "a = 1", "b = 2"),
@@ -71,6 +73,7 @@ class Pages(WithFiles):
             (block("console", "output"), "begins with"),
             (block("console", "$ ./dev test", "passed"), "cannot be checked"),
             (block("console sample=0", "$ echo a 1", "b 1"), "b 1"),
+            (block("console sample=0", "$ echo a 1", "a 2", "  because"), "because"),
             (block("console exit=1", "$ true"), "exited with 0 instead of 1"),
             (block("console exit=1", "$ false", "$ false"), "exited with 1 instead of 0"),
             (block("console exit=0,0", "$ true"), "2 exit codes for 1"),
@@ -98,6 +101,17 @@ class Pages(WithFiles):
                 with self.assertRaises(Failure) as raised:
                     self.follow(page)
                 self.assertIn(message, str(raised.exception))
+
+    def test_an_update_replaces_outputs_and_keeps_omissions(self):
+        command = "$ printf '%s\\n' start 'seed 4 failed' '  it lost a file' '  theme: disks' more end"
+        before = [("console", "$ seq 2", "7", "$ echo unchecked"), ("console sample=0", command, "…", "seed 3 failed", "  why",
+                                                                    "  theme: disks again", "…")]
+        after = [("console", "$ seq 2", "1", "2", "$ echo unchecked"),
+                 ("console sample=0", command, "…", "seed 4 failed", "  it lost a file", "  theme: disks", "…")]
+        page = self.directory({"page.md": "text\n".join(block(*each) for each in before)}) / "page.md"
+        with contextlib.redirect_stdout(io.StringIO()):
+            Reader(page.parent, self.directory({}), updates=True).read(page)
+        self.assertEqual(page.read_text(encoding="utf-8"), "text\n".join(block(*each) for each in after))
 
     def test_only_tutorials_must_be_checked_in_full(self):
         self.assertEqual(self.follow(block("toml", "a = 1") + block("sh not-run=needs root", "false") + COMPILE, False), 1)

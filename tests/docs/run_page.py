@@ -1,8 +1,9 @@
 """Follows a page from top to bottom in an empty directory, with the Piccolo that is installed in PREFIX.
 
-  run_page.py [--show] PREFIX PAGE
+  run_page.py [--show] [--update] PREFIX PAGE
 
---show prints the output of each command, to paste into the page, and goes on after a mismatch.
+--show prints the output of each command, and goes on after a mismatch. --update writes the outputs into the page, and keeps
+its omissions; read the changes, and the text around them.
 Needs Debian's python3-markdown-it. The words after the language of a code block say what it is:
 
   file=NAME     the content of this file, which the paragraph before the block must name. It is executable if it begins with #!
@@ -15,7 +16,7 @@ Needs Debian's python3-markdown-it. The words after the language of a code block
                 A line `…` omits lines. Real times in a summary need not match. What follows a prompt `(gdb) ` is typed.
                 exit=N is the exit code of the last command, and exit=N,N,... that of each
                 sample=N in its place marks output that varies, such as with the versions of Debian's programs: each shown line
-                that is not indented must occur somewhere, with any numbers
+                must occur somewhere, with any numbers. Elsewhere than on Debian 12, indented lines need not
   not-run=REASON  commands that no test can run here, such as those of systemd
 
 Other blocks are illustrations, which are not checked. The README and docs/start may have neither those nor `not-run`; their
@@ -39,47 +40,19 @@ import tomllib
 from pathlib import Path
 
 from markdown_it import MarkdownIt
+from outputs import GAP, HAS_PROGRAMS_OF_MANUAL, difference, lines_of, mismatch, updated
 from page_shell import Shell
 
 CHECKOUT = Path(__file__).resolve().parent.parent.parent
 ELSEWHERE = tomllib.loads(Path(__file__).with_name("elsewhere.toml").read_text(encoding="utf-8"))
-GAP = "…"
 # Whether these lines appear depends on real time.
 PROGRESS = re.compile(r"^(?:[\d,]+/[\d,]+ seeds, |shrinking .*, \d+ runs, ).*\n", re.MULTILINE)
-REAL_TIME = re.compile(r"\([\d.]+ s, [\d.,]+ seeds/s\)")
-NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]*\d[0-9a-f]*\b|\d+")
 HOME = "/home/me"
 PROMPT = "(gdb) "
 
 
 class Failure(Exception):
     pass
-
-
-def lines_of(text):
-    return [" ".join(REAL_TIME.sub("(real time)", line).split()) for line in text.splitlines() if line.strip()]
-
-
-def mismatch(shown, actual):
-    """The first of the shown lines that does not match, or None."""
-    ends = {0}  # how many actual lines the shown ones so far can stand for
-    for line in shown:
-        if line == GAP:
-            ends = set(range(min(ends), len(actual) + 1))
-            continue
-        ends = {end + 1 for end in ends if end < len(actual) and actual[end] == line}
-        if not ends:
-            return line
-    return None if len(actual) in ends else "(nothing more)"
-
-
-def missing_from_sample(shown, actual):
-    """The first of the shown lines that is not indented and has no counterpart, or None."""
-    def shape(line):
-        line = re.sub(r"#(?:[.,]#)*(?:[num]?s\b)?", "#", NUMBER.sub("#", " ".join(line.split())))
-        return re.sub(r"(# \w+)s\b", r"\1", line)  # 1 fault, 2 faults
-    shapes = set(map(shape, actual.splitlines()))
-    return next((line for line in shown.splitlines() if line != GAP and line[:1].strip() and shape(line) not in shapes), None)
 
 
 def commands_of(language, text):
@@ -118,10 +91,12 @@ def blocks_of(page):
 
 
 class Reader:
-    def __init__(self, prefix, home, is_strict=True, shows=False):
+    def __init__(self, prefix, home, is_strict=True, shows=False, updates=False):
         self.prefix, self.home, self.is_strict, self.shows = prefix, home, is_strict, shows
         self.uncompiled = set()
         self.mismatches = 0
+        self.updates = updates
+        self.new_blocks = []  # the line of its fence, and its old and new text
         self.shell = None
 
     def read(self, page):
@@ -136,7 +111,10 @@ class Reader:
             "COLUMNS": "200",
         }
         with Shell(self.home, environment) as self.shell:
-            return self.follow(page)
+            count = self.follow(page)
+        if self.new_blocks:
+            page.write_text(with_blocks(page.read_text(encoding="utf-8"), self.new_blocks), encoding="utf-8")
+        return count
 
     def follow(self, page, only_files=False):
         count = 0
@@ -151,8 +129,8 @@ class Reader:
                     self.write(language, kind, value, text, paragraph)
                 elif only_files or self.is_left_out(language, kind, value):
                     continue
-                else:
-                    self.check(language, kind, value, text)
+                elif (new := self.check(language, kind, value, text)) and self.updates and language == "console":
+                    self.new_blocks.append((line, text, new))
                 count += 1
             except (Failure, OSError) as failure:
                 raise Failure(f"{page}:{line}: error: {failure}") from None
@@ -191,6 +169,7 @@ class Reader:
         return list(self.home.rglob(f"{Path(name).name}.o" if name.endswith(".cpp") else "*.cpp.o"))
 
     def check(self, language, kind, value, text):
+        """For a block of commands, returns what it should show."""
         if kind in ("excerpt", "source"):
             whole = ((self.shell.directory() if kind == "excerpt" else CHECKOUT) / value).read_text(encoding="utf-8")
             if language == "toml":
@@ -198,23 +177,23 @@ class Reader:
             shown = [GAP if line == f"// {GAP}" else line for line in lines_of(text)]
             if line := mismatch([GAP, *shown, GAP], lines_of(whole)):
                 raise Failure(f"{value} does not have this line at that place: {line}")
-        elif (language, kind) in (("sh", ""), ("console", ""), ("console", "exit"), ("console", "sample")):
+            return None
+        if (language, kind) in (("sh", ""), ("console", ""), ("console", "exit"), ("console", "sample")):
             commands = commands_of(language, text)
             codes = value.split(",") if value else ["0"]
             codes = ["0"] * (len(commands) - 1) + codes if len(codes) == 1 else codes
             if len(codes) != len(commands):
                 raise Failure(f"{len(codes)} exit codes for {len(commands)} commands")
-            for (command, shown), code in zip(commands, codes):
-                self.run(command, shown, code, kind == "sample")
-        else:
-            raise Failure("the test cannot check this kind of block: see tests/docs/run_page.py")
+            return "".join(f"$ {command}\n" + self.run(command, shown, code, kind == "sample")
+                           for (command, shown), code in zip(commands, codes))
+        raise Failure("the test cannot check this kind of block: see tests/docs/run_page.py")
 
     def run(self, command, shown, code, is_sample):
         if without_comment(command) in ELSEWHERE:
             if shown.strip() or code != "0":
                 raise Failure(f"`{command}` is not run here, so its result cannot be checked")
             print(f"not run here: {command}", flush=True)
-            return
+            return shown
         if re.match(r"(sudo|\./dev)\b", command):
             raise Failure(f"`{command}` cannot run here: see tests/docs/elsewhere.toml")
         print(f"$ {command}", flush=True)
@@ -225,6 +204,8 @@ class Reader:
         if without_comment(command).endswith(" &"):
             self.wait_for(done, shown, is_sample)
         output = with_echo(self.output_of(done), typed)
+        if self.updates and shown.strip() and str(done.code) == code:
+            shown = updated(shown, output, is_sample)
         line = shown.strip() and difference(shown, output, is_sample)
         problem = f"the page shows this for `{command}`: {line}\nThe output is" if line else ""
         if str(done.code) != code:
@@ -235,13 +216,14 @@ class Reader:
         elif problem:
             raise Failure(f"{problem}:\n{output}")
         self.uncompiled = {name for name in self.uncompiled if not self.objects(name)}
+        return shown
 
     def output_of(self, done):
         return PROGRESS.sub("", done.output()).replace(str(self.prefix), "/usr/local").replace(str(self.home), HOME)
 
     def wait_for(self, job, shown, is_sample):
         """Until a background job has printed the shown lines, or will not."""
-        deadline = time.monotonic() + (10 if self.shows else 300)
+        deadline = time.monotonic() + (10 if self.shows or self.updates else 300)
         while shown.strip() and difference(shown, self.output_of(job), is_sample):
             if not self.shell.last_job_runs() or time.monotonic() > deadline:
                 return
@@ -254,8 +236,12 @@ def with_echo(output, typed):
     return first + "".join(PROMPT + line + part for line, part in zip(typed, rest))
 
 
-def difference(shown, output, is_sample):
-    return missing_from_sample(shown, output) if is_sample else mismatch(lines_of(shown), lines_of(output))
+def with_blocks(page, blocks):
+    lines = page.splitlines(keepends=True)
+    for fence, old, new in reversed(blocks):
+        indent = lines[fence - 1].partition("`")[0]
+        lines[fence:fence + old.count("\n")] = [(indent + each).rstrip() + "\n" for each in new.splitlines()]
+    return "".join(lines)
 
 
 def changed(text, diff):
@@ -272,12 +258,15 @@ def changed(text, diff):
 def main():
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument("--show", action="store_true")
+    parser.add_argument("--update", action="store_true")
     parser.add_argument("prefix", type=Path)
     parser.add_argument("page", type=Path)
     options = parser.parse_args()
     is_strict = options.page.name == "README.md" or options.page.resolve().parent.name == "start"
+    if not HAS_PROGRAMS_OF_MANUAL:
+        print("not compared, because this is not Debian 12: the indented lines of samples")
     with tempfile.TemporaryDirectory() as directory:
-        reader = Reader(options.prefix.resolve(), Path(directory).resolve(), is_strict, options.show)
+        reader = Reader(options.prefix.resolve(), Path(directory).resolve(), is_strict, options.show, options.update)
         try:
             count = reader.read(options.page)
         except Failure as failure:

@@ -1,4 +1,4 @@
-// The format of explanations, and the example in docs/guide/linearizability.md.
+// The format of explanations, and the example in docs/guide/worlds.md.
 
 #include <algorithm>
 #include <fstream>
@@ -65,7 +65,7 @@ std::size_t widest_line(const std::string& text) {
 }  // namespace
 
 TEST_CASE("the example in the documentation equals this one and its output") {
-  const std::string docs = file_text("docs/guide/linearizability.md");
+  const std::string docs = file_text("docs/guide/worlds.md");
   const std::string here = file_text("tests/sim/linearizability_docs_test.cpp");
   CHECK(between(docs, "```cpp\n", "```") ==
         between(here, "// The example begins.\n", "  // The example ends."));

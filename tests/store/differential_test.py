@@ -3,7 +3,7 @@
 No reply depends on real time: a deadline has long passed, or is weeks away from the present and from every other one.
 More seeds: SEEDS=100 SERVER=build/release/bin/store_bare_server python3 tests/store/differential_test.py
 
-Redis' own tests are not part of this. The count in docs/internals/store-tests.md is for the files type/string, type/incr,
+Redis' own tests are not part of this. The count in docs/internals/store.md is for the files type/string, type/incr,
 type/hash, type/zset, keyspace, expire, multi, scan, scripting, pubsub and protocol of Redis 7.0.15, against one member, with
 --singledb --ignore-encoding --ignore-digest --durable. The harness reconnects after a failed test, and itself answers OK to
 DEBUG and to settings of encodings. It skips functions, slow tests, those of the protocol that need DEBUG, and those that need

@@ -1,6 +1,6 @@
 #pragma once
 
-// The directory with imported images; docs/reference/images.md describes it. Each file appears
+// The directory with imported images; docs/reference/compose.md describes it. Each file appears
 // atomically, and after those that it names. Nothing is synced: what a power loss has cut short
 // counts as missing. Functions throw std::system_error.
 

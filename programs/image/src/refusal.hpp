@@ -1,6 +1,6 @@
 #pragma once
 
-// The limits of an image, which docs/reference/images.md lists, and the usual errors.
+// The limits of an image, which docs/reference/compose.md lists, and the usual errors.
 
 #include <cstddef>
 #include <cstdint>

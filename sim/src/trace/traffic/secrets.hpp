@@ -1,7 +1,7 @@
 #pragma once
 
 // Masks passwords, tokens and cookies by the names before them, and the passwords of URLs.
-// docs/reference/replay.md lists the rules.
+// docs/guide/replay.md lists the rules.
 
 #include <cstdint>
 #include <optional>

@@ -16,7 +16,7 @@ namespace piccolo::sim {
 using StoreProgram =
     std::function<Task<Result<void>>(Env& env, NodeConfig config, store::StoreObserver* observer)>;
 
-// The world `store` (docs/internals/store-tests.md). Its parameters are `nodes`, 1 to 9; `clients`,
+// The world `store` (docs/internals/store.md). Its parameters are `nodes`, 1 to 9; `clients`,
 // 1 to 16; `administrators`, 0 or 1; `audits`, 0 or 1: whether copies of the disks are checked; and
 // `tls`, 0 or 1.
 WorldDescription store_world();
