@@ -60,7 +60,9 @@ void Board::merge(Value value) {
 }
 
 Task<Result<void>> Board::publish(std::string topic, std::string text) {
-  const std::uint64_t version = values_[topic].version + 1;
+  // The time lets it win against older values that this node has not heard of yet.
+  const auto now = static_cast<std::uint64_t>(env_.clock.wall_now().time_since_epoch().count());
+  const std::uint64_t version = std::max(values_[topic].version + 1, now);
   merge({std::move(topic), std::move(text), version});
   const std::uint64_t change = last_change_;
   Result<void> waited;

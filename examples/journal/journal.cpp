@@ -66,6 +66,8 @@ class Primary {
     rpc::ClientStream stream(backup, Replicate());
     const auto first = co_await stream.receive();
     if (!first) co_return;
+    if (first->durable > records_.added())
+      co_return env_.log.error("A backup has more records than this primary; make it the primary");
     note_copied(first->durable);
     co_await race(env_.executor, send_records(stream, first->durable + 1), count_copies(stream));
   }

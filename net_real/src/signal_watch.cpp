@@ -89,7 +89,9 @@ SignalWatch::~SignalWatch() {
 void SignalWatch::share_with_program() noexcept {
   if (&older_asio_handler == nullptr && &newer_asio_handler == nullptr) return;
   for (std::size_t index = 0; index < numbers.size(); ++index) {
-    if (numbers[index] == SIGHUP && before_[index].sa_handler == SIG_IGN) continue;
+    if (numbers[index] == SIGHUP && before_[index].sa_handler == SIG_IGN &&
+        !reports_ignored_hangups_)
+      continue;
     const struct sigaction now = action_of(numbers[index]);
     const bool has_set = is_of_programs_asio(now.sa_handler);
     if (!has_set && now.sa_handler != SIG_DFL) continue;
@@ -101,6 +103,7 @@ void SignalWatch::share_with_program() noexcept {
 void SignalWatch::report_ignored_hangups() {
   const struct sigaction now = action_of(SIGHUP);
   if (now.sa_handler != SIG_IGN) return;
+  reports_ignored_hangups_ = true;
   signals_.add(SIGHUP);
   take_signal(SIGHUP, now);
 }

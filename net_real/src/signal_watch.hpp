@@ -39,6 +39,7 @@ class SignalWatch {
 
   std::array<struct sigaction, numbers.size()> before_{};
   sigset_t mask_before_{};
+  bool reports_ignored_hangups_ = false;
   SignalSet signals_;
   std::function<void(int)> on_signal_;
 };

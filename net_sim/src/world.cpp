@@ -167,7 +167,7 @@ void World::reload(ProcessId process) {
   PICCOLO_ASSERT(
       alive->is_cxx,
       "`reload` is for C++ programs; give an existing program an action that runs `kill -HUP`");
-  alive->workers.hang_up(alive->log, [alive] { alive->ask_to_stop(); });
+  alive->workers.hang_up(alive->log, [this, process] { stop(process); });
 }
 
 bool World::has_joined(ProcessId process, ProcessId peer) const {
@@ -175,6 +175,9 @@ bool World::has_joined(ProcessId process, ProcessId peer) const {
   const auto& connections = impl_->process(process).alive->workers.peer_connections;
   const auto& ends = impl_->process(peer).alive->ends;
   return std::any_of(ends.begin(), ends.end(), [&](const TcpEnd* end) {
+    if (end->state() != TcpEnd::State::established || end->connection().forgotten ||
+        end->connection().severed)
+      return false;
     const Endpoint from = end->remote_endpoint().canonical();
     return connections.contains({from, end->local_endpoint().canonical()}) &&
            (!from.address.is_loopback() || process_host(process) == process_host(peer));

@@ -123,6 +123,40 @@ TEST_CASE("a group follows a member to its new address, and forgets the old one"
   CHECK(log.contains("Lost peer [10.0.0.2:7000]: it was removed"));
 }
 
+TEST_CASE("a connection that a gateway has forgotten does not count, and is replaced") {
+  const auto node = [](Env& env) { return plain_node(env, by_name()); };
+  log_of(node, [](World& world) {
+    CHECK((world.run_until(TimePoint(5s)) && world.has_joined(0, 1)));
+    world.inject(ForgetFlows{0, 1});
+    CHECK(!world.has_joined(0, 1));
+    CHECK((world.run_until(TimePoint(50s)) && world.has_joined(0, 1)));
+  });
+}
+
+TEST_CASE("a peer with two names keeps the one under which it has joined") {
+  const auto node = [](Env& env) {
+    return rpc_node(env, PeerOptions(7000, {{"10.0.0.2", 7000}, {"n2", 7000}}));
+  };
+  const std::string log = log_of(node, [](World& world) {
+    for (const Duration at : {10s, 21s, 32s}) {
+      CHECK(world.run_until(TimePoint(at)));
+      world.restart(1);
+    }
+  });
+  CHECK(log.contains("Connected to peer [10.0.0.2:") != log.contains("Connected to peer [n2:"));
+}
+
+TEST_CASE("a second node of a machine only climbs to a port that is listed for it") {
+  const auto node = [](Env& env) { return rpc_node(env, PeerOptions(7000, {{"n1", 7001}})); };
+  log_of(node, [&](World& world) {
+    CHECK(world.run_until(TimePoint(1s)));
+    for (const HostId host : {0U, 1U})
+      world.start(world.add_process(host, fmt::format("second{}", host), node));
+    CHECK(world.run_until(TimePoint(5s)));
+    CHECK((world.last_port(3) == 7001 && world.last_port(4) == 0));
+  });
+}
+
 TEST_CASE("a group among the hosts gets a warning") {
   const auto node = [](Env& env) { return rpc_node(env, PeerOptions(7000, {{"all", 7000}})); };
   CHECK(log_of(node, [](World&) {}).contains("move it from `hosts` to `groups`"));

@@ -56,6 +56,10 @@ BOTH_WORLDS("a set climbs to a free port, leaves itself out, and takes two names
   CHECK(reply == "works");
   reply = co_await peers.find(own)->call(request, 1h);
   CHECK(outcome(reply) == "not_connected");
+  const HostPort own_name("localhost", own.port);
+  peers.add(own_name);
+  reply = co_await peers.find(own_name)->call(request, 1h);
+  CHECK(outcome(reply) == "not_connected");
   MetricsWriter metrics;
   peers.write_metrics(metrics);
   CHECK(metrics.text().contains("\npeers_connected 1\n"));

@@ -60,18 +60,23 @@ bool PeerDialer::any_is_self(std::span<const Endpoint> targets) {
   return true;
 }
 
+bool PeerDialer::claim(std::span<const Endpoint> addresses) {
+  claim_.reset();
+  return static_cast<bool>(claim_.emplace(table_.claim(addresses)));
+}
+
 // Tries the addresses of the host in turn until one answers.
 Task<PeerDialer::Attempt> PeerDialer::try_host() {
   auto targets = co_await with_timeout(env_.clock, timing_.connect_timeout,
                                        env_.network.resolve(host_.host, host_.port));
+  claim_.reset();
   if (!targets) {
     env_.log.debug("Resolving [{}] failed: {}", host_, in_words(targets.error()));
     lookup_failed(targets.error());
     co_return Attempt::failed;
   }
   if (any_is_self(*targets)) co_return Attempt::is_self;
-  const PeerTable::Claim claim = table_.claim(*targets);
-  if (!claim) co_return Attempt::claimed;
+  if (!claim(*targets)) co_return Attempt::claimed;
   resolved(*targets);
   std::error_code error;
   for (const Endpoint& target : *targets) {
@@ -96,6 +101,7 @@ Task<void> PeerDialer::run() {
     } catch (...) {
       handle_failure(env_.failures, std::current_exception());
     }
+    if (!keeps_claim_) claim_.reset();
     if (result == Attempt::is_self && !was_self_) {
       env_.log.info("Not connecting to [{}]: that is this node", host_);
     }

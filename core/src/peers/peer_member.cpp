@@ -29,7 +29,7 @@ void PeerMember::hides_other_node(const Endpoint& other) {
 
 void PeerMember::join() {
   set_.connected_.insert(host_);
-  has_joined_ = true;
+  has_joined_ = keeps_claim_ = true;
   last_error_.clear();
   ++set_.joins_;
   if (env_.workers != nullptr) env_.workers->peer_joined(local_, remote_);
@@ -66,6 +66,7 @@ Task<void> PeerMember::until_moved() {
                                              env_.network.resolve(host_.host, host_.port));
     if (found && std::ranges::count(*found, remote_.canonical(), &Endpoint::canonical) == 0)
       co_return;
+    if (found && !claim(*found)) claim({&remote_, 1});
   }
 }
 

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "piccolo/core/detail/peer_member.hpp"
+#include "piccolo/core/with_timeout.hpp"
 
 namespace piccolo {
 
@@ -23,11 +24,38 @@ PeerOptions checked_peer_options(PeerOptions options) {
   return options;
 }
 
-std::uint16_t last_port_to_try(const Address& own, std::vector<HostPort> listed,
-                               const std::vector<HostPort>& groups) {
-  listed.insert(listed.end(), groups.begin(), groups.end());
-  if (own.is_loopback() || listed.empty()) return UINT16_MAX;
-  return std::ranges::max_element(listed, {}, &HostPort::port)->port;
+// The highest port at which others look for a node on this machine.
+Task<std::uint16_t> last_port_to_try(Env& env, const PeerOptions& options, Endpoint first,
+                                     std::vector<HostPort> hosts) {
+  const std::vector<HostPort>& groups = options.discovery.groups;
+  if (first.address.is_loopback() || (hosts.empty() && groups.empty())) co_return UINT16_MAX;
+  std::uint16_t last = first.port;
+  for (const HostPort& each : groups) last = std::max(last, each.port);
+  const auto local = env.network.local_addresses().value_or(std::vector<Address>());
+  for (const HostPort& each : hosts) {
+    if (each.port <= last) continue;
+    const auto found = co_await with_timeout(env.clock, options.timing.connect_timeout,
+                                             env.network.resolve(each.host, each.port));
+    Self there;
+    there.listening_on(Endpoint(first.address, each.port));
+    const auto is_here = [&](const Endpoint& target) { return there.is_self(target, local); };
+    if (found && std::ranges::any_of(*found, is_here)) last = each.port;
+  }
+  co_return last;
+}
+
+Task<Result<Listener>> bind_for_peers(Env& env, const PeerOptions& options,
+                                      std::vector<HostPort> hosts) {
+  const Result<Endpoint> first = co_await detail::resolve_bind_host(env, options.discovery);
+  if (!first) co_return failure(first.error());
+
+  // The lookups can be slow, and are only needed if the port is taken.
+  if (Result<Listener> listener = env.network.listen(*first)) {
+    env.log.info("Server bound on {}", listener->local_endpoint());
+    co_return std::move(listener);
+  }
+  const std::uint16_t last = co_await last_port_to_try(env, options, *first, std::move(hosts));
+  co_return detail::bind_first_free(env, *first, last);
 }
 
 bool is_passing(const std::error_code& error) noexcept {
@@ -72,16 +100,12 @@ BasicPeerSet::BasicPeerSet(Env& env, PeerOptions options)
 
 Task<Result<Listener>> BasicPeerSet::listen() {
   for (;;) {
-    const Result<Endpoint> at = co_await detail::resolve_bind_host(env_, options_.discovery);
+    Result<Listener> listener = co_await bind_for_peers(env_, options_, hosts());
     PICCOLO_ASSERT(!list_.has_started(),
                    "await `listen` of a set of peers before its `run`, or it connects to itself");
-    Result<Listener> listener =
-        at ? detail::bind_first_free(
-                 env_, *at, last_port_to_try(at->address, hosts(), options_.discovery.groups))
-           : failure(at.error());
     if (listener) {
       self_.listening_on(listener->local_endpoint());
-      bound_ = at->address;
+      bound_ = listener->local_endpoint().address;
     }
     if (listener || !is_passing(listener.error())) co_return std::move(listener);
     if (listener.error() == std::errc::address_in_use)

@@ -2,8 +2,8 @@
 
 // The buffers and the flow control of streams, as both sides need them.
 //
-// A side only gives credit for bytes that it has memory for. So a connection can always read on,
-// and a slow stream delays nothing else.
+// A side only gives credit for bytes that it has memory for. So a slow stream never stops its
+// connection.
 
 #include <map>
 #include <optional>

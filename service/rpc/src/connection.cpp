@@ -185,7 +185,9 @@ bool Connection::make_room() {
         length_bytes + big_endian({reinterpret_cast<const char*>(first), length_bytes});
     size =
         unread < unproven_bytes_max ? std::clamp(frame, idle_bytes_max, unproven_bytes_max) : frame;
-    if (size > idle_bytes_max && !owner_.may_buffer(size - input_bytes())) return false;
+    // Handlers of calls may wait for the data of a stream, so that must not wait for them.
+    const bool is_data = static_cast<Kind>(first[length_bytes]) == Kind::data;
+    if (size > idle_bytes_max && !is_data && !owner_.may_buffer(size - input_bytes())) return false;
     note_size(frame);
   }
   ByteBuffer other;

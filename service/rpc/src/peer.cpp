@@ -106,7 +106,7 @@ Task<std::error_code> Peer::Impl::use(Stream stream, bool is_wrapped, Scope& lin
     if (status_.opened_at && !std::exchange(has_told, true)) opened();
     if (status_.retired) co_return status_.retired;
     if (std::exchange(status_.may_have_moved, false)) {
-      co_await leave_if_moved(remote);
+      co_await with_timeout(env_.clock, options_.retry_max, leave_if_moved(remote));
       continue;
     }
     const Result<void> waited = co_await status_.changed.wait();

@@ -27,6 +27,7 @@ class Peer::Impl {
   Task<std::error_code> use(Stream stream, bool is_wrapped, Scope& links,
                             const std::function<void()>& opened);
   void end() noexcept;
+  bool has_ended() const noexcept { return queue_.has_started && !is_running_; }
 
   std::unique_ptr<detail::MessagePipe> open_stream(std::string_view name, std::string body,
                                                    Duration timeout);
@@ -43,7 +44,6 @@ class Peer::Impl {
  private:
   Task<Result<Stream>> connect();
   Task<std::error_code> use_connection(Scope& links);
-  bool has_ended() const noexcept { return queue_.has_started && !is_running_; }
   void log_end(const std::error_code& why);
   piccolo::detail::RetryDelays retry_delays() const;
 

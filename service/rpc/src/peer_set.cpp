@@ -39,6 +39,16 @@ class RpcMember final : public piccolo::detail::PeerMember {
     return is_canceled(error) || error == Error::shutting_down;
   }
 
+  // Calls need not wait for a connection that nobody attempts.
+  void left_out() override {
+    PeerMember::left_out();
+    detail::Access::of(peer_).end();
+  }
+  void resolved(std::span<const Endpoint> addresses) override {
+    PeerMember::resolved(addresses);
+    if (Peer::Impl& peer = detail::Access::of(peer_); peer.has_ended()) peer.begin();
+  }
+
   void opened() {
     join();
     if (each_ && !std::exchange(runs_each_, true)) tasks_.spawn(run_each());

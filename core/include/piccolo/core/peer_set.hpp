@@ -56,8 +56,9 @@ class BasicPeerSet {
   // so that the set knows this node; a client leaves it out.
   //
   // Other machines only try the ports that they have listed. So it climbs no higher than the ports
-  // in `hosts` and `groups`, unless there are none or `bind_host` is a loopback address. It waits
-  // for a free port, for descriptors and for the name server. It logs other errors, and fails.
+  // of `groups`, and of this machine in `hosts`, unless both lists are empty or `bind_host` is a
+  // loopback address. It waits for a free port, for descriptors and for the name server. It logs
+  // other errors, and fails.
   Task<Result<Listener>> listen();
 
   // These work before and during `run`, and return false if nothing has changed. Removing a host

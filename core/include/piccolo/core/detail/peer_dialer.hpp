@@ -2,6 +2,7 @@
 
 // Keeps one host connected, unless it is this node, or is connected under another name.
 
+#include <optional>
 #include <span>
 
 #include "piccolo/core/detail/peer_table.hpp"
@@ -34,9 +35,13 @@ class PeerDialer {
   // The host is left out as this node, but it has an address of another machine too.
   virtual void hides_other_node(const Endpoint& /*other*/) {}
 
+  // Replaces its claim. Returns false if another name has one of the addresses.
+  bool claim(std::span<const Endpoint> addresses);
+
   Env& env_;
   const HostPort host_;
   const TimingConfig& timing_;
+  bool keeps_claim_ = false;  // between attempts, so that a peer does not change its name
 
  private:
   enum class Attempt : std::uint8_t {
@@ -52,6 +57,7 @@ class PeerDialer {
 
   const Self& self_;
   PeerTable& table_;
+  std::optional<PeerTable::Claim> claim_;
   bool was_self_ = false;
 };
 

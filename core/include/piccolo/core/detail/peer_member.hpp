@@ -30,14 +30,14 @@ class PeerMember : public PeerDialer {
   virtual bool is_planned(const std::error_code& error) const noexcept {
     return is_canceled(error);
   }
+  void resolved(std::span<const Endpoint> /*addresses*/) override { set_.left_out_.erase(host_); }
+  void left_out() override { set_.left_out_.insert(host_); }
   void join();
 
  private:
   Task<Result<void>> use(Stream stream) final;
   void lookup_failed(const std::error_code& error) final { connect_failed(error); }
   void connect_failed(const std::error_code& error) final;
-  void resolved(std::span<const Endpoint> /*addresses*/) final { set_.left_out_.erase(host_); }
-  void left_out() final { set_.left_out_.insert(host_); }
   void hides_other_node(const Endpoint& other) final;
   Task<void> until_moved();
   void leave() noexcept;

@@ -14,9 +14,11 @@
 //   rpc::ClientStream stream(peer, Tail{7});
 //   const Result<std::string> line = co_await stream.receive();
 //
-// Messages arrive once and in order, until the stream ends. **Only `Errc::end_of_stream` means that
-// all have arrived.** A message that is too long or cannot be decoded ends the stream, with
-// `message_too_long` or `bad_message`.
+// Messages arrive once and in order, until the stream ends. Only `Errc::end_of_stream` means that
+// all of the other side's messages have arrived. A handler may succeed without reading all of the
+// client's. A message that is too long or cannot be decoded ends the stream, with
+// `message_too_long` or `bad_message`. `race` drops the results of its losers, so a `receive` can
+// lose its message there.
 //
 // `send` encodes its message at once, and throws like `Codec::encode`. It waits while the receiver
 // is a window behind. Its success only means that the message is queued. A `send` or `receive` that
