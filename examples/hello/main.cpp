@@ -1,6 +1,7 @@
 // A server and a client that greet each other every second. `hello real` runs both on the loopback
-// of this machine, and `hello sim --seeds 1..100` runs them in simulated worlds with all faults.
+// of this machine, and `hello sim --seeds 1..100` runs them in the simulator with all faults.
 
+#include "piccolo/core/serve_connections.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/sim.hpp"
 
@@ -24,19 +25,8 @@ Task<void> talk(Env& env, Stream stream, int& hellos) {
 
 Task<void> server(Env& env) {
   int hellos = 0;
-  Scope clients(env.executor);
-  for (;;) {
-    auto listener = env.network.listen(port);
-    if (!listener) env.log.warn("Cannot listen: {}", in_words(listener.error()));
-    while (listener) {
-      auto stream = co_await listener->accept();
-      if (!stream) break;
-      clients.spawn(talk(env, std::move(*stream), hellos));
-    }
-    const auto slept = co_await env.clock.sleep_for(1s);  // then try again
-    if (!slept) break;
-  }
-  co_await clients.join();
+  const auto greet = [&](Stream stream) { return talk(env, std::move(stream), hellos); };
+  co_await serve_connections(env, Endpoint(Address(), port), greet);
 }
 
 Task<void> client(Env& env, std::string host, int& hellos) {
