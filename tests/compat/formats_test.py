@@ -1,4 +1,4 @@
-"""Each version of a format that the source writes has a sample. CONTRIBUTING.md says how to add one."""
+"""Each version of a format that the source writes has a sample. docs/internals/extending.md says how to add one."""
 
 import json
 import re
@@ -43,7 +43,7 @@ def formats_in_samples():
 
 class FormatsTest(unittest.TestCase):
     def test_each_format_has_a_sample(self):
-        self.assertEqual(formats_in_source() - formats_in_samples(), set(), "add a sample: see CONTRIBUTING.md")
+        self.assertEqual(formats_in_source() - formats_in_samples(), set(), "add a sample: see docs/internals/extending.md")
 
     def test_the_search_finds_each_format(self):
         self.assertEqual({name for name, _ in formats_in_samples()} - {name for name, _ in formats_in_source()}, set())

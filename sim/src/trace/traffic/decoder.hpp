@@ -1,6 +1,6 @@
 #pragma once
 
-// Turns the bytes of a connection into messages. CONTRIBUTING.md says how to add a protocol.
+// Turns the bytes of a connection into messages. To add a protocol: docs/internals/extending.md.
 
 #include <cstddef>
 #include <cstdint>
