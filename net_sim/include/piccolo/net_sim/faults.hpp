@@ -4,7 +4,7 @@
 // effects are in net_sim/src/faults, the lines of text and random choices in sim/src/faults/kinds.
 //
 // To add a kind, add an entry in fault_kinds.hpp and a value type here, and list that type in
-// `detail::LaterFault`. docs/internals/extending.md has the details.
+// `detail::LaterFault`. CONTRIBUTING.md has the details.
 
 #include <cstdint>
 #include <functional>
