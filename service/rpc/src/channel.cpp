@@ -6,15 +6,28 @@
 
 namespace piccolo::rpc::detail {
 
-void ByteQueue::add(std::string_view first, std::string_view second) {
-  const std::size_t more = first.size() + second.size();
-  if (bytes_.size() + more > bytes_.capacity()) {
-    if (begin_ >= size()) bytes_.erase(0, std::exchange(begin_, 0));
-    if (bytes_.size() + more > bytes_.capacity())
-      bytes_.reserve(std::max(bytes_.size() + more, 2 * bytes_.size()));
-  }
-  bytes_.append(first).append(second);
-  total_ += more;
+constexpr std::size_t data_header_bytes = length_bytes + sizeof(Frame::kind) + sizeof(Frame::id);
+
+void ByteQueue::add(std::string_view more) {
+  if (bytes_.size() + more.size() > bytes_.capacity() && begin_ >= size())
+    bytes_.erase(0, std::exchange(begin_, 0));
+  bytes_ += more;
+  total_ += more.size();
+}
+
+void ByteQueue::add(std::string&& more, std::size_t spare) {
+  if (size() > 0) return add(std::string_view(more).substr(spare));
+  bytes_ = std::move(more);
+  begin_ = spare;
+  total_ += size();
+}
+
+std::string ByteQueue::take_after(std::string_view header) noexcept {
+  if (begin_ != header.size()) return {};
+  std::ranges::copy(header, bytes_.begin());
+  total_ -= size();
+  begin_ = 0;
+  return std::exchange(bytes_, {});
 }
 
 void ByteQueue::remove(std::size_t count) noexcept {
@@ -109,18 +122,25 @@ std::optional<Result<std::string_view>> Channel::peek() {
 }
 
 void Channel::pop() {
-  input_.remove(length_bytes + big_endian(input_.bytes().substr(0, length_bytes)));
+  const std::size_t bytes = length_bytes + big_endian(input_.bytes().substr(0, length_bytes));
+  input_.remove(bytes);
   ++counts_.messages_received;
   release_message();
   if (input_end_ || input_.size() + their_credit_ > window_ / 2) return;
   widen_window();
-  give_credit(window_);
+  give_credit(window_for(bytes));
+}
+
+// A credit that ends within a message splits it, which costs copies and system calls. The next ones
+// often have the same size.
+std::size_t Channel::window_for(std::size_t message_bytes) const noexcept {
+  return message_bytes > window_ ? window_ : window_ - window_ % message_bytes;
 }
 
 void Channel::make_room_for(std::size_t bytes) {
   if (input_.size() + their_credit_ >= bytes) return;
   widen_window();
-  if (bytes <= window_) return give_credit(window_);
+  if (bytes <= window_) return give_credit(window_for(bytes));
   if (memory_.messages.try_take(bytes)) {
     large_message_ = bytes;
     return give_credit(bytes);
@@ -152,7 +172,19 @@ void Channel::give_credit(std::size_t least) noexcept {
 
 // ---- output ----
 
+// Copies the message while it is in the cache, with room for a header, so that most need no more
+// copies.
 Task<Result<void>> Channel::send(std::string message) {
+  std::string prefixed;
+  prefixed.reserve(data_header_bytes + length_bytes + message.size());
+  prefixed.resize(data_header_bytes);
+  put_big_endian(prefixed, message.size(), length_bytes);
+  prefixed += message;
+  return enqueue(std::move(prefixed));
+}
+
+Task<Result<void>> Channel::enqueue(std::string prefixed) {
+  const auto message = std::string_view(prefixed).substr(data_header_bytes + length_bytes);
   const Fiber* const fiber = co_await this_fiber();
   for (;;) {
     if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
@@ -166,11 +198,10 @@ Task<Result<void>> Channel::send(std::string message) {
     fail(Errc::message_too_long);
     co_return failure(Errc::message_too_long);
   }
-  std::string length;
-  put_big_endian(length, message.size(), length_bytes);
-  output_.add(length, message);
-  ++counts_.messages_sent;
   connection_->log("To", {.kind = Kind::data, .id = id_, .body = message});
+  connection_->channels.new_bytes += length_bytes + message.size();
+  output_.add(std::move(prefixed), data_header_bytes);
+  ++counts_.messages_sent;
   schedule();
   co_return Result<void>();
 }
@@ -190,20 +221,29 @@ void Channel::schedule() noexcept {
   connection_->wake_writer();
 }
 
+void Channel::write_data(std::string& out, std::size_t size) {
+  own_credit_ -= size;
+  writable_.notify();
+  if (out.empty() && size == output_.size()) {
+    std::string header;
+    put_big_endian(header, data_header_bytes - length_bytes + size, length_bytes);
+    header += static_cast<char>(Kind::data);
+    put_big_endian(header, id_, sizeof id_);
+    out = output_.take_after(header);
+    if (!out.empty()) return;
+  }
+  append_frame(out, {.kind = Kind::data, .id = id_, .body = output_.bytes().substr(0, size)});
+  output_.remove(size);
+}
+
 void Channel::write_frames(std::string& out) {
   is_scheduled_ = false;
   if (unsent_credit_ > 0) {
     const auto bytes = static_cast<std::uint32_t>(std::exchange(unsent_credit_, 0));
     append_frame(out, {.kind = Kind::credit, .id = id_, .credit_bytes = bytes});
   }
-  const std::string_view data =
-      output_.bytes().substr(0, std::min<std::uint64_t>(own_credit_, data_bytes_max));
-  if (!data.empty()) {
-    append_frame(out, {.kind = Kind::data, .id = id_, .body = data});
-    own_credit_ -= data.size();
-    output_.remove(data.size());
-    writable_.notify();
-  }
+  const auto size = std::min<std::uint64_t>({output_.size(), own_credit_, data_bytes_max});
+  if (size > 0) write_data(out, size);
   if (output_.size() > 0 || !last_frame_) return schedule();
   last_frame_->id = id_;
   append_frame(out, *last_frame_);

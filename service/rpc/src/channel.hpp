@@ -49,8 +49,11 @@ class ByteQueue {
 
   std::string_view bytes() const noexcept { return {bytes_.data() + begin_, size()}; }
   std::size_t size() const noexcept { return bytes_.size() - begin_; }
-  // Adds both or nothing.
-  void add(std::string_view first, std::string_view second = {});
+  void add(std::string_view more);
+  // The same without the first `spare` bytes. An empty queue takes the string itself.
+  void add(std::string&& more, std::size_t spare);
+  // Takes all bytes after this header, without a copy. Empty if the spare bytes do not fit it.
+  std::string take_after(std::string_view header) noexcept;
   void remove(std::size_t count) noexcept;
 
  private:
@@ -102,8 +105,11 @@ class Channel : public MessagePipe {
   Changes writable_;
 
  private:
+  Task<Result<void>> enqueue(std::string prefixed);
+  void write_data(std::string& out, std::size_t size);
   void make_room_for(std::size_t bytes);
   void widen_window() noexcept;
+  std::size_t window_for(std::size_t message_bytes) const noexcept;
   void release_message() noexcept;
   void give_credit(std::size_t least) noexcept;
   void schedule() noexcept;
@@ -134,6 +140,7 @@ struct Channels {
 
   std::map<std::uint64_t, Channel*> by_id;
   piccolo::detail::WaitList<Channel> scheduled;
+  std::size_t new_bytes = 0;  // of the messages since the writer last looked
 };
 
 }  // namespace piccolo::rpc::detail

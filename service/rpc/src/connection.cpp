@@ -11,6 +11,7 @@
 #include "piccolo/core/detail/closer.hpp"
 #include "piccolo/core/detail/stream_layer.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/core/yield.hpp"
 #include "piccolo/rpc/detail/cbor_text.hpp"
 #include "piccolo/rpc/error.hpp"
 
@@ -266,7 +267,25 @@ void Connection::take_hello(std::string_view bytes) {
   owner_.opened();
 }
 
+bool Connection::has_small_batch() const noexcept {
+  return outbox_.frames() == 0 && channels.new_bytes > 0 && channels.new_bytes < first_credit_bytes;
+}
+
+// A sender takes turns with the writer, so each message would get a system call of its own. This
+// yields while more arrive. It waits for no time, and holds up no call.
+Task<void> Connection::let_senders_add() {
+  constexpr int turns_max = 128;
+  constexpr int idle_turns_max = 4;  // each nested task of a sender takes a turn
+  int idle_turns = 0;
+  for (int turn = 0; turn < turns_max && idle_turns < idle_turns_max && has_small_batch(); ++turn) {
+    const std::size_t before = channels.new_bytes;
+    co_await yield();
+    idle_turns = channels.new_bytes == before ? idle_turns + 1 : 0;
+  }
+}
+
 void Connection::queue_stream_frames() {
+  channels.new_bytes = 0;
   if (channels.scheduled.front() == nullptr || outbox_.has_stream_frames()) return;
   std::string frames = channels.take_frames();
   note_size(frames.size());
@@ -276,6 +295,11 @@ void Connection::queue_stream_frames() {
 
 Task<void> Connection::keep_writing() {
   while (!why_ && (phase_ == Phase::open || outbox_.frames() > 0)) {
+    if (has_small_batch()) {
+      co_await let_senders_add();
+      channels.new_bytes = 0;
+      continue;
+    }
     queue_stream_frames();
     if (outbox_.frames() == 0) {
       const auto waited = co_await has_output_.wait();

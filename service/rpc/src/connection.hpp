@@ -86,6 +86,8 @@ class Connection final : private Timer {
   void note_progress() noexcept;
   bool is_not_reading() const noexcept;
   bool dispatch(const Frame& frame);
+  bool has_small_batch() const noexcept;
+  Task<void> let_senders_add();
   void queue_stream_frames();
   void arm(Duration after) noexcept;
   void disarm() noexcept;
