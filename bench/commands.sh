@@ -139,7 +139,7 @@ bench_store() {
 
 bench_service() {
     need "${build_packages[@]}" libgrpc++-dev
-    build release --target service_rpc service_peers service_http service_grpc service_overload service_echo_world journal_world
+    build release --target service_rpc service_peers service_http service_grpc service_overload service_echo_world journal_world piccolo
     python3 -B bench/service/measure build/release/bin "$@"
 }
 

@@ -20,7 +20,7 @@ bench_micro_usage() {
     cat <<TEXT
 usage: ./dev bench micro [PART | NAME...] [OPTION...]
 
-  service    CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT
+  service    CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT, --release BIN
   memory     memory of a world, and whether it grows; --seeds COUNT, --json FILE
 
 Without a part, it runs all microbenchmarks, or those whose names contain a NAME. They take

@@ -166,7 +166,7 @@ void World::reload(ProcessId process) {
   if (alive == nullptr) return;
   PICCOLO_ASSERT(
       alive->is_cxx,
-      "`reload` is for C++ programs; give an existing program an action that runs `kill -HUP`");
+      "`reload` is for C++ programs; give an unchanged program an action that runs `kill -HUP`");
   alive->workers.hang_up(alive->log, [this, process] { stop(process); });
 }
 

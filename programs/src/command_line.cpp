@@ -21,7 +21,7 @@ namespace piccolo::programs {
 namespace {
 
 constexpr const char* tool_description =
-    R"(Finds bugs in unmodified Linux programs, by running them on simulated hosts with faults.
+    R"(Finds bugs in unchanged Linux programs, by running them on simulated hosts with faults.
 
 The file piccolo.toml describes the programs; without a file, --node and --client do.
 A program fails the seed by printing `@fail NAME: text`.

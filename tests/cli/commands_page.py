@@ -34,7 +34,7 @@ The simulator's commands, such as `sim` and `replay`, exist in three places:
 
 | you type | to test |
 | --- | --- |
-| `piccolo run COMMAND` | the existing programs of your [`piccolo.toml`](piccolo-toml.md). Without a command, it runs `sim` |
+| `piccolo run COMMAND` | the unchanged programs of your [`piccolo.toml`](piccolo-toml.md). Without a command, it runs `sim` |
 | `WORLD COMMAND` | a [C++ world](../guide/worlds.md). `WORLD` stands for your executable that calls `sim::run` |
 | `piccolo COMMAND` | the C++ worlds that are built into Piccolo. This ignores your `piccolo.toml` |
 
@@ -78,8 +78,8 @@ NOTES = {
     "node": "See [the configuration file](configuration.md).",
     "certs": "See [Security](../store/security.md).",
     "status": "See [Monitoring](../store/monitoring.md).",
-    "backup": "See [Failures and recovery](../store/recovery.md).",
-    "restore": "See [Failures and recovery](../store/recovery.md).",
+    "backup": "See [Recovery and upgrades](../store/recovery.md).",
+    "restore": "See [Recovery and upgrades](../store/recovery.md).",
 }
 
 

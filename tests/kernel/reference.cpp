@@ -25,7 +25,7 @@ constexpr std::string_view introduction = R"(# System calls
 
 <!-- Generated from programs/posix/src/calls/table.cpp: build/release/bin/kernel_reference > docs/reference/system-calls.md -->
 
-[Existing programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. In a container they can be root,
+[Unchanged programs](../guide/existing-programs.md) run on a simulated Linux 6.1, as an ordinary user. In a container they can be root,
 but only with Docker's default capabilities, which do not allow what "needs root" below. What is not simulated fails as on
 a kernel that lacks the feature, and a call that is not listed here returns `ENOSYS`.
 

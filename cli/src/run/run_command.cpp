@@ -44,7 +44,7 @@ namespace {
 }  // namespace
 
 void add_run_command(args::Command& app, std::span<char*> arguments) {
-  app.add_subcommand("run", "Test existing programs, unmodified; starts `piccolo-run`")
+  app.add_subcommand("run", "Test unchanged programs; starts `piccolo-run`")
       ->prefix_command()
       ->preparse_callback([arguments] { start_piccolo_run(arguments, "run"); });
   app.add_subcommand("crash-test", "Test every crash point of a program; starts `piccolo-run`")

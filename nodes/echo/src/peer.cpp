@@ -37,6 +37,12 @@ Task<Result<void>> exchange(Env& env, Stream& stream, std::span<const std::byte>
   co_return Result<void>();
 }
 
+// On a copy, the counter stays in a register. In a coroutine's frame, each byte could alias it.
+Draws filled(Draws draws, std::span<std::byte> message) noexcept {
+  draws.fill(message);
+  return draws;
+}
+
 Task<Result<void>> send_messages(Env& env, Stream& stream, NodeState& node) {
   const NodeConfig& config = node.config;
   Draws draws = env.random.stream("node.message", stream.local_endpoint().port);
@@ -45,7 +51,7 @@ Task<Result<void>> send_messages(Env& env, Stream& stream, NodeState& node) {
   const std::span<std::byte> message = written.bytes();
   const std::span<std::byte> echo = read.bytes();
   for (std::uint32_t count = 0; count < config.limits.messages; ++count) {
-    draws.fill(message);
+    draws = filled(draws, message);
     const auto done = co_await with_timeout(env.clock, config.timing.reply_timeout,
                                             exchange(env, stream, message, echo));
     if (!done) co_return done;

@@ -233,12 +233,12 @@ void add_world_flags(args::Command& command, WorldFlags& flags,
   add("--recovery-timeout", flags.recovery_timeout,
       "Virtual time allowed for recovery after the faults end", "TIME", "the world's");
   add("--stop-timeout", flags.stop_timeout,
-      "Virtual time allowed for shutdown; an existing program is then killed", "TIME",
+      "Virtual time allowed for shutdown; an unchanged program is then killed", "TIME",
       "the world's");
   add_fault_flags(command, flags, worlds.front().faults);
   add("--file-system", flags.file_system,
       "States that a power loss can leave: ext4-xfs, or posix (all that POSIX allows)", "MODEL",
-      "posix; ext4-xfs for existing programs");
+      "posix; ext4-xfs for unchanged programs");
   add("--swarm", flags.swarm,
       "Let each seed use a random subset of the fault kinds, with random rates: on or off",
       "SWITCH", "off");

@@ -108,7 +108,10 @@ void Activity::stream_failed(const StreamEnd& end, const std::error_code&) {
     programs_[end.process].has_lost_stream = true;
 }
 
-void Activity::closed(const StreamEnd& end) { streams_.erase(stream_key(end)); }
+void Activity::closed(const StreamEnd& end) {
+  latest_ = nullptr;
+  streams_.erase(stream_key(end));
+}
 
 void Activity::datagram_sent(ProcessId process, const Endpoint& /*from*/, const Endpoint& to,
                              std::span<const std::byte>) {
@@ -179,7 +182,9 @@ HostId Activity::host_of(const Endpoint& remote, ProcessId process) const {
 
 // Only the ends of nodes are recorded.
 Activity::Stream& Activity::stream_of(const StreamEnd& end) {
+  if (latest_ != nullptr && latest_->first == stream_key(end)) return latest_->second;
   const auto [found, is_new] = streams_.try_emplace(stream_key(end));
+  latest_ = &*found;
   Stream& stream = found->second;
   if (!is_new) return stream;
   stream.peer = host_of(end.remote, end.process);

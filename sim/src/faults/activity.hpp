@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "piccolo/core/block_pool.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/fault.hpp"
 
@@ -95,10 +96,14 @@ class Activity final : public Observer {
   Listener* listener_ = nullptr;
   std::size_t nodes_ = 0;
   std::size_t node_hosts_ = 0;
-  std::size_t hosts_ = 0;                              // without those of helpers
-  std::vector<Program> programs_;                      // nodes, then clients
-  std::unordered_map<std::uint64_t, Stream> streams_;  // by connection and role
-  std::vector<bool> is_link_used_;                     // from * hosts_ + to
+  std::size_t hosts_ = 0;                                      // without those of helpers
+  std::vector<Program> programs_;                              // nodes, then clients
+  using KeyedStream = std::pair<const std::uint64_t, Stream>;  // by connection and role
+  std::unordered_map<std::uint64_t, Stream, std::hash<std::uint64_t>, std::equal_to<>,
+                     block_pool::Allocator<KeyedStream>>
+      streams_;
+  KeyedStream* latest_ = nullptr;   // most events concern the same stream
+  std::vector<bool> is_link_used_;  // from * hosts_ + to
   std::set<std::pair<HostId, std::string>> files_;
   std::unordered_map<std::uint64_t, std::uint64_t> probe_counts_;  // by process and name
   std::uint64_t replies_to_clients_ = 0;

@@ -140,14 +140,14 @@ constexpr std::array of_top{
            "a time up to 24h", "the world's; 60s for `piccolo-run`",
            "virtual time allowed for recovery"},
     TopKey{"", "stop_timeout", R"("30s")", read_time<&Scenario::stop_timeout>, "a time up to 24h",
-           "the world's; 10s for existing programs",
+           "the world's; 10s for unchanged programs",
            "virtual time allowed for shutdown at the end of a run"},
     TopKey{"", "file_system", R"("posix")",
            [](const ConfigValue& value, Scenario& scenario) {
              const auto choice = one_of(value, file_system_names);
              if (choice) scenario.file_system = static_cast<FileSystem>(*choice);
            },
-           "ext4-xfs or posix", "ext4-xfs for existing programs, otherwise posix",
+           "ext4-xfs or posix", "ext4-xfs for unchanged programs, otherwise posix",
            "the states that a power loss can leave"},
     TopKey{"", "heal", R"("all")", read_heal, "random, all or subset", "random",
            "hosts that recover after the faults: all, a subset, or random (each seed chooses)"},

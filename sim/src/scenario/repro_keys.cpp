@@ -67,7 +67,7 @@ constexpr std::array of_repro{
              "one line", "", "for the crash of an executable: program, signal and location"},
     ReproKey{"repro", "digests", R"({ server = "xxh3:0123456789abcdef" })", read_digests,
              "a section of paths and digests", "",
-             "digests of everything that existing programs have read"},
+             "digests of everything that unchanged programs have read"},
     ReproKey{"repro", "trace_hash", R"("0123456789abcdef")", read_trace_hash,
              "16 hexadecimal digits", "", "trace hash of the run when the file was written"},
     ReproKey{"repro", "version", R"("0.3.0")",

@@ -14,8 +14,8 @@ constexpr std::size_t first_reserve = 64;
 
 void PendingBytes::expect(std::span<const std::byte> bytes) {
   if (size() == 0) clear();
-  if (bytes_.capacity() == 0) bytes_.reserve(std::max(bytes.size(), first_reserve));
-  bytes_.insert(bytes_.end(), bytes.begin(), bytes.end());
+  if (bytes_.capacity() < first_reserve) bytes_.reserve(std::max(bytes.size(), first_reserve));
+  bytes_.append(reinterpret_cast<const char*>(bytes.data()), bytes.size());
 }
 
 bool PendingBytes::confirm(std::span<const std::byte> bytes) {

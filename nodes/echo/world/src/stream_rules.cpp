@@ -15,8 +15,11 @@ StreamRules::StreamRules(Simulation& sim, const TimingConfig& timing, const Limi
       nodes_(world_.process_count()) {}
 
 StreamRules::OpenEnd* StreamRules::find(ConnectionId connection, Role role) {
+  if (latest_ != nullptr && latest_->first == key(connection, role)) return &latest_->second;
   const auto place = ends_.find(key(connection, role));
-  return place == ends_.end() ? nullptr : &place->second;
+  if (place == ends_.end()) return nullptr;
+  latest_ = &*place;
+  return &place->second;
 }
 
 void StreamRules::open(const StreamEnd& end) {
@@ -98,6 +101,7 @@ void StreamRules::closed(const StreamEnd& end) {
   const auto place = ends_.find(key(end.connection, end.role));
   if (place == ends_.end()) return;
   const OpenEnd stream = place->second;
+  latest_ = nullptr;
   ends_.erase(place);
   check_not_late(end, stream);
   if (!stream.has_ended && !nodes_[end.process].is_ending) check_not_early(end, stream);

@@ -72,6 +72,7 @@ class StreamRules final : public Observer {
   std::unordered_map<std::uint64_t, OpenEnd, std::hash<std::uint64_t>, std::equal_to<>,
                      block_pool::Allocator<std::pair<const std::uint64_t, OpenEnd>>>
       ends_;
+  std::pair<const std::uint64_t, OpenEnd>* latest_ = nullptr;  // most events concern the same end
 };
 
 }  // namespace piccolo::sim

@@ -30,7 +30,7 @@ std::string complaint_about_preemption(const Fault& fault, const FaultScene& /*s
 
 const FaultRules preempt_rules{
     .kind = FaultKind::preempt,
-    .needs = "existing programs with two threads or processes on one host",
+    .needs = "unchanged programs with two threads or processes on one host",
     .forms = {"preempt {process} thread {pick} before {point} #{nth} for {by}",
               "preempt {process} thread {pick} after {point} #{nth} for {by}"},
     .draw = nullptr,

@@ -37,7 +37,8 @@ class PendingBytes {
   void clear() noexcept;  // keeps its memory
 
  private:
-  std::vector<std::byte, block_pool::Allocator<std::byte>> bytes_;
+  // A vector with this allocator would not copy with memcpy.
+  std::basic_string<char, std::char_traits<char>, block_pool::Allocator<char>> bytes_;
   std::size_t confirmed_ = 0;
 };
 
