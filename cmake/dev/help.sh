@@ -11,6 +11,8 @@ Builds in build/, and installs missing Debian packages, as root or with sudo.
   install [DIR]        install programs and libraries (default: /usr/local)
   examples             build the examples in build/release/bin
   package [tarball]    build the tarball and Debian packages in build/packages
+  docs                 build the manual and the API reference in build/site;
+                       update [PAGE...]: refresh outputs and generated pages
 
   test [COMPONENT...]  run the first tier of the tests, or these components of
                        tests/components.txt; --rest: the second tier; --all

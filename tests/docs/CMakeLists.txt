@@ -9,11 +9,17 @@ add_test(NAME "docs:the keys of config.toml" COMMAND ${python} ${here}/configura
 set_tests_properties("docs:links" "docs:the checks can fail" "docs:commands that run elsewhere" "docs:the keys of config.toml"
   PROPERTIES LABELS lint TIMEOUT ${default_timeout})
 
+add_test(NAME "docs:the site" COMMAND ${python} ${here}/site_test.py)
+set_tests_properties("docs:the site" PROPERTIES LABELS docs TIMEOUT 300 COST 15)
+
 # A program must be sanitized if its libraries are, and nobody installs sanitized libraries.
 if(PICCOLO_SANITIZE OR NOT TARGET piccolo-run)
   piccolo_left_out("docs:pages" ${needs_plain_x86})
   return()
 endif()
+
+add_test(NAME "docs:generated tables" COMMAND ${python} ${here}/tables.py $<TARGET_FILE:piccolo>)
+set_tests_properties("docs:generated tables" PROPERTIES LABELS docs TIMEOUT ${default_timeout})
 
 set(prefix ${CMAKE_CURRENT_BINARY_DIR}/prefix)
 add_test(NAME "docs:install Piccolo" COMMAND ${CMAKE_COMMAND} --install ${PROJECT_BINARY_DIR} --prefix ${prefix})
@@ -21,7 +27,7 @@ add_test(NAME "docs:remove Piccolo" COMMAND ${CMAKE_COMMAND} -E rm -rf ${prefix}
 set_tests_properties("docs:install Piccolo" PROPERTIES FIXTURES_SETUP installed LABELS docs)
 set_tests_properties("docs:remove Piccolo" PROPERTIES FIXTURES_CLEANUP installed LABELS docs)
 
-# Each page that has something to check: see run_page.py.
+# Each page that has something to check: see run_page.py. `./dev docs update` gets its pages from these tests.
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/docs/*.md)
 file(GLOB notes CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/examples/*/README.md)
 list(REMOVE_ITEM pages docs/start/likes.md)  # it downloads Boost: ./dev test-long new-boost

@@ -35,6 +35,12 @@ class DevHelp(unittest.TestCase):
             self.assertEqual(done.returncode, 2)
             self.assertIn(message, done.stderr)
 
+    def test_docs_checks_its_arguments_before_it_builds(self) -> None:
+        for words, message in ((["wrong"], "'docs' takes"), (["update", "missing.md"], "not a Markdown file")):
+            done = subprocess.run([CHECKOUT / "dev", "docs", *words], capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(message, done.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()
