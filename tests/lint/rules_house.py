@@ -77,6 +77,7 @@ _ALLOWED = [
     ("compat/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
+    ("examples/*/node.cpp", {"cli11"}, "users copy these, and args.hpp is not public"),
     ("service/rpc/*", {"det-float"}, "it only encodes the numbers of programs"),
     ("service/tls/src/simulated.cpp", {"det-thread-local"}, "a cache whose content does not depend on earlier runs"),
     ("service/asio/*/loop.?pp", {"det-thread", "det-sleep", "det-thread-local"}, "notices another thread; set only while a handler runs"),

@@ -1,4 +1,4 @@
-"""Runs the steps of the recipes in docs/guide/campaigns.md, the action and the release workflow. Only the services are stand-ins."""
+"""Runs the recipes in docs/guide/campaigns.md, the action and the release workflow. Only the services are stand-ins."""
 
 import hashlib
 import os

@@ -98,11 +98,8 @@ TEST_CASE("a connection ends when its name moves, although it is healthy") {
   const auto node = [](Env& env) { return rpc_node(env, PeerOptions(7000, {{"n2", 7000}})); };
   const std::string log = log_of(node, [](World& world) {
     CHECK(world.run_until(TimePoint(5s)));
-    NameTrouble moved;
-    moved.host = 1;
-    moved.what = NameTrouble::What::moved;
-    moved.moved_to = 2;
-    world.inject(moved).detach();
+    const NameTrouble moved{.host = 1, .what = NameTrouble::What::moved, .moved_to = 2};
+world.inject(moved).detach();
     CHECK(world.run_until(TimePoint(20s)));
     CHECK((world.has_joined(0, 2) && !world.has_joined(0, 1)));
   });
@@ -130,6 +127,8 @@ TEST_CASE("a connection that a gateway has forgotten does not count, and is repl
     world.inject(ForgetFlows{0, 1});
     CHECK(!world.has_joined(0, 1));
     CHECK((world.run_until(TimePoint(50s)) && world.has_joined(0, 1)));
+world.reload(0);
+CHECK(!world.has_joined(0, 1));  // although the signal has not arrived yet
   });
 }
 

@@ -147,7 +147,7 @@ TEST_CASE("the options of a set come from a file that has other sections too") {
       "c");
   CHECK(options.discovery.groups == std::vector<HostPort>{{"all", 7}});
   CHECK(options.timing.lookup_interval == 3s);
-  for (const char* text : {"", "[discovery]\nhost = []", "[discovery]\n[timng]", "[discovery"})
+  for (const char* text : {"", "hosts = []\n[discovery]", "[discovery]\nhost = []", "[discovery]\n[timng]", "[discovery"})
     CHECK_THROWS_AS(parse_peer_options(text, "c"), ConfigError);
   for (const char* path : {"/", "/dev/zero", "/no/such/file"})
     CHECK_THROWS_AS(read_peer_options(path), ConfigError);

@@ -55,6 +55,15 @@ BOTH_WORLDS("an older or broken server never makes a stream look complete") {
   CHECK(!rpc::may_have_been_executed(rpc::StreamError::streams_not_supported));
 }
 
+BOTH_WORLDS("a stream without a timeout says that its peer does not run") {
+Watched log(env);
+const rpc::Options options{.silence_timeout = 100ms};
+rpc::Peer peer(log.env, HostPort("127.0.0.1", 1), nullptr, options);
+const rpc::ClientStream stream(peer, Feed());
+co_await log.until_logged("spawn `run()`");
+CHECK(!peer.is_connected());
+}
+
 BOTH_WORLDS("a client that exceeds its credit, or sends after its end, loses its connection") {
   const std::string request = rpc::Codec<Feed>::encode({0, 0, Feed::Then::block});
   const std::string much(9000, '\0');

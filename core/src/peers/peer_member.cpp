@@ -17,7 +17,8 @@ std::string PeerMember::cause_text(const std::error_code& error) const {
 
 void PeerMember::connect_failed(const std::error_code& error) {
   if (is_canceled(error) || std::exchange(last_error_, error) == error) return;
-  env_.log.warn("Cannot reach peer [{}]: {}; trying again", host_, cause_text(error));
+  const std::string group = name_ != host_.host ? " of the group " + name_ : "";
+env_.log.warn("Cannot reach peer [{}]{}: {}; trying again", host_, group, cause_text(error));
 }
 
 void PeerMember::hides_other_node(const Endpoint& other) {

@@ -443,7 +443,7 @@ PeerOptions parse_peer_options(std::string_view text, std::string_view source_na
       if (require_section(entry, problems)) read_section(entry, config, problems);
     } else if (entry.is_section() && std::ranges::any_of(own, is_typo)) {
       report_unknown(entry, "section", own, problems);
-    }
+    } else if (!entry.is_section() && (entry.key == "hosts" || entry.key == "groups")) { report_misplaced(entry, "", known_keys(), problems); }
   }
   check_retry_max(*root, config, problems);
   raise(problems, source_name);

@@ -17,7 +17,9 @@ CallerChannel::CallerChannel(CallQueue& queue, const Options& how, StreamMemory&
 
 void CallerChannel::set_timeout(Duration timeout) {
   deadline_ = saturating_add(began_, timeout);
-  if (deadline_ != TimePoint::max()) queue_.env.clock.arm(*this, deadline_);
+  if (deadline_ != TimePoint::max()) return queue_.env.clock.arm(*this, deadline_);
+// Only for the hint of `never_sent`.
+if (!queue_.has_started) queue_.env.clock.arm(*this, saturating_add(began_, options.silence_timeout));
 }
 
 void CallerChannel::leave_queue() noexcept {
@@ -65,7 +67,8 @@ void CallerChannel::closed() noexcept {
 }
 
 void CallerChannel::fire() noexcept {
-  give_up(place_ ? queue_.never_sent() : std::make_error_code(std::errc::timed_out));
+  const std::error_code why = place_ ? queue_.never_sent() : std::make_error_code(std::errc::timed_out);
+if (deadline_ != TimePoint::max()) give_up(why);
 }
 
 }  // namespace piccolo::rpc::detail

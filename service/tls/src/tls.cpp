@@ -4,6 +4,7 @@
 #include <new>
 #include <stdexcept>
 #include <utility>
+#include <openssl/x509v3.h>
 
 #include "identity.hpp"
 #include "piccolo/core/offload.hpp"
@@ -17,6 +18,11 @@ namespace {
 Tls& owner_of_wrap(const std::weak_ptr<Tls*>& self) {
   if (const auto alive = self.lock()) return **alive;
   throw std::logic_error("a `Tls` must outlive its acceptors and connectors; declare it first");
+}
+
+bool can_serve(const detail::Context& context) noexcept {
+X509* const own = SSL_CTX_get0_certificate(context.handle.get());
+return own != nullptr && X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) == 1;
 }
 
 Task<void> keep_replacing(Env& env, Tls& tls, ReloadSignal reloads,
@@ -57,6 +63,7 @@ struct Tls::Impl {
   std::shared_ptr<detail::Context> context = nullptr;
   detail::Channel::Owner channels{
       env, {.timeout = options.close_timeout, .linger = options.linger}, options.closing_max};
+bool has_served = false;
 };
 
 Tls::Tls(Env& env, const Identity& identity, Clients clients)
@@ -81,7 +88,8 @@ std::expected<void, std::string> Tls::replace(const Identity& identity) {
   auto context =
       identity.cache != nullptr ? identity.cache(identity, now) : detail::context_of(identity, now);
   if (!context) return std::unexpected(context.error());
-  impl_->context = *std::move(context);
+  if (impl_->has_served && can_serve(*impl_->context) && !can_serve(**context)) return std::unexpected(identity.certificate_name + ": a server cannot use it; create one with `piccolo certs HOST`");
+impl_->context = *std::move(context);
   return {};
 }
 
@@ -95,7 +103,8 @@ Task<Result<Stream>> Tls::connect(Stream stream, std::string host) {
 Task<Result<Stream>> Tls::accept(Stream stream) {
   if (SSL_CTX_get0_certificate(impl_->context->handle.get()) == nullptr)
     throw std::invalid_argument("a TLS server needs an identity with a certificate and its key");
-  detail::Demand demand;
+  impl_->has_served = true;
+detail::Demand demand;
   demand.certificate = impl_->clients != Clients::anyone;
   if (impl_->clients == Clients::members) demand.peer = detail::Expected::member;
   return impl_->secure(std::move(stream), std::move(demand));

@@ -32,7 +32,7 @@ std::string unmet_text(const World& world, ProcessId node, ProcessId peer) {
   for (const ProcessId each : {node, peer}) {
     if (!world.running(each)) return fmt::format("{} is not running", world.process_name(each));
   }
-  return fmt::format("{} has not joined a set of peers of {}", world.process_name(peer),
+  return fmt::format("{} has not joined a set of peers of {}; look for `Cannot reach peer` in its log", world.process_name(peer),
                      world.process_name(node));
 }
 
