@@ -52,13 +52,13 @@ Task<void> SimWorkers::deliver_hangup(Logger& log, std::function<void()> stop) {
   co_await clock_.sleep_for(delay);
   log.info("Received SIGHUP, {}", takes_reloads_ ? "reloading" : "shutting down");
   takes_reloads_ ? reloads_.add_one() : stop();
-co_await clock_.sleep_for(2 * options_.longest_job + longest_wake_delay);
---open_hangups_;
+  co_await clock_.sleep_for(2 * options_.longest_job + longest_wake_delay);
+  --open_hangups_;
 }
 
 void SimWorkers::hang_up(Logger& log, std::function<void()> stop) {
   fibers_.spawn(deliver_hangup(log, std::move(stop)));
-++open_hangups_;
+  ++open_hangups_;
 }
 
 std::function<void()> SimWorkers::waker_of(std::shared_ptr<Changes> changes) {

@@ -45,8 +45,8 @@ class SimWorkers final : public detail::Workers {
   // Delivers SIGHUP soon. Calls `stop` if the program has not asked for it by then.
   void hang_up(Logger& log, std::function<void()> stop);
   // From `hang_up` until the program has had the time to read its files with `offload`.
-bool is_reloading() const noexcept { return open_hangups_ > 0; }
-void clear() noexcept { fibers_.clear(); }
+  bool is_reloading() const noexcept { return open_hangups_ > 0; }
+  void clear() noexcept { fibers_.clear(); }
 
   std::set<std::pair<Endpoint, Endpoint>> peer_connections;  // local, remote
 
@@ -63,7 +63,7 @@ void clear() noexcept { fibers_.clear(); }
   detail::JobQueue<detail::Job> queue_;
   detail::Reloads reloads_;
   bool takes_reloads_ = false;
-std::size_t open_hangups_ = 0;
+  std::size_t open_hangups_ = 0;
   detail::FiberSet fibers_;
 };
 

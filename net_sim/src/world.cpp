@@ -172,8 +172,9 @@ void World::reload(ProcessId process) {
 
 bool World::has_joined(ProcessId process, ProcessId peer) const {
   if (!running(process) || !running(peer)) return false;
-  if (impl_->process(process).alive->workers.is_reloading()) return false;  // that may remove the peer
-const auto& connections = impl_->process(process).alive->workers.peer_connections;
+  if (impl_->process(process).alive->workers.is_reloading())
+    return false;  // that may remove the peer
+  const auto& connections = impl_->process(process).alive->workers.peer_connections;
   const auto& ends = impl_->process(peer).alive->ends;
   return std::any_of(ends.begin(), ends.end(), [&](const TcpEnd* end) {
     if (end->state() != TcpEnd::State::established || end->connection().forgotten ||

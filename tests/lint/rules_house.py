@@ -77,7 +77,6 @@ _ALLOWED = [
     ("compat/frameworks/*", {"det-thread", "det-static", "det-thread-local"}, "finds the run to which a test framework's assertion belongs"),
     ("sim/src/run/real_calls/*", {"det-thread", "det-static", "det-thread-local"}, "watches the real system calls of a run"),
     ("sim/src/command/*", {"det-thread", "det-clock", "det-process", "det-static", "det-thread-local"}, "the command line, which is outside of the runs"),
-    ("examples/*/node.cpp", {"cli11"}, "users copy these, and args.hpp is not public"),
     ("service/rpc/*", {"det-float"}, "it only encodes the numbers of programs"),
     ("service/tls/src/simulated.cpp", {"det-thread-local"}, "a cache whose content does not depend on earlier runs"),
     ("service/asio/*/loop.?pp", {"det-thread", "det-sleep", "det-thread-local"}, "notices another thread; set only while a handler runs"),
@@ -110,7 +109,8 @@ _RAW_CALLS = ("bench/posix/program.cpp", "bench/real/servers/raw_epoll.cpp")
 _PRIVATE_BOOST = ("service/asio/include/piccolo/asio/detail/boost.hpp", "net_real/src/boost_asio.hpp", "support/config/src/boost_regex.hpp", "sim/src/trace/traffic/boost_beast.hpp",
                   "nodes/store/server/src/keyspace/boost_containers.hpp")
 # The second does not link `sim`.
-_USES_CLI11 = ("sim/src/command/args.cpp", "tests/storage/live/main.cpp")
+_USES_CLI11 = ("sim/src/command/args.cpp", "tests/storage/live/main.cpp",
+               "examples/gateway/node.cpp", "examples/journal/node.cpp")  # users copy these, and args.hpp is not public
 _FUNCTION_LINES = 70
 _CODE = (".cpp", ".hpp", ".h", ".py", ".sh", ".cmake", ".js", ".html", "CMakeLists.txt", "/dev", "/.ci/run")
 # Split, so that this file does not contain them.

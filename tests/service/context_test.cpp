@@ -1,7 +1,5 @@
 // How a `bridge::Context` runs, stops and dies, and what it refuses.
 
-#include <boost/asio/redirect_error.hpp>
-
 #include "../unit/death.hpp"
 #include "asio_cases.hpp"
 #include "piccolo/sim.hpp"

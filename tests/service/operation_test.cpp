@@ -63,7 +63,7 @@ Task<void> replaces_certificates(Env& env, Send send) {
   server.on<Who>(
       [](const Who&, const rpc::Caller& caller) { return tls::peer_name(*caller.stream); });
   CHECK(!of_server.replace(authority.client("app")));
-rpc::Peer early(env, address, of_client.connector(address.host));
+  rpc::Peer early(env, address, of_client.connector(address.host));
   rpc::Peer late(env, address, of_client.connector(address.host));
   Scope scope(env.executor);
   scope.spawn(server.run(std::move(listener), 1s));

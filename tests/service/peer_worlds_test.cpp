@@ -52,7 +52,7 @@ PeerOptions by_name() { return PeerOptions(7000, {{"n1", 7000}, {"n2", 7000}, {"
 
 PeerOptions by_group() {
   PeerOptions options(7000, {});
-  options.discovery.groups = {{"all", 7000}};
+  options.groups = {{"all", 7000}};
   return options;
 }
 
@@ -99,7 +99,7 @@ TEST_CASE("a connection ends when its name moves, although it is healthy") {
   const std::string log = log_of(node, [](World& world) {
     CHECK(world.run_until(TimePoint(5s)));
     const NameTrouble moved{.host = 1, .what = NameTrouble::What::moved, .moved_to = 2};
-world.inject(moved).detach();
+    world.inject(moved).detach();
     CHECK(world.run_until(TimePoint(20s)));
     CHECK((world.has_joined(0, 2) && !world.has_joined(0, 1)));
   });
@@ -127,8 +127,8 @@ TEST_CASE("a connection that a gateway has forgotten does not count, and is repl
     world.inject(ForgetFlows{0, 1});
     CHECK(!world.has_joined(0, 1));
     CHECK((world.run_until(TimePoint(50s)) && world.has_joined(0, 1)));
-world.reload(0);
-CHECK(!world.has_joined(0, 1));  // although the signal has not arrived yet
+    world.reload(0);
+    CHECK(!world.has_joined(0, 1));  // although the signal has not arrived yet
   });
 }
 
@@ -164,6 +164,7 @@ TEST_CASE("a group among the hosts gets a warning") {
 Task<void> echo_node(Env& env) {
   NodeConfig config;
   config.discovery = by_group().discovery;
+  config.groups = by_group().groups;
   co_await run_node(env, config);
 }
 

@@ -115,7 +115,7 @@ BOTH_WORLDS("a set of plain streams reconnects, and verifies a group's members b
   tls::Tls secure(env, authority.member("localhost"), tls::Clients::members);
   Listener listener = any_port(env);
   PeerOptions options = quick();
-  options.discovery.groups = {at(listener.local_endpoint(), "localhost")};
+  options.groups = {at(listener.local_endpoint(), "localhost")};
   options.wrap = secure.peer_connector();
   PeerSet peers(env, options);
   Mailbox<std::string> lines(10);
@@ -136,7 +136,7 @@ BOTH_WORLDS("a set refuses a time of 0, and an address of another machine") {
   PeerSet peers(env, options);
   const Result<Listener> listener = co_await peers.listen();
   CHECK(outcome(listener) == "address_not_available");
-  options.timing.lookup_interval = 0s;
+  options.lookup_interval = 0s;
   CHECK_THROWS_AS(PeerSet(env, options), std::invalid_argument);
 }
 
@@ -145,9 +145,10 @@ TEST_CASE("the options of a set come from a file that has other sections too") {
       "\xef\xbb\xbfname = 1\r\n[mine]\r\nx = 2\r\n[discovery]\r\ngroups = "
       "['all:7']\r\n[timing]\r\nlookup_interval = '3s'",
       "c");
-  CHECK(options.discovery.groups == std::vector<HostPort>{{"all", 7}});
-  CHECK(options.timing.lookup_interval == 3s);
-  for (const char* text : {"", "hosts = []\n[discovery]", "[discovery]\nhost = []", "[discovery]\n[timng]", "[discovery"})
+  CHECK(options.groups == std::vector<HostPort>{{"all", 7}});
+  CHECK(options.lookup_interval == 3s);
+  for (const char* text : {"", "hosts = []\n[discovery]", "[discovery]\nhost = []",
+                           "[discovery]\n[timng]", "[discovery"})
     CHECK_THROWS_AS(parse_peer_options(text, "c"), ConfigError);
   for (const char* path : {"/", "/dev/zero", "/no/such/file"})
     CHECK_THROWS_AS(read_peer_options(path), ConfigError);

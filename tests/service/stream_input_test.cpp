@@ -56,12 +56,12 @@ BOTH_WORLDS("an older or broken server never makes a stream look complete") {
 }
 
 BOTH_WORLDS("a stream without a timeout says that its peer does not run") {
-Watched log(env);
-const rpc::Options options{.silence_timeout = 100ms};
-rpc::Peer peer(log.env, HostPort("127.0.0.1", 1), nullptr, options);
-const rpc::ClientStream stream(peer, Feed());
-co_await log.until_logged("spawn `run()`");
-CHECK(!peer.is_connected());
+  Watched log(env);
+  const rpc::Options options{.silence_timeout = 100ms};
+  rpc::Peer peer(log.env, HostPort("127.0.0.1", 1), nullptr, options);
+  const rpc::ClientStream stream(peer, Feed());
+  co_await log.until_logged("spawn `run()`");
+  CHECK(!peer.is_connected());
 }
 
 BOTH_WORLDS("a client that exceeds its credit, or sends after its end, loses its connection") {

@@ -125,7 +125,7 @@ NodeSettings load_settings(const NodeOptions& options) {
   DiscoveryConfig& discovery = settings.config.discovery;
   if (options.bind_host) discovery.bind_host = *options.bind_host;
   if (options.bind_port) discovery.bind_port = port_from(*options.bind_port);
-  if (!options.peers.empty()) discovery.hosts = discovery.groups = {};
+  if (!options.peers.empty()) discovery.hosts = settings.config.groups = {};
   for (const std::string& peer : options.peers) discovery.hosts.push_back(*HostPort::parse(peer));
   if (options.threads)
     settings.threads = parse_number(*options.threads, 1, threads_max).value_or(1);
@@ -134,7 +134,7 @@ NodeSettings load_settings(const NodeOptions& options) {
   StoreConfig& store = settings.config.store;
   if (options.folder) store.folder = *options.folder;
   if (options.client_port) store.client_port = port_from(*options.client_port);
-  if (!store.folder.empty() && !discovery.groups.empty())
+  if (!store.folder.empty() && !settings.config.groups.empty())
     throw sim::UsageError(
         "[discovery]: a store needs the same members on each machine; list them in `hosts`, and "
         "remove `groups`");

@@ -26,10 +26,11 @@ std::set<HostPort> members_of_group(const std::vector<Endpoint>& found, Address:
 
 }  // namespace
 
-PeerList::PeerList(Env& env, const DiscoveryConfig& discovery, const TimingConfig& timing)
-    : env_(env), discovery_(discovery), timing_(timing) {
-  unstarted_.reserve(discovery.hosts.size());
-  for (const HostPort& host : discovery.hosts)
+PeerList::PeerList(Env& env, std::span<const HostPort> hosts, std::span<const HostPort> groups,
+                   const TimingConfig& timing, Duration lookup_interval)
+    : env_(env), groups_(groups), timing_(timing), lookup_interval_(lookup_interval) {
+  unstarted_.reserve(hosts.size());
+  for (const HostPort& host : hosts)
     unstarted_.push_back(entries_.emplace(host, Entry{.is_listed = true}));
 }
 
@@ -112,8 +113,7 @@ Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferr
                    "Cannot look up the group [{}]: {}; keeping its {} peers", group,
                    in_words(found.error()), members.size());
     }
-    const Duration pause =
-        found ? timing_.lookup_interval : std::min(timing_.lookup_interval, timing_.retry_max);
+    const Duration pause = found ? lookup_interval_ : std::min(lookup_interval_, timing_.retry_max);
     slept = co_await env_.clock.sleep_for(pause);
   }
 }
@@ -122,7 +122,7 @@ Task<void> PeerList::run(Address own, Keep keep) {
   PICCOLO_ASSERT(!has_started(), "a set of peers runs only once; create a new one");
   keep_ = std::move(keep);
   Scope tasks(env_.executor, env_.failures);
-  for (const HostPort& group : discovery_.groups)
+  for (const HostPort& group : groups_)
     tasks.spawn(follow_group(group, own.is_unspecified() ? Address::Family::v4 : own.family()));
   for (Result<void> waited; waited;) {
     for (const Entries::iterator each : std::exchange(unstarted_, {}))

@@ -18,7 +18,7 @@ std::string PeerMember::cause_text(const std::error_code& error) const {
 void PeerMember::connect_failed(const std::error_code& error) {
   if (is_canceled(error) || std::exchange(last_error_, error) == error) return;
   const std::string group = name_ != host_.host ? " of the group " + name_ : "";
-env_.log.warn("Cannot reach peer [{}]{}: {}; trying again", host_, group, cause_text(error));
+  env_.log.warn("Cannot reach peer [{}]{}: {}; trying again", host_, group, cause_text(error));
 }
 
 void PeerMember::hides_other_node(const Endpoint& other) {
@@ -61,7 +61,7 @@ Task<void> PeerMember::until_moved() {
     co_return;
   }
   for (;;) {
-    const auto slept = co_await env_.clock.sleep_for(timing_.lookup_interval);
+    const auto slept = co_await env_.clock.sleep_for(set_.options_.lookup_interval);
     if (!slept) co_return;
     const auto found = co_await with_timeout(env_.clock, timing_.connect_timeout,
                                              env_.network.resolve(host_.host, host_.port));

@@ -13,7 +13,7 @@ namespace {
 PeerOptions checked_peer_options(PeerOptions options) {
   TimingConfig& timing = options.timing;
   if (std::min({timing.retry, timing.retry_max, timing.connect_timeout, timing.reply_timeout,
-                timing.idle_timeout, timing.lookup_interval}) <= Duration::zero() ||
+                timing.idle_timeout, options.lookup_interval}) <= Duration::zero() ||
       timing.retry_jitter_percent > 100)
     throw std::invalid_argument(
         "PeerOptions: each time must be above 0, and `retry_jitter_percent` at most 100");
@@ -27,7 +27,7 @@ PeerOptions checked_peer_options(PeerOptions options) {
 // The highest port at which others look for a node on this machine.
 Task<std::uint16_t> last_port_to_try(Env& env, const PeerOptions& options, Endpoint first,
                                      std::vector<HostPort> hosts) {
-  const std::vector<HostPort>& groups = options.discovery.groups;
+  const std::vector<HostPort>& groups = options.groups;
   if (first.address.is_loopback() || (hosts.empty() && groups.empty())) co_return UINT16_MAX;
   std::uint16_t last = first.port;
   for (const HostPort& each : groups) last = std::max(last, each.port);
@@ -96,7 +96,8 @@ Task<void> keep_stream_member(PeerSet* set, const PeerSet::Session& session, con
 BasicPeerSet::BasicPeerSet(Env& env, PeerOptions options)
     : env_(env),
       options_(checked_peer_options(std::move(options))),
-      list_(env, options_.discovery, options_.timing) {}
+      list_(env, options_.discovery.hosts, options_.groups, options_.timing,
+            options_.lookup_interval) {}
 
 Task<Result<Listener>> BasicPeerSet::listen() {
   for (;;) {

@@ -124,9 +124,7 @@ constexpr std::array keys{
           read_hosts(value, config.discovery.hosts);
         }},
     Key{"discovery", "groups", R"(["nodes.default.svc.cluster.local:19919"])",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_hosts(value, config.discovery.groups);
-        }},
+        [](const ConfigValue& value, NodeConfig& config) { read_hosts(value, config.groups); }},
     Key{"discovery", "bind_host", R"("127.0.0.1")",
         [](const ConfigValue& value, NodeConfig& config) {
           read_host(value, config.discovery.bind_host);
@@ -165,7 +163,7 @@ constexpr std::array keys{
         }},
     Key{"timing", "lookup_interval", R"("10s")",
         [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.timing.lookup_interval);
+          read_positive(value, config.lookup_interval);
         }},
     Key{"limits", "message_bytes", "4",
         [](const ConfigValue& value, NodeConfig& config) {
@@ -443,7 +441,9 @@ PeerOptions parse_peer_options(std::string_view text, std::string_view source_na
       if (require_section(entry, problems)) read_section(entry, config, problems);
     } else if (entry.is_section() && std::ranges::any_of(own, is_typo)) {
       report_unknown(entry, "section", own, problems);
-    } else if (!entry.is_section() && (entry.key == "hosts" || entry.key == "groups")) { report_misplaced(entry, "", known_keys(), problems); }
+    } else if (!entry.is_section() && (entry.key == "hosts" || entry.key == "groups")) {
+      report_misplaced(entry, "", known_keys(), problems);
+    }
   }
   check_retry_max(*root, config, problems);
   raise(problems, source_name);
@@ -454,6 +454,8 @@ PeerOptions parse_peer_options(std::string_view text, std::string_view source_na
   PeerOptions options;
   options.discovery = std::move(config.discovery);
   options.timing = config.timing;
+  options.groups = std::move(config.groups);
+  options.lookup_interval = config.lookup_interval;
   return options;
 }
 

@@ -31,7 +31,8 @@ Task<Result<void>> run_node_with(Env& env, NodeConfig config, NodeParts parts,
   node.config.discovery.bind_port = got.port;
   node.self.listening_on(got);
   if (bound) bound(got);
-  detail::PeerList peers(env, node.config.discovery, node.config.timing);
+  detail::PeerList peers(env, node.config.discovery.hosts, node.config.groups, node.config.timing,
+                         node.config.lookup_interval);
   Scope halves(env.executor);
   halves.spawn(accept_all(env, std::move(*listener), node));
   halves.spawn(

@@ -18,8 +18,9 @@ CallerChannel::CallerChannel(CallQueue& queue, const Options& how, StreamMemory&
 void CallerChannel::set_timeout(Duration timeout) {
   deadline_ = saturating_add(began_, timeout);
   if (deadline_ != TimePoint::max()) return queue_.env.clock.arm(*this, deadline_);
-// Only for the hint of `never_sent`.
-if (!queue_.has_started) queue_.env.clock.arm(*this, saturating_add(began_, options.silence_timeout));
+  // Only for the hint of `never_sent`.
+  if (!queue_.has_started)
+    queue_.env.clock.arm(*this, saturating_add(began_, options.silence_timeout));
 }
 
 void CallerChannel::leave_queue() noexcept {
@@ -67,8 +68,9 @@ void CallerChannel::closed() noexcept {
 }
 
 void CallerChannel::fire() noexcept {
-  const std::error_code why = place_ ? queue_.never_sent() : std::make_error_code(std::errc::timed_out);
-if (deadline_ != TimePoint::max()) give_up(why);
+  const std::error_code why =
+      place_ ? queue_.never_sent() : std::make_error_code(std::errc::timed_out);
+  if (deadline_ != TimePoint::max()) give_up(why);
 }
 
 }  // namespace piccolo::rpc::detail

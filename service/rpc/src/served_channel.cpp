@@ -52,8 +52,8 @@ Frame ServedChannel::last_frame_for(const Result<void>& outcome) {
   if (refusal_) return *refusal_;
   if (interruption_ == StreamError::drained) return error_frame(id_, interruption_);
   if (interruption_) {
-const LogLevel level = served_.level_of(name_ + error_name(interruption_));
-served_.env.log.log(level,
+    const LogLevel level = served_.level_of(name_ + error_name(interruption_));
+    served_.env.log.log(level,
                         "Stream {:?} from [{}] failed: {} (use the same fields and "
                         "`message_bytes_max` on both sides)",
                         name_, caller->address, in_words(interruption_));

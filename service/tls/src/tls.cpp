@@ -1,10 +1,11 @@
 #include "piccolo/tls/tls.hpp"
 
+#include <openssl/x509v3.h>
+
 #include <memory>
 #include <new>
 #include <stdexcept>
 #include <utility>
-#include <openssl/x509v3.h>
 
 #include "identity.hpp"
 #include "piccolo/core/offload.hpp"
@@ -21,8 +22,8 @@ Tls& owner_of_wrap(const std::weak_ptr<Tls*>& self) {
 }
 
 bool can_serve(const detail::Context& context) noexcept {
-X509* const own = SSL_CTX_get0_certificate(context.handle.get());
-return own != nullptr && X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) == 1;
+  X509* const own = SSL_CTX_get0_certificate(context.handle.get());
+  return own != nullptr && X509_check_purpose(own, X509_PURPOSE_SSL_SERVER, 0) == 1;
 }
 
 Task<void> keep_replacing(Env& env, Tls& tls, ReloadSignal reloads,
@@ -63,7 +64,7 @@ struct Tls::Impl {
   std::shared_ptr<detail::Context> context = nullptr;
   detail::Channel::Owner channels{
       env, {.timeout = options.close_timeout, .linger = options.linger}, options.closing_max};
-bool has_served = false;
+  bool has_served = false;
 };
 
 Tls::Tls(Env& env, const Identity& identity, Clients clients)
@@ -88,8 +89,10 @@ std::expected<void, std::string> Tls::replace(const Identity& identity) {
   auto context =
       identity.cache != nullptr ? identity.cache(identity, now) : detail::context_of(identity, now);
   if (!context) return std::unexpected(context.error());
-  if (impl_->has_served && can_serve(*impl_->context) && !can_serve(**context)) return std::unexpected(identity.certificate_name + ": a server cannot use it; create one with `piccolo certs HOST`");
-impl_->context = *std::move(context);
+  if (impl_->has_served && can_serve(*impl_->context) && !can_serve(**context))
+    return std::unexpected(identity.certificate_name +
+                           ": a server cannot use it; create one with `piccolo certs HOST`");
+  impl_->context = *std::move(context);
   return {};
 }
 
@@ -104,7 +107,7 @@ Task<Result<Stream>> Tls::accept(Stream stream) {
   if (SSL_CTX_get0_certificate(impl_->context->handle.get()) == nullptr)
     throw std::invalid_argument("a TLS server needs an identity with a certificate and its key");
   impl_->has_served = true;
-detail::Demand demand;
+  detail::Demand demand;
   demand.certificate = impl_->clients != Clients::anyone;
   if (impl_->clients == Clients::members) demand.peer = detail::Expected::member;
   return impl_->secure(std::move(stream), std::move(demand));

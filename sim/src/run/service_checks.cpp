@@ -32,8 +32,9 @@ std::string unmet_text(const World& world, ProcessId node, ProcessId peer) {
   for (const ProcessId each : {node, peer}) {
     if (!world.running(each)) return fmt::format("{} is not running", world.process_name(each));
   }
-  return fmt::format("{} has not joined a set of peers of {}; look for `Cannot reach peer` in its log", world.process_name(peer),
-                     world.process_name(node));
+  return fmt::format(
+      "{} has not joined a set of peers of {}; look for `Cannot reach peer` in its log",
+      world.process_name(peer), world.process_name(node));
 }
 
 }  // namespace

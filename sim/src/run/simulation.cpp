@@ -73,7 +73,8 @@ HostId Simulation::add_host(std::string name) {
 
 ProcessId Simulation::add_node(HostId host, std::string name, Program program) {
   PICCOLO_ASSERT(impl_.processes.size() == impl_.nodes, "add all nodes before the first client");
-  PICCOLO_ASSERT(impl_.cast.actions.empty(), "add all nodes and clients before `add_reloads` or `add_action`");
+  PICCOLO_ASSERT(impl_.cast.actions.empty(),
+                 "add all nodes and clients before `add_reloads` or `add_action`");
   const ProcessId process = world().add_process(host, std::move(name), std::move(program));
   impl_.processes.push_back(process);
   ++impl_.nodes;

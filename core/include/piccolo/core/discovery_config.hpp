@@ -16,9 +16,6 @@ struct DiscoveryConfig {
   std::vector<HostPort> hosts;          // nodes to connect to; may list this node itself
   std::string bind_host = "127.0.0.1";  // an address or a name of this machine
   std::uint16_t bind_port = 19919;      // the first port to try; after binding, the bound port
-  // Names of which each address is a node, such as a headless service of Kubernetes. The addresses
-  // of a name in `hosts` all belong to one node.
-  std::vector<HostPort> groups = {};
 };
 
 // [timing]
@@ -30,8 +27,6 @@ struct TimingConfig {
   Duration connect_timeout = std::chrono::seconds(5);
   Duration reply_timeout = std::chrono::seconds(5);  // for the echo of each message
   Duration idle_timeout = std::chrono::seconds(30);  // for an accepted connection without traffic
-  Duration lookup_interval =
-      std::chrono::seconds(10);  // for groups, and for names that are connected
 };
 
 }  // namespace piccolo

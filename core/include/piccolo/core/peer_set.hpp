@@ -39,6 +39,10 @@ struct PeerOptions {
 
   DiscoveryConfig discovery;
   TimingConfig timing;  // `hold` is not used
+  // Names of which each address is a node, such as a headless service of Kubernetes. The addresses
+  // of a name in `discovery.hosts` all belong to one node.
+  std::vector<HostPort> groups;
+  Duration lookup_interval = std::chrono::seconds(10);  // also of connected hosts
   // Makes a new connection secure, within `connect_timeout`: `Tls::peer_connector()`. It gets the
   // host of the peer, or that of its group.
   std::function<Task<Result<Stream>>(Stream, std::string)> wrap;

@@ -50,7 +50,7 @@ std::string why_not_simulated(const NodeConfig& config, bool has_store, std::str
         file, std::clamp<std::size_t>(nodes, 1, store_members_max),
         config.store.tls.is_used() ? " --tls 1" : "");
   }
-  if (!config.discovery.groups.empty())
+  if (!config.groups.empty())
     return fmt::format(
         "{}: a simulation cannot know the nodes of `groups` in [discovery]; list them in `hosts`",
         file);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "piccolo/core/block_pool.hpp"
@@ -22,7 +23,8 @@ class PeerList {
   using Keep = std::function<Task<void>(const HostPort& peer, const std::string& name)>;
 
   // The arguments must outlive it. A host that is listed twice gets two tasks.
-  PeerList(Env& env, const DiscoveryConfig& discovery, const TimingConfig& timing);
+  PeerList(Env& env, std::span<const HostPort> hosts, std::span<const HostPort> groups,
+           const TimingConfig& timing, Duration lookup_interval);
   PeerList(const PeerList&) = delete;
   PeerList& operator=(const PeerList&) = delete;
 
@@ -56,8 +58,9 @@ class PeerList {
   Task<void> follow_group(const HostPort& group, Address::Family preferred);
 
   Env& env_;
-  const DiscoveryConfig& discovery_;
+  const std::span<const HostPort> groups_;
   const TimingConfig& timing_;
+  const Duration lookup_interval_;
   Keep keep_;
   Entries entries_;
   std::vector<Entries::iterator> unstarted_;

@@ -102,6 +102,9 @@ struct NodeConfig {
   TimingConfig timing;
   LimitsConfig limits;
   StoreConfig store;
+  // Keys of [discovery] and [timing], whose structs cannot grow, because programs decompose them.
+  std::vector<HostPort> groups;
+  Duration lookup_interval = std::chrono::seconds(10);
 };
 
 // One line: "config.toml:3:9: unknown key `bindhost`; did you mean `bind_host`?"

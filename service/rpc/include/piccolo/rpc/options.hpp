@@ -70,9 +70,10 @@ concept IsRequest = requires {
 
 template <class Request>
 consteval bool check_request() {
-  static_assert(IsRequest<Request>,
-                "a request needs `static constexpr std::string_view name = \"...\";` and `using "
-                "Reply = ...;`, which can be void; for a stream, use `on_stream` or `ClientStream`");
+  static_assert(
+      IsRequest<Request>,
+      "a request needs `static constexpr std::string_view name = \"...\";` and `using "
+      "Reply = ...;`, which can be void; for a stream, use `on_stream` or `ClientStream`");
   if constexpr (IsRequest<Request>) {
     constexpr std::size_t size = std::string_view(Request::name).size();
     static_assert(size >= 1 && size <= 255, "the name of a request must have 1 to 255 bytes");
