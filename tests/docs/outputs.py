@@ -31,7 +31,7 @@ def mismatch(shown, actual):
 
 
 def shape(line):
-    line = re.sub(r"#(?:[., ]#)*(?:[num]?s\b)?", "#", NUMBER.sub("#", " ".join(line.split())))
+    line = re.sub(r"#(?:[., ]?#)*(?:[num]?s\b)?", "#", NUMBER.sub("#", " ".join(line.split())))
     return re.sub(r"(# \w+)s\b", r"\1", line)  # 1 fault, 2 faults
 
 
@@ -66,7 +66,7 @@ def aligned(shown, actual):
             score, pairs = before.get(new - 1, (-1.0, []))
             leader = max(leader, (score, pairs), key=lambda each: each[0])
             score, pairs = max(leader, (score + NEIGHBOUR_BONUS, pairs), key=lambda each: each[0])
-            similarity = len(own & other) / len(own | other)
+            similarity = 2 * len(own & other) / (len(own) + len(other))
             if similarity >= SIMILARITY_MIN and score + similarity > best.get(new, best[-1])[0]:
                 best[new] = (score + similarity, [*pairs, (old, new)])
     return max(best.values(), key=lambda each: each[0])[1]
@@ -83,6 +83,8 @@ def updated(shown, output, is_sample):
     result = []
     for (old_from, new_from), (old_to, new_to) in zip([(-1, -1), *pairs], [*pairs, (len(old), len(new))]):
         dropped, skipped = old[old_from + 1:old_to], new[new_from + 1:new_to]
+        if is_sample and not dropped and new_to == len(new):
+            break  # the end is often a message of the shell, or of standard error
         is_omitted = any(map(is_gap, dropped)) or len(skipped) > len(dropped) + ADDED_LINES_MAX
         result += [GAP] if skipped and is_omitted else skipped
         result += new[new_to:new_to + 1]
