@@ -6,11 +6,11 @@
 #include <cstdint>
 #include <memory>
 #include <set>
-#include <utility>
 
 #include "piccolo/core/clock.hpp"
 #include "piccolo/core/detail/fiber_set.hpp"
 #include "piccolo/core/detail/job_queue.hpp"
+#include "piccolo/core/detail/peer_connection.hpp"
 #include "piccolo/core/detail/workers.hpp"
 #include "piccolo/core/logger.hpp"
 #include "piccolo/core/random.hpp"
@@ -35,11 +35,11 @@ class SimWorkers final : public detail::Workers {
     takes_reloads_ = true;
     return reloads_;
   }
-  void peer_joined(const Endpoint& local, const Endpoint& remote) override {
-    peer_connections.emplace(local.canonical(), remote.canonical());
+  void peer_joined(const detail::PeerConnection& connection) override {
+    peer_connections.insert(connection);
   }
-  void peer_lost(const Endpoint& local, const Endpoint& remote) noexcept override {
-    peer_connections.erase({local.canonical(), remote.canonical()});
+  void peer_lost(const detail::PeerConnection& connection) noexcept override {
+    peer_connections.erase(connection);
   }
 
   // Delivers SIGHUP soon. Calls `stop` if the program has not asked for it by then.
@@ -48,7 +48,7 @@ class SimWorkers final : public detail::Workers {
   bool is_reloading() const noexcept { return open_hangups_ > 0; }
   void clear() noexcept { fibers_.clear(); }
 
-  std::set<std::pair<Endpoint, Endpoint>> peer_connections;  // local, remote
+  std::set<detail::PeerConnection> peer_connections;
 
  private:
   Task<void> work(std::shared_ptr<detail::Job> job);

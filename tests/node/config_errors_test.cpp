@@ -40,7 +40,7 @@ TEST_CASE("config errors: an unknown key suggests the most similar one") {
 
 TEST_CASE("config errors: an unknown key without a similar one lists the known keys") {
   CHECK(key_error("discovery", "colour = 1") ==
-        "1: unknown key `colour`; available: `hosts`, `bind_host` and `bind_port`");
+        "1: unknown key `colour`; available: `hosts`, `groups`, `bind_host` and `bind_port`");
   CHECK(key_error("limits", "\"\" = 1") ==
         "1: unknown key ``; available: `message_bytes`, `messages`, `buffer_bytes` and "
         "`connections_max`");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "piccolo/core/close_gracefully.hpp"
+#include "piccolo/core/detail/peer_connection.hpp"
 #include "piccolo/core/detail/workers.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/race.hpp"
@@ -33,7 +34,7 @@ void PeerMember::join() {
   has_joined_ = keeps_claim_ = true;
   last_error_.clear();
   ++set_.joins_;
-  if (env_.workers != nullptr) env_.workers->peer_joined(local_, remote_);
+  if (env_.workers != nullptr) env_.workers->peer_joined({local_.canonical(), remote_.canonical()});
   env_.log.info("Connected to peer [{}]", host_);
   set_.changed_.notify();
   if (set_.observer_) set_.observer_(host_, true);
@@ -42,7 +43,7 @@ void PeerMember::join() {
 void PeerMember::leave() noexcept {
   if (!std::exchange(has_joined_, false)) return;
   set_.connected_.erase(host_);
-  if (env_.workers != nullptr) env_.workers->peer_lost(local_, remote_);
+  if (env_.workers != nullptr) env_.workers->peer_lost({local_.canonical(), remote_.canonical()});
 }
 
 void PeerMember::report_loss(LogLevel level, std::string_view why) {

@@ -8,7 +8,6 @@
 #include <memory>
 
 #include "piccolo/core/changes.hpp"
-#include "piccolo/core/endpoint.hpp"
 
 namespace piccolo::detail {
 
@@ -36,6 +35,8 @@ class Job {
   virtual void call() = 0;
 };
 
+struct PeerConnection;  // in peer_connection.hpp
+
 struct Reloads {
   void add_one() noexcept {
     ++count;
@@ -58,8 +59,8 @@ class Workers {
   // From now on, SIGHUP is counted there, and does not stop the program.
   virtual Reloads& ask_for_reloads() = 0;
   // For `Simulation::peers_meet_again`: the connection of a peer that has joined.
-  virtual void peer_joined(const Endpoint& /*local*/, const Endpoint& /*remote*/) {}
-  virtual void peer_lost(const Endpoint& /*local*/, const Endpoint& /*remote*/) noexcept {}
+  virtual void peer_joined(const PeerConnection& /*connection*/) {}
+  virtual void peer_lost(const PeerConnection& /*connection*/) noexcept {}
 
  protected:
   ~Workers() = default;
