@@ -1,6 +1,7 @@
 // Sets of peers on several machines, with faults.
 
 #include "piccolo/node/node.hpp"
+#include "piccolo/node/parts.hpp"
 #include "piccolo/rpc/peer_set.hpp"
 #include "piccolo/rpc/rpc.hpp"
 #include "piccolo/sim.hpp"
@@ -172,6 +173,24 @@ TEST_CASE("echo nodes find each other by a group") {
   const std::string log = log_of(&echo_node, [](World&) {});
   for (const int host : {1, 2, 3})
     CHECK(log.contains(fmt::format("Connected to peer [10.0.0.{}:7000]", host)));
+}
+
+Task<void> discover_twice(Env& env) {
+  NodeState node({}, {});
+  const HostPort absent{"n1", 7000};
+  for (int turn = 0; turn < 2; ++turn) {
+    Scope scope(env.executor);
+    scope.spawn(discover_peer(env, absent, node));
+    co_await env.clock.sleep_for(10s);
+    scope.cancel();
+    co_await scope.join();
+    if (turn == 0) env.log.info("It has left");
+  }
+}
+
+TEST_CASE("an echo node keeps nothing about a peer that has left") {
+  const std::string log = log_of(&discover_twice, [](World&) {});
+  CHECK(log.substr(log.find("It has left")).contains("Cannot reach peer [n1:7000]"));
 }
 
 }  // namespace piccolo::service_test::peer_worlds

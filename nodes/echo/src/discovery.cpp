@@ -60,8 +60,9 @@ class EchoDialer final : public detail::PeerDialer {
 }  // namespace
 
 Task<void> discover_peer(Env& env, HostPort host, NodeState& node) {
-  EchoDialer dialer(env, std::move(host), node);
+  EchoDialer dialer(env, host, node);
   co_await dialer.run();
+  node.peer_log.forget(host);
 }
 
 }  // namespace piccolo

@@ -94,4 +94,8 @@ void PeerLog::ended(Logger& log, const Endpoint& address, const std::error_code&
   }
 }
 
+void PeerLog::forget(const HostPort& host) {
+  std::erase_if(peers_, [&host](const Peer& peer) { return peer.host == host; });
+}
+
 }  // namespace piccolo::detail

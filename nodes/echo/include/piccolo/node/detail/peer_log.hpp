@@ -28,6 +28,8 @@ class PeerLog {
   // `error` is empty if the connection ended as planned. `was_idle`: the peer has closed it because
   // it had no traffic.
   void ended(Logger& log, const Endpoint& address, const std::error_code& error, bool was_idle);
+  // The host is no longer a peer. If it returns, it is a new one.
+  void forget(const HostPort& host);
 
  private:
   enum class State : std::uint8_t { unknown, never_reached, up, lost };
