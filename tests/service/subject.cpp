@@ -1,4 +1,4 @@
-// Real nodes for process_test.py: `service_subject CASE [ARGUMENT...]`.
+// Real nodes for process_test.py and stream_protocol_test.py: `service_subject CASE [ARGUMENT...]`.
 
 #include <fmt/ranges.h>
 #include <spawn.h>
@@ -16,6 +16,8 @@
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/serve_options.hpp"
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/rpc/rpc.hpp"
+#include "piccolo/rpc/streams.hpp"
 #include "piccolo/tls/tls.hpp"
 
 namespace {
@@ -108,16 +110,36 @@ Task<void> serve(Env& env, const Words& words) {
   co_await std::move(server);
 }
 
+struct Chat {
+  static constexpr std::string_view name = "Chat";
+  using ClientMessage = std::string;
+  using ServerMessage = std::string;
+  std::string prefix;
+  auto fields() { return std::tie(prefix); }
+};
+
+Task<void> chat(const Chat& request, rpc::ServerStream<Chat>& stream) {
+  for (;;) {
+    const Result<std::string> message = co_await stream.receive();
+    if (!message) co_return;
+    const std::string answer = request.prefix + *message;
+    co_await stream.send(answer);
+  }
+}
+
+Task<void> serve_streams(Env& env, const Words& /*words*/) {
+  rpc::Server server(env, {}, {.silence_timeout = 1h});
+  server.on_stream<Chat>(&chat);
+  co_await server.run(announced_listener(env), 1h);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) try {
   const Words words(argv + 1, argv + argc);
   const std::map<std::string, Task<void> (*)(Env&, const Words&)> cases{
-      {"thread", &use_from_thread},
-      {"stuck", &get_stuck},
-      {"reloads", &count_reloads},
-      {"program", &offload_program},
-      {"serve", &serve}};
+      {"thread", &use_from_thread},  {"stuck", &get_stuck},       {"reloads", &count_reloads},
+      {"program", &offload_program}, {"streams", &serve_streams}, {"serve", &serve}};
   hold_signals();
   RealWorld world{RealOptions()};
   world.start(0, [&](Env& env) { return cases.at(words.at(0))(env, words); });
