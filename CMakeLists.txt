@@ -9,6 +9,7 @@ option(PICCOLO_BUILD_EXAMPLES "Build the examples" OFF)
 option(PICCOLO_UNITY "Compile the components as unity builds" ON)
 option(PICCOLO_SEPARATE_EDITS "Compile sources that differ from HEAD outside their unity builds" OFF)
 set(PICCOLO_TEST_COMPONENT "" CACHE STRING "Require only the packages for the tests of these components (tests/components.txt)")
+set(PICCOLO_PRESET "" CACHE STRING "Set by ./dev, to notice when CMake has reset this cache")
 set(PICCOLO_SANITIZE "" CACHE STRING "Sanitizers for the whole build: address,undefined or thread")
 
 # For Piccolo's targets only: nothing that is set here reaches the project that adds this folder.

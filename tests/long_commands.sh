@@ -32,7 +32,7 @@ test_new_boost() {
     rm -rf "$boost"
     micromamba create -y -q -c conda-forge -p "$boost" libboost libboost-headers openssl=3
     grep '^#define BOOST_LIB_VERSION' "$boost/include/boost/version.hpp"
-    cmake --preset release "-DPICCOLO_OTHER_BOOST=$boost/include" >/dev/null
+    configure release "-DPICCOLO_OTHER_BOOST=$boost/include" >/dev/null
     build release --target bridge_tests_with_other_boost service_tests
     "$boost/bin/openssl" version
     mkdir "$boost/openssl" # without the package's other libraries
