@@ -26,9 +26,10 @@ file(GLOB pages ${share}/man/man1/*.1)
 compress(${pages})
 file(RENAME ${share}/zsh/site-functions ${share}/zsh/vendor-completions)
 
-set(lintian ${CPACK_TEMPORARY_DIRECTORY}/development/usr/share/lintian)
-file(WRITE ${lintian}/overrides/libpiccolo-dev [[
-# These two are linker scripts, as glibc's libm.a is. Their archives are in usr/lib/piccolo.
-unpack-message-for-deb-data ar failed for usr/lib/libpiccolo_sim.a
-unpack-message-for-deb-data ar failed for usr/lib/libpiccolo_store.a
-]])
+set(usr ${CPACK_TEMPORARY_DIRECTORY}/development/usr)
+set(overrides ${usr}/share/lintian/overrides/libpiccolo-dev)
+file(WRITE ${overrides} "# These are linker scripts, as glibc's libm.a is. Their archives are in usr/lib/piccolo.\n")
+file(GLOB archives RELATIVE ${usr}/lib/piccolo ${usr}/lib/piccolo/*.a)
+foreach(archive IN LISTS archives)
+  file(APPEND ${overrides} "unpack-message-for-deb-data ar failed for usr/lib/${archive}\n")
+endforeach()
