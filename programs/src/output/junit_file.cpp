@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdint>
 #include <memory>
 
 #include "checks/fail_line.hpp"
@@ -32,6 +33,14 @@ std::string attribute(const char** pairs, std::string_view name) {
   return {};
 }
 
+std::uint64_t line_number(XML_Parser parser) {
+#if XML_MAJOR_VERSION > 2 || XML_MINOR_VERSION >= 9
+  return XML_GetCurrentLineNumber64(parser);
+#else
+  return XML_GetCurrentLineNumber(parser);
+#endif
+}
+
 class JunitReader {
  public:
   std::expected<JunitFile, std::string> read(const std::string& xml) && {
@@ -55,10 +64,9 @@ class JunitReader {
     });
     if (XML_Parse(parser, xml.data(), static_cast<int>(xml.size()), 1) == XML_STATUS_OK)
       return std::move(file_);
-    return std::unexpected(
-        fmt::format("line {}: {}; let the runner write JUnit XML there, and nothing else",
-                    XML_GetCurrentLineNumber(parser),
-                    refusal_.empty() ? XML_ErrorString(XML_GetErrorCode(parser)) : refusal_));
+    return std::unexpected(fmt::format(
+        "line {}: {}; let the runner write JUnit XML there, and nothing else", line_number(parser),
+        refusal_.empty() ? XML_ErrorString(XML_GetErrorCode(parser)) : refusal_));
   }
 
  private:
