@@ -212,7 +212,8 @@ while (my $client = $listener->accept) {
             return [step.split()[1] for step in self.path_in(output) if step.startswith("fault: ")]
 
         self.assertEqual(faults_in(self.expect(1, ONE)), ["power"])
-        self.assertEqual(faults_in(self.expect(0, ["shrink", "1", "-o", "repro.toml", "--jobs", "1"])), ["kill", "power"])
+        shrink = ["shrink", "1", "-o", "repro.toml", "--jobs", "1", "--cpu-budget", "1h"]  # sanitized builds exceed the default
+        self.assertEqual(faults_in(self.expect(0, shrink)), ["kill", "power"])
         self.assertEqual(faults_in(self.expect(1, ["replay", "repro.toml"])), ["kill", "power"])
         self.write("repro.toml", Path("repro.toml").read_text().replace("[repro]\n", "[repro]\ncut_short = true\n"))
         self.assertEqual(faults_in(self.expect(1, ["replay", "repro.toml"])), ["power"])
