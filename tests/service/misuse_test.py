@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -35,11 +36,14 @@ CURES = {
 }
 
 
-def errors_of(source):
+def run_compiler(source, *options):
     includes = [f"-I{ROOT / each}/include" for each in ("core", "service/rpc", "service/asio")]
-    compiled = subprocess.run([COMPILER, "-std=c++23", "-fsyntax-only", *includes, "-xc++", "-"],
-                              input=source, capture_output=True, text=True, check=False)
-    return [line for line in compiled.stderr.splitlines() if "error:" in line]
+    return subprocess.run([COMPILER, "-std=c++23", *options, *includes, "-xc++", "-"],
+                          input=source, capture_output=True, text=True, check=False)
+
+
+def errors_of(source, *options):
+    return [line for line in run_compiler(source, "-fsyntax-only", *options).stderr.splitlines() if "error:" in line]
 
 
 class Misuse(unittest.TestCase):
@@ -52,6 +56,27 @@ class Misuse(unittest.TestCase):
     def test_asio_before_the_bridge(self):
         errors = errors_of("#include <boost/asio/detail/config.hpp>\n#include <piccolo/asio/detail/boost.hpp>\n")
         self.assertIn("before Boost.Asio", errors[0])
+
+    def test_asio_in_a_version_namespace(self):
+        errors = errors_of("#include <piccolo/asio/detail/internals/symbols.hpp>\n", "-DBOOST_ASIO_VERSION_NAMESPACE=v1")
+        self.assertIn("does not know this layout of Asio", errors[0])
+
+    def test_asio_with_other_members(self):
+        edits = {
+            "boost/asio/detail/scheduler.hpp": ("bool task_interrupted_;", "int task_interrupted_;"),
+            "boost/asio/detail/io_object_impl.hpp": ("executor_type executor_;", "executor_type executor_; long added_;"),
+        }
+        headers = run_compiler("#include <utility>\n" + "".join(f"#include <{each}>\n" for each in edits), "-M").stdout.split()
+        with tempfile.TemporaryDirectory() as overlay:
+            for name, (old, new) in edits.items():
+                text = Path(next(each for each in headers if each.endswith(name))).read_text(encoding="utf-8")
+                self.assertIn(old, text)
+                Path(overlay, name).parent.mkdir(parents=True, exist_ok=True)
+                Path(overlay, name).write_text(text.replace(old, new), encoding="utf-8")
+            use = "void use(boost::asio::io_context& io) { boost::asio::steady_timer timer(io); }"
+            errors = "\n".join(errors_of(f"#include <piccolo/asio/context.hpp>\n{use}\n", f"-I{overlay}"))
+        self.assertIn("does not know the scheduler of this Asio", errors)
+        self.assertIn("does not know the I/O objects of this Asio", errors)
 
 
 unittest.main()
