@@ -323,7 +323,6 @@ else()
   piccolo_left_out("examples:raft" "it needs libraft 0.15, and a build for x86-64 without sanitizers")
 endif()
 
-# The example of docs/guide/worlds.md.
 if(TARGET counter)
   piccolo_add_test(NAME examples:counter COMMAND counter SEEDS 200 OPTIONS --check all --strict
     PROPERTIES LABELS examples TIMEOUT ${default_timeout})

@@ -1,5 +1,6 @@
 // A server that counts messages, a client that counts, too, and the conditions for both.
 
+#include "piccolo/core/serve_connections.hpp"
 #include "piccolo/sim.hpp"
 
 using namespace piccolo;
@@ -18,7 +19,7 @@ struct Counts {
 
 Task<void> serve(Env& env, Stream stream, Counts& counts) {
   for (;;) {
-    const auto token = co_await stream.read_message();
+    const auto token = co_await with_timeout(env.clock, 30s, stream.read_message());
     if (!token) co_return;
     ++counts.counted;
     counts.last_counted = env.clock.wall_now();
@@ -27,33 +28,9 @@ Task<void> serve(Env& env, Stream stream, Counts& counts) {
   }
 }
 
-// Accepts until it is stopped. Without free descriptors, `accept` fails at once each time, so the
-// loop waits before it tries again. Otherwise it would use a whole core.
-Task<void> accept_clients(Env& env, Listener& listener, Scope& connections, Counts& counts) {
-  for (;;) {
-    auto stream = co_await listener.accept();
-    if (stream) {
-      connections.spawn(serve(env, std::move(*stream), counts));
-      continue;
-    }
-    const auto slept = co_await env.clock.sleep_for(100ms);
-    if (!slept) co_return;
-  }
-}
-
-// The port may be in use, or there may be no free descriptor for some time.
 Task<void> server(Env& env, Counts& counts) {
-  for (;;) {
-    auto listener = env.network.listen(port);
-    if (listener) {
-      Scope connections(env.executor);
-      co_await accept_clients(env, *listener, connections, counts);
-      co_await connections.join();
-      co_return;
-    }
-    const auto slept = co_await env.clock.sleep_for(500ms);
-    if (!slept) co_return;
-  }
+  const auto count = [&](Stream stream) { return serve(env, std::move(stream), counts); };
+  co_await serve_connections(env, Endpoint(Address(), port), count);
 }
 
 Task<void> talk(Env& env, Stream stream, Counts& counts) {
