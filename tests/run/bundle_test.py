@@ -226,6 +226,21 @@ class PrivateFiles(BundleTest):
         left_out = {os.path.relpath(line.split()[2]) for line in self.listing.splitlines() if line.endswith("(private)")}
         self.assertEqual(left_out, {"tls", *private})
 
+    def private_of(self, command, git):
+        """Commits all that is not ignored, runs the commands `git`, and returns the files that a bundle leaves out."""
+        self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c]\nrun = "{command}; echo; echo @fail bug"\n')
+        subprocess.run("git init -q && git config filter.crypt.clean 'tr A-Z B-ZA' && git add -A && "
+                       f"git -c user.name=a -c user.email=a@b commit -qm a && {git}", shell=True, check=True)
+        self.make("--faults", "none")
+        return {os.path.relpath(line.split()[2]) for line in self.listing.splitlines() if line.endswith("(private)")}
+
+    def test_a_clean_status_does_not_prove_that_git_has_the_content(self):
+        for name in ("skipped", "assumed", "encrypted", "plain"):
+            self.write(name, "PASSWORD", 0o600)
+        self.write(".gitattributes", "encrypted filter=crypt\n")
+        git = "git update-index --skip-worktree skipped && git update-index --assume-unchanged assumed && echo new | tee skipped >assumed"
+        self.assertEqual(self.private_of("cat skipped assumed encrypted plain", git), {"skipped", "assumed", "encrypted"})
+
 
 if __name__ == "__main__":
     main()

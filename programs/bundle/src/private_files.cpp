@@ -30,7 +30,7 @@ class GitFacts {
       for (auto each = path; each != root; each = each.parent_path()) {
         if (ignored_.contains(each)) return {false, each};
       }
-      return {!changed_.contains(path)};
+      return {committed_.contains(path)};
     }
     return {};
   }
@@ -38,31 +38,43 @@ class GitFacts {
   std::set<std::string> unread;
 
  private:
-  void read(const std::filesystem::path& root) {
+  std::string ask(const std::filesystem::path& root, std::vector<std::string> arguments) {
+    arguments.insert(arguments.begin(),
+                     {"git", "--no-optional-locks", "-c", "core.fsmonitor=false"});
     os::CommandResult result;
     try {
       result = os::run(
-          {.arguments = {"git", "--no-optional-locks", "-c", "core.fsmonitor=false", "status",
-                         "--porcelain", "-z", "--no-renames", "--ignore-submodules",
-                         "--untracked-files=all", "--ignored=matching"},
-           .directory = root,
-           .errors = os::Command::discard});
+          {.arguments = std::move(arguments), .directory = root, .errors = os::Command::discard});
     } catch (const std::system_error&) {
       result.status = -1;
     }
     if (result.status != 0) unread.insert(root);
-    for (std::string_view line : sim::fields_between(result.output, std::string(1, '\0'))) {
+    return std::move(result.output);
+  }
+
+  // `git status` is silent about files with `skip-worktree` or `assume-unchanged`, and about those
+  // that a filter such as git-crypt has decrypted.
+  void read(const std::filesystem::path& root) {
+    const std::string separator(1, '\0');
+    const std::string tracked = ask(root, {"ls-files", "-z", "-v", "--", ":(attr:!filter)"});
+    for (const std::string_view line : sim::fields_between(tracked, separator)) {
+      if (line.starts_with("H ")) committed_.insert(root / line.substr(2));
+    }
+    const std::string status =
+        ask(root, {"status", "--porcelain", "-z", "--no-renames", "--ignore-submodules",
+                   "--untracked-files=all", "--ignored=matching"});
+    for (std::string_view line : sim::fields_between(status, separator)) {
       if (line.ends_with('/')) line.remove_suffix(1);
       if (line.starts_with("!! "))
         ignored_.insert(root / line.substr(3));
       else
-        changed_.insert(root / line.substr(3));
+        committed_.erase(root / line.substr(3));
     }
   }
 
   std::set<std::string> roots_;
   std::set<std::string> ignored_;
-  std::set<std::string> changed_;
+  std::set<std::string> committed_;
 };
 
 enum class ContentKind : std::uint8_t { data, key, script, program };
