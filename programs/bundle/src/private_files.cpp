@@ -35,7 +35,15 @@ class GitFacts {
     return {};
   }
 
+  // Its directories are then not made by a build. Those can still have a `.gitkeep`.
+  void add_source(const std::filesystem::path& path) {
+    if (path.filename().native().starts_with('.')) return;
+    for (auto each = path.parent_path(); directories_of_sources.insert(each).second;)
+      each = each.parent_path();
+  }
+
   std::set<std::string> unread;
+  std::set<std::string> directories_of_sources;
 
  private:
   std::string ask(const std::filesystem::path& root, std::vector<std::string> arguments) {
@@ -58,6 +66,7 @@ class GitFacts {
     const std::string separator(1, '\0');
     const std::string tracked = ask(root, {"ls-files", "-z", "-v", "--", ":(attr:!filter)"});
     for (const std::string_view line : sim::fields_between(tracked, separator)) {
+      add_source(root / line.substr(2));
       if (line.starts_with("H ")) committed_.insert(root / line.substr(2));
     }
     const std::string status =
@@ -144,17 +153,13 @@ PrivateFiles private_files_in_project(const Bundle& bundle, std::string_view com
   GitFacts git;
   PrivateFiles found;
   std::vector<IgnoredFile> ignored;
-  std::set<std::string> directories_of_sources;
   for (const auto& [name, content] : bundle.files.contents) {
     if (content.error != 0 || !bundle.project.contains(name) || os::image_of_path(name) ||
         name == bundle.programs_file)
       continue;
     const std::filesystem::path path = name;
     const GitFacts::File file = git.of(path);
-    for (auto each = path; file.ignored.empty() && each.has_relative_path();) {
-      each = each.parent_path();
-      directories_of_sources.insert(each);
-    }
+    if (file.ignored.empty()) git.add_source(path);
     if (file.is_committed) continue;
     ContentKind kind = kind_of_content(path, content);
     if (kind == ContentKind::key ||
@@ -166,7 +171,7 @@ PrivateFiles private_files_in_project(const Bundle& bundle, std::string_view com
     if (!file.ignored.empty() && !os::is_within(bundle.project.directory, file.ignored))
       ignored.push_back({path, file.ignored, kind});
   }
-  add_ignored(std::move(ignored), directories_of_sources, bundle, found.paths);
+  add_ignored(std::move(ignored), git.directories_of_sources, bundle, found.paths);
   found.unread_repositories = std::move(git.unread);
   return found;
 }
