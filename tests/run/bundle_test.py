@@ -248,6 +248,12 @@ class PrivateFiles(BundleTest):
         private = self.private_of("api/server; dist/server; cat api/*.json dist/*.html", "cp /bin/true api/server && cp api/server dist")
         self.assertEqual(private, {"api/credentials.json"})
 
+    def test_a_command_names_a_script_only_by_its_whole_name(self):
+        for name in ("config.js", "jest.config.js", "built.js"):
+            self.write(name, "x", 0o644)
+        self.write(".gitignore", "/config.js\nbuilt.js\n")
+        self.assertEqual(self.private_of("cat c*.js jest.config.js ./built.js", "true"), {"config.js"})
+
 
 if __name__ == "__main__":
     main()

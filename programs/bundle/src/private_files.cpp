@@ -150,6 +150,8 @@ void add_ignored(std::vector<IgnoredFile> files,
 }  // namespace
 
 PrivateFiles private_files_in_project(const Bundle& bundle, std::string_view commands) {
+  const std::vector<std::string_view> words =
+      sim::fields_between(commands, " \t\r\n;&|<>()[]=,`'\"/:");
   GitFacts git;
   PrivateFiles found;
   std::vector<IgnoredFile> ignored;
@@ -165,7 +167,7 @@ PrivateFiles private_files_in_project(const Bundle& bundle, std::string_view com
     if (kind == ContentKind::key ||
         (kind != ContentKind::program && is_closed_to_others(path, bundle)))
       found.paths.insert(path);
-    if (kind == ContentKind::script && commands.contains(path.filename().native()))
+    if (kind == ContentKind::script && std::ranges::count(words, path.filename().native()) > 0)
       kind = ContentKind::program;
     // If Git ignores the whole project, that says nothing about one file.
     if (!file.ignored.empty() && !os::is_within(bundle.project.directory, file.ignored))
