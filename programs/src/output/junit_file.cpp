@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdint>
 #include <memory>
@@ -31,6 +32,14 @@ std::string attribute(const char** pairs, std::string_view name) {
     if (*pairs == name) return pairs[1];
   }
   return {};
+}
+
+// Surefire and nextest keep the tries of a case that they have repeated, even if the last one
+// passes.
+bool is_failure_element(std::string_view element) {
+  constexpr std::array<std::string_view, 6> names{"failure",    "error",        "flakyFailure",
+                                                  "flakyError", "rerunFailure", "rerunError"};
+  return std::ranges::count(names, element) > 0;
 }
 
 std::uint64_t line_number(XML_Parser parser) {
@@ -85,7 +94,9 @@ class JunitReader {
     } else if (element == "skipped") {
       is_skipped_ = true;
       is_todo_ = attribute(pairs, "type") == "todo";  // node:test expects it to fail
-    } else if ((element == "failure" || element == "error") && !is_todo_) {
+    } else if (element == "system-out" || element == "system-err") {
+      is_in_failure_ = false;  // the log of one try
+    } else if (is_failure_element(element) && !is_todo_) {
       file_.failures.push_back(
           {name_, class_name_, attribute(pairs, "type"), attribute(pairs, "message")});
       is_in_failure_ = true;
@@ -96,7 +107,7 @@ class JunitReader {
   void close(std::string_view element) {
     --depth_;
     failed_depth_ = std::min(failed_depth_, depth_);
-    if (element == "failure" || element == "error") is_in_failure_ = false;
+    if (is_failure_element(element)) is_in_failure_ = false;
     if (element != "testcase") return;
     if (!is_skipped_) ++file_.cases;
     name_.clear();
