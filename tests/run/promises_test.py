@@ -80,6 +80,16 @@ class Outages(AttemptsTest):
             self.results(f"<testsuite><testcase name='pay'>{tries}</testcase></testsuite>")
             self.seed(1, [], "failed `pay`", ": paid twice\n")
 
+    def test_the_message_of_a_module_that_pytest_cannot_import_is_its_exception(self):
+        self.results("""<testsuite><testcase name="test_pay"><error message="collection failure">db.py:2: in connect
+E   KeyError: 'pool'
+
+During handling of the above exception, another exception occurred:
+test_pay.py:2: in module
+    db = connect(timeout=1)
+E   OSError: no database</error></testcase></testsuite>""")
+        self.seed(1, [], "failed `test_pay`", " s: OSError: no database\n")
+
     def test_wrong_keys_are_refused(self):
         for keys, text in (("outages = ['x']", "add `must_succeed = true`"), ("outages = 'x'", "a list"),
                            ('outages = ["\\bdown"]', "is a backspace"),

@@ -70,10 +70,26 @@ std::string message_of_catch2(std::span<const std::string_view> lines) {
   return as_message(rest == lines.end() ? lines : std::span(rest, lines.end()));
 }
 
+// pytest marks the lines of an exception with "E". The last one has ended the import of the module.
+std::string message_of_collection(const TextLines& lines) {
+  TextLines exception;
+  bool was_marked = false;
+  for (const std::string_view line : lines) {
+    const bool is_marked = line.starts_with("E ");
+    if (is_marked && !was_marked) exception.clear();
+    if (is_marked) exception.push_back(line.substr(2));
+    was_marked = is_marked;
+  }
+  return as_message(exception);
+}
+
 std::string message_of_case(const JunitFile::Failure& failure) {
   TextLines body = sim::fields_between(failure.body, "\n");
   std::erase_if(body, [](std::string_view each) { return without_blanks(each).empty(); });
   if (!body.empty() && without_blanks(body.front()) == "FAILED:") return message_of_catch2(body);
+  if (failure.message == "collection failure") {
+    if (std::string message = message_of_collection(body); !message.empty()) return message;
+  }
   if (!failure.message.empty() && failure.message != "Failed") {
     TextLines lines = sim::fields_between(failure.message, "\n");
     if (lines.size() > 1 && is_source_place(lines.front()))
