@@ -101,6 +101,7 @@ E   OSError: no database</error></testcase></testsuite>""")
         text = self.expect(0, ["init", "-f", "-"])
         patterns = tomllib.loads(re.sub("(?m)^# ", "", text[text.index("# outages"):]))["outages"]
         for message, is_outage in (("curl: (52) Empty", True), ("TypeError: fetch failed", True), ("<Response [503]>", True),
+                                   ("This operation was aborted", True), ("aborted", True), ("the order was aborted", False),
                                    ("assert 503 == 200", True), ("{ status: 404, timedOut: false }", False),
                                    ("AssertionError: 500 != get(timeout=5)", False), ("(22) returned error: 404", False)):
             self.assertEqual(any(re.search(each, message) for each in patterns), is_outage, message)

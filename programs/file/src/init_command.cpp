@@ -86,6 +86,7 @@ constexpr std::string_view first_outages =
 #   'ECONN|EPIPE|\bEOF\b|RemoteDisconnected|IncompleteRead|fetch failed|AggregateError|AbortError|Error: aborted',
 #   '(?i)timed out|ETIMEDOUT|TimeoutError|i/o timeout|due to timeout|deadline exceeded|unreach|no route to host',
 #   'name resolution|service not known|no such host|server misbehaving|ENOTFOUND|EAI_AGAIN',
+#   'operation was aborted|^aborted$',
 #   'curl: \((6|7|18|28|52|55|56)\)',
 #   '(?i)(status|code|\berror|HTTPError|response|HTTP)(\W{1,3}| \d+, got )50[0234]\b',
 #   '\b50[0234] [!=]==? 20[0124]\b',
