@@ -90,6 +90,11 @@ test_pay.py:2: in module
 E   OSError: no database</error></testcase></testsuite>""")
         self.seed(1, [], "failed `test_pay`", " s: OSError: no database\n")
 
+    def test_the_declared_encoding_does_not_matter(self):
+        for encoding in ("utf8", "windows-1252", "utf-16"):
+            self.results(f"<?xml version='1.0' encoding='{encoding}'?><testsuite><testcase/></testsuite>")
+            self.seed(0, [])
+
     def test_wrong_keys_are_refused(self):
         for keys, text in (("outages = ['x']", "add `must_succeed = true`"), ("outages = 'x'", "a list"),
                            ('outages = ["\\bdown"]', "is a backspace"),

@@ -16,6 +16,8 @@
 namespace piccolo::programs {
 namespace {
 
+bool is_latin1(std::string_view xml) { return xml.substr(0, xml.find('>')).contains("-8859-1"); }
+
 // Runners copy the output of tests into the file, with bytes that XML forbids.
 std::string with_legal_characters(std::string_view xml) {
   if (xml.starts_with("\xff\xfe") || xml.starts_with("\xfe\xff")) return std::string(xml);
@@ -23,8 +25,7 @@ std::string with_legal_characters(std::string_view xml) {
   std::string text = without_colours(xml);
   std::ranges::replace(text, '\t', ' ');
   std::erase(text, '\r');
-  const bool is_latin1 = xml.substr(0, xml.find('>')).contains("-8859-1");
-  return is_latin1 ? text : printable_lines(text);
+  return is_latin1(xml) ? text : printable_lines(text);
 }
 
 std::string attribute(const char** pairs, std::string_view name) {
@@ -55,6 +56,8 @@ class JunitReader {
   std::expected<JunitFile, std::string> read(const std::string& xml) && {
     XML_ParserStruct* const parser = parser_.get();
     if (parser == nullptr) throw std::bad_alloc();
+    // Declarations such as `utf8` or `windows-1252` are unknown to Expat. It still obeys a BOM.
+    if (!is_latin1(xml)) XML_SetEncoding(parser, "UTF-8");
     XML_SetUserData(parser, this);
     XML_SetElementHandler(
         parser,
