@@ -53,6 +53,8 @@ class Outages(AttemptsTest):
     def test_an_attempt_that_timeout_ends_is_not_judged(self):
         self.suite(command="timeout 2 sh suite.sh /a")
         self.seed(0, ["1500ms isolate web for 3s"], "a timeout or a signal has ended it")
+        self.suite(command="timeout 1 sleep 2 | cat")
+        self.seed(2, [], "let no pipe hide the exit code of `timeout`")
 
     def test_a_random_hang_up_delivers_no_part_of_a_reply(self):
         command = """bash -c 'exec 3<>/dev/tcp/web/80; printf "GET / HTTP/1.1\\r\\n\\r\\n" >&3

@@ -18,7 +18,7 @@ std::string problem_with_results(int error) {
   if (error == 0 || error == ENOENT)
     return "the test exited with 0, and has not written it; give its runner the same path, without "
            "wildcards, as in "
-           "`pytest --junitxml=junit.xml`";
+           "`pytest --junitxml=junit.xml`, and let no pipe hide the exit code of `timeout`";
   if (error == EFBIG)
     return "it is larger than the limit of 16 MiB; keep the output of the tests out of it";
   if (error == EINVAL) return "it is not a regular file; name the JUnit file itself";
