@@ -97,6 +97,10 @@ class Causes(AttemptsTest):
         self.seed(0, ["1s power off a, back in 1s, losing unsynced contents"], "known failure")
         self.seed(1, ["1s kill a, restart in 1s", "3s step the wall clock of a by -1h"], "also occurs without `kills`")
 
+    def test_a_misspelt_family_after_needs_is_named(self):
+        self.two_bugs('known = ["needs kils: ^state$"]')
+        self.seed(1, ["1s kill a, restart in 1s"], "`needs` takes kinds or families")
+
     def test_an_unfinished_shrink_blames_no_fault(self):
         self.project(self.node("web", "200"), "perl client.pl /; sleep 7; echo @fail always", "")
         output = self.expect(1, ["--seeds", "8..8", "--out", "found", "--shrink-budget", "1ms", "--no-bundle"])

@@ -12,6 +12,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/failure.hpp"
+#include "run/known_failures.hpp"
 
 namespace piccolo::sim {
 namespace {
@@ -222,11 +223,14 @@ void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
   if (report.result.planned == 0) return;  // a single run
   for (const KnownCount& each : totals.known) {
     if (each.runs > 0 || was_refuted(each.pattern, totals)) continue;
+    const bool is_misspelt = each.pattern.starts_with("needs ") && each.pattern.contains(": ") &&
+                             split_known(each.pattern).needs.empty();
     to.push_back(
         {fmt::format("known {} occurs", each.pattern),
-         fmt::format(
-             "the pattern `{}` of `known` matched no failure; if its bug is fixed, remove it",
-             each.pattern)});
+         fmt::format("the pattern `{}` of `known` matched no failure; {}", each.pattern,
+                     is_misspelt
+                         ? "`needs` takes kinds or families of faults, with commas between them"
+                         : "if its bug is fixed, remove it")});
   }
   const std::uint64_t ended = totals.runs_ended_by_known;
   if (ended == 0) return;
