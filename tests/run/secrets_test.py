@@ -107,6 +107,14 @@ class Origins(SecretsTest):
                 self.assertIn("xxxxx", done.out + done.err)
                 self.assertNotIn("Kq8", done.out + done.err)
 
+    def test_a_secret_with_two_spaces_in_the_message_of_a_case(self):
+        self.write(".env", 'KEY="Kq8  x3  Zp7"')
+        self.write("client.sh", """. ./.env; echo "<testsuite><testcase><failure message='login $KEY'/></testcase></testsuite>" >j.xml""")
+        self.write("piccolo.toml", HEAD.format(PLAIN + '\nmust_succeed = true\nresults = "j.xml"\noutages = []'))
+        done = piccolo(*ONE)
+        self.assertIn("login ${secret.KEY}", done.out + done.err)
+        self.assertNotIn("Kq8", done.out + done.err)
+
     def test_a_setting_does_not_rename_a_check(self):
         self.write(".env", "DB_NAME=payments\nQUEUE=Order-events2\nSTAGE=checkout\nDB_PASSWORD=swordfish\nSTRIPE=sk_4eC39Hq")
         lines = "@once Order-events2 1\n@reached checkout\n@reached swordfish sk_4eC39Hq\n@fail payments: one is lost\n"

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "checks/fail_line.hpp"
+#include "secrets/masking.hpp"
 #include "secrets/secret_texts.hpp"
 #include "trace/traffic/words.hpp"
 
@@ -19,8 +20,9 @@ std::string as_message(std::span<const std::string_view> lines) {
   constexpr std::size_t message_bytes_max = 4096;
   std::string text;
   for (const std::string_view line : lines) {
-    for (const std::string_view word :
-         sim::fields_between(line.substr(0, message_bytes_max), " \t\r")) {
+    // A secret with a run of blanks could not be recognised afterwards.
+    const std::string masked = sim::without_secrets(line.substr(0, message_bytes_max));
+    for (const std::string_view word : sim::fields_between(masked, " \t\r")) {
       if (text.size() >= message_bytes_max) return text;
       text.append(text.empty() ? "" : " ").append(word);
     }
