@@ -97,6 +97,11 @@ E   OSError: no database</error></testcase></testsuite>""")
             self.results(f"<?xml version='1.0' encoding='{encoding}'?><testsuite><testcase/></testsuite>")
             self.seed(0, [])
 
+    def test_colours_are_removed_even_if_they_are_escaped_or_cut_off(self):
+        for message in ("&#27;[31mpaid&#x1B;[0m &#38; lost", "paid &amp; lost\x1b[3"):
+            self.results(f"<testsuite><testcase name='pay'><failure message='{message}'/></testcase></testsuite>")
+            self.seed(1, [], "failed `pay`", " s: paid & lost\n")
+
     def test_wrong_keys_are_refused(self):
         for keys, text in (("outages = ['x']", "add `must_succeed = true`"), ("outages = 'x'", "a list"),
                            ('outages = ["\\bdown"]', "is a backspace"),

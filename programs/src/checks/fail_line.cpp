@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "secrets/masking.hpp"
+#include "trace/traffic/words.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -40,8 +41,9 @@ std::string without_colours(std::string_view line) {
   std::string text;
   for (std::size_t at = line.find("\x1b["); at != std::string_view::npos; at = line.find("\x1b[")) {
     text += line.substr(0, at);
-    const std::size_t last = line.find_first_not_of("0123456789;?", at + 2);
-    line.remove_prefix(last == std::string_view::npos ? line.size() : last + 1);
+    line.remove_prefix(std::min(line.size(), line.find_first_not_of("0123456789;?", at + 2)));
+    // A sequence that was cut off lacks its final letter.
+    if (!line.empty() && sim::traffic::is_alphanumeric(line.front())) line.remove_prefix(1);
   }
   return text.append(line);
 }

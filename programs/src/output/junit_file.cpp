@@ -18,11 +18,31 @@ namespace {
 
 bool is_latin1(std::string_view xml) { return xml.substr(0, xml.find('>')).contains("-8859-1"); }
 
+// XML also forbids references to most control characters, but runners write `&#27;` for a colour.
+std::string with_control_references_resolved(std::string_view xml) {
+  std::string text;
+  for (std::size_t at = xml.find("&#"); at != std::string_view::npos; at = xml.find("&#")) {
+    text += xml.substr(0, at);
+    xml.remove_prefix(at);
+    const bool is_hex = xml.starts_with("&#x");
+    const char* const limit = xml.data() + xml.size();
+    unsigned code = 0;
+    const auto [end, error] =
+        std::from_chars(xml.data() + (is_hex ? 3 : 2), limit, code, is_hex ? 16 : 10);
+    const std::string_view rest(end, limit);
+    const bool is_control =
+        error == std::errc() && rest.starts_with(';') && code < ' ' && code != '\n';
+    text += is_control ? static_cast<char>(code) : '&';
+    xml = is_control ? rest.substr(1) : xml.substr(1);
+  }
+  return text.append(xml);
+}
+
 // Runners copy the output of tests into the file, with bytes that XML forbids.
 std::string with_legal_characters(std::string_view xml) {
   if (xml.starts_with("\xff\xfe") || xml.starts_with("\xfe\xff")) return std::string(xml);
   xml.remove_prefix(std::min(xml.size(), xml.find_first_not_of(" \t\r\n")));
-  std::string text = without_colours(xml);
+  std::string text = without_colours(with_control_references_resolved(xml));
   std::ranges::replace(text, '\t', ' ');
   std::erase(text, '\r');
   return is_latin1(xml) ? text : printable_lines(text);
