@@ -194,7 +194,9 @@ TEST_CASE("scenario errors: invalid hosts of a link") {
 }
 
 TEST_CASE("scenario errors: unknown kinds of faults") {
-  const std::string known = FaultSet::known();
+  const std::string known = FaultSet::known() +
+                            ", or of the families deploys, network, stalls, kills, power, moves, "
+                            "clocks, disks, failed-syncs";
   CHECK(error("[faults]\nkinds = 'crush'") ==
         "2:9: `crush` is not a kind of fault; did you mean `crash`? use all, none, or some of " +
             known);

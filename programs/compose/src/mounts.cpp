@@ -163,7 +163,7 @@ class MountReader {
     if (!volume.may_be_missing || (looks_like_file(path) && looks_like_file(volume.target)))
       fail_as_missing(path, item);
     const std::string name = std::filesystem::path(path).lexically_relative(project_.directory());
-    findings_.ignore(fmt::format("that {} is missing (it is an empty volume)", shown_path(path)));
+    findings_.ignore(fmt::format("that {} is missing (it becomes a volume)", shown_path(path)));
     add({Mount::Kind::volume, name_for_volume("./" + name), volume.target, volume.read_only}, item);
   }
 

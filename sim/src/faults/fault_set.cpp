@@ -22,8 +22,9 @@ std::string unknown_kind(std::string_view word) {
   std::string meant;
   if (const auto name = closest_name(word, known))
     meant = fmt::format("did you mean `{}`? ", *name);
-  return fmt::format("`{}` is not a kind of fault; {}use all, none, or some of {}", word, meant,
-                     FaultSet::known());
+  return fmt::format(
+      "`{}` is not a kind of fault; {}use all, none, or some of {}, or of the families {}", word,
+      meant, FaultSet::known(), families_text(all_families));
 }
 
 // The grammar is `none`, `KIND,KIND,...`, `all` or `all,-KIND,...`. Other combinations are

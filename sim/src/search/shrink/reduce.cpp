@@ -38,7 +38,8 @@ std::expected<ShrinkResult, std::string> reduce(const WorldDescription& world,
       shrink_case(world, std::move(start), limits, original, options, trials);
   if (!result) {
     return std::unexpected(fmt::format(
-        "seed {} fails, but not when it runs again; `sim --seeds {}..{} --check all` tells why",
+        "seed {} fails, but not when it runs again; `sim --seeds {}..{} --check-determinism all` "
+        "tells why",
         seed, seed, seed));
   }
   if (result->scenario.repro) keep_limits(scenario, *result->scenario.repro);
