@@ -238,14 +238,16 @@ class PrivateFiles(BundleTest):
         for name in ("skipped", "assumed", "encrypted", "plain"):
             self.write(name, "PASSWORD", 0o600)
         self.write(".gitattributes", "encrypted filter=crypt\n")
-        git = "git update-index --skip-worktree skipped && git update-index --assume-unchanged assumed && echo new | tee skipped >assumed"
+        git = ("git update-index --skip-worktree skipped && git update-index --assume-unchanged assumed && "
+               "echo new | tee skipped >assumed")
         self.assertEqual(self.private_of("cat skipped assumed encrypted plain", git), {"skipped", "assumed", "encrypted"})
 
     def test_a_program_that_was_built_beside_its_source_shares_no_other_file(self):
         for name in ("api/main.go", "api/credentials.json", "dist/.gitkeep", "dist/page.html"):
             self.write(name, "x", 0o644)
         self.write(".gitignore", "server\ncredentials.json\ndist/*\n!.gitkeep\n")
-        private = self.private_of("api/server; dist/server; cat api/*.json dist/*.html", "cp /bin/true api/server && cp api/server dist")
+        private = self.private_of("api/server; dist/server; cat api/*.json dist/*.html",
+                                  "cp /bin/true api/server && cp api/server dist")
         self.assertEqual(private, {"api/credentials.json"})
 
     def test_a_command_names_a_script_only_by_its_whole_name(self):

@@ -77,7 +77,8 @@ class Outages(AttemptsTest):
         self.suite(command="cp written.xml junit.xml")
 
     def test_a_wrong_answer_counts_even_if_the_runner_repeats_the_case(self):
-        for tries in ("<flakyFailure message='paid twice'/>", "<failure message='connect: refused'/><rerunError message='paid twice'/>",
+        for tries in ("<flakyFailure message='paid twice'/>",
+                      "<failure message='connect: refused'/><rerunError message='paid twice'/>",
                       "<flakyError><stackTrace>paid twice</stackTrace><system-out>a log</system-out></flakyError>"):
             self.results(f"<testsuite><testcase name='pay'>{tries}</testcase></testsuite>")
             self.seed(1, [], "failed `pay`", ": paid twice\n")

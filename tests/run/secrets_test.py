@@ -109,7 +109,8 @@ class Origins(SecretsTest):
 
     def test_a_secret_with_two_spaces_in_the_message_of_a_case(self):
         self.write(".env", 'KEY="Kq8  x3  Zp7"')
-        self.write("client.sh", """. ./.env; echo "<testsuite><testcase><failure message='login $KEY'/></testcase></testsuite>" >j.xml""")
+        self.write("client.sh", """. ./.env
+            echo "<testsuite><testcase><failure message='login $KEY'/></testcase></testsuite>" >j.xml""")
         self.write("piccolo.toml", HEAD.format(PLAIN + '\nmust_succeed = true\nresults = "j.xml"\noutages = []'))
         done = piccolo(*ONE)
         self.assertIn("login ${secret.KEY}", done.out + done.err)
