@@ -6,7 +6,7 @@
 #include "piccolo/rpc/rpc.hpp"
 #include "piccolo/sim.hpp"
 #include "piccolo/sim/run_world.hpp"
-#include "support.hpp"
+#include "rpc_pair.hpp"
 
 namespace piccolo::service_test::peer_worlds {
 
@@ -131,6 +131,41 @@ TEST_CASE("a connection that a gateway has forgotten does not count, and is repl
     world.reload(0);
     CHECK(!world.has_joined(0, 1));  // although the signal has not arrived yet
   });
+}
+
+Task<void> keep_calling(Env& env, const HostPort& /*address*/, rpc::Peer& peer) {
+  const Echo request;
+  for (Result<void> slept; slept;) {
+    const TimePoint began = env.clock.now();
+    const Result<std::string> reply = co_await peer.call(request, 1s);
+    if (outcome(reply) == "not_connected" && env.clock.now() - began < 1ms)
+      env.log.info("A call has not waited");
+    slept = co_await env.clock.sleep_for(1s);
+  }
+}
+
+Task<void> calling_node(Env& env) {
+  rpc::PeerSet peers(env, by_name());
+  Result<Listener> listener = co_await peers.listen();
+  rpc::Server server(env);
+  server.on<Echo>([](const Echo& request) { return request.text; });
+  Scope scope(env.executor);
+  scope.spawn(server.run(std::move(listener.value()), 100ms));
+  scope.spawn(peers.run(std::bind_front(&keep_calling, std::ref(env))));
+  co_await scope.join();
+}
+
+TEST_CASE("the calls of `each` wait while the peer's name leads to this node or another peer") {
+  const std::string log = log_of(&calling_node, [](World& world) {
+    CHECK(world.run_until(TimePoint(5s)));
+    const NameTrouble moved{.host = 1, .what = NameTrouble::What::moved, .moved_to = 2};
+    InjectedFault fault = world.inject(moved);
+    CHECK(world.run_until(TimePoint(20s)));
+    fault.heal();
+    CHECK((world.run_until(TimePoint(40s)) && world.has_joined(0, 1) && world.has_joined(2, 1)));
+  });
+  CHECK(log.contains("[n2:7000]: it is connected under another name"));
+  CHECK(!log.contains("A call has not waited"));
 }
 
 TEST_CASE("a peer with two names keeps the one under which it has joined") {

@@ -39,10 +39,11 @@ class RpcMember final : public piccolo::detail::PeerMember {
     return is_canceled(error) || error == Error::shutting_down;
   }
 
-  // Calls need not wait for a connection that nobody attempts.
+  // Calls need not wait for a connection that nobody attempts. While `each` runs, the peer counts
+  // as lost instead, because its loop may rely on that wait.
   void left_out() override {
     PeerMember::left_out();
-    detail::Access::of(peer_).end();
+    if (!runs_each_) detail::Access::of(peer_).end();
   }
   void resolved(std::span<const Endpoint> addresses) override {
     PeerMember::resolved(addresses);
