@@ -103,6 +103,23 @@ BOTH_WORLDS("peers are added and removed while the set runs, also during a call"
   CHECK(lives == "begin end begin end ");
 }
 
+BOTH_WORLDS("`insist` ends when its peer is removed") {
+  RpcPair other(env);
+  rpc::PeerSet peers(env, quick({at(other.local)}));
+  other.server.on<Remove>([&](const Remove&) {
+    peers.set_hosts({});
+    return other.block();
+  });
+  Scope scope(env.executor);
+  scope.spawn(peers.run());
+  const std::shared_ptr<rpc::Peer> peer = peers.find(at(other.local));
+  const Remove request;
+  const Result<void> reply = co_await peer->insist(request, 1h);
+  CHECK((outcome(reply) == "not_connected" || outcome(reply) == "connection_reset"));
+  co_await cancel_and_join(scope);
+  co_await other.finish();
+}
+
 Task<void> greet(const HostPort& peer, Stream& stream) { co_await stream.write_line(peer.host); }
 
 Task<void> pass_on_line(Mailbox<std::string>* lines, Stream stream) {

@@ -178,7 +178,7 @@ Task<Result<std::string>> Peer::Impl::insist(std::string_view name, std::string 
   RetryDelays delays = retry_delays();
   for (;;) {
     Result<std::string> reply = co_await call(name, body, timeout);
-    if (reply || !can_pass(reply.error())) co_return std::move(reply);
+    if (reply || !can_pass(reply.error()) || is_removed_) co_return std::move(reply);
     const auto slept = co_await env_.clock.sleep_for(delays.next());
     if (!slept) co_return failure(slept.error());
   }

@@ -28,6 +28,8 @@ class Peer::Impl {
                             const std::function<void()>& opened);
   void end() noexcept;
   bool has_ended() const noexcept { return queue_.has_started && !is_running_; }
+  // Its set will never run it again, so `insist` gives up.
+  void mark_removed() noexcept { is_removed_ = true; }
 
   std::unique_ptr<detail::MessagePipe> open_stream(std::string_view name, std::string body,
                                                    Duration timeout);
@@ -54,6 +56,7 @@ class Peer::Impl {
   const Wrap wrap_;
   const Options options_;
   bool is_running_ = false;
+  bool is_removed_ = false;
   detail::CallQueue queue_{env_, address_};
   detail::Link::Status status_;
   std::error_code last_error_;

@@ -101,7 +101,9 @@ Task<void> PeerSet::keep(const Each& each, const HostPort& address, const std::s
   const std::shared_ptr<Peer> peer = peer_at(address);
   RpcMember member(*this, address, name, *peer, each, options_.wrap != nullptr);
   co_await member.keep();
-  if (!list_.contains(address)) peers_.erase(address);
+  if (list_.contains(address)) co_return;
+  detail::Access::of(*peer).mark_removed();
+  peers_.erase(address);
 }
 
 void PeerSet::write_peers(MetricsWriter& metrics, const MetricsWriter::Labels& labels) const {
