@@ -180,6 +180,8 @@ bool World::has_joined(ProcessId process, ProcessId peer) const {
     if (end->state() != TcpEnd::State::established || end->connection().forgotten ||
         end->connection().severed)
       return false;
+    // The session of `process` may not have noticed that its own end has failed.
+    if (end->connection().client.state() != TcpEnd::State::established) return false;
     const Endpoint from = end->remote_endpoint().canonical();
     return connections.contains({from, end->local_endpoint().canonical()}) &&
            (!from.address.is_loopback() || process_host(process) == process_host(peer));

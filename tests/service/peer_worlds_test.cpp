@@ -133,6 +133,30 @@ TEST_CASE("a connection that a gateway has forgotten does not count, and is repl
   });
 }
 
+Task<void> ignore_stream(const HostPort& /*peer*/, Stream& /*stream*/) {
+  Flag never;
+  co_await never.wait();
+}
+
+Task<void> deaf_node(Env& env) {
+  PeerSet peers(env, by_name());
+  Result<Listener> listener = co_await peers.listen();
+  Scope scope(env.executor);
+  scope.spawn(serve_connections(env, std::move(listener.value()), &hold_incoming));
+  scope.spawn(peers.run(&ignore_stream));
+  co_await scope.join();
+}
+
+TEST_CASE("a connection that has timed out does not count, although its session goes on") {
+  log_of(&deaf_node, [](World& world) {
+    CHECK((world.run_until(TimePoint(1s)) && world.has_joined(0, 1)));
+    InjectedFault partition = world.inject(Partition{0, 1});
+    CHECK(world.run_until(TimePoint(55s)));
+    partition.heal();
+    CHECK((world.has_joined(0, 2) && !world.has_joined(0, 1)));
+  });
+}
+
 Task<void> keep_calling(Env& env, const HostPort& /*address*/, rpc::Peer& peer) {
   const Echo request;
   for (Result<void> slept; slept;) {
