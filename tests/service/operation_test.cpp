@@ -134,4 +134,21 @@ BOTH_WORLDS("both sides count their calls, errors and messages") {
   co_await pair.finish();
 }
 
+struct NumberFeed : Feed {
+  using ServerMessage = int;
+};
+
+BOTH_WORLDS("a bad message counts as an error, also if the stream's end has arrived") {
+  StreamPair pair(env);
+  rpc::ClientStream stream(pair.peer, NumberFeed{{1, 5}});
+  co_await pair.echo();
+  co_await pair.echo();  // its reply follows the end of the stream
+  const Result<int> number = co_await stream.receive();
+  CHECK(outcome(number) == "bad_message");
+  MetricsWriter metrics;
+  rpc::write_metrics(metrics, pair.peer);
+  CHECK(metrics.text().contains("request=\"Feed\",error=\"bad_message\"} 1\n"));
+  co_await pair.finish();
+}
+
 }  // namespace piccolo::service_test::operation

@@ -58,6 +58,12 @@ void CallerChannel::give_up(const std::error_code& why) noexcept {
   close(why);
 }
 
+void CallerChannel::failed(const std::error_code& error) noexcept {
+  // If the end has arrived already, `closed` has counted the stream as a success.
+  if (why_closed_ == Errc::end_of_stream) counts_.add_error(error);
+  give_up(error);
+}
+
 void CallerChannel::closed() noexcept {
   Clock& clock = queue_.env.clock;
   leave_queue();

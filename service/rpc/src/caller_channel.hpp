@@ -22,7 +22,7 @@ class CallerChannel final : public Channel, private Timer {
   void open(Link& link) noexcept;
 
  private:
-  void failed(const std::error_code& error) noexcept override { give_up(error); }
+  void failed(const std::error_code& error) noexcept override;
   void closed() noexcept override;
   void fire() noexcept override;
   void give_up(const std::error_code& why) noexcept;
