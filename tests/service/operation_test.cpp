@@ -106,6 +106,13 @@ b 1
     CHECK_THROWS_AS(metrics.number(name, "", 0), std::invalid_argument);
 }
 
+TEST_CASE("a sample cannot have one label twice") {
+  MetricsWriter metrics;
+  const MetricsWriter::Labels twice{{"peer", "a"}, {"key", "b"}, {"peer", "c"}};
+  CHECK_THROWS_AS(metrics.number("a", "", 0, twice), std::invalid_argument);
+  CHECK_THROWS_AS(metrics.histogram("b", "", {}, {{"le", "1"}}), std::invalid_argument);
+}
+
 BOTH_WORLDS("both sides count their calls, errors and messages") {
   StreamPair pair(env);
   rpc::ClientStream stream(pair.peer, Feed{3, 5, Feed::Then::fail});

@@ -61,6 +61,9 @@ void MetricsWriter::add(Family& to, std::string_view suffix, const Labels& label
   char separator = '{';
   for (const auto& [label, content] : labels) {
     check_metric_name(label);
+    if (std::ranges::count(labels, label, &Labels::value_type::first) > 1)
+      throw std::invalid_argument(
+          fmt::format("the metric `{}` has the label `{}` twice: rename yours", to.name, label));
     series += fmt::format("{}{}=\"{}\"", std::exchange(separator, ','), label,
                           escaped(content, "\\\n\""));
   }
