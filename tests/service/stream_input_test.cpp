@@ -1,5 +1,6 @@
 // The other side of a stream is older, or does not follow the protocol.
 
+#include "piccolo/net_sim/world.hpp"
 #include "piccolo/rpc/detail/wire.hpp"
 #include "stream_pair.hpp"
 
@@ -78,6 +79,37 @@ BOTH_WORLDS("a client that exceeds its credit, or sends after its end, loses its
     co_await pair.log.until_logged("bad_protocol");
     co_await pair.finish();
   }
+}
+
+Task<void> count_data_frames(Env& env, Feed feed, std::size_t* frames) {
+  StreamPair pair(env);
+  Stream raw = co_await conformance::connect_or_throw(env, pair.local);
+  const std::string request = rpc::Codec<Feed>::encode(feed);
+  const std::string bytes =
+      bytes_of({1, 3'600'000, 1000, 0, 1}, {{Kind::open, 1, 0, "Feed", request}});
+  co_await raw.write_text(bytes);
+  co_await raw.read_message();  // the hello
+  for (Kind kind = Kind::heartbeat; kind != Kind::end;) {
+    const Result<std::string> frame = co_await raw.read_message();
+    kind = rpc::detail::parse_frame(frame.value()).value().kind;
+    if (kind == Kind::data) ++*frames;
+  }
+  raw.close();
+  co_await pair.finish();
+}
+
+// Batching depends on the order of tasks, so this uses that of a real loop.
+TEST_CASE("small messages of a stream share frames") {
+  const Feed feed{500, 10};  // within the first credit
+  std::size_t frames = 0;
+  WorldOptions options;
+  options.ready_order = ReadyOrder::fifo;
+  World world(1, options);
+  world.start(world.add_process(world.add_host("n"), "n",
+                                [&](Env& env) { return count_data_frames(env, feed, &frames); }));
+  CHECK((world.run_until_idle() && !world.running(0)));
+  CHECK(frames > 0);
+  CHECK(frames <= feed.count / 10);
 }
 
 }  // namespace piccolo::service_test::stream_input
