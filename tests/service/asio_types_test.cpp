@@ -4,6 +4,7 @@
 // Boost comes after the bridge.
 #include <boost/beast/core/error.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
+#include <deque>
 
 namespace asio_types {
 namespace {
@@ -246,6 +247,17 @@ ASIO_CASE("post, defer, dispatch and strands keep their order") {
   asio::post(asio::make_strand(io), note("strand"));
   asio::dispatch(io, note("dispatch"));
   co_await log.is("dispatch=0;post=0;strand=0;defer=0;");
+}
+
+ASIO_CASE("the order of strands does not depend on their addresses") {
+  Log log(io);
+  std::deque<asio::io_context::strand> strands;
+  std::vector<int> order;
+  for (int each = 0; each < 150; ++each)
+    asio::post(strands.emplace_back(io), [&order, each] { order.push_back(each); });
+  asio::post(io, std::bind_front(log(), error_code()));
+  co_await log.is("=0;");
+  CHECK((order.size() == strands.size() && std::ranges::is_sorted(order)));
 }
 
 // NOLINTEND(bugprone-unused-return-value,cert-err33-c)

@@ -7,6 +7,11 @@
     "Include <piccolo/asio/bridge.hpp> before Boost.Asio, in every file: link piccolo::asio in CMake, or compile with `-include piccolo/asio/bridge.hpp`"
 #endif
 
+// Otherwise the addresses of `io_context::strand`s decide which of them share a queue, and seeds do
+// not repeat.
+#ifndef BOOST_ASIO_ENABLE_SEQUENTIAL_STRAND_ALLOCATION
+#define BOOST_ASIO_ENABLE_SEQUENTIAL_STRAND_ALLOCATION
+#endif
 // websocket.hpp has another one.
 #define BOOST_BEAST_WEBSOCKET_DETAIL_PRNG_IPP
 
