@@ -260,6 +260,18 @@ ASIO_CASE("the order of strands does not depend on their addresses") {
   CHECK((order.size() == strands.size() && std::ranges::is_sorted(order)));
 }
 
+ASIO_CASE("all waits of a timer expire together, in their order") {
+  Log log(io);
+  asio::steady_timer timer(io, 1ms);
+  for (const char* const name : {"a", "b", "c"}) {
+    timer.async_wait([&timer, note = log(name)](error_code error) {
+      note(error);
+      timer.cancel();
+    });
+  }
+  co_await log.is("a=0;b=0;c=0;");
+}
+
 // NOLINTEND(bugprone-unused-return-value,cert-err33-c)
 
 }  // namespace

@@ -38,7 +38,10 @@ void TimerWait::end(std::error_code error, std::size_t number) noexcept {
 void TimerWait::fire() noexcept {
   const TimePoint now = loop_.env.clock.now();
   const TimePoint until = next_check();
-  until > now ? loop_.env.clock.arm(*this, until) : end({});
+  if (until > now) return loop_.env.clock.arm(*this, until);
+  // As in Asio, all waits of a timer end together, oldest first.
+  const TimerWaits& all = *list_;
+  while (const auto* const first = all.front()) first->operation->end({});
 }
 
 // ---- signals ----
