@@ -272,6 +272,24 @@ ASIO_CASE("all waits of a timer expire together, in their order") {
   co_await log.is("a=0;b=0;c=0;");
 }
 
+struct ManualClock : std::chrono::steady_clock {
+  static time_point now() noexcept { return time; }
+  static inline time_point time;
+};
+
+ASIO_CASE("a timer follows a clock that derives from steady_clock") {
+  Log log(io);
+  ManualClock::time = {};
+  asio::basic_waitable_timer<ManualClock> manual(io, 1ms);
+  manual.async_wait(log("manual"));
+  asio::steady_timer steady(io, 5ms);
+  steady.async_wait([note = log("steady")](error_code error) {
+    note(error);
+    ManualClock::time += 1ms;
+  });
+  co_await log.is("steady=0;manual=0;");
+}
+
 // NOLINTEND(bugprone-unused-return-value,cert-err33-c)
 
 }  // namespace

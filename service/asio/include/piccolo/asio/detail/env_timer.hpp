@@ -21,6 +21,10 @@ auto now_in(const Loop& loop) {
   return Traits::now();
 }
 
+// The type of the time does not tell: a clock that derives from `steady_clock` has the same.
+template <class Traits>
+concept OfSteadyClock = std::is_same_v<typename Traits::clock_type, std::chrono::steady_clock>;
+
 template <class Traits>
 class ExpiryWait : public TimerWait {
  public:
@@ -31,7 +35,7 @@ class ExpiryWait : public TimerWait {
 
  private:
   TimePoint next_check() const final {
-    if constexpr (std::is_same_v<Time, std::chrono::steady_clock::time_point>) {
+    if constexpr (OfSteadyClock<Traits>) {
       return TimePoint(expiry.time_since_epoch());
     } else {
       if (is_endless()) return TimePoint::max();
