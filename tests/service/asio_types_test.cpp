@@ -290,6 +290,23 @@ ASIO_CASE("a timer follows a clock that derives from steady_clock") {
   co_await log.is("steady=0;manual=0;");
 }
 
+ASIO_CASE("a shutdown ends the wait until a full socket is writable") {
+  Connection c(io);
+  co_await c.open();
+  c.client.non_blocking(true);
+  const std::string data(65'536, 'x');
+  asio::steady_timer for_acknowledgements(io);
+  for (std::size_t sent = 1; sent > 0;) {
+    for_acknowledgements.expires_after(50ms);
+    co_await for_acknowledgements.async_wait(use_awaitable);
+    sent = 0;
+    for (error_code error; !error;) sent += c.client.write_some(asio::buffer(data), error);
+  }
+  c.client.async_wait(tcp::socket::wait_write, c.log());
+  c.client.shutdown(tcp::socket::shutdown_send);
+  co_await c.log.is("=0;");
+}
+
 // NOLINTEND(bugprone-unused-return-value,cert-err33-c)
 
 }  // namespace

@@ -153,6 +153,7 @@ std::error_code SocketState::shutdown(int how) noexcept {
     return peer ? std::error_code() : peer.error();
   }
   const Result<void> done = how == SHUT_RD ? Result<void>() : stream.shutdown_send();
+  if (how != SHUT_RD) unacknowledged_when_full.reset();  // a write no longer waits, but fails
   has_shut_down_receive |= how != SHUT_WR;
   reading.advance();
   return done ? std::error_code() : done.error();
