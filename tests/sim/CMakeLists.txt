@@ -47,7 +47,7 @@ if(uses_libcxx)  # these cases also check what their properties have covered
   set_source_files_properties(linearizability_properties_test.cpp PROPERTIES HEADER_FILE_ONLY ON)
   piccolo_left_out("sim:properties of linearizability" "the packages of rapidcheck need libstdc++")
 endif()
-# For the internal function that computes how long a link takes for a message.
+# For the observers, and the internal function that computes how long a link takes for a message.
 target_include_directories(sim_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/echo/world/src)
 target_compile_definitions(sim_tests PRIVATE PICCOLO_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 

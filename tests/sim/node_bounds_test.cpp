@@ -8,9 +8,12 @@
 #include <utility>
 
 #include "catch.hpp"
+#include "cluster_timing.hpp"
 #include "piccolo/node/node.hpp"
 #include "piccolo/node/world/cluster.hpp"
 #include "piccolo/sim/campaign.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "stream_rules.hpp"
 
 namespace piccolo::test {
 namespace {
@@ -47,7 +50,43 @@ bool violates(const ConfigChange& mistake, const std::string& invariant) {
          violated_by(mistake, 20).contains(invariant);
 }
 
+Task<void> stay_idle(Env& env) { co_await env.clock.sleep_for(std::chrono::hours(1)); }
+
+// Reports a connect that times out, one that is closed at the end of its handshake, and a retry.
+std::string violated_by_unused_stream(Duration handshake, Duration backoff) {
+  using namespace std::chrono_literals;
+  sim::WorldDescription world;
+  world.name = "unused";
+  world.build = [=](sim::Simulation& sim) {
+    StreamEnd end;
+    end.process = sim.add_node(sim.add_host("n"), "n", &stay_idle);
+    const TimingConfig timing{.retry = 1s, .retry_max = 4s, .connect_timeout = 5s};
+    Observer& rules = sim.keep<sim::StreamRules>(sim, timing, LimitsConfig());
+    Observer& pace = sim.keep<sim::ClusterTiming>(sim, timing, true);
+    for (Observer* const each : {&rules, &pace}) {
+      for (const Duration at : {Duration(1s), Duration(7s), 7s + handshake + backoff})
+        sim.world().at(TimePoint(at), [=] { each->connecting(end.process, end.remote); });
+      sim.world().at(TimePoint(7s + handshake), [=] {
+        each->connected(end);
+        each->closed(end);
+      });
+    }
+  };
+  sim::Scenario scenario(world);
+  scenario.faults = FaultSet();
+  scenario.duration = 20s;
+  const auto violation = sim::run_world(world, scenario, 1).violation;
+  return violation ? violation->invariant : "";
+}
+
 }  // namespace
+
+TEST_CASE("a node may give up a connect whose handshake ends at its timeout") {
+  using namespace std::chrono_literals;
+  CHECK(violated_by_unused_stream(5s, 2s).empty());
+  CHECK(violated_by_unused_stream(5s, 6s) == "retry_pace");
+  CHECK(violated_by_unused_stream(1s, 1s) == "early_close");
+}
 
 TEST_CASE("a node that keeps to its configuration passes") {
   CHECK(violated_by([](NodeConfig& /*config*/) {}, 1).empty());

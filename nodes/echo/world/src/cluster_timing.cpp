@@ -20,6 +20,8 @@ void ClusterTiming::connected(const StreamEnd& end) {
   if (attempt == attempts_.end()) return;
   attempt->second.state = Attempt::State::connected;
   attempt->second.backoff = timing_.retry;
+  attempt->second.is_backoff_known =
+      is_early(world_.now() - attempt->second.since, timing_.connect_timeout);
 }
 
 void ClusterTiming::connect_failed(ProcessId process, const Endpoint& remote,
@@ -48,7 +50,7 @@ void ClusterTiming::connecting(ProcessId process, const Endpoint& remote) {
   }
   const Duration backoff =
       is_first ? timing_.retry : std::min(2 * place->second.backoff, timing_.retry_max);
-  place->second = {Attempt::State::started, world_.now(), backoff};
+  place->second = {Attempt::State::started, world_.now(), backoff, place->second.is_backoff_known};
 }
 
 void ClusterTiming::check_not_early(ProcessId process, const Endpoint& remote,
@@ -69,7 +71,8 @@ void ClusterTiming::check_not_early(ProcessId process, const Endpoint& remote,
 void ClusterTiming::check_not_late(ProcessId process, const Endpoint& remote,
                                    const Attempt& attempt) {
   if (attempt.state == Attempt::State::connected) return;
-  const Duration longest = until_over(attempt) + attempt.backoff;
+  const Duration longest =
+      until_over(attempt) + (attempt.is_backoff_known ? attempt.backoff : timing_.retry_max);
   if (!is_late(sim_, process, attempt.since, world_.now(), longest)) return;
   sim_.violated("retry_pace", fmt::format("{} did not retry [{}] for {}, but must do so after {}",
                                           world_.process_name(process), remote,

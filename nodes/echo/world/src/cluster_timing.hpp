@@ -36,6 +36,8 @@ class ClusterTiming final : public Observer {
     enum class State : std::uint8_t { started, connected, ended } state = State::started;
     TimePoint since;
     Duration backoff{0};  // the wait after this attempt, without jitter
+    // After a handshake that ended as late as the timeout, the node may not have reset its backoff.
+    bool is_backoff_known = true;
   };
 
   void end_attempt(ProcessId process, const Endpoint& remote);

@@ -110,12 +110,20 @@ void StreamRules::closed(const StreamEnd& end) {
   --nodes_[end.process].accepted;
 }
 
+// The kernel of an executable can finish a handshake just after the node has given it up.
+bool StreamRules::may_have_timed_out(const StreamEnd& client) const {
+  const auto& began = nodes_[client.process].connects_began;
+  const auto last = began.find(client.remote);
+  return last != began.end() && !is_early(world_.now() - last->second, timing_.connect_timeout);
+}
+
 void StreamRules::check_not_early(const StreamEnd& end, const OpenEnd& stream) {
   const bool is_client = end.role == Role::client;
   Duration least = timing_.idle_timeout;
   if (is_client) least = stream.read < stream_bytes_ ? timing_.reply_timeout : timing_.hold;
   const Duration waited = world_.now() - stream.wait_began;
   if (!is_early(waited, least)) return;
+  if (is_client && stream.written == 0 && may_have_timed_out(end)) return;
   if (!is_client && nodes_[end.process].evictions > 0) {
     --nodes_[end.process].evictions;
     return;

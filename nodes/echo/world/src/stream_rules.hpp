@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -28,6 +29,9 @@ class StreamRules final : public Observer {
   void process_started(ProcessId process) override { nodes_[process].is_ending = false; }
   void process_asked_to_stop(ProcessId process) override { nodes_[process].is_ending = true; }
   void process_ended(ProcessId process, bool killed) override;
+  void connecting(ProcessId process, const Endpoint& remote) override {
+    nodes_[process].connects_began[remote] = world_.now();
+  }
   void connected(const StreamEnd& end) override { open(end); }
   void accepted(const StreamEnd& end) override;
   void read(const StreamEnd& end, std::span<const std::byte> bytes) override;
@@ -47,9 +51,10 @@ class StreamRules final : public Observer {
   };
   struct Node {
     bool is_ending = false;
-    std::uint32_t accepted = 0;   // open now
-    std::uint32_t evictions = 0;  // streams that it may close to make room
-    TimePoint crowded_since;      // if `accepted` is above the limit
+    std::uint32_t accepted = 0;                    // open now
+    std::uint32_t evictions = 0;                   // streams that it may close to make room
+    TimePoint crowded_since;                       // if `accepted` is above the limit
+    std::map<Endpoint, TimePoint> connects_began;  // the last one to each peer
   };
 
   static std::uint64_t key(ConnectionId connection, Role role) {
@@ -60,6 +65,7 @@ class StreamRules final : public Observer {
   void open(const StreamEnd& end);
   void check_limit(ProcessId process);
   void check_shutdown(const OpenEnd& client, const Endpoint& server);
+  bool may_have_timed_out(const StreamEnd& client) const;
   void check_not_early(const StreamEnd& end, const OpenEnd& stream);
   void check_not_late(const StreamEnd& end, const OpenEnd& stream);
 
