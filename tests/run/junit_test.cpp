@@ -65,8 +65,9 @@ TEST_CASE("junit: another file is refused") {
 }
 
 TEST_CASE("junit: any body gives a message of one line") {
-  const std::vector<std::string> parts{
-      "\n", " ", "\t", "FAILED:", "at ", "a.go:", "1", ":", "panic: ", "--- FAIL", "\xc3", "&#10;"};
+  const std::vector<std::string> parts{"\n",    " ",     "\t",      "FAILED:",  "at ",  "a.go:",
+                                       "1",     ":",     "panic: ", "--- FAIL", "\xc3", "&#10;",
+                                       "&#27;", "&#x0;", "&#38;",   "\x1b[",    "["};
   rc::prop("any parts", [&parts] {
     std::string body;
     for (const auto& part :
