@@ -64,6 +64,12 @@ class Help(CliTest):
             for flag in FLAGS[command]:
                 self.assertRegex(text, rf"(?m)^ .*{flag}\s", command)
 
+    def test_a_parameter_of_several_worlds_is_listed_with_each_range(self):
+        text = " ".join(self.succeed("sim", "--help-all").split())
+        self.assertIn("Nodes in the cluster, 2..64 (in other worlds: 1..9);", text)
+        self.assertIn("Clients, 1..16;", text)
+        self.refuse(["sim", "--world", "store", "--nodes", "10"], "1..9")
+
     def test_these_tests_know_every_option(self):
         for command, options in OPTIONS.items():
             self.assertEqual(options_in(self.succeed(command, "--help-all")), {*options, *FLAGS[command], "--help-all"}, command)

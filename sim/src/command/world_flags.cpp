@@ -1,6 +1,7 @@
 #include "command/world_flags.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -162,6 +163,28 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   return with_current_heal(text);
 }
 
+std::string range_text(const Parameter& parameter) {
+  Parameter low = parameter;
+  Parameter high = parameter;
+  low.value = parameter.min;
+  high.value = parameter.max;
+  return fmt::format("{}..{}", value_text(low), value_text(high));
+}
+
+// Parameters of the same name share one option, but each world has its own range.
+std::string ranges_text(const Parameter& first, std::span<const WorldDescription> worlds) {
+  std::vector<std::string> ranges{range_text(first)};
+  for (const WorldDescription& world : worlds) {
+    const auto found = std::ranges::find(world.parameters, first.name, &Parameter::name);
+    if (found == world.parameters.end()) continue;
+    std::string range = range_text(*found);
+    if (std::ranges::count(ranges, range) == 0) ranges.push_back(std::move(range));
+  }
+  if (ranges.size() == 1) return ranges.front();
+  return fmt::format("{} (in other worlds: {})", ranges.front(),
+                     fmt::join(ranges.begin() + 1, ranges.end(), ", "));
+}
+
 void add_parameter_flags(args::Command& command, WorldFlags& flags,
                          std::span<const WorldDescription> worlds) {
   for (const WorldDescription& world : worlds) {
@@ -169,13 +192,9 @@ void add_parameter_flags(args::Command& command, WorldFlags& flags,
       if (flags.parameters.contains(each.name)) continue;
       auto& value = flags.parameters[each.name];
       if (&world == &worlds.front()) command.help_layout().main_options.push_back("--" + each.name);
-      Parameter low = each;
-      Parameter high = each;
-      low.value = each.min;
-      high.value = each.max;
       command
           .add_option("--" + each.name, value,
-                      fmt::format("{}, {}..{}{}", each.about, value_text(low), value_text(high),
+                      fmt::format("{}, {}{}", each.about, ranges_text(each, worlds),
                                   each.drawn.empty() ? "" : "; by default, each seed chooses"))
           ->type_name(each.kind == Parameter::Kind::time ? "TIME" : "N")
           ->default_str(each.drawn.empty() ? value_text(each) : "random")
