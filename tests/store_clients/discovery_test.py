@@ -1,7 +1,7 @@
 """Client libraries that know all members lock again after their member is killed or frozen, and after the majority was lost.
 
 The programs in discovering/ take a new lock in each round, and print `NAME: ok`, `NAME: failed ERROR` or `NAME: wrong`.
-The test prints how long each library took, for the table in docs/store/clients.md, but does not depend on it.
+The test prints how long each library took, for the table in docs/results/benchmarks.md, but does not depend on it.
 """
 
 import collections
