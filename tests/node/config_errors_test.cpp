@@ -218,11 +218,9 @@ TEST_CASE("config errors: the first error in the file is reported") {
 }
 
 TEST_CASE("config errors: a TOML syntax error is reported on one line with its place") {
-  const std::string cure = "; write `[section]` lines, and `key = value` lines below them";
   CHECK(error("[discovery]\nbind_port = 1\nbind_port = 2\n") ==
         "config.toml:3:13: not valid TOML: error while parsing key-value pair: cannot redefine "
-        "existing integer 'bind_port'" +
-            cure);
+        "existing integer 'bind_port'; define it only once");
   CHECK_THAT(error("[discovery"),
              Catch::Matchers::StartsWith("config.toml:1:11: not valid TOML: "));
   CHECK_THAT(error("[timing]\n\nretry = \n"),
@@ -232,6 +230,20 @@ TEST_CASE("config errors: a TOML syntax error is reported on one line with its p
   CHECK_THAT(error("[discovery]\n[discovery]\n"), Catch::Matchers::StartsWith("config.toml:2:"));
   CHECK_THAT(error("timing.hold = 99999999999999999999"),
              Catch::Matchers::StartsWith("config.toml:1:"));
+}
+
+TEST_CASE("config errors: a TOML syntax error has the fix for its part of the line") {
+  using Catch::Matchers::EndsWith;
+  for (const char* text : {"[timing]\nretry = 500ms\n", "a = redis-server\n",
+                           "a = [127.0.0.1:19919]\n", "a = True\n", "a =\n"}) {
+    CHECK_THAT(error(text),
+               EndsWith(R"(; write a value as "some text", "500ms", 10, true or ["a", "b"])"));
+  }
+  for (const char* text : {"a = 1\nretry: 5\n", "'a=b' c\n", "a b = 1\n", "[timing\n"}) {
+    CHECK_THAT(error(text),
+               EndsWith("; write `[section]` lines, and `key = value` lines below them"));
+  }
+  CHECK_THAT(error("[timing]\n[timing]\n"), EndsWith("; define it only once"));
 }
 
 TEST_CASE("config errors: invalid UTF-8 is refused") {

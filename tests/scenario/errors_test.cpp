@@ -70,6 +70,8 @@ TEST_CASE("scenario errors: unknown worlds") {
         "1:2: the world `piccolo` runs no commands; use `piccolo run` for this file, or remove "
         "`node`");
   CHECK(error("world = 'picolo'") == "1:9: unknown world `picolo`; did you mean `piccolo`?");
+  CHECK(error("world = 'orders'\n[repro]\nseed = 1")
+            .starts_with("1:9: unknown world `orders`; use the program that wrote this file; "));
   CHECK(error("world = 4") ==
         "1:9: `world` must be a string, not an integer; for example `world = \"piccolo\"`");
   CHECK(error_of("", {}) == "scenario.toml: there is no world to simulate; register one");

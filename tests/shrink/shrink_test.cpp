@@ -155,7 +155,8 @@ TEST_CASE("a seed that passes, and a repro that no longer fails, cannot be shrun
   calm.faults = FaultSet::none();
   const auto held = shrink(plain(), calm, 7, options());
   REQUIRE_FALSE(held.has_value());
-  CHECK(held.error() == "seed 7 passes; use a seed that fails");
+  CHECK(held.error() ==
+        "seed 7 passes; use a seed that fails, with the options of the campaign that found it");
   Scenario other = shrunk().scenario;
   other.repro->invariant = "another";
   const auto wrong = shrink(plain(), other, fickle_seed(), options());

@@ -74,7 +74,7 @@ void add_example_command(args::Command& app, int& exit_code) {
       app.add_subcommand("example", "Copy an example of the manual into the working directory");
   const auto name = std::make_shared<std::string>();
   command->add_option("NAME", *name, "The example; without it, list the examples")
-      ->type_name("NAME")
+      ->type_name("")
       ->default_str("none");
   command->set_help_flag("-h,--help", "Print this help");
   command->callback([name, &exit_code] { exit_code = run_example_command(*name); });

@@ -29,8 +29,9 @@ void AckedValues::acked(const LineOrigin& origin, CheckFields fields) {
   if (is_first) {
     judge_.evaluated("@acked " + name, origin, false);
     judge_.require(
-        fmt::format("`@acked {0}` was never checked; add a `final` that prints `@has {0} VALUE...`",
-                    one_line(name)),
+        fmt::format(
+            "`@acked {0}` was never checked; a `final` must run, and print `@has {0} VALUE...`",
+            one_line(name)),
         [&set] { return set.is_checked; });
   }
   set.is_acked_during_faults |= origin.phase == CheckPhase::faults;

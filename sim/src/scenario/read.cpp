@@ -287,9 +287,10 @@ const WorldDescription* choose_world(const TomlValue& root,
   if (name == nullptr) return nullptr;
   const auto found = find_name(*name, worlds, &WorldDescription::name);
   if (found) return &worlds[*found];
-  value.report(
-      fmt::format("unknown world `{}`; {}", printable(*name),
-                  *name == "programs" ? "use `piccolo run` for this file" : found.error()));
+  std::string fix = found.error();
+  if (root.find("repro") != nullptr) fix = "use the program that wrote this file; " + fix;
+  if (*name == "programs") fix = "use `piccolo run` for this file";
+  value.report(fmt::format("unknown world `{}`; {}", printable(*name), fix));
   return nullptr;
 }
 

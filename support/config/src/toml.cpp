@@ -89,8 +89,12 @@ TextError syntax_error(std::string_view text, const toml::parse_error& error) {
   std::string what = printable(error.description(), 200);
   if (what.starts_with('E')) what[0] = 'e';
   if (what.contains("utf-8")) return {at, what + "; save the file as UTF-8"};
-  return detail::find_cause(text, at).value_or(
-      TextError{at, what + "; write `[section]` lines, and `key = value` lines below them"});
+  if (what.contains("cannot redefine")) return {at, what + "; define it only once"};
+  if (auto cause = detail::find_cause(text, at)) return *std::move(cause);
+  if (detail::is_in_value(text, at)) {
+    return {at, what + R"(; write a value as "some text", "500ms", 10, true or ["a", "b"])"};
+  }
+  return {at, what + "; write `[section]` lines, and `key = value` lines below them"};
 }
 
 std::unexpected<TextError> not_toml(const TextError& error) {

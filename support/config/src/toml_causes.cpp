@@ -64,4 +64,11 @@ std::optional<TextError> find_cause(std::string_view text, TextPosition error) {
   return std::nullopt;
 }
 
+bool is_in_value(std::string_view text, TextPosition at) {
+  for (Scanner scanner(text); !scanner.at_end() && scanner.position() < at;) {
+    if (scanner.next() == '=' && scanner.position().line == at.line) return true;
+  }
+  return false;
+}
+
 }  // namespace piccolo::detail

@@ -16,7 +16,8 @@ std::optional<std::string> why_not_shrinkable(const RunResult& original, std::ui
   }
   if (!original.violation) {
     return fmt::format("seed {} passes; use a seed that fails{}", seed,
-                       from ? ", or a nearby run, which `replay --as-test` finds" : "");
+                       from ? ", or a nearby run, which `replay --as-test` finds"
+                            : ", with the options of the campaign that found it");
   }
   if (original.is_wrong_setup || is_unfinished(original)) {
     return original.violation->headline();
