@@ -101,6 +101,7 @@ else()
   set_target_properties(${own_targets} ${piccolo_programs} PROPERTIES PICCOLO_OWN_TARGET ON)
   include(compat/attach.cmake)
 endif()
+set(example_options piccolo_options)  # empty where a copy of an example is a project of its own
 if(PICCOLO_BUILD_EXAMPLES)
   add_subdirectory(examples)
 elseif(PROJECT_IS_TOP_LEVEL AND TARGET piccolo_echo_world)

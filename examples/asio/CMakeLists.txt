@@ -1,3 +1,10 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(asio LANGUAGES CXX)
+  set(CMAKE_CXX_STANDARD 23)
+  find_package(piccolo REQUIRED)
+endif()
+
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 
@@ -15,7 +22,7 @@ endforeach()
 target_link_libraries(https_server PRIVATE OpenSSL::SSL)
 
 add_executable(asio main.cpp)
-target_link_libraries(asio PRIVATE piccolo_options piccolo::sim piccolo::posix)
+target_link_libraries(asio PRIVATE ${example_options} piccolo::sim piccolo::posix)
 target_compile_definitions(asio PRIVATE
   PROGRAMS="$<TARGET_FILE_DIR:echo_server>" SOURCES="${CMAKE_CURRENT_SOURCE_DIR}")
 add_dependencies(asio echo_server echo_client echo_server_fixed echo_client_fixed https_server)

@@ -1,2 +1,8 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(counter LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+endif()
+
 add_executable(counter main.cpp)
-target_link_libraries(counter PRIVATE piccolo_options piccolo::sim)
+target_link_libraries(counter PRIVATE ${example_options} piccolo::sim)

@@ -1,10 +1,17 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(gateway LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+  find_package(CLI11 REQUIRED)
+endif()
+
 # piccolo::asio adds Asio to each source of a target, so the WebSocket has a target of its own.
 add_library(gateway_web OBJECT web.cpp)
-target_link_libraries(gateway_web PRIVATE piccolo_options piccolo::asio)
+target_link_libraries(gateway_web PRIVATE ${example_options} piccolo::asio)
 add_library(gateway STATIC board.cpp gateway.cpp)
-target_link_libraries(gateway PUBLIC piccolo::rpc piccolo::tls PRIVATE piccolo_options gateway_web)
+target_link_libraries(gateway PUBLIC piccolo::rpc piccolo::tls PRIVATE ${example_options} gateway_web)
 
 add_executable(gateway_node node.cpp)
-target_link_libraries(gateway_node PRIVATE piccolo_options gateway piccolo::net_real piccolo::node CLI11::CLI11)
+target_link_libraries(gateway_node PRIVATE ${example_options} gateway piccolo::net_real piccolo::node CLI11::CLI11)
 add_executable(gateway_world world.cpp)
-target_link_libraries(gateway_world PRIVATE piccolo_options gateway piccolo::sim)
+target_link_libraries(gateway_world PRIVATE ${example_options} gateway piccolo::sim)

@@ -1,2 +1,8 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(hello LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+endif()
+
 add_executable(hello main.cpp)
-target_link_libraries(hello PRIVATE piccolo_options piccolo::net_real piccolo::sim)
+target_link_libraries(hello PRIVATE ${example_options} piccolo::net_real piccolo::sim)

@@ -1,7 +1,14 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(journal LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+  find_package(CLI11 REQUIRED)
+endif()
+
 add_library(journal STATIC journal.cpp records.cpp)
-target_link_libraries(journal PUBLIC piccolo::rpc piccolo::tls PRIVATE piccolo_options)
+target_link_libraries(journal PUBLIC piccolo::rpc piccolo::tls PRIVATE ${example_options})
 
 add_executable(journal_node node.cpp)
-target_link_libraries(journal_node PRIVATE piccolo_options journal piccolo::net_real piccolo::node CLI11::CLI11)
+target_link_libraries(journal_node PRIVATE ${example_options} journal piccolo::net_real piccolo::node CLI11::CLI11)
 add_executable(journal_world world.cpp)
-target_link_libraries(journal_world PRIVATE piccolo_options journal piccolo::sim)
+target_link_libraries(journal_world PRIVATE ${example_options} journal piccolo::sim)

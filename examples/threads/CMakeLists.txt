@@ -1,5 +1,11 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(threads LANGUAGES CXX)
+  set(CMAKE_CXX_STANDARD 23)
+endif()
+
 # An ordinary program: it has debug information, and no sanitizer.
 add_executable(theatre server.cpp)
-target_link_libraries(theatre PRIVATE piccolo_options)
+target_link_libraries(theatre PRIVATE ${example_options})
 target_compile_options(theatre PRIVATE -fno-sanitize=all -g)
 target_link_options(theatre PRIVATE -fno-sanitize=all)

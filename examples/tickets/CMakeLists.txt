@@ -1,2 +1,8 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(tickets LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+endif()
+
 add_executable(tickets main.cpp)
-target_link_libraries(tickets PRIVATE piccolo_options piccolo::sim)
+target_link_libraries(tickets PRIVATE ${example_options} piccolo::sim)

@@ -1,3 +1,9 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(zoo LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+endif()
+
 # Worlds with planted bugs and their correct twins. See zoo.hpp.
 find_package(fmt REQUIRED)
 
@@ -37,13 +43,15 @@ add_library(piccolo_zoo STATIC
 add_library(piccolo::zoo ALIAS piccolo_zoo)
 target_compile_features(piccolo_zoo PUBLIC cxx_std_23)
 target_include_directories(piccolo_zoo PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(piccolo_zoo PUBLIC piccolo::sim PRIVATE piccolo_options fmt::fmt)
-# These worlds have their own frames and messages; the others use rpc.hpp.
-file(GLOB own_protocols RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} echo/*.cpp gossip/*.cpp incidents/*.cpp)
-piccolo_in_pieces(piccolo_zoo PIECE ${own_protocols})
-if(NOT PICCOLO_SANITIZE)  # there, the examples are not optimised, but the precompiled header is
-  piccolo_reuse_headers(piccolo_zoo)
+target_link_libraries(piccolo_zoo PUBLIC piccolo::sim PRIVATE ${example_options} fmt::fmt)
+if(NOT PROJECT_NAME STREQUAL zoo)
+  # These worlds have their own frames and messages; the others use rpc.hpp.
+  file(GLOB own_protocols RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} echo/*.cpp gossip/*.cpp incidents/*.cpp)
+  piccolo_in_pieces(piccolo_zoo PIECE ${own_protocols})
+  if(NOT PICCOLO_SANITIZE)  # there, the examples are not optimised, but the precompiled header is
+    piccolo_reuse_headers(piccolo_zoo)
+  endif()
 endif()
 
 add_executable(zoo main.cpp)
-target_link_libraries(zoo PRIVATE piccolo_options piccolo::zoo)
+target_link_libraries(zoo PRIVATE ${example_options} piccolo::zoo)

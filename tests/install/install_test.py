@@ -93,6 +93,19 @@ class Installed(UserProject):
             for text in ("piccolo-run 0.", "all 100 seeds passed", "all 10 seeds passed"):
                 self.assertIn(text, told)
 
+    def test_a_copied_example_is_a_project(self):
+        names = [each.parent.name for each in (PICCOLO / "examples").glob("*/CMakeLists.txt")]
+        self.assertIn("counter", names)
+        for name in set(names) - {"raft"} - (set() if HAS_POSIX else {"asio"}):  # only Debian 12 has that libraft
+            with self.subTest(name):
+                self.run_all(self.prefix / "bin/piccolo", "example", name, cwd=self.root)
+                build = self.root / name / "build"
+                self.assertNotIn("Warning", self.run_all("cmake", "-S", build.parent, "-B", build, *sys.argv[2:], self.path))
+                self.assertNotIn("-lpiccolo", self.run_all("ninja", "-C", build, "-t", "commands", "all"))
+        self.run_all("cmake", "--build", self.root / "tickets/build")
+        told = self.run_all(self.root / "tickets/build/tickets", "sim", "--world", "record-log", "--shard", "none")
+        self.assertIn("all 100 seeds passed", told)
+
     def test_a_shared_library_links_the_simulator(self):
         (self.root / "start.cpp").write_text("int start(int, char**);\nint main(int argc, char** argv) { return start(argc, argv); }\n")
         self.configure(f"{HEAD}{FIND.replace(' piccolo-run', '')}add_library(world SHARED main.cpp)\nadd_executable(user start.cpp)\n"
