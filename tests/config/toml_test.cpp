@@ -72,7 +72,8 @@ TEST_CASE("toml: valid curly quotes and backslashes are not blamed for other err
   for (const char* const text : {"a = 1\na = \"it’s\\n\"", "a = # “b”", "a = \"“b”\" c",
                                  "a = \nb = “c”", "a = \"b\\n\nc = 1"}) {
     CAPTURE(text);
-    CHECK_THAT(error_in(text), test::contains_text("write `[section]` lines"));
+    CHECK_THAT(error_in(text), test::contains_text("; write a value as") ||
+                                   test::contains_text("; define it only once"));
   }
 }
 

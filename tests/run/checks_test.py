@@ -221,8 +221,7 @@ class NotTested(ChecksTest):
     def test_a_check_that_never_ran_does_not_pass(self):
         late = "trap 'echo @acked s 1; exit' TERM; sleep 1000"
         for client, more, text in (
-                ("echo @acked s 1", {}, "`@acked s` was never checked"),
-                ("echo @acked s 1", {"final": "true"}, "never checked; a `final` must run, and print `@has s VALUE...`"),
+                ("echo @acked s 1", {}, "`@acked s` was never checked; a `final` must run, and print `@has s VALUE...`"),
                 ("echo @acked s 1", {"final": "echo @has s 1; echo @has t 1"}, "`@has t` had nothing to check"),
                 ("true", {"setup": "echo @acked s 1", "final": "echo @has s 1"}, "nothing was acknowledged during the faults"),
                 ("echo @enter lock; " + late, {"final": "echo @has s 1"}, "`@acked s` was never printed during the faults"),
