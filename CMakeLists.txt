@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(piccolo VERSION 0.5.0 LANGUAGES CXX)
+project(piccolo VERSION 0.6.0 LANGUAGES CXX)
 
 # The defaults are for users. CMakePresets.json has the settings for work on Piccolo.
 option(PICCOLO_WERROR "Warnings are errors" OFF)
@@ -26,12 +26,7 @@ if(PROJECT_IS_TOP_LEVEL)
   find_program(PICCOLO_CCACHE ccache)
   mark_as_advanced(PICCOLO_CCACHE)
   if(PICCOLO_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
-    # Clones share what ccache knows, except for unity builds, whose sources name absolute paths. In depend mode, a miss costs no
-    # extra run of the preprocessor. With the inode cache, a precompiled header is hashed once, not once for each source. Huge
-    # pages for the heap make clang++ a tenth faster.
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env GLIBC_TUNABLES=glibc.malloc.hugetlb=1
-      CCACHE_BASEDIR=${CMAKE_CURRENT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1 CCACHE_INODECACHE=1
-      CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${PICCOLO_CCACHE})
+    set(CMAKE_CXX_COMPILER_LAUNCHER bash ${PROJECT_SOURCE_DIR}/cmake/cached_compile ${PICCOLO_CCACHE} ${PROJECT_SOURCE_DIR})
   endif()
 elseif(PICCOLO_SANITIZE)
   message(FATAL_ERROR "PICCOLO_SANITIZE is for Piccolo's own build. "

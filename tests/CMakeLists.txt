@@ -35,7 +35,7 @@ function(piccolo_test_settings name)
   file(CONFIGURE OUTPUT ${name}.cpp CONTENT "")
   add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   target_link_libraries(${name} PRIVATE ${name}_options)
-  target_precompile_headers(${name} PRIVATE precompiled.hpp)
+  target_precompile_headers(${name} PRIVATE [["precompiled.hpp"]])  # without a path, so that clones share it
 endfunction()
 piccolo_test_settings(plain_tests -O0)
 if(PICCOLO_SANITIZE MATCHES undefined)  # these checks at each use of a pointer are slow to compile; the libraries have them
