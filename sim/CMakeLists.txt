@@ -11,7 +11,7 @@ include(cmake/check_keywords.cmake)
 include(cmake/report_pages.cmake)
 
 # Each module comes after those that it imports.
-set(gdb_modules gdb images programs tasks session)
+set(gdb_modules gdb calls images programs tasks session)
 list(TRANSFORM gdb_modules REPLACE "(.+)" "${CMAKE_CURRENT_SOURCE_DIR}/gdb/piccolo_\\1.py")
 set(gdb_script ${CMAKE_CURRENT_BINARY_DIR}/gdb_script.cpp)
 set(embed_gdb ${CMAKE_CURRENT_SOURCE_DIR}/cmake/embed_gdb_script.cmake)

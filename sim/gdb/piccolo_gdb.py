@@ -2,8 +2,7 @@
 
 import os
 import struct
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from typing import Any
 
 import gdb
@@ -80,18 +79,6 @@ def write_registers(values: dict[str, int]) -> None:
 def user_breakpoints() -> list[Any]:
     """Without watchpoints and catchpoints."""
     return [each for each in gdb.breakpoints() if each.visible and each.location is not None]
-
-
-@contextmanager
-def breakpoints_disabled() -> Iterator[None]:
-    enabled = [each for each in gdb.breakpoints() if each.visible and each.enabled]
-    for each in enabled:
-        each.enabled = False
-    try:
-        yield
-    finally:
-        for each in enabled:
-            each.enabled = True
 
 
 class Hook(gdb.Breakpoint):

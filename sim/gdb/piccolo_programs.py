@@ -8,8 +8,8 @@ from collections.abc import Callable
 from typing import Any, NamedTuple
 
 import gdb
-from piccolo_gdb import (Hook, breakpoints_disabled, evaluate, read_registers, read_table, read_word, run, write_registers,
-                         write_words)
+from piccolo_calls import call
+from piccolo_gdb import Hook, read_registers, read_table, read_word, run, write_registers, write_words
 from piccolo_images import Image, Images, StepBreakpoints, has_condition_on_global, images_of
 
 # The offsets in `DebuggerLink`.
@@ -48,9 +48,9 @@ class Thread(NamedTuple):
 class Programs:
     """Lives as long as one process of the simulator."""
 
-    def __init__(self, link: int, hook: int, call: int, thread_stops: Callable[[str, bool], None]) -> None:
+    def __init__(self, link: int, hook: int, thread_stops: Callable[[str, bool], None]) -> None:
         self._link = link
-        self._call = call
+        self._simulator_code = hook
         self._thread_stops = thread_stops
         self._images = Images()
         self._hook = Hook(hook, self._handle_event)
@@ -155,7 +155,7 @@ class Programs:
 
     def _is_of_simulator(self, address: int) -> bool:
         libraries = 0x7f00_0000_0000
-        return abs(address - self._call) < 2**30 or address >= libraries
+        return abs(address - self._simulator_code) < 2**30 or address >= libraries
 
     def stopped(self, node: str | None, is_signal: bool) -> None:
         """Selects the thread that has caused the stop, if any. `node`: the one whose system call is being made."""
@@ -177,17 +177,8 @@ class Programs:
             self.show(last)
 
     def call(self, function: int, argument: int) -> None:
-        """Calls a function of the simulator, also from the code of a program. It must not stop at a breakpoint."""
-        level = gdb.selected_frame().level()
-        before = read_registers(["rsp", "fs_base"])
-        if self._host_storage != 0:
-            write_registers({"rsp": read_word(self._link + STACK), "fs_base": self._host_storage})
-        try:
-            with breakpoints_disabled():
-                evaluate(f"((void (*)(long, long)) {self._call:#x})({function:#x}, {argument})")
-        finally:
-            write_registers(before)
-            run(f"select-frame level {level}")
+        """Calls a function of the simulator, also from the code of a program."""
+        call(function, argument, read_word(self._link + STACK), self._host_storage)
 
     def _serve(self, request: int) -> list[list[str]]:
         if self._host_storage == 0:

@@ -4,7 +4,8 @@ import struct
 from typing import Any
 
 import gdb
-from piccolo_gdb import Command, Function, Hook, evaluate, read_table, read_word, run, say, start_silently, user_breakpoints
+from piccolo_calls import call
+from piccolo_gdb import Command, Function, Hook, read_table, read_word, run, say, start_silently, user_breakpoints
 from piccolo_programs import Programs, Thread
 from piccolo_tasks import Fiber, fibers_of, show_fiber
 
@@ -80,8 +81,7 @@ class Session:
         self._last_thread = ""
         self._hook = Hook(self._address("stop"), self._simulator_stops)
         if "programs" in self._offsets:
-            link, hook, call = (self._address(name) for name in ("programs", "event", "call"))
-            self._programs = Programs(link, hook, call, self._thread_stops)
+            self._programs = Programs(self._address("programs"), self._address("event"), self._thread_stops)
 
     def _exited(self, event: Any) -> None:
         if self._hook is not None:
@@ -226,7 +226,7 @@ class Session:
         if not self._has_tasks and self._programs is not None:
             self._programs.call(self._address("list_tasks"), 0)
         elif not self._has_tasks:
-            evaluate(f"((void (*)(void)) {self._address('list_tasks'):#x})()")
+            call(self._address("list_tasks"))
         return found + list(fibers_of(read_table(self._address("link") + TASKS)))
 
     def _show(self, chosen: Thread | Fiber) -> None:

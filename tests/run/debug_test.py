@@ -15,7 +15,8 @@ SERVER = PROGRAMS / "debug_server"
 SERVER_WITHOUT_PIE = PROGRAMS / "debug_server_without_pie"
 # An object file from ccache names the sources of the clone in which it was compiled, which may be gone.
 SOURCES = Path(__file__).resolve().parent
-BATCH = ["--", "-nx", "-batch", "-iex", "set debuginfod enabled off", "-d", str(SOURCES)]
+# On a processor with AMX, gdb 13 fails after it has called a function. The last setting shows that on any processor.
+BATCH = ["--", "-nx", "-batch", "-iex", "set debuginfod enabled off", "-iex", "set may-call-functions off", "-d", str(SOURCES)]
 # Sends its first argument to each of the hosts after it.
 CLIENT = """#!/bin/bash
 amount=$1; shift; sleep 0.25

@@ -1,7 +1,5 @@
 #include "debug/debugger_link.hpp"
 
-#include "piccolo/os/signal_safe.hpp"
-
 namespace piccolo::posix {
 namespace {
 
@@ -25,13 +23,4 @@ void* piccolo_posix_debug_link() noexcept { return &piccolo::posix::link_to_debu
 
 [[gnu::noinline]] void piccolo_posix_debug_event() noexcept {
   asm volatile("" : : "r"(&piccolo::posix::link_to_debugger) : "memory");
-}
-
-PICCOLO_SIGNAL_SAFE void piccolo_posix_debug_call(void (*function)(std::int64_t),
-                                                  std::int64_t argument) {
-  constexpr std::uint32_t x87_to_avx512 = 0xe7;
-  alignas(64) static std::array<std::byte, 4096> saved;
-  asm volatile("xsave64 %0" : "+m"(saved) : "a"(x87_to_avx512), "d"(0));
-  function(argument);
-  asm volatile("xrstor64 %0" : : "m"(saved), "a"(x87_to_avx512), "d"(0));
 }

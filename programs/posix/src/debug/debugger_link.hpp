@@ -71,6 +71,4 @@ extern "C" {
 void* piccolo_posix_debug_link() noexcept;
 // gdb has a breakpoint here.
 void piccolo_posix_debug_event() noexcept;
-// Keeps the vector registers. gdb 13 cannot restore them on processors with AMX.
-void piccolo_posix_debug_call(void (*function)(std::int64_t), std::int64_t argument);
 }

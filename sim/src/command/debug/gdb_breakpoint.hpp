@@ -13,7 +13,7 @@
 extern "C" {
 // gdb has a breakpoint here.
 void piccolo_debug_stop() noexcept;
-// gdb calls it to get the tasks at a breakpoint of the user.
+// sim/gdb/piccolo_calls.py runs it to get the tasks at a breakpoint of the user.
 void piccolo_debug_list_tasks() noexcept;
 }
 

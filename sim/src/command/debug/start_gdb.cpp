@@ -23,7 +23,6 @@
 extern "C" {
 [[gnu::weak]] void* piccolo_posix_debug_link() noexcept;
 [[gnu::weak]] void piccolo_posix_debug_event() noexcept;
-[[gnu::weak]] void piccolo_posix_debug_call(void (*function)(std::int64_t), std::int64_t argument);
 }
 
 namespace piccolo::sim {
@@ -66,8 +65,7 @@ std::string whole_script(bool hides_simulator) {
                         offset_entry("list_tasks", &piccolo_debug_list_tasks);
   if (piccolo_posix_debug_link != nullptr) {
     offsets += offset_entry("programs", piccolo_posix_debug_link()) +
-               offset_entry("event", &piccolo_posix_debug_event) +
-               offset_entry("call", &piccolo_posix_debug_call);
+               offset_entry("event", &piccolo_posix_debug_event);
   }
   return fmt::format("{}sys.modules['piccolo_session'].Session({{{}}}, {})\n", gdb_script(),
                      offsets, hides_simulator ? "True" : "False");
