@@ -10,7 +10,7 @@ sampled_tests="^($real_store_tests|cli_replay|run:(phases|repro|compose_setup))\
 
 # `net_real`, `offload` and `Inbox` have all threads of a node.
 threaded_targets=(test_real conformance_tests storage_tests parts_tests)
-threaded_tests='real:.*|conformance:real|storage:real_storage_test|service:(parts|callables|inbox)_test'
+threaded_tests='real:.*|conformance:real|storage:real_storage_test|service:(parts|callables|inbox|offload)_test'
 
 sanitize_address() {
     local whole status=0

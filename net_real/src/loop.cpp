@@ -90,6 +90,7 @@ void Loop::take_inbox() {
   }
   for (auto& program : programs)
     programs_->spawn(run_program(std::make_unique<StartedProgram>(env_, std::move(program))));
+  executor_.set_stopping(canceled_);
   if (canceled_) programs_->cancel();
 }
 

@@ -51,12 +51,16 @@ void catch_write_signals() noexcept {
 
 }  // namespace
 
-struct WorkerPool::Offloaded : WakeUp {
+struct WorkerPool::Offloaded : Entry, WakeUp {
   Offloaded(boost::asio::io_context& loop, const std::shared_ptr<detail::Job>& of) noexcept
-      : WakeUp(loop, {of, &of->finished}), job(*of) {}
-
-  detail::Job& job;  // `changes` owns it
+      : Entry{of}, WakeUp(loop, {of, &of->finished}) {}
 };
+
+// Like work that has run, dropped work goes back to its own loop, and is destroyed there.
+WorkerPool::WorkerPool(std::size_t size) noexcept
+    : size_(size), queue_([](std::shared_ptr<Entry> dropped) {
+        post_wake_up(std::static_pointer_cast<Offloaded>(std::move(dropped)));
+      }) {}
 
 void WorkerPool::start(boost::asio::io_context& io, const std::shared_ptr<detail::Job>& job) {
   auto offloaded = std::make_shared<Offloaded>(io, job);
@@ -65,26 +69,34 @@ void WorkerPool::start(boost::asio::io_context& io, const std::shared_ptr<detail
     catch_write_signals();
     threads_.emplace(size_);
   }
-  queue_.add(*job, std::move(offloaded), size_, [this](std::shared_ptr<Offloaded> first) {
+  queue_.add(std::move(offloaded), size_, [this](std::shared_ptr<Entry> first) {
     boost::asio::post(*threads_,
                       [this, kept = std::move(first)]() mutable { work(std::move(kept)); });
   });
 }
 
 // The worker counts as free before the loop learns of the end, so that the next job finds it so.
-void WorkerPool::work(std::shared_ptr<Offloaded> next) noexcept {
+void WorkerPool::work(std::shared_ptr<Entry> next) noexcept {
   while (next) {
-    next->job.run();
+    next->job->run();
     std::unique_lock lock(mutex_);
-    std::shared_ptr<Offloaded> done = std::exchange(next, queue_.next());
+    auto done = std::static_pointer_cast<Offloaded>(std::exchange(next, queue_.next()));
     lock.unlock();
     post_wake_up(std::move(done));
   }
 }
 
-void WorkerPool::abandon(const detail::Job& job) noexcept {
+std::uint64_t WorkerPool::abandon(const detail::Job& job, TimePoint now) noexcept {
   const std::scoped_lock lock(mutex_);
-  queue_.abandon(job);
+  return queue_.abandon(job, now);
+}
+
+void WorkerPool::stop() noexcept {
+  {
+    const std::scoped_lock lock(mutex_);
+    queue_.clear();
+  }
+  threads_.reset();
 }
 
 std::function<void()> RealWorkers::waker_of(std::shared_ptr<Changes> changes) {

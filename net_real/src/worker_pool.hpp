@@ -3,6 +3,7 @@
 // The threads of `offload`.
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -16,21 +17,22 @@ namespace piccolo::real {
 // The loops of a world share it.
 class WorkerPool {
  public:
-  explicit WorkerPool(std::size_t size) noexcept : size_(size) {}
+  explicit WorkerPool(std::size_t size) noexcept;
 
   // These may be called from any thread. The first job starts the threads.
   void start(boost::asio::io_context& io, const std::shared_ptr<detail::Job>& job);
-  void abandon(const detail::Job& job) noexcept;
+  std::uint64_t abandon(const detail::Job& job, TimePoint now) noexcept;
   // Before the loops are destroyed: waits for the work that has begun, and drops the rest.
-  void stop() noexcept { threads_.reset(); }
+  void stop() noexcept;
 
  private:
+  using Entry = detail::JobQueue::Entry;
   struct Offloaded;
-  void work(std::shared_ptr<Offloaded> next) noexcept;
+  void work(std::shared_ptr<Entry> next) noexcept;
 
   const std::size_t size_;
   std::mutex mutex_;
-  detail::JobQueue<Offloaded> queue_;
+  detail::JobQueue queue_;
   std::optional<boost::asio::thread_pool> threads_;
 };
 
@@ -39,7 +41,9 @@ class RealWorkers final : public detail::Workers {
   RealWorkers(boost::asio::io_context& io, WorkerPool& pool) noexcept : io_(io), pool_(pool) {}
 
   void start(std::shared_ptr<detail::Job> job) override { pool_.start(io_, job); }
-  void abandon(const detail::Job& job) noexcept override { pool_.abandon(job); }
+  std::uint64_t abandon(const detail::Job& job, TimePoint now) noexcept override {
+    return pool_.abandon(job, now);
+  }
   std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
   detail::Reloads& ask_for_reloads() override {
     asked_for_reloads();

@@ -29,22 +29,36 @@ Duration SimWorkers::draw_time() {
   return random_.stream("offload", ++drawn_).between(Duration(1), std::max(longest, Duration(1)));
 }
 
-Task<void> SimWorkers::work(std::shared_ptr<detail::Job> job) {
+// Unless the world has described its workers, a burst of any size must end within twice the longest
+// time of a job. So this job gets only its share of what is left of that time for the oldest one.
+Duration SimWorkers::time_limit_of(const detail::Job& job) const noexcept {
+  const WorldOptions defaults;
+  if (!options_.shortens_queued_jobs || options_.workers != defaults.workers ||
+      options_.longest_job != defaults.longest_job)
+    return Duration::max();
+  const TimePoint end = std::min(job.queued_at, queue_.oldest_arrival()) + 2 * options_.longest_job;
+  const auto rounds = static_cast<std::int64_t>(queue_.size() / options_.workers);
+  const std::int64_t shares = queue_.size() == 0 ? 1 : rounds + 2;
+  return std::max((end - clock_.now()) / shares, Duration(1));
+}
+
+Task<void> SimWorkers::work(std::shared_ptr<Entry> entry) {
   // An idle thread needs time to wake up, and a busy one goes on at once.
-  for (Duration wait = draw_time(); job; job = queue_.next()) {
+  for (Duration wait = draw_time(); entry; entry = queue_.next()) {
+    detail::Job& job = *entry->job;
     co_await clock_.sleep_for(std::exchange(wait, Duration(1)));
     {
       const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::inline_worker);
-      job->run();
+      job.run();
     }
-    co_await clock_.sleep_for(draw_time());
-    job->finished.notify();
+    co_await clock_.sleep_for(std::min(draw_time(), time_limit_of(job)));
+    job.finished.notify();
   }
 }
 
 void SimWorkers::start(std::shared_ptr<detail::Job> job) {
-  queue_.add(*job, job, options_.workers,
-             [this](std::shared_ptr<detail::Job> first) { fibers_.spawn(work(std::move(first))); });
+  queue_.add(std::make_shared<Entry>(Entry{std::move(job)}), options_.workers,
+             [this](std::shared_ptr<Entry> first) { fibers_.spawn(work(std::move(first))); });
 }
 
 Task<void> SimWorkers::deliver_hangup(Logger& log, std::function<void()> stop) {

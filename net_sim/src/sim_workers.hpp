@@ -29,7 +29,9 @@ class SimWorkers final : public detail::Workers {
         fibers_(executor, site_hash("offload")) {}
 
   void start(std::shared_ptr<detail::Job> job) override;
-  void abandon(const detail::Job& job) noexcept override { queue_.abandon(job); }
+  std::uint64_t abandon(const detail::Job& job, TimePoint now) noexcept override {
+    return queue_.abandon(job, now);
+  }
   std::function<void()> waker_of(std::shared_ptr<Changes> changes) override;
   detail::Reloads& ask_for_reloads() override {
     takes_reloads_ = true;
@@ -51,16 +53,19 @@ class SimWorkers final : public detail::Workers {
   std::set<detail::PeerConnection> peer_connections;
 
  private:
-  Task<void> work(std::shared_ptr<detail::Job> job);
+  using Entry = detail::JobQueue::Entry;
+
+  Task<void> work(std::shared_ptr<Entry> entry);
   Task<void> deliver_hangup(Logger& log, std::function<void()> stop);
   Duration draw_time();
+  Duration time_limit_of(const detail::Job& job) const noexcept;
 
   Executor& executor_;
   Clock& clock_;
   const Random& random_;
   const WorldOptions& options_;
   std::uint64_t drawn_ = 0;
-  detail::JobQueue<detail::Job> queue_;
+  detail::JobQueue queue_;
   detail::Reloads reloads_;
   bool takes_reloads_ = false;
   std::size_t open_hangups_ = 0;

@@ -280,6 +280,7 @@ void World::set_workers(unsigned workers, Duration longest_job) {
   PICCOLO_ASSERT(workers > 0, "`workers` must be at least 1");
   impl_->options.workers = workers;
   impl_->options.longest_job = longest_job;
+  impl_->options.shortens_queued_jobs = false;
 }
 
 void World::set_tcp(HostId host, const TcpOptions& options) {

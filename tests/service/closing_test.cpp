@@ -2,6 +2,9 @@
 
 #include "piccolo/core/close_gracefully.hpp"
 #include "piccolo/core/serve_options.hpp"
+#include "piccolo/net_real/real_world.hpp"
+#include "piccolo/net_sim/world.hpp"
+#include "run_to_end.hpp"
 #include "support.hpp"
 
 namespace piccolo::service_test::closing {
@@ -123,6 +126,68 @@ BOTH_WORLDS("a drain reports the sessions that outlast its grace") {
   co_await service.working.wait();
   co_await cancel_and_join(scope);
   CHECK(watched.text.contains("warn: Cutting off 1 connections"));
+}
+
+BOTH_WORLDS("a server that its program cancels ends its sessions at once, unless it has a grace") {
+  Watched watched(env);
+  Service service;
+  Listener listener = any_port(env);
+  const tls::Tls::Wrap plain;
+  Stream busy = co_await ask(env, listener.local_endpoint(), plain, "work");
+  Scope scope(env.executor);
+  scope.spawn(serve_connections(watched.env, std::move(listener),
+                                std::bind_front(&Service::session, &service)));
+  co_await service.working.wait();
+  co_await cancel_and_join(scope);
+  co_await expect_rest(std::move(busy), "|end");
+  CHECK(!watched.text.contains("Cutting off"));
+}
+
+Task<void> note_drain(const std::function<void()>& stop, bool& has_drained, Stream stream) {
+  Task<Result<void>> notice = until_draining(stream);
+  stop();
+  const Result<void> noticed = co_await std::move(notice);
+  has_drained = noticed.has_value();
+}
+
+Task<void> serve_until_stopped(Env& env, std::function<void()> stop, bool& has_drained) {
+  Listener listener = any_port(env);
+  const Stream client = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+  Task<void> server =
+      serve_connections(env, std::move(listener),
+                        std::bind_front(note_drain, std::cref(stop), std::ref(has_drained)));
+  co_await std::move(server);
+}
+
+TEST_CASE("sim: a server drains when its node stops") {
+  bool has_drained = false;
+  World world(1, WorldOptions());
+  const auto stop = [&world] { world.at(world.now(), [&world] { world.stop(0); }); };
+  world.start(world.add_process(world.add_host("a"), "a", [&](Env& env) {
+    return serve_until_stopped(env, stop, has_drained);
+  }));
+  CHECK(test::run_to_end(world).empty());
+  CHECK(has_drained);
+}
+
+Task<void> note_stopping(Env& env, bool& is_stopping) {
+  is_stopping = env.executor.is_stopping();
+  co_return;
+}
+
+TEST_CASE("real: a server drains when its node stops, and the next run is not stopping") {
+  bool has_drained = false;
+  RealOptions options;
+  options.handle_signals = false;
+  RealWorld world(options);
+  const auto stop = [&world] { world.stop(); };
+  world.start(0, [&](Env& env) { return serve_until_stopped(env, stop, has_drained); });
+  world.run();
+  CHECK(has_drained);
+  bool is_stopping = true;
+  world.start(0, [&](Env& env) { return note_stopping(env, is_stopping); });
+  world.run();
+  CHECK(!is_stopping);
 }
 
 Task<void> give_away(Mailbox<Stream>& streams, Stream stream) {

@@ -35,7 +35,8 @@ class StreamServer {
         tasks_(env.executor, env.failures) {}
 
   void admit(Stream stream);
-  Task<void> drain();
+  // Ends the sessions, after a drain if the node is stopping or the program has set `grace`.
+  Task<void> finish();
 
  private:
   // Counts a session until its task is destroyed.
@@ -46,6 +47,7 @@ class StreamServer {
 
   Task<void> run_connection(Stream stream, Counted session);
   Task<void> run_session(Stream stream, Endpoint from, detail::ServedStream& served);
+  Task<void> drain();
   Task<void> until_empty();
 
   Env& env_;
@@ -118,15 +120,20 @@ Task<void> StreamServer::until_empty() {
 
 Task<void> StreamServer::drain() {
   is_draining_ = true;
-  if (!tasks_.empty() && tasks_.exception() == nullptr) {
-    for (detail::ServedStream* const each : streams_) each->drain();
-    const Duration grace = options_.grace.value_or(default_grace);
-    co_await with_grace(env_.clock, grace, until_empty());
-    const auto cut = std::ranges::count_if(streams_, &detail::ServedStream::is_unfinished);
-    if (cut > 0)
-      env_.log.warn("Cutting off {} connections that are not finished after {}; raise the `grace`",
-                    cut, in_words(grace));
-  }
+  for (detail::ServedStream* const each : streams_) each->drain();
+  const Duration grace = options_.grace.value_or(default_grace);
+  co_await with_grace(env_.clock, grace, until_empty());
+  const auto cut = std::ranges::count_if(streams_, &detail::ServedStream::is_unfinished);
+  if (cut > 0)
+    env_.log.warn("Cutting off {} connections that are not finished after {}; raise the `grace`",
+                  cut, in_words(grace));
+}
+
+// A program that cancels its own server may rely on the sessions ending now, for example because
+// its lease is over.
+Task<void> StreamServer::finish() {
+  const bool may_drain = options_.grace || env_.executor.is_stopping();
+  if (may_drain && !tasks_.empty() && tasks_.exception() == nullptr) co_await drain();
   tasks_.cancel();
   co_await tasks_.join();
 }
@@ -141,7 +148,7 @@ Task<void> serve_connections(Env& env, Listener listener, Serve serve, ServeOpti
     return Duration::zero();
   };
   co_await detail::accept_until_canceled(env, listener, "Accepting", accepted);
-  co_await server.drain();
+  co_await server.finish();
 }
 
 Task<void> serve_connections(Env& env, Endpoint local, Serve serve, ServeOptions options) {

@@ -43,7 +43,9 @@ bool ProcessInstance::holds_back() noexcept {
 
 void ProcessInstance::ask_to_stop() noexcept {
   stop_asked = paused;  // signals, too, are only delivered after SIGCONT
-  if (!paused) root->cancel();
+  if (paused) return;
+  executor.set_stopping(true);
+  root->cancel();
 }
 
 void ProcessInstance::resume() {
@@ -56,7 +58,7 @@ void ProcessInstance::resume() {
   for (SimListener* const listener : listeners) listener->serve_accept();
   for (SimDatagram* const socket : datagram_sockets) socket->serve_receive();
   if (clock.resume()) world.took_effect(FaultKind::pause, {host.id});
-  if (std::exchange(stop_asked, false)) root->cancel();
+  if (stop_asked) ask_to_stop();
 }
 
 void SimClock::stop() noexcept {

@@ -105,6 +105,11 @@ class Executor {
   };
   bool is_draining() const noexcept { return draining_ > 0; }
 
+  // True once the node has been asked to stop, for example by SIGTERM. This tells a stop from a
+  // cancellation that the program has caused itself. The environment sets it before it cancels.
+  bool is_stopping() const noexcept { return is_stopping_; }
+  void set_stopping(bool is_stopping) noexcept { is_stopping_ = is_stopping; }
+
   // Used by operations and scopes to call `ExecutorHook`.
   void report_misuse(Errc code, const Fiber& second, const Fiber& first) const noexcept;
   void report_not_joined(std::size_t children) const noexcept;
@@ -163,6 +168,7 @@ class Executor {
   Fiber* starting_ = nullptr;  // the running fiber, while it starts an operation
   bool completed_ = false;     // the operation of `starting_` completed, and the fiber may continue
   bool current_finished_ = false;
+  bool is_stopping_ = false;
   std::atomic<bool> has_thread_ = false;  // see `ThreadRole`
   std::uint32_t draining_ = 0;
   std::uint64_t ran_ = 0;      // resumptions of the running fiber since it left the queue

@@ -6,15 +6,16 @@
 //   const Result<Digest> digest = co_await offload(env, std::move(work));
 //
 // It runs on one of four workers: see `RealOptions::workers` and `Simulation::set_workers`. In a
-// simulation, the seed chooses how long it keeps its worker, up to 200 ms. There, it is never
-// interrupted, so a simulation finds no data race in it.
+// simulation, the seed chooses when it runs and when its result arrives; by default, that takes up
+// to 200 ms in all. There, it is never interrupted, so a simulation finds no data race in it.
 //
-// `work` must own all that it uses, and must not use `Env`. It is queued when the task is awaited.
-// A cancellation ends the wait with `operation_canceled`, and drops work that has no worker yet, so
-// the queue is never longer than the number of waiting tasks. Work that has a worker runs to its
-// end. Use `with_grace` for work that must run. The oldest work goes first, except while callers
-// give up: then the newest does, because it can still be in time. An exception of `work` is
-// rethrown.
+// `work` must own all that it uses, and must not use `Env`. It is queued when the task is awaited,
+// and the oldest work goes first. An exception of `work` is rethrown.
+//
+// A cancellation ends the wait with `operation_canceled`, but the work still runs. Only if a large
+// backlog of canceled work has built up is that work dropped, with a warning in the log;
+// offload_options.hpp has the exact rule, and an option to always run or always drop it. Work that
+// has not begun when the process ends is dropped too.
 //
 // Workers have the signal mask of the loop that first calls this, and programs that they start
 // inherit it. A write to a closed pipe fails there with EPIPE, and does not end the process.
@@ -61,22 +62,29 @@ inline constexpr bool is_task = false;
 template <class T>
 inline constexpr bool is_task<Task<T>> = true;
 
-}  // namespace detail
-
-// Returns `Task<Result<T>>`, where `work()` returns `T`.
 template <class Work>
-[[nodiscard]] auto offload(Env& env, Work work) {
+auto offload_with(Env& env, Work work, Job::IfCanceled if_canceled) {
   if constexpr (std::is_invocable_v<Work&>) {
     using T = std::remove_cvref_t<std::invoke_result_t<Work&>>;
-    static_assert(!detail::is_task<T>,
+    static_assert(!is_task<T>,
                   "offload needs a plain function: await a Task, or spawn it in a Scope");
-    return detail::await_job(env, std::make_shared<detail::JobOf<Work, T>>(std::move(work)));
+    auto job = std::make_shared<JobOf<Work, T>>(std::move(work));
+    job->if_canceled = if_canceled;
+    return detail::await_job(env, std::move(job));
   } else {
     static_assert(
         sizeof(Work) == 0,
         "offload needs a function without parameters: pass `[input] { return f(input); }`");
     return detail::run_job(env, nullptr);
   }
+}
+
+}  // namespace detail
+
+// Returns `Task<Result<T>>`, where `work()` returns `T`.
+template <class Work>
+[[nodiscard]] auto offload(Env& env, Work work) {
+  return detail::offload_with(env, std::move(work), detail::Job::IfCanceled::run_unless_overloaded);
 }
 
 }  // namespace piccolo

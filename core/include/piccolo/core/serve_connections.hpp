@@ -8,9 +8,10 @@
 // peers that are silent. For real, an exception only ends its connection; in a simulation, it fails
 // the run. A stream that its task closes or destroys is closed gracefully (close_gracefully.hpp).
 //
-// When it is canceled, it drains. It closes the port. A task is idle if it waits in a read and has
-// read nothing since its last write; that read fails with `operation_canceled`. After half a
-// second, it cancels the remaining tasks, and waits for them. serve_options.hpp has more choices.
+// When it is canceled, it closes the port, cancels the tasks, and waits for them. If the node is
+// stopping, as after SIGTERM, it drains first: the tasks get half a second to finish their
+// requests. A task is idle if it waits in a read and has read nothing since its last write; that
+// read fails with `operation_canceled` at once. serve_options.hpp has more choices.
 
 #include <cstddef>
 #include <functional>

@@ -21,7 +21,8 @@ struct ServeOptions {
 
   // Runs before each session, such as `Tls::acceptor()`. Its errors are logged.
   std::function<Task<Result<Stream>>(Stream)> wrap;
-  // How long a drain may take. Unset: half a second.
+  // How long a drain may take. If it is set, the server drains after every cancellation. Otherwise
+  // it drains only if the node is stopping, and for half a second.
   std::optional<Duration> grace;
   std::size_t connections_max = 1024;
   Duration handshake_timeout = std::chrono::seconds(10);  // for `wrap`

@@ -103,6 +103,9 @@ struct WorldOptions {
   // an idle worker needs up to as long again to begin it.
   unsigned workers = 4;
   Duration longest_job = std::chrono::milliseconds(100);
+  // While those two have their defaults, jobs get shorter as the queue grows, so that each ends
+  // within 200 ms of its call. `set_workers` turns this off.
+  bool shortens_queued_jobs = true;
 };
 
 }  // namespace piccolo

@@ -237,7 +237,8 @@ class Simulation {
   // The time after which this existing program is killed. It replaces `Scenario::stop_timeout`.
   void set_stop_timeout(ProcessId process, Duration timeout);
   // The workers of each process for `offload`, by default four as in `RealOptions`, and the longest
-  // time that a job takes. Most seeds choose much shorter times.
+  // time that a job takes. Most seeds choose much shorter times. Without this call, jobs get
+  // shorter as the queue grows, so that even a burst ends within 200 ms.
   void set_workers(unsigned workers, Duration longest_job = WorldOptions().longest_job);
   // Asks an existing program to stop, and kills it after its timeout. Its exit code is ignored.
   void stop(ProcessId process);

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "piccolo/core/changes.hpp"
+#include "piccolo/core/time.hpp"
 
 namespace piccolo::detail {
 
@@ -27,9 +28,18 @@ class Job {
     }
   }
 
+  // What becomes of the job if its caller gives up before it has a worker.
+  enum class IfCanceled : std::uint8_t {
+    run_unless_overloaded,  // it runs, unless a large backlog of canceled work has built up
+    run,                    // it always runs, in order, so the queue has no limit
+    drop,                   // it leaves the queue at once, without a warning
+  };
+
+  IfCanceled if_canceled = IfCanceled::run_unless_overloaded;
   std::exception_ptr exception;
   Changes finished;          // only for the thread of the environment
   std::uint64_t ticket = 0;  // its place in the `JobQueue`
+  TimePoint queued_at;
 
  private:
   virtual void call() = 0;
@@ -51,8 +61,9 @@ class Workers {
  public:
   // Runs the job, and notifies `finished` in a later event.
   virtual void start(std::shared_ptr<Job> job) = 0;
-  // Nobody waits for the job any more, so it is dropped unless a worker has it.
-  virtual void abandon(const Job& job) noexcept = 0;
+  // Nobody waits for the job any more. If it is time to warn that overload has dropped work, this
+  // returns the number of jobs dropped so far, and otherwise 0.
+  virtual std::uint64_t abandon(const Job& job, TimePoint now) noexcept = 0;
   // Returns a function that notifies `changes` in a later event. Any thread may call it, once, and
   // only while this environment exists.
   virtual std::function<void()> waker_of(std::shared_ptr<Changes> changes) = 0;
