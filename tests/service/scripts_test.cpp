@@ -225,7 +225,8 @@ struct Calls {
   }
   Task<void> call(rpc::Peer& peer, const Step& step, Duration timeout) {
     Result<std::string> reply = failure(make_error_code(rpc::Error::shutting_down));
-    while (outcome(reply) == "shutting_down") reply = co_await peer.call(step, timeout);
+    while (outcome(reply) == "shutting_down" || outcome(reply) == "overloaded")
+      reply = co_await peer.call(step, timeout);
     const bool has_given_up =
         timeout < 1s && (outcome(reply) == "timed_out" || outcome(reply) == "not_connected");
     if (!has_given_up && reply != std::string(step.reply_bytes, static_cast<char>(step.number)))

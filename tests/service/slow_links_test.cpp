@@ -134,6 +134,12 @@ Task<void> fetch(rpc::Peer& peer, std::size_t bytes, Duration timeout, Outcomes&
   ++outcomes[outcome(reply)];
 }
 
+Task<void> fetch_with_retries(rpc::Peer& peer, std::size_t bytes, Outcomes& outcomes) {
+  const Fetch request{std::string(bytes, 'x')};
+  const auto reply = co_await peer.insist(request, 1h);
+  ++outcomes[outcome(reply)];
+}
+
 Task<std::string> large_reply(Env& env, rpc::Server& server, std::size_t& peak) {
   co_await env.clock.sleep_for(20ms);
   peak = std::max(peak, server.memory_bytes());
@@ -152,7 +158,7 @@ Task<void> exchange_large_messages(Env& env) {
     for (int each = 0; each < 40; ++each) {
       if (each % 10 == 0)
         pair.peers.spawn(peers.emplace_back(env, HostPort("127.0.0.1", pair.local.port)).run());
-      calls.spawn(fetch(peers.back(), bytes, 1h, outcomes));
+      calls.spawn(fetch_with_retries(peers.back(), bytes, outcomes));
     }
     co_await calls.join();
     CHECK(outcomes["ok"] == 40);
@@ -161,7 +167,7 @@ Task<void> exchange_large_messages(Env& env) {
   }
 }
 
-TEST_CASE("slow: large requests and replies only wait, in bounded memory") {
+TEST_CASE("slow: large requests and replies all get through, in bounded memory") {
   run_seeds(200'000, exchange_large_messages);
 }
 

@@ -17,7 +17,7 @@ CAPACITY = 200  # calls in a second, as in overload.cpp
 MEMORY_CAP = 128 << 20  # with the stacks of the threads
 GROWTH_MAX_MIB = 4
 RESTART_SECONDS = 5
-NOT_EXECUTED = {"not_connected", "shutting_down"}
+NOT_EXECUTED = {"not_connected", "shutting_down", "overloaded"}
 
 
 def resident_mib(process):
@@ -55,8 +55,8 @@ class Node:
         outcomes = Counter(calls.values())
         print(f"{len(self.servers) - 1} restarts: {dict(outcomes)}")
         assert len(calls) == 2 * CAPACITY * SECONDS, "calls are missing"
-        assert set(outcomes) <= {"ok", "timed_out", *NOT_EXECUTED}, "a call was reset or refused"
-        assert outcomes["ok"] and outcomes["timed_out"], "the server did no work, or was not overloaded"
+        assert set(outcomes) <= {"ok", "timed_out", *NOT_EXECUTED}, "a call was reset"
+        assert outcomes["ok"] and outcomes["timed_out"] + outcomes["overloaded"], "the server did no work, or was not overloaded"
         for call, outcome in calls.items():
             allowed = {1} if outcome == "ok" else {0} if outcome in NOT_EXECUTED else {0, 1}
             assert executions[call] in allowed, f"call {call} gave {outcome}, and was executed {executions[call]} times"

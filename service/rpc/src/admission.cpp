@@ -5,6 +5,8 @@
 #include <new>
 #include <utility>
 
+#include "piccolo/core/with_timeout.hpp"
+
 namespace piccolo::rpc::detail {
 namespace {
 
@@ -12,12 +14,16 @@ constexpr std::size_t default_running_max = 4096;
 // Replies up to this size never wait for the large ones of other connections.
 constexpr std::size_t small_reply_bytes = std::size_t{16} << 10U;
 constexpr std::size_t modest_share = 8;
-// A smaller reply lowers the estimate by an eighth, down to an eighth of the largest reply.
+// A smaller reply lowers the estimate by an eighth.
 constexpr std::size_t estimate_decay = 8;
+// For `Method::large_reply_score`. Four large replies in a row confirm an estimate.
+constexpr unsigned large_reply_points = 4;
+constexpr unsigned confirming_score = 16;
+constexpr unsigned score_max = 32;
 // Handlers may wait for requests that are still queued, as long polls do. So while none of them
-// replies, their estimate is halved at this interval; more slowly if their last reply was large.
-constexpr Duration guess_half_life = std::chrono::milliseconds(250);
+// replies, their estimate is halved at this interval.
 constexpr Duration estimate_half_life = std::chrono::seconds(5);
+constexpr Duration blocked_queue_pause = std::chrono::milliseconds(250);
 // After starting handlers for so long, the loop reads cancellations and newer requests.
 constexpr Duration start_slice = std::chrono::milliseconds(1);
 // The pause before a search of the queue, for each request in it, so that searching stays cheap.
@@ -127,6 +133,25 @@ bool Admission::Ticket::try_start() {
   return false;
 }
 
+// A request that could start, but is behind many others in the queue, gets a second period.
+Task<bool> Admission::Ticket::wait_for_turn(std::uint32_t timeout_ms) {
+  const Fiber* const fiber = co_await this_fiber();
+  const auto still_waits = [&] { return state_ == State::waiting && !fiber->cancel_requested(); };
+  const Duration period = short_wait(timeout_ms);
+  if (still_waits()) co_await with_timeout(admission_.clock_, period, turn_.wait());
+  if (!still_waits()) co_return true;
+  is_overdue_ = true;
+  admission_.work_changed();
+  if (!admission_.sheds_load()) {
+    co_await turn_.wait();
+    co_return true;
+  }
+  if (admission_.may_start(*this)) co_await with_timeout(admission_.clock_, period, turn_.wait());
+  if (!still_waits()) co_return true;
+  admission_.caller_gave_up();
+  co_return false;
+}
+
 void Admission::Ticket::decoded(std::size_t bytes) noexcept {
   decoded_bytes_ = bytes;
   admission_.decoded_bytes_ += bytes;
@@ -141,9 +166,10 @@ void Admission::Ticket::replied(std::size_t bytes) noexcept {
   const std::size_t before = method_.reply_estimate;
   method_.is_slow = admission_.clock_.now() - started_at_ >= start_slice;
   method_.has_large_replies = bytes > small_reply_bytes;
-  method_.largest_reply = std::max(method_.largest_reply, bytes);
-  admission_.set_estimate(method_, std::max({bytes, before - before / estimate_decay,
-                                             method_.largest_reply / estimate_decay}));
+  unsigned& score = method_.large_reply_score;
+  score = method_.has_large_replies ? std::min(score + large_reply_points, score_max)
+                                    : score - std::min(score, 1U);
+  admission_.set_estimate(method_, std::max(bytes, before - before / estimate_decay));
 }
 
 // ---- the queue ----
@@ -155,6 +181,13 @@ Admission::Admission(Clock& clock, const Options& options, Methods& methods) noe
       half_(options.memory_bytes_max / 2),
       running_max_(options.requests_max == Options::unset ? default_running_max
                                                           : options.requests_max) {}
+
+// This leaves the client most of its time for another server.
+Duration Admission::short_wait(std::uint32_t timeout_ms) noexcept {
+  constexpr Duration longest = std::chrono::seconds(1);
+  const Duration timeout = std::chrono::milliseconds(timeout_ms);
+  return timeout_ms == 0 ? longest : std::min(timeout / 8, longest);
+}
 
 void Admission::set_estimate(Method& method, std::size_t bytes) noexcept {
   reserved_bytes_ += method.running * (bytes - std::exchange(method.reply_estimate, bytes));
@@ -174,7 +207,9 @@ bool Admission::may_start(const Ticket& ticket) const noexcept {
   // Slow clients cannot take the extra part, which is for connections that use little.
   const bool is_modest =
       account.output_bytes_ + account.running_ * method.reply_estimate <= half_ / modest_share;
-  return decoded_bytes_ + output_bytes_ + reserved_bytes_ < half_ + (is_modest ? half_ / 2 : 0);
+  const bool ignores_guess = ticket.is_overdue_ && method.large_reply_score < confirming_score;
+  return decoded_bytes_ + output_bytes_ + (ignores_guess ? 0 : reserved_bytes_) <
+         half_ + (is_modest || ignores_guess ? half_ / 2 : 0);
 }
 
 void Admission::start(Ticket& ticket) noexcept {
@@ -205,7 +240,7 @@ Admission::Ticket* Admission::next_in_queue() const noexcept {
 void Admission::start_next() noexcept {
   if (starting_ != nullptr || queue_.empty()) return;
   Ticket* const next = next_in_queue();
-  if (next == nullptr) return schedule(guess_half_life);
+  if (next == nullptr) return schedule(blocked_queue_pause);
   order_.took_one();
   queue_.erase(next->place_);
   start(*next);
@@ -232,9 +267,8 @@ void Admission::schedule(Duration after) noexcept {
 void Admission::fire() noexcept {
   slice_began_ = clock_.now();
   for (auto& [name, method] : methods_) {
-    const Duration half_life = method.has_large_replies ? estimate_half_life : guess_half_life;
     if (method.running > 0 && method.reply_estimate > small_reply_bytes &&
-        slice_began_ - method.estimated_at >= half_life)
+        slice_began_ - method.estimated_at >= estimate_half_life)
       set_estimate(method, method.reply_estimate / 2);
   }
   start_next();

@@ -5,6 +5,10 @@
 // Input, which is frames that are being read and encoded requests, has half of the memory. Work,
 // which is decoded requests and replies, has the other half. Work ends without more input, so
 // the two cannot deadlock.
+//
+// The size of a reply is only known afterwards, so each running handler reserves an estimate.
+// Until several large replies have confirmed it, that is only a guess, and it holds a call back for
+// a short time at most.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,9 +27,10 @@ namespace piccolo::rpc::detail {
 struct Method {
   AnyHandler handler;
   std::size_t reply_estimate = 0;  // reserved for each handler that runs
-  std::size_t largest_reply = 0;
-  bool has_large_replies = false;  // judged by the last one
-  bool is_slow = false;            // the same; it may have blocked the loop
+  // Rises with each large reply, and falls with each small one.
+  unsigned large_reply_score = 0;
+  bool has_large_replies = false;  // true if the last reply was large
+  bool is_slow = false;  // true if the last call was slow, and so may have blocked the event loop
   std::size_t running = 0;
   TimePoint estimated_at = {};
   StreamHandler stream_handler = nullptr;  // instead of `handler`
@@ -73,9 +78,12 @@ class Admission final : private Timer {
     Ticket(const Ticket&) = delete;
     Ticket& operator=(const Ticket&) = delete;
 
-    // If this returns false, wait for `turn` at once. Then decode the request, without waiting.
+    // If this returns false, call `wait_for_turn` at once. Then decode the request, without
+    // waiting.
     bool try_start();
-    Changes::Wait turn() noexcept { return turn_.wait(); }
+    // Returns false if the server sheds load, and the request should be refused. It also ends when
+    // the task is canceled.
+    Task<bool> wait_for_turn(std::uint32_t timeout_ms);
     void decoded(std::size_t bytes) noexcept;
     void replied(std::size_t bytes) noexcept;
     void abandon() noexcept;  // the caller no longer waits
@@ -92,7 +100,8 @@ class Admission final : private Timer {
     std::size_t decoded_bytes_ = 0;
     enum class State : std::uint8_t { received, waiting, running } state_ = State::received;
     bool is_abandoned_ = false;
-    Queue::iterator place_;  // while it waits
+    bool is_overdue_ = false;  // it has waited so long that no guess may hold it back
+    Queue::iterator place_;    // while it waits
     TimePoint started_at_;
     Changes turn_;
   };
@@ -101,6 +110,13 @@ class Admission final : private Timer {
   ~Admission() = default;  // the last ticket has disarmed the timer
   Admission(const Admission&) = delete;
   Admission& operator=(const Admission&) = delete;
+
+  // Whether calls that cannot start soon are refused.
+  bool sheds_load() const noexcept {
+    return options_.memory_bytes_max != Options().memory_bytes_max;
+  }
+  // How long a call with this timeout may wait, and still start "soon". 0 stands for no timeout.
+  static Duration short_wait(std::uint32_t timeout_ms) noexcept;
 
   void caller_gave_up() noexcept { order_.caller_gave_up(); }
   std::size_t open_requests() const noexcept { return running_ + not_running_; }

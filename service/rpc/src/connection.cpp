@@ -11,6 +11,7 @@
 #include "piccolo/core/detail/closer.hpp"
 #include "piccolo/core/detail/stream_layer.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/core/with_timeout.hpp"
 #include "piccolo/core/yield.hpp"
 #include "piccolo/rpc/detail/cbor_text.hpp"
 #include "piccolo/rpc/error.hpp"
@@ -161,7 +162,7 @@ Task<void> Connection::keep_reading() {
     is_paused_ = !take_frames() || !make_room();
     if (why_) break;
     if (is_paused_) {
-      const auto waited = co_await may_read_.wait();
+      const Result<void> waited = co_await pause_reading();
       if (!waited && phase_ != Phase::flushed) close(waited.error());
       continue;
     }
@@ -175,12 +176,48 @@ Task<void> Connection::keep_reading() {
   input_ = ByteBuffer();
 }
 
+// Waits until the owner may have room for the next frame, or refuses the request in that frame.
+Task<Result<void>> Connection::pause_reading() {
+  const std::optional<Frame> request = waiting_request();
+  const std::optional<Duration> longest = request ? owner_.longest_wait_of(*request) : std::nullopt;
+  if (!longest) co_return co_await may_read_.wait();
+  const TimePoint paused_at = env_.clock.now();
+  if (lag_ > 0s) lag_ -= std::min(lag_, paused_at - resumed_at_);
+  Result<void> waited = failure(std::errc::timed_out);
+  if (lag_ < *longest)
+    waited = co_await with_timeout(env_.clock, *longest - lag_, may_read_.wait());
+  resumed_at_ = env_.clock.now();
+  lag_ += resumed_at_ - paused_at;
+  if (waited || waited.error() != std::errc::timed_out) co_return waited;
+  if (!why_) skip_request(*request);
+  co_return Result<void>();
+}
+
+// The header of the next frame, if that is a request which may be refused. A paused connection has
+// either the whole frame or a full buffer, and so always has the header.
+std::optional<Frame> Connection::waiting_request() const noexcept {
+  if (!theirs_ || is_flooded()) return std::nullopt;
+  const std::string_view unread(reinterpret_cast<const char*>(input_.data()) + begin_,
+                                end_ - begin_);
+  const std::optional<Frame> frame =
+      parse_frame(unread.substr(length_bytes, big_endian(unread.substr(0, length_bytes))));
+  return frame && frame->kind == Kind::request ? frame : std::nullopt;
+}
+
+void Connection::skip_request(const Frame& request) {
+  const char* const first = reinterpret_cast<const char*>(input_.data()) + begin_;
+  to_skip_ = length_bytes + big_endian({first, length_bytes});
+  has_taken_request_ = true;
+  if (!owner_.refuse_unread(request)) close(Error::bad_protocol);
+}
+
 // Returns false if the buffer is full, and may not grow yet.
 bool Connection::make_room() {
   const std::size_t unread = end_ - begin_;
   const std::byte* const first = input_.data() + begin_;
   std::size_t size = input_.size();
   if (unread == 0 && size > idle_bytes_max) size = first_input_bytes;
+  if (to_skip_ > 0) size = idle_bytes_max;
   if (unread == size) {
     const std::size_t frame =
         length_bytes + big_endian({reinterpret_cast<const char*>(first), length_bytes});
@@ -201,10 +238,12 @@ bool Connection::make_room() {
 }
 
 // Each request can cause an error frame at once, so those need a bound too.
+bool Connection::is_flooded() const noexcept {
+  return is_congested() && outbox_.frames() / 2 > options_.requests_per_connection_max;
+}
+
 bool Connection::may_take_request(std::size_t bytes) {
-  const bool is_flooded =
-      is_congested() && outbox_.frames() / 2 > options_.requests_per_connection_max;
-  return !is_flooded && (bytes <= tiny_request_bytes || owner_.may_take_request());
+  return !is_flooded() && (bytes <= tiny_request_bytes || owner_.may_take_request());
 }
 
 // Returns false if it has closed the connection, or if a request must wait.
@@ -213,6 +252,9 @@ bool Connection::take_frames() {
     close(why);
     return false;
   };
+  const std::size_t skipped = std::min(to_skip_, end_ - begin_);
+  begin_ += skipped;
+  to_skip_ -= skipped;
   while (!why_ && begin_ < end_) {
     const std::string_view unread(reinterpret_cast<const char*>(input_.data()) + begin_,
                                   end_ - begin_);

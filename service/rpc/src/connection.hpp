@@ -32,6 +32,10 @@ class Connection final : private Timer {
     // If one of these returns false, the connection reads nothing until `resume`.
     virtual bool may_take_request() { return true; }
     virtual bool may_buffer(std::size_t /*more_bytes*/) { return true; }
+    // How long a request may wait for those two. Then the connection calls `refuse_unread`, and
+    // skips the request. Both only get its header. The latter returns false like `received`.
+    virtual std::optional<Duration> longest_wait_of(const Frame& /*request*/) const { return {}; }
+    virtual bool refuse_unread(const Frame& /*request*/) { return false; }
     // `input_bytes` or `output_bytes` may have changed.
     virtual void buffers_changed() noexcept = 0;
 
@@ -78,7 +82,11 @@ class Connection final : private Timer {
  private:
   Task<void> keep_reading();
   Task<void> keep_writing();
+  Task<Result<void>> pause_reading();
+  std::optional<Frame> waiting_request() const noexcept;
+  void skip_request(const Frame& request);
   bool take_frames();
+  bool is_flooded() const noexcept;
   bool may_take_request(std::size_t bytes);
   void take_hello(std::string_view bytes);
   bool make_room();
@@ -106,6 +114,11 @@ class Connection final : private Timer {
   ByteBuffer input_;
   std::size_t begin_ = 0;  // of the bytes that are not taken yet
   std::size_t end_ = 0;
+  std::size_t to_skip_ = 0;  // the rest of a refused request
+  // About how long the unread requests have waited. It grows while the reader is paused, and
+  // shrinks while it is not.
+  Duration lag_{0};
+  TimePoint resumed_at_;
   Outbox outbox_;
   std::string writing_;
   Changes has_output_;

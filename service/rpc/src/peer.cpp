@@ -193,7 +193,7 @@ Task<void> Peer::run() { return impl_->run(); }
 
 bool Peer::is_connected() const noexcept { return impl_->is_connected(); }
 
-std::size_t Peer::memory_bytes_max() const noexcept { return impl_->options().memory_bytes_max; }
+const Options& Peer::limits() const noexcept { return impl_->options(); }
 
 Task<Result<std::string>> Peer::refuse(std::string_view name, std::string why) {
   impl_->log().error("Cannot send the request {:?}: {}", name, why);

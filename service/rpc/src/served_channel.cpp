@@ -14,7 +14,7 @@ ServedChannel::ServedChannel(Served& served, Connection& connection, const Calle
       encoded_bytes_(frame.body.size()) {
   body = frame.body;
   caller = &from;
-  memory_bytes_max = options.memory_bytes_max;
+  limits = &options;
   pipe = this;
   attach(connection, frame.id);
   ++served_.streams;

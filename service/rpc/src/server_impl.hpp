@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <list>
 #include <map>
+#include <optional>
 #include <string>
 #include <system_error>
 
@@ -98,12 +99,15 @@ class Session final : private Connection::Owner {
     Admission::Ticket ticket;
     Fiber* fiber = nullptr;    // once its task runs
     std::string_view why_bad;  // if it could not be decoded
+    bool is_shed = false;      // it could not start soon
   };
   using Requests = std::list<Request, block_pool::Allocator<Request>>;
 
   bool received(const Frame& frame) override;
   bool may_take_request() override { return is_draining_ || account_.may_take_request(); }
   bool may_buffer(std::size_t more_bytes) override { return account_.may_buffer(more_bytes); }
+  std::optional<Duration> longest_wait_of(const Frame& request) const override;
+  bool refuse_unread(const Frame& request) override;
   void buffers_changed() noexcept override { account_.buffers_changed(); }
 
   Task<void> drain_after(Task<Result<void>> notice);

@@ -12,6 +12,11 @@
 #include "server_impl.hpp"
 
 namespace piccolo::rpc::detail {
+namespace {
+
+constexpr std::string_view why_shed = "it could not start soon; see `memory_bytes_max`";
+
+}  // namespace
 
 LogLevel Served::level_of(const std::string& cause) {
   return lines.try_emplace(cause, LogLevel::warn).first->second.count(env.clock.now());
@@ -41,7 +46,7 @@ Session::Request::Request(Session& session, const Frame& frame, Methods::value_t
       ticket(session.account_, named.second, frame.body.size()) {
   body = frame.body;
   caller = &session.caller_;
-  memory_bytes_max = session.served_.options.memory_bytes_max;
+  limits = &session.served_.options;
 }
 
 void Session::Request::decoded(bool is_valid, const DecodeBudget& budget) {
@@ -96,6 +101,24 @@ bool Session::received(const Frame& frame) {
     if (!is_draining_) admit(frame);  // else the goodbye has answered it
   } else {
     return false;
+  }
+  buffers_changed();
+  return true;
+}
+
+std::optional<Duration> Session::longest_wait_of(const Frame& request) const {
+  if (!served_.admission.sheds_load()) return std::nullopt;
+  return Admission::short_wait(request.timeout_ms);
+}
+
+bool Session::refuse_unread(const Frame& request) {
+  if (request.id <= last_id_) return false;
+  last_id_ = request.id;
+  if (is_draining_) return true;  // the goodbye has answered it
+  if (served_.methods.contains(request.name)) {
+    refuse(request, Error::overloaded, why_shed);
+  } else {
+    refuse(request, Error::unknown_request, "the server has no handler for it");
   }
   buffers_changed();
   return true;
@@ -170,9 +193,12 @@ Task<void> Session::execute(Requests::iterator request, std::uint32_t timeout_ms
     std::optional<Deadline> deadline;
     if (timeout_ms > 0)
       deadline.emplace(*fiber, served_.env.clock, std::chrono::milliseconds(timeout_ms));
-    if (!ticket.is_abandoned() && !ticket.try_start()) co_await ticket.turn();
+    if (!ticket.is_abandoned() && !ticket.try_start()) {
+      const bool has_turn = co_await ticket.wait_for_turn(timeout_ms);
+      request->is_shed = !has_turn;
+    }
     Result<std::string> reply = failure(std::errc::operation_canceled);
-    if (!ticket.is_abandoned() && !fiber->cancel_requested())
+    if (!ticket.is_abandoned() && !fiber->cancel_requested() && !request->is_shed)
       reply = co_await request->handler(*request);
     if (reply) ticket.replied(reply->size());
     if (!reply && deadline && deadline->expired() && is_canceled(reply.error())) {
@@ -202,6 +228,7 @@ Frame Session::answer_to(const Request& request, const Result<std::string>& repl
   const auto refusal = [&](Error error, std::string_view why) {
     return served_.refusal(caller_, request.id, request.name, error, why);
   };
+  if (request.is_shed) return refusal(Error::overloaded, why_shed);
   if (!request.why_bad.empty()) return refusal(Error::bad_request, request.why_bad);
   if (reply && reply->size() > connection_.theirs().message_bytes_max)
     return refusal(Error::reply_too_long, "raise the caller's `message_bytes_max`");

@@ -175,8 +175,9 @@ bool prepare_items(T& items, std::size_t count) {
   if (budget == nullptr) return true;
   constexpr std::size_t node_bytes = std::ranges::random_access_range<T> ? 0 : 4 * sizeof(void*);
   if (!budget->charge(count * (sizeof(typename T::value_type) + node_bytes))) return false;
-  if constexpr (std::ranges::contiguous_range<T> && requires { items.reserve(count); })
-    items.reserve(count);
+  if constexpr (std::ranges::contiguous_range<T> && requires { items.reserve(count); }) {
+    if (budget->is_modest()) items.reserve(count);
+  }
   return true;
 }
 
@@ -192,7 +193,10 @@ bool get_items(CborReader& in, std::uint64_t left, T& value, unsigned depth) {
            detail::get_alternative(in, index, value, depth);
   } else if constexpr (TupleLike<T>) {
     [[maybe_unused]] const auto next = [&](auto& field) {
-      if (left == 0) return true;
+      if (left == 0) {
+        DecodeBudget* const budget = DecodeBudget::current();
+        return budget == nullptr || budget->charge_missing_field(sizeof(decltype(field)));
+      }
       --left;
       return detail::get(in, field, depth);
     };

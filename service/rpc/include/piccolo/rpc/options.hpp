@@ -44,8 +44,10 @@ struct Options {
   std::size_t requests_max = unset;
   // At least four times `message_bytes_max`. Half of it is for encoded requests; beyond that, the
   // server does not read. The other half is for decoded requests, and for replies, whose sizes it
-  // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it. Both
-  // sides refuse a message that decodes to more than this and to more than 64 times its size.
+  // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it.
+  //
+  // Change it to shed load: a call that has waited for an eighth of its timeout, or for a second,
+  // and still cannot start then fails with `overloaded`.
   std::size_t memory_bytes_max = std::size_t{256} << 20U;
 
   // ---- streams (streams.hpp) ----
@@ -56,6 +58,12 @@ struct Options {
   // A server refuses further ones with `overloaded`. Streams do not count as requests.
   std::size_t streams_per_connection_max = 1024;
   std::size_t streams_max = 4096;
+
+  // ---- both sides ----
+
+  // A message may always decode to `memory_bytes_max`, or to 64 times its size. Beyond that, it is
+  // refused if it decodes to more than this, or if the fields that it lacks alone take so much.
+  std::size_t decoded_bytes_max = std::size_t{1} << 30U;
 };
 
 namespace detail {

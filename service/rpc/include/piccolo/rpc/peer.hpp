@@ -82,7 +82,7 @@ class Peer {
       co_return Result<void>();
     } else {
       static_cast<void>(&Codec<Reply>::encode);  // reports a type without an encoding
-      detail::DecodeBudget budget(memory_bytes_max(), bytes->size());
+      detail::DecodeBudget budget(limits(), bytes->size());
       Result<Reply> reply = Codec<Reply>::decode(*bytes);
       if (!reply)
         co_return failure(
@@ -94,7 +94,7 @@ class Peer {
                                      bool insists);
   Task<Result<std::string>> refuse(std::string_view name, std::string why);
   std::error_code count_error(std::string_view name, Error error);
-  std::size_t memory_bytes_max() const noexcept;
+  const Options& limits() const noexcept;
 
   std::unique_ptr<Impl> impl_;
 };

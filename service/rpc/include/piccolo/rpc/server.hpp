@@ -7,7 +7,8 @@
 //   co_await server.run(Endpoint(Address(), 7000), 500ms);
 //
 // A client that sends garbage or too long a message, that is silent, or that does not read, loses
-// its connection. The log has the reason. One that keeps reading only waits if the server is busy.
+// its connection. The log has the reason. If the server is busy, calls wait, unless
+// `Options::requests_max` or `memory_bytes_max` tells it to shed load.
 
 #include <functional>
 #include <memory>
@@ -39,7 +40,7 @@ class Incoming {
 
   std::string body;
   const Caller* caller = nullptr;
-  std::size_t memory_bytes_max = 0;
+  const Options* limits = nullptr;
 
  protected:
   ~Incoming() = default;
@@ -51,7 +52,7 @@ template <class Request>
 Result<Request> decode_request(Incoming& incoming) {
   static_cast<void>(&Codec<Request>::encode);   // reports a type without an encoding
   std::string body = std::move(incoming.body);  // NOLINT(misc-const-correctness): for any codec
-  DecodeBudget budget(incoming.memory_bytes_max, body.size());
+  DecodeBudget budget(*incoming.limits, body.size());
   Result<Request> request = Codec<Request>::decode(body);
   incoming.decoded(request.has_value(), budget);
   return request;

@@ -82,7 +82,7 @@ Result<Message> take_message(MessagePipe& pipe, std::string_view bytes) {
   constexpr bool takes_view = requires { Codec<Message>::decode(bytes); };
   // NOLINTNEXTLINE(misc-const-correctness): for any codec
   std::conditional_t<takes_view, std::string_view, std::string> input(bytes);
-  DecodeBudget budget(pipe.options.memory_bytes_max, bytes.size());
+  DecodeBudget budget(pipe.options, bytes.size());
   Result<Message> message = Codec<Message>::decode(input);
   if (message) {
     pipe.pop();
