@@ -99,6 +99,41 @@ BOTH_WORLDS("a canceled coroutine can clean up") {
   CHECK(is_clean);
 }
 
+asio::awaitable<void> ignore_cancellations(asio::io_context& io, int& left) {
+  asio::steady_timer timer(io, 1h);
+  for (error_code error; left > 0; --left) {
+    co_await timer.async_wait(asio::redirect_error(use_awaitable, error));
+    co_await asio::this_coro::reset_cancellation_state();
+  }
+}
+
+BOTH_WORLDS("a coroutine that ignores its cancellation is canceled again after a pause") {
+  Watched watched(env);
+  bridge::Context io(watched.env);
+  int left = 5;
+  const TimePoint begin = env.clock.now();
+  co_await with_timeout(env.clock, 1ms, io.run(ignore_cancellations(io, left)));
+  CHECK(left == 0);
+  CHECK(env.clock.now() - begin >= 2s);
+  CHECK(watched.text.contains("warn: A coroutine of Asio is still running"));
+}
+
+Task<void> stop_reluctantly(Env& env) {
+  bridge::Context io(env);
+  int left = 2;
+  co_await io.run(ignore_cancellations(io, left));
+}
+
+TEST_CASE("the pause before a second cancellation does not count against a stop") {
+  const sim::WorldDescription world{"reluctant", "", {}, [](sim::Simulation& sim) {
+                                      sim.add_node(sim.add_host("a"), "a", &stop_reluctantly);
+                                    }};
+  sim::Scenario scenario(world);
+  scenario.listed = std::vector<ListedFault>{{"test", "5s stop a, restart in 4s"}};
+  const auto run = sim::run_world(world, scenario, 1);
+  CHECK((run.violation ? run.violation->invariant + run.violation->detail : "").empty());
+}
+
 Task<Result<void>> throw_or_wait(Flag& other, bool throws) {
   if (throws) throw std::runtime_error("bad input");
   co_return co_await other.wait();
@@ -179,19 +214,22 @@ std::vector<std::pair<std::string, Use>> refused_uses() {
       {"use `async_accept`", [](Io& io) { tcp::acceptor(io, tcp::v4()).accept(); }},
       {"use `async_wait`", [](Io& io) { asio::system_timer(io, 1h).wait(); }},
       {"use `async_resolve`", [](Io& io) { tcp::resolver(io).resolve("localhost", "1"); }},
-      {"Unix socket", [](Io& io) { asio::local::stream_protocol::socket(io).open(); }},
-      {"this kind of socket",
-       [](Io& io) { asio::ip::icmp::socket(io).open(asio::ip::icmp::v4()); }},
       {"file descriptor", [](Io& io) { tcp::socket(io, tcp::v4()).native_handle(); }},
       {"socket option",
        [](Io& io) { tcp::socket(io, tcp::v4()).set_option(asio::ip::unicast::hops(1)); }},
-      {"other signals", [](Io& io) { asio::signal_set(io, SIGUSR1).async_wait(asio::detached); }},
-      {"descriptor, pipe", [](Io& io) { asio::posix::stream_descriptor(io).close(); }},
-      {"compiled without the bridge", &unbridged::start_timer}};
+      {"other signals", [](Io& io) { asio::signal_set(io, SIGUSR1).async_wait(asio::detached); }}};
 }
 
-BOTH_WORLDS("what an Env cannot do is refused, even in a detached coroutine") {
-  const auto all = refused_uses();
+std::vector<std::pair<std::string, Use>> uses_for_production() {
+  using Io = asio::io_context;
+  return {{"Unix socket", [](Io& io) { asio::local::stream_protocol::socket(io).open(); }},
+          {"this kind of socket",
+           [](Io& io) { asio::ip::icmp::socket(io).open(asio::ip::icmp::v4()); }},
+          {"descriptor, pipe", [](Io& io) { asio::posix::stream_descriptor(io).close(); }},
+          {"compiled without the bridge", &unbridged::start_timer}};
+}
+
+Task<void> expect_refusals(Env& env, std::vector<std::pair<std::string, Use>> all) {
   for (const auto& each : all) {
     bridge::Context io(env);
     asio::co_spawn(io, use_in_coroutine(io, each.second), asio::detached);
@@ -204,6 +242,15 @@ BOTH_WORLDS("what an Env cannot do is refused, even in a detached coroutine") {
     CAPTURE(each.first, message);
     CHECK(message.contains(each.first));
   }
+}
+
+BOTH_WORLDS("what an Env cannot do is refused, even in a detached coroutine") {
+  return expect_refusals(env, refused_uses());
+}
+
+TEST_CASE("a simulation also refuses what only works in production") {
+  conformance::run(conformance::Backend::sim,
+                   [](Env& env) { return expect_refusals(env, uses_for_production()); });
 }
 
 BOTH_WORLDS("a refused operation ends the run of the coroutine that awaits it") {

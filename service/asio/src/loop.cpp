@@ -2,13 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <climits>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <utility>
 
+#include "blocking_calls.hpp"
+#include "piccolo/core/in_words.hpp"
 #include "piccolo/core/with_grace.hpp"
+#include "piccolo/core/with_timeout.hpp"
 #include "piccolo/core/yield.hpp"
 
 namespace piccolo::bridge::detail {
@@ -17,6 +21,10 @@ namespace {
 // Then other tasks run, so that handlers which post each other starve nobody.
 constexpr unsigned handlers_in_turn = 16;
 constexpr unsigned calls_before_cancel_max = 4096;
+// A coroutine that catches its cancellation has this time to clean up. Then it is canceled again
+// and again, until it ends.
+constexpr Duration clean_up_time = std::chrono::seconds(2);
+constexpr Duration cancel_interval = std::chrono::milliseconds(10);
 
 constinit thread_local Loop* calling_loop = nullptr;
 
@@ -137,6 +145,8 @@ struct Loop::Runner {
 
 Loop::Loop(Env& of) : env(of), fibers(of.executor, site_hash("asio")) { fibers.spawn(dispatch()); }
 
+Loop::~Loop() = default;
+
 Loop* Loop::current() noexcept { return calling_loop; }
 
 void Loop::check_thread() const noexcept {
@@ -163,7 +173,9 @@ Task<void> Loop::dispatch() {
     calling_loop = nullptr;
     // A simulation notices a busy loop by the number of resumptions.
     const bool may_spin = simulated_clock != nullptr && called > handlers_in_turn;
-    if (++called % handlers_in_turn == 0 || may_spin) co_await yield();
+    if (++called % handlers_in_turn != 0 && !may_spin) continue;
+    if (allows_reactor()) notice_reactor();  // a busy loop may never become idle
+    co_await yield();
   }
 }
 
@@ -181,16 +193,42 @@ Completion* Loop::next_handler() {
   return new Cancellations(*this, std::exchange(to_cancel_, {}));
 }
 
+// Asio creates its reactor for the first object that the bridge does not replace.
+void Loop::notice_reactor() {
+  if (has_noticed_reactor_ || !has_reactor()) return;
+  has_noticed_reactor_ = true;
+  if (allows_reactor()) {
+    fibers.spawn(watch_reactor());
+    return;
+  }
+  has_refused_ = true;
+  fail(
+      refusal("use a descriptor, pipe, serial port or file of Asio, nor a socket or timer that "
+              "was compiled without the bridge",
+              "use only sockets and timers, from targets that link piccolo::asio"));
+}
+
+// The reactor reuses its records of events, so it must not run again before all have been handled.
+Task<void> Loop::watch_reactor() {
+  try {
+    reactor_thread_ = std::make_unique<BlockingCalls>([this] { wait_for_reactor(); },
+                                                      [this] { interrupt_reactor(); });
+    for (;;) {
+      co_await reactor_thread_->call(env);
+      std::shared_ptr<void> done(this, [](Loop* loop) { loop->reactor_served_.notify(); });
+      post_reactor_events(done);
+      const std::weak_ptr<void> events = std::exchange(done, nullptr);
+      if (!events.expired()) co_await reactor_served_.wait();
+    }
+  } catch (...) {
+    fail(std::current_exception());
+  }
+}
+
 // A call of `stop` looks like a lack of work. So the loop counts as work unless a task waits for
 // that.
 void Loop::become_idle() {
-  if (!has_refused_reactor_ && has_reactor()) {
-    has_refused_reactor_ = has_refused_ = true;
-    fail(
-        refusal("use a descriptor, pipe, serial port or file of Asio, nor a socket or timer that "
-                "was compiled without the bridge",
-                "use only sockets and timers, from targets that link piccolo::asio"));
-  }
+  notice_reactor();
   const bool counts = finite_runners_ == 0 || pending_.front() != nullptr ||
                       finished_.front() != nullptr || is_stopped();
   if (std::exchange(counts_as_work_, counts) != counts) count_as_work(counts);
@@ -282,6 +320,23 @@ void Loop::signal_stop() noexcept {
   }
 }
 
+// Waits until the canceled coroutine has ended.
+Task<void> Loop::repeat_cancellation(Runner* runner, std::shared_ptr<Run> run) {
+  {
+    const Executor::Draining draining(env.executor);  // the program has not chosen this time
+    co_await with_timeout(env.clock, clean_up_time, wait_for_end(runner, false));
+  }
+  if (runner->has_ended()) co_return;
+  env.log.log(std::exchange(has_repeated_cancellation_, true) ? LogLevel::debug : LogLevel::warn,
+              "A coroutine of Asio is still running {} after its cancellation; canceling it again",
+              in_words(clean_up_time));
+  while (!runner->has_ended()) {
+    to_cancel_.push_back(run);
+    wake();
+    co_await with_timeout(env.clock, cancel_interval, wait_for_end(runner, false));
+  }
+}
+
 Task<void> Loop::call_handlers(std::shared_ptr<Run> run, bool ends_without_work) {
   Runner runner(*this, run.get());
   runner.fiber = co_await this_fiber();
@@ -293,10 +348,10 @@ Task<void> Loop::call_handlers(std::shared_ptr<Run> run, bool ends_without_work)
     co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner, true));
   // After a refusal, the coroutine may wait for an operation that no longer exists.
   if (run && !runner.has_ended() && !(runner.exception && has_refused_)) {
-    to_cancel_.push_back(run);
     runner.is_ending = true;
+    to_cancel_.push_back(run);
     runner.resume_handlers();
-    co_await with_grace(env.clock, Duration::max(), wait_for_end(&runner, false));
+    co_await with_grace(env.clock, Duration::max(), repeat_cancellation(&runner, run));
   }
   if (runner.exception) std::rethrow_exception(runner.exception);
 }
@@ -317,6 +372,14 @@ void Loop::clear() noexcept {
   }
   is_clearing_ = false;
   wake();
+}
+
+void Loop::close() noexcept {
+  if (reactor_thread_) {
+    reactor_thread_.reset();
+    post_reactor_events(nullptr);  // so that `clear` destroys them while the reactor exists
+  }
+  clear();
 }
 
 void Loop::shut_down() noexcept {

@@ -33,14 +33,20 @@ std::error_code SocketState::check_open() const noexcept {
   return is_open() ? std::error_code() : std::make_error_code(std::errc::bad_file_descriptor);
 }
 
-void SocketState::open(int of_family, int type, int protocol) {
+bool is_tcp_or_udp(int family, int type, int protocol) noexcept {
   const bool is_tcp = type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP);
   const bool is_udp = type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP);
-  if ((of_family != AF_INET && of_family != AF_INET6) || (!is_tcp && !is_udp))
-    loop.refuse(of_family == AF_UNIX ? "open a Unix socket" : "open this kind of socket",
+  return (family == AF_INET || family == AF_INET6) && (is_tcp || is_udp);
+}
+
+void SocketState::open(int of_family, int type, int protocol) {
+  if (!is_tcp_or_udp(of_family, type, protocol)) {
+    loop.refuse(of_family == AF_UNIX ? "open a Unix socket in a simulation"
+                                     : "open this kind of socket in a simulation",
                 "use TCP or UDP");
+  }
   family = of_family;
-  is_datagram = is_udp;
+  is_datagram = type == SOCK_DGRAM;
 }
 
 // An aborted connect would make a read fail.

@@ -54,19 +54,22 @@ net::awaitable<void> keep_value(net::awaitable<T> work, std::shared_ptr<Spawned<
 // Destroying it destroys the handlers that are left, and closes all its sockets.
 //
 // What an `Env` cannot do, such as a blocking read, throws a `logic_error` that names the cure, and
-// `run` rethrows that too. The `run` and `poll` of the base class abort with a message.
+// `run` rethrows that too. The `run` and `poll` of the base class abort with a message. Unix and
+// raw sockets, descriptors and pipes work in production, where a thread waits for them, but a
+// simulation refuses them in that way.
 //
 // If all tasks that run it are canceled, and a `signal_set` has SIGTERM or SIGINT, it gets that
 // signal instead. The tasks then go on until their work ends. `stop()` ends them at once.
 class Context : public boost::asio::io_context {
  public:
   explicit Context(Env& env) : loop_(detail::LoopService::add_to(*this, env)) {}
-  ~Context() { loop_.clear(); }
+  ~Context() { loop_.close(); }
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
   // Runs a coroutine of Asio to its end. Several tasks may do so at once. Canceling the task, as
-  // `with_timeout` does, cancels the coroutine once, and waits for it. A `system_error` of the
+  // `with_timeout` does, cancels the coroutine, and waits for it. If it catches that, it has two
+  // seconds to clean up, and is then canceled again until it ends. A `system_error` of the
   // coroutine becomes the result. Its other exceptions are rethrown, and so are those of other
   // handlers, after the coroutine is canceled. If the task is destroyed, as by a crash, or the
   // context is stopped, all handlers of the context are destroyed.

@@ -68,7 +68,7 @@ class AnyEnvSocket : public LazyState<SocketState> {
     return -1;
   }
   int release(ErrorCode& /*error*/) { refuse_descriptor(); }
-  void assign(auto&&... /*arguments*/) { refuse_descriptor(); }
+  void assign() { refuse_descriptor(); }
   // Only sockets that cannot be opened here have these two.
   std::size_t receive_with_flags(auto&&... /*arguments*/) { refuse_descriptor(); }
   void async_receive_with_flags(auto&&... /*arguments*/) { refuse_descriptor(); }

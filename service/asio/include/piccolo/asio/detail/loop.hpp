@@ -22,6 +22,7 @@
 
 namespace piccolo::bridge::detail {
 
+class BlockingCalls;
 class Completion;
 class Loop;
 
@@ -161,10 +162,18 @@ class Loop {
   // until it is canceled, or else has no work. Rethrows the exception of a handler.
   Task<void> call_handlers(std::shared_ptr<Run> run, bool ends_without_work = false);
   void fail(std::exception_ptr exception) noexcept;
+  // Before the services of the context shut down: ends the thread of `watch_reactor`, and clears.
+  void close() noexcept;
   // Destroys all handlers without calling them.
   void clear() noexcept;
   // The loop whose handler this thread is calling, or null.
   static Loop* current() noexcept;
+
+  // Whether Asio's own reactor may serve what an `Env` does not have, such as Unix sockets. That is
+  // so in production, but not in a simulation.
+  bool allows_reactor() const noexcept {
+    return simulated_clock == nullptr && env.workers != nullptr;
+  }
 
   // Throw `logic_error`, and also `fail` with it, because a detached coroutine would swallow it.
   [[noreturn]] void refuse(std::string_view action, std::string_view cure);
@@ -183,7 +192,7 @@ class Loop {
 
  protected:
   explicit Loop(Env& of);
-  virtual ~Loop() = default;
+  virtual ~Loop();
 
   void wake() noexcept { has_work_.notify(); }
   void check_thread() const noexcept;
@@ -202,10 +211,18 @@ class Loop {
   virtual bool has_work() const noexcept = 0;
   virtual bool is_stopped() const noexcept = 0;
   virtual bool has_reactor() = 0;
+  // Blocks until the reactor has events or is interrupted. Another thread calls it.
+  virtual void wait_for_reactor() = 0;
+  virtual void interrupt_reactor() noexcept = 0;
+  // Queues a handler for each of those events. `done` is destroyed with the last of them.
+  virtual void post_reactor_events(const std::shared_ptr<void>& done) = 0;
 
   Task<void> dispatch();
   Completion* next_handler();
+  void notice_reactor();
+  Task<void> watch_reactor();
   void become_idle();
+  Task<void> repeat_cancellation(Runner* runner, std::shared_ptr<Run> run);
   static Task<void> wait_for_end(Runner* runner, bool ends_at_exception);
   void signal_stop() noexcept;
   Runner* runner_without_coroutine() const noexcept;
@@ -220,12 +237,15 @@ class Loop {
   std::exception_ptr exception_;  // for the next runner
   std::deque<std::pair<int, std::exception_ptr>> stored_;
   int last_stored_ = 0;
+  std::unique_ptr<BlockingCalls> reactor_thread_;
+  Changes reactor_served_;
   std::thread::id owner_ = std::this_thread::get_id();
   const Runner* failing_ = nullptr;  // it has yet to see its exception
   std::size_t finite_runners_ = 0;   // with `ends_without_work`
   bool counts_as_work_ = false;
   bool has_refused_ = false;
-  bool has_refused_reactor_ = false;
+  bool has_noticed_reactor_ = false;
+  bool has_repeated_cancellation_ = false;
   bool is_clearing_ = false;
 };
 

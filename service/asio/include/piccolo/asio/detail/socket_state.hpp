@@ -18,6 +18,9 @@
 
 namespace piccolo::bridge::detail {
 
+// Whether an `Env` has sockets with these arguments of socket(2).
+bool is_tcp_or_udp(int family, int type, int protocol) noexcept;
+
 // Maps an IPv4 address.
 Endpoint as_v6(const Endpoint& endpoint) noexcept;
 // `to` has room for an IPv6 address. Returns the size.

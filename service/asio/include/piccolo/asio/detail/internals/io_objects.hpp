@@ -4,6 +4,9 @@
 // that class. In the context of a bridge, the calls go to an object on its `Env`. In any other,
 // they go to Asio's service, and the bytes are as without the bridge. So code that was compiled
 // without it can share classes that contain such objects.
+//
+// In production, a socket that is opened with a protocol which an `Env` lacks, such as a Unix
+// socket, becomes one of Asio's service too.
 
 #include <memory>
 #include <type_traits>
@@ -71,6 +74,24 @@ struct EitherObject {
   EitherObject(const EitherObject&) = delete;
   EitherObject& operator=(const EitherObject&) = delete;
 
+  // Before a socket is opened: hands it to whichever of the `Env` and Asio has this protocol.
+  template <class Protocol>
+  void suit(const Protocol& protocol) {
+    const bool needs_asio = !is_tcp_or_udp(protocol.family(), protocol.type(), protocol.protocol());
+    if (service == nullptr && needs_asio && own.loop().allows_reactor() && !own.is_open()) {
+      auto& of_asio = net::use_service<Service>(static_cast<LoopService&>(own.loop()).context());
+      std::destroy_at(&own);
+      service = &of_asio;
+      service->construct(*std::construct_at(&real));
+    } else if (service != nullptr && !needs_asio && !service->is_open(real)) {
+      if (Loop* const loop = loop_in(service->context())) {
+        std::exchange(service, nullptr)->destroy(real);
+        std::destroy_at(&real);
+        std::construct_at(&own, *loop);
+      }
+    }
+  }
+
   Service* service = nullptr;  // null on a bridge
   union {
     Service::implementation_type real;
@@ -95,8 +116,8 @@ using Returned = std::conditional_t<std::is_same_v<T, ErrorCode>, void, T>;
 template <class Service>
 struct EitherService {
   // clang-format off
-  PICCOLO_DISPATCH(open) PICCOLO_DISPATCH(is_open) PICCOLO_DISPATCH(close) PICCOLO_DISPATCH(cancel)
-  PICCOLO_DISPATCH(assign) PICCOLO_DISPATCH(release) PICCOLO_DISPATCH(native_handle)
+  PICCOLO_DISPATCH(is_open) PICCOLO_DISPATCH(close) PICCOLO_DISPATCH(cancel)
+  PICCOLO_DISPATCH(release) PICCOLO_DISPATCH(native_handle)
   PICCOLO_DISPATCH(bind) PICCOLO_DISPATCH(shutdown)
   PICCOLO_DISPATCH(local_endpoint) PICCOLO_DISPATCH(remote_endpoint)
   PICCOLO_DISPATCH(set_option) PICCOLO_DISPATCH(get_option) PICCOLO_DISPATCH(io_control)
@@ -114,6 +135,20 @@ struct EitherService {
   PICCOLO_DISPATCH(expiry) PICCOLO_DISPATCH(expires_at) PICCOLO_DISPATCH(expires_after)
   PICCOLO_DISPATCH(expires_from_now) PICCOLO_DISPATCH(cancel_one)
   PICCOLO_DISPATCH(add) PICCOLO_DISPATCH(remove) PICCOLO_DISPATCH(clear)
+
+  template <class Protocol>
+  void open(EitherObject<Service>& object, const Protocol& protocol, ErrorCode& error) const {
+    object.suit(protocol);
+    if (object.service == nullptr) return object.own.open(protocol, error);
+    static_cast<void>(object.service->open(object.real, protocol, error));
+  }
+  template <class Protocol>
+  void assign(EitherObject<Service>& object, const Protocol& protocol, int descriptor,
+              ErrorCode& error) const {
+    object.suit(protocol);
+    if (object.service == nullptr) return object.own.assign();
+    static_cast<void>(object.service->assign(object.real, protocol, descriptor, error));
+  }
 
   // References cannot forward what Asio passes to these two: an undefined constant, and 0 for null.
   void listen(EitherObject<Service>& object, int backlog, ErrorCode& error) const {

@@ -107,6 +107,36 @@ class LoopService final : public net::execution_context::service,
     net::detail::scheduler_operation* operation_;
   };
 
+  // An event of Asio's own reactor, which calls the handlers that have waited for it. It does not
+  // count as work, but like each operation it expects that the scheduler then finishes one.
+  class ReactorEvent final : public Completion {
+   public:
+    ReactorEvent(LoopService& in, net::detail::scheduler_operation& operation,
+                 std::shared_ptr<void> done) noexcept
+        : Completion(in), service_(in), operation_(&operation), done_(std::move(done)) {}
+    ~ReactorEvent() override {
+      if (operation_ != nullptr) operation_->destroy();
+    }
+    ReactorEvent(const ReactorEvent&) = delete;
+    ReactorEvent& operator=(const ReactorEvent&) = delete;
+
+    void complete() override {
+      struct Access : net::detail::scheduler_operation {
+        static auto member() { return &Access::task_result_; }
+      };
+      LoopService& service = service_;
+      net::detail::scheduler_operation& operation = *std::exchange(operation_, nullptr);
+      delete this;
+      --service.thread_.private_outstanding_work;
+      operation.complete(&service.scheduler_, {}, operation.*Access::member());
+    }
+
+   private:
+    LoopService& service_;
+    net::detail::scheduler_operation* operation_;
+    const std::shared_ptr<void> done_;
+  };
+
   static Env& required(Env* of) noexcept {
     PICCOLO_ASSERT(of != nullptr, "this needs a piccolo::bridge::Context");
     return *of;
@@ -148,6 +178,7 @@ class LoopService final : public net::execution_context::service,
       fail(std::current_exception());
     }
     for (long each = 0; each < thread_.private_outstanding_work; ++each) scheduler_.work_started();
+    for (long each = 0; each > thread_.private_outstanding_work; --each) scheduler_.work_finished();
     take(thread_.private_op_queue);
   }
 
@@ -158,10 +189,20 @@ class LoopService final : public net::execution_context::service,
   bool is_stopped() const noexcept override { return members_.is_stopped; }
   // Asio's service for io_uring creates a reactor too.
   bool has_reactor() override { return net::has_service<net::detail::reactor>(context()); }
+  void wait_for_reactor() override { reactor().run(-1, reactor_events_); }
+  void interrupt_reactor() noexcept override { reactor().interrupt(); }
+  void post_reactor_events(const std::shared_ptr<void>& done) override {
+    while (auto* const first = reactor_events_.front()) {
+      reactor_events_.pop();
+      std::make_unique<ReactorEvent>(*this, *first, done).release()->finish();
+    }
+  }
+  net::detail::reactor& reactor() { return net::use_service<net::detail::reactor>(context()); }
   void shutdown() override { shut_down(); }
 
   Scheduler& scheduler_;
   SchedulerMembers members_ = members_of(scheduler_);
+  SchedulerQueue reactor_events_;
   net::detail::scheduler_thread_info thread_{};  // also recycles the memory of handlers
 };
 
