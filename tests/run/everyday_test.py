@@ -1,8 +1,9 @@
 """The default faults include what happens every day, and waste few seeds."""
 
 import re
+from pathlib import Path
 
-from support import main
+from support import main, piccolo
 from workspace import RunTest
 
 SERVER = r"""
@@ -108,16 +109,26 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
         self.pair()
         self.assertRegex(self.log_of(32), r"(?s)theme: long outage.*fault: stall the disk of db for (\d\d+[\d.]*s|\dm)")
 
-    def test_a_trusted_node_is_only_stopped_if_it_is_durable(self):
+    def test_a_trusted_node_is_only_stopped_if_it_is_durable_or_named(self):
         syncs = 'use IO::Handle; open my $file, ">", "data"; print $file 1; $file->flush; $file->sync;'
-        for target, start in (("db", ""), ("db", syncs), ("all", syncs)):
+        for target, start in (("db", ""), ("db", syncs), ("all", syncs), ("anyone", "")):
             stop = ["--duration", "3s", "--fault", f"1s stop {target}, restart in 1s"]
             self.pair(keys="trusted = true")
             self.write("server.pl", start + SERVER)
-            self.assertIn("because the target is `trusted`, and not `durable`", self.log_of(1, *stop))
+            expected = "fault: stop db" if target == "db" else "because the target is `trusted`, and not `durable`"
+            self.assertIn(expected, self.log_of(1, *stop))
             self.pair(top='final = "true"', keys="trusted = true\ndurable = true")
             self.assertIn("fault: stop db", self.log_of(1, *stop))
         self.assertIn("because the target is `trusted`", self.log_of(1, "--fault", "1s kill db, restart in 1s"))
+
+    def test_neither_random_faults_nor_shrinking_stop_a_node_that_is_not_durable(self):
+        node = 'run = "test ! -e started || echo second start; touch started; exec sleep 99"\nnever_prints = "second start"\n'
+        self.write("piccolo.toml", f'duration = "3s"\n[node.db]\n{node}trusted = true\n[node.web]\n{node}')
+        logs = "".join(piccolo("replay", str(seed), "--faults", "stop,crash").out for seed in range(1, 13))
+        self.assertIn("fault: stop web", logs)
+        self.assertNotIn("fault: stop db", logs)
+        self.expect(0, ["shrink", "1", "--fault", "1s stop all, restart in 1s", "--jobs", "1", "-o", "repro.toml"])
+        self.assertIn("stop web", Path("repro.toml").read_text())
 
     def test_a_stateless_node_is_not_stopped_under_a_trusted_one(self):
         self.write("piccolo.toml", '[node.app]\nrun = "sleep 99"\nstateless = true\n'

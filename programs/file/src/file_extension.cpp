@@ -29,7 +29,7 @@ void piccolo::programs::FileExtension::fit_policy(const sim::Scenario& scenario,
     const std::uint32_t count = scenario.programs.count_of(node);
     for (std::uint32_t index = count == 0 ? 0 : 1; index <= count; ++index) {
       to.trusted_nodes.push_back(index == 0 ? node.name : node.name + std::to_string(index));
-      if (!node.durable) to.unstoppable_nodes.push_back(to.trusted_nodes.back());
+      if (!node.durable) to.not_durable_nodes.push_back(to.trusted_nodes.back());
     }
     // Each restart of a stateless node resets its host.
     const sim::ProgramSection* const owner = owner_of_hosts(scenario.programs, node);

@@ -21,6 +21,7 @@ struct Cast {
   std::map<ProcessId, std::function<void()>> upgrades;  // each switches the version of its node
   std::map<ProcessId, std::vector<ProcessId>> actions;  // the helpers of each node
   std::vector<ProcessId> trusted;                       // see trusted_nodes.hpp
+  std::vector<ProcessId> not_durable;                   // see `RunPolicy`
   std::vector<ProcessId> unstoppable;                   // see `RunPolicy`
 };
 

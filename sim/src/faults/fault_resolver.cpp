@@ -141,8 +141,9 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
   FaultPlan parts = is_of_all ? for_each_node(fault, scene) : FaultPlan();
   if (is_of_all && parts.empty()) return std::unexpected("the world has too few nodes for `all`");
   const auto harms = [&](const Fault& part) {
-    return is_stop ? std::ranges::count(cast_.unstoppable, part.subjects.front()) > 0
-                   : harms_trusted(part, cast_.trusted, scene);
+    if (!is_stop) return harms_trusted(part, cast_.trusted, scene);
+    return std::ranges::count(cast_.unstoppable, part.subjects.front()) > 0 ||
+           (!part.aimed_at.empty() && stops_not_durable(part, scene));
   };
   std::erase_if(parts, harms);
   if (is_of_all ? parts.empty() : harms(fault)) {

@@ -30,4 +30,9 @@ bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted,
   return std::ranges::count(of_host, fault.kind) > 0 && has_trusted(fault.subjects.front());
 }
 
+bool stops_not_durable(const Fault& fault, const FaultScene& scene) {
+  return fault.kind == FaultKind::stop &&
+         std::ranges::count(scene.not_durable, fault.subjects.front()) > 0;
+}
+
 }  // namespace piccolo

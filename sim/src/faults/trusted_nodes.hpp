@@ -12,4 +12,8 @@ namespace piccolo {
 // The subjects of the fault must be ids.
 bool harms_trusted(const Fault& fault, std::span<const ProcessId> trusted, const FaultScene& scene);
 
+// Whether the fault is a `stop` that names a trusted node which is not `durable`. Such a line is
+// obeyed, so only the user may write one: no random plan, shrinking step or nearby run may add it.
+bool stops_not_durable(const Fault& fault, const FaultScene& scene);
+
 }  // namespace piccolo

@@ -62,7 +62,9 @@ struct RunPolicy {
   bool works_after_setup = false;
   // The names of the nodes that are spared the faults that can lose their data.
   std::vector<std::string> trusted_nodes = {};
-  // Those of them that are not `durable`, or whose restart would reset the host of a trusted node.
+  // Those of them that are not `durable`. Only a fault line that names one of them stops it.
+  std::vector<std::string> not_durable_nodes = {};
+  // Nodes that nothing stops, because their restart would reset the host of a trusted node.
   std::vector<std::string> unstoppable_nodes = {};
 };
 

@@ -16,6 +16,7 @@ void Simulation::Impl::cast_trusted_nodes() {
   for (const ProcessId node : std::span(processes).first(nodes)) {
     const std::string& name = the_world->process_name(node);
     if (std::ranges::count(policy.trusted_nodes, name) > 0) cast.trusted.push_back(node);
+    if (std::ranges::count(policy.not_durable_nodes, name) > 0) cast.not_durable.push_back(node);
     if (std::ranges::count(policy.unstoppable_nodes, name) > 0) cast.unstoppable.push_back(node);
   }
 }

@@ -11,6 +11,7 @@
 #include "faults/network_faults.hpp"
 #include "faults/subjects.hpp"
 #include "faults/themes.hpp"
+#include "faults/trusted_nodes.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
@@ -159,6 +160,7 @@ FaultScene Simulation::Impl::scene() const {
   if (most == FaultProfile::minority && !hosts.empty()) scene.hosts_max = (hosts.size() - 1) / 2;
   if (most > 0 && most < hosts.size()) scene.hosts_max = most;
   scene.trusted = cast.trusted;
+  scene.not_durable = cast.not_durable;
   scene.runs_programs = policy.runs_programs();
   return scene;
 }
@@ -173,6 +175,8 @@ FaultPlan Simulation::Impl::plan(FaultScene known) const {
   FaultPlan drawn = draw_fault_plan(known, choices, scenario.profile);
   limit_damage(drawn, known, description, scenario, choices);
   spare_tests(drawn);
+  // They would be obeyed, as if the user had listed them.
+  std::erase_if(drawn, [&known](const Fault& each) { return stops_not_durable(each, known); });
   if (early.empty()) return drawn;
   std::ranges::move(drawn, std::back_inserter(early));
   return early;

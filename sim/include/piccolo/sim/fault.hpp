@@ -90,6 +90,8 @@ struct FaultScene {
   std::vector<HostId> fixed_addresses = {};  // see `World::fix_address`
   std::vector<ProcessId> actions = {};       // a node for each of its actions
   std::vector<ProcessId> trusted = {};       // nodes that no fault may make lose their data
+  // Trusted nodes that are not `durable`. Only a fault line that names one of them stops it.
+  std::vector<ProcessId> not_durable = {};
 
   std::size_t node_hosts() const noexcept { return hosts.size() - clients; }
   // These two also accept the process of a client.

@@ -6,6 +6,7 @@
 
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
+#include "faults/trusted_nodes.hpp"
 #include "run/simulation_impl.hpp"
 #include "workers/runner.hpp"
 
@@ -58,8 +59,10 @@ class Move {
       }
     }
     if (has_value(fault, "{hosts}") && subjects.empty()) return std::nullopt;
+    const bool was_asked_for = stops_not_durable(fault, from_.scene);
     fault.subjects = std::move(subjects);
-    if (!complaint_about(fault, to_).empty()) return std::nullopt;
+    if (!complaint_about(fault, to_).empty() || (stops_not_durable(fault, to_) && !was_asked_for))
+      return std::nullopt;
     return fault;
   }
 

@@ -10,6 +10,7 @@
 
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
+#include "faults/trusted_nodes.hpp"
 #include "piccolo/core/random.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/world_extension.hpp"
@@ -203,9 +204,12 @@ class Variation {
     const FaultScene& scene = case_.scene;
     const std::vector<std::uint32_t> ids =
         rotated_within_groups(names_processes(fault) ? scene.processes : scene.hosts, rotation);
-    for (std::uint32_t& subject : fault.subjects) {
+    Fault moved = fault;
+    for (std::uint32_t& subject : moved.subjects) {
       if (subject < ids.size()) subject = ids[subject];
     }
+    if (stops_not_durable(moved, scene) && !stops_not_durable(fault, scene)) return;
+    fault = std::move(moved);
     if (!fault.moment) return;
     const auto stepper = std::ranges::find(scene.processes, fault.moment->of);
     if (stepper == scene.processes.end()) return;

@@ -7,6 +7,7 @@
 #include "faults/moment_text.hpp"
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
+#include "faults/trusted_nodes.hpp"
 #include "search/shrink/rounding.hpp"
 
 namespace piccolo::sim {
@@ -283,7 +284,10 @@ std::vector<Fault> simpler_than(const Fault& fault, const FaultScene& scene) {
   add_rounder_amounts(faults, fault);
   add_rounder_picks(faults, fault);
   add_rounder_times(faults, fault);
-  std::erase_if(faults, [&](const Fault& each) { return !complaint_about(each, scene).empty(); });
+  std::erase_if(faults, [&](const Fault& each) {
+    return !complaint_about(each, scene).empty() ||
+           (stops_not_durable(each, scene) && !stops_not_durable(fault, scene));
+  });
   return faults;
 }
 
