@@ -28,7 +28,7 @@ class Member(StoreTest):
         self.assertIn("is not a member; the members are", self.member("remove", second, first_client, code=2))
         self.assertIn("is the last member", self.member("remove", first, first_client, code=2))
         self.join("second", second, first)
-        self.assertEqual(self.member("add", second, first_client), f"127.0.0.1:{second} is a member\n")
+        self.assertEqual(self.member("add", second, first_client).splitlines()[0], f"127.0.0.1:{second} is a member")
         self.assertIn("is a member already", self.member("add", second, first_client, code=2))
         self.assertIn("is the leader", self.member("lead", second, first_client))
         # The leader itself, found through the other member.
@@ -49,11 +49,28 @@ class Member(StoreTest):
         self.wait_until(lambda: text in piccolo("status", node).out, "the node has met the leader")
         self.assertEqual(piccolo("status", node).code, 1)
         self.member("add", second, first_client)
-        self.assertEqual(piccolo("status", node).code, 0)
+        self.assertNotIn("warning", self.members(second + 1)[f"127.0.0.1:{second}"])
         # Without a restart in between.
         self.member("remove", second, first_client)
         self.member("add", second, first_client)
-        self.assertEqual(piccolo("status", node).code, 0, piccolo("status", node))
+        self.assertNotIn("warning", self.members(second + 1)[f"127.0.0.1:{second}"])
+
+    def test_hosts_that_could_create_a_second_store_are_reported_until_they_are_corrected(self):
+        node, first, first_client = self.start_node()
+        ports = [first]
+        for name in ("second", "third"):
+            ports.append(free_ports(2))
+            self.join(name, ports[-1], *ports[:-1])
+            warning = f"127.0.0.1:{first} lists only 1 of {len(ports)} members in `hosts`, and would create a second store"
+            self.assertIn(f"warning: {warning}", self.member("add", ports[-1], first_client))
+        done = piccolo("status", f"127.0.0.1:{first_client}")
+        self.assertEqual((done.code, done.out.count("`hosts`")), (1, 1), done)
+        self.assertIn(warning, done.out)
+        self.assertIn("`hosts`", self.members(first_client)[f"127.0.0.1:{first}"]["warning"])
+        node.kill()
+        node.wait()
+        self.join("data", first, *ports[1:])
+        self.wait_until(lambda: piccolo("status", f"127.0.0.1:{first_client}").code == 0, "all members are fine")
 
     def test_a_leader_that_stops_hands_over(self):
         """Otherwise, the others notice it only after the leader time-out, and the exit code of `status` shows no gap."""

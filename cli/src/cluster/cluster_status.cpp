@@ -1,5 +1,7 @@
 #include "cluster/cluster_status.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -113,6 +115,46 @@ bool can_elect(const std::vector<StatusRow>& rows) {
   return 2 * std::ranges::count_if(rows, votes) > std::ssize(rows);
 }
 
+std::string state_warning_for(const StatusRow& member, const std::vector<StatusRow>& rows) {
+  const StatusRow* const leader = leader_of(rows);
+  const auto is_outvoted = [](const StatusRow& row) {
+    return row.info && row.info->data == "outvoted";
+  };
+  if (is_outvoted(member)) {
+    return "has diverged from the majority; keep its directory, and start it with an empty one";
+  }
+  if (member.info && member.info->data == "differs" && std::ranges::none_of(rows, is_outvoted)) {
+    return "has diverged from another member; its log says which";
+  }
+  if (member.info && leader == nullptr && member.info->is_repairing) {
+    return "is repairing its damaged files and does not vote, so a majority without it must run; "
+           "if that is lost, see its log";
+  }
+  if (member.info && leader == nullptr && member.info->last_index == 0 && !is_new(rows)) {
+    return "has no data and does not vote, so a majority without it must run";
+  }
+  if (!member.info || leader == nullptr) return {};
+  const MemberInfo* const known = leader->info->find(member.address);
+  if (known == nullptr || known->part == "none") {
+    return "is not a member; to add it, use `piccolo member add`";
+  }
+  if (member.info->role == "removed") {
+    return "has an old copy of its data directory, or was removed; start it with an empty "
+           "directory";
+  }
+  // It may still be served over the connection that it has opened.
+  if (known->state.contains("certificate"))
+    return "has no TLS connection from the leader: " + known->state;
+  if (member.info->disk == "full") return "has a full disk; free some space";
+  if (member.info->is_repairing)
+    return "is repairing its damaged files; do not stop another member yet";
+  if (known->part == "learner" || member.info->last_index == 0)
+    return "is catching up and does not vote; do not stop another member yet";
+  if (!member.write_problem.value_or("").empty()) return "fails writes: " + *member.write_problem;
+  if (member.unapplied > 0) return "is still loading its data; do not stop another member yet";
+  return {};
+}
+
 }  // namespace
 
 std::vector<StatusRow> rows_of(const std::vector<HostPort>& clients) {
@@ -163,7 +205,7 @@ Task<void> try_writes(Env& env, Login login, std::vector<StatusRow>* rows) {
   const std::uint64_t committed = leader->info->commit_index;
   Scope scope(env.executor);
   for (StatusRow& row : *rows) {
-    if (row.info && warning_for(row, *rows).empty())
+    if (row.info && state_warning_for(row, *rows).empty())
       scope.spawn(try_write(env, login, committed, &row));
   }
   co_await scope.join();
@@ -186,44 +228,22 @@ bool is_new(const std::vector<StatusRow>& rows) noexcept {
   return std::ranges::any_of(rows, answers) && std::ranges::none_of(rows, has_data);
 }
 
+std::string hosts_warning_for(const StatusRow& member, const NodeInfo& leader) {
+  if (!member.info) return {};
+  const std::uint64_t listed = member.info->founding_hosts;
+  const auto voters = std::ranges::count(leader.members, "voter", &MemberInfo::part);
+  if (listed == 0 || std::cmp_greater(2 * listed, voters)) return {};
+  return fmt::format(
+      "lists only {} of {} members in `hosts`, and would create a second store if {}; list all "
+      "members there, and restart it",
+      listed, voters, listed == 1 ? "it lost its disk" : "those lost their disks");
+}
+
 std::string warning_for(const StatusRow& member, const std::vector<StatusRow>& rows) {
+  std::string warning = state_warning_for(member, rows);
+  if (!warning.empty() || !member.info) return warning;
   const StatusRow* const leader = leader_of(rows);
-  const auto is_outvoted = [](const StatusRow& row) {
-    return row.info && row.info->data == "outvoted";
-  };
-  if (is_outvoted(member)) {
-    return "has diverged from the majority; keep its directory, and start it with an empty one";
-  }
-  if (member.info && member.info->data == "differs" && std::ranges::none_of(rows, is_outvoted)) {
-    return "has diverged from another member; its log says which";
-  }
-  if (member.info && leader == nullptr && member.info->is_repairing) {
-    return "is repairing its damaged files and does not vote, so a majority without it must run; "
-           "if that is lost, see its log";
-  }
-  if (member.info && leader == nullptr && member.info->last_index == 0 && !is_new(rows)) {
-    return "has no data and does not vote, so a majority without it must run";
-  }
-  if (!member.info || leader == nullptr) return {};
-  const MemberInfo* const known = leader->info->find(member.address);
-  if (known == nullptr || known->part == "none") {
-    return "is not a member; to add it, use `piccolo member add`";
-  }
-  if (member.info->role == "removed") {
-    return "has an old copy of its data directory, or was removed; start it with an empty "
-           "directory";
-  }
-  // It may still be served over the connection that it has opened.
-  if (known->state.contains("certificate"))
-    return "has no TLS connection from the leader: " + known->state;
-  if (member.info->disk == "full") return "has a full disk; free some space";
-  if (member.info->is_repairing)
-    return "is repairing its damaged files; do not stop another member yet";
-  if (known->part == "learner" || member.info->last_index == 0)
-    return "is catching up and does not vote; do not stop another member yet";
-  if (!member.write_problem.value_or("").empty()) return "fails writes: " + *member.write_problem;
-  if (member.unapplied > 0) return "is still loading its data; do not stop another member yet";
-  return {};
+  return hosts_warning_for(member, leader != nullptr ? *leader->info : *member.info);
 }
 
 std::optional<std::uint64_t> lag_of(const StatusRow& member, const StatusRow* leader) noexcept {

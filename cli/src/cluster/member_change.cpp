@@ -51,6 +51,16 @@ bool is_loading(const std::vector<StatusRow>& rows, const std::string& member,
   return row != rows.end() && row->info && row->info->applied_index < leader.configuration_index;
 }
 
+std::vector<std::string> hosts_warnings(const std::vector<StatusRow>& rows,
+                                        const NodeInfo& leader) {
+  std::vector<std::string> warnings;
+  for (const StatusRow& row : rows) {
+    const std::string warning = hosts_warning_for(row, leader);
+    if (!warning.empty()) warnings.push_back(printable(row.address) + " " + warning);
+  }
+  return warnings;
+}
+
 // Another member that can lead.
 std::string successor(const NodeInfo& leader) {
   const MemberInfo* best = nullptr;
@@ -88,6 +98,7 @@ Task<void> MemberChange::run(Env& env) {
         is_complete_ = false;
       if (is_complete_) {
         result_ = progress(leader);
+        if (action_ == MemberAction::add) warnings_ = hosts_warnings(rows, *leader->info);
         co_return;
       }
       if (asked_in_ != leader->info->term) co_await ask_leader(env, leader);

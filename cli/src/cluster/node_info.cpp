@@ -94,6 +94,7 @@ std::optional<NodeInfo> parse_info(std::string_view text) {
     if (name == "applied_index") read(value, info.applied_index);
     if (name == "configuration_index") read(value, info.configuration_index);
     if (name == "last_index") read(value, info.last_index);
+    if (name == "founding_hosts") read(value, info.founding_hosts);
     if (name == "keys") read(value, info.keys);
     if (name.starts_with("member")) info.members.push_back(parse_member(value));
   });

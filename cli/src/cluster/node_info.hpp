@@ -39,6 +39,9 @@ struct NodeInfo {
   std::uint64_t last_index = 0;
   std::uint64_t configuration_index = 0;  // of the latest change of the members
   std::uint64_t keys = 0;
+  // It would create a new store if so many hosts were empty, including itself. 0: never, or
+  // unknown.
+  std::uint64_t founding_hosts = 0;
   std::vector<MemberInfo> members;
 
   bool is_leader() const noexcept { return role == "leader"; }

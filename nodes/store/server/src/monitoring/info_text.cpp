@@ -62,6 +62,7 @@ void write_consensus(const NodeStatus& status, InfoWriter& info) {
   info.field("repairing", status.is_repairing ? 1 : 0);
   info.field("revision", status.revision);
   info.field("leader_changes", status.leader_changes);
+  info.field("founding_hosts", status.founding_hosts);
   std::size_t number = 0;
   for (const MemberView& member : status.members) {
     info.field(

@@ -44,6 +44,7 @@ struct NodeStatus {
   std::uint64_t last_index = 0;
   std::uint64_t configuration_index = 0;
   std::vector<MemberView> members;
+  std::uint64_t founding_hosts = 0;  // see `Membership::founding_hosts`
 
   std::uint32_t data_version = 0;
   std::uint32_t newest_data_version = 0;  // that this node knows

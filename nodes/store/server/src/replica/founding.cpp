@@ -1,5 +1,6 @@
 // How a store begins, and why it does so only once: docs/internals/store.md, "Disks that forget".
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -42,6 +43,15 @@ std::optional<raft::Configuration> Membership::empty_members() const {
     all.servers.push_back({id, member.address.to_string(), true});
   }
   return all.servers.empty() ? std::nullopt : std::optional(std::move(all));
+}
+
+// An address that the store does not know may be another spelling of this member's own.
+std::size_t Membership::founding_hosts() const {
+  const std::vector<HostPort>& hosts = config_.discovery.hosts;
+  if (hosts.empty()) return 0;
+  const std::vector<raft::Server>& servers = raft_.configuration().servers;
+  const auto first = std::ranges::find(servers, hosts.front().to_string(), &raft::Server::address);
+  return first != servers.end() && first->id != raft_.self() ? 0 : hosts.size();
 }
 
 void Membership::found_if_possible() {

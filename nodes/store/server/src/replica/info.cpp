@@ -73,6 +73,7 @@ NodeStatus Replica::status() const {
                               std::string(state_of(member, raft)), raft.match_of(hello.server),
                               member.hello ? hello.data_version : 0});
   }
+  status.founding_hosts = membership_->founding_hosts();
   status.data_version = data_.keyspace.data_version();
   status.newest_data_version = known_version_;
   status.is_repairing = files_.is_repairing();

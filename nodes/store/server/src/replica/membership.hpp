@@ -2,6 +2,7 @@
 
 // How a cluster begins, who belongs to it, and what this member tells the others about itself.
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -53,6 +54,9 @@ class Membership {
   std::uint64_t cluster_of(const raft::Event& event) const;
   // Answers a founder. False if the request is something else.
   bool tell_if_empty(const ForwardedRequest& request, Reply& replies) const;
+  // If this member loses its disk, it creates a new store as soon as so many hosts are empty,
+  // including itself. 0 if it never does, because its `hosts` begins with another member.
+  std::size_t founding_hosts() const;
   bool is_fresh() const { return raft_.log().last_index() == 0; }
   // From the cluster, as far as it knows.
   bool was_removed() const { return was_removed_; }
