@@ -165,13 +165,13 @@ void fill_hash(CurrentKeyspace& store, const std::string& key, int fields) {
     REQUIRE(store.ask({"HSET", key, std::to_string(field), ""}).starts_with(':'));
 }
 
-TEST_CASE("indexes take nothing of the quota, and have a budget") {
+TEST_CASE("in data version 5, indexes take nothing of the quota, and have a budget") {
   constexpr std::uint64_t quota = 100'000;
   OldKeyspace plain;
   OldKeyspace store(4);
   for (CurrentKeyspace* each : {&plain, &store}) fill_hash(*each, "H", 40);
   CHECK(store.data.used_bytes() == plain.data.used_bytes() + 1664);
-  store.data.apply({.quota_bytes = quota});
+  store.data.apply({.version = 5, .quota_bytes = quota});
   std::uint64_t indexed = 1;
   for (int key = 0; key < 300; ++key) {
     for (CurrentKeyspace* each : {&plain, &store}) fill_hash(*each, "H" + std::to_string(key), 40);
@@ -183,6 +183,24 @@ TEST_CASE("indexes take nothing of the quota, and have a budget") {
     CHECK(has_index(store, "H") == (fields == 1000));
     CHECK(store.ask({"HGETALL", "H"}) == plain.ask({"HGETALL", "H"}));
     CHECK(store.data.used_bytes() == plain.data.used_bytes());
+  }
+}
+
+TEST_CASE("small keys also get indexes in the unused quota, and still leave room for large ones") {
+  constexpr std::uint64_t quota = 1'000'000;
+  constexpr std::uint64_t small_index = 1664;
+  for (const std::uint32_t version : {5U, 6U}) {
+    OldKeyspace store(version);
+    store.data.apply({.version = version, .quota_bytes = quota});
+    std::uint64_t indexed = 0;
+    for (int key = 0; key < 700; ++key) {
+      fill_hash(store, "H" + std::to_string(key), 40);
+      if (has_index(store, "H" + std::to_string(key))) ++indexed;
+    }
+    CHECK((indexed * small_index > quota / 4 * 3) == (version == 6));
+    CHECK(indexed * small_index < quota);
+    fill_hash(store, "large", 15'000);
+    CHECK(has_index(store, "large"));
   }
 }
 

@@ -111,10 +111,10 @@ TEST_CASE("versions: new commands are refused until the last member is upgraded"
   store.run_for(3s);
   check_refuses_new_commands(store, 1, 0);
   CHECK(store.info_number(1, "data_version") == 1);
-  CHECK(store.info_number(1, "newest_data_version") == 5);
+  CHECK(store.info_number(1, "newest_data_version") == 6);
 
   restart_as(store, 0, store::ProtocolVersions());
-  for (HostId node = 0; node < 3; ++node) CHECK(store.info_number(node, "data_version") == 5);
+  for (HostId node = 0; node < 3; ++node) CHECK(store.info_number(node, "data_version") == 6);
   CHECK(store.integer(0, {"EXPIRE", "old", "5"}) == 1);
   restart_as(store, 0, first_release);
   CHECK(std::exchange(store.error, {}) == Errc::unknown_version);
@@ -178,7 +178,7 @@ TEST_CASE("versions: a node that is too old cannot join") {
   CHECK(store.logs[2].contains("upgrade this member"));
   restart_as(store, 2, store::ProtocolVersions());
   store.run_for(2s);
-  CHECK(store.info_number(2, "data_version") == 5);
+  CHECK(store.info_number(2, "data_version") == 6);
 }
 
 TEST_CASE("quota: writes that can grow are refused, in both data versions") {

@@ -114,8 +114,8 @@ def read_elements(member):
     fields, members = map(set, [member.ask(command) for command in ["MULTI", "HVALS hash", "ZRANGE set 0 -1", "EXEC"]][-1])
     if fields != members:
         print("@fail transactions: only one key has", *sorted(fields ^ members))
-    if "\ndata_version:5" in member.ask("INFO") and len(fields) > 32:
-        print("@reached large keys have data version 5")
+    if "\ndata_version:6" in member.ask("INFO") and len(fields) > 32:
+        print("@reached large keys have data version 6")
     return fields
 
 

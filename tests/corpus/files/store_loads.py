@@ -106,6 +106,16 @@ class Loads(unittest.TestCase):
         self.assertEqual(self.ask("MGET", *range(65535)).count(None), 32768)
         self.assertEqual(self.ask("DEL", *range(65535)), 32767)
 
+    def test_script_beside_many_small_hashes(self):
+        self.start(f"quota_bytes = {16 * MIB}")
+        fields = [word for number in range(40) for word in (f"f{number}", number)]
+        self.ask_all([("HSET", f"user:{number}", *fields) for number in range(3000)])
+        self.ask("HSET", "documents", *(word for number in range(200) for word in (number, "x" * 2000)))
+        script = "for i = 0, 599 do redis.call('HSET', KEYS[1], i % 200, ARGV[1]) end return 'done'"
+        self.assertEqual(self.ask("EVAL", script, 1, "documents", "y" * 2000), b"done")
+        self.restart()
+        self.assertEqual(self.ask("HGET", "documents", 199), b"y" * 2000)
+
     def test_long_scripts(self):
         self.start()
         for script, reply in [

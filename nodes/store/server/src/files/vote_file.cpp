@@ -21,8 +21,8 @@ namespace {
 
 // For each data version.
 constexpr std::array<std::string_view, newest_data_version> vote_formats{
-    "piccolo vote 001", "piccolo vote 002", "piccolo vote 003", "piccolo vote 004",
-    "piccolo vote 005"};
+    "piccolo vote 001", "piccolo vote 002", "piccolo vote 003",
+    "piccolo vote 004", "piccolo vote 005", "piccolo vote 006"};
 
 struct Copy {
   std::array<char, vote_formats[0].size()> format{};

@@ -10,6 +10,16 @@
 #include "keyspace/revision_jump.hpp"
 
 namespace piccolo::store {
+namespace {
+
+// A key with at most so many elements gains little from an index.
+constexpr std::size_t small_elements_max = 256;
+
+bool is_of_small_key(std::uint64_t index_bytes) noexcept {
+  return index_bytes <= IndexedElements::index_bytes_of(small_elements_max);
+}
+
+}  // namespace
 
 // NOLINTNEXTLINE(bugprone-exception-escape): without the memory to undo changes, the member ends
 Content::~Content() {
@@ -149,7 +159,9 @@ void Content::count_in(Entry entry, std::uint64_t hash, const ByteRange& changed
   const Item item = entry.item();
   ++size_;
   key_bytes_ += bytes_of(item);
-  index_bytes_ += index_bytes_of(item);
+  const std::uint64_t index = index_bytes_of(item);
+  index_bytes_.all += index;
+  if (is_of_small_key(index)) index_bytes_.of_small_keys += index;
   key_digest_ += digest_of(item, hash, changed);
   if (item.expiry) deadlines_.insert({item.expiry->deadline_ms, item.revision, entry});
 }
@@ -158,7 +170,9 @@ void Content::count_out(Entry entry, std::uint64_t hash, const ByteRange& change
   const Item item = entry.item();
   --size_;
   key_bytes_ -= bytes_of(item);
-  index_bytes_ -= index_bytes_of(item);
+  const std::uint64_t index = index_bytes_of(item);
+  index_bytes_.all -= index;
+  if (is_of_small_key(index)) index_bytes_.of_small_keys -= index;
   key_digest_ -= digest_of(item, hash, changed);
   if (item.expiry) deadlines_.erase({item.expiry->deadline_ms, item.revision, entry});
 }
@@ -169,15 +183,20 @@ void Content::set(std::string_view key, std::string_view value, const std::optio
   put({key, value, revision, expiry, type});
 }
 
-// Small keys gain little from an index, so they leave room for large ones. Those also get what the
-// data leaves of the quota, which is all that they had in data version 4.
+// Indexes have a budget beside the quota, of which small keys leave half to large ones. They may
+// also use what the data leaves of the quota, which is all that they had in data version 4. Version
+// 5 allowed that only for large keys.
 bool Content::fits_index_budget(std::size_t elements, std::uint64_t more_bytes) const noexcept {
-  constexpr std::size_t small_elements_max = 256;
   const std::uint64_t quota = counters_.quota_bytes;
-  const std::uint64_t bytes = index_bytes_ + more_bytes;
   if (counts_indexes() || quota == 0) return true;
-  if (elements <= small_elements_max) return bytes <= quota / 4;
-  return bytes <= quota / 2 || used_bytes() + bytes <= quota;
+  const std::uint64_t bytes = index_bytes_.all + more_bytes;
+  const bool fits_quota = used_bytes() + bytes <= quota;
+  if (elements <= small_elements_max)
+    return bytes <= quota / 4 || (fits_quota && counters_.version >= 6);
+  // What small keys have borrowed from the quota does not count against the budget.
+  const std::uint64_t small = index_bytes_.of_small_keys;
+  const std::uint64_t borrowed = counters_.version >= 6 ? small - std::min(small, quota / 4) : 0;
+  return bytes - borrowed <= quota / 2 || fits_quota;
 }
 
 void Content::set_indexed(std::string_view key, std::string_view encoded,
@@ -304,7 +323,7 @@ void Content::drop_keys() {
   }
   size_ = 0;
   key_bytes_ = 0;
-  index_bytes_ = 0;
+  index_bytes_ = {};
   key_digest_ = 0;
 }
 

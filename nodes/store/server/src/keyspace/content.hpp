@@ -53,7 +53,7 @@ class Content {
   std::uint64_t size() const noexcept { return size_ - deadlines_.passed(); }
   std::uint64_t digest() const noexcept;
   std::uint64_t used_bytes() const noexcept {
-    return key_bytes_ + script_bytes_ + (counts_indexes() ? index_bytes_ : 0);
+    return key_bytes_ + script_bytes_ + (counts_indexes() ? index_bytes_.all : 0);
   }
   bool exceeds_quota(std::uint64_t by = 0) const noexcept {
     return counters_.quota_bytes != 0 && used_bytes() > by &&
@@ -175,12 +175,16 @@ class Content {
   };
   static constexpr ByteRange whole_value{0, SIZE_MAX};
 
+  struct IndexBytes {
+    std::uint64_t all = 0;
+    std::uint64_t of_small_keys = 0;
+  };
   struct FlushedKeys {
     Tables tables;
     Deadlines deadlines;
     std::uint64_t size = 0;
     std::uint64_t bytes = 0;
-    std::uint64_t index_bytes = 0;
+    IndexBytes index_bytes;
     std::uint64_t digest = 0;
   };
   enum class Report : std::uint8_t { changed, published, flushed };
@@ -259,7 +263,7 @@ class Content {
   Scripts scripts_;
   std::uint64_t size_ = 0;       // with expired keys
   std::uint64_t key_bytes_ = 0;  // without indexes
-  std::uint64_t index_bytes_ = 0;
+  IndexBytes index_bytes_;
   std::uint64_t key_digest_ = 0;
   std::uint64_t script_bytes_ = 0;
   std::uint64_t script_digest_ = 0;

@@ -44,7 +44,7 @@ bool Content::save_all_keys() {
                                 std::exchange(deadlines_, {}),
                                 std::exchange(size_, 0),
                                 std::exchange(key_bytes_, 0),
-                                std::exchange(index_bytes_, 0),
+                                std::exchange(index_bytes_, {}),
                                 std::exchange(key_digest_, 0)};
   deadlines_.advance(counters_.time_ms);
   return true;

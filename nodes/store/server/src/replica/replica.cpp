@@ -13,7 +13,8 @@ constexpr std::size_t events_max = std::size_t{1} << 20U;
 
 // Tests run this code as an earlier release.
 std::uint32_t data_version_of(ProtocolVersions versions) noexcept {
-  if (versions.newest >= 7) return newest_data_version;
+  if (versions.newest >= 8) return newest_data_version;
+  if (versions.newest == 7) return 5;
   if (versions.newest == 6) return 4;
   if (versions.newest == 5) return 3;
   return versions.newest >= 3 ? 2 : first_data_version;

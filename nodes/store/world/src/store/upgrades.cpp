@@ -14,7 +14,7 @@ void StoreUpgrades::plan(StoreMachines& machines, const StoreWorkload& workload)
     const Duration after =
         draws.chance(1, 4) ? Duration(0) : draws.between(Duration(0), sim_.duration() / 4 * 3);
     nodes_.push_back(
-        {TimePoint(after), draws.chance(2, 3) ? draws.between(3, 4) : draws.between(1, 2)});
+        {TimePoint(after), draws.chance(2, 3) ? draws.between(3, 5) : draws.between(1, 2)});
     sim_.world().at(TimePoint(after), [this, &machines, node] {
       if (!nodes_[node].is_old || sim_.world().now() == TimePoint()) return;
       machines.restart(node, std::chrono::milliseconds(10));
@@ -30,7 +30,7 @@ store::ProtocolVersions StoreUpgrades::versions_at_start() {
   Node& node = nodes_.at(sim_.world().current_process().value_or(0));
   node.is_old = sim_.world().now() < node.upgraded_at;
   if (!node.is_old) return {};
-  constexpr std::array<std::uint16_t, 4> protocol_of_release{2, 4, 5, 6};
+  constexpr std::array<std::uint16_t, 5> protocol_of_release{2, 4, 5, 6, 7};
   return {1, protocol_of_release.at(node.old_version - 1)};
 }
 

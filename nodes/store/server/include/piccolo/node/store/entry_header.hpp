@@ -19,7 +19,7 @@ namespace piccolo::store {
 
 // The data version says which commands the log and which records a snapshot may contain.
 inline constexpr std::uint32_t first_data_version = 1;
-inline constexpr std::uint32_t newest_data_version = 5;
+inline constexpr std::uint32_t newest_data_version = 6;
 
 // No number is negative.
 struct EntryHeader {

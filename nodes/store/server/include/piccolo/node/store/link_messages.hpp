@@ -22,9 +22,10 @@ namespace piccolo::store {
 //   5: `Hello` has `announced` and `request_bytes`, and `MemberHealth` has `is_behind`.
 //   6: The replies to writes can end with marks for those that were put off.
 //   7: Each hello has the sender's clock, and `ForwardedRequest` has `deadline`.
+//   8: The same messages as in 7. These members know data version 6.
 struct ProtocolVersions {
   std::uint16_t oldest = 1;
-  std::uint16_t newest = 7;
+  std::uint16_t newest = 8;
 
   bool overlap(const ProtocolVersions& other) const noexcept {
     return oldest <= other.newest && other.oldest <= newest;
