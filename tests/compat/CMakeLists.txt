@@ -41,6 +41,7 @@ piccolo_command_test("compat:released headers have the same names"
   COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/names_test.py EXIT_CODE 0 OUTPUT "\nOK")
 
 compat_test("the verdicts of the corpus" ../corpus/run_test.py)
+compat_test("the verdicts on the tests of releases" ../corpus/release_tests_test.py)
 
 compat_program(compat_world_faults world_faults.cpp piccolo::compat)
 piccolo_command_test("compat:fault functions of World" COMMAND compat_world_faults EXIT_CODE 0 OUTPUT "checks passed, 0 failed")
@@ -63,6 +64,10 @@ if(TARGET piccolo_posix)
   set(libraries piccolo::rpc piccolo::tls piccolo::sim piccolo::net_real)
   compat_release(e511854 service)
   compat_test("the bytes of RPC version 1" rpc_test.py $<TARGET_FILE:compat_e511854_service>)
+
+  list(APPEND libraries piccolo::node)
+  compat_release(1082bb4c cluster)
+  compat_test("the bytes of RPC streams, metrics and SIGHUP" rpc_streams_test.py $<TARGET_FILE:compat_1082bb4c_cluster>)
 
   foreach(commit IN ITEMS 70d03fb bbf188f e511854)
     compat_test("flags and check lines of ${commit}" run_test.py ${commit} piccolo=$<TARGET_FILE:piccolo>

@@ -9,7 +9,7 @@ from typing import Iterator
 
 from clang.cindex import Cursor, CursorKind, Diagnostic, Index, TranslationUnit, conf
 
-from signatures import overloads, variants
+from signatures import defaults, overloads, variants
 
 HERE = Path(__file__).resolve().parent
 _INCLUDE = re.compile(r'(?m)^# *include ["<](piccolo/.*?)[">]')
@@ -36,6 +36,7 @@ def _names(cursor: Cursor, scope: str) -> Iterator[tuple[Cursor, str]]:
 def _signatures(cursor: Cursor, name: str) -> Iterator[str]:
     yield from (f"{name}: {text}" for text in overloads(cursor))
     yield from (f"{member}: {text}" for member, text in variants(cursor, name))
+    yield from (f"{member} (default): {text}" for member, text in defaults(cursor, name))
 
 
 def _is_signature(word: str) -> bool:

@@ -1,7 +1,7 @@
 """Released names stay, and a released header gains none in a released namespace.
 
 After `using namespace piccolo`, a new name could collide with a user's, and a new overload could make a call of a user's function
-ambiguous. A new alternative of a variant breaks its visitors."""
+ambiguous. A new alternative of a variant breaks its visitors, and another default changes what a released call does."""
 
 import tempfile
 import tomllib
@@ -74,7 +74,7 @@ class SignaturesTest(unittest.TestCase):
         if problems:
             self.fail("\n".join(["these changes can break programs; see tests/compat/allowed_signatures.toml:", *problems]))
 
-    def changes(self, before, after, include=""):
+    def changes(self, before, after, include="", of_defaults=False):
         root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         (root / "piccolo").mkdir()
         (root / "piccolo/other.hpp").write_text("#pragma once\nnamespace piccolo { void f(bool); }\n")
@@ -83,7 +83,7 @@ class SignaturesTest(unittest.TestCase):
             (root / "piccolo/old.hpp").write_text(
                 f"namespace std {{ template <class...> class variant {{}}; }}\nnamespace piccolo {{ {text} }}\n{end}")
             versions.append(parse(["piccolo/old.hpp", "piccolo/other.hpp"], [root]))
-        return sorted(changed_signatures(*versions))
+        return sorted(each for each in changed_signatures(*versions) if ("(default)" in each) == of_defaults)
 
     def assert_replaced(self, text, before, after):
         changes = self.changes(text.replace("@", before), text.replace("@", after))
@@ -111,6 +111,16 @@ class SignaturesTest(unittest.TestCase):
                      "namespace detail { using V = @; } using V = detail::V;"):
             for alternatives in ("int, char, long", "char, int", "int"):
                 self.assert_replaced(text, "std::variant<int, char>", f"std::variant<{alternatives}>")
+
+    def test_a_changed_default_is_found(self):
+        for text in ("struct S { int limit = @; };", "struct S { int limit{@}; };", "struct S { struct N { int limit = @; }; };",
+                     "constexpr int limit = @;", "class C { public: static constexpr int limit = @; };",
+                     "struct S { void f(int limit = @); };", "struct S { explicit S(int limit = @); };"):
+            changes = self.changes(text.replace("@", "1"), text.replace("@", "2"), of_defaults=True)
+            self.assertEqual([each[0] for each in changes], ["+", "-"], text)
+        for before, after in [("struct S { int a = 1; };", "struct S { int b = 2; int a = 1; };"),
+                              ("class C { int a = 1; };", "class C { int a = 2; };")]:
+            self.assertEqual(self.changes(before, after, of_defaults=True), [], after)
 
     def test_harmless_changes_are_allowed(self):
         for before, after in [("void f(int a, int& b);", '[[deprecated("old")]] inline void f(int c, /* d */ int&) {}'),

@@ -1,4 +1,4 @@
-"""What a declaration promises beyond its name: the signature of a function, and the alternatives of a variant. For names.py."""
+"""What a declaration promises beyond its name: signatures, defaults, and the alternatives of a variant. For names.py."""
 
 import re
 from ctypes import c_int, c_uint, c_void_p
@@ -61,3 +61,15 @@ def variants(cursor: Cursor, name: str) -> Iterator[tuple[str, str]]:
     elif cursor.kind in _TYPED:
         given = cursor.result_type if cursor.result_type.spelling else cursor.type
         yield from ((name, each) for each in _variants_in(given.get_canonical().spelling))
+
+
+def defaults(cursor: Cursor, name: str) -> Iterator[tuple[str, str]]:
+    """Each constant, public field and public method with default arguments, with its type and its values, and the name of that."""
+    if cursor.kind in _WITH_MEMBERS:
+        for member in cursor.get_children():
+            if member.access_specifier == AccessSpecifier.PUBLIC:
+                yield from defaults(member, f"{name}::{member.spelling}")
+    elif cursor.kind in (CursorKind.FIELD_DECL, CursorKind.VAR_DECL):
+        yield name, _printed(cursor)
+    elif cursor.kind in (CursorKind.CXX_METHOD, CursorKind.CONSTRUCTOR) and " = " in (text := _printed(cursor)).rpartition(")")[0]:
+        yield name, text
