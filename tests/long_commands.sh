@@ -1,21 +1,26 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # the lists of packages are those of dev
+# shellcheck disable=SC2154 # the lists of packages and releases are those of dev
 # `./dev test-long`: all that the gate leaves out. Each NAME of long_tests.txt is the function test_NAME. `dev` reads this file.
-
-store_releases=(b283275 70d03fb bbf188f e511854) # the last one is the previous release
 
 test_slow() { run_tests --slow; }
 
 test_lint() { lint --all; }
 
-# test_corpus [CASE...]
+# test_corpus [CASE... | tests [RELEASE...]]
 test_corpus() {
     need_all_for_tests
-    local previous
-    previous=$(tests/upgrade/build_release "${store_releases[-1]}" --install)
+    local previous status=0
+    # Installing keeps the times of unchanged files, so the tests of the releases are only compiled again where that is needed.
     rm -rf build/corpus/prefix
     install_product "$PWD/build/corpus/prefix"
-    tests/corpus/run "$previous" build/corpus/prefix "$@"
+    if [[ ${1:-} != tests ]]; then
+        previous=$(tests/upgrade/build_release "${releases[-1]}" --install)
+        tests/corpus/run "$previous" build/corpus/prefix "$@" || status=1
+    fi
+    if [[ ${1:-tests} == tests ]]; then
+        tests/corpus/release_tests.py --previous "${releases[-1]}" build/corpus/prefix "${@:2}" || status=1
+    fi
+    return "$status"
 }
 
 test_campaigns() {
@@ -107,7 +112,7 @@ test_upgrade() {
     need git redis-tools
     build_product
     local release
-    for release in "${store_releases[@]}"; do tests/upgrade/run "$release" build/release/bin/{piccolo,piccolo-run} "$@"; done
+    for release in "${releases[@]}"; do tests/upgrade/run "$release" build/release/bin/{piccolo,piccolo-run} "$@"; done
 }
 
 test_clients() {
@@ -146,7 +151,7 @@ test_debian13() {
 # run_long_test NAME [ARGUMENT...]
 run_long_test() {
     local arguments
-    arguments=$(awk -F ' *[|] *' -v name="$1" '$1 == name {print "[" $2 "]"}' tests/long_tests.txt)
+    arguments=$(awk -F ' *[|] *' -v name="$1" '$1 == name {print "[" $3 "]"}' tests/long_tests.txt)
     [[ -n $arguments ]] || die "unknown long test '$1': ./dev test-long --help lists them"
     [[ $# == 1 || $arguments != "[]" ]] || die "the long test '$1' takes no arguments"
     "test_${1//-/_}" "${@:2}"

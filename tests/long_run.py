@@ -1,7 +1,9 @@
 """Runs the tests that the gate leaves out, and ends with a table. They need root and micromamba.
 
-Without names, it runs each test that has not yet passed with the files as they are now. So it
-continues after an interruption. Logs and results are in build/long. Exit code 1: a test has failed.
+Without names, it runs the tests that every change needs. --matching adds those that cover one part
+of the product, and --release also adds those of other platforms. Each of these three leaves out what
+has passed with the files as they are now, so it continues after an interruption. Logs and results are
+in build/long. Exit code 1: a test has failed.
 """
 
 import argparse
@@ -15,13 +17,21 @@ from pathlib import Path
 from typing import NamedTuple
 
 RESULTS = Path("build/long")
+TIERS = ("always", "matching", "release")
 
 
 class LongTest(NamedTuple):
     name: str
+    when: str  # one of TIERS, and `pages` if it follows pages of the manual
     arguments: str
     about: str
     old_names: str
+
+    def tier(self) -> str:
+        return self.when.split()[0]
+
+    def digest(self) -> str:
+        return digest_of_files("pages" in self.when.split())
 
 
 class Result(NamedTuple):
@@ -36,11 +46,11 @@ def git(*words: str) -> str:
     return subprocess.run(["git", *words], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def digest_of_files() -> str:
-    """Covers the checkout with its edits, except the record that the lint writes."""
+def digest_of_files(has_pages: bool) -> str:
+    """Covers the checkout with its edits, and its Markdown files only with `has_pages`."""
     digest = hashlib.sha256()
-    for name in sorted(git("ls-files", "-z", "--cached", "--others", "--exclude-standard", ":!.ci/verified").split("\0")):
-        if os.path.isfile(name):
+    for name in sorted(git("ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")):
+        if os.path.isfile(name) and (has_pages or not name.endswith(".md")):
             digest.update(f"{name} {os.access(name, os.X_OK)}\0".encode() + Path(name).read_bytes())
     return digest.hexdigest()
 
@@ -56,9 +66,10 @@ def write_result(name: str, result: Result) -> None:
     (RESULTS / f"{name}.json").write_text(json.dumps(result), encoding="utf-8")
 
 
-def run(name: str) -> None:
+def run(test: LongTest) -> None:
+    name = test.name
     print(f"\n######## {name}", flush=True)
-    result = Result("unfinished", git("describe", "--always", "--dirty", "--exclude=*").strip(), digest_of_files())
+    result = Result("unfinished", git("describe", "--always", "--dirty", "--exclude=*").strip(), test.digest())
     write_result(name, result)
     began, cpu_before = time.monotonic(), sum(os.times()[:4])
     # As in the gate, a skip that is not listed is a failure.
@@ -68,34 +79,36 @@ def run(name: str) -> None:
                                        cpu_minutes=(sum(os.times()[:4]) - cpu_before) / 60))
 
 
-def print_table(names: list[str]) -> None:
-    files = digest_of_files()
+def print_table(tests: list[LongTest]) -> None:
     print(f"\n{'long test':12} {'result':11} {'minutes':>7} {'CPU':>6}  commit")
-    for name in names:
-        result = read_result(name)
-        remark = "; files have changed since" if result.files not in ("", files) else ""
+    for test in tests:
+        name, result = test.name, read_result(test.name)
+        remark = "; files have changed since" if result.files and result.files != test.digest() else ""
         remark += f"; see {RESULTS / name}.log" if result.outcome == "FAILED" else ""
         print(f"{name:12} {result.outcome:11} {result.minutes:7.1f} {result.cpu_minutes:6.1f}  {result.commit}{remark}".rstrip())
 
 
-def unfinished(names: list[str]) -> list[str]:
-    files = digest_of_files()
-    return [name for name in names if (result := read_result(name)).outcome != "passed" or result.files != files]
+def unfinished(tests: list[LongTest]) -> list[LongTest]:
+    return [each for each in tests if (result := read_result(each.name)).outcome != "passed" or result.files != each.digest()]
 
 
 def parse_options(tests: list[LongTest]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
-        prog="./dev test-long", usage="%(prog)s [--table | --list] [NAME...]\n       %(prog)s NAME -- ARGUMENT...",
+        prog="./dev test-long",
+        usage="%(prog)s [--table | --list] [--matching | --release | NAME...]\n       %(prog)s NAME -- ARGUMENT...",
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="tests, and their optional arguments:\n"
-        + "".join(f"  {each.name:12}{each.arguments:11}{each.about}\n" for each in tests))
+        epilog="tests, when they run, and their optional arguments:\n"
+        + "".join(f"  {each.name:12}{each.tier():9}{each.arguments:11}{each.about}\n" for each in tests))
     parser.add_argument("names", nargs="*", metavar="NAME", help="run these tests, even if they have passed")
+    parser.add_argument("--matching", dest="tier", action="store_const", const="matching", default="always",
+                        help="all tests except those that run once for each release")
+    parser.add_argument("--release", dest="tier", action="store_const", const="release", help="all tests")
     parser.add_argument("--table", action="store_true", help="only print the table")
     parser.add_argument("--list", action="store_true", help="only print the names, as JSON")
     options = parser.parse_args()
     names = []
     for word in options.names:
-        if not (meant := [each.name for each in tests if word in (each.name, *each.old_names.split())]):
+        if not (meant := [each for each in tests if word in (each.name, *each.old_names.split())]):
             parser.error(f"unknown long test `{word}`; use some of: {' '.join(each.name for each in tests)}")
         names += meant
     options.names = list(dict.fromkeys(names))
@@ -106,21 +119,21 @@ def main() -> int:
     rows = Path("tests/long_tests.txt").read_text(encoding="utf-8").splitlines()
     tests = [LongTest(*map(str.strip, row.split("|"))) for row in rows if row[:1].isalpha()]
     options = parse_options(tests)
-    names = options.names or [each.name for each in tests]
+    chosen = options.names or [each for each in tests if TIERS.index(each.tier()) <= TIERS.index(options.tier)]
     if options.list:
-        print(json.dumps(names))
+        print(json.dumps([each.name for each in chosen]))
         return 0
     RESULTS.mkdir(parents=True, exist_ok=True)
     try:
-        for name in [] if options.table else options.names or unfinished(names):
-            run(name)
+        for test in [] if options.table else options.names or unfinished(chosen):
+            run(test)
     except KeyboardInterrupt:
-        print_table(names)
-        print("interrupted; `./dev test-long` continues")
+        print_table(chosen)
+        print("interrupted; the same command continues")
         return 130
-    print_table(names)
-    if rest := unfinished(names):
-        print(f"FAILED, or not run with these files: {' '.join(rest)}")
+    print_table(chosen)
+    if rest := unfinished(chosen):
+        print(f"FAILED, or not run with these files: {' '.join(each.name for each in rest)}")
     return 1 if rest else 0
 
 

@@ -1,4 +1,5 @@
-# The long tests, weekly and before a release. Each has a job of its own, because together they can exceed the time limit of one.
+# The long tests: weekly, and before a release also those of other platforms. Each has a job of its own, because together they can
+# exceed the time limit of one.
 name: long
 on:
   schedule:
@@ -15,7 +16,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - id: list
-        run: echo "names=$(./dev test-long --list)" >>"$GITHUB_OUTPUT"
+        env:
+          TIER: ${{ github.event_name == 'schedule' && '--matching' || '--release' }}
+        run: echo "names=$(./dev test-long --list "$TIER")" >>"$GITHUB_OUTPUT"
   test:
     needs: list
     strategy:

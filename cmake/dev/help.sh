@@ -16,10 +16,10 @@ Builds in build/, and installs missing Debian packages, as root or with sudo.
 
   test [COMPONENT...]  run the first tier of the tests, or these components of
                        tests/components.txt; --rest: the second tier; --all
-  lint [--all]         run the linters on the changed files, or on all
+  lint [--all]         run the linters; --all gives clang-tidy every file too
   sanitize [KIND]      test with the sanitizers 'address', 'thread', or both
   budget [--update]    compare instruction counts with bench/budget
-  test-long [NAME...]  run all that the gate leaves out; --help lists it
+  test-long [NAME...]  run tests that the gate leaves out; --help lists them
   bench GROUP          measure micro, speed, bugs, store or linux; see --help
 
   build [WHAT]         benchmarks, or: ${presets[*]}

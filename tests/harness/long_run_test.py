@@ -13,7 +13,8 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 class LongRun(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.write("tests/long_tests.txt", "# comment\na | | first | old\nb | | second | old\nc | | third |\n")
+        self.write("tests/long_tests.txt", "# comment\na | always | | first | old\nb | always pages | | second | old\n"
+                   "c | always | | third |\nd | matching | | fourth |\ne | release | | fifth |\n")
         self.write("dev", '#!/bin/sh\necho "ran $2"\n[ ! -e build/$2 ] || . build/$2\n')
         self.write(".gitignore", "build\n")
         subprocess.run("chmod +x dev && git init -q && git add -A && git -c user.name=test -c user.email=test@example.com "
@@ -27,7 +28,7 @@ class LongRun(unittest.TestCase):
         done = subprocess.run([sys.executable, CHECKOUT / "tests/long_run.py", *words], cwd=self.root, capture_output=True,
                               text=True, check=False, start_new_session=True)
         output = done.stdout + done.stderr
-        self.assertEqual((done.returncode, "".join(re.findall(r"(?m)^ran ([abc])", output))), (code, ran), output)
+        self.assertEqual((done.returncode, "".join(re.findall(r"(?m)^ran ([a-e])", output))), (code, ran), output)
         return output
 
     def test_it_goes_on_after_a_failure_and_then_repeats_only_that(self):
@@ -47,11 +48,17 @@ class LongRun(unittest.TestCase):
 
     def test_a_pass_only_counts_for_the_same_files(self):
         self.expect(0, "abc")
-        self.write(".ci/verified", "the lint writes this")
-        self.expect(0, "")
+        self.write("docs/page.md", "only one test follows pages")
+        self.expect(0, "b")
         self.write("new.cpp", "")
         self.assertIn("files have changed since", self.expect(1, "", "--table"))
         self.expect(0, "abc")
+
+    def test_each_tier_adds_its_tests(self):
+        self.assertEqual(self.expect(0, "", "--list", "--matching"), '["a", "b", "c", "d"]\n')
+        self.expect(0, "abc")
+        self.expect(0, "d", "--matching")
+        self.expect(0, "e", "--release")
 
     def test_named_tests_always_run(self):
         self.expect(0, "ca", "c", "a")

@@ -69,8 +69,16 @@ def files_read_by_each(commands: list[Command]) -> dict[Path, set[Path]]:
     return {resolve(each["input-file"]): set(map(resolve, each["file-deps"])) for unit in units for each in unit["commands"]}
 
 
+def inputs_of_each(files: list[Path], database: list[Command]) -> dict[Path, tuple[list[str], set[Path]]]:
+    """For each file that can be preprocessed: its flags, and all files on which its findings depend."""
+    flags = {file: _flags([file], database) for file in files}
+    compiler = shutil.which(COMPILER) or COMPILER
+    read = files_read_by_each([Command(file, str(file.parent), [compiler, *flags[file], "-c", str(file)]) for file in files])
+    return {file: (flags[file], read[file].union(_configuration_files(file))) for file in files if file in read}
+
+
 def groups(files: list[Path]) -> list[list[Path]]:
-    """Divides the files into groups that are worth trying as one translation unit, the largest first."""
+    """Divides the files into groups that are worth trying as one translation unit. The groups of the first files come first."""
     result = []
     by_configuration = defaultdict(list)
     for file in files:
@@ -81,7 +89,8 @@ def groups(files: list[Path]) -> list[list[Path]]:
     for similar in by_configuration.values():
         size = math.ceil(len(similar) / math.ceil(len(similar) / _MAX_GROUP_SIZE))
         result += [similar[start:start + size] for start in range(0, len(similar), size)]
-    return sorted(result, key=len, reverse=True)
+    places = {file: place for place, file in enumerate(files)}
+    return sorted(result, key=lambda group: places[group[0]])
 
 
 def check(group: list[Path], database: list[Command], ignored: set[Path]) -> str:

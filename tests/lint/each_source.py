@@ -3,10 +3,9 @@
 
 In a unity build, another source of its piece might include what it lacks. BUILD is a configured tree without unity build.
 To save time, large headers are precompiled, but a source only gets those that it includes anyway.
-Sources that the commit $CHECKED_COMMIT has with the same content are left out, if the checkout has that commit.
+It leaves out the sources that have passed with the same content (passes.py), and those that are as in the release $SINCE.
 """
 
-import hashlib
 import os
 import subprocess
 import sys
@@ -17,7 +16,9 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from clang_tidy import Command, files_read_by_each, read_database  # noqa: E402
+from changes import changed_since  # noqa: E402
+from clang_tidy import COMPILER, Command, files_read_by_each, read_database  # noqa: E402
+from passes import Passes  # noqa: E402
 
 LARGE_HEADERS = ("string", "functional", "chrono", "fmt/format.h", "nlohmann/json.hpp",
                  "boost_asio.hpp", "piccolo/core/env.hpp", "piccolo/net_sim/world.hpp",
@@ -41,6 +42,9 @@ def compile_like(command: Command, *words: str) -> str:
 
 def check(commands: list[Command], directory: Path) -> str:
     read = files_read_by_each(commands)
+    passes = Passes(Path.cwd(), [COMPILER], [__file__])
+    markers = {each.file: passes.marker(each.file, each.arguments, read[each.file]) for each in commands if each.file in read}
+    commands = [each for each in commands if not (each.file in markers and markers[each.file].exists())]
     included = {command.file: large_headers(read.get(command.file, set())) for command in commands}
     common = [headers for headers, users in Counter(included.values()).items() if headers and users >= MIN_USERS]
     precompiled = {headers: directory / f"{number}.pch" for number, headers in enumerate(common)}
@@ -54,20 +58,13 @@ def check(commands: list[Command], directory: Path) -> str:
     def check_source(command: Command) -> str:
         usable = [file for headers, file in precompiled.items() if headers <= included[command.file]]
         words = ["-include-pch", str(max(usable, key=lambda file: file.stat().st_size))] if usable else []
-        return compile_like(command, *words, "-fsyntax-only", str(command.file))
+        findings = compile_like(command, *words, "-fsyntax-only", str(command.file))
+        if not findings and command.file in markers:
+            passes.record([markers[command.file]])
+        return findings
 
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         return "".join(pool.map(precompile, common)) or "".join(pool.map(check_source, commands))
-
-
-def changed_since(commit: str, commands: list[Command]) -> list[Command]:
-    listing = subprocess.run(["git", "ls-tree", "-r", "--object-only", commit], capture_output=True, text=True, check=False)
-    blobs = set(listing.stdout.split())
-
-    def blob_of(content: bytes) -> str:
-        return hashlib.sha1(b"blob %d\0" % len(content) + content).hexdigest()
-
-    return [command for command in commands if blob_of(command.file.read_bytes()) not in blobs]
 
 
 def main() -> int:
@@ -79,9 +76,9 @@ def main() -> int:
     if not by_file:
         sys.exit(f"each_source.py: {build} compiles no source of these directories")
     commands = list(by_file.values())
-    if commit := os.environ.get("CHECKED_COMMIT"):
-        commands = changed_since(commit, commands)
-        print(f"each_source.py: {len(by_file) - len(commands)} sources are left out, because they are as in {commit}")
+    if (release := os.environ.get("SINCE")) and (changed := changed_since(Path.cwd(), release)) is not None:
+        commands = [command for command in commands if str(command.file.relative_to(Path.cwd())) in changed]
+        print(f"each_source.py: {len(by_file) - len(commands)} sources are left out, because they are as in {release}")
     with tempfile.TemporaryDirectory() as scratch:
         findings = check(commands, Path(scratch)) if commands else ""
     print(f"{findings}each_source.py: {'FAILED' if findings else 'no findings'} ({len(commands)} sources)")

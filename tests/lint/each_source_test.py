@@ -26,10 +26,10 @@ class EachSource(unittest.TestCase):
             entries.append({"directory": f"{root}/build", "file": str(file), "command": command})
         (root / "build/compile_commands.json").write_text(json.dumps(entries))
         command = [sys.executable, Path(__file__).resolve().with_name("each_source.py"), "build", "core"]
-        environment = dict(os.environ)
+        environment = os.environ | {"XDG_CACHE_HOME": f"{root}/build"}
         if checked:
             script = f"git init -q && git add {' '.join(checked)} && git write-tree"
-            environment["CHECKED_COMMIT"] = subprocess.check_output(["sh", "-c", script], cwd=root, text=True).strip()
+            environment["SINCE"] = subprocess.check_output(["sh", "-c", script], cwd=root, text=True).strip()
         return subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True, check=False)
 
     def test_complete_sources_pass(self):

@@ -41,6 +41,7 @@ class Linters(unittest.TestCase):
 
     def lint(self, exit_code, *arguments, env=None):
         command = [sys.executable, ROOT / "tests/lint/linters.py", "--root", self.root, "build", *arguments]
+        env = (env or os.environ) | {"XDG_CACHE_HOME": str(self.root.parent / "cache")}
         done = subprocess.run(command, cwd=self.root, env=env, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, exit_code, done.stdout + done.stderr)
         return done.stdout + done.stderr
@@ -109,6 +110,42 @@ class Linters(unittest.TestCase):
         output = self.lint(1, "--tidied", "core sim")
         self.assertIn("/unused.hpp:1:", output)
         self.assertNotIn("/used.hpp", output)
+
+    def commit(self, files):
+        self.write(files | {".gitignore": "build\n"})
+        script = "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm x"
+        return subprocess.check_output(["sh", "-c", f"{script} && git rev-parse HEAD"], cwd=self.root, text=True).strip()
+
+    def test_only_clang_tidy_leaves_out_what_a_release_had(self):
+        release = self.commit({"tests/old.cpp": BAD_CXX, "tests/old_test.py": "import os\n"})
+        self.commit({"tests/committed.cpp": BAD_CXX.replace("null", "first")})
+        self.write({"tests/untracked.cpp": BAD_CXX.replace("null", "second")})
+        output = self.lint(1, "--since", release)
+        for name in ("old_test.py", "committed.cpp", "untracked.cpp"):
+            self.assertIn(f"{name}:1:", output)
+        self.assertNotIn("old.cpp", output)
+        self.assertIn("old.cpp:1:", self.lint(1, "--since", "0" * 40))
+        self.write({"tests/.clang-tidy": (ROOT / "tests/.clang-tidy").read_text() + "\n"})
+        self.assertIn("old.cpp:1:", self.lint(1, "--since", release))
+
+    def test_a_pass_counts_until_the_file_or_one_of_its_headers_changes(self):
+        self.write({"tests/user.cpp": '#include "type.hpp"\nType value() { return 0; }\n', "tests/type.hpp": "using Type = int;\n"})
+        self.assertIn("1 files checked, 0 passed before", self.lint(0, "tests/user.cpp"))
+        self.assertIn("0 files checked, 1 passed before", self.lint(0, "tests/user.cpp"))
+        self.write({"tests/type.hpp": "using Type = int*;\n"})
+        for _ in range(2):
+            self.assertRegex(self.lint(1, "tests/user.cpp"), "user.cpp:2:.*modernize-use-nullptr")
+
+    def test_files_beyond_the_time_are_listed_and_get_no_pass(self):
+        self.write({"tests/late.cpp": BAD_CXX})
+        self.assertIn("skipped by clang-tidy: tests/late.cpp", self.lint(0, "--cpu-minutes", "0"))
+        self.lint(1)
+
+    def test_the_newest_changes_come_first(self):
+        release = self.commit({"tests/a.cpp": "", "tests/b.cpp": "", "tests/c.cpp": ""})
+        for name in "bac":  # the macro gives each a run of its own
+            self.commit({f"tests/{name}.cpp": "#define ALONE\n" + BAD_CXX})
+        self.assertRegex(self.lint(1, "--since", release), "(?s)/c.cpp:2:.*/a.cpp:2:.*/b.cpp:2:")
 
     def test_an_invalid_configuration_fails(self):
         self.write({"tests/.clang-tidy": "Chekcs: '*'\n", "tests/new.cpp": ""})
