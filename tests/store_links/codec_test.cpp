@@ -203,9 +203,9 @@ TEST_CASE("codec: an introduction can be read by all versions") {
   // A later version adds something.
   CHECK(decode<Introduction>(bytes + "more")->hello == hello);
   // One that is too new has another content.
-  const auto later = decode<Introduction>("piccolo\0\x08\0\x09\0???"s);
+  const auto later = decode<Introduction>("piccolo\0\x09\0\x0a\0???"s);
   REQUIRE(later);
-  CHECK(later->versions == ProtocolVersions{8, 9});
+  CHECK(later->versions == ProtocolVersions{9, 10});
   CHECK_FALSE(later->versions.overlap(ProtocolVersions()));
 
   CHECK_FALSE(decode<Introduction>("*1\r\n$4\r\nPING\r\n"));

@@ -174,7 +174,7 @@ TEST_CASE("versions: a node that is too old cannot join") {
   restart_as(store, 2, first_release);
   store.run_for(3s);
   CHECK(store.info_number(2, "last_index") == 0);
-  CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 5;"));
+  CHECK(store.ask(0, {"INFO"}).contains("state=knows only data version 1 but the store uses 6;"));
   CHECK(store.logs[2].contains("upgrade this member"));
   restart_as(store, 2, store::ProtocolVersions());
   store.run_for(2s);
