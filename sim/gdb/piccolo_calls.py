@@ -1,8 +1,8 @@
 """Runs a function of the stopped simulator, without gdb's own way of calling functions.
 
 After such a call, gdb 13 cannot restore the registers of a processor with AMX, because it does not know the size of their state.
-This module runs inside gdb, which is the tracer of the simulator, so it can use ptrace itself. It restores the thread exactly, and
-gdb never notices that it has run.
+This module runs inside gdb, which is the tracer of the simulator, so it can use ptrace itself. It restores the thread exactly,
+and gdb never notices that it has run.
 """
 
 import ctypes

@@ -16,7 +16,8 @@ HELLO = b"piccolo-rpc\1"
 REQUEST, REPLY, ERROR, CANCEL, HEARTBEAT, GOODBYE, OPEN, DATA, END, CREDIT = range(1, 11)
 METRICS = ['reloads_total{why="a \\"signal\\""} 1', "# TYPE reloads_total counter", "# TYPE is_up gauge", "is_up 1",
            "job_seconds_count 3", 'job_seconds_bucket{le="+Inf"} 3', "rpc_server_connections 1", "rpc_server_open_streams 1",
-           "rpc_server_open_requests 0", 'rpc_server_calls_total{request="Who"} 1', 'rpc_server_sent_messages_total{request="Count"} 3']
+           "rpc_server_open_requests 0", 'rpc_server_calls_total{request="Who"} 1',
+           'rpc_server_sent_messages_total{request="Count"} 3']
 
 
 def frame(kind, number, rest=""):

@@ -64,12 +64,13 @@ def variants(cursor: Cursor, name: str) -> Iterator[tuple[str, str]]:
 
 
 def defaults(cursor: Cursor, name: str) -> Iterator[tuple[str, str]]:
-    """Each constant, public field and public method with default arguments, with its type and its values, and the name of that."""
+    """Each constant, public field and public method with default arguments, by name, with its type and its values."""
     if cursor.kind in _WITH_MEMBERS:
         for member in cursor.get_children():
             if member.access_specifier == AccessSpecifier.PUBLIC:
                 yield from defaults(member, f"{name}::{member.spelling}")
     elif cursor.kind in (CursorKind.FIELD_DECL, CursorKind.VAR_DECL):
         yield name, _printed(cursor)
-    elif cursor.kind in (CursorKind.CXX_METHOD, CursorKind.CONSTRUCTOR) and " = " in (text := _printed(cursor)).rpartition(")")[0]:
-        yield name, text
+    elif cursor.kind in (CursorKind.CXX_METHOD, CursorKind.CONSTRUCTOR):
+        if " = " in (text := _printed(cursor)).rpartition(")")[0]:
+            yield name, text

@@ -36,8 +36,9 @@ def extract(commit: str, directory: Path) -> Path:
 def build(tests: Path, directories: list[str], prefix: Path, tree: Path) -> bool:
     launcher = ["-DCMAKE_CXX_COMPILER_LAUNCHER=" + ";".join(["bash", str(ROOT / "cmake/cached_compile"), ccache, str(ROOT)])
                 for ccache in filter(None, [shutil.which("ccache")])]
-    configure = ["cmake", "-S", str(HERE / "release_tests"), "-B", str(tree), "-GNinja", f"-Dpiccolo_ROOT={prefix}", f"-DTESTS={tests}",
-                 f"-DDIRECTORIES={';'.join(directories)}", "-DPython3_EXECUTABLE=/usr/bin/python3", "--log-level=WARNING", *launcher]
+    configure = ["cmake", "-S", str(HERE / "release_tests"), "-B", str(tree), "-GNinja", f"-Dpiccolo_ROOT={prefix}",
+                 f"-DTESTS={tests}", f"-DDIRECTORIES={';'.join(directories)}", "-DPython3_EXECUTABLE=/usr/bin/python3",
+                 "--log-level=WARNING", *launcher]
     compile_all = ["cmake", "--build", str(tree), "--parallel", str(len(os.sched_getaffinity(0))), "--", "-k", "0"]
     return all(subprocess.run(command, check=False).returncode == 0 for command in (configure, compile_all))
 

@@ -48,7 +48,7 @@ class LongRun(unittest.TestCase):
 
     def test_a_pass_only_counts_for_the_same_files(self):
         self.expect(0, "abc")
-        self.write("docs/page.md", "only one test follows pages")
+        self.write("notes/page.md", "only one test follows pages")
         self.expect(0, "b")
         self.write("new.cpp", "")
         self.assertIn("files have changed since", self.expect(1, "", "--table"))

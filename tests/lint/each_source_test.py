@@ -42,7 +42,7 @@ class EachSource(unittest.TestCase):
         self.assertIn("core/3.cpp:1:1: error:", done.stdout)
 
     def test_only_changed_sources_are_checked_again(self):
-        self.assertIn("FAILED (1 sources)", self.check(USE, ["core/0.cpp"]).stdout)
+        self.assertIn("FAILED (1 sources)", self.check(USE, ["core/[012].cpp"]).stdout)
 
 
 if __name__ == "__main__":

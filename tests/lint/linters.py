@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs clang-tidy, flake8, mypy, shellcheck and ESLint on all files that are not in tests/lint/exempt.txt.
 
-clang-tidy is slow, so it leaves out what has passed with the same content (passes.py), and --since and --cpu-minutes can limit it.
+clang-tidy is slow, so it leaves out what has passed with the same content (passes.py).
+The options --since and --cpu-minutes can limit it further.
 Findings: exit code 1. Usage errors, a missing linter or a changed exempt list: 2.
 """
 
@@ -130,7 +131,8 @@ class Tidy:
 
     def summary(self) -> str:
         text = "".join(f"skipped by clang-tidy: {file.relative_to(self._root)}\n" for file in sorted(self._skipped))
-        text += f"clang-tidy: {self._checked - len(self._skipped)} files checked, {self._cached} passed before with the same content"
+        checked = self._checked - len(self._skipped)
+        text += f"clang-tidy: {checked} files checked, {self._cached} passed before with the same content"
         if self._skipped:
             text += f", {len(self._skipped)} skipped for lack of time; run it again, or run `./dev test-long lint`"
         return text

@@ -113,7 +113,8 @@ class Linters(unittest.TestCase):
 
     def commit(self, files):
         self.write(files | {".gitignore": "build\n"})
-        script = "git init -q && git add -A && git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm x"
+        settings = "-c user.name=test -c user.email=test@example.com -c commit.gpgsign=false"
+        script = f"git init -q && git add -A && git {settings} commit -qm x"
         return subprocess.check_output(["sh", "-c", f"{script} && git rev-parse HEAD"], cwd=self.root, text=True).strip()
 
     def test_only_clang_tidy_leaves_out_what_a_release_had(self):
@@ -129,7 +130,8 @@ class Linters(unittest.TestCase):
         self.assertIn("old.cpp:1:", self.lint(1, "--since", release))
 
     def test_a_pass_counts_until_the_file_or_one_of_its_headers_changes(self):
-        self.write({"tests/user.cpp": '#include "type.hpp"\nType value() { return 0; }\n', "tests/type.hpp": "using Type = int;\n"})
+        self.write({"tests/user.cpp": '#include "type.hpp"\nType value() { return 0; }\n',
+                    "tests/type.hpp": "using Type = int;\n"})
         self.assertIn("1 files checked, 0 passed before", self.lint(0, "tests/user.cpp"))
         self.assertIn("0 files checked, 1 passed before", self.lint(0, "tests/user.cpp"))
         self.write({"tests/type.hpp": "using Type = int*;\n"})

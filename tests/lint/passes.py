@@ -18,7 +18,9 @@ def _digest_of_file(file: Path) -> str:
 
 
 class Passes:
-    """`programs` and `scripts` make up the checker. Paths below `root` count as relative ones, so that clones share their passes."""
+    """`programs` and `scripts` make up the checker.
+
+    Paths below `root` count as relative ones, so that clones share their passes."""
 
     def __init__(self, root: Path, programs: Iterable[str], scripts: Iterable[str]) -> None:
         self._root = root

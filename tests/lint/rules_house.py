@@ -65,6 +65,7 @@ _ALLOWED = [
     ("core/*", {"det-float"}, "the runtime does not use it for decisions"),
     ("sim/src/trace/traffic/words.cpp", {"det-float"}, "it only prints the numbers of other programs"),
     ("sim/src/trace/export/perfetto.cpp", {"det-float"}, "the format has times in microseconds, with decimals"),
+    ("service/asio/src/blocking_calls.cpp", {"det-thread"}, "waits for real descriptors, which a simulation refuses"),
     ("sim/include/piccolo/sim/campaign.hpp", {"det-thread"}, "a flag that ends the campaign early"),
     ("sim/include/piccolo/sim/detail/decision.hpp", {"det-thread"}, "a flag that ends the search early"),
     ("sim/include/piccolo/sim/detail/shrink.hpp", {"det-thread"}, "a flag that ends the search early"),
