@@ -15,7 +15,7 @@ namespace piccolo::programs {
 
 const MeasuredTests& ProgramsExtension::measure(const sim::WorldDescription& world,
                                                 const sim::Scenario& scenario,
-                                                Duration patience) const {
+                                                const sim::RunLimit& limit) const {
   if (measured_ && measured_->first == scenario.programs) return measured_->second;
   const bool has_test =
       std::ranges::any_of(scenario.programs.clients, &sim::ProgramSection::must_succeed);
@@ -25,16 +25,18 @@ const MeasuredTests& ProgramsExtension::measure(const sim::WorldDescription& wor
     build_programs(sim, std::nullopt, each);
   };
   return measured_
-      .emplace(scenario.programs, measure_tests(world, scenario, variants, patience, build_variant))
+      .emplace(scenario.programs, measure_tests(world, scenario, variants, limit, build_variant))
       .second;
 }
 
-// A repro file has the timeout of its campaign.
-std::string ProgramsExtension::measure_deadlines(sim::ChosenWorld& chosen,
-                                                 Duration patience) const {
+std::string ProgramsExtension::complete_scenario(sim::ChosenWorld& chosen,
+                                                 const sim::RunLimit& limit) const {
   sim::Scenario& scenario = chosen.scenario;
-  if (scenario.recovery_timeout || scenario.repro || is_stress_test(scenario)) return {};
-  const Duration timeout = measure(*chosen.world, scenario, patience).recovery_timeout();
+  if (is_stress_test(scenario)) return {};
+  if (may_be_paced(scenario)) scenario.measured_pass = measure(*chosen.world, scenario, limit).pass;
+  // A repro file has the timeout of its campaign.
+  if (scenario.recovery_timeout || scenario.repro) return {};
+  const Duration timeout = measure(*chosen.world, scenario, limit).recovery_timeout();
   if (timeout > default_recovery_timeout) scenario.recovery_timeout = timeout;
   return " --recovery-timeout " + format_duration(timeout);
 }
@@ -48,6 +50,15 @@ sim::RunPolicy ProgramsExtension::policy() const {
 void ProgramsExtension::fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const {
   FileExtension::fit_policy(scenario, to);
   if (is_stress_test(scenario)) to.kind = sim::WorldKind::stress_test;
+  const sim::Programs& programs = scenario.programs;
+  const std::vector<std::string> of_final =
+      programs.final.on.empty() ? std::vector<std::string>() : programs.hosts_of(programs.final);
+  for (const sim::ProgramSection& node : programs.nodes) {
+    to.forbids_exits |= !node.may_exit;
+    if (node.may_lose == 0) continue;
+    to.losable.push_back({node.numbered_names(), node.may_lose});
+    if (!of_final.empty()) std::erase(to.losable.back().hosts, of_final.front());
+  }
 }
 
 void ProgramsExtension::test_checks(const sim::WorldDescription& world,
@@ -57,7 +68,7 @@ void ProgramsExtension::test_checks(const sim::WorldDescription& world,
   run_tests_undisturbed(world, scenario, options, totals);
   // The seeds need not have chosen each test command.
   if (count_test_variants(world, scenario) > 0) {
-    if (const auto& failure = measure(world, scenario, options.seed_patience).failure) {
+    if (const auto& failure = measure(world, scenario, {options.seed_patience}).failure) {
       totals.requirements.push_back(
           {fmt::format("when each test command runs once without faults, `{}` fails: {}",
                        failure->invariant, failure->headline()),

@@ -16,6 +16,7 @@
 #include "health/certificate_dates.hpp"
 #include "health/client_errors.hpp"
 #include "health/dropped_requests.hpp"
+#include "health/own_exits.hpp"
 #include "health/program_errors.hpp"
 #include "health/unanswered_requests.hpp"
 #include "health/working_clients.hpp"
@@ -84,7 +85,8 @@ class Builder {
     auto& set_up = sim_.keep<SetUp>(sim_, processes_, states_, setup_timeout_);
     if (composer_ != nullptr) set_up.when_done([composer = composer_] { composer->begin(); });
     if (test_variant_) {
-      sim_.keep<FirstAttempts>(sim_, add_judges(all));
+      const HealthFacts& facts = add_judges(all);
+      sim_.keep<FirstAttempts>(sim_, facts, client_errors_->cases().passes());
       return;
     }
     auto& recovery = sim_.keep<Recovery>(sim_, processes_, states_, checks_, recovery_timeout_);
@@ -106,6 +108,7 @@ class Builder {
       sim_.keep<DroppedRequests>(sim_, facts);
     client_errors_.emplace(sim_, facts, checks_);
     clients_.emplace(sim_, facts, checks_);
+    sim_.keep<OwnExits>(sim_, facts, checks_);
     sim_.keep<QuietPeriods>(sim_);
     sim_.facts().explain_timeout = [&world = sim_.world(), &facts] {
       return unanswered_requests(world, facts);

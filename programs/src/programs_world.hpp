@@ -18,7 +18,8 @@ class ProgramsExtension : public FileExtension {
  public:
   sim::RunPolicy policy() const override;
   void fit_policy(const sim::Scenario& scenario, sim::RunPolicy& to) const override;
-  std::string measure_deadlines(sim::ChosenWorld& chosen, Duration patience) const override;
+  std::string complete_scenario(sim::ChosenWorld& chosen,
+                                const sim::RunLimit& limit) const override;
   void test_checks(const sim::WorldDescription& world, const sim::Scenario& scenario,
                    const sim::CampaignOptions& options, sim::RunTotals& totals) const override;
   std::string explain_failures(const sim::WorldDescription& world, const sim::Scenario& scenario,
@@ -26,7 +27,7 @@ class ProgramsExtension : public FileExtension {
 
  private:
   const MeasuredTests& measure(const sim::WorldDescription& world, const sim::Scenario& scenario,
-                               Duration patience) const;
+                               const sim::RunLimit& limit) const;
 
   // A command can ask several times.
   mutable std::optional<std::pair<sim::Programs, MeasuredTests>> measured_;

@@ -1,6 +1,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "output/case_times.hpp"
 #include "output/failed_cases.hpp"
 #include "piccolo/config/printable.hpp"
 #include "property.hpp"
@@ -78,6 +79,42 @@ TEST_CASE("junit: any body gives a message of one line") {
     for (const FailedCase& each : failed_cases(file.value()))
       RC_ASSERT(!has_control_characters(message_pattern(each.message)));
   });
+}
+
+TEST_CASE("junit: the time of a case can be written in any locale") {
+  using namespace std::chrono_literals;
+  const auto time_of = [](const std::string& text) {
+    return parse_junit("<testsuite><testcase time='" + text + "'/></testsuite>")
+        .value()
+        .cases.at(0)
+        .time;
+  };
+  CHECK(time_of("0.25") == 250ms);
+  CHECK(time_of("0,25") == 250ms);
+  CHECK(time_of("1,234.5") == 1'234'500ms);
+  CHECK(time_of("1e-05") == 10us);
+  for (const char* const wrong : {"", "soon", "-1", "nan", "inf", "1e300"})
+    CHECK(time_of(wrong) == 0s);
+}
+
+TEST_CASE("junit: cases are placed over the traffic of their pass, unless they ran in parallel") {
+  using namespace std::chrono_literals;
+  const std::vector<JunitFile::Case> cases = innermost_cases(
+      {.cases = {{"TestA/one", "", 1s}, {"TestA/two", "", 3s}, {"TestA", "", 4s}}, .failures = {}});
+  REQUIRE(cases.size() == 2);
+  const auto starts = [&cases](Duration end, Duration first_use, Duration last_use) {
+    const auto spans = place_cases(cases, {TimePoint(), TimePoint(end)},
+                                   {TimePoint(first_use), TimePoint(last_use)});
+    std::vector<Duration> times;
+    for (const TimeSpan& each : spans.value_or(std::vector<TimeSpan>()))
+      times.push_back(each.from.time_since_epoch());
+    return times;
+  };
+  using Times = std::vector<Duration>;
+  CHECK(starts(10s, 2s, 6s) == Times{2s, 3s});
+  CHECK(starts(10s, 2s, 8s) == Times{2500ms, 4500ms});  // hooks have used the rest
+  CHECK(starts(10s, 9s, 10s) == Times{6s, 7s});         // only the last case has made requests
+  CHECK(starts(3s, 0s, 3s).empty());
 }
 
 TEST_CASE("messages that only differ in ids are one, but not those with another status") {

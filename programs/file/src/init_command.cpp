@@ -48,6 +48,8 @@ ready = "redis-cli -e PING"       # until it exits with 0, before and after the 
 # leader = "became leader"        # faults are aimed at the node that printed this last
 # never_prints = "panic|corrupt"  # a line that fails the seed
 # may_panic = false               # a panic fails the seed even after a fault
+# may_exit = false                # so does any exit that Piccolo has not caused
+# may_lose = 1                    # with `count`: it must work while one host stays down
 # env = { LOG_LEVEL = "info" }
 
 [client.writer]                   # runs during the faults, and is restarted when it exits
@@ -115,6 +117,8 @@ kinds = "deploys,network,stalls,kills,power,clocks,disks"
 # durable = true                  # with trusted: it also gets clean restarts
 # drains = true                   # at a clean stop, it answers the requests that it has read
 # never_prints = "panic|corrupt"  # a line that fails the seed
+# may_exit = false                # an exit that Piccolo has not caused fails the seed
+# may_lose = 1                    # the system must work while one of its hosts stays down
 # count = 0                       # leaves the service out
 # image = ""                      # no image: `run` starts a program of this machine
 # run = "./server --port 80"

@@ -159,6 +159,10 @@ void HostCountValue::read(const KeyInput& input, std::uint32_t& count) {
   input.value.integer(count, 1, program_hosts_max);
 }
 
+void LostHostsValue::read(const KeyInput& input, std::uint32_t& count) {
+  input.value.integer(count, 0, program_hosts_max);
+}
+
 void SizeValue::read(const KeyInput& input, std::optional<std::uint64_t>& bytes) {
   constexpr std::uint64_t smallest = 1'000'000;
   constexpr std::uint64_t largest = std::uint64_t{1} << 40U;

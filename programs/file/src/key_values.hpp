@@ -89,6 +89,12 @@ struct HostCountValue {
   static std::string text(std::uint32_t count) { return std::to_string(count); }
 };
 
+struct LostHostsValue {
+  static constexpr std::string_view valid = "0 to 64";
+  static void read(const KeyInput& input, std::uint32_t& count);
+  static std::string text(std::uint32_t count) { return std::to_string(count); }
+};
+
 struct SizeValue {
   static constexpr std::string_view valid = "a size from 1MB to 1024GiB";
   static void read(const KeyInput& input, std::optional<std::uint64_t>& bytes);

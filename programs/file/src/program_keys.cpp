@@ -68,6 +68,10 @@ constexpr std::array of_nodes_and_clients{
         "number of hosts, called NAME1, NAME2 and so on; 0 leaves a Compose service out"),
     key<EnvironmentValue, &Section::environment>(
         "env", R"({ PORT = "80" })", "", "additional environment variables of its commands"),
+    key<FlagValue, &Section::may_exit>(
+        "may_exit", "false", "true",
+        "if false, the seed fails when a node exits by itself, or a client does so with an error "
+        "or an open request"),
     key<FlagValue, &Section::may_abort>("may_abort", "true", "false",
                                         "treat SIGABRT as an error exit, not as a crash"),
     key<FlagValue, &Section::children_may_crash>(
@@ -161,6 +165,9 @@ constexpr auto of_nodes = with_shared_keys(std::array{
     key<FlagValue, &Section::may_panic>(
         "may_panic", "false", "true",
         "a panic or an uncaught exception after a fault is listed, but is no failure"),
+    key<LostHostsValue, &Section::may_lose>(
+        "may_lose", "1", "0",
+        "the system must keep working while this many of its hosts stay down"),
     key<FlagValue, &Section::stress>(
         "stress", "true", "false",
         "the only program is a test, which runs once under each schedule and must exit with 0"),

@@ -61,6 +61,7 @@ FoundProblem check_keys(const ProgramSection& section) {
                    {{"image", static_cast<bool>(section.container.image)},
                     {"volumes", !section.mounts.empty()},
                     {"address", !section.address.empty()},
+                    {"may_lose", section.may_lose > 0},
                     {"stateless", section.stateless}},
                    "belongs to a host; move it to the node that `on` names");
   }
@@ -68,6 +69,22 @@ FoundProblem check_keys(const ProgramSection& section) {
     found = forbid(
         section, {{"outages", section.outages.has_value()}, {"results", !section.results.empty()}},
         "is for a test; add `must_succeed = true`, or remove this key");
+  }
+  if (!found && section.must_succeed) {
+    found =
+        forbid(section, {{"may_exit", !section.may_exit}},
+               "cannot be false with `must_succeed`, which lets a fault excuse an error; remove "
+               "one of the two");
+  }
+  if (!found && section.stress) {
+    found = forbid(section, {{"may_exit", !section.may_exit}, {"may_lose", section.may_lose > 0}},
+                   "does not apply to a test that runs once; remove this key or `stress`");
+  }
+  if (const std::uint32_t hosts = std::max(section.count, 1U); !found && section.may_lose > hosts) {
+    found =
+        forbid(section, {{"may_lose", true}},
+               fmt::format("is {}, but the section has only {} host{}; lower it, or raise `count`",
+                           section.may_lose, hosts, hosts == 1 ? "" : "s"));
   }
   if (!found && section.job) {
     found = forbid(section,
@@ -77,6 +94,8 @@ FoundProblem check_keys(const ProgramSection& section) {
                     {"actions", !section.actions.empty()},
                     {"leader", section.leader.has_value()},
                     {"drains", section.drains},
+                    {"may_exit", !section.may_exit},
+                    {"may_lose", section.may_lose > 0},
                     {"stress", section.stress}},
                    "does not apply to a job, which runs once; remove this key or `job`");
   }

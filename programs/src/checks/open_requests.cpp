@@ -7,6 +7,7 @@
 
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario.hpp"
+#include "run/run_facts.hpp"
 
 namespace piccolo::programs {
 
@@ -93,6 +94,34 @@ void OpenRequests::report_hang(ProcessId process,
             "its client; remove that timeout to see whether it hangs, or print `@end` after it",
             one_line(key.first), format_duration(calm)),
         [] { return false; });
+  }
+}
+
+// Node.js exits with 0 when a lost promise leaves it nothing to wait for.
+void OpenRequests::report_abandoned(ProcessId process, const std::string& section, bool is_failure,
+                                    bool can_forbid) {
+  sim::Simulation& simulation = judge_.simulation;
+  for (const auto& [key, begun] : dropped_) {
+    if (begun.process != process) continue;
+    const auto& [name, id] = key;
+    if (is_failure) {
+      judge_.evaluated("@begin " + name, begun, true);
+      judge_.fail(
+          name,
+          fmt::format("{}, which {} began {}, is abandoned: its client has exited with 0{}",
+                      Judge::shown(id), judge_.who(process), Judge::when(begun), judge_.caveat()),
+          {}, Judge::is_distinctive(id) ? id : "");
+      continue;
+    }
+    std::string pattern = fmt::format("{} abandons {}", section, one_line(name));
+    if (!abandoned_.insert(pattern).second) continue;
+    simulation.facts().warn(
+        {.text = fmt::format("{} abandoned the request {} of `@begin {}`, and exited with 0; "
+                             "`may_exit = false`{} makes this a failure",
+                             judge_.who(process), Judge::shown(id), one_line(name),
+                             can_forbid ? "" : " in place of `must_succeed`"),
+         .seed = simulation.world().seed(),
+         .pattern = std::move(pattern)});
   }
 }
 

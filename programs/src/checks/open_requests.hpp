@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -25,6 +26,10 @@ class OpenRequests final : public Check {
   // Call it after that, if a timeout has ended the program. Fails the run if a request was open,
   // unless it is excused for the time since its beginning.
   void report_hang(ProcessId process, const std::function<bool(TimePoint)>& is_excused) const;
+  // Call it after `program_ended`, if the program has exited with 0. If a request was open, this
+  // fails the run, or warns. `can_forbid`: the section can have `may_exit = false`.
+  void report_abandoned(ProcessId process, const std::string& section, bool is_failure,
+                        bool can_forbid);
   // Whether the recovery must wait for a request.
   bool is_waiting() const noexcept { return awaited_ > 0; }
   bool has_open(ProcessId process) const {
@@ -47,6 +52,7 @@ class OpenRequests final : public Check {
   std::map<Key, LineOrigin> dropped_;       // by the last program that has ended
   std::map<std::string, bool> has_ended_;   // by NAME: whether some request has
   std::map<std::string, bool> has_lasted_;  // and whether one of these took any time
+  std::set<std::string> abandoned_;         // the patterns of their warnings
   std::uint64_t awaited_ = 0;
   std::function<void()> when_all_ended_;
 };

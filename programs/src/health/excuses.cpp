@@ -24,13 +24,14 @@ bool touches(const BegunFault& fault, HostPair link) {
 }
 
 // The other kinds can matter before any packet or call has met them, as a crash does.
-bool acts_when_observed(FaultKind kind) {
+bool acts_when_observed(const BegunFault& fault) {
   using enum FaultKind;
+  if (fault.kind == port_taken && fault.process) return false;  // this form also kills the node
   constexpr std::array kinds{refuse,     delay,      hup,       partition,  loss,
                              duplicate,  hold,       throttle,  swizzle,    port_taken,
                              short_io,   names,      filter,    disk_error, ignored_sync,
                              read_error, torn_write, dead_flow, reorder};
-  return std::ranges::count(kinds, kind) > 0;
+  return std::ranges::count(kinds, fault.kind) > 0;
 }
 
 bool was_observed(const BegunFault& fault) {
@@ -58,7 +59,7 @@ Excuses::Excuses(sim::Simulation& simulation, const RunProcesses& processes,
 Excuses::Faults Excuses::effective() const {
   Faults faults;
   std::ranges::copy_if(begun_, std::back_inserter(faults), [](const BegunFault& each) {
-    return each.kind != FaultKind::action && (!acts_when_observed(each.kind) || was_observed(each));
+    return each.kind != FaultKind::action && (!acts_when_observed(each) || was_observed(each));
   });
   return faults;
 }

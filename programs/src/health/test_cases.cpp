@@ -4,9 +4,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <set>
 
 #include "checks/fail_line.hpp"
+#include "output/line_patterns.hpp"
 #include "piccolo/config/printable.hpp"
+#include "run/case_counts.hpp"
+#include "scenario/toml_writer.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
@@ -31,6 +35,20 @@ const Pattern* outage_in(std::string_view message, const std::vector<Pattern>& o
   const auto found =
       std::ranges::find_if(outages, [message](const Pattern& each) { return each.is_in(message); });
   return found == outages.end() ? nullptr : &*found;
+}
+
+std::string detail_of_case(const FailedCase& failed) {
+  return failed.message.empty() ? "it failed without a message"
+                                : sim::cut_line(failed.message, 1000);
+}
+
+std::string short_message(const FailedCase& failed) {
+  return failed.message.empty() ? "no message" : sim::cut_line(failed.message, 200);
+}
+
+// A literal string needs no second level of backslashes.
+std::string as_toml_pattern(const std::string& pattern) {
+  return pattern.contains('\'') ? sim::toml_string(pattern) : "'" + pattern + "'";
 }
 
 }  // namespace
@@ -60,15 +78,15 @@ bool TestCases::take_results(ProcessId process, const std::string& content, int 
 }
 
 std::expected<std::vector<FailedCase>, std::string> TestCases::read_cases(
-    const RunProcesses::Client& client, int code) {
-  const auto [is_absent, parsed] = std::exchange(files_[client.run], {});
+    const RunProcesses::Client& client, const File& file, int code) {
+  const auto& [is_absent, parsed] = file;
   std::vector<FailedCase> failed;
   if (!client.keys->results.empty() && (!is_absent || code == 0)) {
     if (!parsed) return std::unexpected(parsed.error());
-    cases_[client.section] += parsed->cases;
+    const std::uint64_t count = parsed->cases.size();
+    cases_[client.section] += count;
     if (client.keys->outages)
-      simulation_.evaluated("cases of " + client.section, parsed->cases,
-                            simulation_.healed() ? 0 : parsed->cases);
+      simulation_.evaluated("cases of " + client.section, count, simulation_.healed() ? 0 : count);
     failed = failed_cases(*parsed);
   }
   if (failed.empty() && code != 0)
@@ -77,7 +95,8 @@ std::expected<std::vector<FailedCase>, std::string> TestCases::read_cases(
 }
 
 bool TestCases::judge(const RunProcesses::Client& client, int code) {
-  const auto cases = read_cases(client, code);
+  const File file = std::exchange(files_[client.run], {});
+  const auto cases = read_cases(client, file, code);
   if (!cases) {
     // A fault can have cut the runner off, or have hit its disk. The recovery still needs a valid
     // file.
@@ -100,7 +119,8 @@ bool TestCases::judge(const RunProcesses::Client& client, int code) {
     return true;
   }
   const auto& outages = client.keys->outages;
-  bool has_failed = false;
+  std::vector<FailedCase> excused;
+  std::vector<FailedCase> wrong;
   try {
     for (const FailedCase& each : *cases) {
       if (!outages) {
@@ -113,9 +133,10 @@ bool TestCases::judge(const RunProcesses::Client& client, int code) {
         list(client.section, each,
              fmt::format("matches `{}`", sim::cut_line(shown, pattern_shown_max)));
       } else {
-        fail(client, each);
-        has_failed = true;
+        wrong.push_back(each);
+        continue;
       }
+      excused.push_back(each);
     }
   } catch (const std::runtime_error& error) {
     simulation_.reject(fmt::format("{}: `outages`: {}", client.section, error.what()));
@@ -129,29 +150,61 @@ bool TestCases::judge(const RunProcesses::Client& client, int code) {
                                    client.section);
     });
   }
-  return has_failed;
+  if (!file.is_absent && file.parsed) passes_.add_cases(client, *file.parsed, excused);
+  if (wrong.empty()) return false;
+  std::erase_if(wrong, [&](const FailedCase& each) { return is_known(client, each); });
+  if (!wrong.empty() && !simulation_.world().failure()) fail(client, wrong);
+  return true;
 }
 
-void TestCases::fail(const RunProcesses::Client& client, const FailedCase& failed) {
-  const World& world = simulation_.world();
-  if (world.failure()) return;
-  const std::string& who = world.process_name(client.run);
-  const std::string invariant = failed.name.empty() ? who + " succeeds" : failed.name;
-  if (!failed.name.empty()) simulation_.group_by_name(invariant);
-  simulation_.facts().subjects[invariant] = client.run;
-  simulation_.violated(invariant, failed.message.empty() ? "it failed without a message"
-                                                         : sim::cut_line(failed.message, 1000));
-  if (!world.failure()) return;  // it is known
+std::string TestCases::invariant_of(const RunProcesses::Client& client,
+                                    const FailedCase& failed) const {
+  return failed.name.empty() ? simulation_.world().process_name(client.run) + " succeeds"
+                             : failed.name;
+}
 
+bool TestCases::is_known(const RunProcesses::Client& client, const FailedCase& failed) {
+  const std::string invariant = invariant_of(client, failed);
+  simulation_.facts().subjects[invariant] = client.run;
+  return simulation_.facts().is_known(invariant, detail_of_case(failed));
+}
+
+void TestCases::fail(const RunProcesses::Client& client, std::span<const FailedCase> failed) {
+  const FailedCase& first = failed.front();
+  if (!first.name.empty()) simulation_.group_by_name(first.name);
+  simulation_.violated(invariant_of(client, first), detail_of_case(first));
+  passes_.note_failure(client, first);
+  // A case can have several failures.
+  std::vector<FailedCase> distinct;
+  std::vector<sim::RunTotals::Case> counts;
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const FailedCase& each : failed) {
+    if (!seen.emplace(each.class_name, each.name).second) continue;
+    distinct.push_back(each);
+    if (each.name.empty()) continue;
+    counts.push_back({.client = client.section,
+                      .class_name = each.class_name,
+                      .name = each.name,
+                      .failed_runs = 1,
+                      .failure = {simulation_.world().seed(), short_message(each)}});
+  }
+  sim::add_cases(simulation_.facts().cases, counts);
+  explain(client, distinct);
+}
+
+void TestCases::explain(const RunProcesses::Client& client, std::span<const FailedCase> failed) {
+  constexpr std::size_t others_shown = 5;
+  const std::string& who = simulation_.world().process_name(client.run);
+  const std::string& name = failed.front().name;
   const auto add = [this](std::string line) {
     simulation_.hint([text = std::move(line)] { return text; });
   };
   const auto& exchanges = facts_.requests.of(client.run)->last_exchanges;
   if (!exchanges.empty())
     add(fmt::format("last requests of {}{}:", who,
-                    failed.name.empty() ? "" : ", which may be of later cases"));
+                    name.empty() ? "" : ", which may be of later cases"));
   for (const auto& [id, text] : exchanges) add("  " + text);
-  if (failed.name.empty() && !client.keys->results.empty())
+  if (name.empty() && !client.keys->results.empty())
     add(fmt::format("the message is the last line of {}, which has written no failed case to `{}`",
                     who, client.keys->results));
   if (client.keys->results.empty())
@@ -159,8 +212,16 @@ void TestCases::fail(const RunProcesses::Client& client, const FailedCase& faile
         fmt::format("the message is the last line of {}; if that only counts the failures, name "
                     "its JUnit file in `results`",
                     who));
+  const std::span<const FailedCase> others = failed.subspan(1);
+  for (const FailedCase& each : others.first(std::min(others.size(), others_shown)))
+    add(fmt::format("`{}` failed in the same pass: {}", each.name, short_message(each)));
+  if (others.size() > others_shown)
+    add(fmt::format("{} more cases failed in the same pass", others.size() - others_shown));
   add("the message is none of the `outages`; before you add a pattern, make sure that the test "
       "checks the status of each request");
+  if (!name.empty())
+    add(fmt::format("if the test is at fault, add {} to `known`; seeds then go on after it",
+                    as_toml_pattern(exact_pattern(name))));
 }
 
 void TestCases::list(const std::string& command, const FailedCase& failed,
@@ -173,8 +234,7 @@ void TestCases::list(const std::string& command, const FailedCase& failed,
   const auto place = std::ranges::lower_bound(lines, words, {}, &Line::words);
   if (lines.size() == per_run_max || (place != lines.end() && place->words == words)) return;
   std::string example =
-      fmt::format("{}: {}", failed.name.empty() ? command : failed.name,
-                  failed.message.empty() ? "no message" : sim::cut_line(failed.message, 200));
+      fmt::format("{}: {}", failed.name.empty() ? command : failed.name, short_message(failed));
   if (!reason.empty()) example += fmt::format(" ({})", reason);
   lines.insert(place, {std::move(words), 1, simulation_.world().seed(), std::move(example)});
 }

@@ -4,10 +4,12 @@
 // that were excused.
 
 #include <map>
+#include <span>
 #include <string>
 
 #include "health_facts.hpp"
 #include "output/failed_cases.hpp"
+#include "suite_passes.hpp"
 
 namespace piccolo::programs {
 
@@ -23,6 +25,7 @@ class TestCases {
   bool judge(const RunProcesses::Client& client, int code);
   // For the summary. `reason` can be empty.
   void list(const std::string& command, const FailedCase& failed, std::string_view reason);
+  const SuitePasses& passes() const noexcept { return passes_; }
 
  private:
   struct File {
@@ -31,11 +34,16 @@ class TestCases {
   };
 
   std::expected<std::vector<FailedCase>, std::string> read_cases(const RunProcesses::Client& client,
-                                                                 int code);
-  void fail(const RunProcesses::Client& client, const FailedCase& failed);
+                                                                 const File& file, int code);
+  bool is_known(const RunProcesses::Client& client, const FailedCase& failed);
+  // The first case fails the run.
+  void fail(const RunProcesses::Client& client, std::span<const FailedCase> failed);
+  void explain(const RunProcesses::Client& client, std::span<const FailedCase> failed);
+  std::string invariant_of(const RunProcesses::Client& client, const FailedCase& failed) const;
 
   sim::Simulation& simulation_;
   const HealthFacts& facts_;
+  SuitePasses passes_{simulation_, facts_};
   std::map<ProcessId, File> files_;
   std::map<std::string, std::uint64_t> cases_;  // that have run, by section
 };

@@ -127,7 +127,7 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
     if (each.message == "Failed" && !message.starts_with("panic: ") && child != names.end() &&
         child->starts_with(prefix))
       continue;
-    cases.push_back({each.name, std::move(message)});
+    cases.push_back({each.name, std::move(message), each.class_name});
   }
   return cases;
 }

@@ -10,6 +10,7 @@ namespace piccolo::programs {
 struct FailedCase {
   std::string name;     // empty if it stands for the whole command
   std::string message;  // one line
+  std::string class_name = {};
 };
 
 std::vector<FailedCase> failed_cases(const JunitFile& file);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <cstdint>
 #include <memory>
 
@@ -53,6 +54,17 @@ std::string attribute(const char** pairs, std::string_view name) {
     if (*pairs == name) return pairs[1];
   }
   return {};
+}
+
+// Seconds. Depending on the locale, Surefire writes "1,234.5" or "0,25".
+Duration time_of_case(std::string text) {
+  constexpr double seconds_max = 1e6;
+  if (text.contains('.')) std::erase(text, ',');
+  std::ranges::replace(text, ',', '.');
+  double seconds = 0;
+  std::from_chars(text.data(), text.data() + text.size(), seconds);
+  if (std::isnan(seconds) || seconds < 0 || seconds > seconds_max) return Duration(0);
+  return std::chrono::round<Duration>(std::chrono::duration<double>(seconds));
 }
 
 // Surefire and nextest keep the tries of a case that they have repeated, even if the last one
@@ -112,6 +124,7 @@ class JunitReader {
     if (element == "testcase") {
       name_ = sim::cut_line(without_blanks(attribute(pairs, "name")), name_max);
       class_name_ = sim::cut_line(attribute(pairs, "classname"), name_max);
+      time_ = time_of_case(attribute(pairs, "time"));
       is_skipped_ = attribute(pairs, "status") == "notrun";
       is_todo_ = false;
     } else if (element == "skipped") {
@@ -132,7 +145,7 @@ class JunitReader {
     failed_depth_ = std::min(failed_depth_, depth_);
     if (is_failure_element(element)) is_in_failure_ = false;
     if (element != "testcase") return;
-    if (!is_skipped_) ++file_.cases;
+    if (!is_skipped_) file_.cases.push_back({name_, class_name_, time_});
     name_.clear();
     class_name_.clear();
     is_todo_ = false;
@@ -167,6 +180,7 @@ class JunitReader {
   std::string refusal_;
   std::string name_;
   std::string class_name_;
+  Duration time_{0};
   int depth_ = 0;
   int failed_elements_ = 0;  // the cases and suites that contain a failure, without the root
   int failed_depth_ = 1;     // the open elements down to this depth are counted

@@ -2,12 +2,12 @@
 
 // Reads the JUnit XML of a test runner.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "piccolo/core/result.hpp"
+#include "piccolo/core/time.hpp"
 
 namespace piccolo::programs {
 
@@ -21,7 +21,13 @@ struct JunitFile {
     std::string body = {};
   };
 
-  std::uint64_t cases = 0;  // that were not skipped
+  struct Case {
+    std::string name;
+    std::string class_name;
+    Duration time{0};  // 0 if the file has no valid one
+  };
+
+  std::vector<Case> cases;  // that were not skipped
   std::vector<Failure> failures;
 };
 

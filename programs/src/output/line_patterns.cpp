@@ -50,4 +50,13 @@ void LinePatterns::program_printed(ProcessId process, std::string_view line) {
   }
 }
 
+std::string exact_pattern(std::string_view text) {
+  std::string pattern = "^";
+  for (const char c : text) {
+    if (std::string_view(R"(\^$.|?*+()[]{})").contains(c)) pattern += '\\';
+    pattern += c;
+  }
+  return pattern + "$";
+}
+
 }  // namespace piccolo::programs

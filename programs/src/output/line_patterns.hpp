@@ -27,4 +27,7 @@ class LinePatterns final : public Observer {
   bool has_role_ = false;
 };
 
+// A regular expression that only matches this text.
+std::string exact_pattern(std::string_view text);
+
 }  // namespace piccolo::programs

@@ -10,6 +10,7 @@
 #include "checks/check_table.hpp"
 #include "data_loss.hpp"
 #include "health/program_errors.hpp"
+#include "output/line_patterns.hpp"
 #include "search/run_seeds.hpp"
 
 namespace piccolo::programs {
@@ -21,15 +22,6 @@ struct StoredDataCheck {
   std::string pattern;  // for `known`, so that a run goes on to its other checks
   bool has_passed = false;
 };
-
-std::string exact_pattern(std::string_view invariant) {
-  std::string pattern = "^";
-  for (const char c : invariant) {
-    if (std::string_view(R"(\^$.|?*+()[]{})").contains(c)) pattern += '\\';
-    pattern += c;
-  }
-  return pattern + "$";
-}
 
 std::vector<StoredDataCheck> stored_data_checks(sim::RunTotals& totals,
                                                 const std::string& isolation) {
@@ -92,6 +84,8 @@ sim::CampaignResult run_without_faults(const sim::WorldDescription& world, sim::
                                        const sim::CampaignOptions& campaign, std::uint64_t index) {
   scenario.listed.emplace();
   scenario.repro.reset();
+  scenario.broken.clear();
+  scenario.heal = sim::Heal::all;
   sim::CampaignOptions options;
   options.fork = campaign.fork;
   options.time_budget = campaign.time_budget;

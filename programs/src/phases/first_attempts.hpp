@@ -1,17 +1,22 @@
 #pragma once
 
-// A run without faults, in which each test runs once. It tells how long the recovery must wait.
+// A run without faults, in which each test runs once. It tells how long the recovery must wait, and
+// which requests paced seeds can place their faults at.
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 
+#include "command/command_extension.hpp"
+#include "faults/suite_pass.hpp"
 #include "piccolo/sim/run_result.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/world_description.hpp"
 
 namespace piccolo::programs {
 
+class SuitePasses;
 struct HealthFacts;
 
 // Takes the place of `Recovery`: the run ends when each `must_succeed` client has passed, or has
@@ -19,7 +24,7 @@ struct HealthFacts;
 class FirstAttempts final : public Observer {
  public:
   // The arguments must outlive this.
-  FirstAttempts(sim::Simulation& simulation, const HealthFacts& facts);
+  FirstAttempts(sim::Simulation& simulation, const HealthFacts& facts, const SuitePasses& passes);
 
  private:
   void program_exited(ProcessId process, int code) override;
@@ -31,14 +36,20 @@ class FirstAttempts final : public Observer {
 struct MeasuredTests {
   Duration longest{0};                    // of the attempts that have ended
   std::optional<sim::Violation> failure;  // of the first run that has one
+  std::shared_ptr<const detail::SuitePass>
+      pass;  // null unless `may_be_paced`, and a pass has ended
 
   // Time enough for a disturbed attempt, for a clean one, and for `final`.
   Duration recovery_timeout() const;
 };
 
+// Whether the scenario has a test suite, and leaves the faults and their time to the seed.
+bool may_be_paced(const sim::Scenario& scenario);
+
 // Runs the world once for each variant. `build` must give it `FirstAttempts`.
 MeasuredTests measure_tests(
-    sim::WorldDescription world, sim::Scenario scenario, std::size_t variants, Duration patience,
+    sim::WorldDescription world, sim::Scenario scenario, std::size_t variants,
+    const sim::RunLimit& limit,
     const std::function<void(sim::Simulation&, std::size_t variant)>& build);
 
 inline constexpr Duration default_recovery_timeout = std::chrono::minutes(1);

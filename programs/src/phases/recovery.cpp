@@ -99,6 +99,11 @@ void Recovery::begin() {
   // Before the verdicts of this class, because a failed check says more.
   world_.at(*deadline_, [this] { checks_.recovery_timed_out(); });
   states_.begin_recovery();
+  if (processes_.final && is_lost(*processes_.final)) {
+    return simulation_.reject(
+        "`final` runs on a host that `may_lose` lets stay down; move it, or remove `may_lose`");
+  }
+  std::erase_if(awaited_, [this](ProcessId each) { return is_lost(each); });
   // Not at once, so that the tests' own timeouts come first.
   const auto is_test = [](const RunProcesses::Client& each) { return each.must_succeed; };
   if (!simulation_.facts().faults.empty() && std::ranges::any_of(processes_.clients, is_test)) {
@@ -110,6 +115,7 @@ void Recovery::begin() {
       world_.at(world_.now() + timeout_ / 3, [this, &client] { simulation_.stop(client.run); });
   }
   for (const RunProcesses::Node& node : processes_.nodes) {
+    if (is_lost(node.run)) continue;
     const ProgramState& program = states_.of(node.run);
     if (program.is_held) world_.restart(node.run);
     if (program.running_since) check_again_at(stable_from(node.run));
@@ -190,7 +196,12 @@ TimePoint Recovery::stable_from(ProcessId node) const {
 
 bool Recovery::is_out_of_time() const { return deadline_ && world_.now() >= *deadline_; }
 
+bool Recovery::is_lost(ProcessId process) const {
+  return simulation_.facts().lost_hosts.contains(world_.process_host(process));
+}
+
 bool Recovery::is_up(ProcessId node) const {
+  if (is_lost(node)) return true;
   const ProgramState& program = states_.of(node);
   if (restarting_.contains(node)) return false;
   if (program.has_finished || (program.last_exit && program.last_exit->code == 0)) return true;

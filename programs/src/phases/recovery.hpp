@@ -4,6 +4,7 @@
 //   * clients finish their open requests, and are stopped, except those that must exit with 0 once;
 //   * the `ready` of each node must succeed, and then `final`;
 //   * at the end, each node must be running, or have exited with 0.
+// Nothing is required of the programs on a host that stays down.
 
 #include <functional>
 #include <map>
@@ -44,6 +45,7 @@ class Recovery final : public Observer {
   void check_again_at(TimePoint when);
   TimePoint stable_from(ProcessId node) const;
   bool is_out_of_time() const;
+  bool is_lost(ProcessId process) const;
   bool is_up(ProcessId node) const;
   bool is_complete() const;
   unsigned errors_of(ProcessId process) const;

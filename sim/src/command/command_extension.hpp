@@ -24,6 +24,12 @@ struct WorldFlags;
 // The options of an extension as typed, by their long names.
 using ExtensionFlags = std::map<std::string, std::vector<std::string>>;
 
+// As in `RunnerOptions`.
+struct RunLimit {
+  Duration patience{0};
+  bool ends_slow_runs = true;
+};
+
 // All functions that see user input may throw `UsageError`.
 class CommandExtension {
  public:
@@ -42,9 +48,9 @@ class CommandExtension {
     return std::nullopt;
   }
 
-  // Called before a command runs seeds. It may run the world, for at most `patience` each time, to
-  // complete the scenario. Returns the options that spare another process these runs.
-  virtual std::string measure_deadlines(ChosenWorld&, Duration /*patience*/) const { return {}; }
+  // Called before a command runs seeds. It may run the world within the limit, to complete the
+  // scenario. Returns the options that can spare another process these runs.
+  virtual std::string complete_scenario(ChosenWorld&, const RunLimit&) const { return {}; }
 
   // Called between runs and their results. Adds the secrets in the files that they have read.
   virtual void add_secrets_of_inputs(const Scenario&) const {}

@@ -241,7 +241,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
   if (flags.junit) check_writable("--junit", *flags.junit);
   const auto out = out_of(called, flags, chosen);
   const std::string deadlines =
-      commands_of(*chosen.world).measure_deadlines(chosen, options.seed_patience);
+      commands_of(*chosen.world).complete_scenario(chosen, {options.seed_patience});
   // A new process would repeat all that the test does before `check`.
   if (!flags.is_in_test) compare_with_new_processes(report.head, deadlines, options);
   std::optional<RunResult> wrong_setup;

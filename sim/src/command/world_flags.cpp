@@ -319,7 +319,8 @@ ChosenWorld choose_world(const WorldFlags& flags, std::span<const WorldDescripti
 
 ChosenWorld choose_world_to_run(const WorldFlags& flags, std::span<const WorldDescription> worlds) {
   ChosenWorld chosen = choose_world(flags, worlds);
-  commands_of(*chosen.world).measure_deadlines(chosen, std::chrono::minutes(1));
+  // The campaign of this seed may have had any `--seed-timeout`, so only a hang ends these runs.
+  commands_of(*chosen.world).complete_scenario(chosen, {std::chrono::minutes(1), false});
   return chosen;
 }
 

@@ -91,7 +91,7 @@ void Activity::read(const StreamEnd& end, std::span<const std::byte> data) {
   Stream& stream = stream_of(end);
   count_message(end.process, stream.peer);
   if (end.role == Role::server && !std::exchange(stream.is_unanswered, true))
-    step(end.process, steps::request);
+    request(end.process, stream.peer);
 }
 
 void Activity::wrote(const StreamEnd& end, std::span<const std::byte> /*data*/) {
@@ -126,7 +126,7 @@ void Activity::datagram_received(ProcessId process, const Endpoint& from, const 
   const HostId peer = host_of(from, process);
   use_link(peer, programs_[process].host);
   count_message(process, peer);
-  if (is_client_host(peer)) step(process, steps::request);
+  if (is_client_host(peer)) request(process, peer);
 }
 
 void Activity::storage_begun(ProcessId process, const StorageRequest& request) {
@@ -209,6 +209,12 @@ void Activity::count_message(ProcessId process, HostId from) {
 std::uint64_t Activity::load_of(const Program& program) const noexcept {
   const std::int64_t age = world_->now().time_since_epoch() / load_half_life - program.load_period;
   return program.load >> static_cast<unsigned>(std::clamp<std::int64_t>(age, 0, 63));
+}
+
+void Activity::request(ProcessId process, HostId from) {
+  if (requests_ != nullptr && listener_ != nullptr)
+    requests_->push_back({world_->now(), from, programs_[process].host});
+  step(process, steps::request);
 }
 
 void Activity::reply(ProcessId process, HostId to) {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "faults/suite_pass.hpp"
 #include "piccolo/core/block_pool.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/sim/fault.hpp"
@@ -33,6 +34,8 @@ class Activity final : public Observer {
   // Watches the nodes and clients of the scene. The world must not run after this is destroyed.
   void watch(World& world, const FaultScene& scene);
   void report_to(Listener& listener) noexcept { listener_ = &listener; }
+  // Appends each request that it reports. The world must not run after the list is destroyed.
+  void list_requests_in(std::vector<detail::ServedRequest>& list) noexcept { requests_ = &list; }
 
   // Sets `used_links` and `used_files`.
   void describe(FaultScene& scene) const;
@@ -88,12 +91,14 @@ class Activity final : public Observer {
   void use_link(HostId from, HostId to);
   void count_message(ProcessId process, HostId from);
   std::uint64_t load_of(const Program& program) const noexcept;
+  void request(ProcessId process, HostId from);
   void reply(ProcessId process, HostId to);
   void step(ProcessId process, std::string_view name) const;
   void probe(ProcessId process, const std::string& name);
 
   World* world_ = nullptr;
   Listener* listener_ = nullptr;
+  std::vector<detail::ServedRequest>* requests_ = nullptr;
   std::size_t nodes_ = 0;
   std::size_t node_hosts_ = 0;
   std::size_t hosts_ = 0;                                      // without those of helpers

@@ -255,6 +255,11 @@ FaultPlan draw_fault_plan(const FaultScene& scene, const SeedChoices& choices,
     if (each.is_possible_in(scene)) draw_kind(scene, each, profile, random, faults);
   }
   add_incidents(choices, scene, profile, faults);
+  if (choices.pacing) {
+    for (Fault& fault :
+         choices.pacing->faults(scene, choices.enabled, profile, random.stream("paced faults")))
+      faults.push_back(std::move(fault));
+  }
   if (choices.theme->tears_pages)
     vary_power_losses(faults, choices.tears_pages,
                       scene.runs_programs && profile.of(FaultKind::power_loss).form.empty());

@@ -136,7 +136,8 @@ struct HupForm {
     end_any,
     reset_inside,
     end_inside,
-    reset_before
+    reset_before,
+    end_before
   };
 };
 struct LinkForm {  // of all kinds that affect one link

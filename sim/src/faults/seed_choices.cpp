@@ -35,6 +35,7 @@ bool comes_at_random_times(FaultKind kind, const SeedChoices& choices, const Kin
   const Theme& theme = *choices.theme;
   if (!choices.enabled.has(kind) || is_always_enabled(kind)) return false;
   if (kind == FaultKind::torn_write && choices.tears_pages) return false;
+  if (choices.pacing) return profile.rate.has_value();
   if (choices.enabled.names(kind) || profile != KindProfile()) return true;
   if (stands_for_moves(kind, choices.enabled)) {
     return !theme.needs.empty() && theme.phase == Theme::Phase::usual &&
@@ -117,6 +118,10 @@ SeedChoices::SeedChoices(std::uint64_t seed, const FaultSet& kinds, const FaultP
     if (has_disks && kinds.tears()) enabled.add(FaultKind::torn_write);
     tears_pages =
         enabled.has(FaultKind::torn_write) && profile.of(FaultKind::torn_write) == KindProfile();
+  }
+  if (theme->phase == Theme::Phase::of_passes) {
+    pacing.emplace(seed, traits);
+    link = Pacing::link();
   }
   random_kinds = draw_random_kinds(*this, profile);
 }

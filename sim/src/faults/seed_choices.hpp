@@ -9,6 +9,7 @@
 
 #include "faults/fault_strength.hpp"
 #include "faults/long_outage.hpp"
+#include "faults/pacing.hpp"
 #include "faults/themes.hpp"
 #include "piccolo/core/ready_order.hpp"
 #include "piccolo/net_sim/detail/preemptions.hpp"
@@ -43,6 +44,7 @@ struct SeedChoices {
   bool heals_subset;         // see run/core_liveness.hpp
   bool spares_callers;       // see victims.hpp
   LongOutage outage;
+  std::optional<Pacing> pacing;  // if that is its theme
 
   // The random numbers of single faults, which depend on the world.
   Random random;

@@ -2,6 +2,7 @@
 
 // What the scenario says about a system before any run, as far as the choice of a theme needs it.
 
+#include "faults/suite_pass.hpp"
 #include "piccolo/core/time.hpp"
 
 namespace piccolo {
@@ -12,6 +13,8 @@ struct SystemTraits {
   bool has_several_nodes = true;  // assumed for a C++ world
   bool has_untrusted_node = true;
   Duration recovery_timeout{0};  // 0 if it is not known
+  bool has_restartable_node = true;
+  const detail::SuitePass* pass = nullptr;  // of its test suite, if seeds may be paced by that
 };
 
 }  // namespace piccolo

@@ -9,6 +9,7 @@
 #include "faults/fault_strength.hpp"
 #include "faults/fault_targets.hpp"
 #include "faults/first_round.hpp"
+#include "faults/pacing.hpp"
 #include "faults/rules.hpp"
 #include "faults/seed_choices.hpp"
 #include "faults/subjects.hpp"
@@ -79,6 +80,8 @@ constexpr Theme swarm{.name = "swarm",
                       .background = every_kind,
                       .tears_pages = false,
                       .varies_strength = true};
+constexpr Theme paced{
+    .name = "paced", .needs = streams, .phase = Theme::Phase::of_passes, .adapts = false};
 constexpr Theme steady_swarm = [](Theme theme) {
   theme.adapts = steady.adapts;
   return theme;
@@ -106,13 +109,6 @@ const Theme& theme_at(std::uint64_t seed, const SystemTraits& traits) {
 bool is_enabled(const Theme& theme, const FaultSet& kinds) {
   return theme.needs.empty() ||
          std::ranges::any_of(theme.needs, [&kinds](FaultKind each) { return kinds.has(each); });
-}
-
-bool is_left_to_incidents(FaultKind kind, const FaultProfile& profile) {
-  const KindProfile& own = profile.of(kind);
-  const bool has_times =
-      own.rate || own.from.count() > 0 || own.until != Duration::max() || own.longest.count() > 0;
-  return !has_times && own.form.empty() && aim_of(kind, profile) == FaultAim();
 }
 
 // A world can give the name `busiest` to a host.
@@ -162,6 +158,13 @@ std::vector<Fault> draw_incidents(const SeedChoices& choices, const FaultScene& 
 
 }  // namespace
 
+bool is_left_to_incidents(FaultKind kind, const FaultProfile& profile) {
+  const KindProfile& own = profile.of(kind);
+  const bool has_times =
+      own.rate || own.from.count() > 0 || own.until != Duration::max() || own.longest.count() > 0;
+  return !has_times && own.form.empty() && aim_of(kind, profile) == FaultAim();
+}
+
 const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProfile& profile,
                       const SystemTraits& traits) {
   if (profile.swarm) return profile.steady ? table::steady_swarm : table::swarm;
@@ -171,6 +174,10 @@ const Theme& theme_of(std::uint64_t seed, const FaultSet& kinds, const FaultProf
     const bool uses_all =
         kinds.by_name() || !profile.aim.probe.empty() || seed % table::aimed_everything_one_in == 0;
     return uses_all ? table::everything : table::some_kinds;
+  }
+  if (Pacing::is_possible(kinds, profile, traits)) {
+    if (Pacing::is_paced_seed(seed)) return table::paced;
+    seed /= 2;  // so that the other themes come in their usual order
   }
   if (const Theme* const trial = theme_of_first_round(seed, kinds, traits)) return *trial;
   // Without side themes, a single node needs the many kills of `failovers`.

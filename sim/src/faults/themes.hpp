@@ -18,7 +18,7 @@ namespace piccolo {
 struct Theme {
   enum class Target : std::uint8_t { anything, network, peers, untrusted_node };
   // A brief one has only the kind in `needs`.
-  enum class Phase : std::uint8_t { usual, brief, of_long_outage };
+  enum class Phase : std::uint8_t { usual, brief, of_long_outage, of_passes };
 
   bool can_affect(const SystemTraits& traits) const noexcept {
     if (target == Target::peers) return traits.has_network && traits.has_several_nodes;
@@ -57,6 +57,9 @@ std::vector<const Theme*> side_themes_of(const Theme& theme, const FaultSet& kin
 
 // The time from which faults can begin, even if the system does not work yet.
 Duration longest_wait_for_work(const Theme& theme, const FaultScene& scene) noexcept;
+
+// False if the user has aimed or timed the kind.
+bool is_left_to_incidents(FaultKind kind, const FaultProfile& profile);
 
 // Adds those of the theme's aimed faults that are enabled, and whose kind the user has not aimed or
 // timed.

@@ -24,6 +24,9 @@ struct Tempos {  // a random time, in percent of the seed's tempo
 struct OfRound {  // a random time, from `round / least` to `round / most`
   std::int64_t least, most;
 };
+struct Times {  // a random time, of which each doubling is equally likely
+  Duration shortest, longest;
+};
 template <class Option, std::size_t options>
 using Weights = std::array<std::pair<Option, std::uint64_t>, options>;
 
@@ -208,6 +211,48 @@ inline constexpr struct Mixed {
       {{depose, 2}, {depose_and_strike, 1}, {strike, 3}, {disk, 2}, {power, 1}, {stream, 1}}};
   Tempos leader_outage{50, 300};
 } mixed;
+
+enum class SmallFault : std::uint8_t {
+  lost_reply,
+  lost_request,
+  half_reply,
+  late_reply,
+  late_request,
+  silence,
+  failed_retries
+};
+inline constexpr struct Paced {
+  using enum SmallFault;
+  // A seed has as many passes as fit into this time without faults, like one of another theme.
+  Duration calm_phase = 16s, rest = 1s;
+  std::uint64_t passes_max = 8, faults_max = 1000;
+  // The limit of the fault phase is generous, because the passes end it first.
+  std::int64_t slowdown_max = 3;
+  Duration time_per_fault = 30s, phase_margin = 2min, phase_max = 12h;
+  Duration jitter = 100us;
+  std::uint64_t sparse_one_in = 4, sparse_faults = 2, requests_per_case_min = 8;
+  Chance only_dependencies{2, 3};
+  // The requests of a pass with faults, usually and at most, in percent of one without.
+  std::uint64_t requests_percent = 75, requests_percent_max = 150;
+  // Short gaps hit a retry, and long ones let a long case get to its end.
+  Weights<std::uint64_t, 3> gap_percents{{{25, 2}, {100, 5}, {300, 1}}};
+  std::uint64_t gap_min = 3;
+  Weights<SmallFault, 7> small_faults{{{lost_reply, 7},
+                                       {lost_request, 5},
+                                       {half_reply, 1},
+                                       {late_reply, 3},
+                                       {late_request, 2},
+                                       {silence, 1},
+                                       {failed_retries, 1}}};
+  Chance resets{2, 3};  // otherwise, the connection is closed in an orderly way
+  Duration waits_for_message = 10s, waits_for_retries = 60s;
+  Times late{500ms, 8s}, silence_lasts{8s, 48s};
+  Weights<std::uint64_t, 4> failed_tries{{{3, 2}, {4, 3}, {6, 2}, {11, 1}}};
+  std::uint64_t passes_between_outages_max = 4;
+  Chance restarts{1, 2}, outage_is_stop{1, 2}, only_pass_has_outage{1, 2};
+  Duration restart = 1ms;
+  Times short_outage{50ms, 900ms}, long_outage{2s, 32s};
+} paced;
 
 // ---- what themes share ----
 

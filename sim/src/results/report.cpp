@@ -14,10 +14,10 @@
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/program_summary.hpp"
 #include "results/shell_word.hpp"
 #include "results/verdict.hpp"
 #include "results/wording.hpp"
-#include "run/error_lines.hpp"
 #include "run/failure.hpp"
 
 namespace piccolo::sim {
@@ -336,21 +336,6 @@ std::string tell_remarks(const CampaignHead& head, const RunTotals& totals) {
   return text;
 }
 
-std::string tell_excused(const CampaignHead& head, const RunTotals& totals) {
-  constexpr std::size_t messages_shown = 10;
-  const std::vector<RunTotals::ErrorLine> lines = rarest_first(totals.excused);
-  if (lines.empty()) return {};
-  const std::size_t shown = head.verbose ? lines.size() : std::min(lines.size(), messages_shown);
-  std::string text = "excused messages, the rarest first:\n";
-  for (const RunTotals::ErrorLine& line : std::span(lines).first(shown)) {
-    text += fmt::format("  seed {}{}: {}\n", line.seed,
-                        line.runs == 1 ? "" : fmt::format(" and {} more", grouped(line.runs - 1)),
-                        line.example);
-  }
-  if (shown == lines.size()) return text;
-  return text + fmt::format("  and {} more; --verbose lists them\n", lines.size() - shown);
-}
-
 // Ten times as many seeds, after those that have passed. A time budget can leave the rest unused.
 std::string more_seeds_command(const CampaignHead& head, std::uint64_t passed) {
   const std::uint64_t count = std::min<std::uint64_t>(passed, UINT32_MAX / 10) * 10;
@@ -406,12 +391,13 @@ std::string known_text(const CampaignHead& head, const KnownCount& known, std::u
 std::string text_of_findings(const Report& report) {
   const CampaignHead& head = report.head;
   const RunTotals& totals = report.result.totals;
-  std::string text = tell_groups(report) + tell_known(head, totals);
+  std::string text = tell_groups(report) + tell_later_cases(report) + tell_known(head, totals);
   if (totals.runs > 0) text += tell_statistics(head, totals) + tell_checks(head, totals.checks);
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
+  if (report.result.planned > 0 && !head.faults.empty()) text += tell_coverage(head, totals);
   if (report.result.planned > 1 && report.result.failed == 0 && totals.runs > 0)
     text += tell_tried_kinds(head, totals) + tell_tried_families(totals);
-  text += tell_excused(head, totals) + tell_remarks(head, totals);
+  text += tell_excused(head, totals) + tell_own_exits(head, totals) + tell_remarks(head, totals);
   return printable_lines(text + head.warnings + tell_shortfalls(report));
 }
 

@@ -196,6 +196,36 @@ std::vector<RunTotals::Attempts> attempts_in(const Json& list) {
   return commands;
 }
 
+Json json_of_cases(const std::vector<RunTotals::Case>& cases) {
+  Json list = Json::array();
+  for (const RunTotals::Case& each : cases) {
+    list.push_back({{"client", each.client},
+                    {"class", each.class_name},
+                    {"name", each.name},
+                    {"passes", each.passes},
+                    {"met_faults", each.met_faults},
+                    {"failed_seeds", each.failed_runs}});
+    if (each.failed_runs > 0)
+      list.back().update({{"seed", each.failure.seed}, {"message", each.failure.text}});
+  }
+  return list;
+}
+
+std::vector<RunTotals::Case> cases_in(const Json& list) {
+  std::vector<RunTotals::Case> cases;
+  for (const Json& json : list) {
+    RunTotals::Case& each = cases.emplace_back();
+    each.client = one_line(json.at("client").get<std::string>());
+    each.class_name = one_line(json.at("class").get<std::string>());
+    each.name = one_line(json.at("name").get<std::string>());
+    json.at("passes").get_to(each.passes);
+    json.at("met_faults").get_to(each.met_faults);
+    json.at("failed_seeds").get_to(each.failed_runs);
+    each.failure = {json.value("seed", std::uint64_t{0}), one_line(json.value("message", ""))};
+  }
+  return cases;
+}
+
 Json json_of_known(const RunTotals& totals) {
   Json patterns = Json::array();
   for (const KnownCount& each : totals.known) {
@@ -284,6 +314,8 @@ Json json_of_totals(const RunTotals& totals) {
           {"warnings", json_of_warnings(totals.warnings)},
           {"error_lines", json_of_error_lines(totals.error_lines)},
           {"excused", json_of_error_lines(totals.excused)},
+          {"exits", json_of_error_lines(totals.exits)},
+          {"cases", json_of_cases(totals.cases)},
           {"families", json_of_families(totals.families)},
           {"attempts", json_of_attempts(totals.attempts)},
           {"known", json_of_known(totals)},
@@ -307,6 +339,8 @@ RunTotals totals_in(const Json& json) {
   totals.warnings = warnings_in(json.at("warnings"));
   totals.error_lines = error_lines_in(json.value("error_lines", Json::array()));
   totals.excused = error_lines_in(json.value("excused", Json::array()));
+  totals.exits = error_lines_in(json.value("exits", Json::array()));
+  totals.cases = cases_in(json.value("cases", Json::array()));
   for (const Json& name : json.value("families", Json::array())) {
     if (const auto family = parse_family(name.get<std::string>()))
       totals.families |= family_bit(*family);

@@ -21,6 +21,7 @@ std::string size_lines(const Scenario& given, const Scenario& drawn) {
     if (!given.parameters.all()[at].drawn.empty())
       lines += fmt::format("{}: {}\n", each.name, value_text(each));
   }
+  if (drawn.passes != given.passes) return lines + fmt::format("passes: {}\n", drawn.passes);
   if (!given.duration) lines += fmt::format("duration: {}\n", format_duration(*drawn.duration));
   return lines;
 }

@@ -65,7 +65,9 @@ void CleanRestarts::restart(ProcessId node) {
   World& world = *sim_.the_world;
   stopped_.erase(node);
   if (sim_.phase == RunPhase::shutdown || down_until_[node] > world.now()) return;
-  world.at(world.now(), [&world, node] { world.start(node); });
+  world.at(world.now(), [&world, node, &lost = sim_.facts.lost_hosts] {
+    if (!lost.contains(world.process_host(node))) world.start(node);
+  });
 }
 
 }  // namespace piccolo::sim

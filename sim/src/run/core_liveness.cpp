@@ -7,13 +7,14 @@
 #include <array>
 
 #include "piccolo/config/find_name.hpp"
+#include "run/lost_hosts.hpp"
 
 namespace piccolo::sim {
 namespace {
 
 // In the order of `BrokenHost::Way`.
-constexpr std::array<std::string_view, 5> ways{"without power", "cut off", "paused", "unheard",
-                                               "deaf"};
+constexpr std::array<std::string_view, 6> ways{"without power", "cut off", "paused",
+                                               "unheard",       "deaf",    "killed"};
 
 std::expected<BrokenHost, std::string> parse_line(std::string_view line,
                                                   const Simulation::Impl& simulation) {
@@ -43,6 +44,8 @@ std::string complaint_about(const std::vector<BrokenHost>& broken,
   if (simulation.scenario.heal != Heal::core)
     return "hosts stay broken only with `heal = \"subset\"`";
   if (hosts.size() < broken.size()) return "a host is named twice; name each host once";
+  if (simulation.policy.kind == WorldKind::programs)
+    return complaint_about_losses(broken, simulation);
   if (!simulation.core_min) return "this world does not check a healthy subset; remove `broken`";
   if (hosts.size() + *simulation.core_min <= simulation.hosts.size()) return {};
   return fmt::format(
@@ -123,17 +126,22 @@ std::vector<BrokenHost> CoreLiveness::draw() const {
 
 std::vector<BrokenHost> CoreLiveness::choose() const {
   if (!sim_.broken.empty()) return sim_.broken;
+  if (!sim_.policy.losable.empty()) return draw_lost_hosts(sim_);
   return wanted() ? draw() : std::vector<BrokenHost>();
 }
 
 void CoreLiveness::inject(const std::vector<BrokenHost>& broken) {
+  warn_if_no_host_can_be_lost(sim_);
   for (const BrokenHost& each : broken) {
     FaultFamily family = FaultFamily::network;
     if (each.way == BrokenHost::Way::without_power) family = FaultFamily::power;
     if (each.way == BrokenHost::Way::paused) family = FaultFamily::stalls;
+    if (each.way == BrokenHost::Way::killed) family = FaultFamily::kills;
     if ((sim_.scenario.dropped_families & family_bit(family)) != 0) continue;
     sim_.families |= family_bit(family);
     if (!sim_.core) sim_.core.emplace(sim_.hosts.begin(), sim_.hosts.end());
+    if (!sim_.policy.losable.empty())
+      record_loss(each, to_line(each, sim_.world().host_name(each.host)), sim_);
     break_host(each);
     sim_.core->erase(each.host);
   }
@@ -146,6 +154,7 @@ void CoreLiveness::break_host(const BrokenHost& broken) {
   rest_ += (rest_.empty() ? "" : ", ") + to_line(broken, world.host_name(host));
   if (broken.way == without_power) return world.power_off(host);
   if (broken.way == paused) return pause_all(host);
+  if (broken.way == killed) return kill_all(host);
   const bool sends = broken.way == deaf;
   const bool receives = broken.way == unheard;
   for (HostId other = 0; other < world.host_count(); ++other) {
@@ -161,6 +170,13 @@ void CoreLiveness::pause_all(HostId host) {
     if (world.process_host(process) != host || !world.running(process)) continue;
     sim_.unhealed.push_back(world.inject(Pause{process}));
     sim_.pauses.push_back({process, world.now(), TimePoint::max()});
+  }
+}
+
+void CoreLiveness::kill_all(HostId host) {
+  World& world = sim_.world();
+  for (const ProcessId process : sim_.processes) {
+    if (world.process_host(process) == host && world.running(process)) world.kill(process);
   }
 }
 

@@ -35,6 +35,7 @@ class CoreLiveness {
   std::vector<BrokenHost> draw() const;
   void break_host(const BrokenHost& broken);
   void pause_all(HostId host);
+  void kill_all(HostId host);
 
   Simulation::Impl& sim_;
   std::string rest_;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "faults/suite_pass.hpp"
 #include "piccolo/net_sim/detail/fault_effects.hpp"
 #include "piccolo/sim/run_result.hpp"
 
@@ -40,6 +41,13 @@ struct RunFacts {
   std::function<void(Duration)> pause_faults;
   // As `Simulation::require_in_some_run`, for a requirement with a kind.
   std::function<void(sim::Requirement, std::function<bool()> is_met)> require;
+  std::function<void(sim::RunWarning)> warn;
+  // Whether `Simulation::violated` would let the run go on. If so, the failure counts as known.
+  std::function<bool(std::string_view invariant, const std::string& detail)> is_known;
+  // For `Scenario::passes`: ends the fault phase after the current event.
+  std::function<void()> end_fault_phase;
+  std::vector<ServedRequest> requests;  // since the setup, if `lists_requests`
+  std::set<HostId> lost_hosts;          // they stay down, as `may_lose` allows
 
   // For a control run, which harms the programs without a fault of the plan.
   void excuse_all_from(TimePoint time) {
@@ -52,12 +60,17 @@ struct RunFacts {
   std::map<std::string, ProcessId, std::less<>> subjects;
   // Those of the clients that have declared their outages.
   std::set<HostId> hosts_of_tests;
-  std::vector<sim::RunTotals::ErrorLine> excused;  // as in `RunTotals`
+  bool lists_requests = false;
+  // As in `RunTotals`:
+  std::vector<sim::RunTotals::ErrorLine> excused;
+  std::vector<sim::RunTotals::ErrorLine> exits;
+  std::vector<sim::RunTotals::Case> cases;
 
   // ---- set by the world, and called after the run ----
 
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;
   std::function<Timeout()> explain_timeout;
+  std::function<std::vector<Failure::Requests>()> requests_of_failure;
 };
 
 }  // namespace piccolo::detail

@@ -20,9 +20,14 @@
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
 #include "run/skipped_faults.hpp"
+#include "run/stop_awaited.hpp"
 
 namespace piccolo::sim {
 namespace {
+
+// The recovery only waits for the requests that began before it. So clients first get this much
+// time to send some to a host that stays down.
+constexpr Duration time_to_meet_loss = std::chrono::seconds(5);
 
 // The phases of a run. Each returns true if nothing failed.
 class Run final : PausedRun {
@@ -39,8 +44,7 @@ class Run final : PausedRun {
   bool all_phases() {
     const auto continues_after = [this](RunEnd end) { return control_.until > end; };
     return begin() && continues_after(RunEnd::first_draft) && settle_plan() &&
-           continues_after(RunEnd::final_plan) && inject_faults(scene_.duration) &&
-           run_until(TimePoint(scene_.duration)) && recover() &&
+           continues_after(RunEnd::final_plan) && run_with_faults() && recover() &&
            continues_after(RunEnd::recovery) && stop() && check_end() && check_leaks();
   }
 
@@ -62,8 +66,9 @@ class Run final : PausedRun {
         sim_.watcher == nullptr || sim_.watcher->wants_explanation();
     plan_preemptions(world_, sim_.scenario, sim_.listed, scene_, sim_.cast.trusted,
                      sim_.is_logging() ? sim_.watcher : nullptr);
-    if (control_.on_pause || !enabled_faults(sim_.scenario).empty())
+    if (control_.on_pause || sim_.facts.lists_requests || !enabled_faults(sim_.scenario).empty())
       sim_.activity.watch(world_, scene_);
+    if (sim_.facts.lists_requests) sim_.activity.list_requests_in(sim_.facts.requests);
     if (sim_.set_up && !set_up()) return false;
     sim_.phase = RunPhase::faults;
     for (const ProcessId process : sim_.processes) world_.start(process);
@@ -74,6 +79,7 @@ class Run final : PausedRun {
         (control_.notes_moments || piccolo::detail::Preemptions::of(world_).explains))
       sim_.schedule->note_moments();
     sim_.schedule->drop(sim_.scenario.dropped_families);
+    if (sim_.scenario.passes > 0) sim_.limit_calm();
     plan_ = sim_.early_faults(scene_);
     for (; armed_ < plan_.size(); ++armed_) sim_.schedule->add(plan_[armed_]);
     if (!wait_for_work()) return false;
@@ -144,20 +150,29 @@ class Run final : PausedRun {
     return true;
   }
 
+  bool run_with_faults() {
+    if (!inject_faults(scene_.duration)) return false;
+    if (!sim_.have_faults_ended && !run_until(TimePoint(scene_.duration))) return false;
+    if (std::exchange(sim_.have_faults_ended, true)) sim_.end_all_faults();
+    return true;
+  }
+
   // Schedules the faults before `end`. The trace has the order in which actions were scheduled, so
   // each is scheduled just before its time. Then a list of the faults gives the same trace.
   // A pause can change the plan and the end.
   bool inject_faults(const Duration& end) {
-    while (true) {
+    while (!sim_.have_faults_ended) {
       const Duration next = armed_ < plan_.size() ? std::min(plan_[armed_].at, end) : end;
       if (const Duration moment = moments_.next(); moment <= next && moment < end) {
-        if (!run_until_just_before(moment) || !pass_moment()) return false;
+        if (!run_until_just_before(moment)) return false;
+        if (!sim_.have_faults_ended && !pass_moment()) return false;
         continue;
       }
       if (next == end) return true;
       if (!run_until_just_before(next)) return false;
-      sim_.schedule->add(plan_[armed_++]);
+      if (!sim_.have_faults_ended) sim_.schedule->add(plan_[armed_++]);
     }
+    return true;
   }
 
   bool run_until_just_before(Duration time) {
@@ -168,7 +183,9 @@ class Run final : PausedRun {
   // Replaces the faults from this time on.
   void plan_again(Duration from) {
     plan_.resize(armed_);
-    FaultPlan late = late_faults(sim_.plan(scene_), from, plan_, scene_);
+    FaultScene scene = scene_;
+    if (sim_.choices.pacing) scene.earliest = from;
+    FaultPlan late = late_faults(sim_.plan(std::move(scene)), from, plan_, scene_);
     limit_counts(late, sim_.scenario.profile, plan_);
     std::ranges::move(late, std::back_inserter(plan_));
   }
@@ -261,6 +278,8 @@ class Run final : PausedRun {
   bool recover() {
     sim_.set_clocks_right();
     core_.inject(core_.choose());
+    if (!sim_.facts.lost_hosts.empty() && !run_until(world_.now() + time_to_meet_loss))
+      return false;
     if (sim_.is_logging()) {
       sim_.note(sim_.core ? core_.description()
                           : "all faults healed; checking `eventually` conditions");
@@ -303,77 +322,16 @@ class Run final : PausedRun {
     sim_.phase = RunPhase::shutdown;
     core_.heal();
     for (const ProcessId process : sim_.helpers) world_.terminate(process);
+    const RunUntil run = [this](TimePoint until) { return run_until(until); };
     sim_.awaited = sim_.processes;
     std::erase_if(sim_.awaited, [this](ProcessId process) {
       return !sim_.output.is_client(process) || !sim_.output.is_existing_program(process);
     });
-    if (!stop_awaited()) return false;
+    if (!stop_awaited(sim_, run)) return false;
     sim_.awaited = sim_.processes;
-    if (!stop_awaited()) return false;
+    if (!stop_awaited(sim_, run)) return false;
     sim_.stopped_at = world_.now();
     return true;
-  }
-
-  bool stop_awaited() {
-    using std::chrono::seconds;
-    for (const ProcessId process : sim_.awaited) {
-      if (sim_.stop_timeouts.contains(process)) sim_.stop(process);
-      if (!sim_.stopping.contains(process)) world_.stop(process);
-    }
-    const TimePoint start = world_.now();
-    const std::optional<Duration>& chosen = sim_.scenario.stop_timeout;
-    if (!check_stopped_by(start + chosen.value_or(sim_.stop_patience.value_or(seconds(1)))))
-      return false;
-    if (!wait_for_programs(start + chosen.value_or(seconds(10)))) return false;
-    for (const ProcessId process : sim_.awaited) {
-      if (!sim_.stopping.contains(process)) sim_.kill_unstopped(process);
-    }
-    for (const auto& [process, timeout] : sim_.stop_timeouts) {
-      if (!wait_for_programs(start + timeout)) return false;
-    }
-    return !world_.failure();
-  }
-
-  // The simulation interrupts the world when the last program ends.
-  bool wait_for_programs(TimePoint until) {
-    while (sim_.is_awaiting_programs()) {
-      if (!run_until(until)) return false;
-      if (world_.now() >= until) break;
-    }
-    return true;
-  }
-
-  // The time in which a library drains extends the deadline of its own process.
-  bool check_stopped_by(TimePoint deadline) {
-    constexpr Duration step = std::chrono::milliseconds(10);
-    constexpr Duration extension_max = std::chrono::minutes(2);
-    std::vector<Duration> extensions(sim_.awaited.size());
-    for (bool waits = true; waits;) {
-      const TimePoint now = world_.now();
-      if (!wait_for_programs(now < deadline ? std::min(deadline, now + step) : now + step))
-        return false;
-      waits = false;
-      for (std::size_t index = 0; index < extensions.size(); ++index) {
-        const ProcessId process = sim_.awaited[index];
-        if (!world_.running(process)) continue;
-        if (world_.is_draining(process) && extensions[index] < extension_max)
-          extensions[index] += step;
-        const bool has_time = world_.now() - deadline < extensions[index];
-        if (!has_time && !may_stop_later(process)) return false;
-        waits = waits || has_time;
-      }
-    }
-    return true;
-  }
-
-  // Existing programs may take longer, unless the world has set a time. Others fail the run.
-  bool may_stop_later(ProcessId process) {
-    if (!sim_.stop_patience && sim_.output.is_existing_program(process)) return true;
-    sim_.fail("clean_stop",
-              fmt::format("{} did not stop when asked to\n{}", world_.process_name(process),
-                          world_.task_tree()),
-              true, process);
-    return false;
   }
 
   bool check_leaks() {

@@ -20,6 +20,12 @@ enum class WorldKind : std::uint8_t {
 };
 
 struct RunPolicy {
+  // The hosts of a section with `may_lose`.
+  struct Losable {
+    std::vector<std::string> hosts;
+    std::size_t most = 0;
+  };
+
   WorldKind kind = WorldKind::cpp;
 
   // Such a world is of an arbitrary system, whose checks are independent of each other. It judges
@@ -66,6 +72,10 @@ struct RunPolicy {
   std::vector<std::string> not_durable_nodes = {};
   // Nodes that nothing stops, because their restart would reset the host of a trusted node.
   std::vector<std::string> unstoppable_nodes = {};
+  std::vector<Losable> losable = {};
+  // Whether a node has `may_exit = false`. Nearly every server exits if its port is taken, so the
+  // fault `port-taken` must then be asked for.
+  bool forbids_exits = false;
 };
 
 // What depends on the scenario has its default.

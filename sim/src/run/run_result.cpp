@@ -4,6 +4,7 @@
 #include <iterator>
 #include <tuple>
 
+#include "run/case_counts.hpp"
 #include "run/error_lines.hpp"
 #include "secrets/masking.hpp"
 
@@ -103,6 +104,7 @@ void add_warnings(std::vector<RunWarning>& to, const std::vector<RunWarning>& fr
   const auto pattern = [](const RunWarning& each) {
     const std::size_t stack = each.is_refusal ? each.text.find('\n') : std::string::npos;
     if (stack != std::string::npos) return each.text.substr(stack);
+    if (each.seed && !each.pattern.empty()) return each.pattern;
     return each.seed ? without_numbers("#", each.text) : std::string();
   };
   for (std::size_t index = 0; index < from.size(); ++index) {
@@ -222,6 +224,8 @@ void RunTotals::add(const RunTotals& other) {
   add_warnings(warnings, other.warnings);
   add_error_lines(error_lines, other.error_lines);
   add_error_lines(excused, other.excused);
+  add_error_lines(exits, other.exits);
+  add_cases(cases, other.cases);
   families |= other.families;
   add_attempts(attempts, other.attempts);
   add_observations(observations, other.observations);

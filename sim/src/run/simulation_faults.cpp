@@ -1,16 +1,59 @@
-// Whom the faults of a run spare, and what it records when one begins, ends or is skipped.
+// The faults of a run: their plan, whom they spare, and what it records when one begins, ends or is
+// skipped.
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "faults/fault_targets.hpp"
 #include "faults/network_faults.hpp"
 #include "faults/subjects.hpp"
+#include "faults/trusted_nodes.hpp"
+#include "run/damage_limit.hpp"
 #include "run/simulation_impl.hpp"
+#include "scenario/traits_of.hpp"
 
 namespace piccolo::sim {
+
+FaultPlan Simulation::Impl::plan(FaultScene known) const {
+  if (scenario.listed || has_build_thrown || scenario.faults.empty()) return listed;
+  FaultPlan early = early_faults(known);
+  const LatencyModel& latency = (early.empty() ? options.link : drawn_link).latency;
+  const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
+  known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
+  if (!choices.theme->adapts) known.exchange = Duration(0);
+  FaultPlan drawn = draw_fault_plan(known, choices, scenario.profile);
+  limit_damage(drawn, known, description, scenario, choices);
+  spare_tests(drawn);
+  if (policy.forbids_exits && !demanded_faults(description, scenario).has(FaultKind::port_taken))
+    std::erase_if(drawn, [](const Fault& each) { return each.kind == FaultKind::port_taken; });
+  // They would be obeyed, as if the user had listed them.
+  std::erase_if(drawn, [&known](const Fault& each) { return stops_not_durable(each, known); });
+  if (early.empty()) return drawn;
+  std::ranges::move(drawn, std::back_inserter(early));
+  return early;
+}
+
+FaultPlan Simulation::Impl::early_faults(const FaultScene& known) const {
+  if (!policy.runs_programs() || is_network_calm() || scenario.link || !scenario.links.empty() ||
+      scenario.faults.leaves_out(FaultFamily::network))
+    return {};
+  return network_faults(drawn_link, known, scenario.profile);
+}
+
+bool Simulation::Impl::is_network_calm() const {
+  return policy.runs_programs() && !scenario.link && (scenario.listed || scenario.faults.empty());
+}
+
+void Simulation::Impl::reseed(std::uint64_t to) {
+  the_world->reseed(to);
+  // A paced run stays paced, and another one does not become so.
+  const bool is_other_half = Pacing::is_paced_seed(to) != Pacing::is_paced_seed(seed);
+  choices = choices_of(scenario, scenario.measured_pass && is_other_half ? to + 1 : to);
+  piccolo::detail::Preemptions::of(*the_world).depths = choices.preemption;
+}
 
 void Simulation::Impl::cast_trusted_nodes() {
   for (const ProcessId node : std::span(processes).first(nodes)) {
@@ -25,9 +68,8 @@ void Simulation::Impl::cast_trusted_nodes() {
 void Simulation::Impl::spare_tests(FaultPlan& plan) const {
   const auto is_of_test = [this](HostId host) { return facts.hosts_of_tests.contains(host); };
   for (Fault& each : plan) {
-    if (each.kind != FaultKind::hup || each.form < HupForm::reset_inside ||
-        !is_of_test(each.subjects[1]))
-      continue;
+    const bool is_inside = each.form == HupForm::reset_inside || each.form == HupForm::end_inside;
+    if (each.kind != FaultKind::hup || !is_inside || !is_of_test(each.subjects[1])) continue;
     each.form = HupForm::reset_before;
     each.pick = 0;
   }
@@ -90,15 +132,37 @@ void Simulation::Impl::set_clocks_right() {
 
 void Simulation::Impl::pause_faults(Duration time) {
   if (!schedule || phase >= RunPhase::recovery) return;
-  const TimePoint now = the_world->now();
   note(fmt::format("a program has asked for {} without faults", format_duration(time)));
-  schedule->pause_until(now + time);
-  for (piccolo::detail::BegunFault& each : facts.faults) each.until = std::min(each.until, now);
+  pause_faults_until(the_world->now() + time);
+}
+
+void Simulation::Impl::pause_faults_until(TimePoint time) {
+  schedule->pause_until(time);
+  for (piccolo::detail::BegunFault& each : facts.faults)
+    each.until = std::min(each.until, the_world->now());
+}
+
+void Simulation::Impl::end_fault_phase() {
+  if (!std::exchange(have_faults_ended, true)) interrupt();
+}
+
+void Simulation::Impl::end_all_faults() {
+  schedule->set_phase_end(the_world->now().time_since_epoch());
+  pause_faults_until(TimePoint::max());
+}
+
+// A suite that hangs makes no more requests, so it would otherwise wait for the whole `duration`.
+void Simulation::Impl::limit_calm() {
+  const Duration patience = traits_of(scenario).recovery_timeout;
+  if (have_faults_ended || patience.count() == 0) return;
+  if (the_world->now() >= calm_from_ + patience) return end_fault_phase();
+  the_world->at(calm_from_ + patience, [this] { limit_calm(); });
 }
 
 void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
   if (!policy.runs_programs() || !is_of_all_links(fault)) {
     depth.fault_began();
+    calm_from_ = std::max(calm_from_, until);
     families |= family_of(fault.kind, fault.form);
   }
   const bool has_programs = policy.runs_programs() || output.has_programs();

@@ -11,14 +11,12 @@
 #include "faults/network_faults.hpp"
 #include "faults/subjects.hpp"
 #include "faults/themes.hpp"
-#include "faults/trusted_nodes.hpp"
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/frame_pool.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/core_liveness.hpp"
-#include "run/damage_limit.hpp"
 #include "run/numbered_hosts.hpp"
 #include "run/printed_checks.hpp"
 #include "run/run_phases.hpp"
@@ -66,6 +64,11 @@ Simulation::Impl::Impl(const WorldDescription& of, const Scenario& chosen, std::
   facts.require = [this](Requirement requirement, Condition is_met) {
     evidence.require_in_some_run(std::move(requirement), std::move(is_met));
   };
+  facts.warn = [this](RunWarning warning) { evidence.warn(std::move(warning)); };
+  facts.is_known = [this](std::string_view invariant, const std::string& detail) {
+    return continues_after(source_of_check(invariant), invariant, detail);
+  };
+  facts.end_fault_phase = [this] { end_fault_phase(); };
   options.ready_order = choices.order;
 }
 
@@ -163,40 +166,6 @@ FaultScene Simulation::Impl::scene() const {
   scene.not_durable = cast.not_durable;
   scene.runs_programs = policy.runs_programs();
   return scene;
-}
-
-FaultPlan Simulation::Impl::plan(FaultScene known) const {
-  if (scenario.listed || has_build_thrown || scenario.faults.empty()) return listed;
-  FaultPlan early = early_faults(known);
-  const LatencyModel& latency = (early.empty() ? options.link : drawn_link).latency;
-  const bool is_long_tailed = latency.shape == LatencyModel::Shape::long_tailed;
-  known.exchange = slowest_sync + 2 * (latency.base + latency.spread / (is_long_tailed ? 8 : 1));
-  if (!choices.theme->adapts) known.exchange = Duration(0);
-  FaultPlan drawn = draw_fault_plan(known, choices, scenario.profile);
-  limit_damage(drawn, known, description, scenario, choices);
-  spare_tests(drawn);
-  // They would be obeyed, as if the user had listed them.
-  std::erase_if(drawn, [&known](const Fault& each) { return stops_not_durable(each, known); });
-  if (early.empty()) return drawn;
-  std::ranges::move(drawn, std::back_inserter(early));
-  return early;
-}
-
-FaultPlan Simulation::Impl::early_faults(const FaultScene& known) const {
-  if (!policy.runs_programs() || is_network_calm() || scenario.link || !scenario.links.empty() ||
-      scenario.faults.leaves_out(FaultFamily::network))
-    return {};
-  return network_faults(drawn_link, known, scenario.profile);
-}
-
-bool Simulation::Impl::is_network_calm() const {
-  return policy.runs_programs() && !scenario.link && (scenario.listed || scenario.faults.empty());
-}
-
-void Simulation::Impl::reseed(std::uint64_t to) {
-  the_world->reseed(to);
-  choices = choices_of(scenario, to);
-  piccolo::detail::Preemptions::of(*the_world).depths = choices.preemption;
 }
 
 // A window or a probe says when the user wants its faults.

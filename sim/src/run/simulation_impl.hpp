@@ -37,7 +37,7 @@ namespace piccolo::sim {
 
 // A host that does not recover after the fault phase.
 struct BrokenHost {
-  enum class Way : std::uint8_t { without_power, cut_off, paused, unheard, deaf };
+  enum class Way : std::uint8_t { without_power, cut_off, paused, unheard, deaf, killed };
   HostId host = 0;
   Way way = Way::without_power;
 };
@@ -72,6 +72,10 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   // The first faults of that plan, if it is random: those that begin before the system works.
   FaultPlan early_faults(const FaultScene& known) const;
   void set_clocks_right();
+  // For `Scenario::passes`. The first ends the fault phase once it has been calm for too long. The
+  // second ends all faults, and lets no other begin.
+  void limit_calm();
+  void end_all_faults();
   // Whether only listed faults can make its network slow.
   bool is_network_calm() const;
   // Continues with the random numbers and the choices of this seed. Links and task order stay.
@@ -257,6 +261,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   std::vector<ProcessId> awaited;  // in the shutdown: interrupt the world when these have ended
   RunPhase phase = RunPhase::build;
   bool is_interrupted = false;  // by `interrupt`
+  bool have_faults_ended = false;
   // The code of the world has asked for the scenario, or its duration, so its past can depend on
   // them.
   bool has_shown_faults = false;
@@ -277,6 +282,8 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void note_clock_fault(const Fault& fault, bool has_ended);
   void spare_tests(FaultPlan& plan) const;
   void pause_faults(Duration time);
+  void pause_faults_until(TimePoint time);
+  void end_fault_phase();
   void explain_timeout(Failure& failure) const;
   void fail_assertion();
   FailureSource source_of_check(std::string_view invariant) const;
@@ -292,6 +299,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   AddressHints addresses_;
   ErrorLines error_lines_;
   FaultHistory begun_faults_;
+  TimePoint calm_from_;            // when the last fault ends, without those of all links
   std::uint64_t evaluations_ = 0;  // of all invariants together
   std::uint64_t evaluations_during_faults_ = 0;
   bool has_client_succeeded_ = false;  // an existing program has exited with 0

@@ -42,6 +42,8 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   totals.error_lines = error_lines_.totals(seed);
   totals.families = families;
   if (!the_world->failure()) totals.excused = facts.excused;
+  totals.exits = facts.exits;
+  totals.cases = facts.cases;
   for (const Sometimes& each : possibilities) {
     totals.sometimes.push_back({each.name, each.seen ? 1U : 0U});
     if (each.seen) totals.depth.probes.push_back(RunDepth::count(each.name, each.phases));
@@ -78,6 +80,7 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   explain(*result.violation);
   if (result.violation->liveness && facts.explain_timeout)
     explain_timeout(result.violation->failure);
+  if (facts.requests_of_failure) result.violation->failure.requests = facts.requests_of_failure();
   for (const State& hint : hints) {
     if (std::string line = hint(); !line.empty())
       result.violation->failure.sections.push_back({{}, {{{}, std::move(line)}}});

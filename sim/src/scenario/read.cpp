@@ -134,6 +134,12 @@ constexpr std::array of_top{
     TopKey{"", "duration", R"("30s")", read_time<&Scenario::duration>, "a time up to 24h",
            "random, up to the world's",
            "virtual time during which faults occur, followed by a recovery phase"},
+    TopKey{"", "passes", "3",
+           [](const ConfigValue& value, Scenario& scenario) {
+             value.integer(scenario.passes, 1, 1000);
+           },
+           "1 to 1000", "",
+           "the faults end early, once each `must_succeed` client has exited this often"},
     TopKey{"", "date", "2027-03-01", read_date, "a date, with or without a time", "2026-01-01",
            "what the clocks of the hosts show at the start, in UTC"},
     TopKey{"", "recovery_timeout", R"("2m")", read_time<&Scenario::recovery_timeout>,

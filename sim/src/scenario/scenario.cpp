@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "faults/long_outage.hpp"
+#include "faults/pacing.hpp"
 #include "faults/rules.hpp"
 #include "faults/themes.hpp"
 #include "faults/tuning.hpp"
@@ -25,7 +26,9 @@ SystemTraits traits_of(const Scenario& scenario) {
   SystemTraits traits{
       .runs_programs = true,
       .has_untrusted_node = false,
-      .recovery_timeout = scenario.recovery_timeout.value_or(std::chrono::minutes(1))};
+      .recovery_timeout = scenario.recovery_timeout.value_or(std::chrono::minutes(1)),
+      .has_restartable_node = false,
+      .pass = scenario.measured_pass.get()};
   std::uint32_t hosts = 0;
   std::uint32_t nodes = 0;
   for (const auto* const sections : {&programs.nodes, &programs.clients}) {
@@ -33,6 +36,7 @@ SystemTraits traits_of(const Scenario& scenario) {
       if (each.job) continue;
       if (each.on.empty()) hosts += std::max(each.count, 1U);
       if (sections == &programs.nodes) nodes += std::max(each.count, 1U);
+      traits.has_restartable_node |= sections == &programs.nodes && (!each.trusted || each.durable);
       // A client on the host of a node shares its faults.
       traits.has_untrusted_node |= sections == &programs.nodes ? !each.trusted : !each.on.empty();
     }
@@ -54,6 +58,14 @@ Scenario settled(const WorldDescription& world, Scenario scenario, std::uint64_t
   if (!drawn) return scenario;
   const SystemTraits traits = traits_of(scenario);
   const Theme& theme = theme_of(seed, enabled_faults(scenario), scenario.profile, traits);
+  if (theme.phase == Theme::Phase::of_passes) {
+    const Pacing pacing(seed, traits);
+    scenario.duration = pacing.longest_phase();
+    if (scenario.passes == 0) scenario.passes = pacing.passes();
+    // Preemptions make a pass several times as slow, and the other seeds have them.
+    KindProfile& preemptions = scenario.profile.of(FaultKind::preempt);
+    if (preemptions == KindProfile()) preemptions.count_max = 0;
+  }
   if (theme.phase == Theme::Phase::brief) scenario.duration = tuning::first_round.phase;
   // A C++ world has said how long its runs may be.
   if (theme.phase == Theme::Phase::of_long_outage)

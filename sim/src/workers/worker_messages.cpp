@@ -168,6 +168,17 @@ void pass_attempts(auto& way, auto& commands) {
   }
 }
 
+void pass_cases(auto& way, auto& cases) {
+  size_of(way, cases);
+  for (auto& each : cases) {
+    for (auto* const text : {&each.client, &each.class_name, &each.name, &each.failure.text})
+      way(*text);
+    for (auto* const number :
+         {&each.passes, &each.met_faults, &each.failed_runs, &each.failure.seed})
+      way(*number);
+  }
+}
+
 void pass_observations(auto& way, auto& observations) {
   size_of(way, observations);
   for (auto& each : observations) {
@@ -221,6 +232,8 @@ void pass_totals(auto& way, auto& totals) {
   pass_warnings(way, totals.warnings);
   pass_error_lines(way, totals.error_lines);
   pass_error_lines(way, totals.excused);
+  pass_error_lines(way, totals.exits);
+  pass_cases(way, totals.cases);
   way(totals.families);
   pass_attempts(way, totals.attempts);
   pass_observations(way, totals.observations);
@@ -273,6 +286,12 @@ void pass_failure(auto& way, auto& failure) {
   for (auto& suspect : failure.suspects) {
     pass_as_number(way, suspect.kind);
     way(suspect.planned_at);
+  }
+  size_of(way, failure.requests);
+  for (auto& each : failure.requests) {
+    way(each.host);
+    for (auto* const number : {&each.first, &each.last, &each.first_if_calm}) way(*number);
+    way(each.is_of_case);
   }
   if (has_value(way, failure.path)) pass_path(way, *failure.path);
   if (has_value(way, failure.cause_at)) way(*failure.cause_at);

@@ -139,6 +139,12 @@ struct ProgramSection {
   // If set, a failed test case fails the seed, unless one of these matches its message.
   std::optional<std::vector<Pattern>> outages = {};
 
+  // If false, a node fails the seed when it exits by itself. A client does so when it exits with an
+  // error, or while a request of `@begin` is open.
+  bool may_exit = true;
+  // Only for nodes: the system must keep working while this many of their hosts stay down.
+  std::uint32_t may_lose = 0;
+
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;
   bool operator==(const ProgramSection&) const = default;

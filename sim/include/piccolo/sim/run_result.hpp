@@ -97,7 +97,9 @@ struct RunWarning {
   std::optional<std::uint64_t> seed = {};  // the lowest that has it, if reports should name one
   bool is_remark = false;                  // see `Simulation::remark`
   Kind kind = Kind::other;
-  std::string pattern = {};  // of `Scenario::known`
+  // For `refuted_known`, the entry of `Scenario::known`. Otherwise, warnings with a seed count as
+  // one if they have the same pattern.
+  std::string pattern = {};
 
   // Adds a warning with the same text. The result does not depend on the order of seeds.
   void add(const RunWarning& other);
@@ -173,6 +175,19 @@ struct RunTotals {
     bool operator==(const Attempts&) const = default;
   };
 
+  // A test case from the `results` of a client.
+  struct Case {
+    std::string client;  // the name of its section
+    std::string class_name;
+    std::string name;
+    std::uint64_t passes = 0;      // of its suite in which it ran
+    std::uint64_t met_faults = 0;  // the number of these passes in which it met a fault
+    // The runs that it has failed, or would have failed if another case had not come first.
+    std::uint64_t failed_runs = 0;
+    LastLine failure = {};  // its message in the lowest of these seeds
+    bool operator==(const Case&) const = default;
+  };
+
   std::uint64_t runs = 0;
   std::uint64_t events = 0;  // of the trace
   Duration virtual_time{0};  // until the failure, or until the last program has ended
@@ -194,6 +209,9 @@ struct RunTotals {
   std::vector<Observation> observations = {};  // sorted by name; not in logs
   std::vector<ErrorLine> excused = {};         // the messages of failed tests, like `error_lines`
   std::uint64_t families = 0;  // a bit for each `FaultSet::Family` of which a fault has begun
+  // The errors with which nodes and clients have exited by themselves, like `error_lines`.
+  std::vector<ErrorLine> exits = {};
+  std::vector<Case> cases = {};  // sorted by client, class and name; at most the first 20,000
 
   void add(const RunTotals& other);
   // Without warnings that are only relevant if all runs have them, but some do not.

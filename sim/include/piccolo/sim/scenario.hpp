@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,6 +18,10 @@
 #include "piccolo/sim/parameters.hpp"
 #include "piccolo/sim/programs.hpp"
 #include "piccolo/sim/world_description.hpp"
+
+namespace piccolo::detail {
+struct SuitePass;
+}
 
 namespace piccolo::sim {
 
@@ -120,6 +125,11 @@ struct Scenario {
   // For control runs, and not in files: a bit for each `FaultSet::Family` whose faults are planned,
   // but not injected.
   std::uint64_t dropped_families = 0;
+  // If not 0, the fault phase ends before its `duration` once each `must_succeed` client has exited
+  // this often, or once no fault has been active for the `recovery_timeout`.
+  std::uint32_t passes = 0;
+  // For Piccolo's own components, and not in files. If it is set, half of the seeds are paced.
+  std::shared_ptr<const piccolo::detail::SuitePass> measured_pass = nullptr;
 
   bool operator==(const Scenario&) const = default;
 };

@@ -23,7 +23,7 @@ void draw_hup(Fault& fault, const FaultScene& scene, Draws& draws) {
 Injected inject_hup(World& world, const Fault& fault) {
   const HangUp how = has_value(fault, "(RST)") ? HangUp::reset : HangUp::end_of_stream;
   const auto& ends = fault.subjects;
-  if (fault.form == HupForm::reset_before)
+  if (fault.form >= HupForm::reset_before)
     return {world.inject(Hup::InsideMessage{ends[0], ends[1], how, detail::cut_before_message})};
   if (fault.form >= HupForm::reset_inside)
     return {world.inject(Hup::InsideMessage{ends[0], ends[1], how, fault.pick})};
@@ -45,7 +45,8 @@ const FaultRules hup_rules{
               "hang up (RST) on any stream #{pick}", "hang up (FIN) on any stream #{pick}",
               "hang up (RST) inside a message {end} -> {end} within {for} #{pick}",
               "hang up (FIN) inside a message {end} -> {end} within {for} #{pick}",
-              "hang up (RST) before a message {end} -> {end} within {for}"},
+              "hang up (RST) before a message {end} -> {end} within {for}",
+              "hang up (FIN) before a message {end} -> {end} within {for}"},
     .draw = draw_hup,
     .inject = inject_hup,
     .traced = Traced::connection,

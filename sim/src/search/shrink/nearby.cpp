@@ -123,6 +123,7 @@ class Variation {
 
   void vary_faults() {
     using std::chrono::seconds;
+    if (case_.scenario.passes > 0) return vary_requests();
     const FaultPlan own = std::exchange(case_.plan, {});
     const Duration duration = case_.scene.duration;
     std::size_t rounds = distance_ == Distance::repeated ? 3 : 1;
@@ -145,6 +146,19 @@ class Variation {
     }
     case_.scenario.duration = case_.scene.duration = rounded_up(end, seconds(1));
     for (Fault& fault : varied) add_if_valid(std::move(fault));
+  }
+
+  // The faults of a paced run must stay in their test case, which a fix can move a little.
+  void vary_requests() {
+    constexpr std::uint64_t near_reach = 2;
+    constexpr std::uint64_t far_reach = 12;
+    const std::uint64_t reach = distance_ == Distance::near ? near_reach : far_reach;
+    const std::uint64_t shift = draws_.between(0, 2 * reach);
+    for (Fault& each : case_.plan) {
+      if (each.moment) each.moment->nth = std::max(each.moment->nth + shift, reach + 1) - reach;
+    }
+    // Shrinking has left the shortest phase that works.
+    case_.scenario.duration = case_.scene.duration += std::chrono::seconds(1);
   }
 
   Duration next_offset(Duration duration) {

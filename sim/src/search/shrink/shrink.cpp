@@ -10,6 +10,7 @@
 #include "search/shrink/fewer_faults.hpp"
 #include "search/shrink/last_run.hpp"
 #include "search/shrink/nearby.hpp"
+#include "search/shrink/paced_cases.hpp"
 #include "search/shrink/preemption_cases.hpp"
 #include "search/shrink/shrink_case.hpp"
 #include "search/shrink/simpler_faults.hpp"
@@ -67,7 +68,8 @@ class Shrinker {
   // Those that make runs cheaper and remove most come first.
   bool run_passes(Stage stage) {
     using enum Stage;
-    static constexpr std::array<Pass, 23> passes{{
+    static constexpr std::array<Pass, 24> passes{{
+        {first, "faults", &Shrinker::try_faults_of_failed_part, Use::few_runs},
         {first, "faults", &Shrinker::try_lone_outages, Use::few_runs},
         {first, "faults", &Shrinker::try_likely_faults, Use::few_runs},
         {first, "duration", &Shrinker::halve_duration, Use::few_runs},
@@ -201,6 +203,10 @@ class Shrinker {
   }
 
   bool drop_needless_faults() { return now_.plan.size() > 1 && fewer_faults(); }
+
+  bool try_faults_of_failed_part() {
+    return take(with_faults_of_failed_part(now_, violation_.failure));
+  }
 
   // The most common failure of a server needs nothing else, and these runs are the shortest.
   bool try_lone_outages() {

@@ -64,6 +64,16 @@ struct Failure {
     Duration planned_at{0};  // `Fault::at`
   };
 
+  // The requests that a host has served during the failed test case, or during the pass of the
+  // suite that has failed. They are numbered as in a fault "at the 7th request of db".
+  struct Requests {
+    std::string host;
+    std::uint64_t first = 0;
+    std::uint64_t last = 0;
+    std::uint64_t first_if_calm = 0;  // the number that `first` would have without earlier faults
+    bool is_of_case = false;          // then the numbers are estimates
+  };
+
   // How the same seed has failed in a control run.
   struct Control {
     std::string invariant;
@@ -82,6 +92,7 @@ struct Failure {
   std::vector<std::string> words = {};    // of `message`, to follow if the failure names no value
   std::string group = {};                 // if not empty, `signature` returns it
   std::optional<ProcessId> process = {};  // see `FailureSource`
+  std::vector<Requests> requests = {};
 
   std::string headline() const { return headline_of(message); }
 };

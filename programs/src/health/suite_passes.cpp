@@ -1,0 +1,248 @@
+#include "suite_passes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <utility>
+
+#include "faults/stable_sort.hpp"
+#include "piccolo/sim/scenario.hpp"
+#include "run/case_counts.hpp"
+
+namespace piccolo::programs {
+namespace {
+
+// Nothing for a slow network, which all cases have, and for a fault that no program has noticed.
+std::optional<TimePoint> first_effect_of(const BegunFault& fault) {
+  using enum FaultKind;
+  constexpr std::array ends_programs{stop, crash, power_loss, upgrade, recreate};
+  if (fault.is_of_all_links || fault.kind == preempt || fault.watched == nullptr)
+    return std::nullopt;
+  if (std::ranges::count(ends_programs, fault.kind) > 0) return fault.from;
+  if (fault.watched->has_acted()) return fault.watched->effects.front().at;
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool is_test_suite(const sim::ProgramSection& client) noexcept {
+  return client.must_succeed && (client.outages || !client.results.empty());
+}
+
+SuitePasses::SuitePasses(sim::Simulation& simulation, const HealthFacts& facts)
+    : simulation_(simulation),
+      world_(simulation.world()),
+      facts_(facts),
+      measured_(simulation.scenario().measured_pass.get()) {
+  for (const RunProcesses::Client& client : facts.processes.clients) {
+    if (!client.must_succeed) continue;
+    suites_[client.run].client = &client;
+    simulation.facts().lists_requests |= is_test_suite(*client.keys);
+  }
+  if (suites_.empty()) return;
+  world_.add_observer(*this);
+  simulation.facts().requests_of_failure = [this] { return requests_of_failure(); };
+}
+
+void SuitePasses::program_started(ProcessId process) {
+  const auto found = suites_.find(process);
+  if (found == suites_.end()) return;
+  found->second.began = world_.now();
+  found->second.traffic.clear();
+}
+
+void SuitePasses::program_exited(ProcessId process, int /*code*/) {
+  const auto found = suites_.find(process);
+  if (found == suites_.end() || facts_.attempts.is_stopping(process)) return;
+  ++found->second.exits;
+  found->second.ended = {found->second.began, world_.now()};
+  const std::uint32_t passes = simulation_.scenario().passes;
+  const auto is_done = [passes](const auto& each) { return each.second.exits >= passes; };
+  if (passes > 0 && std::ranges::all_of(suites_, is_done)) simulation_.facts().end_fault_phase();
+}
+
+void SuitePasses::use(ProcessId process, bool is_sent) {
+  const auto found = suites_.find(process);
+  if (found != suites_.end() && !found->second.client->keys->results.empty())
+    found->second.traffic.push_back({world_.now(), is_sent});
+}
+
+// A client that gives up on a reply closes its connection. Other closes say nothing about a case.
+void SuitePasses::closed(const StreamEnd& end) {
+  const auto found = suites_.find(end.process);
+  if (found == suites_.end() || found->second.traffic.empty()) return;
+  if (found->second.traffic.back().is_sent) use(end.process, false);
+}
+
+std::string SuitePasses::key_of(ProcessId client, const std::string& class_name,
+                                const std::string& name) const {
+  return fmt::format("{}\n{}\n{}", world_.process_name(client), class_name, name);
+}
+
+// gotestsum writes the failed cases first. A runner that shuffles its cases keeps its own order.
+void SuitePasses::restore_order(ProcessId client, const JunitFile& file,
+                                std::vector<JunitFile::Case>& cases) const {
+  if (measured_ == nullptr) return;
+  const auto position = [&](const JunitFile::Case& each) {
+    const auto found = measured_->cases.find(key_of(client, each.class_name, each.name));
+    return found == measured_->cases.end() ? UINT64_MAX : found->second.position;
+  };
+  std::set<std::string> failed;
+  for (const JunitFile::Failure& each : file.failures)
+    failed.insert(key_of(client, each.class_name, each.name));
+  std::vector<std::uint64_t> of_passed;
+  for (const JunitFile::Case& each : cases) {
+    if (position(each) == UINT64_MAX) return;
+    if (!failed.contains(key_of(client, each.class_name, each.name)))
+      of_passed.push_back(position(each));
+  }
+  if (std::ranges::is_sorted(of_passed)) cases = stably_sorted(std::move(cases), position);
+}
+
+// A fault often takes effect at the very end of a case, because it ends that case. The middle of
+// the wait that it has disturbed is further from the neighbours.
+std::vector<TimePoint> SuitePasses::disturbed_moments(const Suite& suite,
+                                                      const Excuses::Faults& faults) const {
+  std::vector<TimePoint> moments;
+  for (const BegunFault& fault : faults) {
+    const std::optional<TimePoint> effect = first_effect_of(fault);
+    if (!effect || *effect < suite.began) continue;
+    const auto answer =
+        std::find_if(std::ranges::lower_bound(suite.traffic, *effect, {}, &NetworkUse::at),
+                     suite.traffic.end(), [](const NetworkUse& each) { return !each.is_sent; });
+    if (answer == suite.traffic.end() || answer == suite.traffic.begin()) continue;
+    moments.push_back(answer->at - (answer->at - std::prev(answer)->at) / 2);
+  }
+  std::ranges::sort(moments);
+  return moments;
+}
+
+// The span is an estimate. A case that only sleeps must not get the requests of its neighbours.
+bool SuitePasses::has_disturbed(TimeSpan span, const std::vector<TimePoint>& moments,
+                                const Suite& suite) {
+  constexpr Duration error_max = std::chrono::milliseconds(20);
+  const auto has_any = [](const auto& sorted, TimeSpan within, auto time_of) {
+    const auto next = std::ranges::lower_bound(sorted, within.from, {}, time_of);
+    return next != sorted.end() && std::invoke(time_of, *next) < within.until;
+  };
+  const Duration edge = std::min((span.until - span.from) / 4, error_max);
+  const TimeSpan middle{span.from + edge, span.until - edge};
+  return has_any(moments, middle, std::identity()) ||
+         (has_any(moments, span, std::identity()) &&
+          has_any(suite.traffic, middle, &NetworkUse::at));
+}
+
+void SuitePasses::add_cases(const RunProcesses::Client& client, const JunitFile& file,
+                            std::span<const FailedCase> outages) {
+  Suite& suite = suites_.at(client.run);
+  std::vector<JunitFile::Case> cases = innermost_cases(file);
+  restore_order(client.run, file, cases);
+  const TimeSpan pass{suite.began, world_.now()};
+  const auto spans = place_cases(
+      cases, pass,
+      suite.traffic.empty() ? pass : TimeSpan{suite.traffic.front().at, suite.traffic.back().at});
+  const Excuses::Faults faults = facts_.excuses.so_far(world_.process_host(client.run));
+  const std::vector<TimePoint> moments = disturbed_moments(suite, faults);
+  const bool has_no_times = std::ranges::all_of(
+      cases, [](const JunitFile::Case& each) { return each.time.count() == 0; });
+  if ((!spans || has_no_times) && !moments.empty()) {
+    simulation_.facts().warn(
+        {.text = fmt::format("the cases of {} run in parallel or have no times, so only those that "
+                             "failed count as having met a fault",
+                             client.section),
+         .is_remark = true});
+  }
+  std::set<std::string> disturbed;
+  if (std::ranges::any_of(faults,
+                          [](const auto& each) { return first_effect_of(each).has_value(); })) {
+    for (const FailedCase& each : outages)
+      disturbed.insert(key_of(client.run, each.class_name, each.name));
+  }
+  suite.cases.clear();
+  std::vector<sim::RunTotals::Case> counts;
+  for (std::size_t at = 0; at < cases.size(); ++at) {
+    PlacedCase& placed =
+        suite.cases.emplace_back(key_of(client.run, cases[at].class_name, cases[at].name));
+    bool has_met_fault = disturbed.contains(placed.key);
+    if (spans) {
+      placed.span = (*spans)[at];
+      has_met_fault |= has_disturbed(*placed.span, moments, suite);
+    }
+    counts.push_back(
+        {client.section, cases[at].class_name, cases[at].name, 1, has_met_fault ? 1U : 0U});
+  }
+  sim::add_cases(simulation_.facts().cases, counts);
+}
+
+void SuitePasses::note_failure(const RunProcesses::Client& client, const FailedCase& failed) {
+  const std::vector<PlacedCase>& cases = suites_.at(client.run).cases;
+  const auto found = std::ranges::find(cases, key_of(client.run, failed.class_name, failed.name),
+                                       &PlacedCase::key);
+  if (found != cases.end()) failed_ = *found;
+}
+
+// By server.
+std::vector<std::uint64_t> SuitePasses::requests_before(TimePoint time) const {
+  std::vector<std::uint64_t> counts(world_.host_count());
+  for (const detail::ServedRequest& each : simulation_.facts().requests) {
+    if (each.at >= time) break;
+    ++counts[each.server];
+  }
+  return counts;
+}
+
+void SuitePasses::add_requests(TimeSpan span, const std::vector<std::uint64_t>& before_if_calm,
+                               bool is_of_case, std::vector<detail::Failure::Requests>& to) const {
+  const std::vector<std::uint64_t> before = requests_before(span.from);
+  const std::vector<std::uint64_t> after = requests_before(span.until + Duration(1));
+  for (HostId host = 0; host < std::min(after.size(), before_if_calm.size()); ++host) {
+    if (after[host] > 0)
+      to.push_back({world_.host_name(host), before[host] + 1, after[host], before_if_calm[host] + 1,
+                    is_of_case});
+  }
+}
+
+std::vector<detail::Failure::Requests> SuitePasses::requests_of_failure() const {
+  std::vector<detail::Failure::Requests> requests;
+  if (failed_ && failed_->span && measured_ != nullptr) {
+    if (const auto calm = measured_->cases.find(failed_->key); calm != measured_->cases.end())
+      add_requests(*failed_->span, calm->second.requests_before, true, requests);
+  }
+  TimePoint began = world_.now();
+  for (const auto& [process, suite] : suites_) began = std::min(began, suite.began);
+  add_requests({began, world_.now()}, std::vector<std::uint64_t>(world_.host_count()), false,
+               requests);
+  return requests;
+}
+
+std::optional<detail::SuitePass> SuitePasses::measure() const {
+  TimeSpan all{TimePoint::max(), TimePoint()};
+  for (const auto& [process, suite] : suites_) {
+    if (!suite.ended) return std::nullopt;
+    all = {std::min(all.from, suite.ended->from), std::max(all.until, suite.ended->until)};
+  }
+  if (suites_.empty()) return std::nullopt;
+  const std::vector<detail::ServedRequest>& requests = simulation_.facts().requests;
+  const auto first = std::ranges::lower_bound(requests, all.from, {}, &detail::ServedRequest::at);
+  detail::SuitePass pass{all.until - all.from, {}, {}};
+  std::map<HostPair, std::uint64_t> by_link;
+  for (auto each = first; each != requests.end() && each->at <= all.until; ++each)
+    ++by_link[{each->caller, each->server}];
+  for (const auto& [hosts, count] : by_link)
+    pass.links.push_back({hosts.caller, hosts.server, count});
+  for (const auto& [process, suite] : suites_) {
+    std::vector<std::uint64_t> counts(world_.host_count());
+    auto next = first;
+    for (const PlacedCase& each : suite.cases) {
+      for (; each.span && next != requests.end() && next->at < each.span->from; ++next)
+        ++counts[next->server];
+      pass.cases.try_emplace(each.key, pass.cases.size(),
+                             each.span ? counts : std::vector<std::uint64_t>());
+    }
+  }
+  return pass;
+}
+
+}  // namespace piccolo::programs

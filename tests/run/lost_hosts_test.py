@@ -1,0 +1,75 @@
+"""Hosts that stay down during the recovery: the key `may_lose`."""
+
+import re
+import tomllib
+from pathlib import Path
+
+from support import main
+from workspace import RunTest
+
+SEEDS = ["--seeds", "1..20", "--shard", "none", "--duration", "2s"]
+CLIENT = """n=0
+while sleep 0.5; do
+  echo @begin calls ping-$((n += 1))
+  until %s; do sleep 1; done
+  echo @end calls ping-$n
+done
+"""
+
+
+class LostHosts(RunTest):
+    def describe(self, servers, keys="may_lose = 1", top="", rest=""):
+        self.write("client.sh", CLIENT % " || ".join(f"timeout 1 redis-cli -e -h {each} PING" for each in servers))
+        self.write("piccolo.toml", f'{top}\n[node.n]\ncount = 3\nrun = "redis-server --protected-mode no --save \'\'"\n'
+                   f'ready = "redis-cli -e PING"\n{keys}\n[client.app]\nrun = "sh client.sh"\n{rest}\n')
+
+    def losses(self, *words):
+        logs = [self.expect(0, ["replay", str(seed), "--duration", "1s", "--verbose", *words]) for seed in range(1, 13)]
+        return [re.findall(r"stays broken: (\w+) (.*)", each) for each in logs]
+
+    def test_a_client_that_never_fails_over_is_found_and_shrunk(self):
+        self.describe(["n1"])
+        failure = self.result(3, [*SEEDS, "--max-failures", "1"])["failures"][0]["examples"][0]
+        self.assertEqual(failure["invariant"], "calls")
+        self.assertRegex(failure["detail"], r"n1 stays down from 2\.0+ s on \(n1 [a-z ]+\), as `may_lose` allows")
+        self.expect(0, ["shrink", str(failure["seed"]), "--duration", "2s", "-o", "repro.toml"])
+        repro = tomllib.loads(Path("repro.toml").read_text())
+        self.assertEqual(([each.split()[0] for each in repro["broken"]], repro["faults"]["list"]), (["n1"], []))
+        self.expect(3, ["replay", "repro.toml"], "failed `calls`")
+
+    def test_it_passes_without_the_key(self):
+        self.describe(["n1"], keys="")
+        self.expect(0, SEEDS, "all 20 seeds passed")
+
+    def test_a_client_that_fails_over_passes(self):
+        self.describe(["n1", "n2"], top='final = "redis-cli -e PING"\nfinal_on = "n3"',
+                      rest='[client.beside]\non = "n"\nrun = "redis-cli -e PING"\nmust_succeed = true')
+        self.expect(0, SEEDS, "all 20 seeds passed")
+
+    def test_some_seeds_lose_up_to_that_many(self):
+        self.describe(["n1", "n2", "n3"], keys="may_lose = 2")
+        losses = self.losses()
+        self.assertEqual({len(each) for each in losses}, {0, 1, 2})
+        self.assertEqual({way for each in losses for _, way in each}, {"killed", "without power", "cut off"})
+
+    def test_the_allowed_faults_decide_how(self):
+        self.describe(["n1", "n2"])
+        self.assertEqual({way for each in self.losses("--faults", "crash") for _, way in each}, {"killed"})
+        self.expect(0, ["--seeds", "1..3", "--duration", "2s", "--faults", "pause"], "warning: `may_lose` was not tested")
+        self.describe(["n1", "n2"], keys="may_lose = 1\ntrusted = true")
+        self.assertEqual({way for each in self.losses() for _, way in each}, {"cut off"})
+
+    def test_mistakes(self):
+        subset = 'heal = "subset"\nbroken = '
+        for keys, top, error in (("may_lose = 4", "", "`may_lose` is 4, but the section has only 3 hosts"),
+                                 ("may_lose = -1", "", "0 to 64"),
+                                 ("", subset + '["n1 killed"]', "n1 cannot stay down; set `may_lose`"),
+                                 ("may_lose = 1", subset + '["n1 killed", "n2 cut off"]', "name fewer of its hosts"),
+                                 ("may_lose = 1\ntrusted = true", subset + '["n1 killed"]', "write `n1 cut off`")):
+            with self.subTest(error):
+                self.describe(["n1"], keys, top)
+                self.expect(2, SEEDS, error)
+
+
+if __name__ == "__main__":
+    main()
