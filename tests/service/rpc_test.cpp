@@ -175,6 +175,19 @@ BOTH_WORLDS("calls wait at the limit of their connection, and fail at `requests_
   co_await pair.finish();
 }
 
+BOTH_WORLDS("a call that would exceed a chosen `memory_bytes_max` is refused, as in 0.4.0") {
+  RpcPair pair(env, {.message_bytes_max = 1000, .memory_bytes_max = 4000});
+  std::string results;
+  Scope calls(env.executor);
+  for (int each = 0; each < 2; ++each) calls.spawn(pair.call_block(&results, 1h, 900));
+  co_await pair.until_blocked(2);
+  co_await pair.call_block(&results, 1h, 900);
+  pair.release.set();
+  co_await calls.join();
+  CHECK(results == "overloaded ok ok ");
+  co_await pair.finish();
+}
+
 template <class Row>
 struct Batch {
   static constexpr std::string_view name = "Batch";

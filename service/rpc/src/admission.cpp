@@ -200,6 +200,9 @@ bool Admission::may_start(const Ticket& ticket) const noexcept {
       account.running_ >= options_.requests_per_connection_max ||
       account.connection_.is_congested())
     return false;
+  // A limit that the user has chosen also counts the request that is about to start.
+  if (sheds_load() && decoded_bytes_ > 0 && decoded_bytes_ + ticket.encoded_bytes_ > half_)
+    return false;
   const Method& method = ticket.method_;
   if (method.reply_estimate <= small_reply_bytes ||
       (method.running == 0 && !method.has_large_replies))
