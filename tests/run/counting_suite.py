@@ -90,7 +90,7 @@ def main():
         xml += f'<testcase name="{kind}{number}" time="{time.time() - began:.3f}">{failure}</testcase>'
     with open("junit.xml", "w", encoding="utf-8") as file:
         file.write(f"<testsuite>{xml}</testsuite>")
-    sys.exit("<failure" in xml)
+    sys.exit("a case has failed" if "<failure" in xml else 0)
 
 
 main()

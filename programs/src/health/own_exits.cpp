@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "output/failed_cases.hpp"
 #include "piccolo/config/printable.hpp"
 #include "run/error_lines.hpp"
@@ -27,9 +29,21 @@ void OwnExits::set_stopping(ProcessId process, bool is_stopping) {
     found->second.is_stopping = is_stopping;
 }
 
+// These faults ask a program to stop, too, but no event says so.
+bool OwnExits::is_being_replaced(ProcessId process) const {
+  const HostId host = world_.process_host(process);
+  return std::ranges::any_of(simulation_.facts().faults, [&](const BegunFault& each) {
+    const bool hits_it = each.kind == FaultKind::upgrade
+                             ? each.process == process
+                             : each.kind == FaultKind::recreate && each.hosts.front() == host;
+    return hits_it && each.until >= world_.now();
+  });
+}
+
 void OwnExits::program_exited(ProcessId process, int code) {
   const auto found = watched_.find(process);
   if (found == watched_.end() || found->second.is_stopping || world_.failure()) return;
+  if (is_being_replaced(process)) return;
   const auto& [section, is_node, is_stopping] = found->second;
   if (!section->may_exit && (is_node || code != 0)) return fail(process);
   if (code == 0)

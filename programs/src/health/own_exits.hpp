@@ -30,6 +30,7 @@ class OwnExits final : public Observer {
   void program_exited(ProcessId process, int code) override;
 
   void set_stopping(ProcessId process, bool is_stopping);
+  bool is_being_replaced(ProcessId process) const;
   void fail(ProcessId process);
   void list(ProcessId process, const std::string& section);
 
