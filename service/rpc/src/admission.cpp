@@ -101,6 +101,7 @@ Admission::Ticket::~Ticket() {
   if (state_ == State::waiting) admission_.queue_.erase(place_);
   if (state_ == State::running) {
     admission_.reserved_bytes_ -= method_.reply_estimate;
+    admission_.running_bytes_ -= encoded_bytes_;
     --admission_.running_;
     --account_.running_;
     --method_.running;
@@ -201,8 +202,7 @@ bool Admission::may_start(const Ticket& ticket) const noexcept {
       account.connection_.is_congested())
     return false;
   // A limit that the user has chosen also counts the request that is about to start.
-  if (sheds_load() && decoded_bytes_ > 0 && decoded_bytes_ + ticket.encoded_bytes_ > half_)
-    return false;
+  if (sheds_load() && running_ > 0 && running_bytes_ + ticket.encoded_bytes_ > half_) return false;
   const Method& method = ticket.method_;
   if (method.reply_estimate <= small_reply_bytes ||
       (method.running == 0 && !method.has_large_replies))
@@ -221,6 +221,7 @@ void Admission::start(Ticket& ticket) noexcept {
   if (method.running == 0) method.estimated_at = ticket.started_at_;  // its half-life begins
   ticket.state_ = Ticket::State::running;
   reserved_bytes_ += method.reply_estimate;
+  running_bytes_ += ticket.encoded_bytes_;
   --not_running_;
   ++running_;
   ++ticket.account_.running_;

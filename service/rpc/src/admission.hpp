@@ -150,6 +150,7 @@ class Admission final : private Timer {
   std::size_t decoded_bytes_ = 0;
   std::size_t output_bytes_ = 0;
   std::size_t reserved_bytes_ = 0;
+  std::size_t running_bytes_ = 0;  // the part of `encoded_bytes_` whose handlers run
   std::size_t running_ = 0;
   std::size_t not_running_ = 0;
   std::size_t awaited_ = 0;

@@ -19,6 +19,10 @@ enable_testing()
 set(default_timeout 300)  # seconds
 set(skip_code 4)
 
+# Some helpers of the tests start processes with the internal library `os`, whose headers are not installed.
+file(MAKE_DIRECTORY ${TESTS}/piccolo)
+file(CREATE_LINK ${CMAKE_CURRENT_LIST_DIR}/../../../support/os/include/piccolo/os ${TESTS}/piccolo/os SYMBOLIC)
+
 add_library(piccolo_options INTERFACE)
 add_library(plain_tests_options INTERFACE)
 target_include_directories(plain_tests_options INTERFACE ${TESTS})
