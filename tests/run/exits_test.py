@@ -36,7 +36,8 @@ class Nodes(ExitTest):
         self.describe("node.worker", "trap 'echo error: stopped; exit 1' TERM; sleep 1000 & wait",
                       "may_exit = false\nstateless = true\nupgrade = 'sleep 1000'")
         faults = ["500ms stop worker, restart in 100ms", "1s kill worker, restart in 100ms",
-                  "1500ms power off worker, back in 100ms", "2s recreate worker, back in 500ms", "3s upgrade worker, restart in 500ms"]
+                  "1500ms power off worker, back in 100ms", "2s recreate worker, back in 500ms",
+                  "3s upgrade worker, restart in 500ms"]
         listed = [word for each in faults for word in ("--fault", each)]
         output = self.expect(0, ["replay", "1", "--duration", "4s", "--detail", "faults", *listed])
         self.assertNotIn(HEADING, output)
