@@ -47,7 +47,7 @@ class LostHosts(RunTest):
         self.expect(0, SEEDS, "all 20 seeds passed")
 
     def test_some_seeds_lose_up_to_that_many(self):
-        self.describe(["n1", "n2", "n3"], keys="may_lose = 2")
+        self.describe(["n1", "n2", "n3"], keys="may_lose = 2\ntrusted = true")
         losses = self.losses()
         self.assertEqual({len(each) for each in losses}, {0, 1, 2})
         self.assertEqual({way for each in losses for _, way in each}, {"killed", "without power", "cut off"})
@@ -56,16 +56,13 @@ class LostHosts(RunTest):
         self.describe(["n1", "n2"])
         self.assertEqual({way for each in self.losses("--faults", "crash") for _, way in each}, {"killed"})
         self.expect(0, ["--seeds", "1..3", "--duration", "2s", "--faults", "pause"], "warning: `may_lose` was not tested")
-        self.describe(["n1", "n2"], keys="may_lose = 1\ntrusted = true")
-        self.assertEqual({way for each in self.losses() for _, way in each}, {"cut off"})
 
     def test_mistakes(self):
         subset = 'heal = "subset"\nbroken = '
         for keys, top, error in (("may_lose = 4", "", "`may_lose` is 4, but the section has only 3 hosts"),
                                  ("may_lose = -1", "", "0 to 64"),
                                  ("", subset + '["n1 killed"]', "n1 cannot stay down; set `may_lose`"),
-                                 ("may_lose = 1", subset + '["n1 killed", "n2 cut off"]', "name fewer of its hosts"),
-                                 ("may_lose = 1\ntrusted = true", subset + '["n1 killed"]', "write `n1 cut off`")):
+                                 ("may_lose = 1", subset + '["n1 killed", "n2 cut off"]', "name fewer of its hosts")):
             with self.subTest(error):
                 self.describe(["n1"], keys, top)
                 self.expect(2, SEEDS, error)

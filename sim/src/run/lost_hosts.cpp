@@ -9,12 +9,6 @@
 namespace piccolo::sim {
 namespace {
 
-bool has_trusted_node(HostId host, const Simulation::Impl& simulation) {
-  return std::ranges::any_of(simulation.cast.trusted, [&](ProcessId node) {
-    return simulation.the_world->process_host(node) == host;
-  });
-}
-
 bool is_among(HostId host, const RunPolicy::Losable& section, const Simulation::Impl& simulation) {
   return std::ranges::count(section.hosts, simulation.the_world->host_name(host)) > 0;
 }
@@ -26,28 +20,25 @@ FaultKind kind_of_loss(BrokenHost::Way way) noexcept {
   return way == paused ? FaultKind::pause : FaultKind::partition;
 }
 
-// A killed server refuses connections, whereas the other two are silent.
-std::vector<BrokenHost::Way> ways_to_lose(HostId host, const Simulation::Impl& simulation) {
+// A killed server refuses connections, whereas the other two are silent. A trusted node can be lost
+// in each way, because its data is out of reach in all of them.
+std::vector<BrokenHost::Way> ways_to_lose(const Scenario& scenario) {
   using enum BrokenHost::Way;
-  const Scenario& scenario = simulation.scenario;
   std::vector<BrokenHost::Way> possible;
   for (const BrokenHost::Way way : {killed, without_power, cut_off}) {
     const FaultKind kind = kind_of_loss(way);
     const bool is_enabled = scenario.faults.has(kind) && scenario.faults.admits(kind, 0) &&
                             scenario.profile.of(kind).count_max != 0U;
-    if ((is_enabled || scenario.heal == Heal::core) &&
-        (way == cut_off || !has_trusted_node(host, simulation)))
-      possible.push_back(way);
+    if (is_enabled || scenario.heal == Heal::core) possible.push_back(way);
   }
   return possible;
 }
 
 std::vector<HostId> hosts_to_lose(const RunPolicy::Losable& section,
                                   const Simulation::Impl& simulation) {
+  if (ways_to_lose(simulation.scenario).empty()) return {};
   std::vector<HostId> hosts = simulation.hosts;
-  std::erase_if(hosts, [&](HostId host) {
-    return !is_among(host, section, simulation) || ways_to_lose(host, simulation).empty();
-  });
+  std::erase_if(hosts, [&](HostId host) { return !is_among(host, section, simulation); });
   return hosts;
 }
 
@@ -69,10 +60,10 @@ std::vector<BrokenHost> draw_lost_hosts(const Simulation::Impl& simulation) {
   std::vector<HostId> hosts = hosts_to_lose(section, simulation);
   const std::size_t most =
       std::min({section.most, hosts.size(), simulation.scene().hosts_max.value_or(hosts.size())});
+  const std::vector<BrokenHost::Way> possible = ways_to_lose(scenario);
   std::vector<BrokenHost> lost;
   for (std::uint64_t left = most == 0 ? 0 : draws.between(1, most); left > 0; --left) {
     const auto host = hosts.begin() + static_cast<std::ptrdiff_t>(draws.below(hosts.size()));
-    const std::vector<BrokenHost::Way> possible = ways_to_lose(*host, simulation);
     lost.push_back({*host, possible[draws.below(possible.size())]});
     hosts.erase(host);
   }
@@ -97,10 +88,6 @@ std::string complaint_about_losses(const std::vector<BrokenHost>& lost,
       return fmt::format("the section of {} has `may_lose = {}`; name fewer of its hosts", name,
                          section->most);
     }
-    const FaultKind kind = kind_of_loss(each.way);
-    if ((kind == FaultKind::crash || kind == FaultKind::power_loss) &&
-        has_trusted_node(each.host, simulation))
-      return fmt::format("{0} is `trusted`, so it is never killed; write `{0} cut off`", name);
   }
   return {};
 }
@@ -111,7 +98,7 @@ void warn_if_no_host_can_be_lost(Simulation::Impl& simulation) {
     if (!hosts_to_lose(section, simulation).empty()) continue;
     simulation.warn(
         "`may_lose` was not tested; it needs a host on which `final` does not run, and the fault "
-        "`partition`, or `crash` or `power-loss` if the node is not trusted",
+        "`crash`, `power-loss` or `partition`",
         false);
   }
 }
