@@ -55,7 +55,10 @@ FirstAttempts::FirstAttempts(sim::Simulation& simulation, const HealthFacts& fac
     const std::optional<detail::SuitePass> pass = passes.measure();
     return pass ? text_of_pass(*pass) : "";
   });
-  simulation.eventually("each test finishes", longest_measured_test, [this, &clients] {
+  // A suite that takes longer needs a `recovery_timeout` of its own anyway.
+  const Duration limit =
+      std::max(longest_measured_test, simulation.scenario().recovery_timeout.value_or(Duration(0)));
+  simulation.eventually("each test finishes", limit, [this, &clients] {
     return awaited_.empty() && std::ranges::none_of(clients, [this](const auto& each) {
              return each.ends_by_itself && world_.running(each.run);
            });
@@ -86,7 +89,7 @@ MeasuredTests measure_tests(
   if (is_paced && !scenario.link) scenario.link = LatencyModel{.base = detail::paced_latency};
   scenario.duration = std::chrono::milliseconds(1);
   scenario.passes = 0;
-  scenario.recovery_timeout.reset();
+  if (scenario.recovery_timeout <= longest_measured_test) scenario.recovery_timeout.reset();
   scenario.repro.reset();
   scenario.branches.clear();
   MeasuredTests measured;

@@ -64,7 +64,10 @@ std::vector<BrokenHost> draw_lost_hosts(const Simulation::Impl& simulation) {
   std::vector<BrokenHost> lost;
   for (std::uint64_t left = most == 0 ? 0 : draws.between(1, most); left > 0; --left) {
     const auto host = hosts.begin() + static_cast<std::ptrdiff_t>(draws.below(hosts.size()));
-    lost.push_back({*host, possible[draws.below(possible.size())]});
+    // Only a killed server gives its clients errors, so that way is as likely as the two silent
+    // ones.
+    const std::size_t drawn = draws.below(possible.size() + 1);
+    lost.push_back({*host, possible[drawn % possible.size()]});
     hosts.erase(host);
   }
   return lost;
