@@ -10,4 +10,6 @@ std::expected<JunitFile, std::string> parse_junit(std::string_view /*xml*/) {
       "Piccolo again");
 }
 
+bool is_other_xml(std::string_view /*xml*/) { return false; }
+
 }  // namespace piccolo::programs

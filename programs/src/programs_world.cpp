@@ -14,6 +14,7 @@
 #include "antithesis/test_plan.hpp"
 #include "checks/checks.hpp"
 #include "health/certificate_dates.hpp"
+#include "health/client_advice.hpp"
 #include "health/client_errors.hpp"
 #include "health/dropped_requests.hpp"
 #include "health/own_exits.hpp"
@@ -22,6 +23,7 @@
 #include "health/working_clients.hpp"
 #include "output/line_patterns.hpp"
 #include "phases/actions.hpp"
+#include "phases/client_setup.hpp"
 #include "phases/commands.hpp"
 #include "phases/control_kinds.hpp"
 #include "phases/first_start.hpp"
@@ -35,6 +37,7 @@
 #include "phases/shared_mounts.hpp"
 #include "phases/start_up.hpp"
 #include "phases/stress_test.hpp"
+#include "phases/suite_retries.hpp"
 #include "phases/unknown_names.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
@@ -110,8 +113,10 @@ class Builder {
     clients_.emplace(sim_, facts, checks_);
     sim_.keep<OwnExits>(sim_, facts, checks_);
     sim_.keep<QuietPeriods>(sim_);
-    sim_.facts().explain_timeout = [&world = sim_.world(), &facts] {
-      return unanswered_requests(world, facts);
+    sim_.keep<ClientAdvice>(sim_, facts);
+    for (SuiteRetries* const each : retries_) each->observe(facts.connections);
+    sim_.facts().explain_timeout = [&world = sim_.world(), &facts, &open = checks_.requests()] {
+      return unanswered_requests(world, facts, [&open](ProcessId id) { return open.has_open(id); });
     };
     return facts;
   }
@@ -214,11 +219,13 @@ class Builder {
     program.waited_in_vain = [&clients = clients_, process] {
       if (clients) clients->waited_in_vain(process);
     };
-    const auto take_results = [&errors = client_errors_, process](const std::string& content,
-                                                                  int error) {
-      return !errors || errors->cases().take_results(process, content, error);
-    };
-    if (!section.results.empty()) program.result_file = {section.results, take_results};
+    collect_results(section, process, client_errors_, program);
+    forward_localhost(programs_, section, sim_.world(), hosts_, program);
+    if (is_test_suite(section) && !test_variant_) {
+      auto* const retries = &sim_.keep<SuiteRetries>(sim_, process, recovery_timeout_);
+      program.next_start = [retries](int code) { return retries->delay_after(code); };
+      retries_.push_back(retries);
+    }
     const bool has_own_host = section.on.empty();
     if (has_own_host) {
       sim_.add_client(claim(client.name), posix::executable(std::move(program)));
@@ -441,6 +448,7 @@ class Builder {
   std::optional<WorkingClients>& clients_;
   Commands commands_{sim_, programs_};
   TestComposer* composer_ = nullptr;  // if there are test commands
+  std::vector<SuiteRetries*> retries_;
   std::map<std::string, HostId> hosts_;
   std::string control_host_;
   std::map<std::string, Program> cached_inits_;  // by the name of the process
@@ -462,6 +470,9 @@ void build_programs(sim::Simulation& sim, std::optional<ControlKind> control,
   // Options can replace the nodes that a file names.
   if (const auto problem = find_section_problem(scenario.programs))
     return sim.refuse(problem->section + ": " + problem->what);
+  if (scenario.passes > 0 && !control &&
+      std::ranges::none_of(scenario.programs.clients, &ProgramSection::must_succeed))
+    sim.warn("`passes` has no effect, because no client has `must_succeed`; remove it");
   try {
     Builder(sim, test_variant).build(control);
   } catch (const CannotStart& error) {

@@ -147,6 +147,11 @@ run = "openssl s_server -quiet -www -accept 8443 -key key.pem {server}"
             self.client(command, top=top)
             self.assertNotIn("`date", self.fail_somehow(), command)
 
+    def test_a_certificate_that_is_only_read_is_not_blamed_for_a_network_error(self):
+        self.certify()
+        self.client("grep -q BEGIN cert.pem; curl -fsS http://api:1")
+        self.assertNotIn("certificate", self.fail_somehow())
+
     def output_of(self, words):
         done = piccolo(*words)
         return done.out + done.err

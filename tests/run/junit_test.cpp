@@ -1,6 +1,9 @@
 #include <fstream>
 #include <iterator>
 
+#include "output/announced_cases.hpp"
+#include "output/case_excerpt.hpp"
+#include "output/case_names.hpp"
 #include "output/case_times.hpp"
 #include "output/failed_cases.hpp"
 #include "piccolo/config/printable.hpp"
@@ -21,9 +24,106 @@ std::string only_message(const std::string& xml) {
   return file ? failed_cases(*file).at(0).message : file.error();
 }
 
+using Texts = std::vector<std::string>;
+
+// Of one case with these attributes and this content.
+Texts messages_of(const std::string& content, const std::string& attributes = "name='a'") {
+  const JunitFile file =
+      parse_junit("<testsuite><testcase " + attributes + ">" + content + "</testcase></testsuite>")
+          .value();
+  Texts messages;
+  for (const FailedCase& each : failed_cases(file)) messages.push_back(each.message);
+  return messages;
+}
+
+Texts messages_of_ctest(const std::string& output) {
+  return messages_of("<failure message=''/><system-out><![CDATA[" + output + "]]></system-out>",
+                     "name='a' classname='a' status='fail'");
+}
+
+TEST_CASE("junit: Go's earlier errors count, but not its log") {
+  CHECK(messages_of(
+            "<failure message='Failed'>    a_test.go:4: expected an empty list\n"
+            "    a_test.go:5: got 14, want 7\n    a_test.go:6: \n        Error Trace: "
+            "a_test.go:6\n        Error: Should be true\n    a_test.go:9: refused</failure>") ==
+        Texts{"got 14, want 7", "Error Trace: a_test.go:6 Error: Should be true", "refused"});
+}
+
+TEST_CASE("junit: each item of a list of failures is a failure") {
+  CHECK(messages_of("<failure message='Multiple Failures (2 failures)&#10;&#9;expected 1&#10;but 2"
+                    "&#10;&#9;refused'/>") == Texts{"expected 1 but 2", "refused"});
+  CHECK(messages_of("<failure>Got 2 failures:\n\n  1) expected 1\n     got 2\n\n  2) refused"
+                    "</failure>") == Texts{"1) expected 1 got 2", "2) refused"});
+  CHECK(messages_of("<error message='refused'>E: refused\n\tat A.b(A.java:1)\n\tSuppressed: "
+                    "java.io.IOException: detail\n\tSuppressed: java.lang.AssertionError: 2 rows"
+                    "</error>") == Texts{"refused", "java.lang.AssertionError: 2 rows"});
+  CHECK(
+      messages_of("<failure>thread 'w' panicked at a.rs:1:1:\nwrong\nnote: run with\nthread 'a' "
+                  "panicked at a.rs:2:1:\nrefused</failure>") ==
+      Texts{"thread 'w' panicked at a.rs:1:1: wrong", "thread 'a' panicked at a.rs:2:1: refused"});
+}
+
+TEST_CASE("junit: CTest's failures are in the output of the test") {
+  CHECK(messages_of_ctest("retry: refused\nthe total is 14\n\n") == Texts{"the total is 14"});
+  CHECK(messages_of_ctest("") == Texts{""});
+  CHECK(messages_of_ctest("a.cc:4: Failure\nExpected equality of these values:\n  14\n  7\n"
+                          "log: refused\nunknown file: Failure\nC++ exception \"reset\"\n"
+                          "[  FAILED  ] A.b\n") ==
+        Texts{"Expected equality of these values: 14 7", "C++ exception \"reset\""});
+  CHECK(messages_of_ctest("a.cpp:4: FAILED:\n  CHECK( refused == 7 )\nwith expansion:\n  14 == 7\n"
+                          "\n1 failed\n") == Texts{"with expansion: 14 == 7"});
+  CHECK(messages_of_ctest("a.cpp:4: ERROR: CHECK( refused == 7 ) is NOT correct!\n"
+                          "  values: CHECK( 14 == 7 )\n") == Texts{"values: CHECK( 14 == 7 )"});
+  CHECK(messages_of_ctest("a.cpp(4): [NON-XML-CHAR-0x1B][1;31merror: in \"refused\": check x has "
+                          "failed[NON-XML-CHAR-0x1B][0m\n*** 1 failure\n") ==
+        Texts{"check x has failed"});
+  CHECK(messages_of_ctest("FAIL: 14 is not 7\nterminate called after throwing 'E'\n  what():  reset"
+                          "\nAborted\n") ==
+        Texts{"FAIL: 14 is not 7", "terminate called after throwing 'E' what(): reset"});
+}
+
+TEST_CASE("junit: patterns see no name of a case, a class, a file or a thread") {
+  const auto seen = [](std::string name, std::string class_name, std::string message) {
+    return without_names({std::move(name), std::move(message), std::move(class_name)});
+  };
+  CHECK(seen("afterReset", "WalletTest", "WalletTest::afterReset is 2 /app/ResetTest.php:31") ==
+        "*::* is 2 *");
+  CHECK(seen("a", "b", "thread 'timed_out' panicked at src/refused.rs:4:1: no") ==
+        "thread '*' panicked at *: no");
+  CHECK(seen("test_a[x]", "tests.test_timeout.TestReset",
+             "<tests.test_timeout.TestReset> test_a") == "<*> *");
+  CHECK(seen("survives a reset", "", "survives a reset: 1 != 2") == "*: 1 != 2");
+  CHECK(seen("", "", "FAILED test_reset.py::test_refused - assert 0") == "FAILED * - assert 0");
+  const std::string outage = "redis.exceptions.ConnectionError: i/o timeout at db:6379";
+  CHECK(seen("timeout", "redis.tests.Pool", outage) == outage);
+}
+
+TEST_CASE("junit: the excerpt of a case has its output, and its place in the test") {
+  const JunitFile file = parse_junit(junit_sample("pytest")).value();
+  CHECK(excerpt_of(file.failures.at(1)) == Texts{"retry: connection refused",
+                                                 ">       assert total == 7",
+                                                 "test_shop.py:6: AssertionError"});
+}
+
+TEST_CASE("the announcements of Go give the times of its cases, unless they overlap") {
+  using namespace std::chrono_literals;
+  const std::vector<JunitFile::Case> cases{{"TestB", ""}, {"TestA", ""}};
+  AnnouncedCases announced;
+  announced.wrote(1, "\x16=== RUN   TestA\n", TimePoint(1ms));
+  CHECK(!announced.spans_of(cases, TimePoint(9ms)));
+  AnnouncedCases parallel = announced;
+  announced.wrote(1, "--- PASS: TestA (0.00s)\n=== RUN   TestB\n", TimePoint(2ms));
+  const std::vector<TimeSpan> spans = announced.spans_of(cases, TimePoint(9ms)).value();
+  CHECK((spans[0].from == TimePoint(2ms) && spans[0].until == TimePoint(9ms)));
+  CHECK((spans[1].from == TimePoint(1ms) && spans[1].until == TimePoint(2ms)));
+  parallel.wrote(2, "=== RUN   TestB\n", TimePoint(2ms));
+  CHECK(!parallel.spans_of(cases, TimePoint(9ms)));
+}
+
 TEST_CASE("junit: the message of a case has neither its source nor its log") {
   for (const char* const runner : {"pytest", "go", "jest", "node", "catch2", "googletest"}) {
-    const std::vector<FailedCase> cases = failed_cases(parse_junit(junit_sample(runner)).value());
+    const JunitFile file = parse_junit(junit_sample(runner)).value();
+    const std::vector<FailedCase> cases = failed_cases(file);
     INFO(runner);
     REQUIRE(cases.size() == 2);
     INFO(cases[0].message + " | " + cases[1].message);
@@ -66,18 +166,60 @@ TEST_CASE("junit: another file is refused") {
 }
 
 TEST_CASE("junit: any body gives a message of one line") {
-  const std::vector<std::string> parts{"\n",    " ",     "\t",      "FAILED:",  "at ",  "a.go:",
-                                       "1",     ":",     "panic: ", "--- FAIL", "\xc3", "&#10;",
-                                       "&#27;", "&#x0;", "&#38;",   "\x1b[",    "["};
+  const std::vector<std::string> parts{
+      "\n",
+      " ",
+      "\t",
+      "FAILED:",
+      "at ",
+      "a.go:",
+      "1",
+      ":",
+      "panic: ",
+      "--- FAIL",
+      "\xc3",
+      "&#10;",
+      "&#27;",
+      "&#x0;",
+      "&#38;",
+      "\x1b[",
+      "[",
+      "E ",
+      "a.py:",
+      " in ",
+      "def ",
+      "+-+---",
+      "+---",
+      "|",
+      "File \"",
+      "\", line ",
+      ", in ",
+      "a.cc:1",
+      ": Failure",
+      ": ERROR: ",
+      "1) ",
+      " failures)",
+      "thread &apos;",
+      " panicked at ",
+      "::",
+      "): error: in \"",
+      "Suppressed: ",
+      "\nDuring handling of the above exception, another exception occurred:\n"};
   rc::prop("any parts", [&parts] {
     std::string body;
     for (const auto& part :
          *rc::gen::container<std::vector<std::string>>(rc::gen::elementOf(parts)))
       body += part;
     const auto file = parse_junit("<testsuite><error>" + body + "</error><error message='" + body +
-                                  "'/></testsuite>");
-    for (const FailedCase& each : failed_cases(file.value()))
-      RC_ASSERT(!has_control_characters(message_pattern(each.message)));
+                                  "'/><testcase status='fail'><failure/><system-out>" + body +
+                                  "</system-out></testcase></testsuite>");
+    const std::vector<FailedCase> cases = failed_cases(file.value());
+    RC_ASSERT(cases.size() >= 3U);
+    for (const FailedCase& each : cases) {
+      RC_ASSERT(!has_control_characters(message_pattern(each.message) + without_names(each)));
+      for (const std::string& line : excerpt_of(*each.source))
+        RC_ASSERT(!has_control_characters(line));
+    }
   });
 }
 

@@ -79,19 +79,40 @@ kinds = "crash,power-loss,partition"  # or "all"; `piccolo run sim --help` lists
 # must_succeed = true             # only a fault excuses its errors
 )toml";
 
-// How common clients say that a server cannot be reached. A bare `timeout` or `500` would also
+// How common clients say that a server cannot be reached, and how the servers that
+// `keys_of_dependency` knows say that they are unavailable. A bare `timeout` or `500` would also
 // match arguments and amounts.
 constexpr std::string_view first_outages =
-    R"toml(# results = "junit.xml"           # without it, the last line is the message
+    R"toml(# results = "junit.xml"           # or a list with wildcards; without it, the last line is the message
+# localhost = { 5432 = "db:5432" }  # if the suite has the address of its server as a constant
 # outages = [                     # a case that fails with any other message fails the seed
-#   '(?i)connection ?(error|refused|reset|aborted|closed|broken)|closed (idle )?connection|broken pipe|socket hang up',
-#   'ECONN|EPIPE|\bEOF\b|RemoteDisconnected|IncompleteRead|fetch failed|AggregateError|AbortError|Error: aborted',
-#   '(?i)timed out|ETIMEDOUT|TimeoutError|i/o timeout|due to timeout|deadline exceeded|unreach|no route to host',
-#   'name resolution|service not known|no such host|server misbehaving|ENOTFOUND|EAI_AGAIN',
+#   '(?i)connection ?(error|exception|refused|reset|aborted|closed|broken|lost|loss|failed|terminated)|broken pipe',
+#   '(?i)closed (idle |network |the )?connection|connection (is|was|has been) (already )?closed|socket (hang up|closed)',
+#   'ECONN|EPIPE|\bEOF\b|EOFException|RemoteDisconnected|IncompleteRead|fetch failed|AggregateError|AbortError|Error: aborted',
+#   '(?i)timed out|ETIMEDOUT|Timeout(Error|Exception)|i/o timeout|due to timeout|deadline exceeded|Timeout of \d+ms exceeded',
+#   '(?i)(network|host|destination)( is)? unreachable|E(NET|HOST)UNREACH|no route to host|(could not|unable to|failed to) connect',
+#   'name resolution|service not known|no such host|server misbehaving|ENOTFOUND|EAI_AGAIN|UnknownHostException',
 #   'operation was aborted|^aborted$',
 #   'curl: \((6|7|18|28|52|55|56)\)',
 #   '(?i)(status|code|\berror|HTTPError|response|HTTP)(\W{1,3}| \d+, got )50[0234]\b',
 #   '\b50[0234] [!=]==? 20[0124]\b',
+#   # PostgreSQL and CockroachDB
+#   'the database system is (shutting down|starting up|in recovery mode|not (yet )?accepting connections)',
+#   'terminating connection|no connection to the server|connection already closed|connection to server .* failed',
+#   'bad connection|conn closed|I/O error occurred while sending|connection attempt failed|is not accepting clients',
+#   # MySQL and MariaDB
+#   'server has gone away|Lost connection to|Can.t connect to|(Server|Normal) shutdown|Communications link failure|invalid connection',
+#   # Redis, Valkey and Memcached
+#   '(?i)(is )?loading the dataset|BusyLoadingError|CLUSTERDOWN|MASTERDOWN|max retries per request|Unexpected end of stream',
+#   'Could not get a resource from the pool|MemcacheUnexpectedCloseError|no servers configured or available',
+#   # MongoDB, Cassandra, Neo4j, CouchDB, Elasticsearch, ClickHouse, InfluxDB and MinIO
+#   'AutoReconnect|Mongo(Network|ServerSelection)Error|MongoSocket\w*Exception|(?:interrupted at|in the process of) shutdown',
+#   '(?i)ShutdownInProgress|InterruptedAtShutdown|server selection (error|timeout)|NoHostAvailable|NoNodeAvailable|service ?unavailable',
+#   'defunct connection|DatabaseUnavailable|no_shard_available|master_not_discovered|NETWORK_ERROR|ServerNotInitialized',
+#   # Kafka, Redpanda, RabbitMQ, NATS, etcd and ZooKeeper
+#   '(?i)NoBrokersAvailable|broker transport failure|brokers (are|is) down|(leader|coordinator).?not.?available|not.?leader.?(for|or)',
+#   'CONNECTION_FORCED|StreamLostError|channel/connection is not open|nats: (timeout|no servers|no responders)|SessionExpired',
+#   'etcdserver: (no leader|leader changed|server stopped)|code = Unavailable|StatusCode.UNAVAILABLE',
 # ]
 )toml";
 

@@ -5,6 +5,7 @@
 
 #include "container_values.hpp"
 #include "scenario/keys.hpp"
+#include "suite_values.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -204,8 +205,13 @@ constexpr auto of_clients = with_shared_keys(std::array{
     key<PatternsValue, &Section::outages>(
         "outages", "['ConnectionError', 'timed out']", "",
         "for `must_succeed`: a failed test case with any other message fails the seed"),
-    key<TextValue, &Section::results>("results", R"("junit.xml")", "its last line is the message",
-                                      "for `must_succeed`: the JUnit file that it writes"),
+    ProgramKey<Section>{"results", R"("target/surefire-reports/*.xml")", ResultsValue::valid,
+                        "its last line is the message",
+                        "for `must_succeed`: the JUnit files that it writes", &ResultsValue::read,
+                        &ResultsValue::text},
+    key<LocalhostValue, &Section::localhost>(
+        "localhost", R"({ 5432 = "db:5432" })", "",
+        "these TCP ports of its loopback lead to nodes, over links that get faults"),
     key<WrongAnswerValue, &Section::wrong_answer>("wrong_answer", R"("fail")", "allow",
                                                   "deprecated; use `outages`"),
     key<HostValue, &Section::on>(

@@ -12,6 +12,7 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/endpoint.hpp"
+#include "suite_values.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -193,6 +194,23 @@ FoundProblem check_aliases(const sim::Programs& programs, const ProgramSection& 
   return std::nullopt;
 }
 
+FoundProblem check_localhost(const sim::Programs& programs, const ProgramSection& client) {
+  for (const ProgramSection::ForwardedPort& each : client.localhost) {
+    const std::vector<std::string> hosts = node_hosts_called(programs, each.host);
+    if (hosts.size() == 1) continue;
+    const auto found = find_name(each.host, programs.nodes, &ProgramSection::name);
+    std::string what = found ? "is a job, which serves nobody; name another node"
+                             : "is not a node; " + found.error();
+    if (!hosts.empty()) {
+      what = fmt::format("has {} hosts, but a port leads to one; write `{}:{}`, for example",
+                         hosts.size(), hosts.front(), each.host_port);
+    }
+    return SectionProblem{client.name, "localhost",
+                          fmt::format("`{}` {}", printable(each.host), what)};
+  }
+  return std::nullopt;
+}
+
 FoundProblem check_placement_on_node(const sim::Programs& programs, const ProgramSection& section,
                                      const std::string& key) {
   if (section.on.empty()) return std::nullopt;
@@ -234,6 +252,7 @@ std::optional<SectionProblem> find_section_problem(const sim::Programs& programs
       if (FoundProblem found = check_dependencies(programs, section)) return found;
       if (FoundProblem found = check_address(programs, section)) return found;
       if (FoundProblem found = check_aliases(programs, section)) return found;
+      if (FoundProblem found = check_localhost(programs, section)) return found;
     }
   }
   for (const ProgramSection* const each : {&programs.setup, &programs.final}) {

@@ -302,7 +302,9 @@ std::optional<std::string> Checks::check_in(ProcessId process, const ProgramLine
   const bool is_indented = without_colours(line.text).find_first_of(" \t") == 0;
   const LineIntent intent = intent_of(*text, {is_indented, calls_.has_called(process)});
   if (intent == LineIntent::check) return text;
-  if (intent == LineIntent::unclear && !std::exchange(output.has_unclear_line, true)) {
+  // The end of its program can have cut off a line that would have been a check.
+  if (intent == LineIntent::unclear && line.end == ProgramLine::End::newline &&
+      !std::exchange(output.has_unclear_line, true)) {
     simulation_.warn(fmt::format(
         "{} printed {}, which is not a check and is ignored; correct its keyword, or do not begin "
         "the line with `@`",

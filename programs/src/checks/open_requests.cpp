@@ -151,6 +151,7 @@ void OpenRequests::report(const Request& request, std::string_view until,
   judge_.evaluated("@begin " + key.first, begun, true);
   const std::string invariant = one_line(key.first);
   judge_.simulation.group_by_name(invariant);
+  judge_.simulation.facts().subjects[invariant] = begun.process;
   judge_.simulation.timed_out(invariant, detail + judge_.caveat());
   if (Judge::is_distinctive(key.second)) judge_.simulation.name_value(invariant, key.second);
 }

@@ -97,7 +97,6 @@ void CertificateDates::conclude(ConnectionId id) {
   const TlsHandshake::State state = handshake.state();
   if (state == unanswered) return;
   Peers& peers = peers_[{client, server}];
-  if (state == working || state == failed_otherwise) readers_[client].has_other_cause = true;
   if (state == working) peers.handshakes.worked = now();
   if (state == answered || state == refused) peers.handshakes.failed = now();
   peers.has_alert |= state == refused;

@@ -1,8 +1,8 @@
 #pragma once
 
 // Names the simulated date in a failure, if it keeps a program from working. That needs two facts.
-// A program has read a certificate that is not valid on that date. And that program only fails, or
-// its TLS connections with another one end in their handshakes.
+// A program has read a certificate that is not valid on that date. And that program fails without
+// using the network, or its TLS connections with another one end in their handshakes.
 //
 // If the certificate cannot be seen, as in a key store, an alert takes the place of the first fact.
 
@@ -34,7 +34,8 @@ class CertificateDates final : public piccolo::detail::CertificateObserver {
   struct Reader {
     std::map<std::string, std::vector<CertificateValidity>> files;  // by their paths
     Outcomes exits;
-    bool has_other_cause = false;  // of its errors: it has served, or TLS has named one
+    // It has used the network. If a certificate is the cause, a handshake then shows that.
+    bool has_other_cause = false;
   };
   struct Peers {
     Outcomes handshakes;
@@ -50,6 +51,9 @@ class CertificateDates final : public piccolo::detail::CertificateObserver {
                          const piccolo::detail::TrueWallClock& clock) override;
   void program_exited(ProcessId process, int code) override;
   void accepted(const StreamEnd& end) override { readers_[end.process].has_other_cause = true; }
+  void connecting(ProcessId process, const Endpoint& /*remote*/) override {
+    readers_[process].has_other_cause = true;
+  }
   void wrote(const StreamEnd& end, std::span<const std::byte> data) override;
   void closed(const StreamEnd& end) override;
 

@@ -113,7 +113,8 @@ void ClientErrors::judge(const RunProcesses::Client& client, const Attempts::Err
   if (client.has_own_host && expects_published_port(client.run)) {
     return simulation_.reject(fmt::format(
         "{} failed, and has only tried to reach localhost; a client has a host of its own, "
-        "so use the name of the service and the port that it listens on",
+        "so use the name of the service and the port that it listens on, or lead its port there "
+        "with the key `localhost`",
         program.describe_command()));
   }
   const bool has_passed = facts_.attempts.has_passed(client.run);

@@ -6,6 +6,8 @@
 #include <iterator>
 #include <ranges>
 
+#include "fault_blame.hpp"
+
 namespace piccolo::programs {
 namespace {
 
@@ -14,13 +16,6 @@ bool can_hit_anyone(const BegunFault& fault) {
   using enum FaultKind;
   return fault.hosts.empty() || fault.kind == names || fault.kind == dead_address ||
          fault.kind == new_address;
-}
-
-bool touches(const BegunFault& fault, HostPair link) {
-  const auto names = [&fault](HostId host) { return std::ranges::count(fault.hosts, host) > 0; };
-  if (fault.hosts.empty()) return true;
-  return fault.is_of_link ? names(link.caller) && names(link.server)
-                          : names(link.caller) || names(link.server);
 }
 
 // The other kinds can matter before any packet or call has met them, as a crash does.

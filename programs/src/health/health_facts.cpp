@@ -1,14 +1,32 @@
 #include "health_facts.hpp"
 
+#include <set>
+
 namespace piccolo::programs {
+namespace {
+
+// Decoding takes time, so a run without a test suite records nothing.
+std::set<ProcessId> suites_and_nodes(const RunProcesses& processes) {
+  std::set<ProcessId> callers;
+  for (const RunProcesses::Client& client : processes.clients) {
+    if (client.must_succeed && is_test_suite(*client.keys)) callers.insert(client.run);
+  }
+  if (callers.empty()) return callers;
+  for (const RunProcesses::Node& node : processes.nodes) callers.insert(node.run);
+  return callers;
+}
+
+}  // namespace
 
 HealthFacts::HealthFacts(sim::Simulation& simulation, const RunProcesses& all,
                          const ProgramStates& known)
     : processes(all),
       states(known),
+      faults(simulation.facts().faults),
       traffic(simulation.world()),
       connections(simulation.world()),
       requests(simulation.world()),
+      exchanges(simulation.world(), connections, suites_and_nodes(all)),
       excuses(simulation, all, connections),
       attempts(simulation, excuses, requests) {
   for (const RunProcesses::Node& node : processes.nodes) {

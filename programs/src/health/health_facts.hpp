@@ -4,6 +4,7 @@
 
 #include "attempts.hpp"
 #include "connections.hpp"
+#include "exchanges.hpp"
 #include "excuses.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "processes.hpp"
@@ -20,9 +21,11 @@ struct HealthFacts {
 
   const RunProcesses& processes;
   const ProgramStates& states;
+  const std::vector<BegunFault>& faults;
   Traffic traffic;
   Connections connections;
   Requests requests;
+  Exchanges exchanges;  // only recorded if there is a test suite
   Excuses excuses;
   Attempts attempts;
 };

@@ -12,6 +12,11 @@
 
 namespace piccolo::programs {
 
+// Whether the client has declared its results or its outages. Seeds can be paced by its requests.
+inline bool is_test_suite(const sim::ProgramSection& client) noexcept {
+  return client.must_succeed && (client.outages || !client.results.empty());
+}
+
 struct RunProcesses {
   struct Node {
     ProcessId run = 0;

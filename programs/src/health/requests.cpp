@@ -1,23 +1,14 @@
 #include "requests.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "connections.hpp"
-#include "secrets/masking.hpp"
+#include "exchanges.hpp"
 
 namespace piccolo::programs {
 namespace {
 
-constexpr std::size_t message_characters_max = 120;
-constexpr std::size_t last_exchanges_max = 8;
 constexpr std::uint64_t last_write = 0;  // in place of an exchange
-
-std::string shown_message(const sim::traffic::Message& message) {
-  if (message.text.empty()) return fmt::format("{} bytes", message.end - message.begin);
-  return sim::cut_line(message.text, message_characters_max);
-}
 
 void end_connect(AttemptTraffic& attempt, const Endpoint& server) {
   const auto found = std::ranges::find_if(attempt.connects, [&server](const SentRequest& each) {
@@ -105,12 +96,7 @@ void Requests::wrote(const StreamEnd& end, std::span<const std::byte> data) {
     const std::uint64_t exchange = message.needs_reply ? message.exchange : last_write;
     const auto [request, is_new] = stream->attempt->unanswered.try_emplace(
         {end.connection, exchange}, world_.now(), stream->connected_at, end.remote);
-    if (!is_new) continue;
-    request->second.text = shown_message(message);
-    if (!message.needs_reply) continue;
-    auto& last = stream->attempt->last_exchanges;
-    if (last.size() == last_exchanges_max) last.erase(last.begin());
-    last.emplace_back(request->first, request->second.text + " (no reply)");
+    if (is_new) request->second.text = shown_message(message);
   }
 }
 
@@ -128,9 +114,6 @@ void Requests::read(const StreamEnd& end, std::span<const std::byte> data) {
       continue;
     }
     request->second.reply = shown_message(message);
-    for (auto& [key, text] : attempt.last_exchanges) {
-      if (key == request->first) text = request->second.text + " => " + request->second.reply;
-    }
     if (message.is_complete || message.is_error) answered(*stream, request);
   }
   attempt.is_opaque |= !stream->is_decoded;
@@ -145,7 +128,17 @@ void Requests::answered(Stream& stream, Unanswered request) {
 }
 
 void Requests::stream_failed(const StreamEnd& end, const std::error_code& /*error*/) {
-  if (Stream* const stream = find(end)) stream->attempt->has_broken_connection = true;
+  Stream* const stream = find(end);
+  if (stream == nullptr) return;
+  stream->attempt->has_broken_connection = true;
+  end_waits(*stream->attempt, end.connection);
+}
+
+void Requests::end_waits(AttemptTraffic& attempt, ConnectionId connection) {
+  for (auto each = attempt.unanswered.lower_bound({connection, 0});
+       each != attempt.unanswered.end() && each->first.first == connection; ++each) {
+    if (!each->second.ended) each->second.ended = world_.now();
+  }
 }
 
 // Many clients only want the status of a reply.
@@ -160,6 +153,7 @@ void Requests::closed(const StreamEnd& end) {
       attempt.half_read.push_back(end.remote);
     answered(*stream, request);
   }
+  end_waits(attempt, end.connection);
   streams_.erase(end.connection);
 }
 

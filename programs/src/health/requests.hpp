@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,7 +22,8 @@ struct SentRequest {
   Endpoint server;
   std::string text = {};  // with secrets masked; empty for a connect
   bool is_refused = false;
-  std::string reply = {};  // as far as it has been read
+  std::string reply = {};               // as far as it has been read
+  std::optional<TimePoint> ended = {};  // when its connection was closed, or found to be broken
 };
 
 struct AttemptTraffic {
@@ -31,9 +33,6 @@ struct AttemptTraffic {
   bool has_server_error = false;       // in a reply
   bool is_opaque = false;              // some replies cannot be judged
   std::string last_exchange = {};      // "GET /a => 404 Not Found"
-  // The same for the last few requests, also those without a reply, with their keys in
-  // `unanswered`.
-  std::vector<std::pair<std::pair<ConnectionId, std::uint64_t>, std::string>> last_exchanges = {};
   // By connection and exchange. In a protocol that is not decoded, the last write is a request.
   std::map<std::pair<ConnectionId, std::uint64_t>, SentRequest> unanswered = {};
   std::vector<SentRequest> connects = {};  // that have not succeeded
@@ -81,6 +80,7 @@ class Requests final : public Observer {
   using Unanswered = decltype(AttemptTraffic::unanswered)::iterator;
 
   static void answered(Stream& stream, Unanswered request);
+  void end_waits(AttemptTraffic& attempt, ConnectionId connection);
   AttemptTraffic* find(ProcessId process);
   Stream* find(const StreamEnd& end);
   static std::vector<sim::traffic::Message> decode(Stream& stream, Role from,

@@ -10,6 +10,7 @@
 #include "faults/stable_sort.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "run/case_counts.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -26,10 +27,6 @@ std::optional<TimePoint> first_effect_of(const BegunFault& fault) {
 }
 
 }  // namespace
-
-bool is_test_suite(const sim::ProgramSection& client) noexcept {
-  return client.must_succeed && (client.outages || !client.results.empty());
-}
 
 SuitePasses::SuitePasses(sim::Simulation& simulation, const HealthFacts& facts)
     : simulation_(simulation),
@@ -51,6 +48,7 @@ void SuitePasses::program_started(ProcessId process) {
   if (found == suites_.end()) return;
   found->second.began = world_.now();
   found->second.traffic.clear();
+  found->second.announced = {};
 }
 
 void SuitePasses::program_exited(ProcessId process, int /*code*/) {
@@ -134,20 +132,39 @@ bool SuitePasses::has_disturbed(TimeSpan span, const std::vector<TimePoint>& mom
           has_any(suite.traffic, middle, &NetworkUse::at));
 }
 
+// Puts the cases into the order in which they ran, returns their spans, and sets `Suite::error`.
+std::optional<std::vector<TimeSpan>> SuitePasses::place(Suite& suite, const JunitFile& file,
+                                                        std::vector<JunitFile::Case>& cases) const {
+  const TimePoint now = world_.now();
+  if (suite.announced.spans_of(cases, now)) {
+    cases = stably_sorted(std::move(cases), [&](const JunitFile::Case& each) {
+      const std::optional<std::vector<TimeSpan>> own = suite.announced.spans_of({&each, 1}, now);
+      return own ? std::pair(own->front().from, own->front().until) : std::pair(now, now);
+    });
+    suite.error = Duration(0);
+    return suite.announced.spans_of(cases, now);
+  }
+  restore_order(suite.client->run, file, cases);
+  const TimeSpan pass{suite.began, now};
+  const TimeSpan in_use =
+      suite.traffic.empty() ? pass : TimeSpan{suite.traffic.front().at, suite.traffic.back().at};
+  auto spans = place_cases(cases, pass, in_use);
+  const auto has_time = [](const JunitFile::Case& each) { return each.time.count() > 0; };
+  suite.error.reset();
+  if (spans && std::ranges::any_of(cases, has_time))
+    suite.error = error_of_places(cases, pass, in_use);
+  return spans;
+}
+
 void SuitePasses::add_cases(const RunProcesses::Client& client, const JunitFile& file,
-                            std::span<const FailedCase> outages) {
+                            std::span<const FailedCase> outages,
+                            std::span<const FailedCase> wrong) {
   Suite& suite = suites_.at(client.run);
   std::vector<JunitFile::Case> cases = innermost_cases(file);
-  restore_order(client.run, file, cases);
-  const TimeSpan pass{suite.began, world_.now()};
-  const auto spans = place_cases(
-      cases, pass,
-      suite.traffic.empty() ? pass : TimeSpan{suite.traffic.front().at, suite.traffic.back().at});
+  const auto spans = place(suite, file, cases);
   const Excuses::Faults faults = facts_.excuses.so_far(world_.process_host(client.run));
   const std::vector<TimePoint> moments = disturbed_moments(suite, faults);
-  const bool has_no_times = std::ranges::all_of(
-      cases, [](const JunitFile::Case& each) { return each.time.count() == 0; });
-  if ((!spans || has_no_times) && !moments.empty()) {
+  if (!suite.error && !moments.empty()) {
     simulation_.facts().warn(
         {.text = fmt::format("the cases of {} run in parallel or have no times, so only those that "
                              "failed count as having met a fault",
@@ -174,13 +191,42 @@ void SuitePasses::add_cases(const RunProcesses::Client& client, const JunitFile&
         {client.section, cases[at].class_name, cases[at].name, 1, has_met_fault ? 1U : 0U});
   }
   sim::add_cases(simulation_.facts().cases, counts);
+  if (suite.error && simulation_.is_logging()) mark_cases(client, cases, outages, wrong);
 }
 
-void SuitePasses::note_failure(const RunProcesses::Client& client, const FailedCase& failed) {
-  const std::vector<PlacedCase>& cases = suites_.at(client.run).cases;
-  const auto found = std::ranges::find(cases, key_of(client.run, failed.class_name, failed.name),
-                                       &PlacedCase::key);
-  if (found != cases.end()) failed_ = *found;
+// For the report page. `cases` are those of `Suite::cases`.
+void SuitePasses::mark_cases(const RunProcesses::Client& client,
+                             std::span<const JunitFile::Case> cases,
+                             std::span<const FailedCase> outages,
+                             std::span<const FailedCase> wrong) {
+  using Mark = detail::RunMarks::Case;
+  std::map<std::string, std::pair<Mark::Outcome, const FailedCase*>> failures;
+  for (const FailedCase& each : outages)
+    failures[key_of(client.run, each.class_name, each.name)] = {Mark::Outcome::excused, &each};
+  for (const FailedCase& each : wrong)
+    failures[key_of(client.run, each.class_name, each.name)] = {Mark::Outcome::failed, &each};
+  const std::vector<PlacedCase>& placed = suites_.at(client.run).cases;
+  for (std::size_t at = 0; at < cases.size(); ++at) {
+    const TimeSpan span = placed[at].span.value_or(TimeSpan());
+    Mark& mark = simulation_.facts().marks.cases.emplace_back(
+        Mark{client.run, cases[at].name, span.from, span.until});
+    if (const auto found = failures.find(placed[at].key); found != failures.end()) {
+      mark.outcome = found->second.first;
+      mark.message = sim::cut_line(found->second.second->message, 300);
+    }
+  }
+}
+
+SuitePasses::Place SuitePasses::note_failure(const RunProcesses::Client& client,
+                                             const FailedCase& failed) {
+  const Suite& suite = suites_.at(client.run);
+  Place place{{suite.began, world_.now()}, std::nullopt};
+  const auto found = std::ranges::find(
+      suite.cases, key_of(client.run, failed.class_name, failed.name), &PlacedCase::key);
+  if (found == suite.cases.end()) return place;
+  failed_ = *found;
+  if (suite.error) place = {place.pass, found->span, *suite.error};
+  return place;
 }
 
 // By server.

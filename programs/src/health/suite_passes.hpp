@@ -12,25 +12,34 @@
 #include <vector>
 
 #include "health_facts.hpp"
+#include "output/announced_cases.hpp"
 #include "output/case_times.hpp"
 #include "output/failed_cases.hpp"
 
 namespace piccolo::programs {
 
-// Whether seeds can be paced by the requests of this client.
-bool is_test_suite(const sim::ProgramSection& client) noexcept;
-
 class SuitePasses final : public Observer {
  public:
+  // When a case of the latest pass has run.
+  struct Place {
+    TimeSpan pass;
+    std::optional<TimeSpan> span;  // nothing if the cases ran in parallel, or have no times
+    Duration error{0};             // by which `span` can be wrong
+  };
+
   // The arguments must outlive this.
   SuitePasses(sim::Simulation& simulation, const HealthFacts& facts);
 
-  // Call it when the client has exited and left a valid file. `outages` are its failed cases whose
-  // message a fault can explain.
+  // See `Executable::wrote_output`.
+  void wrote_output(ProcessId suite, int process, std::span<const std::byte> data) {
+    suites_.at(suite).announced.wrote(process, as_text(data), world_.now());
+  }
+  // Call it when the client has exited and left a valid file. `outages` are its failures whose
+  // message a fault can explain, and `wrong` the others.
   void add_cases(const RunProcesses::Client& client, const JunitFile& file,
-                 std::span<const FailedCase> outages);
+                 std::span<const FailedCase> outages, std::span<const FailedCase> wrong);
   // Call it after that, for the case that fails the run.
-  void note_failure(const RunProcesses::Client& client, const FailedCase& failed);
+  Place note_failure(const RunProcesses::Client& client, const FailedCase& failed);
   // The latest pass of all suites together. Nothing unless each of them has ended one.
   std::optional<detail::SuitePass> measure() const;
 
@@ -48,8 +57,10 @@ class SuitePasses final : public Observer {
     std::uint32_t exits = 0;
     TimePoint began = {};                  // the current pass
     std::vector<NetworkUse> traffic = {};  // of that pass
+    AnnouncedCases announced = {};         // in that pass
     std::optional<TimeSpan> ended = {};    // the latest pass that has
     std::vector<PlacedCase> cases = {};    // of the latest valid file
+    std::optional<Duration> error = {};    // of their spans; nothing if they have no times
   };
 
   void program_started(ProcessId process) override;
@@ -69,9 +80,13 @@ class SuitePasses final : public Observer {
   void use(ProcessId process, bool is_sent);
   std::string key_of(ProcessId client, const std::string& class_name,
                      const std::string& name) const;
+  std::optional<std::vector<TimeSpan>> place(Suite& suite, const JunitFile& file,
+                                             std::vector<JunitFile::Case>& cases) const;
   void restore_order(ProcessId client, const JunitFile& file,
                      std::vector<JunitFile::Case>& cases) const;
   std::vector<TimePoint> disturbed_moments(const Suite& suite, const Excuses::Faults& faults) const;
+  void mark_cases(const RunProcesses::Client& client, std::span<const JunitFile::Case> cases,
+                  std::span<const FailedCase> outages, std::span<const FailedCase> wrong);
   static bool has_disturbed(TimeSpan span, const std::vector<TimePoint>& moments,
                             const Suite& suite);
   std::vector<std::uint64_t> requests_before(TimePoint time) const;

@@ -1,40 +1,26 @@
 #include "test_cases.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <set>
 
+#include "case_evidence.hpp"
 #include "checks/fail_line.hpp"
+#include "output/case_names.hpp"
 #include "output/line_patterns.hpp"
 #include "piccolo/config/printable.hpp"
 #include "run/case_counts.hpp"
 #include "scenario/toml_writer.hpp"
 #include "secrets/masking.hpp"
+#include "suite_values.hpp"
 
 namespace piccolo::programs {
 namespace {
 
-constexpr std::size_t pattern_shown_max = 40;
-
-std::string problem_with_results(int error) {
-  if (error == 0 || error == ENOENT)
-    return "the test exited with 0, and has not written it; give its runner the same path, without "
-           "wildcards, as in "
-           "`pytest --junitxml=junit.xml`, and let no pipe hide the exit code of `timeout`";
-  if (error == EFBIG)
-    return "it is larger than the limit of 16 MiB; keep the output of the tests out of it";
-  if (error == EINVAL) return "it is not a regular file; name the JUnit file itself";
-  return std::generic_category().message(error) +
-         "; use a directory that the test can write, such as /tmp";
-}
-
-// Null if the message is no outage. Throws as `Pattern::is_in`.
-const Pattern* outage_in(std::string_view message, const std::vector<Pattern>& outages) {
-  const auto found =
-      std::ranges::find_if(outages, [message](const Pattern& each) { return each.is_in(message); });
-  return found == outages.end() ? nullptr : &*found;
+std::string results_text(const sim::ProgramSection& client) {
+  return one_line(fmt::format("`{}`", fmt::join(result_patterns(client), "`, `")));
 }
 
 std::string detail_of_case(const FailedCase& failed) {
@@ -62,86 +48,94 @@ TestCases::TestCases(sim::Simulation& simulation, const HealthFacts& facts)
     if (client.keys->results.empty()) continue;
     simulation.require_in_some_run(
         fmt::format(
-            "`{}` of {} never had a test case that ran; check which tests its command selects",
-            one_line(client.keys->results), client.section),
+            "{} of {} never had a test case that ran; check which tests its command selects",
+            results_text(*client.keys), client.section),
         [&cases = cases_[client.section]] { return cases > 0; });
   }
+  simulation.facts().destroyed_messages = [this] {
+    return destroyed_messages(simulation_.world(), facts_);
+  };
 }
 
 // A pipe such as `| tee log` can hide the exit code of the runner.
-bool TestCases::take_results(ProcessId process, const std::string& content, int error) {
-  File& file = files_[process];
-  file.is_absent = content.empty() && (error == 0 || error == ENOENT);
-  file.parsed =
-      content.empty() ? std::unexpected(problem_with_results(error)) : parse_junit(content);
-  return !file.parsed || file.parsed->failures.empty();
+bool TestCases::take_results(ProcessId process,
+                             const std::vector<posix::Executable::ResultFiles::Found>& files) {
+  return (results_[process] = read_results(files)).cases.failures.empty();
 }
 
-std::expected<std::vector<FailedCase>, std::string> TestCases::read_cases(
-    const RunProcesses::Client& client, const File& file, int code) {
-  const auto& [is_absent, parsed] = file;
-  std::vector<FailedCase> failed;
-  if (!client.keys->results.empty() && (!is_absent || code == 0)) {
-    if (!parsed) return std::unexpected(parsed.error());
-    const std::uint64_t count = parsed->cases.size();
+std::vector<FailedCase> TestCases::read_cases(const RunProcesses::Client& client,
+                                              const PassResults& results, int code) {
+  if (results.has_valid_file) {
+    const std::uint64_t count = results.cases.cases.size();
     cases_[client.section] += count;
     if (client.keys->outages)
       simulation_.evaluated("cases of " + client.section, count, simulation_.healed() ? 0 : count);
-    failed = failed_cases(*parsed);
   }
-  if (failed.empty() && code != 0)
+  std::vector<FailedCase> failed = failed_cases(results.cases);
+  if (failed.empty() && code != 0 && !results.broken)
     failed.push_back({{}, without_colours(facts_.states.of(client.run).last_line)});
   return failed;
 }
 
+// A file that cannot be read must not hide a wrong answer in another one.
 bool TestCases::judge(const RunProcesses::Client& client, int code) {
-  const File file = std::exchange(files_[client.run], {});
-  const auto cases = read_cases(client, file, code);
-  if (!cases) {
-    // A fault can have cut the runner off, or have hit its disk. The recovery still needs a valid
-    // file.
-    const Attempts::Error* const error = facts_.attempts.error_of(client.run);
-    const bool may_be_disturbed =
-        error != nullptr
-            ? error->is_disturbed
-            : !client.has_own_host && !simulation_.healed() && facts_.excuses.has_any_fault();
-    if (may_be_disturbed) {
-      simulation_.expect_in_some_run(
-          fmt::format("{} was not judged after a fault, because `{}` could not be read; let a "
-                      "timeout end it with exit code 124, and keep the file off faulty disks",
-                      client.section, one_line(client.keys->results)),
-          [] { return false; });
-      list(client.section, {{}, cases.error()}, "not judged");
-      return false;
-    }
+  const PassResults results = std::exchange(results_[client.run], {});
+  const bool has_failed = judge_cases(client, results, read_cases(client, results, code));
+  const auto& problem = results.broken || code != 0 ? results.broken : results.missing;
+  return has_failed || (problem && report_problem(client, *problem));
+}
+
+// A fault can have cut the runner off, or have hit its disk. The recovery still needs valid files.
+bool TestCases::report_problem(const RunProcesses::Client& client,
+                               const PassResults::Problem& problem) {
+  const Attempts::Error* const error = facts_.attempts.error_of(client.run);
+  const bool may_be_disturbed = error != nullptr ? error->is_disturbed
+                                                 : !client.has_own_host && !simulation_.healed() &&
+                                                       facts_.excuses.has_any_fault();
+  if (!may_be_disturbed) {
     simulation_.reject(fmt::format("{}: cannot read `{}`, its `results`: {}", client.section,
-                                   one_line(client.keys->results), cases.error()));
+                                   one_line(problem.path), problem.text));
     return true;
   }
-  const auto& outages = client.keys->outages;
-  std::vector<FailedCase> excused;
-  std::vector<FailedCase> wrong;
+  simulation_.expect_in_some_run(
+      fmt::format("{} was not judged after a fault, because {} could not be read; let a "
+                  "timeout end it with exit code 124, and keep the file off faulty disks",
+                  client.section, results_text(*client.keys)),
+      [] { return false; });
+  list(client.section, {{}, problem.text}, "not judged");
+  return false;
+}
+
+std::string TestCases::excuse_of(const RunProcesses::Client& client, const FailedCase& failed) {
+  constexpr std::size_t pattern_shown_max = 40;
+  const std::string message = without_names(failed);
   try {
-    for (const FailedCase& each : *cases) {
-      if (!outages) {
-        list(client.section, each, {});
-      } else if (const Pattern* const outage = outage_in(each.message, *outages)) {
-        // A long pattern has many alternatives.
-        const std::string shown = outage->text().size() <= pattern_shown_max
-                                      ? outage->text()
-                                      : outage->groups_in(each.message).at(0);
-        list(client.section, each,
-             fmt::format("matches `{}`", sim::cut_line(shown, pattern_shown_max)));
-      } else {
-        wrong.push_back(each);
-        continue;
-      }
-      excused.push_back(each);
+    for (const Pattern& outage : client.keys->outages.value_or(std::vector<Pattern>())) {
+      if (!outage.is_in(message)) continue;
+      // A long pattern has many alternatives.
+      const std::string shown = outage.text().size() <= pattern_shown_max
+                                    ? outage.text()
+                                    : outage.groups_in(message).at(0);
+      return fmt::format("matches `{}`", sim::cut_line(shown, pattern_shown_max));
     }
   } catch (const std::runtime_error& error) {
     simulation_.reject(fmt::format("{}: `outages`: {}", client.section, error.what()));
   }
-  if (!outages && !cases->empty()) {
+  return {};
+}
+
+bool TestCases::judge_cases(const RunProcesses::Client& client, const PassResults& results,
+                            const std::vector<FailedCase>& cases) {
+  const auto& outages = client.keys->outages;
+  std::vector<FailedCase> excused;
+  std::vector<FailedCase> wrong;
+  for (const FailedCase& each : cases) {
+    const std::string excuse = excuse_of(client, each);
+    const bool is_excused = !outages || !excuse.empty();
+    if (is_excused) list(client.section, each, excuse);
+    (is_excused ? excused : wrong).push_back(each);
+  }
+  if (!outages && !cases.empty()) {
     simulation_.remark([&world = simulation_.world(), &client] {
       return world.failure() ? ""
                              : fmt::format(
@@ -150,11 +144,11 @@ bool TestCases::judge(const RunProcesses::Client& client, int code) {
                                    client.section);
     });
   }
-  if (!file.is_absent && file.parsed) passes_.add_cases(client, *file.parsed, excused);
-  if (wrong.empty()) return false;
+  if (results.has_valid_file) passes_.add_cases(client, results.cases, excused, wrong);
+  const bool has_wrong = !wrong.empty();
   std::erase_if(wrong, [&](const FailedCase& each) { return is_known(client, each); });
   if (!wrong.empty() && !simulation_.world().failure()) fail(client, wrong);
-  return true;
+  return has_wrong;
 }
 
 std::string TestCases::invariant_of(const RunProcesses::Client& client,
@@ -166,6 +160,8 @@ std::string TestCases::invariant_of(const RunProcesses::Client& client,
 bool TestCases::is_known(const RunProcesses::Client& client, const FailedCase& failed) {
   const std::string invariant = invariant_of(client, failed);
   simulation_.facts().subjects[invariant] = client.run;
+  if (failed.summary)
+    simulation_.known_alias(detail_of_case(failed), detail_of_case({{}, *failed.summary}));
   return simulation_.facts().is_known(invariant, detail_of_case(failed));
 }
 
@@ -173,7 +169,8 @@ void TestCases::fail(const RunProcesses::Client& client, std::span<const FailedC
   const FailedCase& first = failed.front();
   if (!first.name.empty()) simulation_.group_by_name(first.name);
   simulation_.violated(invariant_of(client, first), detail_of_case(first));
-  passes_.note_failure(client, first);
+  simulation_.facts().failed_case =
+      evidence_of_case(simulation_.world(), facts_, first, passes_.note_failure(client, first));
   // A case can have several failures.
   std::vector<FailedCase> distinct;
   std::vector<sim::RunTotals::Case> counts;
@@ -199,14 +196,9 @@ void TestCases::explain(const RunProcesses::Client& client, std::span<const Fail
   const auto add = [this](std::string line) {
     simulation_.hint([text = std::move(line)] { return text; });
   };
-  const auto& exchanges = facts_.requests.of(client.run)->last_exchanges;
-  if (!exchanges.empty())
-    add(fmt::format("last requests of {}{}:", who,
-                    name.empty() ? "" : ", which may be of later cases"));
-  for (const auto& [id, text] : exchanges) add("  " + text);
   if (name.empty() && !client.keys->results.empty())
-    add(fmt::format("the message is the last line of {}, which has written no failed case to `{}`",
-                    who, client.keys->results));
+    add(fmt::format("the message is the last line of {}, which has written no failed case to {}",
+                    who, results_text(*client.keys)));
   if (client.keys->results.empty())
     add(
         fmt::format("the message is the last line of {}; if that only counts the failures, name "

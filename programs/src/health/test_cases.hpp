@@ -9,6 +9,7 @@
 
 #include "health_facts.hpp"
 #include "output/failed_cases.hpp"
+#include "output/result_files.hpp"
 #include "suite_passes.hpp"
 
 namespace piccolo::programs {
@@ -18,23 +19,26 @@ class TestCases {
   // The arguments must outlive this.
   TestCases(sim::Simulation& simulation, const HealthFacts& facts);
 
-  // See `Executable::ResultFile::read`.
-  bool take_results(ProcessId process, const std::string& content, int error);
+  // See `Executable::ResultFiles::read`.
+  bool take_results(ProcessId process,
+                    const std::vector<posix::Executable::ResultFiles::Found>& files);
   // For a `must_succeed` client that has exited by itself. Returns whether that has failed the
   // seed, or is a known failure.
   bool judge(const RunProcesses::Client& client, int code);
   // For the summary. `reason` can be empty.
   void list(const std::string& command, const FailedCase& failed, std::string_view reason);
-  const SuitePasses& passes() const noexcept { return passes_; }
+  SuitePasses& passes() noexcept { return passes_; }
 
  private:
-  struct File {
-    bool is_absent = true;
-    std::expected<JunitFile, std::string> parsed = {};
-  };
-
-  std::expected<std::vector<FailedCase>, std::string> read_cases(const RunProcesses::Client& client,
-                                                                 const File& file, int code);
+  std::vector<FailedCase> read_cases(const RunProcesses::Client& client, const PassResults& results,
+                                     int code);
+  // Returns whether that has failed the seed, or is a known failure.
+  bool judge_cases(const RunProcesses::Client& client, const PassResults& results,
+                   const std::vector<FailedCase>& cases);
+  // Returns whether that has ended the campaign.
+  bool report_problem(const RunProcesses::Client& client, const PassResults::Problem& problem);
+  // What excuses the failure, for the summary. It is empty if none of the patterns does.
+  std::string excuse_of(const RunProcesses::Client& client, const FailedCase& failed);
   bool is_known(const RunProcesses::Client& client, const FailedCase& failed);
   // The first case fails the run.
   void fail(const RunProcesses::Client& client, std::span<const FailedCase> failed);
@@ -44,7 +48,7 @@ class TestCases {
   sim::Simulation& simulation_;
   const HealthFacts& facts_;
   SuitePasses passes_{simulation_, facts_};
-  std::map<ProcessId, File> files_;
+  std::map<ProcessId, PassResults> results_;
   std::map<std::string, std::uint64_t> cases_;  // that have run, by section
 };
 

@@ -6,32 +6,20 @@
 #include <map>
 #include <utility>
 
+#include "fault_blame.hpp"
+#include "faults/families.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
 namespace {
 
 using piccolo::detail::Failure;
-using LinesByTime = std::multimap<TimePoint, std::string>;
 
-// Those that were active while it waited, or else the last one that its connection has met.
-std::string faults_of_request(const HealthFacts& facts, HostPair hosts, TimePoint sent,
-                              TimePoint connected) {
-  constexpr std::size_t shown_max = 3;
-  Excuses::Faults faults = facts.excuses.of_link(hosts, sent);
-  if (faults.empty()) {
-    const Excuses::Faults earlier = facts.excuses.of_link(hosts, connected);
-    if (!earlier.empty()) faults = {earlier.back()};
-  }
+struct UnansweredLine {
   std::string text;
-  for (std::size_t at = 0; at < std::min(faults.size(), shown_max); ++at) {
-    text += fmt::format("{}`{}` at {} s", at == 0 ? "; hit by " : ", ", faults[at].line,
-                        format_seconds(faults[at].from.time_since_epoch()));
-  }
-  return faults.size() <= shown_max
-             ? text
-             : fmt::format("{} and {} more", text, faults.size() - shown_max);
-}
+  const BegunFault* fault = nullptr;
+};
+using LinesByTime = std::multimap<TimePoint, UnansweredLine>;
 
 void add_of_attempt(const World& world, const HealthFacts& facts, ProcessId process,
                     LinesByTime& lines) {
@@ -39,36 +27,45 @@ void add_of_attempt(const World& world, const HealthFacts& facts, ProcessId proc
   const ProgramState& program = facts.states.of(process);
   if (!program.running_since && !program.has_failed()) return;
   const HostId caller = world.process_host(process);
-  const auto add = [&](const SentRequest& request) {
+  const auto add = [&](const SentRequest& request, ConnectionId connection) {
     const bool is_local = request.server.address.canonical().is_loopback();
     const std::optional<HostId> server =
         is_local ? caller : facts.connections.host_at(request.server.address);
-    lines.emplace(request.at,
-                  fmt::format("{} -> {}: {}{}", world.process_name(process),
-                              server ? world.host_name(*server) : request.server.to_string(),
-                              request.text.empty() ? "connect" : request.text,
-                              faults_of_request(facts, {caller, server.value_or(caller)},
-                                                request.at, request.connected_at)));
+    const auto open = facts.connections.open().find(connection);
+    const Wait wait{
+        {caller, server.value_or(caller)},
+        connection,
+        open == facts.connections.open().end() ? request.connected_at : open->second.delivered,
+        request.at,
+        request.ended.value_or(world.now())};
+    std::string text = fmt::format("{} -> {}: {}", world.process_name(process),
+                                   server ? world.host_name(*server) : request.server.to_string(),
+                                   request.text.empty() ? "connect" : request.text);
+    lines.insert({request.at, {std::move(text), fault_behind(wait, facts.faults)}});
   };
-  for (const auto& [key, request] : traffic.unanswered) add(request);
+  for (const auto& [key, request] : traffic.unanswered) add(request, key.first);
   if (!traffic.connects.empty() && !traffic.connects.back().is_refused)
-    add(traffic.connects.back());
+    add(traffic.connects.back(), 0);
 }
 
-// Without a decoded request, nothing says that the program expects a reply.
-void add_of_others(const World& world, const HealthFacts& facts, LinesByTime& lines) {
-  constexpr std::size_t characters_max = 120;
+// Of programs that are no tests, a request is only shown if a fault has hit it, or if the program
+// has an open `@begin`. Without a decoded request, nothing says that it expects a reply.
+void add_of_others(const World& world, const HealthFacts& facts,
+                   const std::function<bool(ProcessId)>& is_waiting, LinesByTime& lines) {
   for (const auto& [id, each] : facts.connections.open()) {
     if (each.request.empty() || !each.is_open[0] || facts.requests.of(each.caller) != nullptr)
       continue;
     std::vector<sim::traffic::Message> messages;
     sim::traffic::make_decoder()->decode({Role::client, 0, each.request}, messages);
-    const std::string faults = faults_of_request(facts, each.hosts, each.request_at, each.opened);
-    if (messages.empty() || !messages.front().needs_reply || faults.empty()) continue;
-    lines.emplace(each.request_at,
-                  fmt::format("{} -> {}: {}{}", world.process_name(each.caller),
-                              world.host_name(each.hosts.server),
-                              sim::cut_line(messages.front().text, characters_max), faults));
+    const BegunFault* const fault =
+        fault_behind({each.hosts, id, each.delivered, each.request_at, world.now()}, facts.faults);
+    if (messages.empty() || !messages.front().needs_reply ||
+        (fault == nullptr && !is_waiting(each.caller)))
+      continue;
+    std::string text =
+        fmt::format("{} -> {}: {}", world.process_name(each.caller),
+                    world.host_name(each.hosts.server), shown_message(messages.front()));
+    lines.insert({each.request_at, {std::move(text), fault}});
   }
 }
 
@@ -88,22 +85,29 @@ Failure::Section busy_tests(const World& world, const HealthFacts& facts) {
 
 }  // namespace
 
-piccolo::detail::RunFacts::Timeout unanswered_requests(const World& world,
-                                                       const HealthFacts& facts) {
+piccolo::detail::RunFacts::Timeout unanswered_requests(
+    const World& world, const HealthFacts& facts,
+    const std::function<bool(ProcessId)>& is_waiting) {
   constexpr std::size_t shown_max = 8;
   LinesByTime lines;
   for (ProcessId process = 0; process < world.process_count(); ++process) {
     if (facts.requests.of(process) != nullptr) add_of_attempt(world, facts, process, lines);
   }
-  add_of_others(world, facts, lines);
+  add_of_others(world, facts, is_waiting, lines);
   if (lines.empty()) return {{busy_tests(world, facts)}, std::nullopt};
   Failure::Section section{"requests that were never answered", {}};
   if (lines.size() > shown_max)
     section.heading += fmt::format(", the first {} of {}", shown_max, lines.size());
-  for (const auto& [at, text] : lines) {
-    if (section.lines.size() < shown_max) section.lines.push_back({at, text});
+  Families blamed = 0;
+  for (const auto& [at, line] : lines) {
+    if (section.lines.size() == shown_max) break;
+    section.lines.push_back({at, line.text});
+    if (line.fault == nullptr) continue;
+    section.lines.back().text += fmt::format("; hit by `{}` at {} s", line.fault->line,
+                                             format_seconds(line.fault->from.time_since_epoch()));
+    blamed |= families_of(line.fault->kind);
   }
-  return {{std::move(section)}, lines.begin()->first};
+  return {{std::move(section)}, lines.begin()->first, blamed};
 }
 
 }  // namespace piccolo::programs

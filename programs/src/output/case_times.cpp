@@ -40,4 +40,20 @@ std::optional<std::vector<TimeSpan>> place_cases(std::span<const JunitFile::Case
   return spans;
 }
 
+Duration error_of_places(std::span<const JunitFile::Case> cases, TimeSpan pass, TimeSpan traffic) {
+  using namespace std::chrono_literals;
+  Duration total{0};
+  Duration resolution = 1s;
+  for (const JunitFile::Case& each : cases) {
+    total += each.time;
+    while (each.time % resolution != Duration(0)) resolution /= 10;
+  }
+  const Duration in_use = traffic.until - traffic.from;
+  const Duration unused = (pass.until - pass.from) - total;
+  // Cases that last longer than their traffic can still be shifted within the pass.
+  const Duration slack =
+      in_use > total ? in_use - total : std::min(total - in_use, std::chrono::abs(unused));
+  return slack + resolution;
+}
+
 }  // namespace piccolo::programs

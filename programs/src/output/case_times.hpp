@@ -24,4 +24,8 @@ std::vector<JunitFile::Case> innermost_cases(const JunitFile& file);
 std::optional<std::vector<TimeSpan>> place_cases(std::span<const JunitFile::Case> cases,
                                                  TimeSpan pass, TimeSpan traffic);
 
+// How far the spans of `place_cases` can be from the truth: the time that no case accounts for, and
+// the rounding of their times.
+Duration error_of_places(std::span<const JunitFile::Case> cases, TimeSpan pass, TimeSpan traffic);
+
 }  // namespace piccolo::programs

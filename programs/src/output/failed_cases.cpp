@@ -1,98 +1,130 @@
 #include "failed_cases.hpp"
 
 #include <algorithm>
+#include <array>
+#include <iterator>
 #include <set>
 #include <span>
 
 #include "checks/fail_line.hpp"
-#include "secrets/masking.hpp"
+#include "message_lines.hpp"
+#include "printed_failures.hpp"
+#include "python_tracebacks.hpp"
 #include "secrets/secret_texts.hpp"
 #include "trace/traffic/words.hpp"
 
 namespace piccolo::programs {
 namespace {
 
-using TextLines = std::vector<std::string_view>;
-
 constexpr std::string_view decimal_digits = "0123456789";
 
-std::string as_message(std::span<const std::string_view> lines) {
-  constexpr std::size_t message_bytes_max = 4096;
-  std::string text;
-  for (const std::string_view line : lines) {
-    // A secret with a run of blanks could not be recognised afterwards.
-    const std::string masked = sim::without_secrets(line.substr(0, message_bytes_max));
-    for (const std::string_view word : sim::fields_between(masked, " \t\r")) {
-      if (text.size() >= message_bytes_max) return text;
-      text.append(text.empty() ? "" : " ").append(word);
-    }
-  }
-  return text;
-}
-
-// "dir/pay_test.cc:12"
-bool is_source_place(std::string_view text) {
-  const std::size_t colon = text.find_last_not_of(decimal_digits);
-  if (colon == std::string_view::npos || colon + 1 == text.size() || text[colon] != ':')
-    return false;
-  constexpr std::array endings{".go", ".cc", ".cpp", ".cxx", ".h", ".hpp"};
-  return std::ranges::any_of(
-      endings, [file = text.substr(0, colon)](const char* each) { return file.ends_with(each); });
-}
-
-// Go does not mark which lines are errors, and which are logged. The last entry has usually ended
-// the test.
-std::optional<std::string> message_of_go(const TextLines& lines) {
-  TextLines entry;
+// What a Go test has logged, up to its panic. Each entry begins with its place in the source.
+Messages entries_of_go(const TextLines& lines) {
+  std::vector<TextLines> entries;
   std::size_t entry_indent = std::string_view::npos;
   for (const std::string_view line : lines) {
-    if (line.starts_with("panic: ")) return as_message({&line, 1});
+    if (line.starts_with("panic: ")) {
+      entries.push_back({line});
+      break;
+    }
     const std::size_t indent = line.find_first_not_of(" \t");
     const std::string_view text = without_blanks(line);
     const std::string_view place = text.substr(0, text.find(' '));
     if (place.ends_with(':') && place.contains(".go:") &&
         is_source_place(place.substr(0, place.size() - 1))) {
-      entry = {text.substr(place.size())};
+      entries.push_back({text.substr(place.size())});
       entry_indent = indent;
     } else if (indent <= entry_indent) {
       entry_indent = std::string_view::npos;
     } else if (!is_source_place(text) && !text.starts_with("Test: ")) {  // testify adds these
-      entry.push_back(text);
+      entries.back().push_back(text);
     }
   }
-  return entry.empty() ? std::nullopt : std::optional(as_message(entry));
+  Messages messages;
+  for (const TextLines& entry : entries) messages.push_back(as_message(entry));
+  return messages;
 }
 
-// After "FAILED:" comes the indented source of the assertion, and its place is last.
-std::string message_of_catch2(std::span<const std::string_view> lines) {
-  lines = lines.subspan(1);
-  if (!lines.empty() && lines.back().starts_with("at ")) lines = lines.first(lines.size() - 1);
-  const auto rest =
-      std::ranges::find_if(lines, [](std::string_view each) { return !each.starts_with(' '); });
-  return as_message(rest == lines.end() ? lines : std::span(rest, lines.end()));
+// Go does not mark which entries are errors. Those of testify are, and so are those in the
+// conventional form of a comparison: "got 14, want 7".
+bool is_error_of_go(const std::string& entry) {
+  const std::string lower = sim::traffic::lower_case(entry);
+  const TextLines words = sim::fields_between(lower, " ,;:()");
+  const auto has_any = [&words](std::initializer_list<std::string_view> wanted) {
+    return std::ranges::find_first_of(words, wanted) != words.end();
+  };
+  return entry.starts_with("Error Trace:") ||
+         (has_any({"want", "wanted", "expect", "expected"}) &&
+          has_any({"got", "but", "have", "actual", "received", "="}));
 }
 
-// pytest marks the lines of an exception with "E". The last one has ended the import of the module.
-std::string message_of_collection(const TextLines& lines) {
-  TextLines exception;
-  bool was_marked = false;
-  for (const std::string_view line : lines) {
-    const bool is_marked = line.starts_with("E ");
-    if (is_marked && !was_marked) exception.clear();
-    if (is_marked) exception.push_back(line.substr(2));
-    was_marked = is_marked;
+// "Multiple Failures (2 failures)" of JUnit 5 and AssertJ, and the like of TestNG, NUnit and RSpec.
+bool is_heading_of_failures(std::string_view line) {
+  line = without_blanks(line);
+  return line.ends_with(" failures)") || line.ends_with(" failure)") ||
+         line.ends_with(" assertions failed:") || line.ends_with(" asserts failed:") ||
+         line.contains("Multiple failures or warnings in test") ||
+         (line.starts_with("Got ") && line.contains(" failure") && line.ends_with(':'));
+}
+
+// "1) ", "1.2) " or "-- failure 1 --"
+bool is_numbered_item(std::string_view line) {
+  line = without_blanks(line);
+  const std::size_t end = line.find_first_not_of("0123456789.");
+  return line.starts_with("-- failure ") ||
+         (end != 0 && end != std::string_view::npos && line.substr(end).starts_with(") "));
+}
+
+// The items of a message that lists several failures. Without numbers, each is indented.
+Messages listed_failures(std::span<const std::string_view> lines) {
+  constexpr std::size_t heading_within = 3;
+  const auto start = lines.first(std::min(lines.size(), heading_within));
+  const auto heading = std::ranges::find_if(start, is_heading_of_failures);
+  if (heading == start.end()) return {};
+  lines = lines.subspan(static_cast<std::size_t>(heading - start.begin()) + 1);
+  const bool is_numbered = std::ranges::any_of(lines, is_numbered_item);
+  const auto begins_item = is_numbered ? &is_numbered_item : &begins_with_blank;
+  Messages items;
+  for (auto item = std::ranges::find_if(lines, begins_item); item != lines.end();) {
+    const auto end = std::find_if(item + 1, lines.end(), begins_item);
+    items.push_back(as_message({item, end}));
+    item = end;
   }
-  return as_message(exception);
+  return items;
 }
 
-std::string message_of_case(const JunitFile::Failure& failure) {
-  TextLines body = sim::fields_between(failure.body, "\n");
-  std::erase_if(body, [](std::string_view each) { return without_blanks(each).empty(); });
-  if (!body.empty() && without_blanks(body.front()) == "FAILED:") return message_of_catch2(body);
+// JUnit 5 adds the failure of an `@AfterEach` to that of the test. Libraries also use suppressed
+// exceptions for the details of one error, so only assertions count.
+void add_suppressed_assertions(const TextLines& body, Messages& to) {
+  constexpr std::string_view label = "Suppressed: ";
+  for (std::string_view line : body) {
+    line = without_blanks(line);
+    if (!line.starts_with(label)) continue;
+    line.remove_prefix(label.size());
+    const std::string_view type = line.substr(0, line.find(':'));
+    if (type.contains("Assert") || type.ends_with("ComparisonFailure"))
+      to.push_back(as_message({&line, 1}));
+  }
+}
+
+TextLines lines_with_text(std::string_view text) {
+  TextLines lines = lines_in(text);
+  std::erase_if(lines, [](std::string_view each) { return without_blanks(each).empty(); });
+  return lines;
+}
+
+bool has_own_message(const JunitFile::Failure& failure) {
+  return !failure.message.empty() && failure.message != "Failed";
+}
+
+// The message with which the case has ended.
+std::string last_message(const JunitFile::Failure& failure, TextLines body) {
+  if (!body.empty() && without_blanks(body.front()) == "FAILED:")
+    return message_of_catch2(std::span(body).subspan(1));
   if (failure.message == "collection failure") {
-    if (std::string message = message_of_collection(body); !message.empty()) return message;
+    if (std::string message = marked_exception(body); !message.empty()) return message;
   }
-  if (!failure.message.empty() && failure.message != "Failed") {
+  if (has_own_message(failure)) {
     TextLines lines = sim::fields_between(failure.message, "\n");
     if (lines.size() > 1 && is_source_place(lines.front()))
       lines.erase(lines.begin());  // GoogleTest
@@ -102,14 +134,41 @@ std::string message_of_case(const JunitFile::Failure& failure) {
     return (is_exception && !failure.message.contains(failure.type) ? failure.type + ": " : "") +
            as_message(lines);
   }
-  if (std::optional<std::string> message = message_of_go(body)) return std::move(*message);
-  const auto is_frame = [](std::string_view each) {
-    return !each.starts_with("at ") && without_blanks(each).starts_with("at ");
-  };
+  if (Messages entries = entries_of_go(body); !entries.empty()) return std::move(entries.back());
   std::erase_if(body, [](std::string_view each) {
     return each.starts_with("=== ") || without_blanks(each).starts_with("--- FAIL");
   });
-  return as_message({body.begin(), std::ranges::find_if(body, is_frame)});
+  return as_message({body.begin(), std::ranges::find_if(body, is_stack_frame)});
+}
+
+// CTest's own message only says how the program has ended. Without a report of a framework, the
+// last line is the message, as for a command without `results`.
+Messages failures_of_ctest(const JunitFile::Failure& failure, const std::string& own_message) {
+  const TextLines lines = lines_in(*failure.output);
+  Messages messages = printed_failures(lines);
+  if (own_message == "Timeout") messages.push_back(own_message);
+  if (!messages.empty()) return messages;
+  const TextLines printed = lines_with_text(*failure.output);
+  if (printed.empty()) return {own_message};
+  return python_failures(printed, as_message(std::span(printed).last(1)));
+}
+
+// The messages of all failures that one element reports, in their order.
+Messages failures_in(const JunitFile::Failure& failure, const TextLines& body,
+                     const std::string& last) {
+  if (failure.is_of_ctest) return failures_of_ctest(failure, last);
+  Messages messages = listed_failures({body.begin(), std::ranges::find_if(body, is_stack_frame)});
+  if (messages.empty()) messages = listed_failures(lines_with_text(failure.message));
+  if (messages.empty() && last.starts_with("thread '")) messages = rust_panics(body);
+  if (!messages.empty()) return messages;
+  if (Messages entries = has_own_message(failure) ? Messages() : entries_of_go(body);
+      !entries.empty()) {
+    entries.pop_back();
+    std::ranges::copy_if(entries, std::back_inserter(messages), is_error_of_go);
+  }
+  std::ranges::move(python_failures(body, last), std::back_inserter(messages));
+  add_suppressed_assertions(body, messages);
+  return messages;
 }
 
 }  // namespace
@@ -120,14 +179,23 @@ std::vector<FailedCase> failed_cases(const JunitFile& file) {
     names.insert(each.class_name + ' ' + each.name);
   std::vector<FailedCase> cases;
   for (const JunitFile::Failure& each : file.failures) {
-    std::string message = message_of_case(each);
+    const TextLines body = lines_with_text(each.body);
+    const std::string last = last_message(each, body);
+    Messages messages = failures_in(each, body, last);
     // In Go, a test also fails because its subtest has.
     const std::string prefix = each.class_name + ' ' + each.name + '/';
     const auto child = names.lower_bound(prefix);
-    if (each.message == "Failed" && !message.starts_with("panic: ") && child != names.end() &&
-        child->starts_with(prefix))
-      continue;
-    cases.push_back({each.name, std::move(message), each.class_name});
+    if (each.message == "Failed" && !each.is_of_ctest && child != names.end() &&
+        child->starts_with(prefix)) {
+      std::erase_if(messages, [](const std::string& message) {
+        return !message.starts_with("panic: ") && !is_error_of_go(message);
+      });
+    }
+    const bool is_replaced = std::ranges::count(messages, last) == 0;
+    for (std::string& message : messages) {
+      cases.push_back({each.name, std::move(message), each.class_name, &each,
+                       is_replaced ? std::optional(last) : std::nullopt});
+    }
   }
   return cases;
 }

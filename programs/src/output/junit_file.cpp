@@ -39,11 +39,22 @@ std::string with_control_references_resolved(std::string_view xml) {
   return text.append(xml);
 }
 
+// CTest spells out the escape character with which a colour begins.
+std::string with_escapes_restored(std::string_view xml) {
+  constexpr std::string_view spelled = "[NON-XML-CHAR-0x1B]";
+  std::string text;
+  for (std::size_t at = xml.find(spelled); at != std::string_view::npos; at = xml.find(spelled)) {
+    text.append(xml.substr(0, at)) += '\x1b';
+    xml.remove_prefix(at + spelled.size());
+  }
+  return text.append(xml);
+}
+
 // Runners copy the output of tests into the file, with bytes that XML forbids.
 std::string with_legal_characters(std::string_view xml) {
   if (xml.starts_with("\xff\xfe") || xml.starts_with("\xfe\xff")) return std::string(xml);
   xml.remove_prefix(std::min(xml.size(), xml.find_first_not_of(" \t\r\n")));
-  std::string text = without_colours(with_control_references_resolved(xml));
+  std::string text = without_colours(with_control_references_resolved(with_escapes_restored(xml)));
   std::ranges::replace(text, '\t', ' ');
   std::erase(text, '\r');
   return is_latin1(xml) ? text : printable_lines(text);
@@ -83,9 +94,16 @@ std::uint64_t line_number(XML_Parser parser) {
 #endif
 }
 
+// CTest also reports a test as skipped if it could not start it.
+bool is_reason_to_skip(std::string_view message) {
+  return message.empty() || message.starts_with("SKIP_") || message == "Disabled";
+}
+
 class JunitReader {
  public:
-  std::expected<JunitFile, std::string> read(const std::string& xml) && {
+  bool has_other_root() const noexcept { return has_other_root_; }
+
+  std::expected<JunitFile, std::string> read(const std::string& xml) {
     XML_ParserStruct* const parser = parser_.get();
     if (parser == nullptr) throw std::bad_alloc();
     // Declarations such as `utf8` or `windows-1252` are unknown to Expat. It still obeys a BOM.
@@ -106,8 +124,11 @@ class JunitReader {
     XML_SetEntityDeclHandler(parser, [](void* self, auto...) {
       static_cast<JunitReader*>(self)->refuse("it declares entities");
     });
-    if (XML_Parse(parser, xml.data(), static_cast<int>(xml.size()), 1) == XML_STATUS_OK)
+    if (XML_Parse(parser, xml.data(), static_cast<int>(xml.size()), 1) == XML_STATUS_OK) {
+      // These only follow from the failure of their fixture, which is judged itself.
+      if (file_.failures.empty()) file_.failures = std::move(without_fixture_);
       return std::move(file_);
+    }
     return std::unexpected(fmt::format(
         "line {}: {}; let the runner write JUnit XML there, and nothing else", line_number(parser),
         refusal_.empty() ? XML_ErrorString(XML_GetErrorCode(parser)) : refusal_));
@@ -116,31 +137,57 @@ class JunitReader {
  private:
   void open(std::string_view element, const char** pairs) {
     constexpr int depth_max = 100;
-    constexpr std::size_t name_max = 200;
     if (++depth_ > depth_max) return refuse("its elements are nested more than 100 deep");
-    if (depth_ == 1 && element != "testsuites" && element != "testsuite")
+    if (depth_ == 1 && element != "testsuites" && element != "testsuite") {
+      has_other_root_ = true;
       return refuse(
           fmt::format("it begins with `<{}>`, and not with `<testsuite>`", printable(element)));
-    if (element == "testcase") {
-      name_ = sim::cut_line(without_blanks(attribute(pairs, "name")), name_max);
-      class_name_ = sim::cut_line(attribute(pairs, "classname"), name_max);
-      time_ = time_of_case(attribute(pairs, "time"));
-      is_skipped_ = attribute(pairs, "status") == "notrun";
-      is_todo_ = false;
+    }
+    if (element == "testsuite") {
+      if (file_.timestamp.empty()) file_.timestamp = attribute(pairs, "timestamp");
+    } else if (element == "testcase") {
+      open_case(pairs);
     } else if (element == "skipped") {
-      is_skipped_ = true;
-      is_todo_ = attribute(pairs, "type") == "todo";  // node:test expects it to fail
+      open_skipped(pairs);
     } else if (element == "system-out" || element == "system-err") {
       is_in_failure_ = false;  // the log of one try
+      is_in_output_ = output_ != nullptr;
     } else if (is_failure_element(element) && !is_todo_) {
-      file_.failures.push_back(
-          {name_, class_name_, attribute(pairs, "type"), attribute(pairs, "message")});
+      const bool is_of_ctest = std::exchange(status_, {}) == "fail" && name_ == class_name_;
+      file_.failures.push_back({name_,
+                                class_name_,
+                                attribute(pairs, "type"),
+                                attribute(pairs, "message"),
+                                {},
+                                output_,
+                                is_of_ctest});
       is_in_failure_ = true;
       failed_elements_ += std::max(depth_ - 1 - std::exchange(failed_depth_, depth_ - 1), 0);
     }
   }
 
+  void open_case(const char** pairs) {
+    constexpr std::size_t name_max = 200;
+    name_ = sim::cut_line(without_blanks(attribute(pairs, "name")), name_max);
+    class_name_ = sim::cut_line(attribute(pairs, "classname"), name_max);
+    time_ = time_of_case(attribute(pairs, "time"));
+    status_ = attribute(pairs, "status");
+    output_ = std::make_shared<std::string>();
+    is_skipped_ = status_ == "notrun" || status_ == "disabled";
+    is_todo_ = false;
+  }
+
+  void open_skipped(const char** pairs) {
+    is_skipped_ = true;
+    is_todo_ = attribute(pairs, "type") == "todo";  // node:test expects it to fail
+    const std::string reason = attribute(pairs, "message");
+    if (status_ != "notrun" || name_ != class_name_ || is_reason_to_skip(reason)) return;
+    (reason == "Fixture dependency failed" ? without_fixture_ : file_.failures)
+        .push_back({name_, class_name_, {}, "it was not started: " + reason, {}, output_});
+  }
+
   void close(std::string_view element) {
+    is_in_output_ = false;
     --depth_;
     failed_depth_ = std::min(failed_depth_, depth_);
     if (is_failure_element(element)) is_in_failure_ = false;
@@ -148,6 +195,8 @@ class JunitReader {
     if (!is_skipped_) file_.cases.push_back({name_, class_name_, time_});
     name_.clear();
     class_name_.clear();
+    status_.clear();
+    output_.reset();
     is_todo_ = false;
   }
 
@@ -167,6 +216,7 @@ class JunitReader {
 
   void add_text(std::string_view text) {
     if (is_in_failure_) file_.failures.back().body += text;
+    if (is_in_output_) *output_ += text;
   }
 
   void refuse(std::string why) {
@@ -180,6 +230,9 @@ class JunitReader {
   std::string refusal_;
   std::string name_;
   std::string class_name_;
+  std::string status_;
+  std::shared_ptr<std::string> output_;  // null outside of a case
+  std::vector<JunitFile::Failure> without_fixture_;
   Duration time_{0};
   int depth_ = 0;
   int failed_elements_ = 0;  // the cases and suites that contain a failure, without the root
@@ -187,12 +240,19 @@ class JunitReader {
   bool is_skipped_ = false;
   bool is_todo_ = false;
   bool is_in_failure_ = false;
+  bool is_in_output_ = false;
+  bool has_other_root_ = false;
 };
 
 }  // namespace
 
 std::expected<JunitFile, std::string> parse_junit(std::string_view xml) {
   return JunitReader().read(with_legal_characters(xml));
+}
+
+bool is_other_xml(std::string_view xml) {
+  JunitReader reader;
+  return !reader.read(with_legal_characters(xml)) && reader.has_other_root();
 }
 
 }  // namespace piccolo::programs

@@ -2,6 +2,7 @@
 
 // Reads the JUnit XML of a test runner.
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,13 +13,16 @@
 namespace piccolo::programs {
 
 struct JunitFile {
-  // A `<failure>` or an `<error>`.
+  // A `<failure>` or an `<error>`, or a case that CTest could not start.
   struct Failure {
     std::string name;  // of its case; empty outside of any
     std::string class_name;
     std::string type;
     std::string message;
     std::string body = {};
+    // What its case has printed. The failures of a case share it, and it is null outside of one.
+    std::shared_ptr<const std::string> output = nullptr;
+    bool is_of_ctest = false;  // then only `output` says what went wrong
   };
 
   struct Case {
@@ -29,7 +33,11 @@ struct JunitFile {
 
   std::vector<Case> cases;  // that were not skipped
   std::vector<Failure> failures;
+  std::string timestamp = {};  // of its first suite, as the file has it
 };
+
+// Whether the text is XML whose root is no test suite, such as the summary of Maven's Failsafe.
+bool is_other_xml(std::string_view xml);
 
 // The error is one line that says what is wrong, and how to fix it.
 std::expected<JunitFile, std::string> parse_junit(std::string_view xml);

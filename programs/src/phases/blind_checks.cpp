@@ -175,6 +175,7 @@ class BlindChecks {
       client.must_succeed = false;
       client.outages.reset();
       client.results.clear();
+      client.more_results.clear();
     }
     // A link may name the host of `setup` and `final`.
     if (kind != ControlKind::workload) scenario.links.clear();

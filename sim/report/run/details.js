@@ -55,6 +55,7 @@ function lineFields(i) {
 function faultFields(index) {
   const fault = data.faults[index];
   const fields = [['Fault', fault.kind], ['Text', fault.text], ['From', timeText(fault.from)]];
+  if (fault.destroyed) fields.push(['Effect', fault.destroyed]);
   if (fault.until > fault.from) fields.push(['Until', `${timeText(fault.until)}, ${durationText(fault.until - fault.from)} later`]);
   if (fault.hosts.length > 0) fields.push(['Hosts', fault.hosts.map(host => hosts[host].name).join(', ')]);
   return fields;

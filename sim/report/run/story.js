@@ -17,7 +17,10 @@ function storyRow(item, text, className) {
 
 function fillStory() {
   const list = byId('story');
-  data.faults.forEach((fault, index) => list.append(storyRow({ type: 'fault', index }, fault.text, 'of-fault')));
+  data.faults.forEach((fault, index) => {
+    const text = fault.destroyed ? `${fault.text}; ${fault.destroyed}` : fault.text;
+    list.append(storyRow({ type: 'fault', index }, text, 'of-fault'));
+  });
   if (data.faults.length === 0) list.append(element('p', 'hint', 'The run has no faults.'));
   if (!data.violation) return;
   byId('story-title').textContent = 'Faults and failure';
@@ -41,6 +44,11 @@ function showRequest(sent) {
 function showStory() {
   if (!data.violation) return showSpan(0, runEnd);
   if (data.violation.liveness && data.violation.cause_at !== null) return showRequest(data.violation.cause_at);
+  const failed = data.operations.findLast(each => each.outcome === 'wrong' && each.text === data.violation.invariant);
+  if (failed) {
+    const around = Math.max(failed.until - failed.from, 2e6);
+    return showSpan(failed.from - around, failed.until + around);
+  }
   const end = data.violation.at;
   if (data.faults.length === 0 || data.faults.length > fewFaults) return showTime(end, nearSpan());
   const first = data.faults[0].from;

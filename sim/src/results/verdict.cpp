@@ -225,6 +225,10 @@ void add_known_shortfalls(const Report& report, std::vector<Shortfall>& to) {
     if (each.runs > 0 || was_refuted(each.pattern, totals)) continue;
     const bool is_misspelt = each.pattern.starts_with("needs ") && each.pattern.contains(": ") &&
                              split_known(each.pattern).needs.empty();
+    // The seeds that were not run might have had it.
+    if (!is_misspelt && report.result.end != CampaignEnd::all_seeds &&
+        report.result.end != CampaignEnd::time_budget)
+      continue;
     to.push_back(
         {fmt::format("known {} occurs", each.pattern),
          fmt::format("the pattern `{}` of `known` matched no failure; {}", each.pattern,

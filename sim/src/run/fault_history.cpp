@@ -90,8 +90,27 @@ std::string FaultHistory::describe_outside_volumes(std::vector<std::string> file
                      more == 0 ? "" : fmt::format(", and {} more", more));
 }
 
-FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
-                                          const FaultScene& scene, bool is_shrunk) const {
+void FaultHistory::add_lines(const Begun& fault, const Focus& focus, const FaultScene& scene,
+                             std::vector<TimedLine>& to) {
+  const std::string line = describe(fault.fault, scene);
+  to.push_back({fault.at, "fault: " + line});
+  for (const piccolo::detail::RunMarks::Loss& each : focus.destroyed) {
+    if (each.fault_from == fault.at && each.fault_line == line)
+      to.push_back({fault.at, "  " + each.text});
+  }
+  if (!fault.outside_volumes.empty())
+    to.push_back({fault.at, describe_outside_volumes(fault.outside_volumes)});
+  if (fault.losses == 0) return;
+  to.push_back({fault.at, "  " + fault.first_loss});
+  if (fault.losses > 1) to.back().text += fmt::format(", and {} more", fault.losses - 1);
+}
+
+FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& scene) const {
+  const TimePoint cause = focus.cause;
+  const bool looks_ahead = focus.looks_ahead;
+  const auto is_of_host = [&focus](const Begun& each) {
+    return focus.host && std::ranges::count(each.watched->hosts, *focus.host) > 0;
+  };
   std::vector<std::size_t> before;  // the nearest first
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
@@ -115,6 +134,10 @@ FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
     }
   };
   const std::vector<std::size_t>& suspects = looks_ahead && !after.empty() ? after : before;
+  choose(suspects, 1, [&](const Begun& each) { return is_of_host(each) && each.losses > 0; });
+  choose(suspects, 2, is_of_host);
+  choose(suspects, 1,
+         [&](const Begun& each) { return is_of_host(each) && destroys_state(each.fault.kind); });
   choose(suspects, 1, [](const Begun& each) { return each.losses > 0; });
   choose(before, 2, [cause](const Begun& each) { return each.until >= cause; });
   choose(suspects, 2, [](const Begun&) { return true; });
@@ -133,20 +156,15 @@ FaultHistory::Around FaultHistory::around(TimePoint cause, bool looks_ahead,
     if (is_wanted && chosen.size() < shown_max) chosen.insert(index);
   }
   // Preemptions have a section of their own.
-  for (std::size_t index = 0; is_shrunk && index < faults_.size(); ++index) {
+  for (std::size_t index = 0; focus.is_shrunk && index < faults_.size(); ++index) {
     if (faults_[index].fault.kind != FaultKind::preempt) chosen.insert(index);
   }
-  std::vector<TimedLine> lines;
+  Around found{{}, {}, std::move(likely)};
   for (const std::size_t index : chosen) {
     const Begun& each = faults_[index];
-    lines.push_back({each.at, "fault: " + describe(each.fault, scene)});
-    if (!each.outside_volumes.empty())
-      lines.push_back({each.at, describe_outside_volumes(each.outside_volumes)});
-    if (each.losses == 0) continue;
-    lines.push_back({each.at, "  " + each.first_loss});
-    if (each.losses > 1) lines.back().text += fmt::format(", and {} more", each.losses - 1);
+    add_lines(each, focus, scene, is_of_host(each) ? found.of_host : found.others);
   }
-  return {std::move(lines), std::move(likely)};
+  return found;
 }
 
 }  // namespace piccolo::sim

@@ -2,6 +2,8 @@
 
 // The faults that have begun in a run, so that its failure can show those near its cause.
 
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,14 +30,22 @@ class FaultHistory {
   // As in `RunResult`.
   const std::vector<std::string>& lost_files() const noexcept { return lost_files_; }
 
-  // Of the faults that have acted, a few up to `cause`, and with `looks_ahead`, of those after it.
-  // A write is lost by a later fault, but an error is caused by an earlier one. With `is_shrunk`,
-  // all of them.
+  struct Focus {
+    TimePoint cause;
+    // Also shows faults after `cause`. A write is lost by a later fault, but an error is caused by
+    // an earlier one.
+    bool looks_ahead = false;
+    bool is_shrunk = false;           // then all faults are shown
+    std::optional<HostId> host = {};  // the one that has failed, whose faults are always shown
+    std::span<const piccolo::detail::RunMarks::Loss> destroyed = {};
+  };
   struct Around {
-    std::vector<TimedLine> lines;
+    std::vector<TimedLine> of_host;
+    std::vector<TimedLine> others;
     std::vector<Failure::Suspect> suspects;
   };
-  Around around(TimePoint cause, bool looks_ahead, const FaultScene& scene, bool is_shrunk) const;
+  // A few of the faults that have acted.
+  Around around(const Focus& focus, const FaultScene& scene) const;
 
  private:
   struct Begun {
@@ -48,6 +58,8 @@ class FaultHistory {
     std::vector<std::string> outside_volumes = {};  // the files that were lost at its end
   };
 
+  static void add_lines(const Begun& fault, const Focus& focus, const FaultScene& scene,
+                        std::vector<TimedLine>& to);
   static std::string describe_outside_volumes(std::vector<std::string> files);
 
   std::vector<Begun> faults_;

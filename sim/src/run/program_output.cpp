@@ -207,6 +207,22 @@ std::vector<TimedLine> ProgramOutput::lines_around(TimePoint cause, const World&
           later + std::min(each_side, near.end() - later)};
 }
 
+std::vector<TimedLine> ProgramOutput::lines_of_nodes(TimePoint from, TimePoint until,
+                                                     const World& world) const {
+  constexpr std::ptrdiff_t shown_max = 3;
+  std::vector<TimedLine> found;
+  for (const auto& [process, program] : programs_) {
+    if (clients_.contains(process) || helpers_.contains(process)) continue;
+    for (const Line& line : program.lines) {
+      // The lines of the setup have the time 0.
+      if (line.at > from && line.at <= until)
+        found.push_back({line.at, world.process_name(process) + ": " + shown_line(line.text)});
+    }
+  }
+  found = stably_sorted(std::move(found), &TimedLine::at);
+  return {found.end() - std::min(shown_max, std::ssize(found)), found.end()};
+}
+
 std::vector<RunWarning> ProgramOutput::warnings(const World& world, std::uint64_t seed) const {
   std::vector<RunWarning> all;
   for (const auto& [process, program] : programs_) {

@@ -51,6 +51,8 @@ class ProgramOutput {
   std::vector<Failure::Section> last_lines(const World& world, ProcessId subject) const;
   // A few lines that the programs printed just before and after that time.
   std::vector<TimedLine> lines_around(TimePoint cause, const World& world) const;
+  // The last few lines that the nodes printed in this time.
+  std::vector<TimedLine> lines_of_nodes(TimePoint from, TimePoint until, const World& world) const;
   // The last lines of one program since its start, as it printed them, each after a newline.
   std::string last_words(ProcessId process) const;
   // As `last_lines`, for the calls that the simulated kernel has refused and the limits of hosts

@@ -32,6 +32,18 @@ struct RunFacts {
   struct Timeout {
     std::vector<Failure::Section> sections;
     std::optional<TimePoint> cause_at;
+    std::uint64_t blamed = 0;  // as in `Failure`
+  };
+
+  // What the report shows for a failed test case, in place of the last faults and lines of the run.
+  struct CaseEvidence {
+    TimePoint from;
+    TimePoint until;
+    bool has_name = false;  // otherwise it is a whole attempt, whose last lines are its own
+    Failure::Section output = {};
+    Failure::Section requests = {};  // with the faults that have hit them
+    std::string doubt = {};          // about which requests belong to the case
+    std::uint64_t blamed = 0;        // as in `Failure`
   };
 
   // ---- set by the run ----
@@ -65,11 +77,14 @@ struct RunFacts {
   std::vector<sim::RunTotals::ErrorLine> excused;
   std::vector<sim::RunTotals::ErrorLine> exits;
   std::vector<sim::RunTotals::Case> cases;
+  RunMarks marks;                           // only if the run is logged
+  std::optional<CaseEvidence> failed_case;  // if such a case has failed the run
 
   // ---- set by the world, and called after the run ----
 
   std::function<std::vector<sim::RunTotals::Attempts>()> attempts;
   std::function<Timeout()> explain_timeout;
+  std::function<std::vector<RunMarks::Loss>()> destroyed_messages;
   std::function<std::vector<Failure::Requests>()> requests_of_failure;
 };
 

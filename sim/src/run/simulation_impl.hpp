@@ -293,7 +293,11 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void check_eventuals();
   std::optional<std::string> apply_links();
   void count_invariants(RunTotals& totals) const;
-  void explain(Violation& violation) const;
+  void explain(Violation& violation,
+               std::span<const piccolo::detail::RunMarks::Loss> destroyed) const;
+  void add_faults(Failure& failure, const FaultHistory::Focus& focus, std::string heading) const;
+  void explain_cause(Failure& failure, FaultHistory::Focus focus) const;
+  void explain_case(Failure& failure, FaultHistory::Focus focus, ProcessId suite) const;
 
   std::map<HostId, Duration> clock_errors_;
   AddressHints addresses_;

@@ -76,8 +76,12 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
                line),
            1});
   }
+  result.marks = facts.marks;
+  if (facts.destroyed_messages && (result.violation || is_logging()))
+    result.marks.losses = facts.destroyed_messages();
   if (!result.violation) return result;
-  explain(*result.violation);
+  explain(*result.violation, result.marks.losses);
+  if (!is_logging()) result.marks = {};
   if (result.violation->liveness && facts.explain_timeout)
     explain_timeout(result.violation->failure);
   if (facts.requests_of_failure) result.violation->failure.requests = facts.requests_of_failure();
@@ -112,10 +116,12 @@ void Simulation::Impl::explain_timeout(Failure& failure) const {
   failure.sections.insert(failure.sections.begin(), timeout.sections.begin(),
                           timeout.sections.end());
   if (!failure.cause_at) failure.cause_at = timeout.cause_at;
+  failure.blamed = timeout.blamed;
 }
 
 // Adds the faults and the output around its cause.
-void Simulation::Impl::explain(Violation& violation) const {
+void Simulation::Impl::explain(Violation& violation,
+                               std::span<const piccolo::detail::RunMarks::Loss> destroyed) const {
   const World& ended = *the_world;
   if (is_assertion(violation) && *trap.first) violation.cause = (*trap.first)->cause();
   if (scenario.repro) violation.invariant = invariant_in(*scenario.repro, violation);
@@ -131,26 +137,68 @@ void Simulation::Impl::explain(Violation& violation) const {
   const ProcessId subject = output.subject_of(violation.failure);
   sections.push_back(output.refusals(ended, subject));
   sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
-  const std::optional<TimePoint> cause = violation.failure.cause_at;
+  FaultHistory::Focus focus{.cause = ended.now(),
+                            .is_shrunk = is_shrunk_failure(scenario, seed, violation),
+                            .destroyed = destroyed};
+  if (violation.failure.process == subject) focus.host = ended.process_host(subject);
+  if (facts.failed_case) return explain_case(violation.failure, focus, subject);
+  if (violation.failure.cause_at) return explain_cause(violation.failure, focus);
   const auto since =
       violation.liveness && subject < nodes ? output.failing_since(subject) : std::nullopt;
-  auto [faults, suspects] =
-      begun_faults_.around(cause.value_or(since.value_or(ended.now())), cause.has_value(), scene(),
-                           is_shrunk_failure(scenario, seed, violation));
-  violation.failure.suspects = std::move(suspects);
-  if (cause) {
-    std::vector<TimedLine> lines = output.lines_around(*cause, ended);
-    std::ranges::move(faults, std::back_inserter(lines));
-    sections.push_back(timeline(
-        fmt::format("around {} s", format_seconds(cause->time_since_epoch())), std::move(lines)));
-    return;
-  }
-  sections.push_back(timeline(
+  focus.cause = since.value_or(focus.cause);
+  add_faults(
+      violation.failure, focus,
       since ? fmt::format("faults before {} began to fail, at {} s", ended.process_name(subject),
                           format_seconds(since->time_since_epoch()))
-            : "last faults",
-      std::move(faults)));
+            : "last faults");
   std::ranges::move(output.last_lines(ended, subject), std::back_inserter(sections));
+}
+
+// The faults of the failing host come first. Only a node has faults of its own.
+void Simulation::Impl::add_faults(Failure& failure, const FaultHistory::Focus& focus,
+                                  std::string heading) const {
+  auto [of_host, others, suspects] = begun_faults_.around(focus, scene());
+  failure.suspects = std::move(suspects);
+  if (of_host.empty() || std::ranges::count(hosts, focus.host) == 0)
+    std::ranges::move(std::exchange(others, {}), std::back_inserter(of_host));
+  failure.sections.push_back(timeline(std::move(heading), std::move(of_host)));
+  failure.sections.push_back(timeline("faults of other hosts", std::move(others)));
+}
+
+void Simulation::Impl::explain_cause(Failure& failure, FaultHistory::Focus focus) const {
+  focus.cause = failure.cause_at.value_or(focus.cause);
+  focus.looks_ahead = true;
+  auto [of_host, others, suspects] = begun_faults_.around(focus, scene());
+  failure.suspects = std::move(suspects);
+  std::vector<TimedLine> lines = output.lines_around(focus.cause, *the_world);
+  for (auto* const faults : {&of_host, &others})
+    std::ranges::move(*faults, std::back_inserter(lines));
+  failure.sections.push_back(
+      timeline(fmt::format("around {} s", format_seconds(focus.cause.time_since_epoch())),
+               std::move(lines)));
+}
+
+// If no fault has hit a request of the case, an earlier one may have left a wrong state behind.
+void Simulation::Impl::explain_case(Failure& failure, FaultHistory::Focus focus,
+                                    ProcessId suite) const {
+  const piccolo::detail::RunFacts::CaseEvidence& shown = *facts.failed_case;
+  std::vector<Failure::Section>& sections = failure.sections;
+  failure.blamed = shown.blamed;
+  sections.push_back(shown.output);
+  sections.push_back(timeline(shown.requests.heading, shown.requests.lines));
+  if (!shown.doubt.empty()) sections.push_back({{}, {{{}, shown.doubt}}});
+  focus.cause = shown.until;
+  if (shown.blamed != 0 && shown.has_name && !focus.is_shrunk) {
+    failure.suspects = begun_faults_.around(focus, scene()).suspects;
+  } else {
+    add_faults(failure, focus, shown.has_name ? "faults until its end" : "last faults");
+  }
+  if (!shown.has_name) {
+    std::ranges::move(output.last_lines(*the_world, suite), std::back_inserter(sections));
+    return;
+  }
+  sections.push_back(timeline("lines of the nodes in that time",
+                              output.lines_of_nodes(shown.from, shown.until, *the_world)));
 }
 
 }  // namespace piccolo::sim

@@ -25,6 +25,13 @@ Families families_in(const RunTotals& totals) {
   return totals.families | (is_slow ? family_bit(FaultFamily::network) : 0);
 }
 
+// The families of the faults that the report of this failure holds responsible.
+Families blamed_families(const RunResult& run) {
+  if (!run.violation) return 0;
+  const Failure& failure = run.violation->failure;
+  return (failure.blamed | (failure.path ? failure.path->blamed : 0)) & families_in(run.totals);
+}
+
 }  // namespace
 
 class CauseSearch::Reduction {
@@ -38,10 +45,17 @@ class CauseSearch::Reduction {
                                     .checkpoints = CheckpointLimits()}) {}
 
   // Tries the least ordinary family first.
+  // NOLINTNEXTLINE(misc-no-recursion): each call has one family less to try
   void reduce(Candidate& candidate) {
     if (candidate.untried == 0) return;
     const Families family = std::bit_floor(candidate.untried);
     const Families rest = candidate.needs & ~family;
+    // If the check still fails without them, that is another failure than the one in the report.
+    if (const Families blamed = blamed_families(candidate.run);
+        (family & blamed) != 0 && (rest & blamed) == 0) {
+      candidate.untried &= ~family;
+      return reduce(candidate);
+    }
     const bool is_explained =
         candidate.run.violation && candidate.run.violation->failure.needs_strict_posix;
     runner_.add({.seed = candidate.run.seed,
@@ -143,6 +157,10 @@ std::vector<FailureCause> CauseSearch::run(const WorldDescription& world, const 
   for (std::size_t at = 0; at < std::min(found.size(), groups_in_full); ++at)
     reduction.follow_value(found[at].run);
   reduction.wait();
+  for (FailureCause& each : found) {
+    Families& needs = each.seeds.front().needs;
+    if (const Families blamed = blamed_families(each.run); (needs & blamed) == 0) needs |= blamed;
+  }
   campaign.wall_time += reduction.elapsed();
   return found;
 }

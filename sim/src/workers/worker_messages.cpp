@@ -259,6 +259,7 @@ void pass_path(auto& way, auto& path) {
   way(path.value);
   way(path.obstacle);
   way(path.omitted);
+  way(path.blamed);
   size_of(way, path.steps);
   for (auto& step : path.steps) {
     pass_as_number(way, step.kind);
@@ -299,6 +300,7 @@ void pass_failure(auto& way, auto& failure) {
   way(failure.needs_strict_posix);
   pass_texts(way, failure.words);
   way(failure.group);
+  way(failure.blamed);
   if (has_value(way, failure.process)) pass_as_number(way, *failure.process);
 }
 
@@ -312,6 +314,21 @@ void pass_violation(auto& way, auto& violation) {
   pass_failure(way, violation.failure);
 }
 
+void pass_marks(auto& way, auto& marks) {
+  size_of(way, marks.cases);
+  for (auto& each : marks.cases) {
+    pass_as_number(way, each.process);
+    pass_as_number(way, each.outcome);
+    for (auto* const text : {&each.name, &each.message}) way(*text);
+    for (auto* const time : {&each.from, &each.until}) way(*time);
+  }
+  size_of(way, marks.losses);
+  for (auto& each : marks.losses) {
+    way(each.fault_from);
+    for (auto* const text : {&each.fault_line, &each.text}) way(*text);
+  }
+}
+
 void pass_run(auto& way, auto& run) {
   way(run.seed);
   way(run.trace_hash);
@@ -320,6 +337,7 @@ void pass_run(auto& way, auto& run) {
                             &run.fault_probes, &run.lost_files, &run.fault_moments})
     pass_texts(way, *texts);
   way(run.value_path);
+  pass_marks(way, run.marks);
   if (!has_value(way, run.violation)) return;
   pass_violation(way, *run.violation);
   way(run.theme);

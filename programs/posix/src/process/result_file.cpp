@@ -1,19 +1,29 @@
 #include "process/result_file.hpp"
 
+#include <chrono>
 #include <filesystem>
+#include <utility>
 
 #include "fs/names.hpp"
 #include "fs/stored_inode.hpp"
+#include "fs/wildcards.hpp"
 #include "process/process_tree.hpp"
 
 namespace piccolo::posix {
 namespace {
 
-OrErrno<Place> place_of_results(Process& process, const std::string& path) {
-  const Caller caller{process.env, process.file_system, process, process.id};
-  const auto absolute = std::filesystem::path(process.tree.settings.directory) / path;
-  OrErrno<Place> place =
-      resolve_place(caller, caller.context.working_directory, absolute.native(), {.follows = true});
+using FoundResult = Executable::ResultFiles::Found;
+
+// A file that a pattern matches, or why there is none.
+struct ResultMatch {
+  std::string pattern;
+  std::string path;
+  OrErrno<Place> place;
+};
+
+OrErrno<Place> place_of_results(const Caller& caller, const DentryPtr& start,
+                                const std::string& path) {
+  OrErrno<Place> place = resolve_place(caller, start, path, {.follows = true});
   if (!place) return place;
   if (place->found == nullptr) return std::unexpected(-ENOENT);
   Inode& inode = place->found->inode();
@@ -21,34 +31,85 @@ OrErrno<Place> place_of_results(Process& process, const std::string& path) {
   return place;
 }
 
-OrErrno<std::string> content_of_results(Process& process, const std::string& path) {
-  const OrErrno<Place> place = place_of_results(process, path);
-  if (!place) return std::unexpected(place.error());
-  PageCache& cache = place->found->inode().stored()->cache;
-  if (cache.size() > Executable::ResultFile::bytes_max) return std::unexpected(-EFBIG);
+// At least one for each pattern. A wildcard only matches regular files.
+std::vector<ResultMatch> matches_of_results(Process& process) {
+  const Executable& settings = process.tree.settings;
+  const Caller caller{process.env, process.file_system, process, process.id};
+  const OrErrno<DentryPtr> directory =
+      resolve(caller, caller.context.working_directory,
+              (std::filesystem::path(settings.directory) / ".").native());
+  const DentryPtr start = directory.value_or(caller.context.working_directory);
+  std::vector<ResultMatch> matches;
+  if (!settings.result_files) {
+    const std::string& path = settings.result_file->path;
+    matches.push_back({path, path, place_of_results(caller, start, path)});
+    return matches;
+  }
+  for (const std::string& pattern : settings.result_files->patterns) {
+    const std::size_t before = matches.size();
+    const OrErrno<std::vector<std::string>> paths = expand_wildcards(caller, start, pattern);
+    for (const std::string& path : paths.value_or(std::vector<std::string>())) {
+      OrErrno<Place> place = place_of_results(caller, start, path);
+      if (!has_wildcard(pattern)) {
+        matches.push_back({pattern, pattern, std::move(place)});
+      } else if (place) {
+        matches.push_back({pattern, path, std::move(place)});
+      }
+    }
+    if (matches.size() == before)
+      matches.push_back({pattern, pattern, std::unexpected(paths ? -ENOENT : paths.error())});
+  }
+  return matches;
+}
+
+// Returns 0 or a negative error number. `room`: the bytes that all further files may have.
+std::int64_t read_result(StoredInode& file, std::uint64_t room, FoundResult& into) {
+  PageCache& cache = file.cache;
+  if (cache.size() > Executable::ResultFile::bytes_max) return -EFBIG;
+  if (cache.size() > room) return -E2BIG;
   std::string content(cache.size(), '\0');
   std::int64_t result = cache.is_original() ? cache.open_original() : 0;
   if (result >= 0) result = cache.read(nullptr, 0, std::as_writable_bytes(std::span(content)));
-  if (result < 0) return std::unexpected(result);
-  return content;
+  if (result < 0) return result;
+  into.content = std::move(content);
+  const timespec& modified = file.metadata.modified;
+  into.written = WallTime(std::chrono::seconds(modified.tv_sec) + Duration(modified.tv_nsec));
+  return 0;
+}
+
+bool has_results(const Executable& settings) noexcept {
+  return settings.result_file || settings.result_files;
 }
 
 }  // namespace
 
-int remove_result_file(Process& process) {
-  const auto& file = process.tree.settings.result_file;
-  if (!file) return 0;
-  OrErrno<Place> place = place_of_results(process, file->path);
-  return place ? static_cast<int>(-remove_now(process.env, *place, false)) : 0;
+int remove_result_files(Process& process) {
+  if (!has_results(process.tree.settings)) return 0;
+  for (ResultMatch& each : matches_of_results(process)) {
+    // Two patterns can match one file.
+    if (!each.place || each.place->found->is_removed()) continue;
+    if (const std::int64_t result = remove_now(process.env, *each.place, false); result < 0)
+      return static_cast<int>(-result);
+  }
+  return 0;
 }
 
-bool report_result_file(Process& process, int removal_error) {
-  const auto& file = process.tree.settings.result_file;
-  if (!file) return true;
-  if (removal_error != 0) return file->read({}, removal_error);
-  OrErrno<std::string> content = content_of_results(process, file->path);
-  if (!content) return file->read({}, static_cast<int>(-content.error()));
-  return file->read(std::move(*content), 0);
+bool report_result_files(Process& process, int removal_error) {
+  const Executable& settings = process.tree.settings;
+  if (!has_results(settings)) return true;
+  std::uint64_t room = std::uint64_t{256} << 20U;
+  std::vector<FoundResult> files;
+  for (const ResultMatch& each : matches_of_results(process)) {
+    FoundResult& file = files.emplace_back(each.pattern, each.path);
+    file.error = removal_error;
+    if (removal_error != 0) continue;
+    file.error =
+        static_cast<int>(each.place ? -read_result(*each.place->found->inode().stored(), room, file)
+                                    : -each.place.error());
+    room -= file.content.size();
+  }
+  if (settings.result_files) return settings.result_files->read(std::move(files));
+  return settings.result_file->read(std::move(files.front().content), files.front().error);
 }
 
 }  // namespace piccolo::posix

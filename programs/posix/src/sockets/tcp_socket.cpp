@@ -10,6 +10,12 @@
 
 namespace piccolo::posix {
 
+std::optional<Endpoint> forwarded_to(const ForwardedPort& forwarded_port, const Endpoint& target) {
+  const IpAddress address = target.address.canonical();
+  if (!forwarded_port || (!address.is_loopback() && !address.is_unspecified())) return std::nullopt;
+  return forwarded_port(target.port);
+}
+
 TcpSocket::~TcpSocket() {
   const auto loopback = loopback_if(is_loopback_ || is_listening());
   close_stream();
@@ -104,9 +110,16 @@ std::int64_t TcpSocket::begin_connect(const SocketAddress& remote) {
   if (remote.family() != family) return -EAFNOSUPPORT;
   if (is_broadcast(target->address) || (options.ipv6_only != 0 && target->address.is_v4()))
     return -ENETUNREACH;
-  const auto loopback = loopback_if(is_local(target->address));
-  Result<Stream> stream = sockets::connect(env_.network, local_endpoint(), *target, settings());
+  const std::optional<Endpoint> forwarded = forwarded_to(forwarded_port, *target);
+  Endpoint source = local_endpoint();
+  if (forwarded) source.address = IpAddress::any(forwarded->address.family());
+  const auto loopback = loopback_if(is_local(forwarded.value_or(*target).address));
+  Result<Stream> stream =
+      sockets::connect(env_.network, source, forwarded.value_or(*target), settings());
   if (!stream) return error_number(stream.error());
+  forwarded_from_ = forwarded ? target : std::nullopt;
+  if (forwarded_from_ && target->address.is_unspecified())
+    forwarded_from_->address = IpAddress::loopback(target->address.family());
   adopt(std::move(*stream));
   if (!wants_quick_acks_) sockets::acknowledge_quickly(stream_, false);
   error_ = 0;
@@ -199,15 +212,17 @@ int TcpSocket::take_error() {
 
 Endpoint TcpSocket::local_endpoint() const {
   const std::optional<StreamInfo> about = info();
-  if (about && (about->was_connected || about->state == TcpState::syn_sent))
-    return stream_.local_endpoint();
+  if (about && (about->was_connected || about->state == TcpState::syn_sent)) {
+    if (!forwarded_from_) return stream_.local_endpoint();
+    return {IpAddress::loopback(forwarded_from_->address.family()), stream_.local_endpoint().port};
+  }
   return binding_.is_open() ? binding_.local_endpoint() : requested_;
 }
 
 std::optional<Endpoint> TcpSocket::remote_endpoint() const {
   const int now = state();
   if (now == TCP_CLOSE || now == TCP_SYN_SENT || now == TCP_LISTEN) return std::nullopt;
-  return stream_.remote_endpoint();
+  return forwarded_from_.value_or(stream_.remote_endpoint());
 }
 
 SocketAddress TcpSocket::first_remote() const {

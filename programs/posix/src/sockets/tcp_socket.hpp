@@ -4,17 +4,25 @@
 
 #include <netinet/tcp.h>
 
+#include <functional>
 #include <optional>
 
 #include "sockets/internet_socket.hpp"
 
 namespace piccolo::posix {
 
+// See `Executable::forwarded_port`. It can be empty.
+using ForwardedPort = std::function<std::optional<Endpoint>(std::uint16_t port)>;
+// Where a connection to `target` really leads, if that is somewhere else.
+std::optional<Endpoint> forwarded_to(const ForwardedPort& forwarded_port, const Endpoint& target);
+
 class TcpSocket final : public InternetSocket {
  public:
   TcpSocket(Env& env, int of_family, int status_flags)
       : InternetSocket(env, of_family, SOCK_STREAM, status_flags) {}
   ~TcpSocket() override;
+
+  ForwardedPort forwarded_port;
 
   std::int64_t connect(const SocketAddress& remote) override;
   std::int64_t disconnect() override;
@@ -83,6 +91,8 @@ class TcpSocket final : public InternetSocket {
   std::optional<int> backlog_;  // while it listens
   Stream stream_;
   Phase phase_ = Phase::unconnected;
+  // The loopback endpoint that the program has connected to, if the stream leads elsewhere.
+  std::optional<Endpoint> forwarded_from_;
   int error_ = 0;             // while there is no stream
   bool is_loopback_ = false;  // the peer is on this host
   bool is_in_handshake_ = false;

@@ -135,7 +135,8 @@ struct ProgramSection {
   bool drains = false;   // at a clean stop, it answers each request that it has read
 
   // Only with `must_succeed`:
-  std::string results = {};  // the JUnit file that it writes, relative to its working directory
+  // The JUnit file that it writes, relative to its working directory. It can have wildcards.
+  std::string results = {};
   // If set, a failed test case fails the seed, unless one of these matches its message.
   std::optional<std::vector<Pattern>> outages = {};
 
@@ -144,6 +145,16 @@ struct ProgramSection {
   bool may_exit = true;
   // Only for nodes: the system must keep working while this many of their hosts stay down.
   std::uint32_t may_lose = 0;
+  std::vector<std::string> more_results = {};  // further entries like `results`
+  // Only for clients: a TCP port of their loopback that leads to a node.
+  struct ForwardedPort {
+    std::uint16_t port = 0;
+    std::string host;
+    std::uint16_t host_port = 0;
+
+    bool operator==(const ForwardedPort&) const = default;
+  };
+  std::vector<ForwardedPort> localhost = {};
 
   // The name of its hosts or processes: "n1", "n2", "n3".
   std::vector<std::string> numbered_names() const;

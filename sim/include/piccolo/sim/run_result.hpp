@@ -13,6 +13,7 @@
 #include "piccolo/core/time.hpp"
 #include "piccolo/net_sim/faults.hpp"
 #include "piccolo/sim/detail/failure.hpp"
+#include "piccolo/sim/detail/run_marks.hpp"
 
 namespace piccolo::sim {
 
@@ -240,6 +241,7 @@ struct RunResult {
   std::vector<std::string> fault_moments = {};
   // The lines that tell the path of `Violation::value`. Only commands set it, by another run.
   std::string value_path = {};
+  piccolo::detail::RunMarks marks = {};  // for Piccolo's own components; only in a logged run
 };
 
 }  // namespace piccolo::sim

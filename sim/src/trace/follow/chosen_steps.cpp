@@ -9,6 +9,7 @@
 #include <set>
 #include <vector>
 
+#include "faults/families.hpp"
 #include "piccolo/config/printable.hpp"
 #include "trace/follow/fault_hits.hpp"
 #include "trace/follow/followed_files.hpp"
@@ -238,6 +239,9 @@ ValuePath choose_steps(StepLog& log, const PathOptions& options, std::string_vie
   });
   if (first != log.steps.end()) first->rank = StepRank::essential;
   add_fault_hits(log);
+  for (const auto& [number, hit] : log.hits) {
+    if (hit.rank <= StepRank::essential) path.blamed |= families_of(log.faults.all()[number].kind);
+  }
   const std::deque<LoggedStep> faults = fault_steps(log, options.is_shrunk);
   Steps steps = related_steps(log, faults);
   const std::size_t all = count_lines(steps);

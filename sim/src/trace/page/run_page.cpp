@@ -190,6 +190,10 @@ Json json_of_faults(const Recording& recording) {
                       {"until", nanoseconds(fault.until)},
                       {"text", fault.text},
                       {"hosts", fault.hosts}});
+    for (const piccolo::detail::RunMarks::Loss& each : recording.result.marks.losses) {
+      if (each.fault_from == fault.from && each.fault_line == fault.text)
+        faults.back()["destroyed"] = each.text;
+    }
   }
   return faults;
 }
@@ -204,6 +208,16 @@ Json json_of_operations(const Recording& recording) {
                           {"outcome", outcomes[static_cast<std::size_t>(each.outcome)]},
                           {"from", nanoseconds(each.called_at)},
                           {"until", has_end ? Json(nanoseconds(each.ended_at)) : Json()}});
+  }
+  constexpr std::array case_outcomes{"passed", "excused", "wrong"};
+  for (const piccolo::detail::RunMarks::Case& each : recording.result.marks.cases) {
+    operations.push_back({{"process", each.process},
+                          {"text", each.name},
+                          {"outcome", case_outcomes.at(static_cast<std::size_t>(each.outcome))},
+                          {"from", nanoseconds(each.from)},
+                          {"until", nanoseconds(each.until)},
+                          {"is_case", true},
+                          {"message", each.message}});
   }
   return operations;
 }

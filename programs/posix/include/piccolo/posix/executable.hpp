@@ -15,6 +15,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -142,6 +143,32 @@ struct Executable {
     std::function<bool(std::string content, int error)> read;
   };
   std::optional<ResultFile> result_file = {};
+
+  // The same for any number of files. If it is set, `result_file` is ignored.
+  struct ResultFiles {
+    struct Found {
+      std::string pattern;
+      std::string path;  // equal to `pattern` if that has no wildcard, or matches nothing
+      std::string content = {};
+      // As for `ResultFile`, or E2BIG if the patterns search more than 100,000 names, or match more
+      // than 256 MiB.
+      int error = 0;
+      WallTime written = {};
+    };
+    // Paths, in which `*` and `?` match within a name, and `**` matches any number of directories.
+    std::vector<std::string> patterns;
+    // Gets at least one element for each pattern.
+    std::function<bool(std::vector<Found> files)> read;
+  };
+  std::optional<ResultFiles> result_files = {};
+
+  // Called when one of its processes opens a TCP connection to this port of the loopback. If it
+  // returns an endpoint, the connection leads there instead, over the network. The process still
+  // sees the loopback at both ends, as with a port that Docker publishes.
+  std::function<std::optional<Endpoint>(std::uint16_t port)> forwarded_port = {};
+  // Called when one of its processes has written to its standard output, unless that is a file. It
+  // also gets what goes through a pipe to another process.
+  std::function<void(int process, std::span<const std::byte> data)> wrote_output = {};
 };
 
 // Each start runs the file from the beginning. The world fails `crash` if the program crashes. A

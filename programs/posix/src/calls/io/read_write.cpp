@@ -127,7 +127,11 @@ SysResult write_step(const Call& call, File& file, const GuestBuffers& from, std
   if (call.process.tree.settings.writes_output)
     call.process.tree.note_write(call.process, call.thread, file);
   const std::optional<std::uint64_t> offset = how.offset_after(done);
-  return offset ? file.write_at(*offset, data) : file.write(data);
+  const SysResult taken = offset ? file.write_at(*offset, data) : file.write(data);
+  const auto& wrote_output = call.process.tree.settings.wrote_output;
+  if (wrote_output && taken > 0 && &file == call.process.files.find(STDOUT_FILENO))
+    wrote_output(call.process.id, data.first(static_cast<std::size_t>(taken)));
+  return taken;
 }
 
 bool raises_sigpipe(File& file, std::uint64_t written) {

@@ -11,6 +11,7 @@
 #include "calls/sockets/socket_arguments.hpp"
 #include "calls/sockets/sockets.hpp"
 #include "calls/sockets/unix_names.hpp"
+#include "process/process_tree.hpp"
 #include "sockets/route_socket.hpp"
 #include "sockets/tcp_socket.hpp"
 #include "sockets/udp_socket.hpp"
@@ -96,7 +97,9 @@ OrErrno<FilePtr> make_socket(const Call& call, const SocketKind& kind) {
     return make_route_socket(process.env, process.id, kind.type, kind.status_flags);
   if (kind.type == SOCK_DGRAM)
     return make_udp_socket(process.env, process.background(), kind.family, kind.status_flags);
-  return std::make_shared<TcpSocket>(process.env, kind.family, kind.status_flags);
+  auto socket = std::make_shared<TcpSocket>(process.env, kind.family, kind.status_flags);
+  socket->forwarded_port = process.tree.settings.forwarded_port;
+  return socket;
 }
 
 SysResult connect_unix(const Call& call, UnixSocket& socket, const SocketAddress& remote) {

@@ -5,6 +5,8 @@
 #include <cerrno>
 
 #include "calls/io/open_files.hpp"
+#include "process/process_tree.hpp"
+#include "sockets/tcp_socket.hpp"
 
 namespace piccolo::posix {
 
@@ -16,11 +18,13 @@ OrErrno<Socket*> find_open_socket(const Call& call, Fd fd) {
   return socket;
 }
 
-void note_destination(const Call& call, const SocketAddress& remote) noexcept {
+void note_destination(const Call& call, const SocketAddress& remote) {
   if (remote.family() != AF_INET && remote.family() != AF_INET6) return;
   const auto endpoint = endpoint_from(remote, remote.family());
   // getaddrinfo(3) connects to port 0 to sort its results.
-  if (endpoint && endpoint->port != 0 && !endpoint->address.is_loopback())
+  if (!endpoint || endpoint->port == 0) return;
+  if (!endpoint->address.is_loopback() ||
+      forwarded_to(call.process.tree.settings.forwarded_port, *endpoint))
     call.process.has_sent_request = true;
 }
 

@@ -16,7 +16,7 @@ OrErrno<Socket*> find_open_socket(const Call& call, Fd fd);
 SysResult with_refusal(const Call& call, Socket& socket, SysResult result);
 
 // The process connects or sends to this address. Sets `Process::has_sent_request`.
-void note_destination(const Call& call, const SocketAddress& remote) noexcept;
+void note_destination(const Call& call, const SocketAddress& remote);
 
 OrErrno<SocketAddress> read_socket_address(const Call& call, GuestPtr<const sockaddr> from,
                                            int size);

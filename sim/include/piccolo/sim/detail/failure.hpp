@@ -36,7 +36,8 @@ struct ValuePath {
   std::string value;
   std::string obstacle = {};  // why no message or file is among the steps
   std::vector<PathStep> steps = {};
-  std::size_t omitted = 0;  // less important steps
+  std::size_t omitted = 0;   // less important steps
+  std::uint64_t blamed = 0;  // as in `Failure`
 };
 
 // A message begins with one line that summarises it. Evidence, such as a stack, can follow.
@@ -93,6 +94,8 @@ struct Failure {
   std::string group = {};                 // if not empty, `signature` returns it
   std::optional<ProcessId> process = {};  // see `FailureSource`
   std::vector<Requests> requests = {};
+  // A bit for the family of each fault that `sections` name as having hit a request.
+  std::uint64_t blamed = 0;
 
   std::string headline() const { return headline_of(message); }
 };
