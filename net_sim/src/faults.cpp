@@ -19,6 +19,7 @@ std::string_view fault_kind_name(FaultKind kind) noexcept {
 }
 
 std::optional<FaultKind> parse_fault_kind(std::string_view name) noexcept {
+  if (name == "kill") return FaultKind::crash;
   const auto* const found = std::find(kind_names.begin(), kind_names.end(), name);
   if (found == kind_names.end()) return std::nullopt;
   return static_cast<FaultKind>(found - kind_names.begin());

@@ -2,7 +2,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
 
-foreach(name help old_names generate story replay choices when sweep fault_kinds listed_faults output errors input_files paste signals demo store member loading_member failover long_requests operation backup tls copy_example)
+foreach(name help old_names generate story replay choices when sweep fault_kinds listed_faults output errors input_files paste signals demo store member loading_member failover long_requests operation backup tls copy_example guidance)
   add_test(NAME cli_${name}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:piccolo>)
   set_tests_properties(cli_${name} PROPERTIES LABELS cli TIMEOUT 600 COST 30)

@@ -92,7 +92,7 @@ class Choices(CliTest):
         words = ["sim", "--seeds", "2..2", *FAILING]
         choices = choices_in(piccolo(*words, "--verbose").out)
         self.assertEqual(choices, choices_in(piccolo("sim", "--seed", "2", *FAILING, "--verbose").out))
-        self.assertIn(f"\n  theme: {choices['theme'][0]}\n", piccolo(*words).out)
+        self.assertNotIn("theme", piccolo(*words).out)
 
     def test_they_change_nothing_else(self):
         plain = self.succeed("replay", "1")

@@ -27,6 +27,15 @@ class CopyExample(CliTest):
     def test_without_a_name_it_lists_the_directories(self):
         self.assertEqual(self.succeed("example"), "hello\nledger\n")
 
+    def test_the_list_describes_the_examples(self):
+        (self.examples / "index.txt").write_text("# comment\nledger  Pays twice\nother   Is not installed\n")
+        self.assertEqual(self.succeed("example"), "hello\nledger  Pays twice\n")
+
+    def test_each_example_of_the_project_has_a_description(self):
+        examples = Path(__file__).resolve().parents[2] / "examples"
+        lines = [line.split(maxsplit=1) for line in (examples / "index.txt").read_text().splitlines() if line[0] != "#"]
+        self.assertEqual([name for name, _ in lines], sorted(each.name for each in examples.iterdir() if each.is_dir()))
+
     def test_a_copy_keeps_subdirectories_and_modes(self):
         self.assertEqual(self.succeed("example", "ledger"), "wrote ledger/\n")
         self.assertEqual(Path("ledger/app/run").read_text(), "original")

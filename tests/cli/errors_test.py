@@ -43,7 +43,7 @@ class Values(CliTest):
     def test_kinds_of_faults(self):
         values = ["", ",", "refuse,,hup", ",hup", "hup,", "hupp", "HUP", "refuse hup", "refuse, hup", "none,hup",
                   "all,hup", "hup\n", "\x01", "nonsense"]  # fmt: skip
-        cure = ("none", "refuse", "delay", "hup", "partition", "crash")
+        cure = ("none", "refuse", "delay", "hup", "partition", "kill")
         self.refuse_values(["sim", "--seed", "1"], "--faults", values, *cure)
         self.refuse_values(["replay", "1"], "--faults", values[:3], *cure)
 
@@ -52,7 +52,7 @@ class Values(CliTest):
                             ("all,none", "`none` cannot be combined"), ("all,-none", "`none` cannot be combined"),
                             ("all,hup", "`all` already includes `hup`"), ("hup,all", "`all` must come first"), ("all,all", "`all` must come first"),
                             ("-all", "`all` must come first"), ("-hup", "use all,-hup"), ("crash,-hup", "use all,-hup"),
-                            ("all,-hup,crash", "`all` already includes `crash`"), ("all,--hup", "`-hup`")):  # fmt: skip
+                            ("all,-hup,crash", "`all` already includes `kill`"), ("all,--hup", "`-hup`")):  # fmt: skip
             self.refuse(["sim", "--seed", "1", "--faults", value], "--faults", cure)
 
     def test_misspelled_kinds_of_faults_get_a_suggestion(self):

@@ -6,6 +6,7 @@
 
 #include "catch.hpp"
 #include "piccolo/sim/usage.hpp"
+#include "results/stored_flags.hpp"
 #include "run/failure.hpp"
 
 namespace piccolo::sim {
@@ -247,8 +248,38 @@ TEST_CASE("similar failures are one group with a count and its shortest run") {
   CHECK_THAT(text, contains_text("seed 1 failed"));
   CHECK_THAT(text, !contains_text("seed 2 failed"));
   CHECK_THAT(text,
-             contains_text("also fails in 24 more: 2 3 4 …; shortest run: seed 25 (975 events)"));
+             contains_text(
+                 "also fails in 24 more seeds: 2 3 4 …; the shortest run is seed 25 (975 events)"));
   CHECK_THAT(text, contains_text("25 of 100 seeds FAILED"));
+}
+
+TEST_CASE("one failure of each check is shown in full, and each further one by its first line") {
+  std::vector<RunResult> violations;
+  for (const char* const detail : {"lost\nevidence a", "twice\nevidence b", "late\nevidence c"}) {
+    violations.push_back(
+        broken(violations.size() + 1, violations.size() < 2 ? "echo" : "order", false));
+    violations.back().violation->detail = detail;
+    violations.back().theme = "clocks";
+  }
+  Report report = report_of(violations);
+  const std::string text = text_report(report);
+  CHECK_THAT(text, contains_text("evidence a"));
+  CHECK_THAT(text, contains_text("evidence c"));
+  CHECK_THAT(text, !contains_text("evidence b"));
+  CHECK_THAT(text,
+             contains_text("the details:\nseed 2 failed `echo` at 1.500000 s: twice\n  replay:"));
+  CHECK_THAT(text, !contains_text("theme"));
+  report.head.verbose = true;
+  CHECK_THAT(text_report(report), contains_text("evidence b\n  theme: clocks"));
+}
+
+TEST_CASE("people read `--faults kill`, and JSON keeps `--faults crash`") {
+  const std::string stored = R"(--node 'a'\'' --faults crash' --faults hup,crash --heal core)";
+  const std::string shown = R"(--node 'a'\'' --faults crash' --faults hup,kill --heal subset)";
+  CHECK(with_current_names(stored) == shown);
+  CHECK(with_stored_names(shown) == stored);
+  CHECK(with_stored_names("--faults kills,kill") == "--faults kills,crash");
+  CHECK(with_stored_names("--faults kills --targets kill") == "--faults kills --targets kill");
 }
 
 TEST_CASE("an incomplete campaign is reported as such") {

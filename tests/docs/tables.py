@@ -1,7 +1,7 @@
 """Fails if the manual's tables of fault kinds, families or themes differ from the code. --update rewrites them.
 
 The names of kinds and families come from the program's help. The members of families and the shares of themes come from the
-source, because no command prints them. A page keeps its own descriptions, and its sections decide the group of each kind.
+source, because no command prints them. A page keeps its own descriptions.
 """
 
 import argparse
@@ -35,17 +35,22 @@ def description(page, name):
     return find(rf"(?m)^\| `{name}` \|[^|\n]*\| (.+) \|$", read(page), f"a row that describes `{name}` in {page}")
 
 
-def group_rows(kinds):
+def check_sections(kinds, rows):
+    """Each kind has one entry on the page, in the section of one of its families."""
     sections = re.findall(r"(?ms)^## ([^\n]+)(.*?)(?=^## |\Z)", read(FAULTS))
-    groups = {title.lower(): re.findall(r"(?m)^- `([a-z-]+)`:", body) for title, body in sections}
-    entries = [kind for group in groups.values() for kind in group]
-    if wrong := sorted(kind for kind in {*kinds, *entries} if entries.count(kind) != kinds.count(kind)):
+    entries = [(kind, title.lower().replace(" ", "-")) for title, body in sections
+               for kind in re.findall(r"(?m)^- `([a-z-]+)`:", body)]
+    names = [kind for kind, _ in entries]
+    if wrong := sorted(kind for kind in {*kinds, *names} if names.count(kind) != kinds.count(kind)):
         sys.exit(f"{FAULTS} needs exactly one entry for each kind of the program, but differs in {listed(wrong)}")
-    return [(f"[{title}](#{title.replace(' ', '-')})", listed(group)) for title, group in groups.items() if group]
+    members = {family.strip("`"): members for family, members, _ in rows}
+    if wrong := [kind for kind, section in entries if kind != "preempt" and f"`{kind}`" not in members.get(section, "")]:
+        sys.exit(f"{FAULTS} must describe these kinds in the section of their family: {listed(wrong)}")
 
 
 def family_rows(families):
     switch = find(r"(?s)\nFamilies family_of\((.*?)\n}", read("sim/src/faults/families.cpp"), "`family_of`").replace("_", "-")
+    switch = switch.replace("case crash:", "case kill:")
     members = {family: [] for family in families}
     for labels, statements in re.findall(r"(?s)((?:case [\w-]+:\s+)+)(.*?)(?=case |\Z)", switch):
         for family in members.keys() & re.findall(r"[\w-]+", statements):
@@ -68,9 +73,9 @@ def main():
     arguments = parser.parse_args()
     usage = "".join(subprocess.check_output([arguments.piccolo, "sim", "--help-all"], text=True).split())
     kinds = find(r"Kinds:([a-z,-]+)", usage, "the kinds in the help of --faults").split(",")
-    families = find(r"itskinds:([a-z,-]+)", usage, "the families in the help of --faults").split(",")
+    families = find(r"Families:([a-z,-]+)", usage, "the families in the help of --faults").split(",")
+    check_sections(kinds, family_rows(families))
     tables = [
-        (FAULTS, "group", group_rows(kinds)),
         (FAULTS, "family", family_rows(families)),
         (RANDOM_FAULTS, "theme", theme_rows()),
     ]

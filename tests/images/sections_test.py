@@ -246,7 +246,7 @@ class TestCommands(SectionTest):
         self.commands(singleton_driver_a="sleep 90; echo 1 test failed; exit 1", anytime_b="true")
         self.run_file(1, self.FILE + NO_FAULTS, "failed `singleton_driver_a succeeds`", words=("--seeds", "1..1"))
         self.run_file(6, 'recovery_timeout = "30s"\n' + self.FILE + NO_FAULTS, "`singleton_driver_a` never finished",
-                      "attempts of `singleton_driver_a`: 0 passed, 0 failed, 0 disturbed, 1 cut off", words=("--seeds", "1..1"))
+                      "attempts of `singleton_driver_a`: 1 cut off", words=("--seeds", "1..1"))
 
     def test_a_driver_can_stop_the_faults(self):
         faults = ["500ms kill db, restart in 9s", "600ms swizzle db,work for 9s #1", "3s isolate db for 6s"]

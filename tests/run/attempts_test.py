@@ -54,8 +54,8 @@ class Excuses(AttemptsTest):
     def test_a_fault_excuses_the_errors_during_it(self):
         self.project(self.node("web", "200"))
         output = self.seed(0, ["1500ms kill web, restart in 2s"], more=["--strict"])
-        self.assertRegex(output, r"attempts of `tests`: [1-9]\d* passed, 0 failed, 2 disturbed, \d cut off")
-        self.assertIn("attempts of `web-ready`: 2 passed, 0 failed", output)
+        self.assertRegex(output, r"attempts of `tests`: [1-9]\d* passed, 2 disturbed by a fault")
+        self.assertIn("attempts of `web-ready`: 2 passed", output)
 
     def test_but_not_after_the_test_has_passed_again(self):
         self.project(self.node("web", FIFTH_FAILS))
@@ -73,12 +73,12 @@ class Excuses(AttemptsTest):
     def test_even_if_that_only_shows_later(self):
         worker = self.node("worker", "200").replace("perl worker.pl", "perl worker.pl & sleep 1; perl client.pl /start; wait")
         self.project(self.node("web", '$up = 1 if $path eq "/start"; $up ? 200 : 503') + worker, "sleep 2; perl client.pl /")
-        self.seed(0, ["500ms kill worker, restart in 3s"], " 0 failed, 1 disturbed")
+        self.seed(0, ["500ms kill worker, restart in 3s"], " passed, 1 disturbed")
 
     def test_a_connection_that_a_fault_has_broken_excuses_it_later(self):
         pool = '$idle //= IO::Socket::INET->new("db:80"); $n != 6 || call($idle) ? 200 : 500'
         self.project(self.node("web", pool) + self.node("db", "200"))
-        self.seed(0, ["1500ms kill db, restart in 100ms"], " 0 failed, 1 disturbed")
+        self.seed(0, ["1500ms kill db, restart in 100ms"], " passed, 1 disturbed")
 
     def test_a_link_that_only_the_error_uses_revives_no_fault(self):
         self.project(self.node("web", '$n == 5 ? IO::Socket::INET->new("logs:80") && 500 : 200') + self.node("logs", "200"))
@@ -161,7 +161,7 @@ class Deadlines(AttemptsTest):
     def test_a_long_suite_gets_its_time(self):
         self.project(self.node("web", "200"), "sleep 1; perl client.pl / || bad=1; sleep 600; test -z $bad")
         fault = "500ms kill web, restart in 1s"
-        self.seed(0, [fault], "1 passed, 0 failed, 1 disturbed")
+        self.seed(0, [fault], "1 passed, 1 disturbed")
         self.expect(0, ["replay", "1", "--fault", fault], "seed 1 passed")
         self.seed(3, [fault], "tests has been running since 0", "raise `recovery_timeout`", more=["--recovery-timeout", "1m"])
 
@@ -190,7 +190,8 @@ class Network(AttemptsTest):
 
     def test_it_is_fast_without_faults(self):
         self.project(self.node("web", "200"), self.HURRIED)
-        self.expect(0, ["--seeds", "1..12", "--shard", "none", "--faults", "none", "--duration", "1s"], " 0 disturbed")
+        output = self.expect(0, ["--seeds", "1..12", "--shard", "none", "--faults", "none", "--duration", "1s"], " passed")
+        self.assertNotIn("disturbed", output)
 
     def test_a_slow_one_is_counted_shrunk_and_named(self):
         self.project(self.node("web", "200"), self.HURRIED + " || echo @fail late", "")
@@ -202,8 +203,8 @@ class Network(AttemptsTest):
         self.expect(0, ["shrink", seed, *words, "-o", "repro.toml"])
         self.assertEqual(re.findall(r'^  "0s (\w+ all links)', Path("repro.toml").read_text(), re.M), ["delay all links"])
         self.expect(1, ["replay", "repro.toml"], "failed `late`", "fault: delay all links")
-        self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"],
-                    " 0 failed, 0 disturbed")
+        output = self.expect(0, ["--seeds", "1..12", "--shard", "none", *words, "--faults-max", "delay=0,loss=0"])
+        self.assertNotRegex(output, r"\d (failed|disturbed)")
 
 
 class Panics(AttemptsTest):

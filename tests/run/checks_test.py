@@ -95,7 +95,7 @@ class Acked(ChecksTest):
     def test_a_rare_message_is_shown_in_a_frequent_group(self):
         self.system("[ $PICCOLO_SEED = 8 ] && echo @fail s: went back || echo @fail s: lost $PICCOLO_SEED")
         output = self.expect(1, ["--seeds", "1..9", "--shard", "none"], "also fails in 8 more",
-                             "\n  with another message, seed 8: a: went back\n")
+                             "\n  seed 8 fails with another message: a: went back\n")
         self.assertEqual(output.count("another message"), 1)
 
 

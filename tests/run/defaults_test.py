@@ -155,7 +155,7 @@ class Defaults(RunTest):
 
     def test_each_cause_gets_its_own_repro(self):
         self.write("piccolo.toml", TWO_CAUSES)
-        self.expect(1, ["--seeds", "1..10", "--out", "out"], "also fails without", "  theme: ")
+        self.expect(1, ["--seeds", "1..10", "--out", "out"], "also fails without")
         repros = [path.read_text() for path in Path("out").glob("*/repro.toml")]
         self.assertCountEqual([("kill a" in text, "wall clock" in text) for text in repros], [(True, False), (False, True)])
 

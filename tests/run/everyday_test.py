@@ -76,8 +76,8 @@ run = '''test -e state && exit 1; trap "touch state; exit" TERM; while :; do sle
 
     def test_a_campaign_says_which_kinds_it_has_tried(self):
         self.pair()
-        self.assertRegex(self.expect(0, seeds(2)), r"(?m)^faults: tried only .*\bhup\b")
-        self.assertRegex(self.expect(0, seeds(8)), r"(?m)^faults: tried \d+ kinds, but not (?!.*\bstop\b)")
+        self.assertRegex(self.expect(0, seeds(2)), r"(?m)^only these kinds of faults were injected: .*\bhup\b")
+        self.assertRegex(self.expect(0, seeds(8)), r"(?m)^kinds of faults that no seed injected: (?!.*\bstop\b)")
 
     def test_the_first_seeds_try_one_kind_briefly(self):
         self.pair()

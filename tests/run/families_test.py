@@ -21,7 +21,7 @@ class Families(AttemptsTest):
 
     def test_a_list_has_only_its_faults(self):
         self.assertEqual(self.injected("deploys,clocks,hup"), {"stop", "clock-step", "clock-drift", "hup"})
-        self.expect(0, seeds(9, "stalls,deploys"), "families: tried deploys, stalls; not network, kills, power, moves (")
+        self.expect(0, seeds(9, "stalls,deploys"), "faults injected: deploys, stalls\nnot injected: network, kills, power, moves (")
 
     def test_without_kills_only_clean_stops_remain(self):
         for faults in ("all,-kills", "deploys,-kills,power"):
@@ -59,7 +59,7 @@ class Moves(AttemptsTest):
         self.call("$(getent ahostsv4 web | awk 'NR == 1 {print $1}')")
         self.expect(3, [*seeds(9, "moves"), "--max-failures", "1"], "failed `call`", "fault: move web to a new address")
         self.call("web")
-        self.expect(0, seeds(9, "moves"), "families: tried moves;")
+        self.expect(0, seeds(9, "moves"), "faults injected: moves\n")
 
     def test_only_with_kills_they_can_be_abrupt(self):
         self.call("web")

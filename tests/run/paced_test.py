@@ -42,11 +42,11 @@ class Pacing(SuiteTest):
 
     def test_the_faults_outlast_a_suite_of_minutes(self):
         self.describe(["slow"] * 30 + ["retrying"] * 10)
-        self.expect(1, [*seeds(9), "--max-failures", "1"], "counted twice", "theme: paced")
+        self.expect(1, [*seeds(9), "--max-failures", "1", "--verbose"], "counted twice", "theme: paced")
 
     def test_an_outage_can_exhaust_a_retry_loop(self):
         self.describe(PLAIN * 10 + ["exhausted"] * 10)
-        self.expect(1, [*seeds(9), "--max-failures", "1", "--faults", "hup"], "a write is missing", "theme: paced")
+        self.expect(1, [*seeds(9), "--max-failures", "1", "--faults", "hup", "--verbose"], "a write is missing", "theme: paced")
 
     def test_a_suite_that_hangs_fails_soon(self):
         self.describe(["hanging"] * 20)

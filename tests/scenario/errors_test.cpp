@@ -196,14 +196,15 @@ TEST_CASE("scenario errors: invalid hosts of a link") {
 }
 
 TEST_CASE("scenario errors: unknown kinds of faults") {
-  const std::string known = FaultSet::known() +
+  std::string kinds = FaultSet::known();
+  const std::string known = kinds.replace(kinds.find("crash"), 5, "kill") +
                             ", or of the families deploys, network, stalls, kills, power, moves, "
                             "clocks, disks, failed-syncs";
   CHECK(error("[faults]\nkinds = 'crush'") ==
-        "2:9: `crush` is not a kind of fault; did you mean `crash`? use all, none, or some of " +
+        "2:9: `crush` is not a kind of fault; did you mean `kill`? use all, none, or some of " +
             known);
   CHECK(error("[faults]\nkinds = ['hup', 'crush']") ==
-        "2:17: `crush` is not a kind of fault; did you mean `crash`? use all, none, or some of " +
+        "2:17: `crush` is not a kind of fault; did you mean `kill`? use all, none, or some of " +
             known);
   CHECK(error("[faults]\nkinds = ['hup,crash']") ==
         "2:10: `hup,crash` is more than one kind of fault; put each in its own quotes");

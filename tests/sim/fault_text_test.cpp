@@ -251,6 +251,25 @@ TEST_CASE("an invalid line suggests the most similar form") {
   CHECK(says(fault_error(""), "missing fault"));
 }
 
+TEST_CASE("a line that begins with the name of a kind is shown all forms of that kind") {
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    for (const char* const rest : {"", " n1", " n1 -> n2 for 1s please"}) {
+      const std::string error = fault_error("1s " + std::string(fault_kind_name(kind)) + rest);
+      for (const std::string& form : fault_lines(kind)) CHECK(says(error, "`" + form + "`"));
+    }
+  }
+  CHECK(fault_error("1s crash n1").ends_with("use `kill NODE, restart in TIME`"));
+  CHECK(says(fault_error("1s power loss n1"), "use `power off HOST, back in TIME"));
+  CHECK(says(fault_error("1s clock_step n1"), "use `step the wall clock of HOST by [-]TIME`"));
+  CHECK(says(fault_error("1s stalls n1"), "`pause NODE for TIME` or `suspend HOST for TIME`"));
+}
+
+TEST_CASE("the kind `crash` is also called `kill`, but is stored under its first name") {
+  CHECK(FaultSet::parse("kill,hup").value().to_string() == "hup,crash");
+  CHECK(FaultSet::parse("all,-kill").value() == FaultSet::parse("all,-crash").value());
+}
+
 TEST_CASE("an unknown name suggests a similar one") {
   CHECK(says(fault_error("2s isolate n9 for 3s"), "there is no host `n9`; did you mean `n1`?"));
   CHECK(says(fault_error("2s pause m3 for 3s"), "there is no node `m3`"));

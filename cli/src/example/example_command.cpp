@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <filesystem>
+#include <fstream>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -36,6 +38,15 @@ std::set<std::string> example_names(const std::filesystem::path& directory) {
   return names;
 }
 
+// Each line of the index begins with the name of an example, and is printed as it is.
+void list_examples(const std::filesystem::path& directory, const std::set<std::string>& names) {
+  std::map<std::string, std::string> lines;
+  std::ifstream index(directory / "index.txt");
+  for (std::string line; std::getline(index, line);) lines[line.substr(0, line.find(' '))] = line;
+  for (const std::string& name : names)
+    fmt::print("{}\n", lines.contains(name) ? lines[name] : name);
+}
+
 // Changes nothing that exists, and leaves no partial copy.
 void copy_example(const std::filesystem::path& source, const std::string& name) {
   std::error_code error;
@@ -56,7 +67,7 @@ int run_example_command(const std::string& name) {
   const std::filesystem::path directory = examples_directory();
   const std::set<std::string> names = example_names(directory);
   if (name.empty()) {
-    fmt::print("{}\n", fmt::join(names, "\n"));
+    list_examples(directory, names);
   } else if (names.contains(name)) {
     copy_example(directory / name, name);
     fmt::print("wrote {}/\n", name);

@@ -8,6 +8,7 @@
 #include <charconv>
 #include <cstdio>
 #include <exception>
+#include <filesystem>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "piccolo/config/find_name.hpp"
 #include "piccolo/config/printable.hpp"
 #include "results/lost_output.hpp"
+#include "results/shell_word.hpp"
 #include "results/simulator_limits.hpp"
 
 namespace piccolo::sim {
@@ -61,6 +63,26 @@ std::vector<std::string> option_names(const args::Command& app) {
 }
 
 // The message about a word that is neither an option nor an argument. It is probably misspelled.
+// The command that takes a TOML file which was given without an option; empty if there is none.
+// Only the file's name is looked at, because the command line is refused anyway.
+std::string command_for_file(const args::Command& app, const args::Command& command,
+                             const std::string& file) {
+  const std::string name = std::filesystem::path(file).filename();
+  if (!name.ends_with(".toml")) return {};
+  const std::string word = shell_word(file);
+  if (name == "piccolo.toml" && app.find_subcommand("run") != nullptr)
+    return fmt::format("{} run -f {}", app.get_name(), word);
+  if (name.contains("repro") && app.find_subcommand("replay") != nullptr)
+    return fmt::format("{} replay {}", app.get_name(), word);
+  std::vector<std::string> commands;
+  for (const char* const option : {"--file", "--config", "--scenario"}) {
+    const bool fits = commands.empty() || !name.contains("config");
+    if (fits && command.get_option_no_throw(option) != nullptr)
+      commands.push_back(fmt::format("{} {} {}", command_name(app), option, word));
+  }
+  return fmt::format("{}", fmt::join(commands, "` or `"));
+}
+
 std::string explain_leftover(const args::Command& app) {
   const args::Command* const chosen = app.chosen_subcommand();
   const args::Command& command = chosen == nullptr ? app : *chosen;
@@ -70,7 +92,11 @@ std::string explain_leftover(const args::Command& app) {
                        word, app.get_name(), command.get_name());
   }
   const std::string help = fmt::format("see `{} --help`", command_name(app));
-  if (!word.starts_with('-')) return fmt::format("unexpected argument `{}`; {}", word, help);
+  if (!word.starts_with('-')) {
+    const std::string meant = command_for_file(app, command, word);
+    return fmt::format("unexpected argument `{}`; {}", word,
+                       meant.empty() ? help : fmt::format("did you mean `{}`?", meant));
+  }
   const std::vector<std::string> names = option_names(command);
   const std::vector<std::string_view> known(names.begin(), names.end());
   std::optional<std::string_view> meant;
@@ -93,7 +119,13 @@ void refuse_unknown_command(const args::Command& app, std::string_view word) {
   }
   if (word.starts_with('-')) return;
   const auto found = find_name(word, known);
-  if (!found) throw UsageError(fmt::format("unknown command `{}`; {}", word, found.error()));
+  if (found) return;
+  // These are commands of `piccolo run`, which is another program.
+  const bool belongs_to_run = word == "init" || word == "pull" || word == "cache";
+  if (belongs_to_run && app.find_subcommand("run") != nullptr)
+    throw UsageError(
+        fmt::format("unknown command `{0}`; did you mean `{1} run {0}`?", word, app.get_name()));
+  throw UsageError(fmt::format("unknown command `{}`; {}", word, found.error()));
 }
 
 }  // namespace

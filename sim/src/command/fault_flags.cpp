@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "faults/families.hpp"
+#include "faults/kind_labels.hpp"
 #include "faults/stable_sort.hpp"
 #include "piccolo/config/text_input.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -56,9 +57,11 @@ void add_fault_flags(args::Command& command, WorldFlags& flags, const FaultSet& 
   args::Option* const drawn =
       command
           .add_option("--faults", flags.faults,
-                      "Random fault kinds: all, none, a list (loss,hup), or "
-                      "exclusions (all,-hup). A family stands for its kinds: " +
-                          families_text(all_families, ",") + ". Kinds: " + FaultSet::known())
+                      "Random faults: all, none, a list (network,kills), or exclusions "
+                      "(all,-power). Families: " +
+                          families_text(all_families) +
+                          ".\nThe list can also name single kinds. Kinds: " +
+                          with_labels(FaultSet::known()))
           ->type_name("KINDS")
           ->default_str(otherwise.to_string());
   command

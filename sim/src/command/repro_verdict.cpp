@@ -7,6 +7,7 @@
 
 #include "command/repro_run.hpp"
 #include "command/single_run.hpp"
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/os/frozen_tree.hpp"
@@ -113,8 +114,8 @@ std::vector<std::string> reasons_for_doubt(const Repro& repro, CampaignHead head
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     if (!head.demanded.has(kind) || had_effect(kind, totals.faults)) continue;
-    reasons.push_back(fmt::format("{} had no effect in any run; it needs {}", fault_kind_name(kind),
-                                  rules_of(kind).needs));
+    reasons.push_back(fmt::format("{} had no effect in any run; it needs {}",
+                                  fault_kind_label(kind), rules_of(kind).needs));
   }
   for (const std::string& probe : nearby.required_probes) {
     if (std::ranges::count(totals.depth.probes, probe, &ProbeDepth::name) == 0)

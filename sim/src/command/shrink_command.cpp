@@ -65,13 +65,29 @@ void make_executable(const std::string& file) {
   if (error) print_aside(fmt::format("warning: cannot make it executable: {}\n", error.message()));
 }
 
+bool is_file(const std::optional<std::string>& output) {
+  return output && *output != "-" && !output->starts_with("/dev/");
+}
+
+// `--out` is easily taken for the long form of `-o`. It is not refused, because a directory may
+// have any name.
+std::string warning_about_out(const std::string& out) {
+  std::error_code ignored;
+  const std::filesystem::path extension = std::filesystem::path(out).extension();
+  if ((extension != ".toml" && extension != ".cpp") || std::filesystem::exists(out, ignored))
+    return {};
+  return fmt::format(
+      "warning: `--out {0}` creates a directory with that name; to write a single file, use `-o "
+      "{0}`\n",
+      one_line(out));
+}
+
 void write_repro(const std::string& called, const ShrinkFlags& flags, const ChosenWorld& chosen,
                  ShrinkResult result) {
   const std::optional<TestForm> form = test_form_of(flags);
   const bool is_case = form && !is_script(flags, chosen);
   // Nobody knows where a test case, or what goes to standard output, will be stored.
-  const bool stays =
-      !is_case && flags.output && *flags.output != "-" && !flags.output->starts_with("/dev/");
+  const bool stays = !is_case && is_file(flags.output);
   std::optional<std::string> directory;
   if (stays) directory = weakly_canonical(std::filesystem::absolute(*flags.output).parent_path());
   const Project project = extension_of(*chosen.world).project_of(result.scenario);
@@ -90,6 +106,11 @@ void write_repro(const std::string& called, const ShrinkFlags& flags, const Chos
   }
   write_whole_file("-o", flags.output.value_or("-"), text);
   if (stays && is_script(flags, chosen)) make_executable(file);
+  if (stays) {
+    print_aside(fmt::format("wrote {0}; to replay it: {1} replay {0}\n", file_word(file), called));
+  } else if (is_case && is_file(flags.output)) {
+    print_aside(fmt::format("wrote the test case to {}\n", file_word(file)));
+  }
   if (stays && result.end != ShrinkEnd::smallest)
     print_aside(fmt::format("to continue: {0} shrink {1} -o {1}\n", called, file_word(file)));
 }
@@ -105,7 +126,10 @@ int shrink_seed(const std::string& called, ShrinkFlags flags,
   const ChosenWorld chosen = choose_world_to_run(flags, worlds);
   if (flags.output) check_writable("-o", *flags.output);
   std::optional<OutDirectory> out;
-  if (flags.out) out.emplace(*flags.out, called, chosen, &print);
+  if (flags.out) {
+    print_aside(warning_about_out(*flags.out));
+    out.emplace(*flags.out, called, chosen, &print);
+  }
   print_aside(chosen.warnings);
   const Interruption interruption;
   options.interrupted = &interruption.flag();

@@ -262,7 +262,7 @@ int run_many(const std::string& called, const SimFlags& flags, const Application
       if (run.is_wrong_setup) wrong_setup = run;
     };
     // With --out, shrinking repeats each failure, and follows its value.
-    const CampaignExtras extras{out ? 0 : groups_in_full, !flags.check};
+    const CampaignExtras extras{out ? 0 : checks_in_full, !flags.check};
     CampaignResult& result = report.result =
         run_seeds(*chosen.world, chosen.scenario, options, extras);
     commands_of(*chosen.world).add_secrets_of_inputs(chosen.scenario);

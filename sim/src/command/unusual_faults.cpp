@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
 #include "run/simulation_impl.hpp"
@@ -42,7 +43,7 @@ std::string opt_out(const Fault& fault, const FaultScene& scene, FaultSet kinds)
   if ((kind == FaultKind::pause || kind == FaultKind::clock_step) && hits_client(fault, scene))
     return fmt::format("set `targets = \"nodes\"` in `[faults.{}]`", fault_kind_name(kind));
   kinds.remove(kind);
-  return fmt::format("use `--faults {}`", kinds.to_string());
+  return fmt::format("use `--faults {}`", with_labels(kinds.to_string()));
 }
 
 }  // namespace

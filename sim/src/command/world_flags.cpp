@@ -14,8 +14,8 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/usage.hpp"
-#include "results/heal_flag.hpp"
 #include "results/shell_word.hpp"
+#include "results/stored_flags.hpp"
 #include "scenario/words.hpp"
 
 namespace piccolo::sim {
@@ -160,7 +160,7 @@ std::string flags_again(const WorldFlags& flags, const ChosenWorld& chosen, bool
   add("--recovery-timeout", flags.recovery_timeout);
   add("--stop-timeout", flags.stop_timeout);
   add("--file-system", flags.file_system);
-  return with_current_heal(text);
+  return with_current_names(text);
 }
 
 std::string range_text(const Parameter& parameter) {

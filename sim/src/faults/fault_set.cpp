@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "faults/families.hpp"
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/config/suggest.hpp"
 
@@ -12,19 +13,22 @@ namespace piccolo {
 
 namespace {
 
+std::string kind_labels() { return with_labels(FaultSet::known()); }
+
 std::string unknown_kind(std::string_view word) {
   std::vector<std::string_view> known;
   known.reserve(fault_kinds);
   for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
     known.push_back(fault_kind_name(static_cast<FaultKind>(kind)));
   }
+  known.push_back(fault_kind_label(FaultKind::crash));
   known.insert(known.end(), family_names.begin(), family_names.end());
   std::string meant;
   if (const auto name = closest_name(word, known))
-    meant = fmt::format("did you mean `{}`? ", *name);
+    meant = fmt::format("did you mean `{}`? ", with_labels(std::string(*name)));
   return fmt::format(
       "`{}` is not a kind of fault; {}use all, none, or some of {}, or of the families {}", word,
-      meant, FaultSet::known(), families_text(all_families));
+      meant, kind_labels(), families_text(all_families));
 }
 
 // The grammar is `none`, `KIND,KIND,...`, `all` or `all,-KIND,...`. Other combinations are
@@ -32,12 +36,12 @@ std::string unknown_kind(std::string_view word) {
 std::string misplaced(std::string_view word) {
   if (word == "none") {
     return fmt::format("`none` cannot be combined with kinds; remove it, or use some of {}",
-                       FaultSet::known());
+                       kind_labels());
   }
   return fmt::format(
       "`all` must come first and can only be followed by kinds to exclude, as in all,-hup; use "
       "all, none, or some of {}",
-      FaultSet::known());
+      kind_labels());
 }
 
 std::string mixed(std::string_view word, bool without) {
@@ -57,11 +61,11 @@ std::string mixed(std::string_view word, bool without) {
     return fmt::format(
         "`-{0}` excludes a kind that was not included; use all,-{0} for all but {0}, none, or some "
         "of {1}",
-        word, FaultSet::known());
+        word, kind_labels());
   }
   return fmt::format(
       "`all` already includes `{0}`; use all, all,-{0} for all but {0}, none, or some of {1}", word,
-      FaultSet::known());
+      kind_labels());
 }
 
 }  // namespace
@@ -131,7 +135,7 @@ FaultSet FaultSet::without_named_kinds() const noexcept {
 }
 
 std::string FaultSet::apply(FaultKind kind, bool without) {
-  const std::string_view word = fault_kind_name(kind);
+  const std::string_view word = fault_kind_label(kind);
   if (without && kind == FaultKind::torn_write && !has(kind) && names(FaultKind::power_loss)) {
     keeps_pages_ = true;
     return {};

@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "faults/subjects.hpp"
 #include "piccolo/config/printable.hpp"
@@ -167,7 +168,7 @@ std::string complaint_about_aims(const FaultProfile& profile, const FaultSet& ki
     return fmt::format(
         "{0}: {1} cannot hit a client, and there is no other target; add `nodes`, or set `targets` "
         "in `[faults.{1}]`",
-        aim.place, fault_kind_name(kind));
+        aim.place, fault_kind_label(kind));
   }
   return {};
 }

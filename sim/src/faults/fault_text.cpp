@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <array>
 
+#include "faults/families.hpp"
 #include "faults/fault_values.hpp"
 #include "faults/moment_text.hpp"
 #include "faults/rules.hpp"
+#include "faults/stable_sort.hpp"
 #include "faults/subjects.hpp"
 #include "piccolo/config/suggest.hpp"
 
@@ -90,23 +92,84 @@ int similarity(const Words& form, const Words& line) {
   return score;
 }
 
-std::string unknown_line(const Words& line) {
-  int best = 0;
-  std::string_view meant;
-  for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
-    for (const std::string_view form : rules_of(static_cast<FaultKind>(kind)).forms) {
-      const int score = similarity(words_of(form), line);
-      if (score <= best) continue;
-      best = score;
-      meant = form;
-    }
+// The kinds that a word names, either as a kind or as a family.
+std::vector<FaultKind> kinds_named(std::string word) {
+  std::ranges::replace(word, '_', '-');
+  if (const auto kind = parse_fault_kind(word)) return {*kind};
+  std::vector<FaultKind> kinds;
+  const auto family = parse_family(word);
+  for (std::size_t index = 0; family && index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    if ((family_of(kind, 0) & family_bit(*family)) != 0) kinds.push_back(kind);
   }
+  return kinds;
+}
+
+// The kind whose name or whose forms come closest to the line.
+std::optional<FaultKind> similar_kind(const Words& line) {
+  int best = 0;
+  std::optional<FaultKind> meant;
+  for (std::size_t index = 0; index < fault_kinds; ++index) {
+    const auto kind = static_cast<FaultKind>(index);
+    int score = edit_distance(line.front(), fault_kind_name(kind)) == 1 ? 1 : 0;
+    for (const std::string_view form : rules_of(kind).forms)
+      score = std::max(score, similarity(words_of(form), line));
+    if (score <= best) continue;
+    best = score;
+    meant = kind;
+  }
+  return meant;
+}
+
+// The forms of a kind, beginning with those that are most similar to the line.
+std::vector<std::string> suggested_forms(FaultKind kind, const Words& line) {
+  const FaultForms& all = rules_of(kind).forms;
+  const auto distance = [&line](std::string_view form) {
+    return -similarity(words_of(form), line);
+  };
+  std::vector<std::string> forms;
+  for (const std::string_view form :
+       stably_sorted(std::vector<std::string_view>(all.begin(), all.end()), distance))
+    forms.push_back(syntax_of(form));
+  return forms;
+}
+
+// Users often begin a line with a name that they know from `--faults`. Such a name decides which
+// fault they meant, unless the line also has the words of another one: `refuse` begins the lines of
+// two kinds.
+std::vector<FaultKind> meant_kinds(const Words& line) {
+  const std::optional<FaultKind> similar = similar_kind(line);
+  std::vector<FaultKind> kinds = kinds_named(std::string(line.front()));
+  if (line.size() > 1) {  // such as `power loss n1` or `n1 crash`
+    auto by_two_words = kinds_named(fmt::format("{}-{}", line[0], line[1]));
+    if (!by_two_words.empty()) return by_two_words;
+    if (kinds.empty() && !similar) return kinds_named(std::string(line[1]));
+  }
+  if (!similar || std::ranges::count(kinds, *similar) > 0) return kinds;
+  const auto begins_alike = [&line](std::string_view form) {
+    return words_of(form).front() == line.front();
+  };
+  if (kinds.empty() || std::ranges::any_of(rules_of(*similar).forms, begins_alike))
+    kinds.insert(kinds.begin(), *similar);
+  return kinds;
+}
+
+std::string unknown_line(const Words& line) {
   const std::string text = fmt::format("{}", fmt::join(line, " "));
-  if (meant.empty()) {
+  const std::vector<FaultKind> kinds = meant_kinds(line);
+  if (kinds.empty()) {
     return fmt::format("`{}` is not a fault; use one such as `{}`", text,
                        syntax_of("isolate {end} for {for}"));
   }
-  return fmt::format("`{}` is not a fault; use `{}`", text, syntax_of(meant));
+  std::vector<std::string> forms;
+  for (const FaultKind kind : kinds) {
+    std::vector<std::string> of_kind = suggested_forms(kind, line);
+    if (kinds.size() > 2) of_kind.resize(1);
+    for (std::string& form : of_kind) {
+      if (std::ranges::count(forms, form) == 0) forms.push_back(std::move(form));
+    }
+  }
+  return fmt::format("`{}` is not a fault; use `{}`", text, fmt::join(forms, "` or `"));
 }
 
 std::expected<Fault, std::string> read_any(const Words& line, const FaultScene& scene) {

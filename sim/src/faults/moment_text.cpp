@@ -62,6 +62,8 @@ std::optional<std::string> read_step(std::string_view text, Moment& moment) {
   }
   moment.is_probe = text == rare_probe;
   if (moment.is_probe) return std::nullopt;
+  if (text == "sync_directory") text = storage_call_name(StorageRequest::Kind::sync_folder);
+  if (text == "create_directory") text = storage_call_name(StorageRequest::Kind::create_folder);
   std::vector<std::string_view> known{any_step, start_step};
   for (int kind = 0; kind <= static_cast<int>(StorageRequest::Kind::sync); ++kind)
     known.push_back(storage_call_name(static_cast<StorageRequest::Kind>(kind)));

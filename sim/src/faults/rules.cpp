@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "faults/kind_labels.hpp"
+
 namespace piccolo {
 
 const FaultRules& rules_of(FaultKind kind) noexcept {
@@ -20,9 +22,9 @@ std::string complaint_about_files(FaultKind kind) {
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto other = static_cast<FaultKind>(index);
     if (rules_of(other).takes_files)
-      kinds.append(kinds.empty() ? "" : ", ").append(fault_kind_name(other));
+      kinds.append(kinds.empty() ? "" : ", ").append(fault_kind_label(other));
   }
-  return std::string(fault_kind_name(kind)) +
+  return std::string(fault_kind_label(kind)) +
          " cannot be limited to some files; these kinds can: " + kinds;
 }
 

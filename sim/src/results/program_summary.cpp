@@ -66,7 +66,8 @@ std::string tell_later_cases(const Report& report) {
                         each->failure.seed, each->name, each->failure.text,
                         replay_command(report.head, each->failure.seed));
     if (each->failed_runs > 1)
-      text += fmt::format("  also fails in {} more\n", grouped(each->failed_runs - 1));
+      text += fmt::format("  also fails in {} more seed{}\n", grouped(each->failed_runs - 1),
+                          each->failed_runs == 2 ? "" : "s");
   }
   return text + tell_rest(shown, later.size());
 }

@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -83,7 +84,8 @@ std::string tell_violation(const CampaignHead& head, const RunResult& run, bool 
                         *violation.event);
   const std::string choices = head.choices_of ? head.choices_of(run.seed) : "";
   text += choices_text(choices, "  ");
-  if (choices.empty() && !run.theme.empty()) text += fmt::format("  theme: {}\n", run.theme);
+  if (head.verbose && choices.empty() && !run.theme.empty())
+    text += fmt::format("  theme: {}\n", run.theme);
   text += fmt::format("  replay: {}\n", replay_command(head, run.seed));
   if (!head.is_in_test || !can_shrink(violation)) return text;
   return text + fmt::format("  shrink: {}\n", shrink_command(head, run.seed));
@@ -111,7 +113,14 @@ std::vector<Finding> findings_of(const Report& report) {
     if (std::ranges::count(findings, &group, &Finding::group) == 0) findings.push_back({&group});
   }
   findings.insert(findings.end(), further.begin(), further.end());
-  return findings;
+  // The many failures of one check must not push another check out of the summary.
+  std::set<std::string> checks;
+  std::vector<Finding> firsts;
+  further.clear();
+  for (const Finding& each : findings)
+    (checks.insert(each.run().violation->invariant).second ? firsts : further).push_back(each);
+  firsts.insert(firsts.end(), further.begin(), further.end());
+  return firsts;
 }
 
 std::string tell_needs(const FailureCause& cause) {
@@ -144,29 +153,37 @@ std::string tell_others(const FailureGroup& group, const std::vector<Finding>& f
   std::size_t listed = 0;
   for (const RunResult& run : group.examples) {
     if (told.insert(wording(*run.violation)).second)
-      messages +=
-          fmt::format("  with another message, seed {}: {}\n", run.seed, run.violation->headline());
+      messages += fmt::format("  seed {} fails with another message: {}\n", run.seed,
+                              run.violation->headline());
     if (named.contains(run.seed) || listed == examples_shown) continue;
     seeds += fmt::format("{} {}", listed == 0 ? ":" : "", run.seed);
     ++listed;
   }
   const std::uint64_t others = group.seeds - named.size();
   if (others == 0) return messages;
-  return fmt::format("  also fails in {} more{}{}; shortest run: seed {} ({} events)\n{}",
-                     grouped(others), seeds, listed > 0 && others > listed ? " …" : "",
-                     group.quickest.seed, grouped(group.quickest.totals.events), messages);
+  return fmt::format(
+      "  also fails in {} more seed{}{}{}; the shortest run is seed {} ({} events)\n{}",
+      grouped(others), others == 1 ? "" : "s", seeds, listed > 0 && others > listed ? " …" : "",
+      group.quickest.seed, grouped(group.quickest.totals.events), messages);
 }
 
+// The first example of each failed check is shown in full, and each further one in a few lines.
 std::string tell_groups(const Report& report) {
-  std::string text;
   const std::vector<Finding> findings = findings_of(report);
-  std::set<std::string> told;
+  std::set<std::string> told_checks;
+  std::set<std::string> told_groups;
+  std::string text;
+  std::string in_short;
   for (std::size_t at = 0; at < std::min(findings.size(), groups_shown); ++at) {
     const Finding& each = findings[at];
-    text += tell_violation(report.head, each.run(), at < groups_in_full || report.head.verbose);
-    if (each.cause != nullptr) text += tell_needs(*each.cause);
-    if (told.insert(each.group->signature).second) text += tell_others(*each.group, findings);
+    const bool is_first = told_checks.insert(each.run().violation->invariant).second;
+    const bool in_full = report.head.verbose || (is_first && told_checks.size() <= checks_in_full);
+    std::string& to = in_full ? text : in_short;
+    to += tell_violation(report.head, each.run(), in_full);
+    if (each.cause != nullptr) to += tell_needs(*each.cause);
+    if (told_groups.insert(each.group->signature).second) to += tell_others(*each.group, findings);
   }
+  if (!in_short.empty()) text += "further failures, whose replays show the details:\n" + in_short;
   if (findings.size() > groups_shown) {
     text += fmt::format("and {} more kinds of failure\n", findings.size() - groups_shown);
   }
@@ -207,7 +224,7 @@ std::string tell_faults(const CampaignHead& head, const RunTotals& totals) {
     if (count.injected == 0)
       remark = "  not injected";  // no seed chose it, or there was nothing to affect
     if (count.injected > 0 && count.observed == 0) remark = "  no effect";
-    text += fmt::format("  {:<14} {:>14} {:>16}{}\n", fault_kind_name(kind),
+    text += fmt::format("  {:<14} {:>14} {:>16}{}\n", fault_kind_label(kind),
                         grouped(count.injected), grouped(count.observed), remark);
   }
   return text;
@@ -222,25 +239,23 @@ std::string tell_tried_kinds(const CampaignHead& head, const RunTotals& totals) 
     const auto kind = static_cast<FaultKind>(index);
     const bool is_tried = totals.faults[kind].injected > 0;
     if (is_tried || head.faults.has(kind))
-      (is_tried ? tried : untried).push_back(fault_kind_name(kind));
+      (is_tried ? tried : untried).push_back(fault_kind_label(kind));
   }
-  if (untried.empty()) return fmt::format("faults: tried all {} kinds\n", tried.size());
+  if (untried.empty() || tried.empty()) return {};
   if (tried.size() < untried.size())
-    return fmt::format("faults: tried only {}\n",
-                       tried.empty() ? "timing" : fmt::to_string(fmt::join(tried, ", ")));
-  return fmt::format("faults: tried {} kinds, but not {}\n", tried.size(),
-                     fmt::join(untried, ", "));
+    return fmt::format("only these kinds of faults were injected: {}\n", fmt::join(tried, ", "));
+  return fmt::format("kinds of faults that no seed injected: {}\n", fmt::join(untried, ", "));
 }
 
-std::string tell_tried_families(const RunTotals& totals) {
-  if (totals.families == 0) return {};
-  const Families untried = all_families & ~totals.families;
-  if (untried == 0) return "families: tried all\n";
-  std::string rest = families_text(untried);
+std::string tell_tried_families(const CampaignHead& head, const RunTotals& totals) {
+  if (totals.families == 0)
+    return head.has_optional_faults && !head.faults.by_name() ? "faults injected: none\n" : "";
+  const std::string text = fmt::format("faults injected: {}\n", families_text(totals.families));
+  std::string rest = families_text(all_families & ~totals.families);
   constexpr std::string_view moves = "moves";
   if (const std::size_t at = rest.find(moves); at != std::string::npos)
     rest.insert(at + moves.size(), " (a server at a new address)");
-  return fmt::format("families: tried {}; not {}\n", families_text(totals.families), rest);
+  return rest.empty() ? text : fmt::format("{}not injected: {}\n", text, rest);
 }
 
 std::string tell_progress(const Depth& depth) {
@@ -312,9 +327,16 @@ std::string tell_attempts(std::vector<RunTotals::Attempts> commands) {
   std::ranges::sort(commands, {}, &RunTotals::Attempts::command);
   std::string text;
   for (const RunTotals::Attempts& each : commands) {
-    text += fmt::format("attempts of `{}`: {} passed, {} failed, {} disturbed, {} cut off\n",
-                        one_line(each.command), grouped(each.passed), grouped(each.failed),
-                        grouped(each.disturbed), grouped(each.cut_off));
+    std::vector<std::string> outcomes;
+    for (const auto& [count, outcome] : {std::pair(each.passed, "passed"),
+                                         {each.failed, "failed"},
+                                         {each.disturbed, "disturbed by a fault"},
+                                         {each.cut_off, "cut off while still running"}}) {
+      if (count > 0) outcomes.push_back(fmt::format("{} {}", grouped(count), outcome));
+    }
+    if (outcomes.empty()) outcomes.emplace_back("none");
+    text +=
+        fmt::format("attempts of `{}`: {}\n", one_line(each.command), fmt::join(outcomes, ", "));
   }
   return text;
 }
@@ -396,7 +418,7 @@ std::string text_of_findings(const Report& report) {
   if (report.result.planned > 0 || head.verbose) text += tell_attempts(totals.attempts);
   if (report.result.planned > 0 && !head.faults.empty()) text += tell_coverage(head, totals);
   if (report.result.planned > 1 && report.result.failed == 0 && totals.runs > 0)
-    text += tell_tried_kinds(head, totals) + tell_tried_families(totals);
+    text += tell_tried_families(head, totals) + tell_tried_kinds(head, totals);
   text += tell_excused(head, totals) + tell_own_exits(head, totals) + tell_remarks(head, totals);
   return printable_lines(text + head.warnings + tell_shortfalls(report));
 }

@@ -51,8 +51,8 @@ struct CampaignHead {
   std::function<std::string(std::uint64_t)> choices_of = {};
 };
 
-// So many failures are told with their details, unless the report is verbose.
-inline constexpr std::size_t groups_in_full = 3;
+// A summary that is not verbose shows an example in full for at most this many failed checks.
+inline constexpr std::size_t checks_in_full = 5;
 
 // The examined failures of a group that agree in the least ordinary family that they need.
 struct FailureCause {

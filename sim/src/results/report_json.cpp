@@ -8,7 +8,7 @@
 #include <stdexcept>
 
 #include "piccolo/config/printable.hpp"
-#include "results/heal_flag.hpp"
+#include "results/stored_flags.hpp"
 #include "results/warnings_json.hpp"
 #include "run/failure.hpp"
 #include "trace/json_text.hpp"
@@ -95,7 +95,7 @@ CampaignResult::Unfinished unfinished_in(const Json& json) {
 Json json_of_head(const CampaignHead& head) {
   Json json{{"program", head.program},
             {"world", head.world},
-            {"flags", with_stored_heal(head.flags)},
+            {"flags", with_stored_names(head.flags)},
             {"kinds_of_faults", head.faults.to_string()},
             {"demanded_faults", head.demanded.to_string()},
             {"first_seed", head.seeds.first},
@@ -281,7 +281,7 @@ CampaignHead head_in(const Json& json) {
   CampaignHead head;
   json.at("program").get_to(head.program);
   json.at("world").get_to(head.world);
-  head.flags = with_current_heal(json.at("flags").get<std::string>());
+  head.flags = with_current_names(json.at("flags").get<std::string>());
   head.faults = fault_set_in(json.at("kinds_of_faults"));
   head.demanded = fault_set_in(json.at("demanded_faults"));
   head.has_optional_faults = json.value("optional_faults", false);
@@ -365,7 +365,7 @@ Json json_of_failure(const CampaignHead& head, const RunResult& run) {
           {"event", run.violation->event ? Json(*run.violation->event) : Json()},
           {"events", run.totals.events},
           {"trace_hash", hex(run.trace_hash)},
-          {"replay", replay_command(head, run.seed)}};
+          {"replay", with_stored_names(replay_command(head, run.seed))}};
 }
 
 RunResult failure_in(const Json& json) {

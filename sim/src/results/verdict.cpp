@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/sim/usage.hpp"
@@ -123,7 +124,7 @@ bool is_whole(const Report& report) {
 
 Shortfall shortfall_of(FaultKind kind, const RunTotals& totals, bool fails) {
   return {fmt::format("{} takes effect", fault_kind_name(kind)),
-          fmt::format("{} had no effect: {} injected; it needs {}", fault_kind_name(kind),
+          fmt::format("{} had no effect: {} injected; it needs {}", fault_kind_label(kind),
                       grouped(totals.faults[kind].injected), rules_of(kind).needs),
           fails};
 }
@@ -156,7 +157,7 @@ void add_faults_without_effect(const Report& report, std::vector<Shortfall>& to)
   if (ineffective.size() < 2) return;
   std::vector<std::string_view> names;
   names.reserve(ineffective.size());
-  for (const FaultKind kind : ineffective) names.push_back(fault_kind_name(kind));
+  for (const FaultKind kind : ineffective) names.push_back(fault_kind_label(kind));
   to.push_back({"all faults take effect",
                 fmt::format("these faults had no effect: {}; run more seeds, or leave them out",
                             fmt::join(names, ", ")),

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "faults/kind_labels.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "run/core_liveness.hpp"
 #include "run/damage_limit.hpp"
@@ -89,7 +90,7 @@ std::string kind_lines(const Simulation::Impl& sim) {
     if (!each.is_possible_in(scene) || profile.count_max == 0U ||
         is_spared_damage(each.kind, sim.description, sim.scenario, choices))
       continue;
-    const std::string_view name = fault_kind_name(each.kind);
+    const std::string_view name = fault_kind_label(each.kind);
     if (choices.theme->varies_strength) {
       lines += fmt::format("at random times: {}{}\n", name, strength_text(each.strength, profile));
     } else if (choices.theme->adapts && !choices.enabled.by_name() && profile == KindProfile()) {

@@ -293,6 +293,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void check_eventuals();
   std::optional<std::string> apply_links();
   void count_invariants(RunTotals& totals) const;
+  void add_evidence(RunResult& result) const;
   void explain(Violation& violation,
                std::span<const piccolo::detail::RunMarks::Loss> destroyed) const;
   void add_faults(Failure& failure, const FaultHistory::Focus& focus, std::string heading) const;

@@ -80,6 +80,13 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   if (facts.destroyed_messages && (result.violation || is_logging()))
     result.marks.losses = facts.destroyed_messages();
   if (!result.violation) return result;
+  add_evidence(result);
+  return result;
+}
+
+// For a run that has failed.
+void Simulation::Impl::add_evidence(RunResult& result) const {
+  const auto& preemptions = piccolo::detail::Preemptions::of(*the_world);
   explain(*result.violation, result.marks.losses);
   if (!is_logging()) result.marks = {};
   if (result.violation->liveness && facts.explain_timeout)
@@ -98,7 +105,6 @@ RunResult Simulation::Impl::result(RunTotals measured) const {
   result.lost_files = begun_faults_.lost_files();
   if (preemptions.explains && !preemptions.made.empty())
     result.preemptions = random_preemptions(*the_world, scene());
-  return result;
 }
 
 // A precondition is about the setup, and every world with programs has several.

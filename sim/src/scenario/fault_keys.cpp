@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "faults/kind_labels.hpp"
 #include "faults/rules.hpp"
 #include "piccolo/config/printable.hpp"
 #include "scenario/aim_keys.hpp"
@@ -253,6 +254,7 @@ void read_entry(const TomlValue& entry, Scenario& scenario, Reading& reading) {
   for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
     names.push_back(fault_kind_name(static_cast<FaultKind>(kind)));
   }
+  names.push_back(fault_kind_label(FaultKind::crash));
   report_stray(entry, "faults", names, reading);
 }
 

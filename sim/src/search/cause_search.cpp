@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <set>
 
 #include "faults/patterns.hpp"
 #include "faults/stable_sort.hpp"
@@ -154,8 +155,11 @@ std::vector<FailureCause> CauseSearch::run(const WorldDescription& world, const 
   for (Candidate& each : candidates_) reduction.reduce(each);
   reduction.wait();
   std::vector<FailureCause> found = causes();
-  for (std::size_t at = 0; at < std::min(found.size(), groups_in_full); ++at)
-    reduction.follow_value(found[at].run);
+  std::set<std::string> checks;
+  for (FailureCause& each : found) {
+    if (checks.size() < checks_in_full && checks.insert(each.run.violation->invariant).second)
+      reduction.follow_value(each.run);
+  }
   reduction.wait();
   for (FailureCause& each : found) {
     Families& needs = each.seeds.front().needs;

@@ -45,6 +45,7 @@ struct ProgramLine {
   bool is_in_checks_file = false;  // written to `posix::checks_path`; with neither, it was printed
 };
 
+// The base class for checks that watch what passes between programs and their kernels.
 class Observer {
  public:
   Observer() = default;

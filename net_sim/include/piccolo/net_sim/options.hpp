@@ -13,6 +13,7 @@
 
 namespace piccolo {
 
+// The TCP settings of a simulated kernel.
 struct TcpOptions {
   std::uint32_t send_buffer = 64 * 1024;     // bytes written and not yet acknowledged
   std::uint32_t receive_buffer = 64 * 1024;  // bytes received and not yet read
@@ -44,17 +45,20 @@ struct TcpOptions {
   bool operator==(const TcpOptions&) const = default;
 };
 
+// The ephemeral ports of a simulated host.
 // net.ipv4.ip_local_port_range; includes both ports.
 struct PortRange {
   std::uint16_t first = 32768;
   std::uint16_t last = 60999;
 };
 
+// The UDP settings of a simulated kernel.
 struct UdpOptions {
   // Bytes waiting to be received, including the kernel's overhead: net.core.rmem_default.
   std::uint32_t receive_buffer = 212'992;
 };
 
+// The latencies of a simulated disk.
 // A fast SSD.
 struct DiskOptions {
   Duration call = std::chrono::microseconds(10);   // of an operation that the page cache answers
@@ -74,6 +78,7 @@ enum class FileSystem : std::uint8_t {
   posix,
 };
 
+// How the links, kernels and disks of a simulated world behave without faults.
 struct WorldOptions {
   LinkOptions link;  // between any two hosts
   LinkOptions loopback =

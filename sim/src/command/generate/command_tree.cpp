@@ -1,5 +1,6 @@
 #include "command/generate/command_tree.hpp"
 
+#include <algorithm>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -60,6 +61,7 @@ OptionSpec option_spec(const args::Option& option) {
   OptionSpec spec;
   spec.names = option.names();
   spec.about = option.get_description();
+  std::ranges::replace(spec.about, '\n', ' ');
   if (!option.takes_value()) return spec;
   // After a colon, CLI11 describes the validator.
   const std::string type = option.get_type_name();

@@ -34,9 +34,12 @@ std::string help_row(const std::string& name, std::string_view text, std::size_t
   return row.append(text).append("\n");
 }
 
-std::string option_row(const args::Option& option, const std::string& name, bool is_positional) {
+// The short help has only the first line of an option's description.
+std::string option_row(const args::Option& option, const std::string& name, bool is_positional,
+                       HelpKind kind = HelpKind::all) {
   const OptionSpec spec = option_spec(option);
   std::string about = spec.about;
+  if (kind == HelpKind::main) about = about.substr(0, option.get_description().find('\n'));
   if (!spec.default_value.empty()) about += " (default: " + spec.default_value + ")";
   if (option.is_required() && !is_positional) about += " (required)";
   return help_row(name + " " + spec.value, about, option_text_column);
@@ -74,7 +77,7 @@ class OptionLister {
       };
       auto group = std::ranges::find_if(groups, has_option);
       if (group == groups.end()) group = groups.emplace(group, option->get_group(), "");
-      group->second += option_row(*option, fmt::format("{}", fmt::join(names, ",")), false);
+      group->second += option_row(*option, fmt::format("{}", fmt::join(names, ",")), false, kind_);
     }
     std::string text;
     for (const auto& [heading, rows] : groups)

@@ -15,6 +15,7 @@
 #include "command/shrink_progress.hpp"
 #include "command/single_run.hpp"
 #include "command/unusual_faults.hpp"
+#include "faults/kind_labels.hpp"
 #include "piccolo/config/printable.hpp"
 #include "results/failure_text.hpp"
 #include "results/lost_output.hpp"
@@ -97,7 +98,7 @@ void OutDirectory::save_other_causes(const FailureGroup& group, Scenario scenari
     scenario = std::move(*rest);
     printer_(fmt::format(
         "  seed {} also fails without {}, so it may have another cause; use `--faults {}`\n", *seed,
-        enabled_faults(found).to_string(), scenario.faults.to_string()));
+        with_labels(enabled_faults(found).to_string()), with_labels(scenario.faults.to_string())));
     auto shrunk = shrink_with_progress(world, scenario, *seed, options, false);
     if (!shrunk) return;
     shrunk->scenario.known = chosen_.scenario.known;
