@@ -1,20 +1,19 @@
 """Builds the manual and the API reference as a site that needs no server: build_site.py SITE
 
-Exits with 1 if a link or anchor of the result is broken, or if docs/README.md lacks a page.
+Exits with 1 if a link or anchor of the result is broken, if docs/README.md lacks a page, or if a class has no summary.
 """
 
 import argparse
 import logging
-import os
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 from html import unescape
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from api_reference import build_api
 from mkdocs.commands.build import build
 from mkdocs.config import load_config
 from pygments.formatters.html import HtmlFormatter
@@ -44,36 +43,6 @@ def build_manual(root: Path, site: Path, staging: Path) -> list[str]:
     # Turns the index into a script, because a page that is opened as a file cannot fetch JSON.
     write(site / "search/index.js", b"const searchIndex = " + (site / "search/search_index.json").read_bytes())
     return pages.errors
-
-
-def build_api(root: Path, site: Path, staging: Path) -> None:
-    components = (root / "cmake/components.txt").read_text(encoding="utf-8")
-    front = "/** \\mainpage API reference\nThe public headers of each library. The search box finds classes and functions.\n"
-    for name, directory in re.findall(r"(?m)^(\w+) +(\S+) +public\b", components):
-        include = root / directory / "include"
-        shutil.copytree(include, staging, ignore=shutil.ignore_patterns("detail"), dirs_exist_ok=True)
-        headers = sorted(each.relative_to(include) for each in include.rglob("*.hpp"))
-        front += f"\\section component_{name} {name}\n"
-        front += ",\n".join(f'\\ref {each} "{each.name}"' for each in headers if "detail" not in each.parts) + "\n"
-    # Declares the namespaces whose templates the headers specialise, or Doxygen warns.
-    write(staging / "front.dox", f"{front}*/\nnamespace std {{}}\nnamespace fmt {{}}\n".encode())
-    # Names each namespace in full, because `*::detail` would also hide the public fields of that name.
-    hidden = {f"{namespace.partition('::detail')[0]}::detail" for header in staging.rglob("*.hpp")
-              for namespace in re.findall(r"(?m)^namespace (piccolo\S*)", header.read_text(encoding="utf-8"))}
-    subprocess.run(["doxygen", HERE / "Doxyfile"], cwd=staging, check=True,
-                   env={**os.environ, "SITE": str(site), "SITE_TOOLS": str(HERE), "DETAIL_NAMESPACES": " ".join(hidden)})
-    unlink_hidden_members(site / "api")
-
-
-def unlink_hidden_members(api: Path) -> None:
-    """Removes Doxygen's links to anchors that it does not write, such as those of private classes and friends."""
-    pages = {each.name: each.read_text(encoding="utf-8") for each in api.glob("*.html")}
-    for name, html in pages.items():
-        for link in re.finditer(r'<a [^>]*href="([\w.]*)#([\w-]+)"[^>]*>(.*?)</a>', html):
-            target = pages.get(link[1] or name)
-            if target and f'"{link[2]}"' not in target:
-                html = html.replace(link[0], link[3])
-        write(api / name, html.encode())
 
 
 def broken_links(site: Path) -> list[str]:
@@ -111,7 +80,7 @@ def main() -> None:
     logging.basicConfig()
     with tempfile.TemporaryDirectory() as staging:
         errors = build_manual(root, site, Path(staging, "manual"))
-        build_api(root, site, Path(staging, "api"))
+        errors += build_api(root, site, Path(staging, "api"))
     errors += broken_links(site)
     if errors:
         sys.exit("\n".join(f"error: {each}" for each in errors))

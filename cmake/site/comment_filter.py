@@ -38,7 +38,7 @@ def convert(found: re.Match[str]) -> str:
         is_attached = not found.string.startswith("\n", found.end())
         return documentation(found["leading"]) if is_attached else found[0]
     code = found["code"]
-    if code.lstrip().startswith(("#", "template")):
+    if code.lstrip().startswith(("#", "template")) or re.fullmatch(r" *(class|struct) \w+;", code):
         return found[0]
     if code.endswith("{"):
         return f"{documentation(found['trailing'])}{code}\n"
@@ -51,10 +51,10 @@ def filtered(header: str, stem: str) -> str:
     if found := OVERVIEW.match(header):
         overview = found[2]
         header = found[1] + header[found.end():]
-        # Repeats the overview of record_log.hpp for `RecordLog`, unless that class has a comment.
+        # Repeats the overview of record_log.hpp for `RecordLog`, after that class's own comment.
         name = stem.title().replace("_", "")
-        definition = rf"(?<=\n\n)(?=(?:template .*\n)?(?:class|struct) (?:\[\[.*\]\] )?{name}\b.*\{{)"
-        header = re.sub(definition, lambda _: overview, header, count=1)
+        definition = rf"(?m)^((?://.*\n)*)(?=(?:template .*\n)?(?:class|struct) (?:\[\[.*\]\] )?{name}\b[^;\n]*\{{)"
+        header = re.sub(definition, lambda own: own[1] + ("//\n" if own[1] else "") + overview, header, count=1)
     return documentation(overview, "/** \\file\n") + COMMENT.sub(convert, header)
 
 

@@ -48,7 +48,9 @@ FILES = {
     "docs/README.md": "# Manual\n## Writers\n[a](a.md)\n## Developers\n[a](a.md) [c](../CONTRIBUTING.md)\n",
     "docs/a.md": PAGE,
     "cmake/components.txt": "core core public\nos os private\n",
+    "cmake/headers.txt": "[Pack things]\nsupported piccolo/box.hpp Box\n[Old]\ncompatibility piccolo/old.hpp\n",
     "core/include/piccolo/box.hpp": HEADER,
+    "core/include/piccolo/old.hpp": "struct HiddenInTier {};\n",
     "core/include/piccolo/detail/inner.hpp": "struct HiddenInFile {};\n",
     "os/include/piccolo/os.hpp": "struct HiddenInComponent {};\n",
 }
@@ -91,6 +93,16 @@ class Site(unittest.TestCase):
         self.assertRegex(box, r"(?s)>open<.*?Leads with &lt;b&gt; and --flag.*?>detail<.*?trails")
         self.assertNotIn("NOLINT", box)
         self.assertNotIn("Hidden", self.read("api/annotated.html"))
+
+    def test_the_front_page_lists_the_summaries_by_task(self) -> None:
+        self.build(self.repository(FILES))
+        self.assertRegex(self.read("api/index.html"), r"(?s)Pack things.*>Box</a>.*An overview of Box")
+        self.assertNotIn("old.hpp", self.read("api/index.html") + self.read("api/files.html"))
+
+    def test_a_class_without_a_summary_fails_the_build(self) -> None:
+        header = HEADER + "namespace piccolo {\nstruct Other;  // in other.hpp\n\nstruct Lid {};\n}\n"
+        errors = self.build(self.repository({**FILES, "core/include/piccolo/box.hpp": header}), exit_code=1)
+        self.assertIn("piccolo::Lid needs a comment", errors)
 
     def test_errors_fail_the_build(self) -> None:
         home = "# Home\n[a](gone.cpp) [b](docs/a.md#gone) ![c](https://example.invalid/c.png)\n"
