@@ -2,8 +2,7 @@
 // README.md explains the failures, and the files in repros/.
 
 #include "piccolo/posix/executable.hpp"
-#include "piccolo/sim/run.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;

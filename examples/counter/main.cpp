@@ -1,7 +1,6 @@
 // A server that counts messages, a client that counts, too, and the conditions for both.
 
-#include "piccolo/core/serve_connections.hpp"
-#include "piccolo/sim.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;

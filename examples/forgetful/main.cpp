@@ -2,9 +2,8 @@
 //
 //   forgetful sim --config config.toml --faults hup
 
-#include "piccolo/core/error.hpp"
 #include "piccolo/node/world/cluster.hpp"
-#include "piccolo/sim/run.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 

@@ -12,6 +12,6 @@ add_library(gateway STATIC board.cpp gateway.cpp)
 target_link_libraries(gateway PUBLIC piccolo::rpc piccolo::tls PRIVATE ${example_options} gateway_web)
 
 add_executable(gateway_node node.cpp)
-target_link_libraries(gateway_node PRIVATE ${example_options} gateway piccolo::net_real piccolo::node CLI11::CLI11)
+target_link_libraries(gateway_node PRIVATE ${example_options} gateway piccolo::net_real piccolo::config CLI11::CLI11)
 add_executable(gateway_world world.cpp)
 target_link_libraries(gateway_world PRIVATE ${example_options} gateway piccolo::sim)

@@ -1,7 +1,6 @@
 #include "board.hpp"
 
-#include "piccolo/core/in_words.hpp"
-#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -44,7 +43,7 @@ Task<void> Board::keep_saving() {
     if (saved) continue;
     const Result<void> slept = co_await env_.clock.sleep_for(200ms);
     if (!slept) co_return;
-    env_.log.warn("Saving again after {}", in_words(saved.error()));
+    env_.log.warn("Saving again after {}", format_error(saved.error()));
   }
 }
 

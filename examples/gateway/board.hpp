@@ -6,9 +6,7 @@
 #include <string>
 #include <tuple>
 
-#include "piccolo/core/atomic_file.hpp"
-#include "piccolo/core/changes.hpp"
-#include "piccolo/core/env.hpp"
+#include "piccolo/piccolo.hpp"
 
 struct Value {
   std::string topic;
@@ -49,5 +47,5 @@ class Board {
   Feed saved_;
   std::uint64_t last_change_ = 0;
   std::uint64_t last_saved_ = 0;
-  piccolo::Changes changed_;
+  piccolo::ConditionVariable changed_;
 };

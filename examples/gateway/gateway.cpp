@@ -1,9 +1,6 @@
 #include "gateway.hpp"
 
-#include "piccolo/core/in_words.hpp"
-#include "piccolo/rpc/metrics.hpp"
-#include "piccolo/rpc/peer_set.hpp"
-#include "piccolo/rpc/streams.hpp"
+#include "piccolo/rpc.hpp"
 #include "web.hpp"
 
 using namespace piccolo;
@@ -73,7 +70,7 @@ Task<Result<void>> load(Env& env, Board& board) {
     if (loaded) co_return loaded;
     const Result<void> slept = co_await env.clock.sleep_for(500ms);
     if (!slept) co_return slept;
-    env.log.warn("Loading again after {}", in_words(loaded.error()));
+    env.log.warn("Loading again after {}", format_error(loaded.error()));
   }
 }
 

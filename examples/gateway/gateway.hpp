@@ -3,8 +3,7 @@
 // A publish/subscribe gateway. Each node takes publications, and follows the feeds of all others.
 
 #include "board.hpp"
-#include "piccolo/core/peer_set.hpp"
-#include "piccolo/tls/tls.hpp"
+#include "piccolo/tls.hpp"
 
 struct Settings {
   piccolo::PeerOptions peers;  // one node in `hosts` is enough, if all know the same one

@@ -4,8 +4,8 @@
 #include <iostream>
 
 #include "gateway.hpp"
+#include "piccolo/config.hpp"
 #include "piccolo/net_real/real_world.hpp"
-#include "piccolo/node/peer_options_file.hpp"
 
 using namespace piccolo;
 
@@ -48,7 +48,7 @@ int main(int argc, char** argv) try {
     return tls::read_identity(authority, identity + ".crt", identity + ".key");
   };
 
-  RealWorld world({.name = "gateway", .folder = directory});
+  RealWorld world({.name = "gateway", .directory = directory});
   world.start(0, [&](Env& env) { return run_gateway(env, settings); });
   world.run();
 } catch (const std::exception& error) {

@@ -1,6 +1,6 @@
 #include "web.hpp"
 
-#include "piccolo/asio/serve_options.hpp"
+#include "piccolo/asio.hpp"
 // Boost comes after the bridge.
 #include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/beast/core.hpp>

@@ -4,7 +4,7 @@
 // durable. It also gets `is TOPIC TEXT` for the value of each topic, and when that changes.
 
 #include "board.hpp"
-#include "piccolo/core/serve_options.hpp"
+#include "piccolo/piccolo.hpp"
 
 piccolo::Task<void> serve_web(piccolo::Env& env, piccolo::Endpoint local,
                               piccolo::ServeOptions options, Board& board);

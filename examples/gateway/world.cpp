@@ -3,7 +3,7 @@
 #include <set>
 
 #include "gateway.hpp"
-#include "piccolo/sim.hpp"
+#include "piccolo/testing.hpp"
 #include "web.hpp"
 
 using namespace piccolo;

@@ -1,9 +1,8 @@
 // A server and a client that greet each other every second. `hello real` runs both on the loopback
 // of this machine, and `hello sim --seeds 1..100` runs them in the simulator with all faults.
 
-#include "piccolo/core/serve_connections.hpp"
 #include "piccolo/net_real/real_world.hpp"
-#include "piccolo/sim.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;

@@ -1,13 +1,6 @@
 #include "journal.hpp"
 
-#include "piccolo/core/checksum.hpp"
-#include "piccolo/core/in_words.hpp"
-#include "piccolo/core/offload.hpp"
-#include "piccolo/core/race.hpp"
-#include "piccolo/core/with_grace.hpp"
-#include "piccolo/rpc/metrics.hpp"
-#include "piccolo/rpc/peer_set.hpp"
-#include "piccolo/rpc/streams.hpp"
+#include "piccolo/rpc.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -98,7 +91,7 @@ class Primary {
   Env& env_;
   Records& records_;
   std::uint64_t copied_ = 0;  // so many records are on at least one backup
-  Changes copied_more_;
+  ConditionVariable copied_more_;
 };
 
 // All that a backup does.
@@ -173,7 +166,7 @@ Task<void> run_journal(Env& env, const Settings& settings) {
     const std::error_code why = co_await serve(env, settings, tls);
     const Result<void> slept = co_await env.clock.sleep_for(500ms);
     if (!slept) break;
-    env.log.warn("Opening the log again after {}", in_words(why));
+    env.log.warn("Opening the log again after {}", format_error(why));
   }
   co_await reloading.join();
 }

@@ -3,8 +3,7 @@
 // A journal with one primary and some backups. The primary seals each text with an expensive
 // digest, stores it once, and confirms it when a backup has it too: docs/start/journal.md.
 
-#include "piccolo/core/peer_set.hpp"
-#include "piccolo/tls/tls.hpp"
+#include "piccolo/tls.hpp"
 #include "records.hpp"
 
 struct Submit {

@@ -4,9 +4,9 @@
 #include <iostream>
 
 #include "journal.hpp"
+#include "piccolo/config.hpp"
 #include "piccolo/net_real/real_world.hpp"
-#include "piccolo/node/peer_options_file.hpp"
-#include "piccolo/rpc/rpc.hpp"
+#include "piccolo/rpc.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -49,7 +49,7 @@ Task<void> serve(Env& env, const Arguments& arguments) {
 Task<void> submit(Env& env, const Arguments& arguments) {
   tls::Tls tls(env, arguments.read_identity());
   const auto address = parsed<HostPort>(arguments.primary);
-  rpc::Peer primary(env, address, tls.connector(address.host));
+  rpc::Client primary(env, address, tls.connector(address.host));
   Scope scope(env.executor);
   scope.spawn(primary.run());
   const Result<std::uint64_t> number = co_await primary.call(arguments.request, 10s);
@@ -91,7 +91,7 @@ int main(int argc, char** argv) try {
   CLI11_PARSE(app, argc, argv);
 
   const auto command = app.got_subcommand("serve") ? &serve : &submit;
-  RealWorld world({.name = "journal", .folder = arguments.directory});
+  RealWorld world({.name = "journal", .directory = arguments.directory});
   world.start(0, [&](Env& env) { return command(env, arguments); });
   world.run();
 } catch (const std::exception& error) {

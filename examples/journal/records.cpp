@@ -1,6 +1,6 @@
 #include "records.hpp"
 
-#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc.hpp"
 
 using namespace piccolo;
 

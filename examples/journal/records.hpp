@@ -9,9 +9,7 @@
 #include <tuple>
 #include <vector>
 
-#include "piccolo/core/changes.hpp"
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/record_log.hpp"
+#include "piccolo/piccolo.hpp"
 
 struct Record {
   std::uint64_t id = 0;
@@ -48,6 +46,6 @@ class Records {
   std::vector<std::uint64_t> ids_;
   std::map<std::uint64_t, std::uint64_t> numbers_;  // by id
   std::uint64_t durable_ = 0;
-  piccolo::Changes synced_;
+  piccolo::ConditionVariable synced_;
   piccolo::Mailbox<std::error_code> errors_{1};
 };

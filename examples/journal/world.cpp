@@ -1,8 +1,8 @@
 // The simulated world: a primary, two backups, and a client that submits texts.
 
 #include "journal.hpp"
-#include "piccolo/rpc/rpc.hpp"
-#include "piccolo/sim.hpp"
+#include "piccolo/rpc.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -27,14 +27,14 @@ struct Seen {
 Task<void> client(Env& env, std::optional<tls::Identity> identity, Seen& seen) {
   std::optional<tls::Tls> tls;
   if (identity) tls.emplace(env, *identity);
-  rpc::Peer primary(env, HostPort("n1", 7000), tls ? tls->connector("n1") : nullptr);
+  rpc::Client primary(env, HostPort("n1", 7000), tls ? tls->connector("n1") : nullptr);
   Scope scope(env.executor);
   scope.spawn(primary.run());
   for (;;) {
     const Result<void> slept = co_await env.clock.sleep_for(env.random.between(0ms, 400ms));
     if (!slept) break;
     const Submit request{seen.confirmed + 1, "text"};
-    const Result<std::uint64_t> number = co_await primary.insist(request, 6s);
+    const Result<std::uint64_t> number = co_await primary.call_with_retries(request, 6s);
     if (!number) continue;
     if (seen.on_backup[request.id] != *number) seen.has_early_reply = true;
     seen.confirmed = request.id;

@@ -2,7 +2,7 @@
 
 #include "service.hpp"
 
-#include "piccolo/asio/bridge.hpp"
+#include "piccolo/asio.hpp"
 
 #if BOOST_VERSION < 109000
 #error "This needs a newer Boost than Debian's: see docs/start/likes.md"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "piccolo/core/env.hpp"
+#include "piccolo/piccolo.hpp"
 
 // Serves `POST /ID`, which adds a like and returns their number. Redis stores them.
 piccolo::Task<void> serve_likes(piccolo::Env& env, piccolo::Endpoint local,

@@ -1,7 +1,7 @@
 // The simulated world: the service, the real Redis, and a client that sends each like once.
 
 #include "piccolo/posix/executable.hpp"
-#include "piccolo/sim.hpp"
+#include "piccolo/testing.hpp"
 #include "service.hpp"
 
 using namespace piccolo;

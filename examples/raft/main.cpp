@@ -7,8 +7,7 @@
 #include <map>
 
 #include "piccolo/posix/executable.hpp"
-#include "piccolo/sim/run.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;

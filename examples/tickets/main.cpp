@@ -1,8 +1,7 @@
 // A program that gives out numbered tickets, and must never give out a number twice, not even after
 // a power loss. docs/start/write-ahead-log.md explains its three versions.
 
-#include "piccolo/core/record_log.hpp"
-#include "piccolo/sim.hpp"
+#include "piccolo/testing.hpp"
 
 using namespace piccolo;
 using namespace std::chrono_literals;
@@ -27,7 +26,7 @@ Task<Result<void>> use_journal(Env& env, Tickets& tickets, bool syncs_folder) {
   auto journal = co_await env.storage.open("journal", OpenMode::create);
   if (!journal) co_return failure(journal.error());
   if (syncs_folder) {
-    const auto synced = co_await env.storage.sync_folder(".");
+    const auto synced = co_await env.storage.sync_directory(".");
     if (!synced) co_return synced;
   }
   Entry entry;
@@ -75,7 +74,7 @@ using Version = std::function<Task<Result<void>>(Env& env, Tickets& tickets)>;
 Task<void> office(Env& env, Tickets& tickets, const Version& version) {
   for (;;) {
     const auto done = co_await version(env, tickets);
-    if (!done) env.log.warn("Reading the files again: {}", in_words(done.error()));
+    if (!done) env.log.warn("Reading the files again: {}", format_error(done.error()));
     const auto slept = co_await env.clock.sleep_for(100ms);
     if (!slept) co_return;
   }
@@ -87,7 +86,7 @@ sim::WorldDescription world(std::string name, std::string about, const Version& 
   world.about = std::move(about);
   world.storage = true;
   world.faults =
-      FaultSet::parse("crash,power-loss,slow-disk,disk-error,full-disk,torn-write").value();
+      FaultSet::parse("kill,power-loss,slow-disk,disk-error,full-disk,torn-write").value();
   world.build = [version](sim::Simulation& sim) {
     auto& tickets = sim.keep<Tickets>();
     sim.add_node(sim.add_host("office"), "office",

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

@@ -1,7 +1,7 @@
 // The command-line program of the zoo: `zoo list`, `zoo sim --world echo.lost-wakeup` and `zoo
 // replay 1 --world echo.lost-wakeup`.
 
-#include "piccolo/sim/run.hpp"
+#include "piccolo/testing.hpp"
 #include "zoo.hpp"
 
 int main(int argc, char** argv) {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "piccolo/sim/world_description.hpp"
+#include "piccolo/testing.hpp"
 #include "zoo.hpp"
 
 namespace piccolo::zoo {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "piccolo/sim/world_description.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

@@ -75,7 +75,13 @@ std::uint64_t system_seed() {
 RealWorld::Impl::Impl(const RealOptions& options) : pool_(options.workers) {
   PICCOLO_ASSERT(options.threads > 0, "`threads` must be at least 1");
   PICCOLO_ASSERT(options.workers > 0, "`workers` must be at least 1");
-  if (!options.folder.empty()) folder_.emplace(options.folder);
+  const std::string& directory = options.directory.empty() ? options.folder : options.directory;
+  if (!options.folder.empty() && options.folder != directory) {
+    throw std::system_error(
+        std::make_error_code(std::errc::invalid_argument),
+        "`RealOptions::directory` and its earlier name `folder` differ; set only one of them");
+  }
+  if (!directory.empty()) folder_.emplace(directory);
   real::DataFolder* const folder = folder_ ? &*folder_ : nullptr;
   const auto sink = real::make_log_sink();
   const std::uint64_t seed = system_seed();

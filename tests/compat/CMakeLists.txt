@@ -40,6 +40,7 @@ endif()
 piccolo_command_test("compat:released headers have the same names"
   COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/names_test.py EXIT_CODE 0 OUTPUT "\nOK")
 
+compat_test("each installed header has a tier" headers_test.py)
 compat_test("the verdicts of the corpus" ../corpus/run_test.py)
 compat_test("the verdicts on the tests of releases" ../corpus/release_tests_test.py)
 

@@ -38,7 +38,8 @@ class Configuration(unittest.TestCase):
         self.assertEqual(defaults_of_page(), values_of_sample() | dict.fromkeys(UNSET))
 
     def test_the_sample_has_the_keys_of_the_parser(self):
-        keys = re.findall(r'^ +Key\{"(\w+)", "(\w+)",', read("nodes/echo/src/config.cpp"), re.MULTILINE)
+        source = read("nodes/echo/src/config.cpp") + read("support/config/src/peer_keys.cpp")
+        keys = re.findall(r'^ +(?:Peer)?Key\{"(\w+)", "(\w+)",', source, re.MULTILINE)
         self.assertCountEqual(values_of_sample(), map(".".join, keys))
 
 

@@ -6,10 +6,7 @@
 
 #include "echo/parts.hpp"
 #include "echo/specimens.hpp"
-#include "piccolo/core/error.hpp"
-#include "piccolo/core/in_words.hpp"
-#include "piccolo/core/scope.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/piccolo.hpp"
 #include "twins.hpp"
 
 namespace piccolo::zoo {
@@ -42,7 +39,7 @@ Task<Result<void>> swap_snapshots(Env& env, Stream& stream, std::size_t bytes,
 Task<void> answer_swap(Env& env, Stream stream, std::size_t bytes, BufferMistake mistake) {
   const auto swapped =
       co_await with_timeout(env.clock, swap_patience, swap_snapshots(env, stream, bytes, mistake));
-  if (!swapped) env.log.debug("snapshots were not swapped: {}", in_words(swapped.error()));
+  if (!swapped) env.log.debug("snapshots were not swapped: {}", format_error(swapped.error()));
 }
 
 Task<void> swap_for_ever(Env& env, std::string peer, std::size_t bytes, Progress& progress,
@@ -96,7 +93,7 @@ void build(sim::Simulation& sim, BufferMistake mistake) {
         [peers = names(sim, before), bytes, &progress, first_pair = number * (number - 1) / 2,
          mistake](Env& env) { return node(env, peers, bytes, progress, first_pair, mistake); });
   }
-  sim.core_of(2);
+  sim.healthy_subset(2);
 }
 
 }  // namespace

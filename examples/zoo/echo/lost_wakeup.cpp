@@ -7,10 +7,7 @@
 
 #include "echo/parts.hpp"
 #include "echo/specimens.hpp"
-#include "piccolo/core/error.hpp"
-#include "piccolo/core/mailbox.hpp"
-#include "piccolo/core/scope.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/piccolo.hpp"
 #include "twins.hpp"
 
 namespace piccolo::zoo {
@@ -135,7 +132,7 @@ void build(sim::Simulation& sim, WakeupMistake mistake) {
                  });
   }
   // Every group of this number of hosts contains a client and a server.
-  sim.core_of(std::max(hosts.servers.size(), hosts.clients.size()) + 1);
+  sim.healthy_subset(std::max(hosts.servers.size(), hosts.clients.size()) + 1);
   sim.sometimes("a stream broke under a client");
 }
 

@@ -6,10 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "piccolo/core/error.hpp"
-#include "piccolo/core/scope.hpp"
-#include "piccolo/core/stream_io.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/piccolo.hpp"
 
 namespace piccolo::zoo {
 namespace {
@@ -169,7 +166,8 @@ Progress& Progress::expect(sim::Simulation& sim, std::string invariant,
 
 bool Progress::waits(const sim::Simulation& sim, std::size_t subject) const {
   if (made_[subject]) return false;
-  return std::ranges::all_of(subjects_[subject], [&sim](HostId host) { return sim.in_core(host); });
+  return std::ranges::all_of(subjects_[subject],
+                             [&sim](HostId host) { return sim.is_healthy(host); });
 }
 
 bool Progress::complete(const sim::Simulation& sim) const {

@@ -8,9 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/task.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

@@ -7,9 +7,7 @@
 
 #include "echo/parts.hpp"
 #include "echo/specimens.hpp"
-#include "piccolo/core/error.hpp"
-#include "piccolo/core/scope.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/piccolo.hpp"
 #include "twins.hpp"
 
 namespace piccolo::zoo {

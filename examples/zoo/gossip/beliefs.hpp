@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

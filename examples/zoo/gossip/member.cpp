@@ -4,9 +4,7 @@
 #include <array>
 #include <optional>
 
-#include "piccolo/core/error.hpp"
-#include "piccolo/core/mailbox.hpp"
-#include "piccolo/core/scope.hpp"
+#include "piccolo/piccolo.hpp"
 
 namespace piccolo::zoo {
 namespace {

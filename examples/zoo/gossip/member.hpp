@@ -9,8 +9,7 @@
 #include <vector>
 
 #include "gossip/beliefs.hpp"
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/task.hpp"
+#include "piccolo/piccolo.hpp"
 
 namespace piccolo::zoo {
 

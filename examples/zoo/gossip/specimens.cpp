@@ -2,7 +2,7 @@
 
 #include "gossip/beliefs.hpp"
 #include "gossip/member.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 #include "twins.hpp"
 
 namespace piccolo::zoo {
@@ -21,9 +21,9 @@ struct Judge {
 
   std::string first_error(bool about_the_core) const {
     for (std::size_t who = 0; who < hosts.size(); ++who) {
-      if (!sim.in_core(hosts[who])) continue;
+      if (!sim.is_healthy(hosts[who])) continue;
       for (std::size_t about = 0; about < hosts.size(); ++about) {
-        if (about == who || sim.in_core(hosts[about]) != about_the_core) continue;
+        if (about == who || sim.is_healthy(hosts[about]) != about_the_core) continue;
         const Health health = beliefs.runs(who) ? beliefs.of(who, about) : Health::dead;
         const bool stays_alive =
             health == Health::alive && beliefs.unchanged_for(who, about) >= settled;
@@ -73,7 +73,7 @@ void build(sim::Simulation& sim, GossipMistake mistake) {
   }
   watch(sim, beliefs, hosts);
   if (mistake != GossipMistake::no_refutation) sim.sometimes("a member denies its death");
-  sim.core_of(2);
+  sim.healthy_subset(2);
 }
 
 Specimen specimen(std::string name, std::string about, std::string invariant, std::int64_t members,

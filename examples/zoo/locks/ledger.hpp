@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

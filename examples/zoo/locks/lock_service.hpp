@@ -8,8 +8,7 @@
 #include <cstdint>
 
 #include "locks/ledger.hpp"
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/task.hpp"
+#include "piccolo/piccolo.hpp"
 
 namespace piccolo::zoo {
 

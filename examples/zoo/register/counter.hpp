@@ -2,7 +2,7 @@
 
 // A counter on one server that counts each addition once.
 
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "piccolo/core/scope.hpp"
+#include "piccolo/piccolo.hpp"
 #include "rpc.hpp"
 
 namespace piccolo::zoo {

@@ -9,8 +9,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/task.hpp"
+#include "piccolo/piccolo.hpp"
 #include "register/view_service.hpp"
 #include "register/workload.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "piccolo/core/scope.hpp"
+#include "piccolo/piccolo.hpp"
 #include "rpc.hpp"
 
 namespace piccolo::zoo {

@@ -10,8 +10,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/task.hpp"
+#include "piccolo/piccolo.hpp"
 #include "register/workload.hpp"
 
 namespace piccolo::zoo {

@@ -48,7 +48,7 @@ void build_quorum(Simulation& sim, QuorumMistake mistake) {
     sim.add_node(hosts[config.self], sim.world().host_name(hosts[config.self]),
                  [config](Env& env) { return quorum_replica(env, config); });
   }
-  sim.core_of(replicas / 2 + 1);
+  sim.healthy_subset(replicas / 2 + 1);
   describe_calls(sim,
                  {"get key {}", "put key {} value {}", "done value {}", "refused", "query key {}",
                   "store key {} version {} value {}", "known version {} value {}"});

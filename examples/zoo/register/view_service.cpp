@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "piccolo/core/scope.hpp"
+#include "piccolo/piccolo.hpp"
 
 namespace piccolo::zoo {
 namespace {

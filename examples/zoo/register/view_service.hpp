@@ -7,8 +7,7 @@
 
 #include <cstdint>
 
-#include "piccolo/core/env.hpp"
-#include "piccolo/core/task.hpp"
+#include "piccolo/piccolo.hpp"
 #include "register/workload.hpp"
 #include "rpc.hpp"
 

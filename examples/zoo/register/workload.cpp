@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "piccolo/sim/linearizability.hpp"
+#include "piccolo/testing.hpp"
 #include "rpc.hpp"
 
 namespace piccolo::zoo {

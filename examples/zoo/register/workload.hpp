@@ -6,10 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "piccolo/core/endpoint.hpp"
-#include "piccolo/sim/history.hpp"
-#include "piccolo/sim/models.hpp"
-#include "piccolo/sim/simulation.hpp"
+#include "piccolo/testing.hpp"
 
 namespace piccolo::zoo {
 

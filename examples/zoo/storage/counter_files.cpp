@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "piccolo/core/random.hpp"
+#include "piccolo/piccolo.hpp"
 
 namespace piccolo::zoo {
 namespace {
@@ -131,7 +131,7 @@ Task<Result<void>> CounterFiles::replace(std::string path, std::span<const std::
   if (done && mistake_ != StorageMistake::renames_unsynced) done = co_await file->sync();
   if (done) done = co_await env_.storage.rename(new_path, path);
   if (done && mistake_ != StorageMistake::forgets_folder)
-    done = co_await env_.storage.sync_folder(".");
+    done = co_await env_.storage.sync_directory(".");
   co_return done;
 }
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "additions.hpp"
-#include "piccolo/core/mailbox.hpp"
+#include "piccolo/piccolo.hpp"
 #include "rpc.hpp"
 #include "storage/counter_files.hpp"
 #include "twins.hpp"

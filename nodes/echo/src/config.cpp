@@ -10,59 +10,15 @@
 #include <vector>
 
 #include "piccolo/config/config_reader.hpp"
+#include "piccolo/config/detail/peer_keys.hpp"
 #include "piccolo/config/old_keys.hpp"
 #include "piccolo/config/printable.hpp"
-#include "piccolo/config/suggest.hpp"
-#include "piccolo/node/peer_options_file.hpp"
 
 namespace piccolo {
 namespace {
 
-using std::chrono::hours;
-
-constexpr Duration longest_wait = hours(24);
-
-void read_host(const ConfigValue& value, std::string& into) {
-  const std::string* const text = value.string();
-  if (text == nullptr) return;
-  // Text with a colon must be an IPv6 address. Other text must be valid in front of ":port".
-  const bool valid = text->find(':') != std::string::npos
-                         ? Address::parse(*text).has_value()
-                         : HostPort::parse(*text + ":1").has_value();
-  if (valid) {
-    into = *text;
-    return;
-  }
-  value.report(
-      fmt::format("`{}` is neither an address nor a host name: `{}`; write it without "
-                  "port and brackets, {}",
-                  value.key(), printable(*text), value.for_example()));
-}
-
-void read_hosts(const ConfigValue& value, std::vector<HostPort>& into) {
-  if (value.value().type != TomlValue::Type::list) return value.wrong_type("a list of strings");
-  for (const TomlValue& element : value.value().items) {
-    if (element.type != TomlValue::Type::string) {
-      value.problems().report(element.at,
-                              fmt::format("`{}` must contain strings, not {}; {}", value.key(),
-                                          with_article(element.type), value.for_example()));
-      continue;
-    }
-    auto parsed = HostPort::parse(element.text);
-    if (parsed) {
-      into.push_back(*std::move(parsed));
-    } else {
-      value.problems().report(
-          element.at, fmt::format("`{}` is not `host:port`; write a name or an address and a port "
-                                  "from 1 to 65535, for example `10.0.0.1:19919` or `[::1]:19919`",
-                                  printable(element.text)));
-    }
-  }
-}
-
-void read_positive(const ConfigValue& value, Duration& into) {
-  value.duration(into, Duration(1), longest_wait, "more than 0s, up to 24h");
-}
+using detail::read_host;
+using detail::read_positive;
 
 void read_passwords(const ConfigValue& value, StoreConfig& into) {
   if (value.value().type != TomlValue::Type::list) {
@@ -117,54 +73,8 @@ struct Key {
 
 constexpr std::int64_t mebibytes_16 = 16 << 20;
 
-// All keys of a configuration.
+// The keys of a configuration, apart from those of `[discovery]` and `[timing]`.
 constexpr std::array keys{
-    Key{"discovery", "hosts", R"(["127.0.0.1:19919"])",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_hosts(value, config.discovery.hosts);
-        }},
-    Key{"discovery", "groups", R"(["nodes.default.svc.cluster.local:19919"])",
-        [](const ConfigValue& value, NodeConfig& config) { read_hosts(value, config.groups); }},
-    Key{"discovery", "bind_host", R"("127.0.0.1")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_host(value, config.discovery.bind_host);
-        }},
-    Key{"discovery", "bind_port", "19919",
-        [](const ConfigValue& value, NodeConfig& config) {
-          value.integer(config.discovery.bind_port, 0, 65535);
-        }},
-    Key{"timing", "retry", R"("2s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.timing.retry);
-        }},
-    Key{"timing", "retry_max", R"("2s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.timing.retry_max);
-        }},
-    Key{"timing", "retry_jitter_percent", "10",
-        [](const ConfigValue& value, NodeConfig& config) {
-          value.integer(config.timing.retry_jitter_percent, 0, 100);
-        }},
-    Key{"timing", "hold", R"("5s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          value.duration(config.timing.hold, Duration::zero(), longest_wait, "0s to 24h");
-        }},
-    Key{"timing", "connect_timeout", R"("5s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.timing.connect_timeout);
-        }},
-    Key{"timing", "reply_timeout", R"("5s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.timing.reply_timeout);
-        }},
-    Key{"timing", "idle_timeout", R"("30s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.timing.idle_timeout);
-        }},
-    Key{"timing", "lookup_interval", R"("10s")",
-        [](const ConfigValue& value, NodeConfig& config) {
-          read_positive(value, config.lookup_interval);
-        }},
     Key{"limits", "message_bytes", "4",
         [](const ConfigValue& value, NodeConfig& config) {
           value.integer(config.limits.message_bytes, 1, mebibytes_16);
@@ -283,8 +193,7 @@ constexpr std::array old_keys{OldKey{{"store", "folder"}, "directory"},
                               OldKey{{"tls", "authority"}, "ca"}};
 
 std::vector<KnownKey> known_keys() {
-  std::vector<KnownKey> known;
-  known.reserve(keys.size() + old_keys.size());
+  std::vector<KnownKey> known = detail::peer_keys();
   for (const Key& key : keys) known.push_back({key.section, key.name});
   for (const OldKey& key : old_keys) known.push_back(key.old);
   return known;
@@ -314,24 +223,6 @@ void read_section(const TomlValue& section, NodeConfig& config, Problems& proble
       found->read(ConfigValue(entry, found->name, found->example, problems), config);
     }
   }
-}
-
-// If `retry_max` is not given, it is at least `retry`, so that one key is enough to slow down
-// retries.
-void check_retry_max(const TomlValue& root, NodeConfig& config, Problems& problems) {
-  TimingConfig& timing = config.timing;
-  if (timing.retry_max >= timing.retry) return;
-  const TomlValue* const section = root.find("timing");
-  const TomlValue* const given = section == nullptr ? nullptr : section->find("retry_max");
-  if (given == nullptr) {
-    timing.retry_max = timing.retry;
-    return;
-  }
-  problems.report(
-      given->at,
-      fmt::format("`retry_max` is {}, less than `retry`, which is {}; raise `retry_max` or "
-                  "lower `retry`",
-                  format_duration(timing.retry_max), format_duration(timing.retry)));
 }
 
 void check_heartbeat(const TomlValue& root, const NodeConfig& config, Problems& problems) {
@@ -401,6 +292,7 @@ void raise(const Problems& problems, std::string_view source_name) {
 
 NodeConfig parse_config(std::string_view text, std::string_view source_name) {
   NodeConfig config;
+  PeerOptions peers;
   Problems problems;
   auto root = parse_toml(text);
   if (!root) {
@@ -414,49 +306,23 @@ NodeConfig parse_config(std::string_view text, std::string_view source_name) {
   for (const TomlValue& entry : root->items) {
     if (std::ranges::find(sections, entry.key) == sections.end()) {
       report_unknown_section(entry, problems);
+    } else if (detail::is_peer_section(entry.key)) {
+      detail::read_peer_section(entry, known_keys(), peers, problems);
     } else if (require_section(entry, problems)) {
       read_section(entry, config, problems);
     }
   }
-  check_retry_max(*root, config, problems);
+  detail::check_retry_max(*root, peers.timing, problems);
+  config.discovery = std::move(peers.discovery);
+  config.timing = peers.timing;
+  config.groups = std::move(peers.groups);
+  config.lookup_interval = peers.lookup_interval;
   check_heartbeat(*root, config, problems);
   check_password(*root, config, problems);
   check_announced(*root, config.store, problems);
   check_tls(*root, tls, problems);
   raise(problems, source_name);
   return config;
-}
-
-PeerOptions parse_peer_options(std::string_view text, std::string_view source_name) {
-  const auto root = parse_toml(text);
-  if (!root) throw ConfigError(place(source_name, root.error().at) + ": " + root.error().what);
-  NodeConfig config;
-  Problems problems;
-  constexpr std::array<std::string_view, 2> own{"discovery", "timing"};
-  for (const TomlValue& entry : root->items) {
-    const auto is_typo = [&entry](std::string_view each) {
-      return edit_distance(entry.key, each) == 1;
-    };
-    if (std::ranges::count(own, entry.key) > 0) {
-      if (require_section(entry, problems)) read_section(entry, config, problems);
-    } else if (entry.is_section() && std::ranges::any_of(own, is_typo)) {
-      report_unknown(entry, "section", own, problems);
-    } else if (!entry.is_section() && (entry.key == "hosts" || entry.key == "groups")) {
-      report_misplaced(entry, "", known_keys(), problems);
-    }
-  }
-  check_retry_max(*root, config, problems);
-  raise(problems, source_name);
-  if (root->find("discovery") == nullptr)
-    throw ConfigError(fmt::format(
-        "{}: there is no section `[discovery]`; add it, with the `hosts` of the cluster",
-        source_name));
-  PeerOptions options;
-  options.discovery = std::move(config.discovery);
-  options.timing = config.timing;
-  options.groups = std::move(config.groups);
-  options.lookup_interval = config.lookup_interval;
-  return options;
 }
 
 // The longest round of the task for one peer:

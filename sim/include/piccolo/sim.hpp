@@ -1,7 +1,7 @@
 #pragma once
 
-// All that a first program needs: tasks, the environment, worlds and their command line. It is part
-// of the library piccolo::sim. docs/reference/api.md lists the single headers.
+// Tasks, the environment, worlds and their command line. This header is kept for compatibility and
+// gains no names. New programs include <piccolo/testing.hpp>, which has all of this and more.
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/in_words.hpp"

@@ -1,11 +1,44 @@
-#include "piccolo/node/peer_options_file.hpp"
+#include "piccolo/config/peer_options.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <fstream>
 
+#include "piccolo/config/detail/peer_keys.hpp"
+#include "piccolo/config/suggest.hpp"
+
 namespace piccolo {
+
+PeerOptions parse_peer_options(std::string_view text, std::string_view source_name) {
+  const auto root = parse_toml(text);
+  if (!root) throw ConfigError(place(source_name, root.error().at) + ": " + root.error().what);
+  PeerOptions options;
+  Problems problems;
+  const std::vector<KnownKey> keys = detail::peer_keys();
+  constexpr std::array<std::string_view, 2> own{"discovery", "timing"};
+  for (const TomlValue& entry : root->items) {
+    const auto is_typo = [&entry](std::string_view each) {
+      return edit_distance(entry.key, each) == 1;
+    };
+    if (detail::is_peer_section(entry.key)) {
+      detail::read_peer_section(entry, keys, options, problems);
+    } else if (entry.is_section() && std::ranges::any_of(own, is_typo)) {
+      report_unknown(entry, "section", own, problems);
+    } else if (!entry.is_section() && (entry.key == "hosts" || entry.key == "groups")) {
+      report_misplaced(entry, "", keys, problems);
+    }
+  }
+  detail::check_retry_max(*root, options.timing, problems);
+  if (const auto first = problems.first(source_name)) throw ConfigError(*first);
+  if (root->find("discovery") == nullptr)
+    throw ConfigError(fmt::format(
+        "{}: there is no section `[discovery]`; add it, with the `hosts` of the cluster",
+        source_name));
+  return options;
+}
 
 PeerOptions read_peer_options(const std::string& path) {
   constexpr std::streamsize bytes_max = 1 << 20;

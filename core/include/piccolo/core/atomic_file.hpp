@@ -20,8 +20,9 @@
 
 namespace piccolo {
 
-// Outlives its tasks. There must be only one for each path. It also uses the path with ".new"
-// appended.
+// A small file that has either its old or its new content after a crash or a power loss.
+// It must outlive its tasks. There must be only one for each path. It also uses the path with
+// ".new" appended.
 class AtomicFile {
  public:
   AtomicFile(Storage& storage, std::string path);

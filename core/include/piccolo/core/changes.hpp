@@ -15,9 +15,11 @@
 
 namespace piccolo {
 
+// Lets the tasks of one node wait for a condition; new code calls it `ConditionVariable`.
 class Changes {
  public:
   class WaitOperation;
+  // The awaitable that `wait` returns.
   struct Wait {
     using operation_type = WaitOperation;
     Changes* changes;
@@ -40,6 +42,7 @@ class Changes {
   detail::WaitList<WaitOperation> waiting_;
 };
 
+// The state of a pending `wait`.
 class Changes::WaitOperation final : public BasicOperation<WaitOperation, void> {
  public:
   explicit WaitOperation(Wait description) noexcept : changes_(*description.changes) {}

@@ -9,6 +9,7 @@ namespace piccolo {
 
 class SleepOperation;
 
+// Tells the monotonic time and the time of day, and lets a task sleep.
 class Clock {
  public:
   struct Sleep;
@@ -35,6 +36,7 @@ class Clock {
   Clock& operator=(const Clock&) = default;
 };
 
+// The state of a pending `sleep_for`.
 class SleepOperation final : public BasicOperation<SleepOperation, void>, private Timer {
  public:
   explicit SleepOperation(const Clock::Sleep& description) noexcept;
@@ -50,6 +52,7 @@ class SleepOperation final : public BasicOperation<SleepOperation, void>, privat
   TimePoint at_;
 };
 
+// The awaitable that `sleep_for` returns.
 struct Clock::Sleep {
   using operation_type = SleepOperation;
   Clock* clock = nullptr;

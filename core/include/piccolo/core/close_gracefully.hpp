@@ -19,6 +19,7 @@
 
 namespace piccolo {
 
+// Closes a stream after the peer has received everything that was written to it.
 Task<Result<void>> close_gracefully(Clock& clock, Stream stream, Duration timeout);
 
 }  // namespace piccolo

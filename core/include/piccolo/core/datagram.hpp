@@ -22,6 +22,7 @@ class DatagramSendOperation;
 inline constexpr std::size_t datagram_bytes_max_v4 = 65507;
 inline constexpr std::size_t datagram_bytes_max_v6 = 65527;
 
+// The options of `Network::bind_datagram`.
 struct DatagramOptions {
   DatagramOptions() noexcept = default;  // needed: g++ 12 miscompiles aggregates in awaits
   // The size of the receive buffer, including kernel overhead, counted like
@@ -32,6 +33,7 @@ struct DatagramOptions {
   bool share_port = false;  // the same; all datagrams of a sender reach the same socket
 };
 
+// The size and the sender of a datagram that has arrived.
 struct Received {
   Received() noexcept = default;
   Received(std::size_t count, const Endpoint& sender, bool cut) noexcept
@@ -42,6 +44,7 @@ struct Received {
   bool truncated = false;  // the buffer was too small; the rest is lost
 };
 
+// The part of a UDP socket that depends on the environment.
 // Implemented by each environment. At most one receive and one send are pending at a time; the
 // operations check this before they call `start_receive` or `start_send`.
 class DatagramBackend {
@@ -76,6 +79,7 @@ class DatagramBackend {
   DatagramSendOperation* sending_ = nullptr;
 };
 
+// A UDP socket.
 // Use it only on the thread of its environment, like everything that comes from a `Network`.
 class DatagramSocket {
  public:
@@ -136,6 +140,7 @@ class DatagramSocket {
   DatagramBackend* backend_ = nullptr;
 };
 
+// The state of a pending `receive_from`.
 class DatagramReceiveOperation final : public BasicOperation<DatagramReceiveOperation, Received> {
  public:
   explicit DatagramReceiveOperation(const DatagramSocket::ReceiveFrom& description) noexcept;
@@ -150,6 +155,7 @@ class DatagramReceiveOperation final : public BasicOperation<DatagramReceiveOper
   std::span<std::byte> buffer_;
 };
 
+// The state of a pending `send_to`.
 class DatagramSendOperation final : public BasicOperation<DatagramSendOperation, std::size_t> {
  public:
   explicit DatagramSendOperation(const DatagramSocket::SendTo& description) noexcept;
@@ -167,12 +173,14 @@ class DatagramSendOperation final : public BasicOperation<DatagramSendOperation,
   std::optional<Endpoint> to_;
 };
 
+// The awaitable that `receive_from` returns.
 struct DatagramSocket::ReceiveFrom {
   using operation_type = DatagramReceiveOperation;
   DatagramBackend* backend;
   std::span<std::byte> buffer;
 };
 
+// The awaitable that `send_to` returns.
 struct DatagramSocket::SendTo {
   using operation_type = DatagramSendOperation;
   DatagramBackend* backend;

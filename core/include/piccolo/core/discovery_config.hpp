@@ -11,14 +11,14 @@
 
 namespace piccolo {
 
-// [discovery]
+// The section `[discovery]` of config.toml: where a node listens, and who its peers are.
 struct DiscoveryConfig {
   std::vector<HostPort> hosts;          // nodes to connect to; may list this node itself
   std::string bind_host = "127.0.0.1";  // an address or a name of this machine
   std::uint16_t bind_port = 19919;      // the first port to try; after binding, the bound port
 };
 
-// [timing]
+// The section `[timing]` of config.toml: the timeouts and retries of connections to peers.
 struct TimingConfig {
   Duration retry = std::chrono::seconds(2);      // first wait before reconnecting
   Duration retry_max = std::chrono::seconds(2);  // the wait doubles after each failure, up to this

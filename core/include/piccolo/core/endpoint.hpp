@@ -15,6 +15,7 @@
 
 namespace piccolo {
 
+// An IPv4 or IPv6 address.
 class Address {
  public:
   enum class Family : std::uint8_t { v4, v6 };
@@ -52,6 +53,7 @@ class Address {
   std::array<std::uint8_t, 16> bytes_{};
 };
 
+// An IP address with a port.
 struct Endpoint {
   Address address;
   std::uint16_t port = 0;

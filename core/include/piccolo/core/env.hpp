@@ -20,6 +20,7 @@ class Workers;
 
 namespace piccolo {
 
+// A node's only access to the outside world: its clock, network, files, random numbers and log.
 struct Env {
   Executor& executor;
   Network& network;

@@ -10,6 +10,7 @@
 
 namespace piccolo {
 
+// Piccolo's own errors; those of the operating system are `std::errc`.
 enum class Errc {
   end_of_stream = 1,       // the peer ended the stream before all requested bytes arrived
   mailbox_closed = 2,      // no more values will be sent, or nobody will receive them

@@ -24,6 +24,7 @@
 
 namespace piccolo {
 
+// A bounded queue through which other threads send messages to a node.
 template <class T>
 class Inbox {
   struct State : detail::InboxState {
@@ -35,6 +36,7 @@ class Inbox {
   };
 
  public:
+  // The end of an `Inbox` that other threads use.
   // Can be copied, and can outlive the inbox and its world.
   class Sender {
    public:

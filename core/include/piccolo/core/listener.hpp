@@ -13,6 +13,7 @@ namespace piccolo {
 
 class AcceptOperation;
 
+// The part of a `Listener` that depends on the environment.
 class ListenerBackend {
  public:
   // Completes the pending accept, now or later, with `complete_accept`.
@@ -36,6 +37,7 @@ class ListenerBackend {
   AcceptOperation* accepting_ = nullptr;
 };
 
+// A TCP socket that accepts connections.
 class Listener {
  public:
   struct Accept;
@@ -67,6 +69,7 @@ class Listener {
   ListenerBackend* backend_ = nullptr;
 };
 
+// The state of a pending `accept`.
 class AcceptOperation final : public BasicOperation<AcceptOperation, Stream> {
  public:
   explicit AcceptOperation(const Listener::Accept& description) noexcept;
@@ -79,6 +82,7 @@ class AcceptOperation final : public BasicOperation<AcceptOperation, Stream> {
   ListenerBackend* backend_;
 };
 
+// The awaitable that `accept` returns.
 struct Listener::Accept {
   using operation_type = AcceptOperation;
   ListenerBackend* backend;

@@ -14,6 +14,7 @@
 
 namespace piccolo {
 
+// What `inspect_segment` has found in one file of a `RecordLog`.
 struct SegmentState {
   enum class End : std::uint8_t { complete, torn, damaged };
 

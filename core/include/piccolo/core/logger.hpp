@@ -17,6 +17,7 @@ enum class LogLevel : std::uint8_t { trace, debug, info, warn, error, off };
 std::string_view log_level_name(LogLevel level) noexcept;
 std::optional<LogLevel> parse_log_level(std::string_view name) noexcept;
 
+// Writes a node's log lines, formatted as by `fmt::format`.
 class Logger {
  public:
   bool enabled(LogLevel level) const noexcept { return level >= level_; }

@@ -48,11 +48,13 @@ class WaitList {
 
 }  // namespace detail
 
+// A bounded FIFO queue between the tasks of one node.
 template <class T>
 class Mailbox {
  public:
   class SendOperation;
   class ReceiveOperation;
+  // The awaitable that `send` returns.
   struct Send {
     using operation_type = SendOperation;
     // Needs a constructor: g++ 12 destroys aggregates with such members twice in an await.
@@ -60,6 +62,7 @@ class Mailbox {
     Mailbox* mailbox;
     T value;
   };
+  // The awaitable that `receive` returns.
   struct Receive {
     using operation_type = ReceiveOperation;
     Mailbox* mailbox;
@@ -119,6 +122,7 @@ class Mailbox {
   detail::WaitList<ReceiveOperation> receivers_;
 };
 
+// The state of a pending `send`.
 template <class T>
 class Mailbox<T>::SendOperation final : public BasicOperation<SendOperation, void> {
  public:
@@ -148,6 +152,7 @@ class Mailbox<T>::SendOperation final : public BasicOperation<SendOperation, voi
   T value_;
 };
 
+// The state of a pending `receive`.
 template <class T>
 class Mailbox<T>::ReceiveOperation final : public BasicOperation<ReceiveOperation, T> {
  public:

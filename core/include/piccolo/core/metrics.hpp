@@ -23,6 +23,7 @@
 
 namespace piccolo {
 
+// Counts durations in fixed buckets, for a Prometheus histogram.
 struct DurationHistogram {
   // The upper bounds of the buckets, in microseconds.
   static constexpr std::array<std::int64_t, 14> bounds{
@@ -40,6 +41,7 @@ struct DurationHistogram {
   std::uint64_t sum_us = 0;
 };
 
+// Writes counters, gauges and histograms in the text format of Prometheus.
 // Collects one page. Samples may come in any order, and are grouped by their names. Its functions
 // throw std::invalid_argument for a name that Prometheus does not allow, and for a second sample
 // with the same name and labels.
@@ -76,6 +78,7 @@ class MetricsWriter {
   std::set<std::string> series_;
 };
 
+// Serves metrics and health probes over HTTP.
 // Answers `GET /metrics` with what `write` adds, and `GET /livez` with "ok", until it is canceled.
 // It uses HTTP without TLS or a password, and takes 16 connections at a time.
 Task<void> serve_metrics(Env& env, Endpoint local, std::function<void(MetricsWriter&)> write);

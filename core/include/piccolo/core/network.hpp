@@ -22,6 +22,7 @@ class Clock;
 class ConnectOperation;
 class ResolveOperation;
 
+// The options of `Network::listen`.
 struct ListenOptions {
   ListenOptions() noexcept = default;  // needed: g++ 12 miscompiles aggregates in awaits
   int backlog = 1024;                  // connections waiting to be accepted
@@ -96,6 +97,7 @@ class Network {
   Clock* attempt_clock_ = nullptr;
 };
 
+// The state of a pending `connect`.
 class ConnectOperation final : public BasicOperation<ConnectOperation, Stream> {
  public:
   explicit ConnectOperation(const Network::Connect& description) noexcept;
@@ -112,6 +114,7 @@ class ConnectOperation final : public BasicOperation<ConnectOperation, Stream> {
   Endpoint remote_;
 };
 
+// The state of a pending `resolve`.
 class ResolveOperation final : public BasicOperation<ResolveOperation, std::vector<Endpoint>> {
  public:
   explicit ResolveOperation(Network::Resolve description) noexcept;
@@ -130,12 +133,14 @@ class ResolveOperation final : public BasicOperation<ResolveOperation, std::vect
   std::uint16_t port_;
 };
 
+// The awaitable that `connect` returns.
 struct Network::Connect {
   using operation_type = ConnectOperation;
   Network* network = nullptr;
   Endpoint remote;
 };
 
+// The awaitable that `resolve` returns.
 struct Network::Resolve {
   using operation_type = ResolveOperation;
   // Needs a constructor: g++ 12 destroys aggregates with such members twice in an await.

@@ -81,6 +81,7 @@ auto offload_with(Env& env, Work work, Job::IfCanceled if_canceled) {
 
 }  // namespace detail
 
+// Runs a function that blocks or computes for a long time on a worker thread.
 // Returns `Task<Result<T>>`, where `work()` returns `T`.
 template <class Work>
 [[nodiscard]] auto offload(Env& env, Work work) {

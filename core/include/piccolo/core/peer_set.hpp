@@ -30,7 +30,8 @@ namespace detail {
 class PeerMember;
 }
 
-// `read_peer_options` in piccolo/node/peer_options_file.hpp reads them from a config.toml.
+// The members of a peer set, and the timing of its connections.
+// `read_peer_options` in <piccolo/config.hpp> reads them from a config.toml.
 struct PeerOptions {
   PeerOptions() = default;  // needed: g++ 12 miscompiles aggregates in awaits
   // Listens on all IPv4 addresses. The list may contain this node.
@@ -109,6 +110,7 @@ class BasicPeerSet {
   std::uint64_t joins_ = 0;
 };
 
+// Keeps a connection to each other node of a cluster, and runs your own protocol on it.
 class PeerSet final : public BasicPeerSet {
  public:
   using Session = std::function<Task<void>(const HostPort& peer, Stream& stream)>;

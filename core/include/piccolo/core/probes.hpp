@@ -13,6 +13,7 @@
 
 namespace piccolo {
 
+// Receives the probes of a node, and decides which of them fire.
 // Implemented by a simulation. `site` is a string literal that identifies one place in the code.
 class ProbeBackend {
  public:
@@ -23,6 +24,7 @@ class ProbeBackend {
   ~ProbeBackend() = default;
 };
 
+// Marks places in a node's code where a simulation may choose unusual behaviour or inject a fault.
 class Probes {
  public:
   // As in FoundationDB: a site that is enabled in a run returns true in a quarter of its calls.

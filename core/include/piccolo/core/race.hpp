@@ -66,6 +66,7 @@ Task<RaceOutcome<T...>> race_tasks(Executor& executor, Task<T>... tasks) {
 
 }  // namespace detail
 
+// Runs tasks or operations concurrently, returns the first result, and cancels the others.
 // The index of the variant identifies the task that ended first. `std::monostate` stands for
 // `void`.
 template <class A, class B>

@@ -52,9 +52,11 @@ struct Env;
 struct LogEntry;
 class SyncOperation;
 
-// Outlives its tasks. Needs a folder of its own, and 16 bytes of memory for each record.
+// A write-ahead log: an append-only sequence of numbered records that survives a power loss.
+// It must outlive its tasks. Needs a folder of its own, and 16 bytes of memory for each record.
 class RecordLog final : private FiberOwner {
  public:
+  // The awaitable that `sync` returns.
   struct Sync {
     using operation_type = SyncOperation;
     RecordLog* log;
@@ -204,6 +206,7 @@ class RecordLog final : private FiberOwner {
   Mailbox<Wake> wake_writer_{1};
 };
 
+// The state of a pending `RecordLog::sync`.
 class SyncOperation final : public BasicOperation<SyncOperation, void> {
  public:
   explicit SyncOperation(const RecordLog::Sync& call) noexcept

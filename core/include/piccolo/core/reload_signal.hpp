@@ -21,7 +21,8 @@
 
 namespace piccolo {
 
-// Must outlive its waits.
+// Lets a task wait for SIGHUP, so that a node can reload its configuration instead of stopping.
+// It must outlive its waits.
 class ReloadSignal {
  public:
   explicit ReloadSignal(Env& env);

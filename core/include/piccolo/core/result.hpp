@@ -9,6 +9,7 @@
 
 namespace piccolo {
 
+// The value of an operation, or the `std::error_code` with which it failed.
 template <class T = void>
 using Result = std::expected<T, std::error_code>;
 

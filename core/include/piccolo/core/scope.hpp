@@ -22,6 +22,7 @@
 
 namespace piccolo {
 
+// Owns concurrent tasks, which cannot outlive it, and cancels or awaits them together.
 class Scope final : public FiberOwner {
  public:
   // The scope is opened by the running fiber, if any. A backend opens its root scope outside of all
@@ -95,6 +96,7 @@ class JoinOperation final : public Operation {
   Scope& scope_;
 };
 
+// The awaitable that `join` returns.
 struct Scope::Join {
   using operation_type = JoinOperation;
   Scope* scope;

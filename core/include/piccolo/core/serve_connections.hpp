@@ -21,6 +21,7 @@
 
 namespace piccolo {
 
+// Listens on a port, runs a task for each connection, and drains them when the node stops.
 Task<void> serve_connections(Env& env, Endpoint local, std::function<Task<void>(Stream)> serve,
                              std::size_t connections_max = 1024);
 // The same for a port that is open already.

@@ -16,6 +16,7 @@
 
 namespace piccolo {
 
+// A server's TLS, its limit on connections, and how long it drains.
 struct ServeOptions {
   ServeOptions() = default;  // needed: g++ 12 miscompiles aggregates in awaits
 

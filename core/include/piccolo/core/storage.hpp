@@ -7,7 +7,7 @@
 //   if (!file) co_return failure(file.error());
 //   Result<void> done = co_await file->write_at(0, bytes);    // survives the end of the process
 //   if (done) done = co_await file->sync();                   // the content survives a power loss
-//   if (done) done = co_await env.storage.sync_folder(".");   // the file's name survives it, too
+//   if (done) done = co_await env.storage.sync_directory(".");  // and so does its name
 //
 // Durability. A killed process loses nothing that a completed change gave to the kernel. A power
 // loss keeps everything that was synced. Of all other changes it keeps any part: single pages of
@@ -46,9 +46,11 @@ enum class OpenMode : std::uint8_t {
   create_new,  // `file_exists` if it is not
 };
 
+// One name in a directory; new code calls it `DirectoryEntry`.
 struct FolderEntry {
   std::string name;
   bool is_folder = false;
+  bool is_directory() const noexcept { return is_folder; }
   bool operator==(const FolderEntry&) const = default;
 };
 
@@ -57,6 +59,7 @@ inline constexpr std::uint64_t file_size_max = 4096 * std::uint64_t{0xffff'ffff}
 
 // ---- for environments: requests, and the operations that wait for them ----
 
+// A file operation with its arguments, as an environment receives it.
 struct StorageRequest {
   enum class Kind : std::uint8_t {
     open,
@@ -97,6 +100,7 @@ struct StorageRequest {
 // "write_at": the function of `File` or `Storage`.
 std::string_view storage_call_name(StorageRequest::Kind kind) noexcept;
 
+// The environment's answer to a `StorageRequest`.
 // What the program gets. Only the member that belongs to the request is set.
 struct StorageAnswer {
   std::error_code error;
@@ -158,6 +162,7 @@ class FileBackend {
 template <class T>
 class StorageOperation;
 
+// The awaitable that a function of `File` or `Storage` returns.
 // `co_await` turns it into the operation.
 template <class T>
 struct StorageCall {
@@ -221,6 +226,7 @@ class File {
   FileBackend* backend_ = nullptr;
 };
 
+// Opens, renames, removes and lists the files in a node's own directory.
 // The folder of the process. A path consists of names separated by `/`, such as "log/0001". It
 // cannot leave the folder: `..`, empty names and a leading `/` fail with `invalid_path`. The folder
 // itself is ".".
@@ -238,11 +244,21 @@ class Storage {
   [[nodiscard]] StorageCall<void> rename(std::string_view from, std::string_view to) noexcept;
   // A file, or an empty folder. Handles of a removed file can still be used.
   [[nodiscard]] StorageCall<void> remove(std::string_view path) noexcept;
-  [[nodiscard]] StorageCall<void> create_folder(std::string_view path) noexcept;
+  // The parent directory must exist.
+  [[nodiscard]] StorageCall<void> create_directory(std::string_view path) noexcept {
+    return create_folder(path);
+  }
   // Sorted by name.
   [[nodiscard]] StorageCall<std::vector<FolderEntry>> list(std::string_view path) noexcept;
-  // Completes when the names in this folder are durable: files created, renamed and removed before.
-  // Subfolders are not included.
+  // Completes when the names in this directory are durable: files created, renamed and removed
+  // before. Subdirectories are not included.
+  [[nodiscard]] StorageCall<void> sync_directory(std::string_view path) noexcept {
+    return sync_folder(path);
+  }
+
+  // The earlier name of `create_directory`.
+  [[nodiscard]] StorageCall<void> create_folder(std::string_view path) noexcept;
+  // The earlier name of `sync_directory`.
   [[nodiscard]] StorageCall<void> sync_folder(std::string_view path) noexcept;
 
   // For operations. `forget` follows `start` unless the job was completed before. If `start`
@@ -260,6 +276,7 @@ class Storage {
   StorageRequest request(StorageRequest::Kind kind, std::string_view path) noexcept;
 };
 
+// The state of a pending file operation.
 template <class T>
 class StorageOperation final : public BasicOperation<StorageOperation<T>, T>, public StorageJob {
  public:

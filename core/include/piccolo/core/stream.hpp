@@ -34,6 +34,7 @@ struct KeepAlive {
   std::uint32_t probes = 9;                      // unanswered probes before the stream fails
 };
 
+// The part of a `Stream` that depends on the environment.
 // Implemented by each environment. At most one read and one write are pending at a time; the
 // operations check this before they call `start_read` or `start_write`.
 class StreamBackend {
@@ -162,6 +163,7 @@ class Stream {
   StreamBackend* backend_ = nullptr;
 };
 
+// The state of a pending `read_some`.
 class ReadOperation final : public BasicOperation<ReadOperation, std::size_t> {
  public:
   explicit ReadOperation(const Stream::ReadSome& description) noexcept;
@@ -178,6 +180,7 @@ class ReadOperation final : public BasicOperation<ReadOperation, std::size_t> {
   std::span<std::byte> buffer_;
 };
 
+// The state of a pending `write_some`.
 class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> {
  public:
   explicit WriteOperation(const Stream::WriteSome& description) noexcept;
@@ -199,12 +202,14 @@ class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> 
   std::span<const std::byte> data_;
 };
 
+// The awaitable that `read_some` returns.
 struct Stream::ReadSome {
   using operation_type = ReadOperation;
   StreamBackend* backend;
   std::span<std::byte> buffer;
 };
 
+// The awaitable that `write_some` returns.
 struct Stream::WriteSome {
   using operation_type = WriteOperation;
   StreamBackend* backend;

@@ -30,6 +30,7 @@ namespace piccolo {
 template <class T>
 class Task;
 
+// The awaitable that returns the current fiber.
 // `Fiber* const fiber = co_await this_fiber();`. Used to implement deadlines, for example.
 struct ThisFiber {};
 inline ThisFiber this_fiber() noexcept { return {}; }
@@ -151,6 +152,7 @@ struct TaskPromise<void> : TaskPromiseBase {
 
 }  // namespace detail
 
+// A coroutine that starts when it is awaited, and returns a `T`.
 template <class T = void>
 class [[nodiscard("a task that is not awaited never runs")]] Task {
  public:
@@ -180,6 +182,7 @@ class [[nodiscard("a task that is not awaited never runs")]] Task {
   std::coroutine_handle<promise_type> frame_;
 };
 
+// What `co_await` makes of a task.
 // Runs the child in the parent's fiber. It owns the child's frame, so destroying the parent's frame
 // destroys the whole chain.
 template <class T>

@@ -13,12 +13,14 @@ namespace piccolo {
 
 using Duration = std::chrono::nanoseconds;
 
+// Identifies the monotonic clock in the type `TimePoint`.
 // Never goes back. Zero is the start of the world (simulated) or of the machine (real).
 struct MonotonicClockTag {
   using duration = Duration;
 };
 using TimePoint = std::chrono::time_point<MonotonicClockTag, Duration>;
 
+// Identifies the wall clock in the type `WallTime`.
 // Since 1970-01-01 UTC; may step and drift.
 struct WallClockTag {
   using duration = Duration;

@@ -51,6 +51,7 @@ Task<Outcome> await_with_grace(Clock& clock, Duration grace, Task<T> work) {
 
 }  // namespace detail
 
+// Lets some work, such as a last sync, go on for a while after its task is canceled.
 template <class Awaitable>
 [[nodiscard]] auto with_grace(Clock& clock, Duration grace, Awaitable work) {
   if constexpr (requires { typename detail::Awaited<Awaitable>; }) {

@@ -64,6 +64,7 @@ using TimedResult = std::conditional_t<CanFail<T>, T, Result<T>>;
 
 }  // namespace detail
 
+// Runs an operation or a task, and cancels it if it takes too long.
 // This is one template without a constraint, so that a program's own constrained overload wins.
 template <class Awaitable>
 Task<detail::TimedResult<detail::Awaited<Awaitable>>> with_timeout(Clock& clock, Duration after,

@@ -14,6 +14,7 @@ struct Yield {
   using operation_type = YieldOperation;
 };
 
+// The state of a pending `yield`.
 class YieldOperation final : public BasicOperation<YieldOperation, void> {
  public:
   explicit YieldOperation(Yield) noexcept {}

@@ -19,28 +19,31 @@
 
 namespace piccolo {
 
+// The threads, the data directory and the logging of a `RealWorld`.
 struct RealOptions {
   unsigned threads = 1;
   LogLevel log_level = LogLevel::info;
   bool handle_signals = true;    // SIGINT, SIGTERM and SIGHUP, while the world exists
   std::string name = "piccolo";  // in log lines; the other loops are name/1, name/2, ...
-  // Where the programs keep their files (`Env::storage`), for all loops; empty: nowhere. It is
-  // created if only its last part is missing, and no other process can use it meanwhile.
-  std::string folder;
+  std::string folder{};          // the earlier name of `directory`
   // Threads for `offload`, for all loops. They start with its first call. The destructor of the
   // world waits for the work that has begun.
   unsigned workers = 4;
+  // Where the programs of all loops keep their files (`Env::storage`). If it is empty, they have
+  // none. It is created if only its last part is missing, and is locked against other processes.
+  std::string directory{};
 };
 
 // Blocks the signals that a RealWorld handles, on the calling thread. Call it first in `main`, so
 // that no signal is lost before the world is created or after it is destroyed.
 void hold_signals() noexcept;
 
+// Runs nodes in production, on the operating system's sockets, files, clocks and threads.
 class RealWorld {
  public:
   using Program = std::function<Task<void>(Env&)>;
 
-  // Throws std::system_error when the folder cannot be used, with a message that says why.
+  // Throws std::system_error when the directory cannot be used, with a message that says why.
   explicit RealWorld(const RealOptions& options);
   ~RealWorld();
   RealWorld(const RealWorld&) = delete;

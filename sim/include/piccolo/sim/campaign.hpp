@@ -19,6 +19,7 @@ namespace piccolo::sim {
 
 struct Recording;  // in detail/recording.hpp
 
+// The seeds from `first` to `last`, both included.
 struct SeedRange {
   std::uint64_t first = 1;
   std::uint64_t last = 1;  // included
@@ -54,6 +55,7 @@ enum class CampaignEnd : std::uint8_t {
   hang [[deprecated("a run that hangs violates `hang`, and the campaign continues")]],
 };
 
+// How far a running campaign has come.
 struct CampaignProgress {
   std::uint64_t done = 0;
   std::uint64_t planned = 0;
@@ -62,6 +64,7 @@ struct CampaignProgress {
   std::optional<Duration> time_budget;
 };
 
+// The failures and statistics of a campaign.
 struct CampaignResult {
   // Seeds in which the simulator reached a limit of its own, such as `seed_patience` or its memory.
   // They have neither passed nor failed, and are not part of `totals`.
@@ -102,6 +105,7 @@ class DeprecatedIsolate {
   bool value_ = false;
 };
 
+// Which seeds a campaign runs, on how many workers, and when it stops.
 struct CampaignOptions {
   SeedRange seeds;
   Shard shard;

@@ -30,6 +30,7 @@
 
 namespace piccolo::sim {
 
+// The seeds that `sim::check` runs.
 // `100` is the seeds 1 to 100. `{5, 9}`, "5..9" and a `SeedRange` include both ends.
 class CheckSeeds {
  public:
@@ -51,6 +52,7 @@ class CheckSeeds {
   std::string text_;
 };
 
+// The verdict and the report of `sim::check`.
 // If a campaign has not passed and nothing but `<<` was called on its result, the last copy of the
 // result fails the running test. Outside of a test, it prints the report and ends the program.
 class [[nodiscard]] CheckResult {
@@ -72,6 +74,7 @@ class [[nodiscard]] CheckResult {
   std::shared_ptr<Outcome> outcome_;
 };
 
+// Runs a campaign inside a unit test.
 // `options` are those of the command `sim`, such as `{"--faults", "crash", "--keep-going"}`. Wrong
 // options and an empty range of seeds give a result that has failed. Environment variables select
 // no shard. Call it on the thread of the test, while no other thread holds a lock that nodes need.

@@ -31,6 +31,7 @@ namespace piccolo::sim {
 // Only valid for the history that returned it.
 enum class OperationId : std::size_t {};
 
+// One operation of a `History`, with its input, its result and its times.
 template <SequentialModel Model>
 struct RecordedOperation {
   std::string client;

@@ -25,6 +25,7 @@
 
 namespace piccolo::sim {
 
+// Limits the work of `check_linearizable`.
 struct CheckLimits {
   // Calls of the model's `step` per key, so the verdict on a key does not depend on other keys.
   // Each step takes at most one state and about 200 bytes of memory.
@@ -33,6 +34,7 @@ struct CheckLimits {
   std::size_t shown = 20;
 };
 
+// The verdict of `check_linearizable`, with the explanation of a failure.
 struct LinearizabilityResult {
   // Undecided: the steps of at least one key were used up, and no key is known to be wrong.
   Verdict verdict = Verdict::linearizable;
@@ -153,6 +155,7 @@ Explanation explain(const Model& model, const Operations<Model>& all, Verdict ve
 
 }  // namespace detail
 
+// Checks whether the operations of a history could have happened one at a time.
 template <SequentialModel Model>
 LinearizabilityResult check_linearizable(const History<Model>& history,
                                          const CheckLimits& limits = {}) {

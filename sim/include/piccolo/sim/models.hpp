@@ -70,10 +70,12 @@ bool only_observes(bool reads, const std::optional<Answer<Value>>& answer) {
 
 }  // namespace detail
 
+// The model of a register.
 // One value, which is `initial_value` until the first write.
 template <PrintableValue Value = std::int64_t>
 struct RegisterModel {
   enum class Kind : std::uint8_t { read, write, compare_and_swap };
+  // One operation of this model, with its arguments.
   struct Input {
     Kind kind = Kind::read;
     Value value{};     // to write
@@ -135,10 +137,12 @@ struct RegisterModel {
   static std::string describe_state(const State& state) { return value_text(state); }
 };
 
+// The model of a key:value map.
 // A register for each key, without a value until the first `put`. Each key is checked separately.
 template <PrintableValue Key = std::string, PrintableValue Value = std::int64_t>
 struct MapModel {
   enum class Kind : std::uint8_t { get, put, erase, compare_and_swap };
+  // One operation of this model, with its arguments.
   struct Input {
     Kind kind = Kind::get;
     Key at{};
@@ -210,10 +214,12 @@ struct MapModel {
   static std::string describe_state(const State& state) { return detail::optional_text(state); }
 };
 
+// The model of a queue.
 // First in, first out. `pop` returns nothing if the queue is empty. Each state is a copy of the
 // whole queue, so long queues are slow to check.
 template <PrintableValue Value = std::int64_t>
 struct QueueModel {
+  // One operation of this model, with its arguments.
   struct Input {
     std::optional<Value> value;  // to push; empty: pop
     bool operator==(const Input&) const = default;

@@ -14,6 +14,7 @@
 
 namespace piccolo::sim {
 
+// A number that changes a world, and that users can set on the command line.
 struct Parameter {
   enum class Kind : std::uint8_t { count, time };
 

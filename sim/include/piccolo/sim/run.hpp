@@ -27,6 +27,7 @@ namespace piccolo::sim {
 // sets `exit_code`. The callback may throw `UsageError` (usage.hpp).
 using AddCommand = std::function<void(CLI::App& app, int& exit_code)>;
 
+// Describes a simulator program to `sim::run`: its name, its worlds and its own commands.
 struct Application {
   std::string name = "piccolo";
   std::string about = "Tests distributed programs in a deterministic simulator.";
@@ -40,6 +41,7 @@ struct Application {
   std::string default_command = {};
 };
 
+// Turns a world into a command line with `sim`, `replay`, `shrink` and the other commands.
 // Returns the exit code; docs/reference/verdicts.md lists them. Prints results to standard
 // output, and errors and progress to standard error. Call it once, from `main`.
 int run(int argc, char** argv, const Application& program);

@@ -17,6 +17,7 @@
 
 namespace piccolo::sim {
 
+// The failure of a run: the check that failed, when, and why.
 struct Violation {
   std::string invariant;
   std::string detail;     // one or more lines: the state when it failed
@@ -40,12 +41,14 @@ std::string signature(const Violation& violation);
 // Whether two variants of a run fail because of the same bug. Their details may differ.
 bool is_same_failure(const Violation& one, const Violation& other) noexcept;
 
+// A counter with its name.
 struct NamedCount {
   std::string name;
   std::uint64_t value = 0;
   bool operator==(const NamedCount&) const = default;
 };
 
+// Something that at least one run of a campaign must have tested.
 // See `Simulation::require_in_some_run`.
 struct Requirement {
   // Faults can keep the last two from being met, so a run without faults has the last word.
@@ -138,6 +141,7 @@ struct Depth {
 
 // Statistics of one or more runs. Names are in the order in which they first appeared.
 struct RunTotals {
+  // How often one check was evaluated.
   // See `Simulation::evaluated`.
   struct Check {
     std::string name;
@@ -154,6 +158,7 @@ struct RunTotals {
     std::string example;     // from that seed, after the name of the node
     bool operator==(const ErrorLine&) const = default;
   };
+  // A fact by which runs can be compared.
   // See `Simulation::observe`.
   struct Observation {
     std::string name;
@@ -219,6 +224,7 @@ struct RunTotals {
   std::vector<RunWarning> relevant_warnings() const;
 };
 
+// The result of one run: its failure, if it has one, and its statistics.
 struct RunResult {
   std::uint64_t seed = 0;
   std::uint64_t trace_hash = 0;

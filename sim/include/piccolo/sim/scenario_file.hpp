@@ -17,6 +17,7 @@
 
 namespace piccolo::sim {
 
+// A scenario that has been read from a file.
 struct LoadedScenario {
   const WorldDescription* world = nullptr;  // an element of `worlds`
   Scenario scenario;

@@ -12,9 +12,9 @@
 //   }
 //
 // Phases of a run: all nodes and clients start. Faults affect the nodes for the scenario's
-// duration. Then all hosts recover, or only a core of them, and the `eventually` conditions must be
-// met. Finally all programs are asked to stop, and nothing may be left over. Clients that are
-// existing programs stop before the nodes.
+// duration. Then all hosts recover, or only a healthy subset, and the `eventually` conditions must
+// be met. Finally all programs are asked to stop, and nothing may be left over. Clients that are
+// unchanged programs stop before the nodes.
 //
 // An exception from a function that the world passes to this class fails the run, as `exception`.
 //
@@ -47,6 +47,7 @@ using State = std::function<std::string()>;
 struct ClientOperation;  // in client_operation.hpp
 struct Scenario;         // in scenario.hpp
 
+// Builds one run of a world: you add its hosts, nodes, clients and invariants.
 class Simulation {
  public:
   Simulation(const Simulation&) = delete;
@@ -165,7 +166,7 @@ class Simulation {
   void eventually(std::string name, Duration within, Condition comes_true, State state = nullptr);
   // The `eventually` condition "all peers meet again": each of these nodes has joined a `PeerSet`
   // or `rpc::PeerSet` of each other one. Without a list, it is about all nodes added so far. If
-  // only a core recovers, the others are left out.
+  // only a healthy subset recovers, the others are left out.
   void peers_meet_again(Duration within, std::vector<ProcessId> nodes = {});
   // Should be true in at least one run of a campaign; otherwise the campaign prints a warning.
   // Programs can also report it with `Probes::reached`; `happens` may then be null.
@@ -200,29 +201,24 @@ class Simulation {
   // For observers: adds to how often a check was evaluated, which summaries list. `during_faults`
   // of these `times` were about the fault phase. The invariants above are counted automatically.
   void evaluated(std::string_view check, std::uint64_t times, std::uint64_t during_faults);
-  // This `eventually` or `at_end` check is not counted automatically, because it calls `evaluated`.
-  void counts_itself(std::string invariant);
   // For observers: a check depends on when this process acts. If it is a client, a pause of
   // `any-client` does not hit it from now on, so themes do not pause it.
   void depends_on_timing(ProcessId process) noexcept;
-  void ceases_to_depend_on_timing(ProcessId process) noexcept;
   // For observers: reports a mistake of the user. The run ends, and a campaign stops with exit code
   // 2. The first line of `why` has the place, the cause and the fix.
   void reject(std::string why);
 
   // Reports put all failures of this invariant into one group, whatever their details say.
   void group_by_name(std::string invariant);
-  // `Scenario::known` also matches a failure that contains `text` with `alias` in its place.
-  void known_alias(std::string text, std::string alias);
 
   // ---- recovery ----
 
   // Declares that any group of at least `hosts_min` hosts of the nodes must make progress without
-  // the others. In half of the runs, only such a core recovers after the fault phase, and the other
-  // hosts stay faulty.
-  void core_of(std::size_t hosts_min);
-  // Whether the host recovered. True for all hosts unless only a core did.
-  bool in_core(HostId host) const noexcept;
+  // the others. In half of the runs, only such a healthy subset recovers after the fault phase, and
+  // the other hosts stay faulty.
+  void healthy_subset(std::size_t hosts_min) { core_of(hosts_min); }
+  // Whether the host recovered. True for all hosts unless only a healthy subset did.
+  bool is_healthy(HostId host) const noexcept { return in_core(host); }
   bool healed() const noexcept;  // whether the fault phase is over
   // `action` is called when the fault phase ends.
   void at_heal(std::function<void()> action);
@@ -230,17 +226,18 @@ class Simulation {
   Duration paused(ProcessId process, TimePoint since) const;
 
   // Each program must end within this time after it is asked to stop, or `clean_stop` fails.
-  // Without this call the time is one second, except that an existing program (`posix::executable`)
-  // gets ten seconds and is then killed, which is no failure. `Scenario::stop_timeout` replaces the
-  // times. Orderly closes and the default grace of a server do not count, up to two minutes.
-  void set_stop_patience(Duration patience) noexcept;
-  // The time after which this existing program is killed. It replaces `Scenario::stop_timeout`.
+  // Without this call the time is one second, except that an unchanged program
+  // (`posix::executable`) gets ten seconds and is then killed, which is no failure.
+  // `Scenario::stop_timeout` replaces the times. Orderly closes and the default grace of a server
+  // do not count, up to two minutes.
+  void set_stop_timeout(Duration timeout) noexcept { set_stop_patience(timeout); }
+  // The time after which this unchanged program is killed. It replaces `Scenario::stop_timeout`.
   void set_stop_timeout(ProcessId process, Duration timeout);
   // The workers of each process for `offload`, by default four as in `RealOptions`, and the longest
   // time that a job takes. Most seeds choose much shorter times. Without this call, jobs get
   // shorter as the queue grows, so that even a burst ends within 200 ms.
   void set_workers(unsigned workers, Duration longest_job = WorldOptions().longest_job);
-  // Asks an existing program to stop, and kills it after its timeout. Its exit code is ignored.
+  // Asks an unchanged program to stop, and kills it after its timeout. Its exit code is ignored.
   void stop(ProcessId process);
 
   // ---- output ----
@@ -278,7 +275,21 @@ class Simulation {
   // creating a line.
   bool is_logging() const noexcept;
 
-  piccolo::detail::RunFacts& facts() noexcept;  // for Piccolo's own components
+  // ---- earlier names ----
+
+  void core_of(std::size_t hosts_min);                 // the earlier name of `healthy_subset`
+  bool in_core(HostId host) const noexcept;            // the earlier name of `is_healthy`
+  void set_stop_patience(Duration patience) noexcept;  // the earlier name of `set_stop_timeout`
+
+  // ---- for Piccolo's own components ----
+  // These are kept for compatibility. Add new ones to `RunFacts`, not to this class.
+
+  piccolo::detail::RunFacts& facts() noexcept;
+  // This `eventually` or `at_end` check is not counted automatically, because it calls `evaluated`.
+  void counts_itself(std::string invariant);
+  void ceases_to_depend_on_timing(ProcessId process) noexcept;  // undoes `depends_on_timing`
+  // `Scenario::known` also matches a failure that contains `text` with `alias` in its place.
+  void known_alias(std::string text, std::string alias);
 
   class Impl;
   explicit Simulation(Impl& impl) noexcept : impl_(impl) {}  // for `run_world` only

@@ -15,7 +15,9 @@
 
 namespace piccolo::sim {
 
+// A transaction that appends to lists and reads them, for `find_anomaly`.
 struct ListTransaction {
+  // One append or read of a transaction.
   struct Step {
     enum class Kind : std::uint8_t { append, read };
     Kind kind = Kind::read;
@@ -39,6 +41,7 @@ struct ListTransaction {
   std::uint64_t ended = 0;
 };
 
+// A violation of an isolation level, with the transactions that show it.
 // B depends on A if B appended after A (ww), if B read A's append (wr), or if A's read missed B's
 // append (rw). Each level forbids these anomalies, and those of the levels above it in the table:
 //

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/config/config_error.hpp"
 #include "piccolo/core/discovery_config.hpp"
 #include "piccolo/core/endpoint.hpp"
 #include "piccolo/core/time.hpp"
@@ -105,12 +106,6 @@ struct NodeConfig {
   // Keys of [discovery] and [timing], whose structs cannot grow, because programs decompose them.
   std::vector<HostPort> groups;
   Duration lookup_interval = std::chrono::seconds(10);
-};
-
-// One line: "config.toml:3:9: unknown key `bindhost`; did you mean `bind_host`?"
-class ConfigError : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
 };
 
 // Parses TOML. Every key is optional. Unknown keys, wrong types and values out of range are errors;

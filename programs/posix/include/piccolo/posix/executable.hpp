@@ -28,6 +28,7 @@ namespace piccolo::posix {
 // `Observer::program_wrote`. It is not on the disk, so faults do not affect it.
 inline constexpr std::string_view assertions_path = "/dev/assertions";
 
+// Describes an unchanged Linux program that runs in a simulated world.
 struct Executable {
   std::string path;  // of an ELF file, or of a script that begins with `#!`
   std::vector<std::string> arguments;
@@ -80,6 +81,7 @@ struct Executable {
 
   // Gives a host its own root directory, users and owners, as a container has. It is no isolation.
   struct Container {
+    // A volume or a bind mount of a container.
     struct Mount {
       enum class Kind : std::uint8_t {
         // A directory of the host's disk, which begins with the files that `root` has there.
@@ -144,8 +146,10 @@ struct Executable {
   };
   std::optional<ResultFile> result_file = {};
 
+  // The files in which the program reports its results.
   // The same for any number of files. If it is set, `result_file` is ignored.
   struct ResultFiles {
+    // One result file that the program has written.
     struct Found {
       std::string pattern;
       std::string path;  // equal to `pattern` if that has no wildcard, or matches nothing

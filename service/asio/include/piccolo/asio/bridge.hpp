@@ -80,6 +80,7 @@ Task<void> serve_sessions(Env& env, Where where, Session session, Options option
 
 }  // namespace detail
 
+// Listens on a port, and runs an Asio coroutine for each connection.
 // `serve_connections` for a coroutine of Asio. `where` is an `Endpoint` or a `Listener`. If the
 // session of a connection throws a `system_error`, that is logged. It needs a timeout for silent
 // peers, such as `Socket::expires_after`. For TLS or another grace, see serve_options.hpp.

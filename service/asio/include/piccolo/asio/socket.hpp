@@ -13,6 +13,7 @@
 
 namespace piccolo::bridge {
 
+// A `Stream` as an Asio socket, for libraries such as Beast.
 // For any `Stream`, such as one of `serve_connections`. It is an AsyncReadStream and an
 // AsyncWriteStream, and has no blocking operations. Errors are those of Asio.
 class Socket {
@@ -124,6 +125,7 @@ class Socket {
   std::shared_ptr<detail::TimedSocket> state_;  // null after a move
 };
 
+// A `Listener` as an Asio acceptor.
 // For code with an accept loop of its own. `bridge::serve` needs none.
 class Acceptor {
  public:

@@ -262,6 +262,7 @@ bool get(CborReader& in, T& value, unsigned depth) {
 
 }  // namespace detail
 
+// Turns a message into bytes and back.
 // Specialise it for messages with another encoding, such as Protocol Buffers.
 template <class Message>
 struct Codec {

@@ -2,7 +2,7 @@
 
 // The calls, errors and latencies of a server or a peer since its construction, by the name of the
 // request: docs/guide/servers.md. `labels` tell two servers of one page apart. A peer adds its
-// address as `peer`, and counts each try of `insist`.
+// address as `peer`, and counts each try of `call_with_retries`.
 
 #include "piccolo/core/metrics.hpp"
 #include "piccolo/rpc/peer.hpp"

@@ -19,6 +19,7 @@ namespace piccolo::rpc {
 // is.
 using Wrap = std::function<Task<Result<Stream>>(Stream)>;
 
+// The limits and timeouts of an RPC client or server.
 // The two sides may have different ones. Constructors throw std::invalid_argument for a value
 // outside of its range.
 struct Options {

@@ -3,9 +3,9 @@
 // The calling side. A peer keeps one connection to a server, and many calls share it. While that
 // server drains, new calls go to the next one at its address.
 //
-//   rpc::Peer peer(env, HostPort("n1", 7000));
-//   scope.spawn(peer.run());
-//   const Result<Put::Reply> reply = co_await peer.call(put, 2s);
+//   rpc::Client client(env, HostPort("n1", 7000));
+//   scope.spawn(client.run());
+//   const Result<Put::Reply> reply = co_await client.call(put, 2s);
 
 #include <memory>
 #include <string>
@@ -20,7 +20,8 @@
 
 namespace piccolo::rpc {
 
-// Must outlive `run` and its calls.
+// Makes RPC calls to one server; outside a peer set, new code calls it `rpc::Client`.
+// It must outlive `run` and its calls.
 class Peer {
  public:
   Peer(Env& env, HostPort address, Wrap wrap = nullptr, const Options& options = {});
@@ -49,8 +50,13 @@ class Peer {
   // `connection_reset`, `overloaded` and `shutting_down`. `timeout` is for each try. After a
   // failure, an earlier try may have been executed.
   template <class Request>
-  [[nodiscard]] auto insist(const Request& request, Duration timeout) {
+  [[nodiscard]] auto call_with_retries(const Request& request, Duration timeout) {
     return start(request, timeout, true);
+  }
+  // The earlier name of `call_with_retries`.
+  template <class Request>
+  [[nodiscard]] auto insist(const Request& request, Duration timeout) {
+    return call_with_retries(request, timeout);
   }
 
   class Impl;

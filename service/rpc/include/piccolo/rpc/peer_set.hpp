@@ -20,6 +20,7 @@
 
 namespace piccolo::rpc {
 
+// Keeps an RPC connection to each other node of a cluster.
 class PeerSet final : public BasicPeerSet {
  public:
   using Each = std::function<Task<void>(const HostPort& address, Peer& peer)>;

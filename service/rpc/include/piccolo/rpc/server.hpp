@@ -24,6 +24,7 @@
 
 namespace piccolo::rpc {
 
+// Tells an RPC handler who has called it.
 // Valid until the handler has ended.
 struct Caller {
   Endpoint address;
@@ -111,7 +112,8 @@ Task<Result<std::string>> answer(Handler* handler, Incoming* incoming) {
 
 }  // namespace detail
 
-// Must outlive `run`.
+// Serves typed RPC calls and streams, and runs a handler for each request.
+// It must outlive `run`.
 class Server {
  public:
   explicit Server(Env& env, Wrap wrap = nullptr, const Options& options = {});

@@ -39,6 +39,7 @@ enum class StreamError : std::uint8_t {
 
 std::error_code make_error_code(StreamError error) noexcept;
 
+// The client's end of an RPC stream.
 // Its peer must outlive it. Destroying it before its end cancels the handler, and drops unsent
 // messages.
 template <class Request>
@@ -73,6 +74,7 @@ class ClientStream {
   std::unique_ptr<detail::MessagePipe> pipe_;
 };
 
+// The handler's end of an RPC stream.
 // A handler takes `const Request&` and `ServerStream<Request>&`, which are valid until it has
 // ended, and returns `Task<void>` or `Task<Result<void>>`. The stream is complete if it succeeds
 // without having been canceled. It is canceled like that of a call, and also when the server begins

@@ -13,6 +13,7 @@
 
 namespace piccolo::tls {
 
+// Describes a certificate to issue in a simulation, such as one for a client or one that expires.
 struct SimulatedCertificate {
   std::vector<std::string> names = {};
   // As one of `piccolo certs --client`: it has only the first name, is no member, and cannot serve.

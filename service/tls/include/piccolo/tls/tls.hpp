@@ -63,12 +63,14 @@ enum class Clients : std::uint8_t {
   members,    // only those with one of `piccolo certs HOST`, and not of `piccolo certs --client`
 };
 
-// Must outlive its tasks and its streams. A handshake has no timeout of its own.
+// Encrypts and authenticates streams with TLS, as a client or as a server.
+// It must outlive its tasks and its streams. A handshake has no timeout of its own.
 class Tls {
  public:
   using Wrap = std::function<Task<Result<Stream>>(Stream)>;
   enum class Version : std::uint8_t { v1_2, v1_3 };
 
+  // The handshake settings of a `Tls`.
   struct Options {
     Version min_version = Version::v1_2;
     Version max_version = Version::v1_3;

@@ -1,0 +1,23 @@
+#pragma once
+
+// Everything that you need to test nodes in the simulator, and all of <piccolo/piccolo.hpp>. Link
+// piccolo::sim.
+//
+// * Worlds and their invariants: `sim::Simulation` and `sim::WorldDescription`.
+// * Running them: `sim::run` for a command line, `sim::check` in a test, `sim::run_world` for one
+//   seed, and `sim::test_repro` for a repro file.
+// * Histories: `sim::History`, `sim::check_linearizable` and the models for it.
+//
+// This is a main header, so it may gain names in later releases.
+
+#include "piccolo/piccolo.hpp"
+#include "piccolo/sim/check.hpp"
+#include "piccolo/sim/history.hpp"
+#include "piccolo/sim/linearizability.hpp"
+#include "piccolo/sim/models.hpp"
+#include "piccolo/sim/repro_test.hpp"
+#include "piccolo/sim/run.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "piccolo/sim/scenario_file.hpp"
+#include "piccolo/sim/simulation.hpp"
+#include "piccolo/sim/transactions.hpp"
