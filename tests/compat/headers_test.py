@@ -13,6 +13,8 @@ from header_list import installed_headers, listed_headers  # noqa: E402
 
 LISTED = listed_headers(ROOT)
 SUPPORTED = {each.path for each in LISTED if each.tier == "supported"}
+# Few programs need these, and they would slow down the compilation of all others.
+OUTSIDE_MAIN_HEADERS = {"piccolo/sim/run_world.hpp", "piccolo/sim/scenario_file.hpp"}
 
 
 def includes(text):
@@ -37,7 +39,7 @@ class HeadersTest(unittest.TestCase):
         self.assertGreater(len(blocks), 20)
         for path, text in files + blocks:
             self.assertLessEqual(len(includes(text)), 4, path)
-            for header in includes(text):
+            for header in set(includes(text)) - OUTSIDE_MAIN_HEADERS:
                 self.assertIn(header, SUPPORTED, path)
                 self.assertNotRegex(header, r"^piccolo/(core|rpc|tls|asio|sim)/\w+\.hpp", f"{path}: use a main header")
 

@@ -44,8 +44,8 @@ class Families(AttemptsTest):
         self.expect(0, ["replay", "35"], "fault: pause tests for 4s")
 
     def test_mistakes_are_named(self):
-        for faults, text in (("kill", "did you mean `kills`"), ("crash,-power", "needs `all` or other families"),
-                             ("network,-kills,crash", "`-kills` excludes `crash`"), ("power,-kills", "leave no fault")):
+        for faults, text in (("killz", "did you mean `kill"), ("crash,-power", "needs `all` or other families"),
+                             ("network,-kills,crash", "`-kills` excludes `kill`"), ("power,-kills", "leave no fault")):
             self.expect(2, seeds(1, faults), text)
 
 

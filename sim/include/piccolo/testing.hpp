@@ -4,9 +4,11 @@
 // piccolo::sim.
 //
 // * Worlds and their invariants: `sim::Simulation` and `sim::WorldDescription`.
-// * Running them: `sim::run` for a command line, `sim::check` in a test, `sim::run_world` for one
-//   seed, and `sim::test_repro` for a repro file.
+// * Running them: `sim::run` for a command line, and `sim::check` in a test.
 // * Histories: `sim::History`, `sim::check_linearizable` and the models for it.
+//
+// To drive single seeds from your own code, also include <piccolo/sim/run_world.hpp>. Few programs
+// need it, and it is slow to compile.
 //
 // This is a main header, so it may gain names in later releases.
 
@@ -15,9 +17,6 @@
 #include "piccolo/sim/history.hpp"
 #include "piccolo/sim/linearizability.hpp"
 #include "piccolo/sim/models.hpp"
-#include "piccolo/sim/repro_test.hpp"
 #include "piccolo/sim/run.hpp"
-#include "piccolo/sim/run_world.hpp"
-#include "piccolo/sim/scenario_file.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/transactions.hpp"
