@@ -7,12 +7,19 @@ namespace detail {
 namespace {
 
 constinit thread_local const ThreadRole* innermost_role = nullptr;
+constinit thread_local bool is_simulating = false;
 
 }  // namespace
 
-ThreadRole::ThreadRole(Executor& executor, Kind kind) noexcept
+ThreadRole::Simulating::Simulating() noexcept
+    : was_simulating_(std::exchange(is_simulating, true)) {}
+
+ThreadRole::Simulating::~Simulating() { is_simulating = was_simulating_; }
+
+ThreadRole::ThreadRole(Executor& executor, Kind kind, PausedWork* paused) noexcept
     : executor_(executor),
       kind_(kind),
+      paused_(paused),
       had_thread_(executor.has_thread_.exchange(true)),
       outer_(std::exchange(innermost_role, this)) {}
 
@@ -21,8 +28,12 @@ ThreadRole::~ThreadRole() {
   executor_.has_thread_ = had_thread_;
 }
 
-ThreadRole::Kind ThreadRole::current() noexcept {
-  return innermost_role != nullptr ? innermost_role->kind_ : Kind::none;
+PausedWork* ThreadRole::paused_work() noexcept {
+  return innermost_role != nullptr ? innermost_role->paused_ : nullptr;
+}
+
+bool ThreadRole::runs_tasks() noexcept {
+  return innermost_role != nullptr ? innermost_role->kind_ == Kind::loop : is_simulating;
 }
 
 bool ThreadRole::is_loop_of(const Executor& executor) noexcept {

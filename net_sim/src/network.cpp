@@ -126,7 +126,11 @@ Result<Listener> SimNetwork::bind_stream(const Endpoint& local, const BindSettin
   return Listener(*listener);
 }
 
-Result<std::vector<Address>> SimNetwork::local_addresses() { return holder_.host.addresses(); }
+Result<std::vector<Address>> SimNetwork::local_addresses() {
+  if (!world_.options.lists_local_addresses)
+    return failure(std::errc::address_family_not_supported);
+  return holder_.host.addresses();
+}
 
 Result<Endpoint> SimNetwork::local_for(Endpoint local, const Endpoint& remote,
                                        std::uint64_t random) const {

@@ -31,15 +31,17 @@ struct NameAnswer {
 // The name server is reachable if there is at least one other host that can be reached in both
 // directions. Returns one of the cut links if there is none, else null.
 Link* cut_off_by(WorldImpl& world, HostId host) {
-  Link* cut = nullptr;
-  for (HostId other = 0; other < world.hosts.size(); ++other) {
-    if (other == host) continue;
-    Link& there = world.link(host, other);
-    Link& back = world.link(other, host);
-    if (!there.model.is_cut() && !back.model.is_cut()) return nullptr;
-    cut = there.model.is_cut() ? &there : &back;
+  const auto count = static_cast<HostId>(world.hosts.size());
+  const auto reaches = [&world, host](HostId other) {
+    return !world.is_cut(host, other) && !world.is_cut(other, host);
+  };
+  // The search begins with the next host, which most faults leave on the same side.
+  for (HostId step = 1; step < count; ++step) {
+    if (reaches((host + step) % count)) return nullptr;
   }
-  return cut;
+  if (count == 1) return nullptr;
+  const HostId last = host == count - 1 ? count - 2 : count - 1;
+  return world.is_cut(host, last) ? &world.link(host, last) : &world.link(last, host);
 }
 
 // IPv4 first, and in each family the dead addresses of a host before its own.
@@ -62,20 +64,54 @@ std::vector<Endpoint> records_of(WorldImpl& world, std::span<const HostId> hosts
   return records;
 }
 
-Result<std::vector<Endpoint>> records_of_shared(WorldImpl& world, HostId asking,
-                                                std::string_view name, std::uint16_t port) {
-  const auto known = world.shared_names.find(name);
-  if (known == world.shared_names.end()) return failure(Errc::host_not_found);
-  std::vector<HostId> hosts = known->second;
-  for (const HostId each : hosts) world.connects[link_id(asking, each)].has_looked_up = true;
-  const auto first = world.random.stream("shared name", ++world.shared_lookups).below(hosts.size());
-  std::ranges::rotate(hosts, hosts.begin() + static_cast<std::ptrdiff_t>(first));
-  return records_of(world, hosts, port);
+// Applies a fault to the right answer. Returns nothing if no answer will come.
+std::optional<NameAnswer> with_trouble(NameAnswer answer, const NameTrouble& trouble) {
+  using What = NameTrouble::What;
+  if (trouble.what == What::unanswered) return std::nullopt;
+  if (trouble.what == What::unknown) answer.endpoints = failure(Errc::host_not_found);
+  if (trouble.what == What::late)
+    answer.after = saturating_add(TimePoint(answer.after), trouble.late).time_since_epoch();
+  if (answer.endpoints && (trouble.what == What::no_ipv4 || trouble.what == What::no_ipv6)) {
+    std::erase_if(*answer.endpoints,
+                  [lacks_v4 = trouble.what == What::no_ipv4](const Endpoint& each) {
+                    return each.address.is_v4() == lacks_v4;
+                  });
+    if (answer.endpoints->empty()) answer.endpoints = failure(Errc::resolve_again);
+  }
+  return answer;
+}
+
+std::optional<NameAnswer> answer_for_group(WorldImpl& world, HostId asking,
+                                           std::span<const HostId> members, std::uint16_t port) {
+  std::vector<HostId> hosts;
+  std::vector<const NameTrouble*> troubles;
+  for (const HostId each : members) {
+    const NameTrouble* const trouble = world.hosts[each].name_trouble.get();
+    const bool is_hit = trouble != nullptr && trouble->is_of_groups;
+    if (is_hit) {
+      world.took_effect(FaultKind::names, {each});
+      troubles.push_back(trouble);
+    }
+    if (!is_hit || trouble->what != NameTrouble::What::left_groups) hosts.push_back(each);
+  }
+  std::optional answer = NameAnswer{failure(Errc::host_not_found), world.options.resolve_latency};
+  if (!hosts.empty()) {
+    for (const HostId each : hosts) world.connects[link_id(asking, each)].has_looked_up = true;
+    const auto first =
+        world.random.stream("shared name", ++world.shared_lookups).below(hosts.size());
+    std::ranges::rotate(hosts, hosts.begin() + static_cast<std::ptrdiff_t>(first));
+    answer->endpoints = records_of(world, hosts, port);
+  }
+  for (const NameTrouble* const trouble : troubles) {
+    if (answer) answer = with_trouble(*std::move(answer), *trouble);
+  }
+  return answer;
 }
 
 // What the name server answers if it is asked now. Empty if no answer will come.
 std::optional<NameAnswer> ask_name_server(WorldImpl& world, HostId asking, std::string_view name,
                                           std::uint16_t port) {
+  using What = NameTrouble::What;
   if (Link* const cut = cut_off_by(world, asking)) {
     cut->count_cut(0);
     return std::nullopt;
@@ -83,24 +119,24 @@ std::optional<NameAnswer> ask_name_server(WorldImpl& world, HostId asking, std::
   NameAnswer answer{failure(Errc::host_not_found), world.options.resolve_latency};
   const auto known = world.host_by_name.find(name);
   if (known == world.host_by_name.end()) {
-    answer.endpoints = records_of_shared(world, asking, name, port);
-    return answer;
+    const auto shared = world.shared_names.find(name);
+    if (shared == world.shared_names.end()) return answer;
+    return answer_for_group(world, asking, shared->second, port);
   }
   HostId meant = known->second;
-  if (const auto trouble = world.hosts[meant].name_trouble) {
+  const NameTrouble* trouble = world.hosts[meant].name_trouble.get();
+  if (trouble != nullptr && trouble->is_of_groups) trouble = nullptr;
+  if (trouble != nullptr) {
     world.took_effect(FaultKind::names, {meant});
-    if (trouble->what == NameTrouble::What::unanswered) return std::nullopt;
-    if (trouble->what == NameTrouble::What::unknown) return answer;
-    if (trouble->what == NameTrouble::What::late) {
-      answer.after = saturating_add(TimePoint(answer.after), trouble->late).time_since_epoch();
-    }
-    if (trouble->what == NameTrouble::What::moved) meant = trouble->moved_to;
+    if (trouble->what == What::unanswered || trouble->what == What::unknown)
+      return with_trouble(std::move(answer), *trouble);
+    if (trouble->what == What::moved) meant = trouble->moved_to;
   }
   world.connects[link_id(asking, meant)].has_looked_up = true;
   answer.endpoints = world.hosts[meant].dead_networks.empty()
                          ? world.hosts[meant].endpoints(port)
                          : records_of(world, {&meant, 1}, port);
-  return answer;
+  return trouble != nullptr ? with_trouble(std::move(answer), *trouble) : std::move(answer);
 }
 
 // A lookup in progress. The timer fires when the answer arrives, or when it is time to ask again.
@@ -124,7 +160,8 @@ class Lookup final : public Timer {
       answer_ = failure(Errc::resolve_again);
     }
     const std::string& name = operation_.host();
-    if (!answer_ && answer_.error() == Errc::host_not_found && !world_.host_by_name.contains(name))
+    if (!answer_ && answer_.error() == Errc::host_not_found &&
+        !world_.host_by_name.contains(name) && !world_.shared_names.contains(name))
       world_.observe([&](Observer& observer) { observer.name_unknown(holder_.process.id, name); });
     operation_.backend = nullptr;
     operation_.finish(std::move(answer_));

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "piccolo/core/detail/paused_work.hpp"
 #include "piccolo/core/detail/thread_role.hpp"
 #include "piccolo/core/task.hpp"
 
@@ -47,10 +48,12 @@ Task<void> SimWorkers::work(std::shared_ptr<Entry> entry) {
   for (Duration wait = draw_time(); entry; entry = queue_.next()) {
     detail::Job& job = *entry->job;
     co_await clock_.sleep_for(std::exchange(wait, Duration(1)));
+    detail::PausedWork paused;
     {
-      const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::inline_worker);
+      const detail::ThreadRole role(executor_, detail::ThreadRole::Kind::inline_worker, &paused);
       job.run();
     }
+    if (!paused.empty()) co_await paused.finish(*this);
     co_await clock_.sleep_for(std::min(draw_time(), time_limit_of(job)));
     job.finished.notify();
   }

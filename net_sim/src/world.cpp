@@ -84,6 +84,21 @@ void World::add_name(std::string name, std::vector<HostId> hosts) {
   impl_->shared_names[std::move(name)] = std::move(hosts);
 }
 
+void World::set_hosts_of_name(std::string_view name, std::vector<HostId> hosts) {
+  const auto known = impl_->shared_names.find(name);
+  PICCOLO_ASSERT(known != impl_->shared_names.end(), "create the name with `add_name` first");
+  for (const HostId host : hosts) impl_->host(host);  // must exist
+  known->second = std::move(hosts);
+}
+
+bool World::has_shared_names() const noexcept { return !impl_->shared_names.empty(); }
+
+std::optional<HostId> World::host_at(const Address& address) const {
+  const HostId id = impl_->host_of(address, nowhere);
+  if (id == nowhere || host_address(id, address.family()) != address) return std::nullopt;
+  return id;
+}
+
 const std::string& World::host_name(HostId host) const { return impl_->host(host).name; }
 
 Address World::host_address(HostId host, Address::Family family) const {
@@ -130,6 +145,7 @@ ProcessId World::add_process(HostId host, std::string name, Program program) {
   process.host = host;
   process.name = std::move(name);
   process.program = std::move(program);
+  impl_->host(host).processes.emplace_back(process);
   return process.id;
 }
 
@@ -364,9 +380,7 @@ std::string World::task_tree() const { return impl_->tasks(); }
 std::string World::tell_host(HostId id) const {
   const Host& host = impl_->host(id);
   std::string text = tell_machine(host);
-  for (const Process& process : impl_->processes) {
-    if (process.host == id) text += tell_process(*this, process);
-  }
+  for (const Process& process : host.processes) text += tell_process(*this, process);
   for (const TcpEnd* const end : host.ends) text += fmt::format("  stream {}\n", end->tell());
   return text;
 }

@@ -9,6 +9,7 @@
 
 #include "piccolo/core/assert.hpp"
 #include "piccolo/core/detail/node_clock.hpp"
+#include "piccolo/core/detail/thread_role.hpp"
 #include "piccolo/core/function_name.hpp"
 #include "piccolo/net_sim/rule_failed.hpp"
 #include "process_instance.hpp"
@@ -171,6 +172,7 @@ void WorldImpl::at(TimePoint when, std::function<void()> action) {
 }
 
 bool WorldImpl::run_until(TimePoint until, bool to_the_end) {
+  const detail::ThreadRole::Simulating simulating;
   interrupted = false;
   drain();
   while (!failure && !interrupted) {
@@ -270,8 +272,8 @@ void WorldImpl::switch_off(Host& host, FaultKind why) {
   host.review_faults();
   record(EventKind::host_down, host.id);
   while (!host.ends.empty()) host.ends.back().lose_power();
-  for (Process& process : processes) {
-    if (process.host != host.id || !process.alive) continue;
+  for (Process& process : host.processes) {
+    if (!process.alive) continue;
     for (SimListener* const listener : process.alive->listeners) listener->close(true);
     for (SimDatagram* const socket : process.alive->datagram_sockets) socket->close();
     end(process, true);
@@ -282,8 +284,8 @@ void WorldImpl::switch_off(Host& host, FaultKind why) {
 
 void WorldImpl::boot(Host& host) {
   power_on(host);
-  for (Process& process : processes) {
-    if (process.host == host.id && process.autostarts) start(process);
+  for (Process& process : host.processes) {
+    if (process.autostarts) start(process);
   }
 }
 
@@ -344,13 +346,8 @@ void WorldImpl::reseed(std::uint64_t with) {
   seed = with;
   random = Random(with);
   salt = random.stream("salt").next();
-  for (HostId from = 0; from < hosts.size(); ++from) {
-    for (HostId to = 0; to < hosts.size(); ++to) {
-      const auto known = links.find(link_id(from, to));
-      if (known == links.end()) continue;
-      known->second->reseed(random.stream("link", known->first).next());
-    }
-  }
+  for (Link* const link : all_links)
+    link->reseed(random.stream("link", link_id(link->from, link->to)).next());
   for (Connection* const connection : connections) {
     connection->client.reseed();
     connection->server.reseed();
@@ -370,17 +367,6 @@ void WorldImpl::fault_begins(FaultKind kind, std::uint64_t subject, std::int64_t
 void WorldImpl::fault_ends(FaultKind kind, std::uint64_t subject, std::int64_t amount) noexcept {
   record(EventKind::fault, subject, 2 * static_cast<std::uint64_t>(kind),
          static_cast<std::uint64_t>(amount));
-}
-
-Link& WorldImpl::link(HostId from, HostId to) {
-  const std::uint64_t key = link_id(from, to);
-  std::unique_ptr<Link>& link = links[key];
-  if (!link) {
-    PICCOLO_ASSERT(from < hosts.size() && to < hosts.size(), "no such host in this world");
-    link = std::make_unique<Link>(*this, from, to, from == to ? options.loopback : options.link,
-                                  random.stream("link", key).next());
-  }
-  return *link;
 }
 
 HostId WorldImpl::host_of(const Address& address, HostId seen_from) const {

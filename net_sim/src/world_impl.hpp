@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -30,6 +31,7 @@
 #include "piccolo/net_sim/world.hpp"
 #include "slot_list.hpp"
 #include "tcp/tcp_end.hpp"
+#include "wide_fault.hpp"
 
 namespace piccolo {
 
@@ -57,11 +59,14 @@ struct Recreation {
 };
 
 // A simulated machine, with the tables of its kernel.
+struct Process;
+
 struct Host {
   HostId id = 0;
   std::string name;
   Address v4;
   Address v6;
+  std::vector<std::reference_wrapper<Process>> processes;
   bool up = true;
   bool takes_all = true;  // packets that arrive need not be examined; see `review_faults`
   TcpOptions tcp;
@@ -282,7 +287,10 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   static void check(const TcpOptions& tcp);
   static void check(PortRange ports);
   static void check(const DiskOptions& disk);
-  Link& link(HostId from, HostId to);
+  // wide_fault.cpp
+  Link& link(HostId from, HostId to);         // creates it at its first use
+  bool is_cut(HostId from, HostId to) const;  // does not create the link
+  [[nodiscard]] std::function<void()> add_wide_fault(WideFault fault);  // returns what ends it
   Segment& new_segment(Connection& connection);  // counts as in flight until `recycle`
   bool is_refused(HostId from, HostId to, const Connection& connection) const;
   void answer_syn(TcpEnd& server, const Segment& syn);
@@ -370,6 +378,8 @@ class WorldImpl : public std::enable_shared_from_this<WorldImpl> {
   std::map<Address, HostId> fixed_addresses;
   std::uint64_t shared_lookups = 0;
   std::unordered_map<std::uint64_t, std::unique_ptr<Link>> links;
+  std::vector<Link*> all_links;  // the same, oldest first
+  std::list<WideFault> wide_faults;
   std::map<std::uint64_t, Connects> connects;  // by link
   std::deque<Process> processes;
   // Ended processes with sockets that something outside of them still holds.

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "piccolo/core/detail/paused_work.hpp"
 #include "piccolo/core/detail/thread_role.hpp"
 #include "piccolo/core/detail/workers.hpp"
 #include "piccolo/core/yield.hpp"
@@ -42,6 +43,8 @@ InboxState::InboxState(std::size_t capacity) noexcept : capacity_(capacity) {
   PICCOLO_ASSERT(capacity > 0, "an inbox needs room for at least one value");
 }
 
+InboxState::~InboxState() = default;
+
 bool InboxState::must_wait(Side side) const noexcept {
   return !is_closed_ && (side == Side::sender ? size_ >= capacity_ : size_ == 0);
 }
@@ -66,13 +69,30 @@ Result<void> InboxState::try_send(const Move& move) {
   return move_one(Side::sender, move);
 }
 
-// Simulated work cannot pause, so its value waits in the queue instead.
+bool InboxState::must_defer_send() {
+  const PausedWork* const paused = ThreadRole::paused_work();
+  if (paused == nullptr) return false;
+  const std::scoped_lock lock(mutex_);
+  return !is_closed_ && (!paused->empty() || must_wait(Side::sender) || !senders_.empty());
+}
+
+void InboxState::defer_send(std::shared_ptr<InboxState> inbox, Move move) {
+  ThreadRole::paused_work()->add(std::move(inbox), std::move(move));
+}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): only the memory of a simulation can run out
+void InboxState::close_or_defer(const std::shared_ptr<InboxState>& inbox) noexcept {
+  PausedWork* const paused = ThreadRole::paused_work();
+  if (paused == nullptr || paused->empty()) return inbox->close();
+  paused->add(inbox, nullptr);
+}
+
 Result<void> InboxState::send_blocking(const Move& move) {
   std::condition_variable woken;
   const Waiting waiting(*this, Side::sender);
   std::unique_lock lock(mutex_);
-  while (!waiting.has_turn() && ThreadRole::current() != ThreadRole::Kind::inline_worker) {
-    PICCOLO_ASSERT(ThreadRole::current() != ThreadRole::Kind::loop,
+  while (!is_closed_ && !waiting.has_turn()) {
+    PICCOLO_ASSERT(!ThreadRole::runs_tasks(),
                    "`send_blocking` would block a loop: use `co_await sender.send(env, value)`");
     waiting.set_waker([&woken] { woken.notify_one(); });
     woken.wait(lock);
@@ -84,6 +104,10 @@ Task<Result<void>> InboxState::transfer(Env& env, Side side, const Move& move) {
   PICCOLO_ASSERT(env.workers != nullptr,
                  "this Env has no workers for an `Inbox`: copy `workers` from that of the world");
   env.executor.check_thread();
+  return transfer(*env.workers, side, move);
+}
+
+Task<Result<void>> InboxState::transfer(Workers& workers, Side side, const Move& move) {
   Result<void> waited = co_await yield();
   const Waiting waiting(*this, side);
   while (waited) {
@@ -92,7 +116,7 @@ Task<Result<void>> InboxState::transfer(Env& env, Side side, const Move& move) {
       const std::scoped_lock lock(mutex_);
       if (waiting.has_turn()) co_return move_one(side, move);
       woken = std::make_shared<Changes>();
-      waiting.set_waker(env.workers->waker_of(woken));
+      waiting.set_waker(workers.waker_of(woken));
     }
     waited = co_await woken->wait();
   }
@@ -104,6 +128,20 @@ void InboxState::close() noexcept {
   is_closed_ = true;
   wake(Side::sender);
   wake(Side::receiver);
+}
+
+void PausedWork::add(std::shared_ptr<InboxState> inbox, InboxState::Move move) {
+  steps_.push_back({std::move(inbox), std::move(move)});
+}
+
+Task<void> PausedWork::finish(Workers& workers) {
+  for (const Step& step : steps_) {
+    if (step.move) {
+      co_await step.inbox->transfer(workers, InboxState::Side::sender, step.move);
+    } else {
+      step.inbox->close();
+    }
+  }
 }
 
 }  // namespace piccolo::detail

@@ -55,6 +55,13 @@ class SimStorage::Work final : public Timer {
   Work(SimStorage& storage, StorageJob& job) noexcept : storage_(storage), job_(job) {
     job.backend = this;
   }
+  ~Work() {
+    if (storage_.last_change_ == this) storage_.last_change_ = nullptr;
+  }
+  Work(const Work&) = delete;
+  Work& operator=(const Work&) = delete;
+
+  const StorageRequest& request() const noexcept { return job_.request; }
 
   void fire() noexcept override {
     if (storage_.hold_back(*this, path_in(job_.request))) return;
@@ -104,6 +111,26 @@ void SimStorage::start(StorageJob& job) {
   auto* const work = new Work(*this, job);  // deletes itself when it fires, or is forgotten
   const OnFile faults(holder_, path_in(job.request));
   begin(*work, job.request, file == nullptr ? 0 : file->file->unsynced_bytes());
+  if (job.request.is_sync() || (file != nullptr && !job.request.changes_content())) return;
+  if (last_change_ != nullptr) let_overtake(*last_change_, job.request);
+  last_change_ = work;
+}
+
+// In production, the changes of different files run on different threads. So a whole series of
+// them, with their syncs, can overtake one that began earlier.
+void SimStorage::let_overtake(Work& earlier, const StorageRequest& later) {
+  constexpr std::int64_t operations_max = 8;
+  const auto content_of = [](const StorageRequest& request) {
+    return request.file != nullptr ? static_cast<SimFile*>(request.file)->file.get() : nullptr;
+  };
+  if (content_of(earlier.request()) == content_of(later) || !earlier.queued()) return;
+  Draws draws(mix(draws_, operations_));
+  if (!draws.chance(1, 4)) return;
+  const DiskOptions& disk = holder_.host.disk;
+  const Duration usual = disk.call + disk.sync + holder_.host.disk_faults.slower;
+  holder_.clock.disarm(earlier);
+  holder_.clock.arm(
+      earlier, saturating_add(holder_.clock.now(), draws.between(usual, operations_max * usual)));
 }
 
 bool SimStorage::hold_back(Timer& work, std::string_view path) {

@@ -56,6 +56,7 @@ class SimStorage final : public Storage {
   friend class SimFile;
   class Work;
 
+  void let_overtake(Work& earlier, const StorageRequest& later);
   StorageAnswer perform(const StorageRequest& request);
   StorageAnswer perform_on_names(const StorageRequest& request);
   StorageAnswer open(const StorageRequest& request);
@@ -71,6 +72,7 @@ class SimStorage final : public Storage {
   std::uint64_t operations_ = 0;
   std::size_t open_files_ = 0;
   std::vector<Timer*> stalled_;
+  Work* last_change_ = nullptr;  // the latest change of a file or name, while it is pending
 };
 
 }  // namespace piccolo

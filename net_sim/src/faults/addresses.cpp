@@ -17,8 +17,8 @@ void boot_at_new_address(WorldImpl& world, Host& host) {
 }
 
 InjectedFault move_orderly(WorldImpl& world, Host& host) {
-  for (Process& process : world.processes) {
-    if (process.host != host.id || !process.alive) continue;
+  for (Process& process : host.processes) {
+    if (!process.alive) continue;
     world.observe([&](Observer& observer) { observer.process_asked_to_stop(process.id); });
     process.alive->ask_to_stop();
   }
@@ -26,8 +26,8 @@ InjectedFault move_orderly(WorldImpl& world, Host& host) {
   return world.handle([&world, &host] {
     if (!host.up)
       return world.fault_ends(FaultKind::new_address, host.id, Host::network_in(host.v4));
-    for (Process& process : world.processes) {
-      if (process.host == host.id && process.alive) world.end(process, true);
+    for (Process& process : host.processes) {
+      if (process.alive) world.end(process, true);
     }
     world.switch_off(host, FaultKind::new_address);
     boot_at_new_address(world, host);

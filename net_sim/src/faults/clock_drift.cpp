@@ -9,8 +9,8 @@ namespace {
 
 void set_rate(WorldImpl& world, Host& host, std::int32_t ppm) {
   host.clock.drift(world.now, ppm);
-  for (const Process& process : world.processes) {
-    if (process.host == host.id && process.alive) process.alive->clock.set_alarm();
+  for (const Process& process : host.processes) {
+    if (process.alive) process.alive->clock.set_alarm();
   }
 }
 

@@ -10,8 +10,8 @@ namespace piccolo {
 namespace {
 
 void resume_disk(WorldImpl& world, HostId host) {
-  for (Process& process : world.processes) {
-    if (process.host == host && process.alive) process.alive->storage.resume();
+  for (Process& process : world.host(host).processes) {
+    if (process.alive) process.alive->storage.resume();
   }
 }
 
@@ -97,8 +97,7 @@ void BitFlip::apply(WorldImpl& world) const {
 InjectedFault NewDisk::apply(WorldImpl& world) const {
   Host& target = world.host(host);
   if (!target.up) return {};
-  for (Process& process : world.processes) {
-    if (process.host != host) continue;
+  for (Process& process : target.processes) {
     if (process.alive) world.end(process, true);
     if (process.files != nullptr) world.took_effect(kind, {process.host});
     process.files = nullptr;
@@ -107,8 +106,8 @@ InjectedFault NewDisk::apply(WorldImpl& world) const {
   target.states.clear();
   if (target.recreation != nullptr) target.recreation->first_files = nullptr;
   return world.lasting_fault(kind, host, 0, [&world, host = host] {
-    for (Process& process : world.processes) {
-      if (process.host == host && process.autostarts) world.start(process);
+    for (Process& process : world.host(host).processes) {
+      if (process.autostarts) world.start(process);
     }
   });
 }

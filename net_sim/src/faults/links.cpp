@@ -50,23 +50,17 @@ InjectedFault Throttle::apply(WorldImpl& world) const {
 InjectedFault detail::AllLinks::apply(WorldImpl& world) const {
   const LinkFault effect{delay,      loss_ppm, duplicate_ppm, reorder_ppm,
                          reorder_by, jitter,   rare_jitter};
-  std::vector<Link*> links;
-  for (HostId from = 0; from < world.hosts.size(); ++from) {
-    for (HostId to = 0; to < world.hosts.size(); ++to) {
-      if (from != to) links.push_back(&world.link(from, to));
-    }
-  }
-  for (Link* const link : links) {
-    link->model.add(effect);
-    if (bytes_per_second > 0) link->throttle(bytes_per_second);
-  }
-  return world.lasting_fault(kind, UINT64_MAX, 0,
-                             [links = std::move(links), effect, rate = bytes_per_second] {
-                               for (Link* const link : links) {
-                                 link->model.remove(effect);
-                                 if (rate > 0) link->unthrottle(rate);
-                               }
-                             });
+  const std::uint64_t rate = bytes_per_second;
+  const auto begin = [effect, rate](Link& link) {
+    link.model.add(effect);
+    if (rate > 0) link.throttle(rate);
+  };
+  const auto end = [effect, rate](Link& link) {
+    link.model.remove(effect);
+    if (rate > 0) link.unthrottle(rate);
+  };
+  const auto all = [](HostId, HostId) { return true; };
+  return world.lasting_fault(kind, UINT64_MAX, 0, world.add_wide_fault({all, begin, end}));
 }
 
 }  // namespace piccolo

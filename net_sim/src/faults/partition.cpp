@@ -24,16 +24,31 @@ InjectedFault cut(WorldImpl& world, std::vector<Link*> links) {
   });
 }
 
-// Cuts each link for which `test(from, to)` is true.
-template <class Test>
-InjectedFault cut_where(WorldImpl& world, Test test) {
-  std::vector<Link*> links;
+// What the trace and the counts record of a wide cut: each link, unless the world is too large.
+std::vector<std::uint64_t> recorded_links(const WorldImpl& world,
+                                          const std::function<bool(HostId, HostId)>& test) {
+  constexpr std::size_t itemised_hosts_max = 100;
+  if (world.hosts.size() > itemised_hosts_max) return {UINT64_MAX};
+  std::vector<std::uint64_t> links;
   for (HostId from = 0; from < world.hosts.size(); ++from) {
     for (HostId to = 0; to < world.hosts.size(); ++to) {
-      if (test(from, to)) links.push_back(&world.link(from, to));
+      if (test(from, to)) links.push_back(link_id(from, to));
     }
   }
-  return cut(world, std::move(links));
+  return links;
+}
+
+// Cuts each link for which `test(from, to)` is true.
+InjectedFault cut_where(WorldImpl& world, std::function<bool(HostId, HostId)> test) {
+  std::vector<std::uint64_t> recorded = recorded_links(world, test);
+  std::function<void()> end =
+      world.add_wide_fault({std::move(test), [](Link& link) { link.model.cut(); },
+                            [](Link& link) { link.model.restore(); }, true});
+  for (const std::uint64_t link : recorded) world.fault_begins(FaultKind::partition, link);
+  return world.handle([&world, recorded = std::move(recorded), end = std::move(end)] {
+    end();
+    for (const std::uint64_t link : recorded) world.fault_ends(FaultKind::partition, link);
+  });
 }
 
 }  // namespace
@@ -53,7 +68,9 @@ InjectedFault Split::apply(WorldImpl& world) const {
   const bool two_groups =
       std::ranges::count(inside, true) > 0 && std::ranges::count(inside, false) > 0;
   PICCOLO_ASSERT(two_groups, "a split needs hosts on both sides");
-  return cut_where(world, [&](HostId from, HostId to) { return inside[from] != inside[to]; });
+  return cut_where(world, [inside = std::move(inside)](HostId from, HostId to) {
+    return inside[from] != inside[to];
+  });
 }
 
 InjectedFault OnlyRing::apply(WorldImpl& world) const {

@@ -7,8 +7,8 @@ namespace piccolo {
 namespace {
 
 void restart_all(WorldImpl& world, HostId host) {
-  for (Process& process : world.processes) {
-    if (process.host != host || !process.alive) continue;
+  for (Process& process : world.host(host).processes) {
+    if (!process.alive) continue;
     world.end(process, true);
     world.start(process);
   }

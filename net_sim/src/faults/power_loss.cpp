@@ -40,8 +40,8 @@ InjectedFault PowerLoss::apply(WorldImpl& world) const {
   ++world.faults[kind].injected;
   world.switch_off(target, kind);
   bool lost_shared_files = false;
-  for (Process& process : world.processes) {
-    if (process.host != host || process.files == nullptr) continue;
+  for (Process& process : target.processes) {
+    if (process.files == nullptr) continue;
     if (process.files == target.files && std::exchange(lost_shared_files, true)) continue;
     lose_changes(world, process, target, *this);
   }

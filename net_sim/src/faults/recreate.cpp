@@ -13,8 +13,8 @@ namespace {
 // Kills the running processes of the host, except `spared`, and returns them.
 std::vector<Process*> kill_processes(WorldImpl& world, const Host& host, const Process* spared) {
   std::vector<Process*> killed;
-  for (Process& process : world.processes) {
-    if (process.host != host.id || !process.alive || &process == spared) continue;
+  for (Process& process : host.processes) {
+    if (!process.alive || &process == spared) continue;
     world.end(process, true);
     killed.push_back(&process);
   }
@@ -28,8 +28,7 @@ std::size_t revert_files(WorldImpl& world, Host& host) {
   host.states.clear();
   std::size_t count = 0;
   bool has_reverted_shared_files = false;
-  for (Process& process : world.processes) {
-    if (process.host != host.id) continue;
+  for (Process& process : host.processes) {
     if (!process.alive) process.needs_reset = false;
     if (process.files == nullptr) continue;
     const bool is_shared = process.files == host.files;
@@ -80,12 +79,12 @@ InjectedFault NewDisk::Recreate::apply(WorldImpl& world) const {
   InjectedFault fault = world.lasting_fault(kind, host, 0, [&world, &target] {
     kill_processes(world, target, nullptr);
     world.took_effect(kind, {target.id}, revert_files(world, target));
-    for (Process& process : world.processes) {
-      if (process.host == target.id && process.autostarts) world.start(process);
+    for (Process& process : target.processes) {
+      if (process.autostarts) world.start(process);
     }
   });
-  for (Process& process : world.processes) {
-    if (process.host == host && process.alive && process.autostarts) process.alive->ask_to_stop();
+  for (Process& process : target.processes) {
+    if (process.alive && process.autostarts) process.alive->ask_to_stop();
   }
   return fault;
 }

@@ -11,8 +11,8 @@ InjectedFault Suspend::apply(WorldImpl& world) const {
   world.fault_begins(kind, host);
   target.suspended_at = world.now;
   target.review_faults();
-  for (const Process& process : world.processes) {
-    if (process.host == host && process.alive) process.alive->freeze();
+  for (const Process& process : target.processes) {
+    if (process.alive) process.alive->freeze();
   }
   target.clock.stop(world.now);
   for (TcpEnd* const end : target.ends) end->stop_timer();
@@ -33,8 +33,8 @@ void WorldImpl::wake(Host& host) {
   for (TcpEnd* const end : host.ends) end->resume_timer(missed);
   for (const Host& other : hosts) link(host.id, other.id).release_after_suspension();
   if (host.wall_clock_stepped) host.wall_clock_stepped();
-  for (const Process& process : processes) {
-    if (process.host != host.id || !process.alive) continue;
+  for (const Process& process : host.processes) {
+    if (!process.alive) continue;
     took_effect(FaultKind::suspend, {host.id});
     process.alive->resume();
   }

@@ -10,22 +10,18 @@
 namespace piccolo {
 
 InjectedFault Clog::apply(WorldImpl& world) const {
-  std::vector<Link*> links;
-  for (HostId other = 0; other < world.hosts.size(); ++other) {
-    if (other == host) continue;
-    links.push_back(&world.link(host, other));
-    links.push_back(&world.link(other, host));
-  }
-  for (Link* const link : links) {
-    link->model.cut();
-    ++link->swizzled;
-  }
-  return world.lasting_fault(kind, host, 0, [links = std::move(links)] {
-    for (Link* const link : links) {
-      link->model.restore();
-      --link->swizzled;
-    }
-  });
+  const auto touches = [at = world.host(host).id](HostId from, HostId to) {
+    return from == at || to == at;
+  };
+  const auto begin = [](Link& link) {
+    link.model.cut();
+    ++link.swizzled;
+  };
+  const auto end = [](Link& link) {
+    link.model.restore();
+    --link.swizzled;
+  };
+  return world.lasting_fault(kind, host, 0, world.add_wide_fault({touches, begin, end, true}));
 }
 
 void Swizzle::apply(WorldImpl& world) const {

@@ -275,7 +275,11 @@ Result<void> TcpEnd::set_keep_alive(const KeepAlive& how) noexcept {
 
 StreamBackend::Progress TcpEnd::progress() noexcept {
   const std::uint64_t bytes = unacknowledged();
-  return {.unacknowledged = bytes, .is_lost = bytes > 0 && state_ == State::dead};
+  // A probe of a closed window is only overdue once the next one has been sent.
+  const bool repeats = bytes > 0 && tries_ > (waiting_ == Waiting::window ? 1U : 0U);
+  return {.unacknowledged = bytes,
+          .is_lost = bytes > 0 && state_ == State::dead,
+          .unanswered_for = repeats ? world().now - last_heard_ : Duration(0)};
 }
 
 void TcpEnd::release() noexcept {

@@ -33,15 +33,13 @@ void Activity::watch(World& world, const FaultScene& scene) {
   programs_.resize(nodes_ + scene.clients);
   for (ProcessId process = 0; process < programs_.size(); ++process)
     programs_[process].host = scene.process_host(process);
-  is_link_used_.resize(hosts_ * hosts_);
+  callees_.resize(hosts_);
   world.add_observer(*this);
 }
 
 void Activity::describe(FaultScene& scene) const {
   for (HostId from = 0; from < hosts_; ++from) {
-    for (HostId to = 0; to < hosts_; ++to) {
-      if (is_link_used_[from * hosts_ + to]) scene.used_links.emplace_back(from, to);
-    }
+    for (const HostId to : callees_[from]) scene.used_links.emplace_back(from, to);
   }
   scene.used_files.assign(files_.begin(), files_.end());
 }
@@ -70,7 +68,7 @@ void Activity::process_started(ProcessId process) {
   Program& program = programs_[process];
   program.started_at = world_->now();
   program.is_recovering = ++program.starts > 1;
-  program.has_unsynced_data = false;
+  set_unsynced(program, false);
   program.load = 0;
 }
 
@@ -153,8 +151,8 @@ void Activity::storage_used(ProcessId process, std::string_view path, const Stor
   }
   if (!changes_names && !request.changes_content() && !request.is_sync()) return;
   Program& program = programs_[process];
-  if (request.changes_content()) program.has_unsynced_data = true;
-  if (request.kind == Kind::sync || request.and_sync) program.has_unsynced_data = false;
+  if (request.changes_content()) set_unsynced(program, true);
+  if (request.kind == Kind::sync || request.and_sync) set_unsynced(program, false);
   if (program.is_recovering && world_->now() - program.started_at < recovery_time_max)
     step(process, steps::recovery);
   std::string file = file_pattern(path);
@@ -173,11 +171,7 @@ void Activity::program_wrote(ProcessId process, const ProgramLine& line) {
 
 // Its own host for loopback, and for an address that no host has any more.
 HostId Activity::host_of(const Endpoint& remote, ProcessId process) const {
-  const Address address = remote.address.canonical();
-  for (HostId host = 0; host < world_->host_count(); ++host) {
-    if (world_->host_address(host, address.family()) == address) return host;
-  }
-  return programs_[process].host;
+  return world_->host_at(remote.address.canonical()).value_or(programs_[process].host);
 }
 
 // Only the ends of nodes are recorded.
@@ -194,8 +188,16 @@ Activity::Stream& Activity::stream_of(const StreamEnd& end) {
   return stream;
 }
 
+void Activity::set_unsynced(Program& program, bool is_unsynced) noexcept {
+  if (std::exchange(program.has_unsynced_data, is_unsynced)) --unsynced_programs_;
+  if (is_unsynced) ++unsynced_programs_;
+}
+
 void Activity::use_link(HostId from, HostId to) {
-  if (from != to && from < hosts_ && to < hosts_) is_link_used_[from * hosts_ + to] = true;
+  if (from == to || from >= hosts_ || to >= hosts_) return;
+  std::vector<HostId>& callees = callees_[from];
+  const auto place = std::ranges::lower_bound(callees, to);
+  if (place == callees.end() || *place != to) callees.insert(place, to);
 }
 
 void Activity::count_message(ProcessId process, HostId from) {
@@ -224,8 +226,7 @@ void Activity::reply(ProcessId process, HostId to) {
   programs_[process].is_recovering = false;
   ++replies_to_clients_;
   step(process, steps::acknowledgement);
-  if (std::ranges::any_of(programs_, &Program::has_unsynced_data))
-    step(process, steps::unsynced_acknowledgement);
+  if (unsynced_programs_ > 0) step(process, steps::unsynced_acknowledgement);
 }
 
 void Activity::step(ProcessId process, std::string_view name) const {

@@ -88,6 +88,7 @@ class Activity final : public Observer {
   bool is_client_host(HostId host) const noexcept { return host >= node_hosts_ && host < hosts_; }
   HostId host_of(const Endpoint& remote, ProcessId process) const;
   Stream& stream_of(const StreamEnd& end);
+  void set_unsynced(Program& program, bool is_unsynced) noexcept;
   void use_link(HostId from, HostId to);
   void count_message(ProcessId process, HostId from);
   std::uint64_t load_of(const Program& program) const noexcept;
@@ -107,11 +108,12 @@ class Activity final : public Observer {
   std::unordered_map<std::uint64_t, Stream, std::hash<std::uint64_t>, std::equal_to<>,
                      block_pool::Allocator<KeyedStream>>
       streams_;
-  KeyedStream* latest_ = nullptr;   // most events concern the same stream
-  std::vector<bool> is_link_used_;  // from * hosts_ + to
+  KeyedStream* latest_ = nullptr;             // most events concern the same stream
+  std::vector<std::vector<HostId>> callees_;  // of each host, sorted
   std::set<std::pair<HostId, std::string>> files_;
   std::unordered_map<std::uint64_t, std::uint64_t> probe_counts_;  // by process and name
   std::uint64_t replies_to_clients_ = 0;
+  std::size_t unsynced_programs_ = 0;
 };
 
 }  // namespace piccolo

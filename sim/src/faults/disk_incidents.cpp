@@ -51,7 +51,7 @@ void Incidents::blackout() {
 void Incidents::lose_all_power(std::optional<Moment> moment, HostId last) {
   const auto& tuned = tuning::blackouts;
   const auto hosts = static_cast<HostId>(scene_.node_hosts());
-  if (hosts == 1 || happens(tuned.is_one_outage)) {
+  if (hosts == 1 || hosts > tuned.separate_outages_max || happens(tuned.is_one_outage)) {
     Fault& fault = add_outage(all_nodes);
     fault.moment = moment;
     if (happens(tuning::outages.strikes_recovery)) strike_recovery(Fault(fault));

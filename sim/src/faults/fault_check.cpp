@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "faults/faulty_hosts.hpp"
 #include "faults/rules.hpp"
@@ -94,11 +95,13 @@ std::string complaint_about_moment(const Fault& fault, const FaultScene& scene) 
   const std::string& of = fault.moment->of;
   if (of.empty() && fault.subjects.empty())
     return "`its` refers to no host or node; use a fault that names one, or a time";
-  if (of.empty() || (of != all_word && find_aim(of, scene))) return {};
+  if (of.empty() || of == anyone_word || (of != all_word && find_aim(of, scene))) return {};
   std::vector<std::string_view> names{anyone_word};
+  std::set<std::string_view> seen{anyone_word};
   for (const auto* const more : {&scene.roles, &scene.hosts, &scene.processes}) {
     for (const std::string& name : *more) {
-      if (std::ranges::count(names, name) == 0) names.emplace_back(name);
+      if (name == of) return {};
+      if (seen.insert(name).second) names.emplace_back(name);
     }
   }
   const auto found = find_name(of, names);

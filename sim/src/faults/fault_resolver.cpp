@@ -61,7 +61,7 @@ std::string why_nobody_holds(std::uint32_t role, const FaultScene& scene) {
 std::expected<FaultPlan, const SkippedFault*> FaultResolver::resolve(Fault&& fault,
                                                                      const Occasion& occasion) {
   const TimePoint now = occasion.world.now();
-  std::erase_if(claims_, [now](const Claim& claim) { return claim.until <= now; });
+  std::erase_if(claims_, [now](const auto& claim) { return claim.second.until <= now; });
   faulty_.forget_before(now.time_since_epoch());
   auto parts = std::ranges::any_of(fault.subjects, is_role) ? with_holders(fault, occasion)
                                                             : admit(fault, occasion);
@@ -172,9 +172,9 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
       part = parts.erase(part);
       continue;
     }
-    claims_.push_back({part->kind, claims(*part, scene),
-                       is_upgrade ? TimePoint::max() : occasion.until,
-                       is_upgrade || !part->aimed_at.empty()});
+    claims_.emplace(std::pair(part->kind, claims(*part, scene)),
+                    Claim{is_upgrade ? TimePoint::max() : occasion.until,
+                          is_upgrade || !part->aimed_at.empty()});
     ++part;
   }
   return parts;
@@ -183,10 +183,11 @@ std::expected<FaultPlan, std::string> FaultResolver::admit(Fault& fault, const O
 // Faults that are not aimed were checked against each other before the run.
 bool FaultResolver::is_claimed(const Fault& fault, const FaultScene& scene) const {
   const auto claims = rules_of(fault.kind).claims;
-  return claims != nullptr && std::ranges::any_of(claims_, [&](const Claim& claim) {
-           return claim.kind == fault.kind && (claim.is_aimed || !fault.aimed_at.empty()) &&
-                  claim.subject == claims(fault, scene);
-         });
+  if (claims == nullptr) return false;
+  const auto [first, last] = claims_.equal_range({fault.kind, claims(fault, scene)});
+  return std::any_of(first, last, [&](const auto& claim) {
+    return claim.second.is_aimed || !fault.aimed_at.empty();
+  });
 }
 
 Injected FaultResolver::inject(World& world, const Fault& fault) const {
@@ -202,13 +203,13 @@ Injected FaultResolver::inject(World& world, const Fault& fault) const {
 void FaultResolver::prolong(const Fault& fault, const Occasion& occasion) {
   faulty_.admit(fault, occasion.scene, occasion.world.now().time_since_epoch(),
                 occasion.until.time_since_epoch());
-  claims_.push_back({fault.kind, fault.subjects.front(), occasion.until, true});
+  claims_.emplace(std::pair(fault.kind, fault.subjects.front()), Claim{occasion.until, true});
 }
 
 void FaultResolver::release(ProcessId node, HostId host, TimePoint until) {
   faulty_.release(host, until.time_since_epoch());
-  std::erase_if(claims_, [&](const Claim& claim) {
-    return claim.kind == FaultKind::stop && claim.subject == node && claim.until == until;
+  std::erase_if(claims_, [&](const auto& claim) {
+    return claim.first == std::pair(FaultKind::stop, node) && claim.second.until == until;
   });
 }
 

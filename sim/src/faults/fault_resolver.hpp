@@ -58,8 +58,6 @@ class FaultResolver {
  private:
   // A fault that another of its kind must not overlap (`FaultRules::claims`).
   struct Claim {
-    FaultKind kind = FaultKind::refuse;
-    std::uint32_t subject = 0;
     TimePoint until;
     bool is_aimed = false;
   };
@@ -74,8 +72,8 @@ class FaultResolver {
   const Cast& cast_;
   const Activity& activity_;
   FaultyHosts faulty_;
-  std::vector<Claim> claims_;
-  std::map<std::uint32_t, RoleCount> counts_;  // by subject
+  std::multimap<std::pair<FaultKind, std::uint32_t>, Claim> claims_;  // by kind and subject
+  std::map<std::uint32_t, RoleCount> counts_;                         // by subject
   std::vector<SkippedFault> skipped_;
 };
 

@@ -43,7 +43,7 @@ class FaultForms {
   constexpr const std::string_view* end() const noexcept { return forms_.data() + size_; }
 
  private:
-  std::array<std::string_view, 10> forms_{};
+  std::array<std::string_view, 12> forms_{};
   std::size_t size_ = 0;
 };
 

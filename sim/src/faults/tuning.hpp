@@ -132,7 +132,8 @@ inline constexpr struct Blackouts {
   Chance has_laggard{3, 4};  // it misses the last writes, and returns early
   Tempos slow_disk{100, 200}, lag{60, 120}, lead{5, 40};
   Chance at_step{7, 8};
-  Chance is_one_outage{1, 4};  // otherwise, the hosts return at different times
+  Chance is_one_outage{1, 4};               // otherwise, the hosts return at different times
+  std::uint32_t separate_outages_max = 64;  // more would make the plan too long to read
   Tempos outage{1, 20}, last_outage{120, 250}, recovery{50, 100};
 } blackouts;
 

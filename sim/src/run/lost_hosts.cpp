@@ -101,7 +101,7 @@ void warn_if_no_host_can_be_lost(Simulation::Impl& simulation) {
     if (!hosts_to_lose(section, simulation).empty()) continue;
     simulation.warn(
         "`may_lose` was not tested; it needs a host on which `final` does not run, and the fault "
-        "`crash`, `power-loss` or `partition`",
+        "`kill`, `power-loss` or `partition`",
         false);
   }
 }

@@ -165,6 +165,7 @@ FaultScene Simulation::Impl::scene() const {
   scene.trusted = cast.trusted;
   scene.not_durable = cast.not_durable;
   scene.runs_programs = policy.runs_programs();
+  scene.has_groups = the_world->has_shared_names();
   return scene;
 }
 

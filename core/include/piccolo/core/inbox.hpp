@@ -10,8 +10,12 @@
 // closed or destroyed, sends fail with `mailbox_closed`; `receive` still returns the values sent
 // before, and then fails in the same way. A send that fails or is canceled has sent nothing.
 //
+// Declare a thread that sends in a loop before its inbox, or close the inbox before the thread is
+// joined. Otherwise the thread can stay blocked.
+//
 // In a simulation, tasks and offloaded work can send, and the seed delays each wake-up. Offloaded
-// work cannot pause there, so its `send_blocking` exceeds the capacity instead.
+// work cannot pause there, so its `send_blocking` returns at once. But its values still arrive only
+// when they fit, and `offload` does not finish before then.
 
 #include <cstddef>
 #include <deque>
@@ -46,7 +50,12 @@ class Inbox {
     }
     // For a thread that runs no loop: blocks while it is full.
     Result<void> send_blocking(T value) const {
-      return state_->send_blocking(state_->pushing(value));
+      if (!state_->must_defer_send()) return state_->send_blocking(state_->pushing(value));
+      State::defer_send(state_, [state = state_.get(),
+                                 kept = std::make_shared<std::optional<T>>(std::move(value))] {
+        state->values.push_back(std::move(**kept));
+      });
+      return {};
     }
     // Fails with `operation_would_block` if it is full.
     Result<void> try_send(T value) const { return state_->try_send(state_->pushing(value)); }
@@ -64,7 +73,7 @@ class Inbox {
 
   Sender sender() const noexcept { return Sender(state_); }
   Task<Result<T>> receive(Env& env) { return pop(state_, env); }
-  void close() noexcept { state_->close(); }
+  void close() noexcept { State::close_or_defer(state_); }
 
  private:
   // The value is wrapped because a coroutine cannot take every aggregate: see task.hpp.

@@ -265,15 +265,28 @@ struct ShortIo {
 };
 
 // Lookups of the host's name fail with `host_not_found`, get no answer, get it late, or get the
-// addresses of another host. A new fault replaces the previous one of the same name. Lookups that
-// are in progress are not affected.
+// addresses of another host. They can also lack one address family, as when one of glibc's two
+// queries fails. A new fault replaces the previous one of the same host. Lookups that are in
+// progress are not affected.
 struct NameTrouble {
   static constexpr FaultKind kind = FaultKind::names;
-  enum class What : std::uint8_t { unknown = 1, unanswered, late, moved };
+  enum class What : std::uint8_t {
+    unknown = 1,
+    unanswered,
+    late,
+    moved,
+    no_ipv4,
+    no_ipv6,
+    left_groups
+  };
   HostId host;
   What what;
   Duration late = Duration(0);
   HostId moved_to = 0;
+  // The fault hits the shared names that include the host (`World::add_name`), instead of its own
+  // name. `left_groups`, which takes the host out of their answers, needs this, and `moved` cannot
+  // have it.
+  bool is_of_groups = false;
   InjectedFault apply(WorldImpl& world) const;
 };
 

@@ -111,6 +111,9 @@ struct WorldOptions {
   // While those two have their defaults, jobs get shorter as the queue grows, so that each ends
   // within 200 ms of its call. `set_workers` turns this off.
   bool shortens_queued_jobs = true;
+  // If this is false, `Network::local_addresses` fails, as in a sandbox that forbids netlink
+  // sockets.
+  bool lists_local_addresses = true;
 };
 
 }  // namespace piccolo

@@ -65,9 +65,14 @@ class World {
   // of all of them, even of those that are down, and begins with a random one. The name must be
   // new.
   void add_name(std::string name, std::vector<HostId> hosts);
+  // Changes the hosts of such a name, at any time. Without hosts, the name does not exist, like a
+  // headless service of Kubernetes that has no ready pod.
+  void set_hosts_of_name(std::string_view name, std::vector<HostId> hosts);
+  bool has_shared_names() const noexcept;
   const std::string& host_name(HostId host) const;
   // The current one: see `NewAddress`.
   Address host_address(HostId host, Address::Family family = Address::Family::v4) const;
+  std::optional<HostId> host_at(const Address& address) const;  // the one that has it now
   // Replaces the IPv4 address for good. Call it before anything runs. No other host may have the
   // same fixed address; one that has it by chance gets another.
   void fix_address(HostId host, Address address);

@@ -92,6 +92,7 @@ struct FaultScene {
   std::vector<ProcessId> trusted = {};       // nodes that no fault may make lose their data
   // Trusted nodes that are not `durable`. Only a fault line that names one of them stops it.
   std::vector<ProcessId> not_durable = {};
+  bool has_groups = false;  // see `World::add_name`
 
   std::size_t node_hosts() const noexcept { return hosts.size() - clients; }
   // These two also accept the process of a client.

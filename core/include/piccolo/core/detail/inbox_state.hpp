@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <memory>
 #include <mutex>
 
 #include "piccolo/core/env.hpp"
@@ -19,11 +20,21 @@ class InboxState {
   using Move = std::function<void()>;
 
   explicit InboxState(std::size_t capacity) noexcept;
+  ~InboxState();
+  InboxState(const InboxState&) = delete;
+  InboxState& operator=(const InboxState&) = delete;
 
   Result<void> try_send(const Move& move);
   Result<void> send_blocking(const Move& move);
   Task<Result<void>> transfer(Env& env, Side side, const Move& move);
+  Task<Result<void>> transfer(Workers& workers, Side side, const Move& move);
   void close() noexcept;
+
+  // Simulated work cannot pause. So from the first `send_blocking` that would block it, its sends
+  // and closes are only noted, and its worker performs them afterwards: see paused_work.hpp.
+  bool must_defer_send();
+  static void defer_send(std::shared_ptr<InboxState> inbox, Move move);
+  static void close_or_defer(const std::shared_ptr<InboxState>& inbox) noexcept;
 
  private:
   class Waiting;
