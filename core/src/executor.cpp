@@ -120,6 +120,19 @@ std::vector<const PromiseBase*> Executor::innermost_tasks() const {
   return tasks;
 }
 
+std::vector<std::string_view> Executor::functions_since(const Mark& mark) const {
+  std::vector<std::string_view> functions;
+  for (const Fiber* fiber = all_fibers_; fiber != nullptr; fiber = fiber->all_next_) {
+    if (fiber != mark.fiber) continue;
+    for (const PromiseBase* task = fiber->innermost_; task != nullptr; task = task->parent)
+      functions.insert(functions.begin(), task->function);
+  }
+  const std::size_t kept = ended_functions_.size();
+  for (std::uint64_t count = ended_tasks_; count > mark.ended_tasks && ended_tasks_ - count < kept;)
+    functions.emplace_back(ended_functions_[--count % kept]);
+  return functions;
+}
+
 std::string Executor::task_tree() const {
   std::string text;
   for (const Fiber* fiber = all_fibers_; fiber != nullptr; fiber = fiber->all_next_) {

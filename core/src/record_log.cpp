@@ -62,6 +62,10 @@ RecordLog::~RecordLog() {
   wake_waiting();
 }
 
+RecordLog::Extent RecordLog::extent() const noexcept {
+  return has_segments() ? Extent{segments_.rbegin()->first, last_segment_bytes_} : Extent();
+}
+
 std::string RecordLog::path_of(std::uint32_t segment) const {
   return fmt::format("{}/{:0{}}", folder_, segment, segment_digits);
 }

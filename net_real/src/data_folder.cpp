@@ -15,9 +15,9 @@
 namespace piccolo::real {
 namespace {
 
-// Reads of data that is not in the page cache, and syncs of several files, wait for the disk at the
-// same time.
-constexpr std::size_t thread_count = 4;
+// Reads of data that is not in the page cache, and writes and syncs of several files, wait for the
+// disk at the same time.
+constexpr std::size_t thread_count = 8;
 
 [[noreturn]] void refuse(const std::string& path, std::error_code code, const char* what) {
   throw std::system_error(code, "directory `" + path + "`: " + what);
@@ -57,7 +57,19 @@ DataFolder::DataFolder(const std::string& path)
     : folder_(open_folder(path)),
       // The object exists until the threads have started.
       threads_((static_cast<void>(SignalsBlocked()), thread_count)),
-      changes_(threads_.get_executor()) {}
+      names_(threads_.get_executor()) {}
+
+std::shared_ptr<DataFolder::Inode> DataFolder::inode(const InodeId& id) {
+  const std::scoped_lock lock(mutex_);
+  if (inodes_.size() > 2 * inodes_in_use_) {
+    std::erase_if(inodes_, [](const auto& each) { return each.second.expired(); });
+    inodes_in_use_ = inodes_.size();
+  }
+  std::weak_ptr<Inode>& known = inodes_[id];
+  std::shared_ptr<Inode> inode = known.lock();
+  if (!inode) known = inode = std::make_shared<Inode>(Strand(threads_.get_executor()));
+  return inode;
+}
 
 void DataFolder::stop() noexcept {
   threads_.stop();

@@ -44,6 +44,8 @@ struct CloseFolder {
   void operator()(DIR* folder) const noexcept { static_cast<void>(::closedir(folder)); }
 };
 
+constexpr std::size_t write_slice_bytes = std::size_t{1} << 20U;
+
 ssize_t append_to(int file, const iovec& bytes) noexcept {
   const ssize_t took = ::pwritev2(file, &bytes, 1, 0, RWF_APPEND);
   if (took >= 0 || errno != EOPNOTSUPP) return took;
@@ -67,8 +69,24 @@ FileCall::FileCall(const StorageRequest& request, int folder, int file)
       new_path_(request.new_path),
       offset_(request.offset),
       size_(std::max(request.data.size(), request.buffer.size())) {
+  if (!request.data.empty()) size_ = std::min(size_, write_slice_bytes);
   if (size_ > 0) bytes_ = std::make_unique_for_overwrite<std::byte[]>(size_);
-  if (!request.data.empty()) std::memcpy(bytes_.get(), request.data.data(), size_);
+  if (request.data.empty()) return;
+  std::memcpy(bytes_.get(), request.data.data(), size_);
+  uncopied_ = request.data.subspan(size_);
+}
+
+void FileCall::detach() noexcept {
+  const std::scoped_lock lock(mutex_);
+  uncopied_ = {};
+}
+
+std::size_t FileCall::copy_next_slice() noexcept {
+  const std::scoped_lock lock(mutex_);
+  const std::size_t size = std::min(uncopied_.size(), size_);
+  if (size > 0) std::memcpy(bytes_.get(), uncopied_.data(), size);
+  uncopied_ = uncopied_.subspan(size);
+  return size;
 }
 
 bool FileCall::execute() noexcept {
@@ -129,6 +147,7 @@ int FileCall::open_file() noexcept {
   if (!opened.valid()) return -1;
   struct stat status{};
   if (::fstat(opened.get(), &status) != 0) return -1;
+  inode = {status.st_dev, status.st_ino};
   if (S_ISREG(status.st_mode)) return 0;
   errno = S_ISDIR(status.st_mode) ? EISDIR : EINVAL;
   return -1;
@@ -183,8 +202,12 @@ void FileCall::read() noexcept {
 }
 
 void FileCall::write() noexcept {
-  while (number < size_) {
-    const iovec rest{bytes_.get() + number, size_ - number};
+  for (std::size_t size = size_; size > 0 && !error; size = copy_next_slice()) write_slice(size);
+}
+
+void FileCall::write_slice(std::size_t size) noexcept {
+  for (const std::uint64_t before = number; number - before < size;) {
+    const iovec rest{bytes_.get() + (number - before), size - (number - before)};
     const auto at = static_cast<off_t>(offset_ + number);
     const ssize_t took = uninterrupted([&] {
       return kind_ == Kind::append ? append_to(file_, rest) : ::pwritev2(file_, &rest, 1, at, 0);

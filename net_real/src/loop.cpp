@@ -30,8 +30,9 @@ Task<void> run_program(std::unique_ptr<StartedProgram> started) {
 
 }  // namespace
 
-Loop::Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTable& ports,
-           Resolver& resolver, DataFolder* folder, WorkerPool& pool, std::uint64_t seed)
+Loop::Loop(const std::string& name, const RealOptions& options, const LogSink& sink,
+           PortTable& ports, Resolver& resolver, DataFolder* folder, WorkerPool& pool,
+           std::uint64_t seed)
     : executor_(ReadyOrder::fifo, seed),
       io_(executor_),
       work_(io_.get_executor()),
@@ -39,8 +40,9 @@ Loop::Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTab
       network_(io_, clock_, ports, resolver),
       storage_(io_, folder),
       random_(seed),
-      logger_(name, level, sink, clock_),
+      logger_(name, options.log_level, sink, clock_),
       failures_(logger_, clock_),
+      slow_tasks_(executor_, logger_, clock_, options.slow_task_time),
       workers_(io_, pool),
       env_{executor_, network_, storage_,   clock_,   random_,
            logger_,   Probes(), &failures_, &workers_} {}
@@ -103,11 +105,7 @@ bool Loop::finished(Until until) {
 }
 
 void Loop::turn(Until until) {
-  for (std::uint64_t resumed = 0; resumed < resumptions_in_turn;) {
-    const std::uint64_t ran = executor_.run(resumptions_in_turn - resumed);
-    if (ran == 0) break;
-    resumed += ran;
-  }
+  slow_tasks_.run(resumptions_in_turn);
   if (!executor_.idle()) {
     for (int handled = 0; handled < handlers_in_turn; ++handled) {
       if (io_.poll_one() == 0) break;

@@ -17,6 +17,7 @@
 #include "real_clock.hpp"
 #include "real_network.hpp"
 #include "real_storage.hpp"
+#include "slow_tasks.hpp"
 #include "spd_logger.hpp"
 #include "worker_pool.hpp"
 
@@ -27,7 +28,7 @@ class Loop {
   // When a loop ends if it is not canceled: `idle`, after its last program; `canceled`, never.
   enum class Until : std::uint8_t { idle, canceled };
 
-  Loop(const std::string& name, LogLevel level, const LogSink& sink, PortTable& ports,
+  Loop(const std::string& name, const RealOptions& options, const LogSink& sink, PortTable& ports,
        Resolver& resolver, DataFolder* folder, WorkerPool& pool, std::uint64_t seed);
   Loop(const Loop&) = delete;
   Loop& operator=(const Loop&) = delete;
@@ -71,6 +72,7 @@ class Loop {
   Random random_;
   SpdLogger logger_;
   LoggedFailures failures_;
+  SlowTasks slow_tasks_;
   RealWorkers workers_;
   Env env_;
   Scope* programs_ = nullptr;  // while `run` is running

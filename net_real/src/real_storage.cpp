@@ -19,10 +19,11 @@ struct Work;
 
 // Shared by the program's handle and the threads that still work on the file.
 struct OpenFile {
-  explicit OpenFile(os::FileDescriptor descriptor);
+  OpenFile(os::FileDescriptor descriptor, std::shared_ptr<DataFolder::Inode> of);
   ~OpenFile();
 
   os::FileDescriptor fd;
+  const std::shared_ptr<DataFolder::Inode> inode;
   // The loop's thread only: a call of `fdatasync` is running, and these wait for the next one.
   bool syncing = false;
   std::vector<std::unique_ptr<Work>> next_syncs;
@@ -30,8 +31,10 @@ struct OpenFile {
 
 class RealFile final : public FileBackend {
  public:
-  RealFile(Storage& storage, DataFolder& in, os::FileDescriptor fd)
-      : FileBackend(storage), file(std::make_shared<OpenFile>(std::move(fd))), folder_(in) {}
+  RealFile(Storage& storage, DataFolder& in, FileCall& open)
+      : FileBackend(storage),
+        file(std::make_shared<OpenFile>(std::move(open.opened), in.inode(open.inode))),
+        folder_(in) {}
 
   // Closing the last handle of a removed file frees its space, which takes time.
   void release() noexcept override {
@@ -67,6 +70,7 @@ struct Work {
   std::shared_ptr<OpenFile> file;
   StorageJob* job;  // the loop's thread only; null once it is forgotten
   const bool is_sync = job->request.kind == Kind::sync;
+  const bool changes_content = job->request.changes_content();
   FileCall call;
   std::vector<std::unique_ptr<Work>> shared;  // further syncs that this one serves
   HandlerMemory memory;                       // so that a lack of memory cannot lose the answer
@@ -75,10 +79,12 @@ struct Work {
 template <class Executor>
 void launch(const Executor& executor, std::unique_ptr<Work> work);
 
-OpenFile::OpenFile(os::FileDescriptor descriptor) : fd(std::move(descriptor)) {}
+OpenFile::OpenFile(os::FileDescriptor descriptor, std::shared_ptr<DataFolder::Inode> of)
+    : fd(std::move(descriptor)), inode(std::move(of)) {}
 OpenFile::~OpenFile() = default;
 
 void Work::finish() noexcept {
+  if (job == nullptr && changes_content) --file->inode->canceled;
   if (job == nullptr) return;
   StorageJob& waiting = *std::exchange(job, nullptr);
   StorageAnswer answer;
@@ -87,7 +93,7 @@ void Work::finish() noexcept {
   answer.entries = std::move(call.entries);
   if (!answer.error && waiting.request.kind == Kind::open) {
     try {
-      answer.file = new RealFile(*waiting.request.storage, folder, std::move(call.opened));
+      answer.file = new RealFile(*waiting.request.storage, folder, call);
     } catch (const std::bad_alloc&) {
       answer.error = std::make_error_code(std::errc::not_enough_memory);
     }
@@ -98,11 +104,20 @@ void Work::finish() noexcept {
   waiting.complete(std::move(answer));
 }
 
+// For an operation that changes nothing.
+void launch_after_canceled(std::unique_ptr<Work> work) {
+  if (work->file != nullptr && work->file->inode->canceled > 0) {
+    const DataFolder::Strand strand = work->file->inode->changes;
+    return launch(strand, std::move(work));
+  }
+  const auto threads = work->folder.threads().get_executor();
+  launch(threads, std::move(work));
+}
+
 void start_sync(std::unique_ptr<Work> work) {
   OpenFile& file = *work->file;
   if (file.syncing) return file.next_syncs.push_back(std::move(work));
-  const auto threads = work->folder.threads().get_executor();
-  launch(threads, std::move(work));
+  launch_after_canceled(std::move(work));
   file.syncing = true;
 }
 
@@ -152,7 +167,7 @@ void launch(const Executor& executor, std::unique_ptr<Work> work) {
 // True when the page cache had all of it, so that the loop did not have to wait.
 bool read_from_cache(StorageJob& job, const OpenFile& file) noexcept {
   const std::span<std::byte> buffer = job.request.buffer;
-  if (job.request.offset >= file_size_max) return false;
+  if (job.request.offset >= file_size_max || file.inode->canceled > 0) return false;
   const iovec into{buffer.data(), buffer.size()};
   const ssize_t got =
       ::preadv2(file.fd.get(), &into, 1, static_cast<off_t>(job.request.offset), RWF_NOWAIT);
@@ -173,14 +188,18 @@ void RealStorage::start(StorageJob& job) {
   if (kind == Kind::read && read_from_cache(job, *file)) return;
   auto work = std::make_unique<Work>(io_, *folder_, job, file);
   if (kind == Kind::sync) return start_sync(std::move(work));
-  const bool changes = file == nullptr ? kind != Kind::sync_folder : job.request.changes_content();
-  if (changes) return launch(folder_->changes(), std::move(work));
-  launch(folder_->threads().get_executor(), std::move(work));
+  if (work->changes_content) return launch(file->inode->changes, std::move(work));
+  if (file == nullptr && kind != Kind::sync_folder)
+    return launch(folder_->names(), std::move(work));
+  launch_after_canceled(std::move(work));
 }
 
 void RealStorage::forget(StorageJob& job) noexcept {
   auto* const work = static_cast<Work*>(std::exchange(job.backend, nullptr));
-  if (work != nullptr) work->job = nullptr;
+  if (work == nullptr) return;
+  work->job = nullptr;
+  work->call.detach();
+  if (work->changes_content) ++work->file->inode->canceled;
 }
 
 }  // namespace piccolo::real

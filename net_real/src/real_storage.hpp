@@ -4,7 +4,8 @@
 // everything else is done by the folder's threads, so the loop never waits for a disk.
 //
 // A canceled operation may still be running on a thread. So threads only work on copies: of paths,
-// of the data to write, and of the data read.
+// of the data to write, and of the data read. Changes of one file are ordered, and so are changes
+// of names, but changes of different files run in parallel.
 
 #include "boost_asio.hpp"
 #include "data_folder.hpp"

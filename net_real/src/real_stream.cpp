@@ -132,11 +132,21 @@ std::uint64_t RealStream::unacknowledged() noexcept {
   return static_cast<std::uint64_t>(std::max(queued - (has_sent_fin_ ? 1 : 0), 0));
 }
 
+// A probe of a closed window is only overdue once the next one has been sent.
+Duration RealStream::unanswered_for() noexcept {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  const bool repeats = ::getsockopt(fd(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
+                       (info.tcpi_retransmits > 0 || info.tcpi_probes > 1);
+  return std::chrono::milliseconds(repeats ? info.tcpi_last_ack_recv : 0);
+}
+
 StreamBackend::Progress RealStream::progress() noexcept {
   const std::uint64_t bytes = unacknowledged();
+  if (bytes == 0) return {};
   SocketAddress peer;
-  if (bytes == 0 || ::getpeername(fd(), peer.data(), peer.size()) == 0)
-    return {.unacknowledged = bytes};
+  if (::getpeername(fd(), peer.data(), peer.size()) == 0)
+    return {.unacknowledged = bytes, .unanswered_for = unanswered_for()};
   const std::uint64_t left = unacknowledged();  // it may have ended well between the two calls
   return {.unacknowledged = left, .is_lost = left > 0};
 }

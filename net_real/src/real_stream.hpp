@@ -35,6 +35,7 @@ class RealStream final : public StreamBackend, public Waiter {
   ssize_t receive(std::span<std::byte> buffer);
   void try_write();
   std::uint64_t unacknowledged() noexcept;
+  Duration unanswered_for() noexcept;
   bool was_broken() const noexcept { return static_cast<bool>(broken_by_); }
 
   // A read would block until `ready` is called, so it need not be tried.

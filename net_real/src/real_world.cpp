@@ -88,8 +88,8 @@ RealWorld::Impl::Impl(const RealOptions& options) : pool_(options.workers) {
   for (unsigned index = 0; index < options.threads; ++index) {
     auto name = options.name;
     if (index > 0) name += "/" + std::to_string(index);
-    loops_.push_back(std::make_unique<Loop>(name, options.log_level, sink, ports_, resolver_,
-                                            folder, pool_, mix(seed, index)));
+    loops_.push_back(std::make_unique<Loop>(name, options, sink, ports_, resolver_, folder, pool_,
+                                            mix(seed, index)));
     loops_.back()->workers().asked_for_reloads = [this, index] { take_reloads(index); };
   }
   if (!options.handle_signals) return;

@@ -7,7 +7,8 @@
 //   const Result<std::vector<std::byte>> found = co_await vote.read();
 //
 // After a crash or a power loss during `write`, the file has the old or the new content. The same
-// is true if `write` fails or is canceled.
+// is true if `write` fails or is canceled. It copies the content, so for megabytes use
+// `SnapshotWriter`.
 
 #include <cstddef>
 #include <span>

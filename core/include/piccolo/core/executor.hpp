@@ -4,6 +4,7 @@
 // tasks is decided in one place. Single-threaded: an executor, its fibers and everything they use
 // belong to one thread at a time.
 
+#include <array>
 #include <atomic>
 #include <coroutine>
 #include <cstdint>
@@ -121,6 +122,16 @@ class Executor {
   // One line per task, with its function and the line at which it waits; children are below their
   // parents.
   std::string task_tree() const;
+  // What is about to run, for `functions_since`. A fiber must be ready, and the order be fifo.
+  struct Mark {
+    const Fiber* fiber = nullptr;
+    std::uint64_t ended_tasks = 0;
+  };
+  Mark mark() const noexcept { return {&ready_.top(), ended_tasks_}; }
+  // Call it right after one `run`. Returns the functions of the tasks that can have run in it, with
+  // the outer ones first.
+  std::vector<std::string_view> functions_since(const Mark& mark) const;
+
   // The innermost task of each fiber, for debuggers.
   std::vector<const PromiseBase*> innermost_tasks() const;
 
@@ -175,6 +186,8 @@ class Executor {
   std::uint64_t run_max_ = 0;  // the limit of `ran_`
   Fiber* all_fibers_ = nullptr;
   std::size_t live_fibers_ = 0;
+  std::uint64_t ended_tasks_ = 0;
+  std::array<const char*, 32> ended_functions_{};  // a ring with the latest ones
 };
 
 inline void Executor::post(Fiber& fiber) noexcept {
@@ -215,6 +228,7 @@ inline std::coroutine_handle<> Executor::resume_parent(Fiber& fiber) noexcept {
 // The task returned or threw: its parent continues.
 inline std::coroutine_handle<> PromiseBase::finished() noexcept {
   Executor& executor = fiber->executor_;
+  executor.ended_functions_[executor.ended_tasks_++ % executor.ended_functions_.size()] = function;
   if (parent == nullptr) {
     executor.current_finished_ = true;
     return std::noop_coroutine();

@@ -89,9 +89,7 @@ class RecordLog final : private FiberOwner {
   // False until the first change is written. After that, a log always has a segment. So a program
   // that knows of a durable change can tell a deleted log from a new one.
   bool has_segments() const noexcept { return !segments_.empty(); }
-  Extent extent() const noexcept {
-    return has_segments() ? Extent{segments_.rbegin()->first, last_segment_bytes_} : Extent();
-  }
+  Extent extent() const noexcept;
 
   // The durable records have the numbers `first()` to `end() - 1`. A new log begins with number 1.
   std::uint64_t first() const noexcept { return first_; }
@@ -125,7 +123,7 @@ class RecordLog final : private FiberOwner {
   std::uint64_t durable_changes() const noexcept { return durable_changes_; }
   // Records before this number are durable, and no change that is not durable yet drops them.
   std::uint64_t settled_end() const noexcept {
-    return std::min({end(), queued_drop_, written_drop_});
+    return std::min(end(), std::min(queued_drop_, written_drop_));
   }
 
   // True if the last attempt to get space has failed, because the disk is full or the process has

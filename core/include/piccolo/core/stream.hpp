@@ -56,6 +56,8 @@ class StreamBackend {
     bool is_lost = false;              // the connection has ended, so they never will be
     bool is_buffered = false;          // some output has not even reached the kernel
     std::uint64_t undecoded = 0;       // input that has arrived since a read last returned bytes
+    // How long the peer's host has sent nothing, if TCP has had to repeat itself; otherwise 0.
+    Duration unanswered_for{0};
   };
   virtual Progress progress() noexcept { return {}; }
   // For servers: false if keeping this stream leaves too few descriptors for the node's files.
@@ -85,6 +87,8 @@ class StreamBackend {
   detail::ReadAhead* read_ahead_ = nullptr;  // owned by the handle; null until it is needed
   detail::StreamLayer* layer_ = nullptr;
   Transfer last_transfer_ = Transfer::none;
+  bool has_read_ = false;
+  bool has_written_ = false;
 };
 
 class Stream {
@@ -189,6 +193,7 @@ class WriteOperation final : public BasicOperation<WriteOperation, std::size_t> 
   // The backend will send so many bytes in any case, so a cancellation reports them as written.
   void commit(std::size_t bytes) noexcept {
     backend_->last_transfer_ = StreamBackend::Transfer::write;
+    backend_->has_written_ = true;
     set_result_if_canceled(bytes);
   }
 
@@ -218,11 +223,13 @@ struct Stream::WriteSome {
 
 inline void StreamBackend::complete_read(Result<std::size_t> result) noexcept {
   last_transfer_ = Transfer::read;
+  has_read_ = true;
   std::exchange(reading_, nullptr)->finish(std::move(result));
 }
 
 inline void StreamBackend::complete_write(Result<std::size_t> result) noexcept {
   last_transfer_ = Transfer::write;
+  has_written_ = true;
   std::exchange(writing_, nullptr)->finish(std::move(result));
 }
 

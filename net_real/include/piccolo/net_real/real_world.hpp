@@ -32,6 +32,9 @@ struct RealOptions {
   // Where the programs of all loops keep their files (`Env::storage`). If it is empty, they have
   // none. It is created if only its last part is missing, and is locked against other processes.
   std::string directory{};
+  // If a task holds its event loop for longer than this, the log has a warning that names it, at
+  // most once a minute for each task. `Duration::max()` turns the warnings off.
+  Duration slow_task_time = std::chrono::milliseconds(250);
 };
 
 // Blocks the signals that a RealWorld handles, on the calling thread. Call it first in `main`, so
