@@ -15,6 +15,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -30,12 +31,7 @@ struct DurationHistogram {
       250,    500,     1000,    2500,    5000,      10'000,    25'000,
       50'000, 100'000, 250'000, 500'000, 1'000'000, 2'500'000, 5'000'000};
 
-  void add(Duration duration, std::uint64_t times = 1) noexcept {
-    const std::int64_t us = std::chrono::ceil<std::chrono::microseconds>(duration).count();
-    counts[static_cast<std::size_t>(std::ranges::lower_bound(bounds, us) - bounds.begin())] +=
-        times;
-    sum_us += times * static_cast<std::uint64_t>(us);
-  }
+  void add(Duration duration, std::uint64_t times = 1) noexcept;
 
   std::array<std::uint64_t, bounds.size() + 1> counts{};  // the last has no bound
   std::uint64_t sum_us = 0;
@@ -43,18 +39,31 @@ struct DurationHistogram {
 
 // Writes counters, gauges and histograms in the text format of Prometheus.
 // Collects one page. Samples may come in any order, and are grouped by their names. Its functions
-// throw std::invalid_argument for a name that Prometheus does not allow, and for a second sample
-// with the same name and labels.
+// throw std::invalid_argument for a name that Prometheus does not allow, for a second sample with
+// the same name and labels, and for a name that a histogram uses too. In labels and help texts,
+// bytes that are not UTF-8 are written as text such as `\xe9`.
 class MetricsWriter {
  public:
-  using Labels = std::vector<std::pair<std::string, std::string>>;  // a name, and any text in UTF-8
+  using Labels = std::vector<std::pair<std::string, std::string>>;  // a name, and any text
 
   // `prefix` begins each name.
-  explicit MetricsWriter(std::string prefix = {}) noexcept : prefix_(std::move(prefix)) {}
+  explicit MetricsWriter(std::string prefix = {}) noexcept;
 
   // A counter if its name ends in "_total", and otherwise a gauge.
   void number(std::string_view name, std::string_view help, std::uint64_t value,
               const Labels& labels = {});
+  // The same for a value that can be negative or fractional.
+  template <class Number, class Promoted = decltype(+std::declval<const Number&>())>
+    requires std::is_signed_v<Promoted>
+  void number(std::string_view name, std::string_view help, const Number& value,
+              const Labels& labels = {}) {
+    if constexpr (std::is_integral_v<Promoted>) {
+      add_number(name, help, std::to_string(static_cast<std::int64_t>(value)), labels);
+    } else {
+      add_number(name, help, text_of(static_cast<double>(value), sizeof(Promoted) < sizeof(double)),
+                 labels);
+    }
+  }
   void flag(std::string_view name, std::string_view help, bool is_set, const Labels& labels = {}) {
     number(name, help, is_set ? 1 : 0, labels);
   }
@@ -68,8 +77,12 @@ class MetricsWriter {
   struct Family {
     std::string name;
     std::string text;
+    bool is_histogram = false;
   };
 
+  static std::string text_of(double value, bool is_float);
+  void add_number(std::string_view name, std::string_view help, std::string_view value,
+                  const Labels& labels);
   Family& family(std::string_view name, std::string_view help, std::string_view type);
   void add(Family& to, std::string_view suffix, const Labels& labels, std::string_view value);
 
@@ -79,8 +92,10 @@ class MetricsWriter {
 };
 
 // Serves metrics and health probes over HTTP.
-// Answers `GET /metrics` with what `write` adds, and `GET /livez` with "ok", until it is canceled.
-// It uses HTTP without TLS or a password, and takes 16 connections at a time.
+// Until it is canceled, it answers `GET /metrics` with what `write` adds, `GET /livez` with "ok",
+// and `GET /readyz` with "ok" unless the node is stopping. It has neither TLS nor a password.
+// Beyond 64 connections, it closes the oldest one. readiness.hpp lets you decide when the node is
+// ready.
 Task<void> serve_metrics(Env& env, Endpoint local, std::function<void(MetricsWriter&)> write);
 
 }  // namespace piccolo
