@@ -202,7 +202,8 @@ StreamBackend::Progress Channel::progress() noexcept {
   return {.unacknowledged = missing,
           .is_lost = missing > 0 && (below.is_lost || output_error_),
           .is_buffered = !output_error_ && sent_end_ < output_end(),
-          .undecoded = undecoded_};
+          .undecoded = undecoded_,
+          .unanswered_for = below.unanswered_for};
 }
 
 }  // namespace piccolo::tls::detail

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "names.hpp"
 #include "piccolo/tls/detail/negotiation.hpp"
 
 namespace piccolo::tls::detail {
@@ -60,6 +61,28 @@ Checked use_certificate(Context& context, const ContextFiles& files, OSSL_LIB_CT
   return {};
 }
 
+// Verifies the certificate of `own` with the authorities of `trusting`, for both ends of a
+// connection. Returns OpenSSL's code.
+int verify_as_member(const Context& own, const Context& trusting, OSSL_LIB_CTX* library,
+                     WallTime at) {
+  const OwnErrorQueue errors;
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(own.handle.get(), static_cast<void*>(&chain));
+  for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
+    const Owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new_ex(library, nullptr));
+    if (!check || X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(trusting.handle.get()),
+                                      SSL_CTX_get0_certificate(own.handle.get()), chain) != 1) {
+      throw std::bad_alloc();
+    }
+    X509_STORE_CTX_set_purpose(check.get(), purpose);
+    X509_STORE_CTX_set_time(check.get(), 0, seconds_of(at));
+    if (X509_verify_cert(check.get()) == 1) continue;
+    const int why = X509_STORE_CTX_get_error(check.get());
+    if (why != X509_V_ERR_CERT_NOT_YET_VALID) return why;
+  }
+  return X509_V_OK;
+}
+
 }  // namespace
 
 Checked check_as_member(const Context& of, const ContextFiles& files, OSSL_LIB_CTX* library,
@@ -72,25 +95,41 @@ Checked check_as_member(const Context& of, const ContextFiles& files, OSSL_LIB_C
                     "`piccolo certs HOST`",
                     files.certificate.name, member_unit));
   }
-  const OwnErrorQueue errors;
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
-  for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
-    const Owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new_ex(library, nullptr));
-    if (!check ||
-        X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), own, chain) != 1) {
-      throw std::bad_alloc();
-    }
-    X509_STORE_CTX_set_purpose(check.get(), purpose);
-    X509_STORE_CTX_set_time(check.get(), 0, seconds_of(at));
-    if (X509_verify_cert(check.get()) == 1) continue;
-    const int why = X509_STORE_CTX_get_error(check.get());
-    if (why == X509_V_ERR_CERT_NOT_YET_VALID) continue;
-    return std::unexpected(fmt::format(
-        "{}: not valid for the CA {} ({}); use a certificate signed by this CA, for "
-        "both servers and clients",
-        files.certificate.name, files.authority.name, X509_verify_cert_error_string(why)));
-  }
+  const int why = verify_as_member(of, of, library, at);
+  if (why == X509_V_OK) return {};
+  return std::unexpected(fmt::format(
+      "{}: not valid for the CA {} ({}); use a certificate signed by this CA, for "
+      "both servers and clients",
+      files.certificate.name, files.authority.name, X509_verify_cert_error_string(why)));
+}
+
+// Each check only counts if the old certificate passes it, because otherwise the others evidently
+// don't make it.
+Checked check_renewal(const Context& old, const Context& renewed, const ContextFiles& files,
+                      WallTime now) {
+  X509* const before = SSL_CTX_get0_certificate(old.handle.get());
+  X509* const after = SSL_CTX_get0_certificate(renewed.handle.get());
+  if (before == nullptr || after == nullptr) return {};
+  const auto refuse = [&files](std::string_view why) {
+    return std::unexpected(fmt::format("{}: the other members would reject it, because {}",
+                                       files.certificate.name, why));
+  };
+  if (is_member(*before) && !is_member(*after))
+    return refuse("it is not a member certificate; create one with `piccolo certs HOST`");
+  const std::vector<std::string> hosts = hosts_of(*before);
+  const std::vector<std::string> new_hosts = hosts_of(*after);
+  if (!hosts.empty() && std::ranges::find_first_of(hosts, new_hosts) == hosts.end())
+    return refuse(fmt::format("it is not for `{}`; use this node's certificate", hosts.front()));
+  if (now < renewed.valid_from && now >= old.valid_from)
+    return refuse(fmt::format("it is not valid yet; reload it once it is, on {}",
+                              date_of(renewed.valid_from)));
+  if (verify_as_member(old, old, nullptr, now) != X509_V_OK) return {};
+  if (const int why = verify_as_member(renewed, renewed, nullptr, now); why != X509_V_OK)
+    return refuse(fmt::format("it is not valid for the CA {} ({}); use one that this CA has signed",
+                              files.authority.name, X509_verify_cert_error_string(why)));
+  if (verify_as_member(renewed, old, nullptr, now) != X509_V_OK)
+    return refuse(
+        "it has a new CA; first reload all members with their old certificates and both CAs");
   return {};
 }
 

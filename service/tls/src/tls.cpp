@@ -65,6 +65,7 @@ struct Tls::Impl {
   detail::Channel::Owner channels{
       env, {.timeout = options.close_timeout, .linger = options.linger}, options.closing_max};
   bool has_served = false;
+  bool has_peers = false;  // a peer set connects with it
 };
 
 Tls::Tls(Env& env, const Identity& identity, Clients clients)
@@ -92,6 +93,14 @@ std::expected<void, std::string> Tls::replace(const Identity& identity) {
   if (impl_->has_served && can_serve(*impl_->context) && !can_serve(**context))
     return std::unexpected(identity.certificate_name +
                            ": a server cannot use it; create one with `piccolo certs HOST`");
+  const bool is_member =
+      impl_->clients == Clients::members || (impl_->has_peers && impl_->has_served);
+  if (is_member && impl_->context != nullptr) {
+    const detail::ContextFiles names{
+        {identity.authority_name, {}}, {identity.certificate_name, {}}, {}};
+    if (auto checked = detail::check_renewal(*impl_->context, **context, names, now); !checked)
+      return checked;
+  }
   impl_->context = *std::move(context);
   return {};
 }
@@ -129,6 +138,7 @@ Tls::Wrap Tls::acceptor() {
 }
 
 std::function<Task<Result<Stream>>(Stream, std::string)> Tls::peer_connector() {
+  impl_->has_peers = true;
   return [self = std::weak_ptr(impl_->self)](Stream stream, std::string host) {
     return owner_of_wrap(self).connect(std::move(stream), std::move(host));
   };

@@ -107,7 +107,10 @@ class Tls {
   // `connect` as a function, for `PeerOptions::wrap`.
   std::function<Task<Result<Stream>>(Stream, std::string)> peer_connector();
 
-  // Uses a renewed identity for new connections. After an error, the old one stays in use.
+  // Uses a renewed identity for new connections. After an error, the old one stays in use. The
+  // member of a cluster also refuses a certificate that the other members would reject, such as one
+  // of another authority or for another host. It counts as a member if it has `Clients::members`,
+  // or if it both serves and has a `peer_connector`.
   std::expected<void, std::string> replace(const Identity& identity);
   // Until it is canceled: after each SIGHUP from this call on (`ReloadSignal`), calls `read` with
   // `offload`, and passes the result to `replace`. Open connections stay. It logs the errors of

@@ -33,5 +33,9 @@ std::expected<Context, std::string> create_context(const ContextFiles& files, OS
 // What other members will check, except for the name. The context must have a certificate.
 std::expected<void, std::string> check_as_member(const Context& context, const ContextFiles& files,
                                                  OSSL_LIB_CTX* library, WallTime at);
+// Whether members that accept the old certificate will accept the renewed one, as far as this node
+// can tell. Only the names of `files` are used.
+std::expected<void, std::string> check_renewal(const Context& old, const Context& renewed,
+                                               const ContextFiles& files, WallTime now);
 
 }  // namespace piccolo::tls::detail
