@@ -36,7 +36,10 @@ Task<Result<void>> discard_until_delivered(Clock& clock, Stream& stream, CloseTi
     unacknowledged = progress.unacknowledged;
     if (is_delivered != nullptr) *is_delivered = unacknowledged == 0;
     const bool is_late = now - progressed >= times.timeout;
-    if (is_late && unacknowledged > 0) co_return failure(std::errc::timed_out);
+    // A peer that is still sending would be reset, and would lose what it has not read yet.
+    const bool is_talking =
+        !has_peer_closed && now - heard < std::min(times.linger, times.timeout / 2);
+    if (is_late && (unacknowledged > 0 || is_talking)) co_return failure(std::errc::timed_out);
     const bool is_quiet = has_peer_closed || now - heard >= times.linger;
     if (is_late || (unacknowledged == 0 && !progress.is_buffered && is_quiet))
       co_return Result<void>();
@@ -88,24 +91,22 @@ void Closer::close(Stream stream) noexcept {
 }
 
 Task<void> Closer::run(Stream stream, List::iterator place) {
-  // A peer that has answered the last write has nothing to lose. If it goes on sending, it should
-  // get its reset at once.
-  const bool is_answered =
-      !StreamLayer::has_written_last(stream) && stream.backend()->progress().unacknowledged == 0;
+  // A peer to which nothing was written has nothing to lose. If it goes on sending, it should get
+  // its reset at once. An answer is not enough for that, because it may only be the first of many.
+  const bool is_unused = !StreamLayer::has_written(stream);
   CloseTimes times = times_;
-  if (is_answered) times.linger = Duration::zero();
+  if (is_unused) times.linger = Duration::zero();
   const Endpoint remote = stream.remote_endpoint();
   Result<void> closed;
   try {
     closed = co_await close_in_order(env_.clock, std::move(stream), times, &place->is_delivered);
-    if (!closed && is_canceled(closed.error()))
-      closed = place->is_delivered ? Result<void>() : failure(std::errc::too_many_files_open);
-    if (!closed && !is_answered)
+    if (!closed && is_canceled(closed.error())) closed = failure(std::errc::too_many_files_open);
+    if (!closed && !is_unused)
       env_.log.debug("[{}] may not have got all bytes: {}", remote, in_words(closed.error()));
   } catch (const std::bad_alloc&) {
     closed = failure(std::errc::not_enough_memory);
   }
-  if (!closed && !is_answered && !loss_) loss_ = closed.error();
+  if (!closed && !is_unused && !loss_) loss_ = closed.error();
   (place->is_given_up ? given_up_ : closing_).erase(place);
   ended_.notify();
 }

@@ -50,6 +50,52 @@ BOTH_WORLDS("flush reports a loss once") {
   }
 }
 
+Task<void> send_orders(Stream stream) {
+  for (int each = 0; each < 20; ++each) co_await stream.write_line("order");
+  co_await stream.read_line();
+}
+
+Task<void> take_orders(Env& env, Stream stream, int& done) {
+  for (Result<void> sent; sent; ++done) {
+    const auto order = co_await stream.read_line();
+    if (!order) co_return;
+    co_await env.clock.sleep_for(1ms);
+    sent = co_await stream.write_line("receipt");
+  }
+}
+
+BOTH_WORLDS("a stream that is closed after the first answer still delivers all its requests") {
+  Listener listener = any_port(env);
+  Stream peer = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+  Scope scope(env.executor);
+  scope.spawn(serve_connections(env, std::move(listener), &send_orders));
+  int done = 0;
+  co_await take_orders(env, std::move(peer), done);
+  CHECK(done == 20);
+  co_await cancel_and_join(scope);
+}
+
+Task<void> keep_talking(Env& env, Stream stream) {
+  for (Result<void> done; done;) {
+    done = co_await stream.write_line("still working");
+    if (done) done = co_await env.clock.sleep_for(1ms);
+  }
+}
+
+Task<void> closes_on_talker(Env& env) {
+  conformance::Pair pair = co_await conformance::connected_pair(env);
+  co_await pair.client.write_line("order");
+  Scope scope(env.executor);
+  scope.spawn(keep_talking(env, std::move(pair.server)));
+  const auto closed = co_await close_gracefully(env.clock, std::move(pair.client), 1s);
+  CHECK(outcome(closed) == "timed_out");
+  co_await scope.join();
+}
+
+TEST_CASE("sim: a close that has to reset a peer which is still sending is no success") {
+  conformance::run(conformance::Backend::sim, &closes_on_talker);
+}
+
 struct Service {
   Task<void> session(Stream stream) {
     for (;;) {
@@ -112,6 +158,30 @@ BOTH_WORLDS("a drain closes idle connections, tells sessions, and lets requests 
     co_await expect_rest(std::move(busy), "last\n|end");
     co_await scope.join();
   }
+}
+
+Task<void> asks_late(Env& env) {
+  Service service;
+  Listener listener = any_port(env);
+  Stream late = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+  Stream silent = co_await conformance::connect_or_throw(env, listener.local_endpoint());
+  Scope scope(env.executor);
+  scope.spawn(serve_connections(env, std::move(listener),
+                                std::bind_front(&Service::session, &service), serving_with(1h)));
+  co_await env.clock.sleep_for(1s);
+  scope.cancel();
+  const TimePoint began = env.clock.now();
+  co_await env.clock.sleep_for(300ms);
+  co_await late.write_line("ping");
+  co_await expect_rest(std::move(late), "last\n|end");
+  CHECK(env.clock.now() - began < 500ms);
+  co_await expect_rest(std::move(silent), "|end");
+  CHECK(env.clock.now() - began < 600ms);
+  co_await scope.join();
+}
+
+TEST_CASE("sim: a drain waits half a second for the first request of a connection") {
+  conformance::run(conformance::Backend::sim, &asks_late);
 }
 
 BOTH_WORLDS("a drain reports the sessions that outlast its grace") {

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "piccolo/core/offload.hpp"
+#include "piccolo/core/race.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "support.hpp"
 
@@ -56,6 +57,32 @@ BOTH_WORLDS("an inbox is bounded, and its senders outlive it") {
   CHECK(outcome(got) == "mailbox_closed");
   inbox.reset();
   CHECK(outcome(sender.send_blocking(nullptr)) == "mailbox_closed");
+}
+
+// The job sends to two inboxes, and closes the second one.
+Task<void> blocked_job(Env& env) {
+  Inbox<int> rows(2);
+  Inbox<int> totals(2);
+  const auto query = [&totals, to_rows = rows.sender(), to_totals = totals.sender()] {
+    for (int row = 0; row < 3; ++row) to_rows.send_blocking(row).value();
+    to_totals.send_blocking(3).value();
+    totals.close();
+  };
+  const auto first = co_await with_timeout(
+      env.clock, 300ms, race(env.executor, offload(env, query), totals.receive(env)));
+  CHECK((!first || (first->index() == 0 ? !std::get<0>(*first) : !std::get<1>(*first))));
+  for (int row = 0; row < 3; ++row) {
+    const Result<int> got = co_await rows.receive(env);
+    CHECK(got == row);
+  }
+  Result<int> total = co_await totals.receive(env);
+  CHECK(total == 3);
+  total = co_await totals.receive(env);
+  CHECK(outcome(total) == "mailbox_closed");
+}
+
+BOTH_WORLDS("offloaded work that waits for room neither ends nor sends anything else") {
+  co_await blocked_job(env);
 }
 
 struct Event {

@@ -1,5 +1,9 @@
 // Reloads and metrics. process_test.py and gateway_test.py send real signals.
 
+#include <atomic>
+#include <cmath>
+
+#include "piccolo/core/readiness.hpp"
 #include "piccolo/core/reload_signal.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/net_sim/world.hpp"
@@ -104,6 +108,88 @@ b 1
   CHECK(metrics.text() == expected);
   for (const char* name : {"b", "", "1a", "a b"})
     CHECK_THROWS_AS(metrics.number(name, "", 0), std::invalid_argument);
+}
+
+BOTH_WORLDS("a member refuses a renewed certificate that the other members would reject") {
+  const Authority authority;
+  const Authority other;
+  const std::string both = authority.anonymous().authority + other.anonymous().authority;
+  const auto trusting = [](tls::Identity identity, const std::string& authorities) {
+    identity.authority = authorities;
+    return identity;
+  };
+  tls::Tls node(env, authority.member("n1"), tls::Clients::members);
+  const auto refusal = [&node](const tls::Identity& identity) {
+    const auto replaced = node.replace(identity);
+    return replaced ? "none" : replaced.error();
+  };
+  CHECK(refusal(trusting(other.member("n1"), authority.anonymous().authority))
+            .contains("not valid for the CA"));
+  CHECK(refusal(other.member("n1")).contains("it has a new CA"));
+  CHECK(refusal(authority.member("n2")).contains("it is not for `n1`"));
+  CHECK(refusal(authority.client("n1")).contains("not a member certificate"));
+  // The manual's three steps to a new authority.
+  CHECK(refusal(trusting(authority.member("n1"), both)) == "none");
+  CHECK(refusal(trusting(other.member("n1"), both)) == "none");
+  CHECK(refusal(other.member("n1")) == "none");
+  co_return;
+}
+
+TEST_CASE("metrics keep negative and fractional values, and any bytes in labels") {
+  MetricsWriter metrics;
+  const std::atomic<int> offset = -3;
+  metrics.number("a", "", offset);
+  metrics.number("b", "", 0.1F, {{"user", "Ren\xe9 \xc3\xa9 \xed\xa0\x80"}});
+  metrics.number("c", "", -HUGE_VAL);
+  metrics.number("d", "", UINT64_MAX);
+  for (const char* line : {"\na -3\n", "\nc -Inf\n", "\nd 18446744073709551615\n",
+                           R"(b{user="Ren\\xe9 é \\xed\\xa0\\x80"} 0.1)"})
+    CHECK(metrics.text().contains(line));
+}
+
+TEST_CASE("samples that Prometheus cannot tell apart are refused") {
+  MetricsWriter metrics;
+  metrics.number("a", "", 1, {{"x", "1"}, {"y", "2"}});
+  CHECK_THROWS_AS(metrics.number("a", "", 1, {{"y", "2"}, {"x", "1"}, {"z", ""}}),
+                  std::invalid_argument);
+  CHECK_THROWS_AS(metrics.number("a", "", 1, {{"__name__", "b"}}), std::invalid_argument);
+  CHECK_THROWS_AS(metrics.histogram("a", "", {}), std::invalid_argument);
+  metrics.histogram("h", "", {});
+  CHECK_THROWS_AS(metrics.number("h_count", "", 1, {{"x", "1"}}), std::invalid_argument);
+}
+
+Task<std::string> status_of(Env& env, Endpoint server, std::string path) {
+  Stream stream = co_await conformance::connect_or_throw(env, server);
+  co_await stream.write_text("GET " + path + " HTTP/1.1\r\n\r\n");
+  const Result<std::string> line = co_await stream.read_line();
+  co_return line ? line->substr(9, 3) : outcome(line);
+}
+
+Task<void> answers_probes(Env& env) {
+  const Endpoint local = conformance::loopback(9100);
+  bool is_ready = false;
+  Scope scope(env.executor);
+  scope.spawn(serve_metrics(env, local, [](MetricsWriter&) {}, [&is_ready] { return is_ready; }));
+  co_await env.clock.sleep_for(1ms);
+  std::vector<Stream> idle;
+  while (idle.size() < 300) {
+    Stream stream = co_await conformance::connect_or_throw(env, local);
+    idle.push_back(std::move(stream));
+  }
+  std::string status = co_await status_of(env, local, "/livez");
+  CHECK(status == "200");
+  status = co_await status_of(env, local, "/readyz");
+  CHECK(status == "503");
+  is_ready = true;
+  status = co_await status_of(env, local, "/readyz");
+  CHECK(status == "200");
+  co_await cancel_and_join(scope);
+}
+
+TEST_CASE("sim: probes are answered beside many idle connections") {
+  World world(1, WorldOptions());
+  world.start(world.add_process(world.add_host("n"), "n", &answers_probes));
+  CHECK((world.run_until_idle() && !world.running(0)));
 }
 
 TEST_CASE("a sample cannot have one label twice") {

@@ -29,6 +29,10 @@ class ProcessTest(unittest.TestCase):
             self.assertRegex(node.communicate()[1], "another thread.*`Inbox`", use)
             self.assertEqual(node.returncode, -signal.SIGABRT)
 
+    def test_a_task_that_holds_the_loop_is_named(self):
+        log = self.start("hold").communicate()[1]
+        self.assertRegex(log, r"held the event loop for \S+, in `\S*hold_loop`, `\S*compact_slowly` .*`offload`")
+
     def test_the_second_signal_ends_a_stuck_process(self):
         for where in ("loop", "worker"):
             node = self.start("stuck", where)

@@ -15,6 +15,7 @@
 #include "piccolo/core/reload_signal.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/serve_options.hpp"
+#include "piccolo/core/with_timeout.hpp"
 #include "piccolo/net_real/real_world.hpp"
 #include "piccolo/rpc/rpc.hpp"
 #include "piccolo/rpc/streams.hpp"
@@ -57,6 +58,15 @@ void never_return() {
 Task<void> get_stuck(Env& env, const Words& words) {
   if (words.at(1) == "loop") never_return();
   co_await offload(env, &never_return);
+}
+
+Task<void> compact_slowly() {
+  std::this_thread::sleep_for(RealOptions().slow_task_time + 50ms);
+  co_return;
+}
+
+Task<void> hold_loop(Env& env, const Words& /*words*/) {
+  co_await with_timeout(env.clock, 1h, compact_slowly());
 }
 
 // A second after two signals that stop it, a process would be ended by force.
@@ -138,8 +148,13 @@ Task<void> serve_streams(Env& env, const Words& /*words*/) {
 int main(int argc, char** argv) try {
   const Words words(argv + 1, argv + argc);
   const std::map<std::string, Task<void> (*)(Env&, const Words&)> cases{
-      {"thread", &use_from_thread},  {"stuck", &get_stuck},       {"reloads", &count_reloads},
-      {"program", &offload_program}, {"streams", &serve_streams}, {"serve", &serve}};
+      {"thread", &use_from_thread},
+      {"hold", &hold_loop},
+      {"stuck", &get_stuck},
+      {"reloads", &count_reloads},
+      {"program", &offload_program},
+      {"streams", &serve_streams},
+      {"serve", &serve}};
   hold_signals();
   RealWorld world{RealOptions()};
   world.start(0, [&](Env& env) { return cases.at(words.at(0))(env, words); });

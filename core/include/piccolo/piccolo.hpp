@@ -2,10 +2,11 @@
 
 // Everything that you need to write a node. Link piccolo::core.
 //
-// * Tasks: `Task`, `Result`, `Scope`, `with_timeout`, `race`, `Mailbox` and `ConditionVariable`.
+// * Tasks: `Task`, `Result`, `Scope`, `with_timeout`, `race`, `Mailbox`, `ConditionVariable`,
+//   `Mutex` and `Semaphore`.
 // * The outside world: `Env`, with its `Clock`, `Network`, `Storage`, `Random` and `Logger`.
 // * Servers: `serve_connections`, `ServeOptions`, `Stream`, `offload`, `ReloadSignal` and `Inbox`.
-// * Files: `File`, `AtomicFile` and `RecordLog`.
+// * Files: `File`, `AtomicFile`, `RecordLog`, `SnapshotWriter` and `SnapshotReader`.
 // * Clusters and monitoring: `PeerSet`, `MetricsWriter` and `serve_metrics`.
 //
 // This is a main header, so it may gain names in later releases.
@@ -24,11 +25,14 @@
 #include "piccolo/core/offload_options.hpp"
 #include "piccolo/core/peer_set.hpp"
 #include "piccolo/core/race.hpp"
+#include "piccolo/core/readiness.hpp"
 #include "piccolo/core/record_log.hpp"
 #include "piccolo/core/reload_signal.hpp"
 #include "piccolo/core/scope.hpp"
+#include "piccolo/core/semaphore.hpp"
 #include "piccolo/core/serve_connections.hpp"
 #include "piccolo/core/serve_options.hpp"
+#include "piccolo/core/snapshot.hpp"
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/core/task.hpp"
 #include "piccolo/core/with_grace.hpp"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/retry_delays.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/with_timeout.hpp"
@@ -16,6 +17,23 @@ Task<Result<Endpoint>> resolve_bind_host(Env& env, const DiscoveryConfig& config
     co_return failure(found.error());
   }
   co_return found->front();
+}
+
+// Listing needs a netlink socket, which a sandbox such as systemd's can forbid. A socket can only
+// be bound to an address of this machine, unless `ip_nonlocal_bind` allows all, even a reserved
+// one.
+std::vector<Address> own_addresses(Env& env, std::span<const Endpoint> targets) {
+  if (auto listed = env.network.local_addresses()) return *std::move(listed);
+  const auto can_bind = [&env](const Address& address) {
+    return env.network.bind_datagram(Endpoint(address, 0)).has_value();
+  };
+  std::vector<Address> own;
+  for (const Endpoint& target : targets) {
+    const Address address = target.address.canonical();
+    const Address reserved = *Address::parse(address.is_v4() ? "240.255.255.254" : "100::1");
+    if (can_bind(address) && !can_bind(reserved)) own.push_back(address);
+  }
+  return own;
 }
 
 Result<Listener> bind_first_free(Env& env, Endpoint at, std::uint16_t last_port) {
@@ -43,13 +61,17 @@ Task<Result<void>> PeerDialer::connect_and_use(Endpoint target) {
     env_.log.debug("Connecting to [{}] failed: {}", target, in_words(stream.error()));
     co_return failure(stream.error());
   }
+  // The source of a connection is an address of this machine, even if no list has said so.
+  const Address source = stream->local_endpoint().address.canonical();
+  has_met_self_ = self_.is_self(target, {&source, 1});
+  if (has_met_self_) co_return failure(std::errc::connection_refused);
   co_return co_await use(std::move(*stream));
 }
 
 // If one of the addresses is our own, the host is this node, and its other addresses lead here too.
 bool PeerDialer::any_is_self(std::span<const Endpoint> targets) {
   std::vector<Address> local;
-  if (self_.needs_addresses()) local = env_.network.local_addresses().value_or(local);
+  if (self_.needs_addresses()) local = own_addresses(env_, targets);
   const auto is_own = [&](const Endpoint& each) { return self_.is_self(each, local); };
   const auto own = std::ranges::find_if(targets, is_own);
   if (own == targets.end()) return false;
@@ -67,8 +89,9 @@ bool PeerDialer::claim(std::span<const Endpoint> addresses) {
 
 // Tries the addresses of the host in turn until one answers.
 Task<PeerDialer::Attempt> PeerDialer::try_host() {
-  auto targets = co_await with_timeout(env_.clock, timing_.connect_timeout,
-                                       env_.network.resolve(host_.host, host_.port));
+  has_met_self_ = false;
+  if (is_own_entry()) co_return Attempt::is_self;
+  const Answer targets = co_await look_up(env_, host_, timing_);
   claim_.reset();
   if (!targets) {
     env_.log.debug("Resolving [{}] failed: {}", host_, in_words(targets.error()));
@@ -82,6 +105,7 @@ Task<PeerDialer::Attempt> PeerDialer::try_host() {
   for (const Endpoint& target : *targets) {
     const auto connected = co_await connect_and_use(target);
     if (connected) co_return Attempt::connected;
+    if (has_met_self_) co_return Attempt::is_self;
     if (!error) error = connected.error();
   }
   connect_failed(error);
@@ -97,7 +121,8 @@ Task<void> PeerDialer::run() {
     Attempt result = Attempt::failed;
     try {
       result = co_await try_host();
-      if (result == Attempt::is_self || result == Attempt::claimed) left_out();
+      if (result == Attempt::is_self || result == Attempt::claimed)
+        left_out(result == Attempt::is_self);
     } catch (...) {
       handle_failure(env_.failures, std::current_exception());
     }
@@ -110,8 +135,8 @@ Task<void> PeerDialer::run() {
     if (result == Attempt::claimed && !std::exchange(was_claimed, true)) {
       env_.log.info("Not connecting to [{}]: it is connected under another name", host_);
     }
-    // A name may lead to another host later; an address always leads to the same one.
-    if (result == Attempt::is_self && literal) co_return;
+    // A name may lead to another host later, and so may the address of a forwarder.
+    if (result == Attempt::is_self && ((literal && !has_met_self_) || is_own_entry())) co_return;
     if (result == Attempt::connected) backoff.reset();
     try {
       const auto slept = co_await env_.clock.sleep_for(backoff.next());

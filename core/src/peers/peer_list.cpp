@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <memory>
 
-#include "piccolo/core/in_words.hpp"
+#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/rare_line.hpp"
-#include "piccolo/core/with_timeout.hpp"
 
 namespace piccolo::detail {
 
@@ -33,6 +32,8 @@ PeerList::PeerList(Env& env, std::span<const HostPort> hosts, std::span<const Ho
   for (const HostPort& host : hosts)
     unstarted_.push_back(entries_.emplace(host, Entry{.is_listed = true}));
 }
+
+PeerList::~PeerList() = default;
 
 PeerList::Entry& PeerList::entry_of(const HostPort& peer) {
   if (const auto known = entries_.find(peer); known != entries_.end()) return known->second;
@@ -72,6 +73,11 @@ bool PeerList::contains(const HostPort& peer) const noexcept {
   return entry != entries_.end() && entry->second.is_wanted();
 }
 
+bool PeerList::is_listed(const HostPort& host) const noexcept {
+  const auto entry = entries_.find(host);
+  return entry != entries_.end() && entry->second.is_listed;
+}
+
 Task<void> PeerList::keep_entry(Entries::iterator place) {
   const auto end = [this, place](Entry* ended) {
     ended->fiber = nullptr;
@@ -90,28 +96,47 @@ Task<void> PeerList::keep_entry(Entries::iterator place) {
   }
 }
 
-// A failed lookup removes nobody, so that an outage of the name server does not split the cluster.
+void PeerList::replace_members(const HostPort& group, std::set<HostPort>& members,
+                               std::set<HostPort> next) {
+  const std::set<HostPort> before = std::exchange(members, std::move(next));
+  for (const HostPort& each : members) {
+    Entry& entry = entry_of(each);
+    entry.group_name = &group.host;
+    ++entry.groups;
+  }
+  for (const HostPort& each : before) {
+    --entry_of(each).groups;
+    end_if_unwanted(entries_.find(each));
+  }
+}
+
 Task<void> PeerList::follow_group(const HostPort& group, Address::Family preferred) {
   std::set<HostPort> members;
+  NameWatch watch(lookup_interval_);
   RareLine failures(LogLevel::warn);
+  const auto is_connected = [this](const HostPort& each) {
+    return connected == nullptr || connected->contains(each);
+  };
   for (Result<void> slept; slept;) {
-    const auto found = co_await with_timeout(env_.clock, timing_.connect_timeout,
-                                             env_.network.resolve(group.host, group.port));
-    if (found) {
-      const std::set<HostPort> before = std::exchange(members, members_of_group(*found, preferred));
-      for (const HostPort& each : members) {
-        Entry& entry = entry_of(each);
-        entry.group_name = &group.host;
-        ++entry.groups;
-      }
-      for (const HostPort& each : before) {
-        --entry_of(each).groups;
-        end_if_unwanted(entries_.find(each));
-      }
-    } else if (!is_canceled(found.error())) {
+    const Answer found = co_await look_up(env_, group, timing_);
+    if (!found && is_canceled(found.error())) co_return;
+    std::optional<Address::Family> in_use;
+    if (!members.empty() && !(found && has_family(*found, preferred)))
+      in_use = Address::parse(members.begin()->host)->family();
+    const NameWatch::Verdict verdict =
+        watch.judge(found, in_use, std::ranges::any_of(members, is_connected), env_.clock.now());
+    if (verdict == NameWatch::Verdict::current) {
+      replace_members(group, members, members_of_group(*found, preferred));
+    } else if (verdict == NameWatch::Verdict::gone && !members.empty()) {
+      env_.log.warn("The group [{}] no longer exists; removing its {} peers", group,
+                    members.size());
+      replace_members(group, members, {});
+    } else {
+      const std::string why =
+          found ? "the answer lacks an address family" : error_name(found.error());
       env_.log.log(failures.count(env_.clock.now()),
-                   "Cannot look up the group [{}]: {}; keeping its {} peers", group,
-                   in_words(found.error()), members.size());
+                   "Cannot look up the group [{}]: {}; keeping its {} peers", group, why,
+                   members.size());
     }
     const Duration pause = found ? lookup_interval_ : std::min(lookup_interval_, timing_.retry_max);
     slept = co_await env_.clock.sleep_for(pause);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "piccolo/core/close_gracefully.hpp"
+#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/peer_connection.hpp"
 #include "piccolo/core/detail/workers.hpp"
 #include "piccolo/core/in_words.hpp"
@@ -11,12 +12,32 @@
 
 namespace piccolo::detail {
 
+bool is_entry_of(std::string_view identity, const HostPort& entry) {
+  return !identity.empty() && (identity == entry.host || identity == entry.to_string());
+}
+
+void PeerMember::left_out(bool is_self) {
+  set_.left_out_.insert(host_);
+  if (is_self) {
+    set_.own_entries_.insert(host_);
+  } else {
+    set_.own_entries_.erase(host_);
+  }
+}
+
 std::string PeerMember::cause_text(const std::error_code& error) const {
   if (is_canceled(error)) return set_.list_.contains(host_) ? "this node stops" : "it was removed";
   return error ? fmt::format("{}", in_words(error)) : "its session has ended";
 }
 
+void PeerMember::lookup_failed(const std::error_code& error) { log_failure(error); }
+
 void PeerMember::connect_failed(const std::error_code& error) {
+  set_.own_entries_.erase(host_);
+  log_failure(error);
+}
+
+void PeerMember::log_failure(const std::error_code& error) {
   if (is_canceled(error) || std::exchange(last_error_, error) == error) return;
   const std::string group = name_ != host_.host ? " of the group " + name_ : "";
   env_.log.warn("Cannot reach peer [{}]{}: {}; trying again", host_, group, cause_text(error));
@@ -31,6 +52,7 @@ void PeerMember::hides_other_node(const Endpoint& other) {
 
 void PeerMember::join() {
   set_.connected_.insert(host_);
+  set_.own_entries_.erase(host_);
   has_joined_ = keeps_claim_ = true;
   last_error_.clear();
   ++set_.joins_;
@@ -54,21 +76,26 @@ void PeerMember::report_loss(LogLevel level, std::string_view why) {
 }
 
 // A connection to the former owner of a name could stay healthy forever.
-Task<void> PeerMember::until_moved() {
+Task<std::string_view> PeerMember::until_moved() {
   const bool is_address = Address::parse(host_.host).has_value();
   if (is_address) {
     Changes never;
     co_await never.wait();
-    co_return;
+    co_return "";
   }
+  const Endpoint remote = remote_.canonical();
+  NameWatch watch(set_.options_.lookup_interval);
   for (;;) {
     const auto slept = co_await env_.clock.sleep_for(set_.options_.lookup_interval);
-    if (!slept) co_return;
-    const auto found = co_await with_timeout(env_.clock, timing_.connect_timeout,
-                                             env_.network.resolve(host_.host, host_.port));
-    if (found && std::ranges::count(*found, remote_.canonical(), &Endpoint::canonical) == 0)
-      co_return;
-    if (found && !claim(*found)) claim({&remote_, 1});
+    if (!slept) co_return "";
+    const Answer found = co_await look_up(env_, host_, timing_);
+    const NameWatch::Verdict verdict =
+        watch.judge(found, remote.address.family(), true, env_.clock.now());
+    if (verdict == NameWatch::Verdict::gone) co_return "its name no longer exists";
+    if (verdict == NameWatch::Verdict::uncertain) continue;
+    if (std::ranges::count(*found, remote, &Endpoint::canonical) == 0)
+      co_return "its name has another address now";
+    if (!claim(*found)) claim({&remote_, 1});
   }
 }
 
@@ -85,7 +112,7 @@ Task<Result<void>> PeerMember::use(Stream stream) {
     if (!secure) co_return failure(secure.error());
     stream = std::move(*secure);
   }
-  RaceOutcome<std::error_code, void> end;
+  RaceOutcome<std::error_code, std::string_view> end;
   try {
     end = co_await race(env_.executor, converse(stream), until_moved());
   } catch (...) {
@@ -96,7 +123,7 @@ Task<Result<void>> PeerMember::use(Stream stream) {
   const std::error_code* const why = std::get_if<std::error_code>(&end);
   if (!has_joined_) co_return why != nullptr ? failure(*why) : failure(std::errc::timed_out);
   report_loss(why == nullptr || is_planned(*why) ? LogLevel::info : LogLevel::warn,
-              why != nullptr ? cause_text(*why) : "its name has another address now");
+              why != nullptr ? cause_text(*why) : std::string(std::get<std::string_view>(end)));
   if (stream.is_open())
     co_await with_grace(env_.clock, closing_grace,
                         close_gracefully(env_.clock, std::move(stream), timing_.reply_timeout));

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "piccolo/core/detail/name_watch.hpp"
 #include "piccolo/core/detail/peer_member.hpp"
-#include "piccolo/core/with_timeout.hpp"
+#include "piccolo/core/detail/stream_layer.hpp"
+#include "piccolo/core/race.hpp"
 
 namespace piccolo {
 
@@ -17,6 +19,8 @@ PeerOptions checked_peer_options(PeerOptions options) {
       timing.retry_jitter_percent > 100)
     throw std::invalid_argument(
         "PeerOptions: each time must be above 0, and `retry_jitter_percent` at most 100");
+  if (options.identity.size() > detail::identity_bytes_max)
+    throw std::invalid_argument("PeerOptions: `identity` can have at most 200 bytes");
   timing.retry_max = std::max(timing.retry_max, timing.retry);
   std::set<HostPort> seen;
   std::erase_if(options.discovery.hosts,
@@ -27,19 +31,20 @@ PeerOptions checked_peer_options(PeerOptions options) {
 // The highest port at which others look for a node on this machine.
 Task<std::uint16_t> last_port_to_try(Env& env, const PeerOptions& options, Endpoint first,
                                      std::vector<HostPort> hosts) {
+  if (!options.climbs_to_free_port) co_return first.port;
   const std::vector<HostPort>& groups = options.groups;
   if (first.address.is_loopback() || (hosts.empty() && groups.empty())) co_return UINT16_MAX;
   std::uint16_t last = first.port;
   for (const HostPort& each : groups) last = std::max(last, each.port);
-  const auto local = env.network.local_addresses().value_or(std::vector<Address>());
   for (const HostPort& each : hosts) {
     if (each.port <= last) continue;
-    const auto found = co_await with_timeout(env.clock, options.timing.connect_timeout,
-                                             env.network.resolve(each.host, each.port));
+    const detail::Answer found = co_await detail::look_up(env, each, options.timing);
+    if (!found) continue;
+    const std::vector<Address> local = detail::own_addresses(env, *found);
     Self there;
     there.listening_on(Endpoint(first.address, each.port));
     const auto is_here = [&](const Endpoint& target) { return there.is_self(target, local); };
-    if (found && std::ranges::any_of(*found, is_here)) last = each.port;
+    if (std::ranges::any_of(*found, is_here)) last = each.port;
   }
   co_return last;
 }
@@ -78,8 +83,25 @@ class StreamMember final : public detail::PeerMember {
     const Result<void> watched = stream.set_keep_alive({true, step, step, probes});
     if (!watched) co_return watched.error();
     join();
-    co_await session_(host_, stream);
-    co_return std::error_code();
+    const Duration limit = std::max<Duration>(timing_.idle_timeout, 2 * step);
+    const auto end =
+        co_await race(env_.executor, session_(host_, stream), is_silent_for(stream, limit));
+    if (end.index() == 0 || !std::get<bool>(end)) co_return std::error_code();
+    detail::StreamLayer::close_now(stream);
+    co_return std::make_error_code(std::errc::timed_out);
+  }
+
+  // Keep-alive does not run while data is unacknowledged, and TCP retransmits for a quarter of an
+  // hour. TCP_USER_TIMEOUT would limit that, but it also ends the connection to a slow reader. This
+  // returns false if it is canceled.
+  Task<bool> is_silent_for(const Stream& stream, Duration limit) {
+    const Duration pause = limit / 10;
+    for (;;) {
+      const Result<void> slept = co_await env_.clock.sleep_for(pause);
+      if (!slept) co_return false;
+      if (stream.is_open() && stream.backend()->progress().unanswered_for >= limit - pause)
+        co_return true;
+    }
   }
 
   const PeerSet::Session& session_;
@@ -93,11 +115,35 @@ Task<void> keep_stream_member(PeerSet* set, const PeerSet::Session& session, con
 
 }  // namespace
 
+PeerOptions::PeerOptions(std::uint16_t port, std::vector<HostPort> hosts)
+    : discovery{std::move(hosts), "0.0.0.0", port} {}
+
 BasicPeerSet::BasicPeerSet(Env& env, PeerOptions options)
     : env_(env),
       options_(checked_peer_options(std::move(options))),
       list_(env, options_.discovery.hosts, options_.groups, options_.timing,
-            options_.lookup_interval) {}
+            options_.lookup_interval) {
+  list_.connected = &connected_;
+}
+
+BasicPeerSet::~BasicPeerSet() = default;
+
+std::vector<HostPort> BasicPeerSet::hosts() const { return list_.hosts(); }
+
+std::vector<HostPort> BasicPeerSet::connected() const {
+  return {connected_.begin(), connected_.end()};
+}
+
+std::optional<HostPort> BasicPeerSet::self() const {
+  for (const HostPort& each : hosts()) {
+    if (detail::is_entry_of(options_.identity, each)) return each;
+  }
+  for (const HostPort& each : own_entries_) {
+    // With an identity, a listed name that leads here is only out of date.
+    if (list_.contains(each) && (options_.identity.empty() || !list_.is_listed(each))) return each;
+  }
+  return std::nullopt;
+}
 
 Task<Result<Listener>> BasicPeerSet::listen() {
   for (;;) {
@@ -110,7 +156,9 @@ Task<Result<Listener>> BasicPeerSet::listen() {
     }
     if (listener || !is_passing(listener.error())) co_return std::move(listener);
     if (listener.error() == std::errc::address_in_use)
-      env_.log.warn("Waiting for a free port; to use a higher one, list it in `hosts`");
+      env_.log.warn("Waiting for a free port{}", options_.climbs_to_free_port
+                                                     ? "; to use a higher one, list it in `hosts`"
+                                                     : "");
     const auto slept = co_await env_.clock.sleep_for(options_.timing.retry_max);
     if (!slept) co_return failure(slept.error());
   }
@@ -132,6 +180,8 @@ void BasicPeerSet::write_metrics(MetricsWriter& metrics,
                  joins_ - connected_.size(), labels);
   write_peers(metrics, labels);
 }
+
+PeerSet::PeerSet(Env& env, PeerOptions options) : BasicPeerSet(env, std::move(options)) {}
 
 Task<void> PeerSet::run(Session session) {
   if (!session) throw std::invalid_argument("PeerSet::run needs a function for its connections");

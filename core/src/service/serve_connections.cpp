@@ -23,6 +23,9 @@ using Serve = std::function<Task<void>(Stream)>;
 
 // Short, because a session that only ends when it is canceled delays each stop by this time.
 constexpr Duration default_grace = std::chrono::milliseconds(500);
+// A client that has just connected expects an answer. HTTP clients only retry on a connection that
+// they have used before.
+constexpr Duration first_request_wait = std::chrono::milliseconds(500);
 
 class StreamServer {
  public:
@@ -57,6 +60,7 @@ class StreamServer {
   std::map<std::string, RareLine> refusals_;  // by cause, so that a port scan hides no other
   std::size_t sessions_ = 0;
   bool is_draining_ = false;
+  TimePoint first_request_by_;  // during a drain
   detail::ServedStream::List streams_;
   Changes ended_;
   detail::Closer closer_;
@@ -79,7 +83,7 @@ void StreamServer::admit(Stream stream) {
 Task<void> StreamServer::run_connection(Stream stream, Counted session) {
   const Endpoint from = stream.remote_endpoint();
   detail::ServedStream served(env_.clock, stream, closer_, streams_);
-  if (is_draining_) served.drain();
+  if (is_draining_) served.drain(first_request_by_);
   try {
     co_await run_session(std::move(stream), from, served);
   } catch (...) {
@@ -120,8 +124,10 @@ Task<void> StreamServer::until_empty() {
 
 Task<void> StreamServer::drain() {
   is_draining_ = true;
-  for (detail::ServedStream* const each : streams_) each->drain();
   const Duration grace = options_.grace.value_or(default_grace);
+  // A part of the grace period stays for the answer.
+  first_request_by_ = env_.clock.now() + std::min(first_request_wait, grace - grace / 10);
+  for (detail::ServedStream* const each : streams_) each->drain(first_request_by_);
   co_await with_grace(env_.clock, grace, until_empty());
   const auto cut = std::ranges::count_if(streams_, &detail::ServedStream::is_unfinished);
   if (cut > 0)

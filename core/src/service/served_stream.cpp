@@ -1,5 +1,6 @@
 #include "served_stream.hpp"
 
+#include <algorithm>
 #include <new>
 
 #include "piccolo/core/serve_options.hpp"
@@ -44,7 +45,8 @@ void ServedStream::follow(const Stream& wrapped, Closer& closer) noexcept {
   attach(*wrapped.backend(), closer, nullptr);
 }
 
-void ServedStream::drain() noexcept {
+void ServedStream::drain(TimePoint first_request_by) noexcept {
+  first_request_by_ = first_request_by;
   is_draining_ = true;
   changed();
 }
@@ -70,9 +72,10 @@ void ServedStream::publish() noexcept {
 void ServedStream::changed() noexcept {
   publish();
   if (!is_attached()) closed_.notify();
-  if (!is_draining_ || queued() || !is_idle()) return;
+  if (!is_draining_ || !is_idle()) return;
+  if (queued()) clock_.disarm(*this);
   try {
-    clock_.arm(*this, clock_.now());
+    clock_.arm(*this, has_read() ? clock_.now() : std::max(clock_.now(), first_request_by_));
   } catch (const std::bad_alloc&) {
     fire();
   }

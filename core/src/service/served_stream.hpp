@@ -26,7 +26,8 @@ class ServedStream final : public StreamLayer, private Timer {
 
   // The session gets this stream, which a wrap has made of the accepted one.
   void follow(const Stream& wrapped, Closer& closer) noexcept;
-  void drain() noexcept;
+  // A client that has sent nothing yet gets until `first_request_by` for its first request.
+  void drain(TimePoint first_request_by) noexcept;
   bool is_draining() const noexcept { return is_draining_; }
   // After the session: waits for its orderly close, unless it has given the stream away.
   Task<void> until_closed();
@@ -49,6 +50,7 @@ class ServedStream final : public StreamLayer, private Timer {
   const List::iterator place_;
   std::shared_ptr<Notice> notice_;
   Changes closed_;
+  TimePoint first_request_by_;
   bool is_draining_ = false;
   bool has_canceled_read_ = false;  // only once, so that a session that tries again does not spin
 };

@@ -26,7 +26,8 @@ namespace piccolo::rpc::detail {
 
 struct Method {
   AnyHandler handler;
-  std::size_t reply_estimate = 0;  // reserved for each handler that runs
+  // Reserved for each handler that runs. For a stream, it is the size of its large messages.
+  std::size_t reply_estimate = 0;
   // Rises with each large reply, and falls with each small one.
   unsigned large_reply_score = 0;
   bool has_large_replies = false;  // true if the last reply was large

@@ -4,9 +4,9 @@
 
 namespace piccolo::rpc::detail {
 
-CallerChannel::CallerChannel(CallQueue& queue, const Options& how, StreamMemory& memory,
+CallerChannel::CallerChannel(CallQueue& queue, const Options& how, StreamAccount& account,
                              CallCounts& counts, std::string_view name, std::string body)
-    : Channel(how, memory, counts),
+    : Channel(how, account, counts, false),
       queue_(queue),
       name_(name),
       body_(std::move(body)),

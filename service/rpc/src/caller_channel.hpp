@@ -12,7 +12,7 @@ namespace piccolo::rpc::detail {
 class CallerChannel final : public Channel, private Timer {
  public:
   // It waits in the queue until a link opens it.
-  CallerChannel(CallQueue& queue, const Options& how, StreamMemory& memory, CallCounts& counts,
+  CallerChannel(CallQueue& queue, const Options& how, StreamAccount& account, CallCounts& counts,
                 std::string_view name, std::string body);
   ~CallerChannel() override { give_up(std::make_error_code(std::errc::operation_canceled)); }
   CallerChannel(const CallerChannel&) = delete;

@@ -31,8 +31,11 @@ struct CallQueue {
 
   Env& env;
   const HostPort& address;
-  Link* link = nullptr;  // the one that takes new calls
-  Calls waiting;         // oldest first
+  std::string own_identity;
+  std::string server_identity;   // from its latest hello
+  bool checks_identity = false;  // a server with an identity must be the member at `address`
+  Link* link = nullptr;          // the one that takes new calls
+  Calls waiting;                 // oldest first
   std::list<CallerChannel*> waiting_streams;
   piccolo::detail::OverloadOrder order;
   std::uint64_t last_id = 0;

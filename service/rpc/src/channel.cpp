@@ -8,43 +8,71 @@ namespace piccolo::rpc::detail {
 
 constexpr std::size_t data_header_bytes = length_bytes + sizeof(Frame::kind) + sizeof(Frame::id);
 
+namespace {
+
+// Charges a stream for a message while that waits to be queued.
+class PendingMessage {
+ public:
+  PendingMessage(StreamCharge& charge, std::size_t bytes) noexcept
+      : charge_(charge), bytes_(bytes) {
+    charge_.add(bytes_);
+  }
+  ~PendingMessage() { charge_.remove(bytes_); }
+  PendingMessage(const PendingMessage&) = delete;
+  PendingMessage& operator=(const PendingMessage&) = delete;
+
+ private:
+  StreamCharge& charge_;
+  const std::size_t bytes_;
+};
+
+}  // namespace
+
+void ByteQueue::update_charge() noexcept {
+  const std::size_t now = size() == 0 ? 0 : bytes_.capacity();
+  const std::size_t before = std::exchange(charged_, now);
+  if (now > before) charge_.add(now - before);
+  if (now < before) charge_.remove(before - now);
+}
+
 void ByteQueue::add(std::string_view more) {
   if (bytes_.size() + more.size() > bytes_.capacity() && begin_ >= size())
     bytes_.erase(0, std::exchange(begin_, 0));
   bytes_ += more;
-  total_ += more.size();
+  update_charge();
 }
 
 void ByteQueue::add(std::string&& more, std::size_t spare) {
   if (size() > 0) return add(std::string_view(more).substr(spare));
   bytes_ = std::move(more);
   begin_ = spare;
-  total_ += size();
+  update_charge();
 }
 
 std::string ByteQueue::take_after(std::string_view header) noexcept {
   if (begin_ != header.size()) return {};
   std::ranges::copy(header, bytes_.begin());
-  total_ -= size();
+  std::string taken = std::exchange(bytes_, {});
   begin_ = 0;
-  return std::exchange(bytes_, {});
+  update_charge();
+  return taken;
 }
 
 void ByteQueue::remove(std::size_t count) noexcept {
   begin_ += count;
-  total_ -= count;
   if (size() > 0) return;
   std::string().swap(bytes_);
   begin_ = 0;
+  update_charge();
 }
 
 // ---- the life of a stream ----
 
 Channel::~Channel() {
   detach();
-  if (waits_for_memory_) std::erase(memory_.waiting, &readable);
+  if (waits_for_memory_) std::erase(account_.all.waiting, &readable);
   release_message();
-  memory_.windows.used -= window_ - first_credit_bytes;
+  account_.all.windows.used -= window_ - first_credit_bytes;
 }
 
 void Channel::attach(Connection& connection, std::uint64_t id) {
@@ -86,8 +114,16 @@ void Channel::fail(const std::error_code& error) noexcept {
 
 // ---- input ----
 
+void Channel::send_empty_credit() {
+  is_held_back_ = false;
+  if (connection_ != nullptr) connection_->send({.kind = Kind::credit, .id = id_});
+}
+
 bool Channel::received(const Frame& frame) {
+  if (!std::exchange(has_heard_, true)) first_heard();
   if (frame.kind == Kind::credit) {
+    is_held_back_ = frame.credit_bytes == 0 && !is_served_;
+    if (is_held_back_ && has_reader_) send_empty_credit();
     own_credit_ += frame.credit_bytes;
     schedule();
     return true;
@@ -115,7 +151,11 @@ std::optional<Result<std::string_view>> Channel::peek() {
       make_room_for(length_bytes + size);
     }
   }
-  if (!input_end_) return std::nullopt;
+  if (!input_end_) {
+    has_reader_ = true;
+    if (is_held_back_) send_empty_credit();
+    return std::nullopt;
+  }
   if (input_end_ == Errc::end_of_stream && !bytes.empty())
     fail(std::make_error_code(std::errc::bad_message));
   return failure(input_end_);
@@ -141,24 +181,26 @@ void Channel::make_room_for(std::size_t bytes) {
   if (input_.size() + their_credit_ >= bytes) return;
   widen_window();
   if (bytes <= window_) return give_credit(window_for(bytes));
-  if (memory_.messages.try_take(bytes)) {
+  if (account_.try_take_message(bytes)) {
     large_message_ = bytes;
     return give_credit(bytes);
   }
   waits_for_memory_ = true;
-  if (std::ranges::count(memory_.waiting, &readable) == 0) memory_.waiting.push_back(&readable);
+  if (std::ranges::count(account_.all.waiting, &readable) == 0)
+    account_.all.waiting.push_back(&readable);
 }
 
 void Channel::widen_window() noexcept {
-  if (memory_.windows.try_take(options.stream_window_bytes - window_))
+  if (account_.try_take_window(options.stream_window_bytes - window_))
     window_ = options.stream_window_bytes;
 }
 
 void Channel::release_message() noexcept {
   if (large_message_ == 0) return;
-  memory_.messages.used -= std::exchange(large_message_, 0);
-  for (Changes* const each : memory_.waiting) each->notify();
-  memory_.waiting.clear();
+  account_.messages -= large_message_;
+  account_.all.messages.used -= std::exchange(large_message_, 0);
+  for (Changes* const each : account_.all.waiting) each->notify();
+  account_.all.waiting.clear();
 }
 
 // Lets the input grow to so many bytes.
@@ -186,12 +228,17 @@ Task<Result<void>> Channel::send(std::string message) {
 Task<Result<void>> Channel::enqueue(std::string prefixed) {
   const auto message = std::string_view(prefixed).substr(data_header_bytes + length_bytes);
   const Fiber* const fiber = co_await this_fiber();
+  largest_message_ = std::max(largest_message_, message.size());
   for (;;) {
     if (fiber->cancel_requested()) co_return failure(std::errc::operation_canceled);
     if (has_failed_) co_return failure(input_end_);
     if (why_closed_ && why_closed_ != Errc::end_of_stream) co_return failure(why_closed_);
     if (why_closed_ || is_finished_) co_return failure(std::errc::broken_pipe);
     if (connection_ != nullptr && output_.size() < data_bytes_max / 2) break;
+    // Only on a server, where the tasks of a handler always end before their stream.
+    std::optional<PendingMessage> pending;
+    if (is_served_) pending.emplace(charge_, prefixed.capacity());
+    send_waits();
     co_await writable_.wait();
   }
   if (message.size() > connection_->theirs().message_bytes_max) {

@@ -7,43 +7,21 @@
 
 #include <map>
 #include <optional>
-#include <vector>
 
 #include "call_counts.hpp"
 #include "piccolo/rpc/detail/message_pipe.hpp"
 #include "piccolo/rpc/detail/wire.hpp"
+#include "stream_memory.hpp"
 
 namespace piccolo::rpc::detail {
 
 class Connection;
 
-// Streams have memory of their own, so that they cannot hold up calls.
-struct StreamMemory {
-  struct Pool {
-    bool try_take(std::size_t bytes) noexcept {
-      if (used > 0 && used + bytes > limit) return false;
-      used += bytes;
-      return true;
-    }
-
-    std::size_t limit = 0;
-    std::size_t used = 0;
-  };
-
-  explicit StreamMemory(const Options& options) noexcept
-      : windows{options.memory_bytes_max / 4}, messages(windows), requests(windows) {}
-
-  Pool windows;   // those above the first credit, which they keep until their streams end
-  Pool messages;  // those that are larger than their windows, while they are received
-  Pool requests;  // of a server's open streams
-  std::vector<Changes*> waiting;  // for `messages`
-  std::size_t buffered_bytes = 0;
-};
-
+// It is charged for its whole buffer, which a large message keeps until its last byte has left.
 class ByteQueue {
  public:
-  explicit ByteQueue(std::size_t& total) noexcept : total_(total) {}
-  ~ByteQueue() { total_ -= size(); }
+  explicit ByteQueue(StreamCharge& charge) noexcept : charge_(charge) {}
+  ~ByteQueue() = default;  // the charge ends with its stream
   ByteQueue(const ByteQueue&) = delete;
   ByteQueue& operator=(const ByteQueue&) = delete;
 
@@ -57,19 +35,24 @@ class ByteQueue {
   void remove(std::size_t count) noexcept;
 
  private:
-  std::size_t& total_;
+  void update_charge() noexcept;
+
+  StreamCharge& charge_;
+  std::size_t charged_ = 0;
   std::string bytes_;
   std::size_t begin_ = 0;
 };
 
 class Channel : public MessagePipe {
  public:
-  Channel(const Options& how, StreamMemory& memory, CallCounts& counts) noexcept
+  Channel(const Options& how, StreamAccount& account, CallCounts& counts, bool is_served) noexcept
       : MessagePipe(how),
-        memory_(memory),
+        account_(account),
+        charge_(account, is_served),
         counts_(counts),
-        input_(memory.buffered_bytes),
-        output_(memory.buffered_bytes) {}
+        is_served_(is_served),
+        input_(charge_),
+        output_(charge_) {}
   ~Channel() override;
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;
@@ -96,13 +79,22 @@ class Channel : public MessagePipe {
   void finish_with(const Frame& last) noexcept;
   virtual void failed(const std::error_code& error) noexcept = 0;
   virtual void closed() noexcept = 0;
+  // On a server: the first frame of the client has arrived, and a `send` has to wait.
+  virtual void first_heard() noexcept {}
+  virtual void send_waits() noexcept {}
+  // A credit of no bytes. From a server, it says that the stream is held back. From a client, it
+  // says that a task waits for the stream.
+  void send_empty_credit();
 
-  StreamMemory& memory_;
+  StreamAccount& account_;
+  StreamCharge charge_;
   CallCounts& counts_;
   Connection* connection_ = nullptr;  // from `attach` to `close`
   std::uint64_t id_ = 0;
   std::error_code why_closed_;
   Changes writable_;
+  std::size_t largest_message_ = 0;  // that this side has sent
+  bool has_heard_ = false;           // a frame of the other side has arrived
 
  private:
   Task<Result<void>> enqueue(std::string prefixed);
@@ -115,6 +107,9 @@ class Channel : public MessagePipe {
   void schedule() noexcept;
   void detach() noexcept;
 
+  const bool is_served_;
+  bool is_held_back_ = false;  // the server has said so, and has not been asked to start it yet
+  bool has_reader_ = false;    // a task has waited for a message
   ByteQueue input_;
   std::error_code input_end_;
   std::size_t window_ = first_credit_bytes;

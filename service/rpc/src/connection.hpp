@@ -45,7 +45,7 @@ class Connection final : private Timer {
 
   // With `is_wrapped`, reports cannot decode the bytes, so it logs the frames.
   Connection(Env& env, const Options& options, Stream stream, Owner& owner, bool is_server,
-             bool is_wrapped);
+             bool is_wrapped, const std::string& identity);
   ~Connection();
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;

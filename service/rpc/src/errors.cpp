@@ -33,7 +33,9 @@ bool may_have_been_executed(const std::error_code& code) noexcept {
 namespace detail {
 
 static_assert(static_cast<int>(Error::reply_too_long) == remote_codes);
-static_assert(static_cast<std::size_t>(StreamError::streams_not_supported) == error_names.size());
+static_assert(static_cast<int>(wrong_member) ==
+              static_cast<int>(StreamError::streams_not_supported) + 1);
+static_assert(static_cast<std::size_t>(own_identity) == error_names.size());
 
 Frame error_frame(std::uint64_t id, const std::error_code& of_rpc) noexcept {
   return {.kind = Kind::error, .id = id, .code = static_cast<std::uint16_t>(of_rpc.value())};

@@ -12,6 +12,10 @@
 
 namespace piccolo::rpc::detail {
 
+// Why a peer set refuses a server. No call ever fails with these.
+inline constexpr auto wrong_member = static_cast<Error>(15);  // it has another member's identity
+inline constexpr auto own_identity = static_cast<Error>(16);  // it is this node
+
 Frame error_frame(std::uint64_t id, const std::error_code& of_rpc) noexcept;
 // Nothing if the caller would misunderstand this error of a handler.
 std::optional<Frame> handler_error_frame(std::uint64_t id, const std::error_code& error) noexcept;

@@ -144,7 +144,7 @@ Task<bool> Peer::Impl::leave_if_moved(Endpoint remote) {
 
 std::unique_ptr<detail::MessagePipe> Peer::Impl::open_stream(std::string_view name,
                                                              std::string body, Duration timeout) {
-  auto stream = std::make_unique<detail::CallerChannel>(queue_, options_, stream_memory_,
+  auto stream = std::make_unique<detail::CallerChannel>(queue_, options_, stream_account_,
                                                         counts_.of(name), name, std::move(body));
   stream->set_timeout(timeout);
   if (has_ended()) stream->close(queue_.never_sent());
@@ -192,6 +192,10 @@ Peer::~Peer() = default;
 Task<void> Peer::run() { return impl_->run(); }
 
 bool Peer::is_connected() const noexcept { return impl_->is_connected(); }
+
+std::string Peer::identity() const {
+  return is_connected() ? impl_->server_identity() : std::string();
+}
 
 const Options& Peer::limits() const noexcept { return impl_->options(); }
 

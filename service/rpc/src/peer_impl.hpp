@@ -28,8 +28,15 @@ class Peer::Impl {
                             const std::function<void()>& opened);
   void end() noexcept;
   bool has_ended() const noexcept { return queue_.has_started && !is_running_; }
-  // Its set will never run it again, so `insist` gives up.
+  // Its set will never run it again, so `call_with_retries` gives up.
   void mark_removed() noexcept { is_removed_ = true; }
+
+  // For the following connections.
+  void set_identities(const std::string& own, bool checks_server) {
+    queue_.own_identity = own;
+    queue_.checks_identity = checks_server;
+  }
+  const std::string& server_identity() const noexcept { return queue_.server_identity; }
 
   std::unique_ptr<detail::MessagePipe> open_stream(std::string_view name, std::string body,
                                                    Duration timeout);
@@ -62,6 +69,7 @@ class Peer::Impl {
   std::error_code last_error_;
   RareLine failures_{LogLevel::warn};
   detail::StreamMemory stream_memory_{options_};
+  detail::StreamAccount stream_account_{stream_memory_};
   detail::CallTable counts_;
 };
 

@@ -1,5 +1,7 @@
 #include "piccolo/rpc/peer_set.hpp"
 
+#include <fmt/format.h>
+
 #include "access.hpp"
 #include "errors.hpp"
 #include "peer_impl.hpp"
@@ -13,11 +15,11 @@ namespace {
 class RpcMember final : public piccolo::detail::PeerMember {
  public:
   RpcMember(PeerSet& set, const HostPort& host, const std::string& name, Peer& peer,
-            const PeerSet::Each& each, bool is_wrapped)
+            const PeerSet::Each& each, const PeerOptions& options)
       : PeerMember(set, host, name),
         peer_(peer),
         each_(each),
-        is_wrapped_(is_wrapped),
+        options_(options),
         tasks_(env_.executor, env_.failures) {}
 
   Task<void> keep() {
@@ -30,9 +32,21 @@ class RpcMember final : public piccolo::detail::PeerMember {
 
  private:
   Task<std::error_code> converse(Stream& stream) override {
-    return detail::Access::of(peer_).use(std::move(stream), is_wrapped_, tasks_, opened_);
+    Peer::Impl& peer = detail::Access::of(peer_);
+    peer.set_identities(options_.identity, is_listed());
+    const std::error_code why =
+        co_await peer.use(std::move(stream), options_.wrap != nullptr, tasks_, opened_);
+    has_met_self_ = why == detail::own_identity;
+    if (why == detail::wrong_member) keeps_claim_ = false;  // the addresses are another member's
+    co_return why;
   }
   std::string cause_text(const std::error_code& error) const override {
+    if (error == detail::wrong_member)
+      return fmt::format(
+          "the member there is {:?}, so either the name is out of date, or that member's "
+          "`identity` "
+          "is not its entry in `hosts`",
+          detail::Access::of(peer_).server_identity());
     return PeerMember::cause_text(error).append(detail::explanation_of(error));
   }
   bool is_planned(const std::error_code& error) const noexcept override {
@@ -41,8 +55,8 @@ class RpcMember final : public piccolo::detail::PeerMember {
 
   // Calls need not wait for a connection that nobody attempts. While `each` runs, the peer counts
   // as lost instead, because its loop may rely on that wait.
-  void left_out() override {
-    PeerMember::left_out();
+  void left_out(bool is_self) override {
+    PeerMember::left_out(is_self);
     if (!runs_each_) detail::Access::of(peer_).end();
   }
   void resolved(std::span<const Endpoint> addresses) override {
@@ -51,6 +65,13 @@ class RpcMember final : public piccolo::detail::PeerMember {
   }
 
   void opened() {
+    const bool is_unchecked =
+        !options_.identity.empty() && detail::Access::of(peer_).server_identity().empty();
+    if (is_unchecked && !std::exchange(has_warned_, true))
+      env_.log.warn(
+          "Peer [{}] has no identity, so it cannot be told from another member; call "
+          "`set_identity` of its server",
+          host_);
     join();
     if (each_ && !std::exchange(runs_each_, true)) tasks_.spawn(run_each());
     has_joined_again_ = true;
@@ -71,8 +92,9 @@ class RpcMember final : public piccolo::detail::PeerMember {
 
   Peer& peer_;
   const PeerSet::Each& each_;
+  const PeerOptions& options_;
   const std::function<void()> opened_ = [this] { opened(); };
-  const bool is_wrapped_;
+  bool has_warned_ = false;  // that its server has no identity
   bool runs_each_ = false;
   bool has_joined_again_ = false;
   Scope tasks_;
@@ -99,7 +121,7 @@ std::shared_ptr<Peer> PeerSet::find(const HostPort& address) {
 
 Task<void> PeerSet::keep(const Each& each, const HostPort& address, const std::string& name) {
   const std::shared_ptr<Peer> peer = peer_at(address);
-  RpcMember member(*this, address, name, *peer, each, options_.wrap != nullptr);
+  RpcMember member(*this, address, name, *peer, each, options_);
   co_await member.keep();
   if (list_.contains(address)) co_return;
   detail::Access::of(*peer).mark_removed();

@@ -5,36 +5,82 @@
 
 namespace piccolo::rpc::detail {
 
-ServedChannel::ServedChannel(Served& served, Connection& connection, const Caller& from,
-                             const Frame& frame, const Methods::value_type& named)
-    : Channel(served.options, served.stream_memory, *named.second.counts),
+namespace {
+
+// Messages up to this size need no guess, because the queue of a stream holds about as much.
+constexpr std::size_t small_message_bytes = std::size_t{16} << 10U;
+// A handler that has not filled its queue within this time probably only sends now and then.
+constexpr Duration guess_time = std::chrono::milliseconds(250);
+// The log mentions a stream that has waited this long.
+constexpr Duration long_wait = std::chrono::seconds(10);
+
+}  // namespace
+
+ServedChannel::ServedChannel(Served& served, Connection& connection, StreamAccount& account,
+                             const Caller& from, const Frame& frame, Methods::value_type& named)
+    : Channel(served.options, account, *named.second.counts, true),
+      Applicant(served.stream_admission, account),
       served_(served),
       name_(named.first),
-      handler_(named.second.stream_handler),
-      encoded_bytes_(frame.body.size()) {
+      method_(named.second) {
   body = frame.body;
   caller = &from;
   limits = &options;
   pipe = this;
+  charge_.add(body.size());
   attach(connection, frame.id);
   ++served_.streams;
 }
 
 ServedChannel::~ServedChannel() {
+  end_guess();
   --served_.streams;
-  memory_.requests.used -= request_bytes_;
 }
 
 void ServedChannel::decoded(bool is_valid, const DecodeBudget& budget) {
-  const std::size_t bytes = encoded_bytes_ + budget.used();
-  is_admitted = is_valid && memory_.requests.try_take(bytes);
-  if (is_admitted) {
-    request_bytes_ = bytes;
-  } else if (is_valid) {
-    refusal_ = served_.refusal(*caller, id_, name_, Error::overloaded, "at `memory_bytes_max`");
+  is_admitted = is_valid;
+  if (is_valid) {
+    charge_.add(budget.used());
   } else {
     refusal_ = served_.refusal(*caller, id_, name_, Error::bad_request, why_undecodable(budget));
   }
+}
+
+// A stream that nobody reads holds one message in its queue, and a second one in `send`.
+std::size_t ServedChannel::guess() const noexcept {
+  const std::size_t estimate = method_.reply_estimate;
+  return estimate > small_message_bytes ? std::min(2 * estimate, options.memory_bytes_max / 4) : 0;
+}
+
+void ServedChannel::end_guess() noexcept {
+  if (largest_message_ > small_message_bytes) {
+    method_.reply_estimate = largest_message_;
+  } else if (guessed_bytes_ > 0) {
+    method_.reply_estimate /= 2;
+  }
+  if (guessed_bytes_ == 0) return;
+  if (queued()) served_.env.clock.disarm(*this);
+  served_.guessed_stream_bytes -= guessed_bytes_;
+  charge_.remove(std::exchange(guessed_bytes_, 0));
+}
+
+// Returns false if the stream has ended first.
+Task<bool> ServedChannel::wait_for_memory() {
+  const Fiber* const fiber = co_await this_fiber();
+  Clock& clock = served_.env.clock;
+  send_empty_credit();
+  for (Duration limit = long_wait; !interruption_ && !fiber->cancel_requested();) {
+    if (try_start()) co_return true;
+    const Result<void> woken = co_await with_timeout(clock, limit, turn.wait());
+    if (woken || woken.error() != std::errc::timed_out) continue;
+    limit = Duration::max();
+    served_.env.log.log(served_.level_of(name_ + " waits"),
+                        "Stream {:?} from [{}] has waited {} for memory; read or close other "
+                        "streams, or raise `memory_bytes_max`",
+                        name_, caller->address, in_words(long_wait));
+  }
+  leave_queue();
+  co_return false;
 }
 
 void ServedChannel::drain() noexcept {
@@ -45,6 +91,7 @@ void ServedChannel::drain() noexcept {
 void ServedChannel::interrupt(const std::error_code& why) noexcept {
   if (interruption_) return;
   interruption_ = why;
+  turn.notify();
   if (fiber_ != nullptr) fiber_->request_cancel();
 }
 
@@ -69,17 +116,25 @@ Frame ServedChannel::last_frame_for(const Result<void>& outcome) {
 
 // Returns the last frame.
 Task<Frame> ServedChannel::run_handler() {
-  if (interruption_) co_return error_frame(id_, Error::shutting_down);
+  bool may_start = !interruption_ && try_start();
+  if (!may_start && !interruption_) may_start = co_await wait_for_memory();
+  if (!may_start || interruption_) co_return error_frame(id_, Error::shutting_down);
+  charge_.start();
+  guessed_bytes_ = guess();
+  served_.guessed_stream_bytes += guessed_bytes_;
+  charge_.add(guessed_bytes_);
+  if (guessed_bytes_ > 0) served_.env.clock.arm(*this, served_.env.clock.now() + guess_time);
   Fiber* const fiber = co_await this_fiber();
   fiber_ = fiber;
   Result<void> outcome;
   std::exception_ptr exception;
   try {
-    outcome = co_await handler_(*this);
+    outcome = co_await method_.stream_handler(*this);
   } catch (...) {
     exception = std::current_exception();
   }
   fiber_ = nullptr;
+  end_guess();
   if (interruption_) fiber->retract_cancel();
   if (exception) served_.handler_threw(*caller, name_, exception);
   if (exception || why_closed_ || fiber->cancel_requested())

@@ -8,6 +8,7 @@
 
 #include "access.hpp"
 #include "piccolo/core/detail/accept_loop.hpp"
+#include "piccolo/core/detail/peer_member.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/core/serve_options.hpp"
 #include "piccolo/rpc/metrics.hpp"
@@ -78,8 +79,12 @@ void Server::add(std::string_view name, std::size_t reply_bytes, detail::AnyHand
   served.add(name, {std::move(handler), estimate});
 }
 
-void detail::add_stream_handler(Server& server, std::string_view name, StreamHandler handler) {
-  Access::of(server).served.add(name, {.handler = nullptr, .stream_handler = std::move(handler)});
+void detail::add_stream_handler(Server& server, std::string_view name, bool sends,
+                                StreamHandler handler) {
+  Served& served = Access::of(server).served;
+  served.add(name, {.handler = nullptr,
+                    .reply_estimate = sends ? served.options.message_bytes_max : 0,
+                    .stream_handler = std::move(handler)});
 }
 
 void detail::Served::add(std::string_view name, Method method) {
@@ -89,6 +94,12 @@ void detail::Served::add(std::string_view name, Method method) {
   method.counts = &counts.of(name);
   method.counts->is_stream = method.stream_handler != nullptr;
   methods.emplace(name, std::move(method));
+}
+
+void Server::set_identity(std::string identity) {
+  if (identity.size() > piccolo::detail::identity_bytes_max)
+    throw std::invalid_argument("rpc::Server: an identity can have at most 200 bytes");
+  impl_->served.identity = std::move(identity);
 }
 
 Task<void> Server::run(Endpoint local, Duration grace) {
@@ -106,8 +117,10 @@ std::size_t Server::open_requests() const noexcept {
 }
 
 std::size_t Server::memory_bytes() const noexcept {
-  return impl_->served.admission.memory_bytes() + impl_->served.stream_memory.buffered_bytes +
-         impl_->served.stream_memory.requests.used;
+  const detail::Served& served = impl_->served;
+  const detail::StreamBytes& streams = served.stream_memory.bytes;
+  return served.admission.memory_bytes() + streams.running + streams.held_back -
+         served.guessed_stream_bytes;
 }
 
 void write_metrics(MetricsWriter& metrics, const Server& server,

@@ -16,6 +16,7 @@
 #include "piccolo/core/rare_line.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/rpc/server.hpp"
+#include "stream_admission.hpp"
 
 namespace piccolo::rpc {
 namespace detail {
@@ -38,6 +39,9 @@ struct Served {
   Methods methods;
   Admission admission{env.clock, options, methods};
   StreamMemory stream_memory{options};
+  StreamAdmission stream_admission{env.clock, stream_memory, options.memory_bytes_max};
+  std::size_t guessed_stream_bytes = 0;  // the part of `stream_memory` that is only reserved
+  std::string identity;
   CallTable counts;
   std::size_t sessions = 0;
   std::size_t streams = 0;
@@ -45,10 +49,15 @@ struct Served {
   std::map<std::string, RareLine> lines;
 };
 
-class ServedChannel final : public Channel, private IncomingStream {
+// The server's side of a stream. Nobody knows how large the messages of a new handler will be, so
+// for a short time it reserves a guess, which is based on earlier streams of its name.
+class ServedChannel final : public Channel,
+                            private IncomingStream,
+                            private StreamAdmission::Applicant,
+                            private Timer {
  public:
-  ServedChannel(Served& served, Connection& connection, const Caller& from, const Frame& frame,
-                const Methods::value_type& named);
+  ServedChannel(Served& served, Connection& connection, StreamAccount& account, const Caller& from,
+                const Frame& frame, Methods::value_type& named);
   ~ServedChannel() override;
   ServedChannel(const ServedChannel&) = delete;
   ServedChannel& operator=(const ServedChannel&) = delete;
@@ -63,15 +72,23 @@ class ServedChannel final : public Channel, private IncomingStream {
   void closed() noexcept override {
     interrupt(std::make_error_code(std::errc::operation_canceled));
   }
+  void first_heard() noexcept override { served_.stream_admission.review(); }
+  void send_waits() noexcept override { end_guess(); }
+  std::size_t expected_bytes() const noexcept override { return charge_.bytes() + guess(); }
+  bool is_awaited() const noexcept override { return has_heard_; }
+  void fire() noexcept override { end_guess(); }
+
   void interrupt(const std::error_code& why) noexcept;
+  std::size_t guess() const noexcept;
+  void end_guess() noexcept;
+  Task<bool> wait_for_memory();
   Task<Frame> run_handler();
   Frame last_frame_for(const Result<void>& outcome);
 
   Served& served_;
   const std::string& name_;
-  const StreamHandler& handler_;
-  const std::size_t encoded_bytes_;
-  std::size_t request_bytes_ = 0;  // its part of `StreamMemory::requests`
+  Method& method_;
+  std::size_t guessed_bytes_ = 0;  // a part of its charge
   Fiber* fiber_ = nullptr;         // while the handler runs
   std::error_code interruption_;
   std::optional<Frame> refusal_;
@@ -103,6 +120,7 @@ class Session final : private Connection::Owner {
   };
   using Requests = std::list<Request, block_pool::Allocator<Request>>;
 
+  void opened() override { caller_.identity = connection_.theirs().identity; }
   bool received(const Frame& frame) override;
   bool may_take_request() override { return is_draining_ || account_.may_take_request(); }
   bool may_buffer(std::size_t more_bytes) override { return account_.may_buffer(more_bytes); }
@@ -114,7 +132,7 @@ class Session final : private Connection::Owner {
   void admit(const Frame& frame);
   void cancel(std::uint64_t id) noexcept;
   void refuse(const Frame& frame, Error error, std::string_view why);
-  void admit_stream(const Frame& frame, const Methods::value_type& named);
+  void admit_stream(const Frame& frame, Methods::value_type& named);
   Task<void> execute_stream(std::list<ServedChannel>::iterator stream, std::uint32_t timeout_ms);
   void finish_if_drained() noexcept;
   Task<void> execute(Requests::iterator request, std::uint32_t timeout_ms);
@@ -122,8 +140,9 @@ class Session final : private Connection::Owner {
 
   Served& served_;
   Connection connection_;
-  const Caller caller_;
+  Caller caller_;
   Admission::Account account_;
+  StreamAccount stream_account_;
   Requests requests_;
   std::list<ServedChannel> streams_;
   std::uint64_t last_id_ = 0;

@@ -56,9 +56,11 @@ void Session::Request::decoded(bool is_valid, const DecodeBudget& budget) {
 
 Session::Session(Served& served, Stream stream, bool is_wrapped)
     : served_(served),
-      connection_(served.env, served.options, std::move(stream), *this, true, is_wrapped),
+      connection_(served.env, served.options, std::move(stream), *this, true, is_wrapped,
+                  served.identity),
       caller_{connection_.remote(), &connection_.stream()},
       account_(served.admission, connection_),
+      stream_account_(served.stream_memory),
       tasks_(served.env.executor, served.env.failures) {
   ++served_.sessions;
 }
@@ -155,12 +157,15 @@ void Session::admit(const Frame& frame) {
   tasks_.spawn(execute(request, frame.timeout_ms));
 }
 
-void Session::admit_stream(const Frame& frame, const Methods::value_type& named) {
+void Session::admit_stream(const Frame& frame, Methods::value_type& named) {
   if (connection_.channels.by_id.size() >= served_.options.streams_per_connection_max)
     return refuse(frame, Error::overloaded, "at `streams_per_connection_max`");
   if (served_.streams >= served_.options.streams_max)
     return refuse(frame, Error::overloaded, "at `streams_max`");
-  const auto stream = streams_.emplace(streams_.end(), served_, connection_, caller_, frame, named);
+  if (!served_.stream_admission.has_room_to_wait(stream_account_, frame.body.size()))
+    return refuse(frame, Error::overloaded, "too many large requests wait; see `memory_bytes_max`");
+  const auto stream = streams_.emplace(streams_.end(), served_, connection_, stream_account_,
+                                       caller_, frame, named);
   tasks_.spawn(execute_stream(stream, frame.timeout_ms));
 }
 

@@ -5,11 +5,12 @@
 // Linux resets a connection that is closed with unread input, or that gets input afterwards, and
 // drops the output that it has not sent yet. So this sends the rest and a FIN, and discards input
 // until the peer has closed too. It gives up when the peer has acknowledged nothing new for
-// `timeout`, so a slow reader only makes it wait. For a limit in total, use `with_timeout`.
+// `timeout`. Linux opens a window in large steps, so allow a very slow reader several seconds. For
+// a limit in total, use `with_timeout`.
 //
-// Success means that the peer's host has acknowledged all bytes, and has not reset the connection.
-// Only a reply can prove that its program has used them. Otherwise bytes may be lost, and it fails
-// with `timed_out`, `connection_reset`, `operation_canceled` or the error of a read.
+// Success means that the peer's host has acknowledged all bytes, and has then closed or fallen
+// silent. Only a reply can prove that its program has used them. Otherwise bytes may be lost, and
+// it fails with `timed_out`, `connection_reset`, `operation_canceled` or the error of a read.
 //
 // No read or write may be pending. The stream is closed in every case. A `StreamBackend` of your
 // own must forward `progress`, or all its bytes count as acknowledged.

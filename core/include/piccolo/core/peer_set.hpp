@@ -13,6 +13,7 @@
 // names. It cannot see through a forwarder.
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -35,8 +36,7 @@ class PeerMember;
 struct PeerOptions {
   PeerOptions() = default;  // needed: g++ 12 miscompiles aggregates in awaits
   // Listens on all IPv4 addresses. The list may contain this node.
-  PeerOptions(std::uint16_t port, std::vector<HostPort> hosts)
-      : discovery{std::move(hosts), "0.0.0.0", port} {}
+  PeerOptions(std::uint16_t port, std::vector<HostPort> hosts);
 
   DiscoveryConfig discovery;
   TimingConfig timing;  // `hold` is not used
@@ -47,6 +47,15 @@ struct PeerOptions {
   // Makes a new connection secure, within `connect_timeout`: `Tls::peer_connector()`. It gets the
   // host of the peer, or that of its group.
   std::function<Task<Result<Stream>>(Stream, std::string)> wrap;
+  // Who this node is: the entry under which the others list it in `hosts`, such as "n3", or
+  // "n3:7001" if a machine has several members. The member of a group can use any unique text of at
+  // most 200 bytes. Give it to the node's `rpc::Server` too. An `rpc::PeerSet` then refuses a
+  // server that is not the member it has called. If this is empty, members are only known by
+  // address.
+  std::string identity;
+  // Whether `listen` may take a higher port if `bind_port` is in use. If not, it waits for that
+  // one.
+  bool climbs_to_free_port = true;
 };
 
 // What the sets for plain streams and for RPC have in common. A set must outlive its tasks.
@@ -73,11 +82,15 @@ class BasicPeerSet {
   // Adds and removes hosts, so that these remain.
   void set_hosts(const std::vector<HostPort>& wanted);
   // Sorted. They can include this node, but not the members of groups.
-  std::vector<HostPort> hosts() const { return list_.hosts(); }
+  std::vector<HostPort> hosts() const;
+  // The entry that is this node, or nothing if there is none. One that matches
+  // `PeerOptions::identity` is known at once. Otherwise it is known when `run` has compared the
+  // addresses, and a name that is out of date can mislead it.
+  std::optional<HostPort> self() const;
 
   // The peers that have joined, and have not been lost since; sorted. The member of a group has its
   // address as its host.
-  std::vector<HostPort> connected() const { return {connected_.begin(), connected_.end()}; }
+  std::vector<HostPort> connected() const;
   // `Result<void>`: waits for the next change of `connected`.
   [[nodiscard]] Changes::Wait changed() noexcept { return changed_.wait(); }
   // It is called after each join and each loss, also those by `remove` and by the end of `run`.
@@ -86,9 +99,9 @@ class BasicPeerSet {
   void write_metrics(MetricsWriter& metrics, const MetricsWriter::Labels& labels = {}) const;
 
  protected:
-  // Throws std::invalid_argument for a time that is not above 0.
+  // Throws std::invalid_argument for a time that is not above 0, or too long an identity.
   BasicPeerSet(Env& env, PeerOptions options);
-  ~BasicPeerSet() = default;
+  ~BasicPeerSet();
 
   Env& env_;
   const PeerOptions options_;
@@ -105,6 +118,7 @@ class BasicPeerSet {
   Self self_;
   PeerTable table_;
   std::set<HostPort> connected_;
+  std::set<HostPort> own_entries_;  // those that have last led to this node
   Changes changed_;
   Observer observer_;
   std::uint64_t joins_ = 0;
@@ -115,11 +129,12 @@ class PeerSet final : public BasicPeerSet {
  public:
   using Session = std::function<Task<void>(const HostPort& peer, Stream& stream)>;
 
-  PeerSet(Env& env, PeerOptions options) : BasicPeerSet(env, std::move(options)) {}
+  PeerSet(Env& env, PeerOptions options);
 
   // Once, until it is canceled. Runs `session` for each connection. The peer joins when that
-  // begins, and is lost when it returns, so it must read or write to notice a loss. TCP's
-  // keep-alive fails the stream of a dead host after about `idle_timeout`.
+  // begins, and is lost when it returns, so it must read or write to notice a loss. A dead host is
+  // noticed within `idle_timeout`: an idle stream fails, and a session whose writes are not
+  // acknowledged is canceled.
   //
   // A session is canceled if its peer is removed, or its name loses this address. The set then
   // closes the stream gracefully, with `reply_timeout`; after a cancellation, for half a second at

@@ -31,7 +31,10 @@ class PeerDialer {
   virtual void lookup_failed(const std::error_code& error) = 0;
   virtual void resolved(std::span<const Endpoint> /*addresses*/) {}
   virtual void connect_failed(const std::error_code& error) = 0;  // at all addresses
-  virtual void left_out() {}  // as this node, or as a second name
+  // Called when the host is skipped because it is this node, or an alias of a connected peer.
+  virtual void left_out(bool /*is_self*/) {}
+  // True if the host is known to be this node without a lookup.
+  virtual bool is_own_entry() const { return false; }
   // The host is left out as this node, but it has an address of another machine too.
   virtual void hides_other_node(const Endpoint& /*other*/) {}
 
@@ -41,7 +44,8 @@ class PeerDialer {
   Env& env_;
   const HostPort host_;
   const TimingConfig& timing_;
-  bool keeps_claim_ = false;  // between attempts, so that a peer does not change its name
+  bool has_met_self_ = false;  // set if the current attempt turns out to have reached this node
+  bool keeps_claim_ = false;   // between attempts, so that a peer does not change its name
 
  private:
   enum class Attempt : std::uint8_t {
@@ -60,6 +64,10 @@ class PeerDialer {
   std::optional<PeerTable::Claim> claim_;
   bool was_self_ = false;
 };
+
+// The machine's addresses. If they cannot be listed, it finds out which of `targets` are among
+// them.
+std::vector<Address> own_addresses(Env& env, std::span<const Endpoint> targets);
 
 // Tries the port, and then the next higher ones up to `last_port`, while they are in use.
 Result<Listener> bind_first_free(Env& env, Endpoint at, std::uint16_t last_port = UINT16_MAX);

@@ -28,6 +28,8 @@ class PeerList {
   PeerList(const PeerList&) = delete;
   PeerList& operator=(const PeerList&) = delete;
 
+  ~PeerList();
+
   // Once, until it is canceled. Of a group, it takes the addresses of one family: IPv6 if `own` is
   // a particular address of it, or if there are no others.
   Task<void> run(Address own, Keep keep);
@@ -37,6 +39,10 @@ class PeerList {
   bool remove(const HostPort& host) noexcept;
   std::vector<HostPort> hosts() const;  // without the members of groups
   bool contains(const HostPort& peer) const noexcept;
+  bool is_listed(const HostPort& host) const noexcept;  // whether `hosts` has it
+
+  // The peers that are connected. If this is null, all count as connected.
+  const std::set<HostPort>* connected = nullptr;
 
  private:
   struct Entry {
@@ -55,6 +61,7 @@ class PeerList {
   Entry& entry_of(const HostPort& peer);
   void end_if_unwanted(Entries::iterator entry) noexcept;
   Task<void> keep_entry(Entries::iterator place);
+  void replace_members(const HostPort& group, std::set<HostPort>& members, std::set<HostPort> next);
   Task<void> follow_group(const HostPort& group, Address::Family preferred);
 
   Env& env_;

@@ -9,6 +9,12 @@
 
 namespace piccolo::detail {
 
+// It must fit into the hello of RPC.
+inline constexpr std::size_t identity_bytes_max = 200;
+
+// Whether an entry of `hosts` stands for the member with this identity.
+bool is_entry_of(std::string_view identity, const HostPort& entry);
+
 class PeerMember : public PeerDialer {
  public:
   PeerMember(BasicPeerSet& set, const HostPort& host, const std::string& name)
@@ -17,7 +23,9 @@ class PeerMember : public PeerDialer {
         name_(name) {}
   ~PeerMember() override {
     leave();
-    if (!set_.list_.contains(host_)) set_.left_out_.erase(host_);
+    if (set_.list_.contains(host_)) return;
+    set_.left_out_.erase(host_);
+    set_.own_entries_.erase(host_);
   }
   PeerMember(const PeerMember&) = delete;
   PeerMember& operator=(const PeerMember&) = delete;
@@ -31,15 +39,20 @@ class PeerMember : public PeerDialer {
     return is_canceled(error);
   }
   void resolved(std::span<const Endpoint> /*addresses*/) override { set_.left_out_.erase(host_); }
-  void left_out() override { set_.left_out_.insert(host_); }
+  void left_out(bool is_self) override;
+  // True if the host is listed, and not only the member of a group, which has no name of its own.
+  bool is_listed() const noexcept { return set_.list_.is_listed(host_); }
   void join();
 
  private:
   Task<Result<void>> use(Stream stream) final;
-  void lookup_failed(const std::error_code& error) final { connect_failed(error); }
+  void lookup_failed(const std::error_code& error) final;
+  void log_failure(const std::error_code& error);
   void connect_failed(const std::error_code& error) final;
   void hides_other_node(const Endpoint& other) final;
-  Task<void> until_moved();
+  bool is_own_entry() const final { return is_entry_of(set_.options_.identity, host_); }
+  // Returns why the name no longer leads to this peer.
+  Task<std::string_view> until_moved();
   void leave() noexcept;
   void report_loss(LogLevel level, std::string_view why);
 

@@ -26,10 +26,7 @@ class PeerTable {
     Claim(Claim&& other) noexcept
         : table_(std::exchange(other.table_, nullptr)), addresses_(std::move(other.addresses_)) {}
     Claim& operator=(Claim&&) = delete;
-    ~Claim() {
-      if (table_ == nullptr) return;
-      for (const Endpoint& address : addresses_) table_->claimed_.erase(address);
-    }
+    ~Claim();
     explicit operator bool() const noexcept { return table_ != nullptr; }
 
    private:
@@ -42,18 +39,7 @@ class PeerTable {
 
   // Claims all addresses of a host, or none. The returned claim is false if one of them is already
   // claimed, because then it is the same peer.
-  [[nodiscard]] Claim claim(std::span<const Endpoint> addresses) {
-    Addresses canonical;
-    canonical.reserve(addresses.size());
-    for (const Endpoint& address : addresses) canonical.push_back(address.canonical());
-    std::sort(canonical.begin(), canonical.end());
-    canonical.erase(std::unique(canonical.begin(), canonical.end()), canonical.end());
-    for (const Endpoint& address : canonical) {
-      if (claimed_.contains(address)) return Claim();
-    }
-    claimed_.insert(canonical.begin(), canonical.end());
-    return Claim(*this, std::move(canonical));
-  }
+  [[nodiscard]] Claim claim(std::span<const Endpoint> addresses);
 
  private:
   std::set<Endpoint, std::less<>, block_pool::Allocator<Endpoint>> claimed_;

@@ -21,10 +21,8 @@ class StreamLayer {
   static void close_now(Stream& stream) noexcept;
   // The stream is being closed gracefully, and so needs its closer no more.
   static void begin_close(const Stream& stream) noexcept;
-  // Whether the program has written something, and has not read since. The stream must be open.
-  static bool has_written_last(const Stream& stream) noexcept {
-    return stream.backend()->last_transfer_ == StreamBackend::Transfer::write;
-  }
+  // Whether the program has ever written to the stream, which must be open.
+  static bool has_written(const Stream& stream) noexcept { return stream.backend()->has_written_; }
 
   StreamLayer& lowest() noexcept { return lower_ != nullptr ? lower_->lowest() : *this; }
   // The program still has the stream, or its peer has not acknowledged all bytes.
@@ -49,6 +47,7 @@ class StreamLayer {
   bool is_closing() const noexcept { return is_attached() && highest().closer_ == nullptr; }
   // It waits in a read, and has read nothing since its last write.
   bool is_idle() const noexcept;
+  bool has_read() const noexcept { return highest().backend_->has_read_; }
   void cancel_read() const noexcept { highest().backend_->reading_->cancel(); }
 
  private:

@@ -46,6 +46,7 @@ struct Options {
   // At least four times `message_bytes_max`. Half of it is for encoded requests; beyond that, the
   // server does not read. The other half is for decoded requests, and for replies, whose sizes it
   // estimates from earlier ones; beyond that, requests wait. So single messages can exceed it.
+  // Streams are counted apart from calls, against the same limit. Beyond it, new streams wait.
   //
   // Change it to shed load: a call that has waited for an eighth of its timeout, or for a second,
   // and still cannot start then fails with `overloaded`.

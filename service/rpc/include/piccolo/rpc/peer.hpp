@@ -34,6 +34,8 @@ class Peer {
   Task<void> run();
   // Whether the server has answered, and has not been lost or begun to shut down since.
   bool is_connected() const noexcept;
+  // The identity of the connected server (`Server::set_identity`). It is empty if there is none.
+  std::string identity() const;
 
   // Returns `Task<Result<Request::Reply>>`. The request is encoded at once, and executed at most
   // once. `timeout` includes the wait for a connection. At the timeout, or if this task is

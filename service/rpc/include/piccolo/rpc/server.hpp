@@ -29,6 +29,9 @@ namespace piccolo::rpc {
 struct Caller {
   Endpoint address;
   const Stream* stream = nullptr;  // for `tls::peer_name`; closed if the connection was lost
+  // The `PeerOptions::identity` of the calling member; empty for other clients. The caller only
+  // claims it, so it protects against mistakes. Against an attacker, check `tls::peer_name`.
+  std::string_view identity = {};
 };
 
 namespace detail {
@@ -149,6 +152,10 @@ class Server {
   // The same for a stream: include piccolo/rpc/streams.hpp.
   template <class Request, class Handler>
   void on_stream(Handler handler);
+
+  // Tells each client who this node is. Pass its `PeerOptions::identity`, before `run`. Throws
+  // std::invalid_argument if it has more than 200 bytes.
+  void set_identity(std::string identity);
 
   // Serves until it is canceled, and listens again after errors. Then it drains: it closes the
   // port, refuses new requests with `shutting_down`, and gives open ones `grace` to finish and to

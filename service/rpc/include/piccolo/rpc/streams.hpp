@@ -24,6 +24,8 @@
 // is a window behind. Its success only means that the message is queued. A `send` or `receive` that
 // is canceled, as by `with_timeout`, has no effect on the stream. Several tasks may use one stream,
 // which must outlive their waits.
+//
+// While the streams of a server hold too much memory, the handler of a new one waits to be started.
 
 #include <memory>
 
@@ -140,7 +142,7 @@ Task<Result<void>> serve_stream(Handler* handler, IncomingStream* incoming) {
 template <class Request, class Handler>
 void Server::on_stream(Handler handler) {
   detail::add_stream_handler(
-      *this, Request::name,
+      *this, Request::name, detail::ServerSends<Request>,
       [kept = std::make_shared<Handler>(std::move(handler))](detail::IncomingStream& incoming) {
         return detail::serve_stream<Request>(kept.get(), &incoming);
       });

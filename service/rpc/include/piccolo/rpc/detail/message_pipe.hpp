@@ -47,7 +47,7 @@ class IncomingStream : public Incoming {
 
 using StreamHandler = std::function<Task<Result<void>>(IncomingStream&)>;
 
-void add_stream_handler(Server& server, std::string_view name, StreamHandler handler);
+void add_stream_handler(Server& server, std::string_view name, bool sends, StreamHandler handler);
 std::unique_ptr<MessagePipe> open_stream(Peer& peer, std::string_view name, std::string body,
                                          Duration timeout);
 

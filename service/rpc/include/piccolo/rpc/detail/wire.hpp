@@ -28,6 +28,7 @@ inline constexpr std::size_t data_bytes_max = std::size_t{64} << 10U;
 // Each side of a stream may send so many bytes before it gets a credit.
 inline constexpr std::size_t first_credit_bytes = std::size_t{16} << 10U;
 inline constexpr std::uint8_t feature_streams = 1;
+inline constexpr std::uint8_t feature_identity = 2;
 
 // The first frame in each direction.
 struct Hello {
@@ -36,6 +37,7 @@ struct Hello {
   std::uint32_t message_bytes_max = 0;
   std::uint32_t requests_max = 0;  // open ones on this connection; 0 from a client
   std::uint8_t features = 0;
+  std::string identity = {};  // of the sender, with `feature_identity`
 
   bool operator==(const Hello&) const = default;
 };
@@ -72,12 +74,13 @@ struct Frame {
 };
 
 // The codes of `Origin::rpc`, then the errors that never cross the network, and then those of
-// streams.
+// streams and of identities.
 inline constexpr std::uint16_t remote_codes = 6;
-inline constexpr std::array<std::string_view, 14> error_names{
-    "unknown_request", "bad_request",      "overloaded", "shutting_down",        "handler_failed",
-    "reply_too_long",  "request_too_long", "bad_reply",  "bad_protocol",         "other_version",
-    "peer_silent",     "peer_not_reading", "drained",    "streams_not_supported"};
+inline constexpr std::array<std::string_view, 16> error_names{
+    "unknown_request", "bad_request",           "overloaded",       "shutting_down",
+    "handler_failed",  "reply_too_long",        "request_too_long", "bad_reply",
+    "bad_protocol",    "other_version",         "peer_silent",      "peer_not_reading",
+    "drained",         "streams_not_supported", "wrong_member",     "own_identity"};
 
 inline std::string_view rpc_error_name(int code) noexcept {
   const auto index = static_cast<std::size_t>(code) - 1;
@@ -85,13 +88,18 @@ inline std::string_view rpc_error_name(int code) noexcept {
 }
 
 inline void append_hello(std::string& out, const Hello& hello) {
-  put_big_endian(
-      out, protocol_name.size() + 1 + 3 * sizeof(std::uint32_t) + (hello.features != 0 ? 1 : 0),
-      length_bytes);
+  const bool has_identity = (hello.features & feature_identity) != 0;
+  const std::size_t optional_bytes =
+      (hello.features != 0 ? 1 : 0) + (has_identity ? 1 + hello.identity.size() : 0);
+  put_big_endian(out, protocol_name.size() + 1 + 3 * sizeof(std::uint32_t) + optional_bytes,
+                 length_bytes);
   out.append(protocol_name).push_back(static_cast<char>(hello.version));
   for (const std::uint32_t each : {hello.silence_ms, hello.message_bytes_max, hello.requests_max})
     put_big_endian(out, each, sizeof each);
   if (hello.features != 0) put_big_endian(out, hello.features, 1);
+  if (!has_identity) return;
+  put_big_endian(out, hello.identity.size(), 1);
+  out += hello.identity;
 }
 
 // Whether these first bytes of a stream, however few, can begin a hello.
@@ -102,7 +110,7 @@ inline bool can_begin_hello(std::string_view bytes) noexcept {
 }
 
 // These get a frame without its length. Of another version, a hello has only `version`.
-inline std::optional<Hello> parse_hello(std::string_view bytes) noexcept {
+inline std::optional<Hello> parse_hello(std::string_view bytes) {
   if (!bytes.starts_with(protocol_name) || bytes.size() == protocol_name.size()) return {};
   Hello hello{.version = static_cast<std::uint8_t>(bytes[protocol_name.size()])};
   bytes.remove_prefix(protocol_name.size() + 1);
@@ -113,6 +121,10 @@ inline std::optional<Hello> parse_hello(std::string_view bytes) noexcept {
     bytes.remove_prefix(sizeof *each);
   }
   hello.features = static_cast<std::uint8_t>(big_endian(bytes.substr(0, 1)));
+  if ((hello.features & feature_identity) == 0) return hello;
+  const std::size_t size = big_endian(bytes.substr(1, 1));
+  if (bytes.size() < 2 + size) return {};
+  hello.identity = bytes.substr(2, size);
   return hello;
 }
 

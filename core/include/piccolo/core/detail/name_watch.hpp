@@ -1,0 +1,56 @@
+#pragma once
+
+// Decides what the answers of a name server mean for the peers that a name has had so far.
+//
+// One answer seldom proves that a peer is gone. A name server can be down, it can deny a name for a
+// moment, and glibc reports success if only one of its two queries, for IPv4 and IPv6, has failed.
+// So only an answer that has addresses of the family in use counts at once.
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "piccolo/core/discovery_config.hpp"
+#include "piccolo/core/env.hpp"
+
+namespace piccolo::detail {
+
+using Answer = Result<std::vector<Endpoint>>;
+
+// A late answer counts like any other, so this lets the resolver try all its name servers.
+Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing);
+
+bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept;
+
+class NameWatch {
+ public:
+  enum class Verdict : std::uint8_t {
+    current,    // the answer has the name's addresses
+    uncertain,  // the earlier addresses stay
+    gone,       // the name has not existed for some time, so it has no addresses
+  };
+
+  explicit NameWatch(Duration lookup_interval) noexcept : interval_(lookup_interval) {}
+
+  // `in_use` is the family of the earlier addresses, if there are any. `is_connected` says whether
+  // one of those still works.
+  Verdict judge(const Answer& answer, std::optional<Address::Family> in_use, bool is_connected,
+                TimePoint now) noexcept;
+
+ private:
+  // A series of answers of one sort. Failed lookups neither count nor interrupt it.
+  struct Series {
+    void add(TimePoint now) noexcept;
+    bool has_lasted(TimePoint now, Duration interval, std::int64_t intervals,
+                    Duration at_least) const noexcept;
+
+    TimePoint since;
+    std::int64_t answers = 0;
+  };
+
+  const Duration interval_;
+  Series denials_;
+  Series partial_answers_;
+};
+
+}  // namespace piccolo::detail

@@ -1,0 +1,66 @@
+#include "piccolo/core/detail/name_watch.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "piccolo/core/with_timeout.hpp"
+
+namespace piccolo::detail {
+namespace {
+
+// With its defaults, glibc gives up after at most 30 s for each search domain. This limit is only
+// for a resolver that never answers.
+constexpr Duration lookup_time_max = std::chrono::minutes(5);
+
+// A name is gone after this many answers and lookup intervals, and no sooner than this time.
+constexpr std::int64_t absent_intervals = 3;
+constexpr Duration absent_time_min = std::chrono::seconds(3);
+// The same for an address family whose peers are still connected.
+constexpr std::int64_t partial_intervals = 30;
+constexpr Duration partial_time_min = std::chrono::minutes(1);
+
+}  // namespace
+
+Task<Answer> look_up(Env& env, const HostPort& name, const TimingConfig& timing) {
+  return with_timeout(env.clock, std::max(timing.connect_timeout, lookup_time_max),
+                      env.network.resolve(name.host, name.port));
+}
+
+bool has_family(const std::vector<Endpoint>& addresses, Address::Family family) noexcept {
+  return std::ranges::any_of(addresses, [family](const Endpoint& each) {
+    return each.address.canonical().family() == family;
+  });
+}
+
+void NameWatch::Series::add(TimePoint now) noexcept {
+  if (answers++ == 0) since = now;
+}
+
+bool NameWatch::Series::has_lasted(TimePoint now, Duration interval, std::int64_t intervals,
+                                   Duration at_least) const noexcept {
+  const Duration time = now - since;
+  return answers >= absent_intervals && time >= at_least && time / intervals >= interval;
+}
+
+NameWatch::Verdict NameWatch::judge(const Answer& answer, std::optional<Address::Family> in_use,
+                                    bool is_connected, TimePoint now) noexcept {
+  if (!answer) {
+    if (answer.error() != Errc::host_not_found) return Verdict::uncertain;
+    denials_.add(now);
+    const bool is_gone = denials_.has_lasted(now, interval_, absent_intervals, absent_time_min);
+    return is_gone ? Verdict::gone : Verdict::uncertain;
+  }
+  denials_ = {};
+  if (in_use && !has_family(*answer, *in_use)) {
+    partial_answers_.add(now);
+    const bool is_final =
+        is_connected
+            ? partial_answers_.has_lasted(now, interval_, partial_intervals, partial_time_min)
+            : partial_answers_.has_lasted(now, interval_, absent_intervals, absent_time_min);
+    if (!is_final) return Verdict::uncertain;
+  }
+  partial_answers_ = {};
+  return Verdict::current;
+}
+
+}  // namespace piccolo::detail

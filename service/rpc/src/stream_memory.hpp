@@ -1,0 +1,99 @@
+#pragma once
+
+// Counts the memory that streams hold: requests, buffered messages and messages that wait to be
+// sent. It is counted apart from the memory of calls, so that streams cannot hold up calls.
+//
+// Each stream has a `StreamCharge`, which is part of the `StreamAccount` of its connection, which
+// is part of the `StreamMemory` of its server or client.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "piccolo/core/changes.hpp"
+#include "piccolo/rpc/options.hpp"
+
+namespace piccolo::rpc::detail {
+
+struct StreamBytes {
+  std::size_t running = 0;
+  std::size_t held_back = 0;  // of streams whose handlers have not started
+};
+
+struct StreamMemory {
+  // Credit that has been promised to senders, and that they may fill at any time.
+  struct Pool {
+    std::size_t limit = 0;
+    std::size_t used = 0;
+  };
+
+  explicit StreamMemory(const Options& options) noexcept
+      : windows{options.memory_bytes_max / 4}, messages(windows) {}
+
+  Pool windows;   // those above the first credit, which they keep until their streams end
+  Pool messages;  // those that are larger than their windows, while they are received
+  std::vector<Changes*> waiting;  // for `messages`
+  StreamBytes bytes;
+  std::function<void()> freed;  // if set, it is called whenever `bytes.running` has fallen
+};
+
+struct StreamAccount {
+  explicit StreamAccount(StreamMemory& memory) noexcept : all(memory) {}
+
+  bool try_take_window(std::size_t more) noexcept {
+    StreamMemory::Pool& pool = all.windows;
+    if (pool.used > 0 && pool.used + more > pool.limit) return false;
+    pool.used += more;
+    return true;
+  }
+  // A connection without a large message may overdraw the pool, so that stalled senders on other
+  // connections cannot starve it.
+  bool try_take_message(std::size_t size) noexcept {
+    StreamMemory::Pool& pool = all.messages;
+    if (pool.used > 0 && pool.used + size > (messages == 0 ? 2 : 1) * pool.limit) return false;
+    pool.used += size;
+    messages += size;
+    return true;
+  }
+
+  StreamMemory& all;
+  StreamBytes bytes;
+  std::size_t messages = 0;  // its part of that pool
+};
+
+class StreamCharge {
+ public:
+  StreamCharge(StreamAccount& account, bool is_held_back) noexcept
+      : account_(account), part_(is_held_back ? &StreamBytes::held_back : &StreamBytes::running) {}
+  ~StreamCharge() { remove(bytes_); }
+  StreamCharge(const StreamCharge&) = delete;
+  StreamCharge& operator=(const StreamCharge&) = delete;
+
+  void add(std::size_t count) noexcept {
+    bytes_ += count;
+    account_.bytes.*part_ += count;
+    account_.all.bytes.*part_ += count;
+  }
+  void remove(std::size_t count) noexcept {
+    bytes_ -= count;
+    account_.bytes.*part_ -= count;
+    account_.all.bytes.*part_ -= count;
+    if (account_.all.freed) account_.all.freed();
+  }
+  // From now on, its bytes are those of a running stream.
+  void start() noexcept {
+    const std::size_t count = bytes_;
+    remove(count);
+    part_ = &StreamBytes::running;
+    add(count);
+  }
+  std::size_t bytes() const noexcept { return bytes_; }
+
+ private:
+  StreamAccount& account_;
+  std::size_t StreamBytes::* part_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace piccolo::rpc::detail

@@ -1,0 +1,156 @@
+// What each kind of answer of a name server does to a peer set. The same steps run in the simulator
+// and against glibc. For the latter, dns_test.py provides namespaces in which this program is the
+// name server.
+
+#include <array>
+
+#include "piccolo/net_real/real_world.hpp"
+#include "piccolo/net_sim/world.hpp"
+#include "piccolo/piccolo.hpp"
+#include "support.hpp"
+
+namespace piccolo::service_test::dns {
+
+enum class Trouble : std::uint8_t { none, late, failing, no_ipv4 };
+constexpr Duration lateness = 600ms;
+
+// Gives the name `pods.test` the first so many of two hosts.
+using SetZone = std::function<void(unsigned hosts, Trouble trouble)>;
+
+Task<void> hold(const HostPort& /*peer*/, Stream& stream) { co_await stream.read_line(); }
+
+Task<void> until_connected(PeerSet& peers, std::size_t count) {
+  while (peers.connected().size() != count) {
+    const Result<void> waited = co_await peers.changed();
+    REQUIRE(outcome(waited) == "ok");
+  }
+}
+
+Task<void> until_logged_often(Watched& log, std::string words) {
+  for (int each = 0; each < 5; ++each) {
+    log.text.clear();
+    co_await log.until_logged(words);
+  }
+}
+
+Task<void> follow_group(Env& env, SetZone set_zone) {
+  Watched log(env);
+  PeerOptions options;
+  options.groups = {{"pods.test", 7000}};
+  options.lookup_interval = options.timing.retry = options.timing.retry_max = 50ms;
+  options.timing.connect_timeout = lateness / 3;
+  PeerSet peers(log.env, options);
+  int losses = 0;
+  peers.on_change([&losses](const HostPort&, bool has_joined) { losses += has_joined ? 0 : 1; });
+  Scope scope(env.executor);
+  set_zone(2, Trouble::late);
+  scope.spawn(peers.run(&hold));
+  co_await until_connected(peers, 2);
+
+  set_zone(2, Trouble::failing);
+  co_await until_logged_often(log, "resolve_again; keeping its 2 peers");
+  set_zone(2, Trouble::no_ipv4);
+  co_await until_logged_often(log, "lacks an address family; keeping its 2 peers");
+  CHECK(losses == 0);
+
+  set_zone(1, Trouble::none);
+  co_await until_connected(peers, 1);
+  const TimePoint emptied = env.clock.now();
+  set_zone(0, Trouble::none);
+  co_await until_connected(peers, 0);
+  CHECK(env.clock.now() - emptied >= 3s);
+  CHECK(log.text.contains("no longer exists; removing its 1 peers"));
+
+  set_zone(2, Trouble::none);
+  co_await until_connected(peers, 2);
+  CHECK(losses == 2);
+  co_await cancel_and_join(scope);
+}
+
+Task<void> only_listen(Env& env) {
+  const Result<Listener> listener = env.network.listen(7000);
+  co_await env.clock.sleep_for(24h);
+}
+
+TEST_CASE("sim: a group follows late, failed, partial, changed and empty answers") {
+  World world(1, WorldOptions());
+  for (const char* name : {"n1", "n2"})
+    world.start(world.add_process(world.add_host(name), name, &only_listen));
+  world.add_name("pods.test", {0, 1});
+  InjectedFault fault;
+  const SetZone set_zone = [&](unsigned count, Trouble trouble) {
+    std::vector<HostId> hosts{0, 1};
+    hosts.resize(count);
+    world.set_hosts_of_name("pods.test", hosts);
+    fault.heal();
+    if (trouble == Trouble::none) return;
+    using What = NameTrouble::What;
+    const What what = trouble == Trouble::late      ? What::late
+                      : trouble == Trouble::failing ? What::unanswered
+                                                    : What::no_ipv4;
+    fault =
+        world.inject(NameTrouble{.host = 0, .what = what, .late = lateness, .is_of_groups = true});
+  };
+  const ProcessId node = world.add_process(world.add_host("node"), "node",
+                                           [&](Env& env) { return follow_group(env, set_zone); });
+  world.start(node);
+  CHECK((world.run_until(TimePoint(10min)) && !world.running(node)));
+}
+
+// A name server (RFC 1035) that gives every name the same addresses.
+struct NameServer {
+  std::string answer_to(std::string_view query) const {
+    constexpr std::size_t header_bytes = 12;
+    const std::string_view question =
+        query.substr(header_bytes, query.find('\0', header_bytes) + 5 - header_bytes);
+    const bool is_ipv4 = question[question.size() - 3] == 1;
+    const bool fails = trouble == Trouble::failing || (trouble == Trouble::no_ipv4 && is_ipv4);
+    const char code = fails ? 2 : hosts == 0 ? 3 : 0;  // SERVFAIL, NXDOMAIN or success
+    const auto records = static_cast<char>(fails ? 0 : hosts);
+    std::string answer(query.substr(0, 2));
+    answer += {'\x85', static_cast<char>(0x80 | code), 0, 1, 0, records, 0, 0, 0, 0};
+    answer += question;
+    for (char host = 2; host < 2 + records; ++host) {
+      const std::string address =
+          is_ipv4 ? std::string{127, 0, 0, host} : "\xfd" + std::string(14, '\0') + host;
+      answer += {'\xc0', 12, 0, question[question.size() - 3],    0, 1, 0, 0,
+                 0,      1,  0, static_cast<char>(address.size())};
+      answer += address;
+    }
+    return answer;
+  }
+
+  Task<void> run(Env& env, DatagramSocket socket) const {
+    std::array<char, 512> buffer{};
+    for (;;) {
+      const auto got = co_await socket.receive_from(std::as_writable_bytes(std::span(buffer)));
+      if (!got) co_return;
+      const std::string answer = answer_to({buffer.data(), got->bytes});
+      if (trouble == Trouble::late) co_await env.clock.sleep_for(lateness);
+      co_await socket.send_to(std::as_bytes(std::span(answer)), got->from);
+    }
+  }
+
+  unsigned hosts = 0;
+  Trouble trouble = Trouble::none;
+};
+
+Task<void> follow_real_group(Env& env) {
+  NameServer server;
+  const Listener members = env.network.listen(Endpoint(Address(), 7000)).value();
+  Scope scope(env.executor);
+  scope.spawn(server.run(env, env.network.bind_datagram(conformance::loopback(53)).value()));
+  const SetZone set_zone = [&server](unsigned hosts, Trouble trouble) {
+    server = {hosts, trouble};
+  };
+  co_await follow_group(env, set_zone);
+  co_await cancel_and_join(scope);
+}
+
+TEST_CASE("glibc: a group follows late, failed, partial, changed and empty answers", "[.glibc]") {
+  RealWorld world({.handle_signals = false});
+  world.start(0, &follow_real_group);
+  world.run();
+}
+
+}  // namespace piccolo::service_test::dns

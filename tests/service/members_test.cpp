@@ -1,0 +1,192 @@
+// Peer sets in surroundings that are less kind than usual: slow or wrong names, dead hosts and
+// sandboxes. Each case is a campaign or a fixed run that fails if the set only trusts addresses and
+// TCP.
+
+#include "piccolo/rpc.hpp"
+#include "piccolo/sim/run_world.hpp"
+#include "piccolo/testing.hpp"
+#include "support.hpp"
+
+namespace piccolo::service_test::members {
+
+struct Who {
+  static constexpr std::string_view name = "Who";
+  using Reply = std::string;
+  static auto fields() { return std::tie(); }
+};
+
+struct Cluster {
+  PeerOptions options{7000, {{"n1", 7000}, {"n2", 7000}, {"n3", 7000}}};
+  std::set<std::string> identified;  // the nodes that have an identity
+  std::set<std::string> facts;       // what the nodes have seen
+};
+
+Task<void> keep_asking(Env& env, Cluster& cluster, const std::string& own, const HostPort& address,
+                       rpc::Peer& peer) {
+  const Who request;
+  for (Result<void> slept; slept;) {
+    const Result<std::string> name = co_await peer.call(request, 1s);
+    if (name && *name == own) cluster.facts.insert("called itself");
+    if (name && cluster.options.groups.empty() && *name != address.host)
+      cluster.facts.insert("mixed up");
+    slept = co_await env.clock.sleep_for(500ms);
+  }
+}
+
+Task<void> member(Env& env, Cluster& cluster, std::string name) {
+  PeerOptions options = cluster.options;
+  if (cluster.identified.contains(name)) options.identity = name;
+  rpc::PeerSet peers(env, options);
+  Result<Listener> listener = co_await peers.listen();
+  if (!listener) co_return;
+  rpc::Server server(env);
+  server.set_identity(options.identity);
+  server.on<Who>([&](const Who&, const rpc::Caller& caller) {
+    cluster.facts.insert(fmt::format("`{}` called {}", caller.identity, name));
+    if (const auto self = peers.self()) cluster.facts.insert(name + " is " + self->host);
+    return name;
+  });
+  Scope scope(env.executor);
+  scope.spawn(server.run(std::move(*listener), 100ms));
+  scope.spawn(peers.run(std::bind_front(&keep_asking, std::ref(env), std::ref(cluster), name)));
+  co_await scope.join();
+}
+
+// Returns the failure of the first seed that fails, or "none".
+std::string campaign(Cluster& cluster, std::string_view faults, std::uint64_t seeds,
+                     const std::function<void(WorldOptions&)>& adjust = nullptr) {
+  const auto build = [&](sim::Simulation& sim) {
+    if (adjust) adjust(sim.options());
+    for (const std::string name : {"n1", "n2", "n3"})
+      sim.add_node(sim.add_host(name), name,
+                   [&cluster, name](Env& env) { return member(env, cluster, name); });
+    if (!cluster.options.groups.empty()) sim.world().add_name("all", {0, 1, 2});
+    sim.peers_meet_again(60s);
+  };
+  const sim::WorldDescription world{"members", "", {}, build};
+  sim::Scenario scenario(world);
+  scenario.faults = FaultSet::parse(faults).value();
+  scenario.duration = 30s;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const sim::RunResult run = sim::run_world(world, scenario, seed);
+    if (run.violation) return fmt::format("seed {}: {}", seed, run.violation->detail);
+  }
+  return "none";
+}
+
+TEST_CASE("only identities keep a stale name from leading a call to another member") {
+  Cluster trusting;
+  CHECK(campaign(trusting, "names,kill", 200) == "none");
+  CHECK(trusting.facts.contains("mixed up"));
+  Cluster careful{.identified = {"n1", "n2", "n3"}, .facts = {}};
+  CHECK(campaign(careful, "names,kill", 200) == "none");
+  CHECK(careful.facts == std::set<std::string>{"`n1` called n2", "`n1` called n3", "`n2` called n1",
+                                               "`n2` called n3", "`n3` called n1", "`n3` called n2",
+                                               "n1 is n1", "n2 is n2", "n3 is n3"});
+}
+
+TEST_CASE("members with and without an identity connect to each other") {
+  Cluster mixed{.identified = {"n1"}, .facts = {}};
+  CHECK(campaign(mixed, "hup", 3) == "none");
+  for (const char* fact : {"`n1` called n2", "`` called n1", "n2 is n2"})
+    CHECK(mixed.facts.contains(fact));
+}
+
+TEST_CASE("the members of a group meet again after faults of its name") {
+  Cluster group{.options = {7000, {}}, .identified = {"n1", "n2", "n3"}, .facts = {}};
+  group.options.groups = {{"all", 7000}};
+  CHECK(campaign(group, "names", 100) == "none");
+  CHECK((group.facts.contains("n2 is 10.0.0.2") && !group.facts.contains("called itself")));
+}
+
+TEST_CASE("peers meet although each lookup takes longer than `connect_timeout`") {
+  Cluster cluster;
+  CHECK(campaign(cluster, "none", 3,
+                 [](WorldOptions& options) { options.resolve_latency = 5100ms; }) == "none");
+}
+
+TEST_CASE("a node that cannot list its addresses still leaves itself out") {
+  Cluster cluster;
+  CHECK(campaign(cluster, "hup", 3,
+                 [](WorldOptions& options) { options.lists_local_addresses = false; }) == "none");
+  CHECK((cluster.facts.contains("n1 is n1") && !cluster.facts.contains("called itself")));
+}
+
+Task<void> keep_writing(Env& env, std::size_t bytes, const HostPort& /*peer*/, Stream& stream) {
+  const std::string line(bytes, 'x');
+  for (Result<void> done; done;) {
+    done = co_await stream.write_line(line);
+    if (done) done = co_await env.clock.sleep_for(100ms);
+  }
+}
+
+Task<void> writer(Env& env, std::size_t bytes, std::vector<TimePoint>& losses) {
+  PeerOptions options(0, {{"n2", 7000}});
+  options.lookup_interval = 1s;
+  options.timing.idle_timeout = 5s;
+  PeerSet peers(env, options);
+  peers.on_change([&](const HostPort&, bool has_joined) {
+    if (!has_joined) losses.push_back(env.clock.now());
+  });
+  co_await peers.run(std::bind_front(&keep_writing, std::ref(env), bytes));
+}
+
+Task<void> never_read(Env& env) {
+  const Result<Listener> listener = env.network.listen(7000);
+  co_await env.clock.sleep_for(24h);
+}
+
+// The times at which a node that keeps writing loses its peer, if `meddle` is called after 10 s.
+std::vector<TimePoint> losses_of_writer(std::size_t bytes,
+                                        const std::function<void(World&)>& meddle) {
+  std::vector<TimePoint> losses;
+  World world(1, WorldOptions());
+  world.start(world.add_process(world.add_host("n1"), "n1",
+                                [&](Env& env) { return writer(env, bytes, losses); }));
+  world.start(world.add_process(world.add_host("n2"), "n2", &never_read));
+  CHECK(world.run_until(TimePoint(10s)));
+  meddle(world);
+  CHECK(world.run_until(TimePoint(10min)));
+  return losses;
+}
+
+TEST_CASE(
+    "a dead peer is lost within `idle_timeout` while it is written to, and a slow one stays") {
+  const auto dead =
+      losses_of_writer(10, [](World& world) { world.inject(Partition{0, 1}).detach(); });
+  REQUIRE(dead.size() == 1);
+  CHECK((dead.front() > TimePoint(13s) && dead.front() <= TimePoint(15s)));
+  CHECK(losses_of_writer(100'000, [](World&) {}).empty());
+}
+
+TEST_CASE(
+    "a host is lost when its name has been gone for some time, but not after half an answer") {
+  const auto with_name = [](NameTrouble::What what, Duration time) {
+    return losses_of_writer(
+        1, [=](World& world) { world.inject(NameTrouble{1, what}).heal_at(world.now() + time); });
+  };
+  CHECK(with_name(NameTrouble::What::unknown, 2s).empty());
+  CHECK(with_name(NameTrouble::What::unknown, 10s).size() == 1);
+  CHECK(with_name(NameTrouble::What::unanswered, 5min).empty());
+  CHECK(with_name(NameTrouble::What::no_ipv4, 50s).empty());
+  CHECK(!with_name(NameTrouble::What::no_ipv4, 2min).empty());
+}
+
+BOTH_WORLDS("a set that may not climb waits for its own port") {
+  Listener taken = any_port(env);
+  const std::uint16_t port = taken.local_endpoint().port;
+  Watched log(env);
+  PeerOptions options;
+  options.discovery.bind_port = port;
+  options.timing.retry = options.timing.retry_max = 1ms;
+  options.climbs_to_free_port = false;
+  PeerSet peers(log.env, options);
+  const auto first =
+      co_await race(env.executor, peers.listen(), log.until_logged("Waiting for a free port"));
+  CHECK(first.index() == 1);
+  taken.close();
+  const Result<Listener> listener = co_await peers.listen();
+  CHECK(listener.value().local_endpoint().port == port);
+}
+
+}  // namespace piccolo::service_test::members
