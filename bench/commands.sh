@@ -3,7 +3,7 @@
 # The commands of `./dev bench`. `dev` reads this file, and provides `need`, `build` and `die`.
 
 declare -A bench_parts=(
-    [micro]="service memory"
+    [micro]="service limits memory"
     [speed]="compare posix servers images"
     [bugs]="blind planted races zoo detection shrink explanations edits"
     [store]="rates memory keys expiry neighbours large collections"
@@ -141,6 +141,13 @@ bench_service() {
     need "${build_packages[@]}" libgrpc++-dev
     build release --target service_rpc service_peers service_http service_grpc service_overload service_echo_world journal_world piccolo
     python3 -B bench/service/measure build/release/bin "$@"
+}
+
+bench_limits() {
+    (($# == 0)) || die "'bench micro limits' takes no options"
+    need "${build_packages[@]}"
+    build release --target service_limits
+    build/release/bin/service_limits
 }
 
 bench_planted() {

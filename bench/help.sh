@@ -21,6 +21,7 @@ bench_micro_usage() {
 usage: ./dev bench micro [PART | NAME...] [OPTION...]
 
   service    CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT, --release BIN
+  limits     memory of unread streams and of snapshots, and the cost of faults in large worlds
   memory     memory of a world, and whether it grows; --seeds COUNT, --json FILE
 
 Without a part, it runs all microbenchmarks, or those whose names contain a NAME. They take

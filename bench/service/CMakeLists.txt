@@ -15,6 +15,8 @@ if(TARGET piccolo_posix)
 endif()
 add_executable(service_overload EXCLUDE_FROM_ALL overload.cpp)  # also for `./dev test-long soak`
 target_link_libraries(service_overload PRIVATE piccolo_options piccolo::net_real piccolo::rpc piccolo::tls)
+add_executable(service_limits EXCLUDE_FROM_ALL limits.cpp)  # ./dev bench micro limits
+target_link_libraries(service_limits PRIVATE piccolo_options piccolo::net_real piccolo::os piccolo::rpc piccolo::sim)
 # Only this program needs gRPC.
 add_executable(service_grpc EXCLUDE_FROM_ALL grpc.cpp)
 target_link_libraries(service_grpc PRIVATE piccolo_options grpc++ grpc gpr absl_synchronization)
