@@ -92,7 +92,7 @@ std::optional<NameAnswer> answer_for_group(WorldImpl& world, HostId asking,
       world.took_effect(FaultKind::names, {each});
       troubles.push_back(trouble);
     }
-    if (!is_hit || trouble->what != NameTrouble::What::left_groups) hosts.push_back(each);
+    if (!is_hit || trouble->what != NameTrouble::What::absent) hosts.push_back(each);
   }
   std::optional answer = NameAnswer{failure(Errc::host_not_found), world.options.resolve_latency};
   if (!hosts.empty()) {

@@ -12,8 +12,8 @@ InjectedFault NameTrouble::apply(WorldImpl& world) const {
     PICCOLO_ASSERT(moved_to < world.hosts.size(), "a name can only be moved to a host that exists");
     PICCOLO_ASSERT(moved_to != host, "the name already leads to this host");
   }
-  PICCOLO_ASSERT(what != (is_of_groups ? What::moved : What::left_groups),
-                 "`left_groups` needs `is_of_groups`, and `moved` cannot have it");
+  PICCOLO_ASSERT(what != (is_of_groups ? What::moved : What::absent),
+                 "`absent` needs `is_of_groups`, and `moved` cannot have it");
   Host& target = world.host(host);
   target.name_trouble = std::make_shared<const NameTrouble>(*this);
   world.fault_begins(kind, host, static_cast<std::int64_t>(what));

@@ -270,22 +270,13 @@ struct ShortIo {
 // progress are not affected.
 struct NameTrouble {
   static constexpr FaultKind kind = FaultKind::names;
-  enum class What : std::uint8_t {
-    unknown = 1,
-    unanswered,
-    late,
-    moved,
-    no_ipv4,
-    no_ipv6,
-    left_groups
-  };
+  enum class What : std::uint8_t { unknown = 1, unanswered, late, moved, no_ipv4, no_ipv6, absent };
   HostId host;
   What what;
   Duration late = Duration(0);
   HostId moved_to = 0;
-  // The fault hits the shared names that include the host (`World::add_name`), instead of its own
-  // name. `left_groups`, which takes the host out of their answers, needs this, and `moved` cannot
-  // have it.
+  // If set, the fault hits the shared names that include the host (`World::add_name`), not its own.
+  // `absent`, which takes the host out of their answers, needs this, and `moved` cannot have it.
   bool is_of_groups = false;
   InjectedFault apply(WorldImpl& world) const;
 };

@@ -14,10 +14,10 @@ struct NamesForm {
 
 // By form.
 constexpr std::array name_troubles{
-    NameTrouble::What::unknown,     NameTrouble::What::unanswered, NameTrouble::What::late,
-    NameTrouble::What::moved,       NameTrouble::What::no_ipv4,    NameTrouble::What::no_ipv6,
-    NameTrouble::What::unknown,     NameTrouble::What::unanswered, NameTrouble::What::late,
-    NameTrouble::What::left_groups, NameTrouble::What::no_ipv4,    NameTrouble::What::no_ipv6};
+    NameTrouble::What::unknown, NameTrouble::What::unanswered, NameTrouble::What::late,
+    NameTrouble::What::moved,   NameTrouble::What::no_ipv4,    NameTrouble::What::no_ipv6,
+    NameTrouble::What::unknown, NameTrouble::What::unanswered, NameTrouble::What::late,
+    NameTrouble::What::absent,  NameTrouble::What::no_ipv4,    NameTrouble::What::no_ipv6};
 
 // Unchanged programs only get the first four forms, unless they are listed. Few of them can cope
 // with the rest, and their seeds are too expensive to spend on those.
