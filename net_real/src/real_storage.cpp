@@ -94,7 +94,7 @@ void Work::finish() noexcept {
   if (!answer.error && waiting.request.kind == Kind::open) {
     try {
       answer.file = new RealFile(*waiting.request.storage, folder, call);
-    } catch (const std::bad_alloc&) {
+    } catch (const std::exception&) {  // there was no memory for it or for its strand
       answer.error = std::make_error_code(std::errc::not_enough_memory);
     }
   }

@@ -141,12 +141,15 @@ Duration RealStream::unanswered_for() noexcept {
   return std::chrono::milliseconds(repeats ? info.tcpi_last_ack_recv : 0);
 }
 
+bool RealStream::has_ended() noexcept {
+  SocketAddress peer;
+  return ::getpeername(fd(), peer.data(), peer.size()) != 0;
+}
+
 StreamBackend::Progress RealStream::progress() noexcept {
   const std::uint64_t bytes = unacknowledged();
   if (bytes == 0) return {};
-  SocketAddress peer;
-  if (::getpeername(fd(), peer.data(), peer.size()) == 0)
-    return {.unacknowledged = bytes, .unanswered_for = unanswered_for()};
+  if (!has_ended()) return {.unacknowledged = bytes, .unanswered_for = unanswered_for()};
   const std::uint64_t left = unacknowledged();  // it may have ended well between the two calls
   return {.unacknowledged = left, .is_lost = left > 0};
 }

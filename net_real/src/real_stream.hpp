@@ -26,6 +26,7 @@ class RealStream final : public StreamBackend, public Waiter {
   Endpoint remote_endpoint() const noexcept override { return remote_; }
   void release() noexcept override;
   Progress progress() noexcept override;
+  bool has_ended() noexcept override;
   bool leave_spare_descriptors() noexcept override;
 
  private:

@@ -22,8 +22,21 @@ SimListener::SimListener(WorldImpl& world, Host& host, ProcessInstance& holder,
 
 SimListener::~SimListener() { holder_.listeners.erase(*this); }
 
+// Computing takes no virtual time, so a loop that retries a failed accept at once would never see
+// the end of the fault. Each repeated failure therefore takes a millisecond.
 void SimListener::start_accept() {
+  if (holder_.no_descriptors && std::exchange(last_failed_accept_, world_.now) == world_.now) {
+    late_accept_ = std::make_shared<SimListener*>(this);
+    world_.at(world_.now + std::chrono::milliseconds(1), [late = std::weak_ptr(late_accept_)] {
+      if (const auto listener = late.lock()) (*listener)->continue_accept();
+    });
+    return;
+  }
   if (auto accepted = accept_now()) complete_accept(std::move(*accepted));
+}
+
+void SimListener::continue_accept() {
+  if (accepting() != nullptr && !closed_ && !holder_.holds_back()) start_accept();
 }
 
 std::optional<Result<Stream>> SimListener::accept_now() {

@@ -67,6 +67,43 @@ struct Connection {
   std::string bytes = "........";
 };
 
+ASIO_CASE("after a reset, a socket has no peer") {
+  Connection c(io);
+  co_await c.open();
+  c.client.close();
+  // The first write causes the reset, and a later one reports it.
+  error_code error;
+  asio::steady_timer pause(io);
+  while (!error) {
+    co_await c.server.async_write_some(asio::buffer(c.bytes),
+                                       asio::redirect_error(use_awaitable, error));
+    pause.expires_after(1ms);
+    co_await pause.async_wait(use_awaitable);
+  }
+  c.server.remote_endpoint(error);
+  CHECK(error == errors::not_connected);
+  for (const auto what : {tcp::socket::shutdown_receive, tcp::socket::shutdown_send}) {
+    c.server.shutdown(what, error);
+    CHECK(error == errors::not_connected);
+  }
+  c.server.local_endpoint(error);
+  CHECK(!error);
+}
+
+ASIO_CASE("a bound port is taken before `listen`, unless both sockets reuse the address") {
+  for (const bool reuses : {false, true}) {
+    tcp::acceptor first(io, tcp::v4());
+    tcp::acceptor second(io, tcp::v4());
+    for (tcp::acceptor* each : {&first, &second})
+      each->set_option(tcp::acceptor::reuse_address(reuses));
+    first.bind({loopback(), 0});
+    error_code error;
+    second.bind(first.local_endpoint(), error);
+    CHECK(error == (reuses ? error_code() : errors::address_in_use));
+  }
+  co_return;
+}
+
 ASIO_CASE("a write takes effect at once, and reads and writes use several buffers") {
   Connection c(io);
   co_await c.open();

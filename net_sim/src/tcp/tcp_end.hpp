@@ -60,6 +60,7 @@ class TcpEnd final : public StreamBackend {
   Endpoint remote_endpoint() const noexcept override { return remote_; }
   void release() noexcept override;
   Progress progress() noexcept override;
+  bool has_ended() noexcept override { return visible_state() == TcpState::closed; }
 
   void reseed() noexcept;  // after the world's seed has changed
 

@@ -110,10 +110,29 @@ Result<Endpoint> SocketState::local_endpoint() const noexcept {
 
 Result<Endpoint> SocketState::remote_endpoint() const noexcept {
   if (!is_open()) return failure(check_open());
-  if (stream.is_open()) return in_family(stream.remote_endpoint());
+  if (stream.is_open() && !stream.backend()->has_ended())
+    return in_family(stream.remote_endpoint());
   if (const auto peer = datagrams.is_open() ? datagrams.remote_endpoint() : std::nullopt)
     return in_family(*peer);
   return failure(std::errc::not_connected);
+}
+
+// The `Env` does not know about sockets that are bound but not yet listening.
+bool SocketState::is_bound_by_another(const Endpoint& local) const {
+  const ListenOptions ours = listen_options();
+  for (const IoObject* each = loop.first_object(); each != nullptr; each = each->next) {
+    const auto* const other = dynamic_cast<const SocketState*>(each);
+    if (other == nullptr || other->is_datagram || other->family != family || !other->bound)
+      continue;
+    const ListenOptions theirs = other->listen_options();
+    const bool overlaps = other->bound->address == local.address ||
+                          other->bound->address == wildcard().address ||
+                          local.address == wildcard().address;
+    if (other->bound->port == local.port && overlaps &&
+        !(ours.reuse_address && theirs.reuse_address) && !(ours.share_port && theirs.share_port))
+      return true;
+  }
+  return false;
 }
 
 std::error_code SocketState::bind(const Endpoint& local) {
@@ -126,6 +145,7 @@ std::error_code SocketState::bind(const Endpoint& local) {
     reading.advance();
     return {};
   }
+  if (is_bound_by_another(local)) return std::make_error_code(std::errc::address_in_use);
   // An `Env` cannot bind without listening, so this only tries the port. On a shared one, that
   // would take connections from the other listeners.
   if (listen_options().share_port && local.port != 0) {
@@ -154,7 +174,7 @@ std::error_code SocketState::listen(int backlog) {
 }
 
 std::error_code SocketState::shutdown(int how) noexcept {
-  if (!stream.is_open()) {
+  if (!stream.is_open() || stream.backend()->has_ended()) {
     const Result<Endpoint> peer = remote_endpoint();
     return peer ? std::error_code() : peer.error();
   }

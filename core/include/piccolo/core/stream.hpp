@@ -60,6 +60,9 @@ class StreamBackend {
     Duration unanswered_for{0};
   };
   virtual Progress progress() noexcept { return {}; }
+  // Whether the connection no longer exists, after a reset or an orderly close of both directions.
+  // That is when getpeername(2) fails.
+  virtual bool has_ended() noexcept { return false; }
   // For servers: false if keeping this stream leaves too few descriptors for the node's files.
   virtual bool leave_spare_descriptors() noexcept { return true; }
 

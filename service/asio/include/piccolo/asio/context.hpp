@@ -27,6 +27,13 @@ inline std::error_code error_of(const std::exception_ptr& thrown) {
 }
 
 template <class T>
+concept OtherIoContext = !std::is_base_of_v<net::io_context, T> && requires(T& context) {
+  typename T::executor_type;
+  context.poll_one();
+  context.restart();
+};
+
+template <class T>
 struct Spawned final : Run {
   void cancel() override { signal.emit(net::cancellation_type::terminal); }
 
@@ -100,6 +107,15 @@ class Context : public boost::asio::io_context {
   Task<void> run() { return loop_.call_handlers(nullptr); }
   // The same, but it also ends when there is no more work, as `io_context::run` does.
   Task<void> run_until_done() { return loop_.call_handlers(nullptr, true); }
+
+  // This conversion only explains why the `io_context` of standalone Asio does not fit.
+  template <detail::OtherIoContext Other>
+  operator Other&() {  // NOLINT(google-explicit-constructor)
+    static_assert(sizeof(Other) == 0,
+                  "the bridge needs Boost.Asio: run code for standalone Asio unchanged as a "
+                  "`posix::function_node`, which docs/start/threaded-server.md explains");
+    std::unreachable();
+  }
 
  private:
   detail::Loop& loop_;

@@ -288,7 +288,9 @@ class EnvSocket : public AnyEnvSocket {
     SocketState* const of_peer = request.error() ? nullptr : detail::state_of(peer);
     if (of_peer == nullptr || of_peer->is_open()) return;
     request.hand_over(*of_peer);
-    if (from != nullptr) *from = asio_endpoint<Where>(of_peer->remote_endpoint().value());
+    // As accept(2) does, this also gives the address of a connection that has been reset.
+    if (from != nullptr)
+      *from = asio_endpoint<Where>(of_peer->in_family(of_peer->stream.remote_endpoint()));
   }
 };
 

@@ -166,6 +166,7 @@ class Loop {
   void close() noexcept;
   // Destroys all handlers without calling them.
   void clear() noexcept;
+  const IoObject* first_object() const noexcept { return objects_.front(); }
   // The loop whose handler this thread is calling, or null.
   static Loop* current() noexcept;
 

@@ -99,6 +99,7 @@ class SocketState : public IoObject, public SocketData {
   DatagramOptions datagram_options() const noexcept;
   void apply_keep_alive() noexcept;
   Endpoint wildcard() const noexcept;
+  bool is_bound_by_another(const Endpoint& local) const;
 };
 
 // Its socket may be gone once it has finished.
