@@ -39,7 +39,7 @@ TEST_CASE("RPC: requests show their names and fields, however the writes are spl
   for (const std::size_t size : {1U, 7U, 1000U}) {
     const Decoded all = decoded(turns, {size});
     for (const char* each : {"#1 Put [\"key\", -7, {1: true}]", "#2 Proto {1: \"key\", 2: 7}",
-                             "#1 reply", "#2 error overloaded", "goodbye after #3"})
+                             "#1 Put reply", "#2 Proto error overloaded", "goodbye after #3"})
       CHECK(all.shown.contains(each));
     CHECK(all.outcomes == Texts{"ok", "error", "open"});
   }
@@ -55,8 +55,8 @@ TEST_CASE("RPC: a stream shows its messages, however its frames split them, but 
       {hello() + frame(Kind::open, 1, "Tail", body(7)) + frame(Kind::open, 2, "Login", body()),
        hello() + frame(Kind::data, 1, {}, two.substr(0, 5)) + frame(Kind::data, 2, {}, secret) +
            frame(Kind::data, 1, {}, two.substr(5)) + frame(Kind::end, 1)});
-  for (const char* each :
-       {"#1 open Tail [7]", "#1 message [1], [\"two\"]", "#2 message [***]", "#1 end"})
+  for (const char* each : {"#1 open Tail [7]", "#1 Tail message [1], [\"two\"]",
+                           "#2 Login message [***]", "#1 Tail end"})
     CHECK(all.shown.contains(each));
 }
 

@@ -415,14 +415,17 @@ void Connection::fire() noexcept {
   arm(tick_);
 }
 
-void Connection::log(std::string_view verb, const Frame& frame) const {
+void Connection::log(std::string_view verb, const Frame& frame) {
   if (!is_wrapped_ || frame.kind == Kind::heartbeat || !env_.log.enabled(LogLevel::debug)) return;
+  const Shape shape = logged_frames_.shape_of_body(frame, (verb == "To") != is_server_);
   const std::string body =
-      cbor_text(frame.body, quoted_for_log).value_or(quoted_for_log(frame.body));
+      frame.body.empty()
+          ? ""
+          : cbor_text(frame.body, quoted_for_log, shape).value_or(quoted_for_log(frame.body));
   const std::string name = quoted_for_log(frame.name);
   Frame shown = frame;
   shown.name = std::string_view(name).substr(1, name.size() - 2);
-  const std::string text = frame_text(shown, body);
+  const std::string text = logged_frames_.text(shown, body);
   env_.log.debug("{} [{}]: {:.{}}", verb, remote_, text, logged_bytes_max);
 }
 

@@ -12,6 +12,7 @@
 #include "piccolo/core/byte_buffer.hpp"
 #include "piccolo/core/changes.hpp"
 #include "piccolo/core/env.hpp"
+#include "piccolo/rpc/detail/frame_texts.hpp"
 #include "piccolo/rpc/detail/wire.hpp"
 #include "piccolo/rpc/options.hpp"
 
@@ -75,7 +76,7 @@ class Connection final : private Timer {
 
   void wake_writer() noexcept { has_output_.notify(); }
   // The body of data must be one message.
-  void log(std::string_view verb, const Frame& frame) const;
+  void log(std::string_view verb, const Frame& frame);
 
   Channels channels;  // its owner closes them
 
@@ -110,6 +111,7 @@ class Connection final : private Timer {
   const bool is_wrapped_;
   std::optional<Hello> theirs_;
   std::error_code why_;
+  FrameTexts logged_frames_;
 
   ByteBuffer input_;
   std::size_t begin_ = 0;  // of the bytes that are not taken yet

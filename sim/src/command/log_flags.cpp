@@ -9,14 +9,15 @@
 #include "command/seed_flags.hpp"
 #include "command/terminal.hpp"
 #include "piccolo/config/find_name.hpp"
+#include "piccolo/rpc/detail/message_shapes.hpp"
 #include "piccolo/sim/usage.hpp"
 #include "run/world_names.hpp"
 
 namespace piccolo::sim {
 namespace {
 
-constexpr std::array<std::string_view, 6> details{"faults", "logs",    "streams",
-                                                  "data",   "packets", "syscalls"};
+constexpr std::array<std::string_view, 7> details{"faults",  "logs",     "streams", "data",
+                                                  "packets", "syscalls", "requests"};
 
 // Printed time before and after the moment of `--around`.
 constexpr Duration around_by = std::chrono::seconds(1);
@@ -52,6 +53,10 @@ void check_hosts(const LogFlags& flags, const ChosenWorld& chosen, std::uint64_t
 
 }  // namespace
 
+std::string default_detail() {
+  return rpc::detail::known_requests().empty() ? "streams" : "requests";
+}
+
 TimePoint time_in(std::string_view option, std::string_view text) {
   const auto time = parse_duration(text);
   if (time && time->count() >= 0) return TimePoint(*time);
@@ -73,7 +78,7 @@ void add_log_selection_flags(args::Command& command, LogFlags& flags) {
   command
       .add_option("--detail", flags.detail,
                   "What to print: faults, logs, streams, data or packets, each including the "
-                  "previous ones; or syscalls (logs and system calls)")
+                  "previous ones; or requests or syscalls, each together with the logs")
       ->type_name("DETAIL")
       ->default_str(flags.detail);
   command.add_option("--around", flags.around, "Print only events within one second of this time")

@@ -18,9 +18,12 @@ struct BreakAt {
   std::optional<std::uint64_t> event;  // none: at the failure
 };
 
+// In a program that uses RPC, the requests say more than the connections.
+std::string default_detail();
+
 struct LogFlags {
   std::string log_level = "debug";
-  std::string detail = "streams";
+  std::string detail = default_detail();
   std::optional<std::string> around;
   std::optional<std::string> until;
   std::vector<std::string> hosts;

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "trace/follow/occurrences.hpp"
+
 namespace piccolo::sim {
 namespace {
 
@@ -161,6 +163,9 @@ void add_hit_of_ending(StepLog& log, const RunFault& fault, const RunFault::Endi
   } else if (const LoggedStep* const again = survival_after(log, ending)) {
     hit.remark = fmt::format("{} still has the value at {} s", ending.name,
                              format_seconds(again->at.time_since_epoch()));
+  } else if (log.value.size() < binary_bytes_min) {
+    log.hit(fault, StepRank::essential).remark = fmt::format(
+        "{} had the value, which is too short to be found in binary files", ending.name);
   } else {
     log.hit(fault, StepRank::essential).remark =
         fmt::format("{} had the value, and was not seen to store it", ending.name);

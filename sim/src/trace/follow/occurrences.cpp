@@ -21,7 +21,6 @@ bool goes_on(char edge, char next, char after_next) {
 
 std::size_t find_value(std::string_view data, std::string_view value, bool is_binary,
                        std::size_t from) {
-  constexpr std::size_t binary_bytes_min = 4;
   constexpr std::size_t numbered_bytes_max = 20;
   if (is_binary && value.size() < binary_bytes_min) return std::string_view::npos;
   const auto byte = [data](std::size_t at) { return at < data.size() ? data[at] : '\0'; };

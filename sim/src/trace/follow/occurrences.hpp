@@ -9,6 +9,9 @@
 
 namespace piccolo::sim {
 
+// A shorter value would occur in binary data by chance, so it is not searched there.
+inline constexpr std::size_t binary_bytes_min = 4;
+
 // A value of this many bytes hardly occurs by chance.
 inline constexpr std::size_t distinct_value_bytes = 8;
 

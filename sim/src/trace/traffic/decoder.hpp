@@ -54,6 +54,8 @@ Match begins_http2(std::string_view bytes);
 Match begins_http2_server(std::string_view bytes);
 Match begins_mysql_server(std::string_view bytes);
 Match begins_rpc(std::string_view bytes);
+// Whether this text of a write shows only a hello, a heartbeat or a credit of piccolo::rpc.
+bool is_rpc_upkeep(std::string_view text);
 std::unique_ptr<Decoder> make_http_decoder();
 std::unique_ptr<Decoder> make_resp_decoder();
 std::unique_ptr<Decoder> make_postgres_decoder();

@@ -13,6 +13,10 @@
 // vector, deque, list, set or map of such types; or a struct with `fields()`. It needs a default
 // constructor, and is nested at most 100 deep; each struct and each container counts as a level.
 //
+// Logs and reports show the names of the fields if the struct has one name for each of them:
+//
+//   static constexpr std::array field_names{"key", "value"};
+//
 // Fields are matched by position, so add new ones at the end. A decoder skips those that it does
 // not know, and leaves those that are missing at their defaults.
 

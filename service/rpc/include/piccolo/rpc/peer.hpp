@@ -15,6 +15,7 @@
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/detail/shape_of.hpp"
 #include "piccolo/rpc/error.hpp"
 #include "piccolo/rpc/options.hpp"
 
@@ -70,6 +71,7 @@ class Peer {
   auto start(const Request& request, Duration timeout, bool insists) {
     if constexpr (detail::check_request<Request>()) {
       using Reply = Request::Reply;
+      static_cast<void>(&detail::is_registered<Request, void, Reply>);
       try {
         return decoded<Reply>(
             Request::name,

@@ -19,6 +19,7 @@
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/detail/shape_of.hpp"
 #include "piccolo/rpc/error.hpp"
 #include "piccolo/rpc/options.hpp"
 
@@ -139,6 +140,7 @@ class Server {
                     "a handler must take `const Request&`, and return "
                     "`Task<Result<Request::Reply>>` or `Request::Reply`");
       if constexpr (detail::Handles<Handler, Request>) {
+        static_cast<void>(&detail::is_registered<Request, void, typename Request::Reply>);
         using Reply = std::conditional_t<std::is_void_v<typename Request::Reply>, bool,
                                          typename Request::Reply>;
         add(Request::name, std::is_trivially_copyable_v<Reply> ? sizeof(Reply) : SIZE_MAX,

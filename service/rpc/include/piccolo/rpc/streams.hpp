@@ -55,7 +55,9 @@ class ClientStream {
   // Opens the stream as soon as the peer is connected, and at most once. `timeout` is for the whole
   // stream, on both sides.
   ClientStream(Peer& peer, const Request& request, Duration timeout = Duration::max())
-      : pipe_(detail::open_stream(peer, Request::name, Codec<Request>::encode(request), timeout)) {}
+      : pipe_(detail::open_stream(peer, Request::name, Codec<Request>::encode(request), timeout)) {
+    static_cast<void>(&detail::is_registered<Request, Sent, Received>);
+  }
 
   // Fails with the error that has ended the stream; after `finish` or a complete end, with
   // `broken_pipe`.
@@ -89,7 +91,9 @@ class ServerStream {
   using Sent = detail::ServerMessageOf<Request>::type;
   using Received = detail::ClientMessageOf<Request>::type;
 
-  explicit ServerStream(detail::IncomingStream& incoming) noexcept : incoming_(&incoming) {}
+  explicit ServerStream(detail::IncomingStream& incoming) noexcept : incoming_(&incoming) {
+    static_cast<void>(&detail::is_registered<Request, Received, Sent>);
+  }
 
   [[nodiscard]] Task<Result<void>> send(const Sent& message)
     requires detail::ServerSends<Request>

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "piccolo/rpc/detail/cbor.hpp"
+#include "piccolo/rpc/detail/message_shapes.hpp"
 
 namespace piccolo::rpc::detail {
 
@@ -28,29 +29,48 @@ inline std::string scalar_text(const Head& head) {
   return head.argument == simple_true ? "true" : "false";
 }
 
-inline bool append_item_text(CborReader& reader, const StringText& strings, unsigned depth,
-                             std::string& text) {
+// Is called with the name of a field before its value is shown.
+using FieldBegins = std::function<void(std::string_view name)>;
+
+struct TextStyle {
+  const StringText& strings;
+  const FieldBegins& field_begins;
+};
+
+// Returns the head of the item, or nothing if the bytes are not valid.
+inline std::optional<Head> append_item_text(CborReader& reader, const TextStyle& style, Shape shape,
+                                            unsigned depth, std::string& text) {
   const std::optional<Head> head = reader.head();
-  if (!head || depth > nesting_max) return false;
+  if (!head || depth > nesting_max) return std::nullopt;
   const bool is_map = head->major == Major::map;
   if (!is_map && head->major != Major::array) {
-    text += head->is_string() ? strings(reader.take(head->argument)) : scalar_text(*head);
-    return true;
+    text += head->is_string() ? style.strings(reader.take(head->argument)) : scalar_text(*head);
+    return head;
   }
-  text += is_map ? '{' : '[';
+  const bool has_braces = is_map || (shape != nullptr && !shape(0, 0).name.empty());
+  text += has_braces ? '{' : '[';
+  std::uint64_t tag = 0;
   for (std::uint64_t item = 0; item < head->items(); ++item) {
     if (item > 0) text += is_map && item % 2 == 1 ? ": " : ", ";
-    if (!append_item_text(reader, strings, depth + 1, text)) return false;
+    const Part part = shape != nullptr ? shape(item, tag) : Part();
+    if (!part.name.empty()) text.append(part.name).append(": ");
+    if (!part.name.empty() && style.field_begins) style.field_begins(part.name);
+    const std::optional<Head> inner = append_item_text(reader, style, part.shape, depth + 1, text);
+    if (!inner) return std::nullopt;
+    if (item == 0) tag = inner->argument;
   }
-  text += is_map ? '}' : ']';
-  return true;
+  text += has_braces ? '}' : ']';
+  return head;
 }
 
 // Nothing unless the bytes are exactly one item.
-inline std::optional<std::string> cbor_text(std::string_view bytes, const StringText& strings) {
+inline std::optional<std::string> cbor_text(std::string_view bytes, const StringText& strings,
+                                            Shape shape = nullptr,
+                                            const FieldBegins& field_begins = nullptr) {
   CborReader reader(bytes);
   std::string text;
-  if (!append_item_text(reader, strings, 0, text) || !reader.is_at_end()) return std::nullopt;
+  if (!append_item_text(reader, {strings, field_begins}, shape, 0, text) || !reader.is_at_end())
+    return std::nullopt;
   return text;
 }
 

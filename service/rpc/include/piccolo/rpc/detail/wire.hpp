@@ -176,38 +176,4 @@ inline void append_frame(std::string& out, const Frame& frame) {
   out += frame.body;
 }
 
-inline std::string error_text(const Frame& frame) {
-  if (frame.origin == Origin::rpc) return std::string(rpc_error_name(frame.code));
-  const bool is_posix = frame.origin == Origin::posix;
-  return error_name({frame.code, is_posix ? std::generic_category() : piccolo_category()});
-}
-
-// For people. `body` is the text of its body.
-inline std::string frame_text(const Frame& frame, std::string_view body) {
-  std::string text = "#" + std::to_string(frame.id);
-  switch (frame.kind) {
-    case Kind::request:
-      return text.append(" ").append(frame.name).append(" ").append(body);
-    case Kind::reply:
-      return text.append(" reply ").append(body);
-    case Kind::error:
-      return text.append(" error ").append(error_text(frame));
-    case Kind::cancel:
-      return text.append(" cancel");
-    case Kind::open:
-      return text.append(" open ").append(frame.name).append(" ").append(body);
-    case Kind::data:
-      return text.append(" message ").append(body);
-    case Kind::end:
-      return text.append(" end");
-    case Kind::credit:
-      return text.append(" credit ").append(std::to_string(frame.credit_bytes));
-    case Kind::goodbye:
-      return "goodbye after " + text;
-    case Kind::heartbeat:
-      break;
-  }
-  return "heartbeat";
-}
-
 }  // namespace piccolo::rpc::detail

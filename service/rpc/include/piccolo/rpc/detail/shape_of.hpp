@@ -1,0 +1,81 @@
+#pragma once
+
+// Derives the shapes of message_shapes.hpp from the types of messages. It mirrors `put` in
+// codec.hpp.
+
+#include <array>
+#include <cstddef>
+#include <iterator>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/detail/message_shapes.hpp"
+
+namespace piccolo::rpc::detail {
+
+template <class T>
+Part part_of(std::size_t index, std::uint64_t tag);
+
+template <class T>
+constexpr Shape shape_of() noexcept {
+  if constexpr (std::is_class_v<std::remove_cvref_t<T>>) {
+    return &part_of<std::remove_cvref_t<T>>;
+  } else {
+    return nullptr;
+  }
+}
+
+template <class... T>
+Part nth_part(std::uint64_t index) noexcept {
+  const std::array<Shape, sizeof...(T)> shapes{detail::shape_of<T>()...};
+  return {.shape = index < shapes.size() ? shapes.at(index) : nullptr};
+}
+
+template <class Tuple, std::size_t... Index>
+Part element_part(std::size_t index, std::index_sequence<Index...> /*all*/) noexcept {
+  return nth_part<std::tuple_element_t<Index, Tuple>...>(index);
+}
+
+template <class... T>
+Part alternative_part(std::uint64_t tag, std::type_identity<std::variant<T...>> /*of*/) noexcept {
+  return nth_part<T...>(tag);
+}
+
+template <class T, class Fields>
+concept NamesItsFields = requires {
+  std::string_view(T::field_names[0]);
+  requires std::size(T::field_names) == std::tuple_size<Fields>::value;
+};
+
+template <class T>
+Part part_of([[maybe_unused]] std::size_t index, [[maybe_unused]] std::uint64_t tag) {
+  if constexpr (HasFields<T>) {
+    using Fields = std::remove_cvref_t<decltype(std::declval<T&>().fields())>;
+    Part part = detail::part_of<Fields>(index, tag);
+    if constexpr (NamesItsFields<T, Fields>) {
+      if (index < std::size(T::field_names)) part.name = T::field_names[index];
+    }
+    return part;
+  } else if constexpr (is_a<T, std::variant>) {
+    return index == 1 ? detail::alternative_part(tag, std::type_identity<T>()) : Part();
+  } else if constexpr (Map<T>) {
+    return nth_part<typename T::key_type, typename T::mapped_type>(index % 2);
+  } else if constexpr (is_a<T, std::optional> || Container<T> ||
+                       (TupleLike<T> && std::ranges::range<T>)) {
+    return nth_part<typename T::value_type>(0);
+  } else if constexpr (TupleLike<T>) {
+    return element_part<T>(index, std::make_index_sequence<std::tuple_size_v<T>>());
+  } else {
+    return {};
+  }
+}
+
+// Taking the address of this variable registers the request.
+template <class Request, class FromClient, class FromServer>
+inline const bool is_registered = register_request(  // NOLINT(cert-err58-cpp)
+    Request::name, {shape_of<Request>(), shape_of<FromClient>(), shape_of<FromServer>()});
+
+}  // namespace piccolo::rpc::detail
