@@ -30,4 +30,11 @@ void SimProbes::reached(std::string_view name) noexcept {
   world_.observe([&](Observer& observer) { observer.reached(process_, name); });
 }
 
+// A destructor may publish after its process has ended.
+void SimProbes::published(std::span<const detail::StateField> fields) {
+  Process& process = world_.process(process_);
+  if (process.alive && process.state.update(fields))
+    world_.observe([&](Observer& observer) { observer.state_changed(process_); });
+}
+
 }  // namespace piccolo

@@ -68,6 +68,7 @@ class SimProbes final : public ProbeBackend {
   void reseed(std::uint64_t draws) noexcept { draws_ = draws; }
   bool fires(std::string_view site, std::uint32_t ppm) noexcept override;
   void reached(std::string_view name) noexcept override;
+  void published(std::span<const detail::StateField> fields) override;
 
  private:
   WorldImpl& world_;
@@ -148,6 +149,7 @@ class SimListener final : public ListenerBackend {
   std::size_t holder_slot = static_cast<std::size_t>(-1);
 
  private:
+  void continue_accept();
   void drop_connections(bool silently) noexcept;
 
   WorldImpl& world_;
@@ -161,6 +163,8 @@ class SimListener final : public ListenerBackend {
   ReadinessWatcher* watcher_ = nullptr;
   bool listens_ = true;
   bool closed_ = false;
+  TimePoint last_failed_accept_ = TimePoint::min();
+  std::shared_ptr<SimListener*> late_accept_;  // the timer of a delayed accept refers to it
 };
 
 // inet_csk_bind_conflict(): whether a TCP socket other than `asking` prevents this binding.

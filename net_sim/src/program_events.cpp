@@ -57,6 +57,10 @@ void hit_limit(Env& env, std::string_view what) {
   notify(env, &Observer::program_hit_limit, what);
 }
 
+ProcessId process_of(Env& env) noexcept {
+  return static_cast<SimNetwork&>(env.network).holder().process.id;
+}
+
 void buffered(Env& env, std::string_view lines, bool is_lost) {
   if (static_cast<SimNetwork&>(env.network).holder().world.programs_ended) return;
   notify(env, &Observer::program_buffered, lines, is_lost);

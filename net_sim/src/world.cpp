@@ -153,6 +153,10 @@ const std::string& World::process_name(ProcessId process) const {
   return impl_->process(process).name;
 }
 
+const detail::PublishedState& World::state_of(ProcessId process) const {
+  return impl_->process(process).state;
+}
+
 HostId World::process_host(ProcessId process) const { return impl_->process(process).host; }
 
 std::size_t World::process_count() const noexcept { return impl_->processes.size(); }

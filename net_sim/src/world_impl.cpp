@@ -321,6 +321,7 @@ void WorldImpl::end(Process& process, bool killed) {
   observe([&](Observer& observer) { observer.process_ended(process.id, killed); });
   close_sockets(process);
   std::unique_ptr<ProcessInstance> dying = std::move(process.alive);
+  process.state = {};
   stirred = true;
   destroy_tasks(code, *dying);
   // A destructor may have made another fiber of the process ready.

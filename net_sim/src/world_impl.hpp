@@ -165,6 +165,7 @@ struct Process {
   bool is_stateless = false;
   bool needs_reset = false;  // it is stateless, and has run with the present files
   std::unique_ptr<ProcessInstance> alive;
+  detail::PublishedState state;
   std::shared_ptr<Volume> files;  // null until the program uses its folder
 
   Volume& volume() {

@@ -43,8 +43,8 @@ class Guidance(CliTest):
         for name in ("kill", "crash"):
             words = ["sim", "--seeds", "1..3", "--faults", name]
             self.assertNotIn("crash", piccolo(*words, "--verbose").out)
-            self.assertIn("--faults kill", self.succeed(*words))
-            self.assertIn("--faults crash", self.succeed(*words, "--json"))
+            self.assertIn("--faults kill", piccolo(*words).out)
+            self.assertIn("--faults crash", piccolo(*words, "--json").out)
 
 
 if __name__ == "__main__":

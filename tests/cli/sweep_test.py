@@ -31,7 +31,7 @@ class Sweep(CliTest):
         self.assertRegex(text, r"\nall 20 seeds passed \(.*seeds/s\)\nnext: .* sim --seeds 21..220 .*\n\Z")
         self.assertIn("world: --world piccolo --nodes 3 --duration 5s --faults all\n", text)
         for kind in KINDS:
-            self.assertRegex(text, rf"(?m)^  {kind} +[\d,]+ +[\d,]+")
+            self.assertRegex(text, rf"(?m)^  {kind.replace('crash', 'kill')} +[\d,]+ +[\d,]+")
         columns = {line.index(line.split()[1]) + len(line.split()[1]) for line in re.findall(r"(?m)^  [a-z-]+ +[\d,]+ +[\d,]+", text)}
         self.assertEqual(len(columns), 1, text)
         self.assertNotRegex(text, PROGRESS)

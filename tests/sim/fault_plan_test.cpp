@@ -354,6 +354,8 @@ TEST_CASE("every form of every kind of fault is drawn by some seed") {
       const std::string line = fault_lines(kind)[static_cast<std::size_t>(form)];
       // These come with the network of a seed, and not with its plan.
       if (line.contains("all links")) continue;
+      // This scene has no shared names: see service/members_test.cpp.
+      if (line.starts_with("groups of")) continue;
       // A run makes this of a hang-up inside a reply to a test: see run/promises_test.py.
       if (line.contains("before a message")) continue;
       INFO(line);

@@ -34,7 +34,7 @@ void is_found_and_replayed(const Specimen& specimen) {
       sim::run_world(specimen.broken, sim::Scenario(specimen.broken), first.seed);
   REQUIRE(again.violation);
   // A campaign can add that the failure needs strict POSIX.
-  CHECK(first.violation->detail.starts_with(again.violation->detail));
+  CHECK(first.violation->detail.starts_with(again.violation->failure.message));
   if (specimen.broken.name == "storage.unsynced-folder")
     CHECK(first.violation->detail.contains("only strict POSIX allows"));
   CHECK(again.trace_hash == first.trace_hash);

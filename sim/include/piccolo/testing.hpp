@@ -20,3 +20,11 @@
 #include "piccolo/sim/run.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "piccolo/sim/transactions.hpp"
+
+namespace piccolo::sim {
+
+// What a node has published with `Probes::publish`, as `World::state_of` returns it. Read a value
+// with `text(name)` or `number(name)`, and all of them with `to_string()`.
+using PublishedState = piccolo::detail::PublishedState;
+
+}  // namespace piccolo::sim

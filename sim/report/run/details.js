@@ -74,6 +74,16 @@ function fieldsOf(item) {
   return faultFields(item.index);
 }
 
+// What the nodes had published at the time of an item. For a line, later lines of the same instant do not count.
+function stateFields(item) {
+  const published = new Map();
+  for (let i = 0; item.type === 'line' ? i <= item.index : i < lines.count && lines.at[i] <= timeOf(item); ++i) {
+    if (lines.mark[i] === Mark.state) published.set(processName(i), lines.text[i].replace('state: ', ''));
+    if (lines.mark[i] === Mark.ended || lines.mark[i] === Mark.killed) published.delete(processName(i));
+  }
+  return [...published].sort().map(([name, text]) => [`State of ${name}`, text]);
+}
+
 function button(text, action) {
   const made = element('button', '', text);
   made.type = 'button';
@@ -121,7 +131,8 @@ function showDetails() {
   }
   if (state.selected) {
     const list = element('dl');
-    for (const [name, value] of fieldsOf(state.selected)) list.append(element('dt', '', name), element('dd', '', value));
+    const fields = [...fieldsOf(state.selected), ...stateFields(state.selected)];
+    for (const [name, value] of fields) list.append(element('dt', '', name), element('dd', '', value));
     const actions = element('div', 'actions');
     actions.append(...actionsOf(state.selected));
     panel.append(list, actions);

@@ -3,7 +3,7 @@
 const packetKinds = ['SYN', 'data', 'ACK', 'FIN', 'RST', 'datagram', 'ICMP'];
 const levels = ['trace', 'debug', 'info', 'warn', 'error'];
 const Fate = { underWay: 0, arrived: 1, lost: 2 };
-const Mark = { none: 0, started: 1, ended: 2, killed: 3, refused: 4, synced: 5, failed: 6, undone: 7 };
+const Mark = { none: 0, started: 1, ended: 2, killed: 3, refused: 4, synced: 5, failed: 6, undone: 7, state: 8 };
 const bit = { syn: 4, ack: 8, fin: 16, rst: 32, probe: 64, duplicate: 128, again: 256, refuses: 2048 };
 
 function readData() {

@@ -409,7 +409,10 @@ Json json_of_idle_faults(const CampaignHead& head, const RunTotals& totals) {
 Json json_of_not_tested(const Report& report) {
   Json texts = Json::array();
   for (const Shortfall& each : shortfalls(report)) {
-    if (each.fails) texts.push_back(each.text);
+    // JSON keeps the earlier name of this kind of fault.
+    const bool is_of_kill = each.text.starts_with("kill had no effect");
+    if (each.fails)
+      texts.push_back(is_of_kill ? "crash" + each.text.substr(each.text.find(' ')) : each.text);
   }
   return texts;
 }

@@ -132,7 +132,7 @@ std::string text_of_when(const WhenReport& report) {
   const std::size_t line = violation.detail.find('\n');
   std::string text =
       fmt::format("seed {} failed `{}` at {} s{}{}\n\n", decision.run.seed, violation.invariant,
-                  format_seconds(violation.at), violation.detail.empty() ? "" : ": ",
+                  format_seconds(violation.at), violation.detail.empty() || line == 0 ? "" : ": ",
                   std::string_view(violation.detail).substr(0, line));
   if (!decision.points.empty()) text += tell_curve(decision) + "\n";
   for (const DecisionStep& step : decision.steps) text += tell_step(report.log, step);

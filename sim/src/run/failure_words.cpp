@@ -125,6 +125,13 @@ std::vector<std::string> failure_words(std::string_view message, const World& wo
   };
   std::string blanked(message);  // a path would show the pieces of a secret
   blank_secrets(blanked);
+  // Of the table of `check_linearizable`, only the marked operation and the last state matter.
+  if (message.contains("no order explains the operation marked >\n") && !takes_all_kinds) {
+    for (const std::string_view row : parts_between(blanked, "\n")) {
+      if (row.starts_with("> ") || row.starts_with("longest order found")) add(row, false);
+    }
+    return words;
+  }
   message = std::string_view(blanked).substr(0, examined_max);
   const std::string_view line = message.substr(0, message.find('\n'));
   add(line, false);

@@ -10,6 +10,7 @@
 
 #include "faults/families.hpp"
 #include "faults/patterns.hpp"
+#include "faults/subjects.hpp"
 #include "piccolo/config/printable.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
 
@@ -108,21 +109,23 @@ void FaultHistory::add_lines(const Begun& fault, const Focus& focus, const Fault
 FaultHistory::Around FaultHistory::around(const Focus& focus, const FaultScene& scene) const {
   const TimePoint cause = focus.cause;
   const bool looks_ahead = focus.looks_ahead;
-  const auto is_of_host = [&focus](const Begun& each) {
-    return focus.host && std::ranges::count(each.watched->hosts, *focus.host) > 0;
+  const auto is_of_host = [&](const Begun& each) {
+    return std::ranges::any_of(each.fault.subjects, [&](std::uint32_t subject) {
+      return host_of_subject(subject, each.fault, scene) == focus.host;
+    });
   };
   std::vector<std::size_t> before;  // the nearest first
   std::vector<std::size_t> after;
   for (std::size_t index = 0; index < faults_.size(); ++index) {
     const Begun& each = faults_[index];
-    if (!each.watched->has_acted() && !stops_programs(each.fault)) continue;
+    if (each.watched && !each.watched->has_acted() && !stops_programs(each.fault)) continue;
     (each.at > cause || (looks_ahead && each.at == cause) ? after : before).push_back(index);
   }
   // A hang-up can wait long for its message.
   std::ranges::sort(before, std::greater(), [&](std::size_t index) {
     const Begun& each = faults_[index];
-    const TimePoint hit =
-        each.fault.kind == FaultKind::hup ? each.watched->effects.front().at : each.at;
+    const bool has_waited = each.fault.kind == FaultKind::hup && each.watched;
+    const TimePoint hit = has_waited ? each.watched->effects.front().at : each.at;
     return std::pair(hit <= cause ? hit : each.at, index);
   });
   std::set<std::size_t> chosen;

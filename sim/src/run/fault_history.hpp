@@ -2,6 +2,7 @@
 
 // The faults that have begun in a run, so that its failure can show those near its cause.
 
+#include <deque>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,6 +21,11 @@ class FaultHistory {
 
   void began(const Fault& fault, const Watched& watched, TimePoint until) {
     faults_.push_back({fault, watched, watched->from, until});
+  }
+  // For a fault whose effects nobody watches, because that would slow down the seeds of C++ worlds.
+  // It counts as having acted when it began.
+  void began_unwatched(const Fault& fault, TimePoint now, TimePoint until) {
+    faults_.emplace_back(fault, nullptr, now, until);
   }
   // A power loss has undone a write, or a file outside the volumes is gone; see
   // `Observer::disk_lost`.
@@ -50,7 +56,7 @@ class FaultHistory {
  private:
   struct Begun {
     Fault fault;
-    Watched watched;
+    Watched watched;  // may be null
     TimePoint at;
     TimePoint until;
     std::string first_loss = {};
@@ -62,7 +68,7 @@ class FaultHistory {
                         std::vector<TimedLine>& to);
   static std::string describe_outside_volumes(std::vector<std::string> files);
 
-  std::vector<Begun> faults_;
+  std::deque<Begun> faults_;
   std::vector<std::string> lost_files_;
 };
 

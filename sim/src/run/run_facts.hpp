@@ -70,6 +70,9 @@ struct RunFacts {
 
   // The process that each invariant is about. For others, it is the one that runs when they fail.
   std::map<std::string, ProcessId, std::less<>> subjects;
+  // The invariants that fail because two reported values conflict. `Failure::cause_at` is then the
+  // time of the first value, and this is the time of the second.
+  std::map<std::string, TimePoint, std::less<>> second_values;
   // Those of the clients that have declared their outages.
   std::set<HostId> hosts_of_tests;
   bool lists_requests = false;

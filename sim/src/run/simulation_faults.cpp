@@ -167,7 +167,11 @@ void Simulation::Impl::fault_began(const Fault& fault, TimePoint until) {
   }
   const bool has_programs = policy.runs_programs() || output.has_programs();
   if (has_programs || is_logging()) watch(fault, until);
-  if (has_programs) record(fault, until);
+  if (has_programs) {
+    record(fault, until);
+  } else {
+    begun_faults_.began_unwatched(fault, the_world->now(), until);
+  }
   note_clock_fault(fault, false);
   if (fault.kind == FaultKind::pause)
     pauses.push_back({fault.subjects.front(), the_world->now(), until});

@@ -297,6 +297,7 @@ class Simulation::Impl final : public Observer, public FaultSchedule::Listener {
   void explain(Violation& violation,
                std::span<const piccolo::detail::RunMarks::Loss> destroyed) const;
   void add_faults(Failure& failure, const FaultHistory::Focus& focus, std::string heading) const;
+  void explain_conflict(Failure& failure, FaultHistory::Focus focus, TimePoint second) const;
   void explain_cause(Failure& failure, FaultHistory::Focus focus) const;
   void explain_case(Failure& failure, FaultHistory::Focus focus, ProcessId suite) const;
 

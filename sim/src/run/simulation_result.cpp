@@ -13,8 +13,29 @@
 #include "run/run_phases.hpp"
 #include "run/run_preemptions.hpp"
 #include "run/simulation_impl.hpp"
+#include "secrets/masking.hpp"
 
 namespace piccolo::sim {
+namespace {
+
+Failure::Section published_states(const World& world) {
+  constexpr std::size_t lines_max = 10;
+  constexpr std::size_t characters_max = 200;
+  Failure::Section section{"published state", {}};
+  for (ProcessId each = 0; each < world.process_count(); ++each) {
+    const std::string state = world.state_of(each).to_string();
+    if (state.empty()) continue;
+    if (section.lines.size() == lines_max) {
+      section.lines.push_back({{}, "and more, which `replay` shows"});
+      break;
+    }
+    section.lines.push_back(
+        {{}, cut_line(world.process_name(each) + ": " + state, characters_max)});
+  }
+  return section;
+}
+
+}  // namespace
 
 RunTotals Simulation::Impl::measure() {
   RunTotals totals;
@@ -139,14 +160,22 @@ void Simulation::Impl::explain(Violation& violation,
         failure_words(violation.failure.message, ended, output.has_programs());
   std::vector<Failure::Section>& sections = violation.failure.sections;
   if (violation.liveness) sections.push_back(addresses_.hints(ended));
-  if (!output.has_programs()) return;
-  const ProcessId subject = output.subject_of(violation.failure);
-  sections.push_back(output.refusals(ended, subject));
-  sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
+  sections.push_back(published_states(ended));
   FaultHistory::Focus focus{.cause = ended.now(),
                             .is_shrunk = is_shrunk_failure(scenario, seed, violation),
                             .destroyed = destroyed};
+  if (!output.has_programs()) {
+    if (violation.failure.cause_at) return explain_cause(violation.failure, focus);
+    if (violation.failure.process) focus.host = ended.process_host(*violation.failure.process);
+    return add_faults(violation.failure, focus, "last faults");
+  }
+  const ProcessId subject = output.subject_of(violation.failure);
+  sections.push_back(output.refusals(ended, subject));
+  sections.push_back(timeline("preemptions", explain_preemptions(ended, scene())));
   if (violation.failure.process == subject) focus.host = ended.process_host(subject);
+  if (const auto second = facts.second_values.find(violation.invariant);
+      second != facts.second_values.end() && violation.failure.cause_at && !facts.failed_case)
+    return explain_conflict(violation.failure, focus, second->second);
   if (facts.failed_case) return explain_case(violation.failure, focus, subject);
   if (violation.failure.cause_at) return explain_cause(violation.failure, focus);
   const auto since =
@@ -182,6 +211,29 @@ void Simulation::Impl::explain_cause(Failure& failure, FaultHistory::Focus focus
   failure.sections.push_back(
       timeline(fmt::format("around {} s", format_seconds(focus.cause.time_since_epoch())),
                std::move(lines)));
+}
+
+// Either of two conflicting values can be the wrong one.
+void Simulation::Impl::explain_conflict(Failure& failure, FaultHistory::Focus focus,
+                                        TimePoint second) const {
+  std::vector<TimedLine> lines;
+  for (const TimePoint at : {second, failure.cause_at.value_or(second)}) {
+    focus.cause = at;
+    auto [of_host, others, suspects] = begun_faults_.around(focus, scene());
+    std::ranges::copy(suspects, std::back_inserter(failure.suspects));
+    std::vector<TimedLine> printed = output.lines_around(at, *the_world);
+    const auto shown = static_cast<std::ptrdiff_t>(lines.size());
+    for (auto* const more : {&of_host, &others, &printed}) {
+      for (TimedLine& each : *more) {
+        const auto is_same = [&](const TimedLine& other) {
+          return other.at == each.at && other.text == each.text;
+        };
+        if (std::none_of(lines.begin(), lines.begin() + shown, is_same))
+          lines.push_back(std::move(each));
+      }
+    }
+  }
+  failure.sections.push_back(timeline("faults and output before both values", std::move(lines)));
 }
 
 // If no fault has hit a request of the case, an earlier one may have left a wrong state behind.

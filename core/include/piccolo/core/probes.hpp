@@ -4,14 +4,24 @@
 //
 //   const std::size_t batch = env.probes.buggify("small batches") ? 1 : 1000;
 //   env.probes.reached("vote written");
+//   env.probes.publish("role", "leader", "term", term);
 //
 // In production, a probe is one comparison with null. A node cannot ask whether it is simulated. A
 // probe can only select behaviour that the node must support anyway.
 
+#include <fmt/core.h>
+
+#include <array>
 #include <cstdint>
+#include <span>
+#include <string>
 #include <string_view>
+#include <utility>
 
 namespace piccolo {
+namespace detail {
+using StateField = std::pair<std::string_view, std::string>;  // a name and its value
+}
 
 // Receives the probes of a node, and decides which of them fire.
 // Implemented by a simulation. `site` is a string literal that identifies one place in the code.
@@ -19,6 +29,7 @@ class ProbeBackend {
  public:
   virtual bool fires(std::string_view site, std::uint32_t ppm) noexcept = 0;
   virtual void reached(std::string_view name) noexcept = 0;
+  virtual void published(std::span<const detail::StateField> /*fields*/) {}
 
  protected:
   ~ProbeBackend() = default;
@@ -44,11 +55,32 @@ class Probes {
     if (backend_ != nullptr) backend_->reached(name);
   }
 
+  // Publishes the node's state in a simulation, as pairs of a name and a value that fmt can format:
+  // `publish("role", "leader", "term", term)`. Other names keep their values. The log and the
+  // report page show each change, and checks read the state with `World::state_of`. In production,
+  // the values are not even formatted.
+  template <class... NamesAndValues>
+  void publish(const NamesAndValues&... arguments) const {
+    static_assert(sizeof...(arguments) > 0 && sizeof...(arguments) % 2 == 0,
+                  "`publish` takes pairs of a name and a value: `publish(\"term\", term)`");
+    if (backend_ == nullptr) return;
+    std::array<detail::StateField, sizeof...(arguments) / 2> fields;
+    if constexpr (sizeof...(arguments) % 2 == 0) format_fields(fields, arguments...);
+    backend_->published(fields);
+  }
+
 #if __has_include("piccolo/compat/probes.inc")
 #include "piccolo/compat/probes.inc"
 #endif
 
  private:
+  static void format_fields(std::span<detail::StateField> /*rest*/) {}
+  static void format_fields(std::span<detail::StateField> to, std::string_view name,
+                            const auto& value, const auto&... rest) {
+    to.front() = {name, fmt::vformat("{}", fmt::make_format_args(value))};
+    format_fields(to.subspan(1), rest...);
+  }
+
   ProbeBackend* backend_ = nullptr;
 };
 

@@ -132,6 +132,8 @@ class Observer {
   // begin with `@`. If `is_lost`, they were in an output buffer of a process that was killed or
   // stopped. Otherwise a process is writing them in one block, after it slept or used the network.
   virtual void program_buffered(ProcessId, std::string_view /*lines*/, bool /*is_lost*/) {}
+  // `Probes::publish` has changed `World::state_of` for this process.
+  virtual void state_changed(ProcessId) {}
 };
 
 }  // namespace piccolo

@@ -15,6 +15,7 @@
 
 #include "piccolo/core/env.hpp"
 #include "piccolo/core/task.hpp"
+#include "piccolo/net_sim/detail/published_state.hpp"
 #include "piccolo/net_sim/faults.hpp"
 #include "piccolo/net_sim/observer.hpp"
 #include "piccolo/net_sim/options.hpp"
@@ -119,6 +120,9 @@ class World {
   bool is_draining(ProcessId process) const;  // see `Executor::Draining`
   // As if the process had called `Probes::reached`. Observers may call it.
   void reached(ProcessId process, std::string_view probe);
+  // What the process has published with `Probes::publish` since its start. It is empty while the
+  // process is not running.
+  const detail::PublishedState& state_of(ProcessId process) const;
   // The process whose code is running now, if any. Can be called in a signal handler.
   std::optional<ProcessId> current_process() const noexcept;
   // Destroys the coroutine frames of all programs, without network traffic and without calls of

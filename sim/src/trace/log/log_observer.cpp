@@ -7,6 +7,7 @@
 #include "piccolo/config/printable.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/net_sim/detail/outside_volumes.hpp"
+#include "trace/traffic/decoder.hpp"
 
 namespace piccolo::sim {
 
@@ -45,6 +46,7 @@ void LogObserver::add_transfer(ProcessId process, std::optional<ConnectionId> co
                                       peer.canonical().to_string()));
   made.connection = connection;
   made.has_message = !message.empty();
+  made.is_request_or_reply = is_sent && made.has_message && !traffic::is_rpc_upkeep(message);
   line(std::move(made));
 }
 
@@ -177,6 +179,14 @@ void LogObserver::disk_lost(ProcessId process, std::string_view what) {
 
 void LogObserver::disk_damaged(ProcessId process, std::string_view what) {
   add(LineKind::fault, process, fmt::format("damage: {}", what));
+}
+
+void LogObserver::state_changed(ProcessId process) {
+  LogLine made =
+      line_now(LineKind::log, process, "state: " + world_->state_of(process).to_string());
+  made.level = LogLevel::info;
+  made.mark = LineMark::state;
+  if (made.level >= level_) line(std::move(made));
 }
 
 void LogObserver::logged(ProcessId process, LogLevel level, std::string_view text) {

@@ -36,6 +36,13 @@ LogDetail detail_of(LineKind kind) {
   return LogDetail::data;
 }
 
+bool is_shown(const LogLine& line, LogDetail detail) {
+  const bool is_failure = line.kind == LineKind::stream && line.text.starts_with("stream with ");
+  if (detail == LogDetail::requests && (line.is_request_or_reply || is_failure)) return true;
+  const LogDetail needed = line.has_message ? LogDetail::streams : detail_of(line.kind);
+  return needed <= (detail > LogDetail::packets ? LogDetail::logs : detail);
+}
+
 bool is_name_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.';
 }
@@ -126,8 +133,9 @@ std::string packet_text(const PacketView& packet) {
 }
 
 LogPrinter::LogPrinter(Sink sink, LogOptions options)
-    : LogObserver(options.level,
-                  options.detail == LogDetail::data || options.detail == LogDetail::packets),
+    : LogObserver(options.level, options.detail == LogDetail::data ||
+                                     options.detail == LogDetail::packets ||
+                                     options.detail == LogDetail::requests),
       sink_(std::move(sink)),
       options_(std::move(options)) {}
 
@@ -145,9 +153,7 @@ bool LogPrinter::selects_name(std::string_view name) const {
 }
 
 bool LogPrinter::selects(const LogLine& line) const {
-  const LogDetail detail = traces_calls() ? LogDetail::logs : options_.detail;
-  const LogDetail needed = line.has_message ? LogDetail::streams : detail_of(line.kind);
-  if (!in_time_span(line.at) || needed > detail) return false;
+  if (!in_time_span(line.at) || !is_shown(line, options_.detail)) return false;
   if (line.kind == LineKind::log && line.level < options_.level) return false;
   if (options_.hosts.empty()) return true;
   if (line.process) {

@@ -37,6 +37,7 @@ enum class LineMark : std::uint8_t {
   synced,  // a file or a folder
   failed,  // an operation on files
   undone,  // a change of a file, by a power loss
+  state,   // all that a process has published, after a change
 };
 
 struct LogLine {
@@ -49,6 +50,7 @@ struct LogLine {
   std::string text;                        // one line
   LineMark mark = LineMark::none;
   bool has_message = false;  // it shows a text of `Simulation::describe_messages`; not in files
+  bool is_request_or_reply = false;  // a message is sent that is not just a hello or a heartbeat
 };
 
 // The text as it is printed: faults, warnings and errors have a prefix.

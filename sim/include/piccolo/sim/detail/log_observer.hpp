@@ -45,6 +45,7 @@ class LogObserver : public RunObserver {
   void disk_lost(ProcessId process, std::string_view what) final;
   void disk_damaged(ProcessId process, std::string_view what) final;
   void logged(ProcessId process, LogLevel level, std::string_view text) final;
+  void state_changed(ProcessId process) final;
   void write_shortened(const StreamEnd& end, std::span<const std::byte> offered) final;
   void messages_described(const std::vector<piccolo::detail::MessageDescriber>& describers) final;
 

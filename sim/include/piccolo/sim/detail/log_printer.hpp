@@ -15,7 +15,7 @@
 
 namespace piccolo::sim {
 
-// Each level includes those before it, except for the last one.
+// Each level includes those before it, except for the last two.
 enum class LogDetail : std::uint8_t {
   faults,    // faults, processes, and notes about the run
   logs,      // lines logged by programs
@@ -23,6 +23,7 @@ enum class LogDetail : std::uint8_t {
   data,      // ports, reads, writes, datagrams
   packets,   // every packet: sent, duplicated, arrived, lost
   syscalls,  // `logs`, and the system calls of existing programs
+  requests,  // `logs`, the messages that are sent, and streams that fail
 };
 
 struct LogOptions {
