@@ -21,6 +21,15 @@ class Agree(RunTest):
                 self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c1]\nrun = "{client}sleep 99"\n')
                 self.expect(code, [*FEW, *CALM], text)
 
+    def test_a_conflict_shows_the_faults_before_both_values(self):
+        faults = ["1s kill a, restart in 1ms", *(f"{second}s step the wall clock of a by 1s" for second in range(3, 17)),
+                  "19s stop a, restart in 1ms"]
+        for first, second in (("@agree k 1 x", "@agree k 1 y"), ("@once k x", "@once k x"), ("@rises k 2", "@rises k 1")):
+            client = f"sleep 2; echo {first}; sleep 18; echo {second}; sleep 99"
+            self.write("piccolo.toml", f'[node.a]\nrun = "sleep 99"\n[client.c1]\nrun = "{client}"\n')
+            output = self.expect(1, ["--seeds", "1..1", "--duration", "22s", *(f"--fault={each}" for each in faults)])
+            self.assertRegex(output, r"before both values:\n(  \|.*\n)*.*fault: kill a.*\n(  \|.*\n)*.*fault: stop a")
+
     def test_only_the_successful_attempt_of_final_counts(self):
         final = "echo @agree digest 1 a; test -e tried || { touch tried; echo @agree digest 1 b; exit 1; }; echo @agree digest 1 "
         for value, code, text in [("a", 0, "check `@agree digest`"), ("c", 1, "failed `digest`")]:

@@ -61,7 +61,7 @@ class GoogleTestWithoutAdapter(Report):
     def test_an_assertion_fails_its_seed_and_shrinks(self):
         report = self.expect(1, self.only("Counter.Expect"), "server: ", place("google_cases.cpp", "void expect_rise"),
                              "it began again", "needs at most")
-        self.assertEqual(report.count("it began again"), 3)  # once for each cause
+        self.assertEqual((report.count("it began again"), report.count("failed `assertion` at")), (1, 3))  # three causes
         self.assertNotIn("[ RUN", self.expect(1, self.line("replay", report), errors=subprocess.DEVNULL))
         told = self.shrinks(report, "assertion")
         self.assertIn("shrunk to 1 of", told)
@@ -174,7 +174,7 @@ class Doctest(Report):
 
     def test_an_assertion_fails_its_seed_and_shrinks(self):
         report = self.expect(self.failed, self.only("checks"), place(self.source, "(count > previous)"))
-        self.assertEqual(report.count("it began again"), 3, report)  # once for each cause
+        self.assertEqual((report.count("it began again"), report.count("failed `assertion` at")), (1, 3), report)
         self.assertNotIn("adapters/", report)
         self.replays(report, "assertion")
         self.shrinks(report, "assertion")

@@ -12,6 +12,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "piccolo/posix/detail/function_executable.hpp"
+
 namespace piccolo::posix {
 
 using Initializer = void (*)(int argc, char** argv, char** environment);
@@ -55,7 +57,7 @@ bool is_in_executable(std::uintptr_t address) {
   return dl_iterate_phdr(in_first_object, &address) == 1;
 }
 
-Program program_at(std::uintptr_t address, int parameters, Executable how) {
+Executable executable_at(std::uintptr_t address, int parameters, Executable how) {
   const auto start = std::bit_cast<std::uintptr_t>(&start_function);
   if (!is_in_executable(address) || !is_in_executable(start))
     throw std::invalid_argument(
@@ -64,17 +66,25 @@ Program program_at(std::uintptr_t address, int parameters, Executable how) {
   how.path = std::filesystem::read_symlink("/proc/self/exe");
   how.environment.push_back(fmt::format("{}={}{:+012}", function_variable, parameters,
                                         static_cast<std::intptr_t>(address - start)));
-  return executable(std::move(how));
+  return how;
 }
 
 }  // namespace
 
+Executable detail::function_executable(int (*function)(), Executable how) {
+  return executable_at(std::bit_cast<std::uintptr_t>(function), 0, std::move(how));
+}
+
+Executable detail::function_executable(int (*function)(int argc, char** argv), Executable how) {
+  return executable_at(std::bit_cast<std::uintptr_t>(function), 2, std::move(how));
+}
+
 Program function_node(int (*function)(), Executable how) {
-  return program_at(std::bit_cast<std::uintptr_t>(function), 0, std::move(how));
+  return executable(detail::function_executable(function, std::move(how)));
 }
 
 Program function_node(int (*function)(int argc, char** argv), Executable how) {
-  return program_at(std::bit_cast<std::uintptr_t>(function), 2, std::move(how));
+  return executable(detail::function_executable(function, std::move(how)));
 }
 
 }  // namespace piccolo::posix

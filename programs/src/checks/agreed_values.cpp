@@ -34,12 +34,13 @@ void AgreedValues::compare(const Line& line) {
   if (is_new && !origin.is_final) judge_.count_stored(line.key.size() + value.size());
   const Report& first = found->second;
   if (value == first.value) return;
-  judge_.fail(line.name,
-              fmt::format("{} has two values: {} reported {} {}, but {} reported {} {}",
-                          Judge::shown(line.key), judge_.who(first.origin.process),
-                          Judge::shown(first.value), Judge::when(first.origin),
-                          judge_.who(origin.process), Judge::shown(value), Judge::when(origin)),
-              first.origin.at);
+  judge_.fail_conflict(
+      line.name,
+      fmt::format("{} has two values: {} reported {} {}, but {} reported {} {}",
+                  Judge::shown(line.key), judge_.who(first.origin.process),
+                  Judge::shown(first.value), Judge::when(first.origin), judge_.who(origin.process),
+                  Judge::shown(value), Judge::when(origin)),
+      first.origin, origin);
 }
 
 }  // namespace piccolo::programs

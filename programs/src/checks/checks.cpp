@@ -276,8 +276,10 @@ void Checks::warn_if_ignored(ProcessId process, const ProgramLine& line) const {
   if (!parse_fail_line(*text) && !parse_check_line(*text)) return;
   simulation_.warn(fmt::format(
       "{} printed `{}`, which is ignored: only the checks of clients, `setup` and `final` count; "
-      "for a node, set `checks = true`, or use `log_checks` or an Antithesis assertion",
-      judge_.who(process), text->substr(0, text->find_first_of(" \t\r:"))));
+      "for a node, {} or an Antithesis assertion",
+      judge_.who(process), text->substr(0, text->find_first_of(" \t\r:")),
+      mode_ == Mode::programs ? "set `checks = true`, or use `log_checks`"
+                              : "use `programs::checked`"));
 }
 
 // Nothing for ordinary output. Warns if that may have been meant as a check.

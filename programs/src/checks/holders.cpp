@@ -37,11 +37,11 @@ void Holders::hold(const LineOrigin& origin, const std::string& name) {
                     "fail this check, so print `@leave` before each release",
                     who, one_line(name)));
   }
-  judge_.fail(name,
-              fmt::format("{} entered, but {} had entered {} and has not left", who,
-                          judge_.who(before->process), Judge::when(*before)) +
-                  judge_.caveat(),
-              before->at);
+  judge_.fail_conflict(name,
+                       fmt::format("{} entered, but {} had entered {} and has not left", who,
+                                   judge_.who(before->process), Judge::when(*before)) +
+                           judge_.caveat(),
+                       *before, origin);
 }
 
 void Holders::leave(const LineOrigin& origin, CheckFields fields) {

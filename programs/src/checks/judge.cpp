@@ -6,6 +6,7 @@
 
 #include "check_line.hpp"
 #include "piccolo/config/printable.hpp"
+#include "run/run_facts.hpp"
 #include "secrets/masking.hpp"
 
 namespace piccolo::programs {
@@ -20,6 +21,15 @@ void Judge::fail(std::string_view name, std::string detail, std::optional<TimePo
     simulation.violated(invariant, std::move(detail));
   }
   simulation.name_value(invariant, std::move(value));
+}
+
+void Judge::fail_conflict(std::string_view name, std::string detail, const LineOrigin& first,
+                          const LineOrigin& second, std::string value) const {
+  auto& second_values = simulation.facts().second_values;
+  if (simulation.world().failure()) return;
+  second_values[one_line(name)] = second.at;
+  fail(name, std::move(detail), first.at, std::move(value));
+  if (!simulation.world().failure()) second_values.clear();  // it was a known one
 }
 
 // A short number is more likely a count or an amount.

@@ -52,6 +52,9 @@ class Judge {
   // The run continues if the failure is a known one. The report tells the path of `value`.
   void fail(std::string_view name, std::string detail, std::optional<TimePoint> cause_at = {},
             std::string value = {}) const;
+  // The same for two reports that conflict. The faults before both of them are shown.
+  void fail_conflict(std::string_view name, std::string detail, const LineOrigin& first,
+                     const LineOrigin& second, std::string value = {}) const;
   // Whether a value of a check that need not be in any message, such as an ID, is worth following.
   static bool is_distinctive(std::string_view value) noexcept;
   // A line for failures of checks that depend on when their lines arrive.

@@ -70,12 +70,13 @@ void RisingNumbers::rises(const LineOrigin& origin, CheckFields fields) {
     greatest = {number, origin, true};
     return;
   }
-  judge_.fail(name,
-              fmt::format("{} printed {}, which is not greater than the {} that {} printed {}",
-                          judge_.who(origin.process), number, greatest.number,
-                          judge_.who(greatest.origin.process), Judge::when(greatest.origin)) +
-                  judge_.caveat(),
-              greatest.origin.at);
+  judge_.fail_conflict(
+      name,
+      fmt::format("{} printed {}, which is not greater than the {} that {} printed {}",
+                  judge_.who(origin.process), number, greatest.number,
+                  judge_.who(greatest.origin.process), Judge::when(greatest.origin)) +
+          judge_.caveat(),
+      greatest.origin, origin);
 }
 
 }  // namespace piccolo::programs

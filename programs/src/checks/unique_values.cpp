@@ -42,11 +42,12 @@ void UniqueValues::add(const LineOrigin& origin, const std::string& name,
   const auto [found, is_new] = names_.at(name).try_emplace(value, origin);
   if (is_new) return;
   const LineOrigin& first = found->second;
-  judge_.fail(name,
-              fmt::format("{} occurs twice: {} printed it {}, and {} {}", Judge::shown(value),
-                          judge_.who(first.process), Judge::when(first), judge_.who(origin.process),
-                          Judge::when(origin)),
-              first.at, value);
+  judge_.fail_conflict(
+      name,
+      fmt::format("{} occurs twice: {} printed it {}, and {} {}", Judge::shown(value),
+                  judge_.who(first.process), Judge::when(first), judge_.who(origin.process),
+                  Judge::when(origin)),
+      first, origin, value);
 }
 
 }  // namespace piccolo::programs

@@ -9,10 +9,12 @@
 
 #include "checks/checks.hpp"
 #include "checks/fail_line.hpp"
+#include "piccolo/net_sim/detail/kernel_events.hpp"
 #include "piccolo/programs/checks.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "run/printed_checks.hpp"
 #include "run/run_facts.hpp"
+#include "world_nodes.hpp"
 
 namespace piccolo::programs {
 namespace {
@@ -29,6 +31,7 @@ class LinkedChecks final : public sim::PrintedChecks {
     if (checks.mode() == Checks::Mode::programs) return;
     for (std::size_t each = nodes; each < simulation.world().process_count(); ++each)
       checks.add(static_cast<ProcessId>(each), Checks::Source::client);
+    if (WorldNodes* const added = WorldNodes::of(simulation)) added->add_set_up(nodes, checks);
   }
 
   Line classify(std::string_view line) const override {
@@ -49,10 +52,14 @@ class LinkedChecks final : public sim::PrintedChecks {
 }  // namespace
 
 Program checked(sim::Simulation& simulation, posix::Executable program) {
-  checks_of_world(simulation, Checks::Mode::world);
+  Checks& checks = checks_of_world(simulation, Checks::Mode::world);
   Checks::prepare(program);
   program.line_buffered = true;
-  return posix::executable(std::move(program));
+  // Only the start tells which process this is. `attach` has already added all but the nodes.
+  return [&checks, start = posix::executable(std::move(program))](Env& env) {
+    checks.add(piccolo::program_events::process_of(env), Checks::Source::client);
+    return start(env);
+  };
 }
 
 ProcessId add_final(sim::Simulation& simulation, posix::Executable program, Duration within) {
