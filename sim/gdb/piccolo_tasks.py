@@ -7,7 +7,9 @@ import gdb
 from piccolo_gdb import read_word, say
 
 # What the compilers add to a frame.
-_INTERNAL = re.compile(r"_Coro_|__|Aw\d|[IF]s_|T\d{3}|D\.|(?:class|struct)_|(?:Pointer|Unknown)Type_")
+_INTERNAL = re.compile(r"_Coro_|__|Aw\d|[IF]s(?:_|$)|T\d{3}|D\.|(?:class|struct)_|(?:Pointer|Unknown)Type_")
+# What `info scope` prints for a variable at an offset from the pointer to the frame, which is on the stack.
+_IN_FRAME = re.compile(r"Symbol (\S+) is a complex .*\n.*DW_OP_fbreg.*\n.*DW_OP_deref\n.*DW_OP_plus_uconst (\d+)\n, length")
 
 
 class Task(NamedTuple):
@@ -21,7 +23,21 @@ class Fiber(NamedTuple):
     tasks: list[Task]  # the innermost first
 
     def __str__(self) -> str:
-        return f"{self.node}: {self.tasks[0].function} at line {self.tasks[0].line}"
+        """Names the innermost task of the user, and the part of Piccolo that it is waiting for."""
+        names = [short_name(task.function) for task in self.tasks]
+        own = next((depth for depth, name in enumerate(names) if not name.startswith("piccolo::")), len(names) - 1)
+        waits = f", in {names[own - 1]}" if own > 0 else ""
+        return f"{self.node}: {names[own]} at line {self.tasks[own].line}{waits}"
+
+
+def short_name(function: str) -> str:
+    """Turns `Task<int> {anonymous}::Shard::watch(Env&) [with T = int]` into `Shard::watch`."""
+    name = re.sub(r"(?:\{anonymous}|\(anonymous namespace\))::| \[.*", "", function)
+    name = re.sub(r"<lambda\(.*|\((?:anonymous class|lambda at).*", "{lambda}", name)
+    count = 1
+    while count:
+        name, count = re.subn(r"<[^<>]*>|\([^()]*\)(?: const)?(?=::)", "", name)
+    return name.split("(")[0].split(" ")[-1] or function
 
 
 def fibers_of(rows: list[list[str]]) -> list[Fiber]:
@@ -46,18 +62,48 @@ def _typed_frame(task: Task) -> Any:
     return None
 
 
+def _variables_in_scope(task: Task) -> dict[str, Any]:
+    """g++ 12 gives the frame of a member function an empty type, but describes each variable by its offset in the frame."""
+    start = read_word(task.frame)
+    function: Any = gdb.block_for_pc(start)
+    lines: Any = gdb.find_pc_line(start).symtab.linetable().line(task.line) or []
+    pc = max((each.pc for each in lines if function.start <= each.pc < function.end), default=start)
+    types: dict[str, Any] = {}
+    block: Any = gdb.block_for_pc(pc)
+    while block is not None and not block.is_static:
+        types = {symbol.name: symbol.type for symbol in block} | types
+        block = block.superblock
+    found: dict[str, Any] = {}
+    for name, offset in _IN_FRAME.findall(gdb.execute(f"info scope *{pc}", to_string=True) or ""):
+        if name in types and name not in found:
+            found[name] = gdb.Value(task.frame + int(offset)).cast(types[name].pointer()).dereference()
+    return found
+
+
+def _show_variable(name: str, value: Any) -> None:
+    try:
+        text = value.format_string(max_depth=2, max_elements=40, deref_refs=False)
+    except gdb.error as error:  # a variable whose lifetime has not begun can have any content
+        text = f"<{error}>"
+    say(f"        {name} = {text}")
+
+
 def show_fiber(fiber: Fiber) -> None:
     for number, task in enumerate(fiber.tasks):
         frame = _typed_frame(task)
         gdb.set_convenience_variable(f"task{number}", frame)
-        say(f"#{number}  {task.function} at line {task.line}")
+        gdb.set_convenience_variable(f"this{number}", None)
+        say(f"#{number}  {short_name(task.function)} at line {task.line}")
         if frame is None:
             say("        no variables; compile it with -g")
             continue
-        for field in frame.type.target().fields():
-            if field.name and not _INTERNAL.match(field.name):
-                try:
-                    text = frame.dereference()[field].format_string(max_depth=2, max_elements=40, deref_refs=False)
-                except gdb.error as error:  # a variable whose lifetime has not begun can have any content
-                    text = f"<{error}>"
-                say(f"        {field.name} = {text}")
+        fields = frame.type.target().fields()
+        variables = {field.name: frame.dereference()[field] for field in fields if field.name} or _variables_in_scope(task)
+        if not variables:
+            say("        no variables: g++ 12 does not describe those of an optimised member function; compile it with -O0")
+        for name, value in variables.items():
+            if name == "this":
+                gdb.set_convenience_variable(f"this{number}", value)
+                _show_variable("*this", value.dereference())
+            elif not _INTERNAL.match(name):
+                _show_variable(name, value)

@@ -196,6 +196,9 @@ class WorldsInCxx(DebugTest):
                                                       f"break {IN_WORLD['counts']}", "continue", "print step",
                                                       "piccolo threads", "delete", "continue"):
             self.assertRegex(output, rf"#0 .*count.* at line {IN_WORLD['sleeps'].split(':')[1]}\n(.*\n)* +sum\w* = 4\n")
+            self.assertRegex(output, r"#1  Shard::run at line \d+\n(.*\n)* +\*this = {epoch = 4242}\n")
+            self.assertRegex(output, r" +local\w* = 4243\n")
+            self.assertRegex(output, r"n1: count at line \d+\n")
             self.assertEqual(values(output), ["2"], output)
             self.assertEqual(len(re.findall(r"(?m)^ +\d +n1: .*count", output)), 2, output)
             self.assertEqual(PLACES["accepts"] in output, program != self.WORLDS[0], output)

@@ -29,10 +29,19 @@ Task<void> count(Env& env, sim::Simulation* simulation, std::int64_t step) {
   }
 }
 
+struct Shard {
+  Task<void> run(Env& env, sim::Simulation* simulation, std::int64_t step) const {
+    const int local = epoch + 1;
+    co_await count(env, simulation, step + local - epoch - 1);
+  }
+  int epoch = 4242;
+};
+
 void build(sim::Simulation& simulation) {
   const std::int64_t step = simulation.parameters().count("step-size");
-  simulation.add_node(simulation.add_host("n1"), "n1",
-                      [&simulation, step](Env& env) { return count(env, &simulation, step); });
+  simulation.add_node(
+      simulation.add_host("n1"), "n1",
+      [&simulation, step, shard = Shard()](Env& env) { return shard.run(env, &simulation, step); });
 #ifdef PICCOLO_SERVER
   simulation.add_node(simulation.add_host("a"), "a", posix::executable(PICCOLO_SERVER, {"left"}));
 #endif
