@@ -2,7 +2,9 @@
 """Finds bugs that compilers accept in programs for Piccolo: uses of co_await that g++ 12 miscompiles, and code that makes
 two runs of one seed differ. docs/guide/lint.md explains the rules. Findings: exit code 1. Usage errors: 2.
 
-piccolo_lint.py [-I DIR]... [--allow RULE]... FILE...
+Warnings leave the exit code at 0, unless you pass --warnings-as-errors.
+
+piccolo_lint.py [-I DIR]... [--allow RULE]... [--warnings-as-errors] FILE...
 
 Headers that these files include by "..." are checked, too, if they are in the same directory or in a DIR.
 """
@@ -17,6 +19,7 @@ sys.dont_write_bytecode = True
 
 import rules_await  # noqa: E402
 import rules_determinism  # noqa: E402
+import rules_fields  # noqa: E402
 from cxx_source import Source  # noqa: E402
 
 RULES = rules_await.RULES | rules_determinism.RULES
@@ -25,7 +28,10 @@ CXX = (".cpp", ".hpp", ".h", ".cc", ".cxx", ".hh", ".hxx", ".ipp", ".inl")
 
 def check(source, headers):
     """(line, rule) of each finding. headers: the project's own headers that this file includes."""
-    findings = rules_await.check(source, headers) + rules_determinism.check(source, headers)
+    return without_exempt(source, rules_await.check(source, headers) + rules_determinism.check(source, headers))
+
+
+def without_exempt(source, findings):
     exempt = exemptions(source.text)
     return sorted({(line, rule) for line, rule in findings if not is_exempt(exempt, line, rule)})
 
@@ -51,10 +57,10 @@ def is_exempt(exempt, line, rule):
     return any(first <= line <= last and any(fnmatchcase(rule, name) for name in rules) for first, last, rules in exempt)
 
 
-def report(path, findings, rules):
+def report(path, findings, rules, severity="error"):
     """Prints findings in the format of compilers, so that editors can link to the places."""
     for line, rule in findings:
-        print(f"{path}:{line}: error: {rules[rule]} [{rule}]")
+        print(f"{path}:{line}: {severity}: {rules[rule]} [{rule}]")
 
 
 def own_headers(file, text, folders):
@@ -83,11 +89,12 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("-I", dest="folders", metavar="DIR", type=Path, action="append", default=[])
     parser.add_argument("--allow", metavar="RULE", action="append", default=[], help="a rule that does not apply")
+    parser.add_argument("--warnings-as-errors", action="store_true", help="exit with 1 after a warning too")
     parser.add_argument("files", metavar="FILE", nargs="+", type=Path)
     arguments = parser.parse_args()
     for rule in arguments.allow:
-        if rule not in RULES:
-            parser.error(f"--allow: `{rule}` is not a rule; use one of {', '.join(sorted(RULES))}")
+        if rule not in RULES | rules_fields.RULES:
+            parser.error(f"--allow: `{rule}` is not a rule; use one of {', '.join(sorted(RULES | rules_fields.RULES))}")
     for file in arguments.files:
         if not file.is_file():
             parser.error(f"cannot read `{file}`; give C++ sources")
@@ -97,7 +104,9 @@ def main():
     for path, (source, headers) in sorted(sources.items()):
         findings = [found for found in check(source, [sources[header][0] for header in headers]) if found[1] not in allowed]
         report(path, findings, RULES)
-        count += len(findings)
+        warnings = [found for found in without_exempt(source, rules_fields.check(source)) if found[1] not in allowed]
+        report(path, warnings, rules_fields.RULES, "error" if arguments.warnings_as_errors else "warning")
+        count += len(findings) + (len(warnings) if arguments.warnings_as_errors else 0)
     return 1 if count else 0
 
 

@@ -10,6 +10,7 @@ ROOT = Path(__file__).resolve().parents[2]
 COMPILER = sys.argv.pop(1)
 START = """
 #include <piccolo/core/offload.hpp>
+#include <piccolo/core/race.hpp>
 #include <piccolo/core/with_grace.hpp>
 #include <piccolo/rpc/streams.hpp>
 using namespace piccolo;
@@ -33,6 +34,10 @@ CURES = {
     "co_await offload(env, 7);": "offload needs a function without parameters",
     "co_await offload(env, &task);": "offload needs a plain function",
     "co_await with_grace(env.clock, Duration(), &task);": "with_grace needs a Task or an operation",
+    "auto coroutine = []() -> Task<Result<int>> { co_return std::error_code(); };": "`co_return failure(error)`",
+    "co_await race(task(), env.clock.sleep_for(Duration()));": "`race(env.executor, a, b)`",
+    "if (!task()) co_return;": "put `co_await` before the call",
+    'env.probes.publish("term");': "pairs of a name and a value",
 }
 
 
@@ -56,6 +61,14 @@ class Misuse(unittest.TestCase):
     def test_asio_before_the_bridge(self):
         errors = errors_of("#include <boost/asio/detail/config.hpp>\n#include <piccolo/asio/detail/boost.hpp>\n")
         self.assertIn("before Boost.Asio", errors[0])
+
+    def test_standalone_asio_on_the_bridge(self):
+        errors = errors_of("""#include <piccolo/asio/context.hpp>
+            namespace asio { struct io_context { using executor_type = int; int poll_one(); void restart(); }; }
+            struct Library { explicit Library(asio::io_context& io); };
+            void use(piccolo::bridge::Context& io) { Library library(io); }""")
+        self.assertEqual(len(errors), 1, errors)
+        self.assertIn("posix::function_node", errors[0])
 
     def test_asio_in_a_version_namespace(self):
         errors = errors_of("#include <piccolo/asio/detail/internals/symbols.hpp>\n", "-DBOOST_ASIO_VERSION_NAMESPACE=v1")

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cmath>
+#include <cmath>  // NOLINT(det-libm): it only classifies values
 #include <stdexcept>
 
 namespace piccolo {

@@ -64,6 +64,20 @@ Task<RaceOutcome<T...>> race_tasks(Executor& executor, Task<T>... tasks) {
   co_return std::move(*winner);
 }
 
+// These parameters need a conversion, so a program's own `race` wins overload resolution.
+struct AnyRacer {
+  AnyRacer() = default;
+  template <class Awaitable>
+  constexpr AnyRacer(const Awaitable&) noexcept {}  // NOLINT(google-explicit-constructor)
+};
+struct MissingExecutor {
+  template <class Awaitable, class = Awaited<Awaitable>>
+  constexpr MissingExecutor(const Awaitable&) noexcept {  // NOLINT(google-explicit-constructor)
+    static_assert(sizeof(Awaitable) == 0,
+                  "the first argument must be the executor: write `race(env.executor, a, b)`");
+  }
+};
+
 }  // namespace detail
 
 // Runs tasks or operations concurrently, returns the first result, and cancels the others.
@@ -89,5 +103,9 @@ Task<detail::RaceOutcome<detail::Awaited<Awaitable>...>> race(
     std::reference_wrapper<Executor> executor, Awaitable... racers) {
   return detail::race_tasks(executor.get(), detail::as_task(std::move(racers))...);
 }
+
+// This overload only explains a missing executor. A call of it does not compile.
+Task<detail::RaceOutcome<void, void>> race(detail::MissingExecutor first, detail::AnyRacer second,
+                                           detail::AnyRacer third = {});
 
 }  // namespace piccolo

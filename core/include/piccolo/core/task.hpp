@@ -132,6 +132,11 @@ struct TaskPromise : TaskPromiseBase {
   void return_value(U&& result) {
     value.emplace(std::forward<U>(result));
   }
+  template <class U>
+    requires(!std::is_convertible_v<U &&, T> && std::is_convertible_v<U &&, std::error_code>)
+  void return_value(U&& /*error*/) {
+    static_assert(sizeof(U) == 0, "an error is not a `Result`: write `co_return failure(error)`");
+  }
   T take() {
     if (exception) std::rethrow_exception(exception);
     return detail::move_out(*value);
@@ -168,6 +173,18 @@ class [[nodiscard("a task that is not awaited never runs")]] Task {
     return *this;
   }
   ~Task() { destroy(); }
+
+  // These only explain a missing `co_await`.
+  template <bool IsAwaited = false>
+  explicit operator bool() const noexcept {
+    static_assert(IsAwaited, "this is a task, not its result: put `co_await` before the call");
+    return false;
+  }
+  template <bool IsAwaited = false>
+  std::add_lvalue_reference_t<T> operator*() const noexcept {
+    static_assert(IsAwaited, "this is a task, not its result: put `co_await` before the call");
+    std::unreachable();
+  }
 
   // Releases the frame; the caller must destroy it. For fibers and awaiters.
   std::coroutine_handle<promise_type> release() noexcept { return std::exchange(frame_, nullptr); }
