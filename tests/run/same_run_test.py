@@ -70,6 +70,15 @@ class Everywhere(RunTest):
                          self.log_in("two", program, NOBODY, user=NOBODY, group=NOBODY, extra_groups=[]))
 
 
+class Redirection(RunTest):
+    def test_a_replay_warns_if_a_program_sees_its_output_file(self):
+        for script, warnings in (("ls", 1), ("echo", 0)):
+            with open("replay.log", "w") as log:
+                done = subprocess.run([support.PICCOLO, "run", "replay", "1", *CALM, "--node", f"a={script}; sleep 99"],
+                                      stdout=log, stderr=subprocess.PIPE, text=True, check=True)
+            self.assertEqual(done.stderr.count("/replay.log`, which gets this command's output"), warnings, done.stderr)
+
+
 class Check(RunTest):
     WORDS = ["--node", "a=sh -c 'echo begins; sleep 0.5; cat input; exec sleep 1000'", *CALM, "--check", "all", "--shard", "none"]
 

@@ -1,5 +1,6 @@
 #include "command/own_outputs.hpp"
 
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -8,9 +9,11 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <set>
 #include <system_error>
 #include <vector>
 
+#include "piccolo/config/printable.hpp"
 #include "piccolo/os/frozen_tree.hpp"
 #include "piccolo/os/machine_tree.hpp"
 
@@ -122,6 +125,41 @@ class OwnOutputs {
   bool hides_git_;
 };
 
+// Warns if a program lists the file that gets this command's output. Hiding that file could change
+// the run too, because it may have existed during the campaign.
+class RedirectionWatch final : public os::BaseTree {
+ public:
+  explicit RedirectionWatch(os::BaseTreePtr source) : source_(std::move(source)) {
+    std::error_code ignored;
+    for (const char* const each : {"/proc/self/fd/1", "/proc/self/fd/2"})
+      files_.insert(std::filesystem::read_symlink(each, ignored));
+  }
+
+  std::vector<os::TreeName> list(const std::string& directory) const override {
+    std::vector<os::TreeName> names = source_->list(directory);
+    for (const os::TreeName& each : names) {
+      const std::string path = os::path_in(directory, each.name);
+      if (each.type != S_IFREG || !files_.contains(path)) continue;
+      fmt::print(stderr,
+                 "warning: a program has listed `{}`, which gets this command's output; that can "
+                 "change the run, so redirect the output to another directory\n",
+                 printable(path));
+    }
+    return names;
+  }
+  std::optional<os::TreeEntry> find(const std::string& path) const override {
+    return source_->find(path);
+  }
+  std::uint32_t count_subdirectories(const std::string& directory) const override {
+    return source_->count_subdirectories(directory);
+  }
+  os::TreeContent content(const std::string& path) const override { return source_->content(path); }
+
+ private:
+  os::BaseTreePtr source_;
+  std::set<std::string> files_;
+};
+
 std::string variable_or_empty(const char* name) {
   const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nobody sets it
   return value != nullptr ? value : "";
@@ -140,8 +178,10 @@ void freeze_inputs(std::string_view command, std::span<const piccolo::detail::Ou
   if (std::string out = variable_or_empty("PICCOLO_OUT"); !out.empty())
     paths.push_back(std::move(out));
   // `crash-test` is also for git itself.
-  auto machine =
+  os::BaseTreePtr machine =
       std::make_shared<os::MachineTree>(OwnOutputs(std::move(paths), command != "crash-test"));
+  if (command != "sim" && command != "crash-test")  // the others repeat an earlier run
+    machine = std::make_shared<RedirectionWatch>(std::move(machine));
   using Contents = os::FrozenTree::Contents;
   os::use_tree(std::make_shared<os::FrozenTree>(
       std::move(machine), has_many_runs ? Contents::copied : Contents::in_place,
