@@ -13,11 +13,14 @@ add_subdirectory(zoo)
 if(TARGET piccolo_posix AND NOT PICCOLO_SANITIZE)
   add_subdirectory(asio)
   add_subdirectory(raft)
+  find_package(GTest)
+  add_subdirectory(registry)
   add_subdirectory(threads)
 endif()
 
 # The worlds spend their time in the simulator. The programs under test keep their options, on which their repro files depend.
-foreach(target IN ITEMS counter gateway gateway_web gateway_world hello journal journal_world tickets piccolo_zoo zoo asio raft)
+foreach(target IN ITEMS counter gateway gateway_web gateway_world hello journal journal_world tickets piccolo_zoo zoo asio raft
+    registry_world)
   if(TARGET ${target} AND NOT PICCOLO_SANITIZE)
     piccolo_optimise_less(${target} RELEASE -Og)
   endif()

@@ -1,0 +1,20 @@
+if(NOT PROJECT_NAME)  # a copy, outside of Piccolo's build
+  cmake_minimum_required(VERSION 3.25)
+  project(registry LANGUAGES CXX)
+  find_package(piccolo REQUIRED)
+  find_package(GTest REQUIRED)
+endif()
+find_package(Threads REQUIRED)
+
+# The server and its tests know nothing about Piccolo.
+add_library(registry registry.cpp)
+set_target_properties(registry PROPERTIES CXX_STANDARD 17)
+target_link_libraries(registry PRIVATE Threads::Threads)
+if(GTest_FOUND)
+  add_executable(registry_test registry_test.cpp)
+  set_target_properties(registry_test PROPERTIES CXX_STANDARD 17)
+  target_link_libraries(registry_test PRIVATE registry GTest::gtest_main)
+endif()
+
+add_executable(registry_world world.cpp)
+target_link_libraries(registry_world PRIVATE ${example_options} registry piccolo::programs)
