@@ -12,8 +12,6 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <ctime>
 #include <deque>
@@ -22,6 +20,7 @@
 #include <stdexcept>
 
 #include "piccolo/net_real/real_world.hpp"
+#include "piccolo/os/child_process.hpp"
 #include "piccolo/os/scratch_directory.hpp"
 #include "piccolo/rpc.hpp"
 #include "piccolo/sim/run_world.hpp"
@@ -42,31 +41,30 @@ struct Usage {
 
 Usage measure(const std::function<double()>& work) {
   void* const page =
-      ::mmap(nullptr, sizeof(double), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+      ::mmap(nullptr, sizeof(Usage), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (page == MAP_FAILED) throw std::runtime_error("cannot map a page");
-  const pid_t child = ::fork();
-  if (child == 0) {
-    *static_cast<double*>(page) = work();
-    ::_exit(0);
-  }
-  int status = 0;
-  rusage used{};
-  if (::wait4(child, &status, 0, &used) != child || status != 0)
-    throw std::runtime_error("a measurement failed");
-  const auto seconds = [](const timeval& time) {
-    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
-  };
-  const Usage usage{static_cast<double>(used.ru_maxrss) * 1024,
-                    seconds(used.ru_utime) + seconds(used.ru_stime), *static_cast<double*>(page)};
-  ::munmap(page, sizeof(double));
+  os::ChildProcess child([&] {
+    const double result = work();
+    rusage used{};
+    ::getrusage(RUSAGE_SELF, &used);
+    const auto seconds = [](const timeval& time) {
+      return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+    };
+    *static_cast<Usage*>(page) = {static_cast<double>(used.ru_maxrss) * 1024,
+                                  seconds(used.ru_utime) + seconds(used.ru_stime), result};
+  });
+  if (child.wait() != 0) throw std::runtime_error("a measurement failed");
+  const Usage usage = *static_cast<Usage*>(page);
+  ::munmap(page, sizeof(Usage));
   return usage;
 }
 
 double run_real(const std::function<Task<void>(Env&, double&)>& program) {
   double result = 0;
   os::ScratchDirectory scratch;
-  RealWorld world(
-      {.log_level = LogLevel::warn, .directory = std::filesystem::path(scratch.path()) / "data"});
+  RealWorld world({.log_level = LogLevel::warn,
+                   .directory = std::filesystem::path(scratch.path()) / "data",
+                   .slow_task_time = 1min});
   world.start(0, [&](Env& env) { return program(env, result); });
   world.run();
   return result;

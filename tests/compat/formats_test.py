@@ -31,6 +31,8 @@ def formats_in_samples():
         with tarfile.open(path) as archive:
             heads = [archive.extractfile(member).read(16).decode("latin-1") for member in archive if member.isfile()]
         formats.update((found[1], int(found[2])) for head in heads if (found := re.fullmatch(BINARY, head)))
+    for path in HERE.glob("*/samples/*.blob"):  # service/large_files_test.cpp reads these
+        formats.update((name, int(version)) for name, version in re.findall(BINARY, path.read_bytes()[:16].decode("latin-1")))
     for path in HERE.glob("*/samples/*.tar.zst"):
         index = subprocess.run(["tar", "xOf", path, "index"], capture_output=True, check=True).stdout
         formats.add(("bundle", int(re.match(rb"piccolo bundle (\d+)\n", index)[1])))

@@ -39,7 +39,7 @@ class Configuration(unittest.TestCase):
 
     def test_the_sample_has_the_keys_of_the_parser(self):
         source = read("nodes/echo/src/config.cpp") + read("support/config/src/peer_keys.cpp")
-        keys = re.findall(r'^ +(?:Peer)?Key\{"(\w+)", "(\w+)",', source, re.MULTILINE)
+        keys = re.findall(r'^ +(?:Peer)?Key\{\s*"(\w+)", "(\w+)",', source, re.MULTILINE)
         self.assertCountEqual(values_of_sample(), map(".".join, keys))
 
 

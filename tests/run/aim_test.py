@@ -75,7 +75,7 @@ preempt.max = 0
 
     def test_flags_limit_the_faults_and_are_printed_for_a_replay(self):
         self.write("piccolo.toml", NODES)
-        words = ["--faults", "crash,power-loss", "--hosts-max", "1", "--faults-max", "1,crash=0"]
+        words = ["--faults", "kill,power-loss", "--hosts-max", "1", "--faults-max", "1,crash=0"]
         log = self.expect(0, ["replay", "--verbose", "1", *words], " ".join(words[:4]), "1,crash=0")
         self.assertEqual((log.count("fault: power off"), log.count("fault: kill")), (1, 0))
 
@@ -96,7 +96,7 @@ preempt.max = 0
             ('targets = "clients"', "this world has no clients"),
             ('files = "a b"', "`files` is one pattern"),
             ('kinds = "crash"\nfiles = "a"', "none of the `kinds` can be limited to some files"),
-            ('crash.files = "a"', "crash cannot be limited to some files; these kinds can: slow-disk"),
+            ('crash.files = "a"', "kill cannot be limited to some files; these kinds can: slow-disk"),
             ('partition.form = "island"', "no line of partition contains `island`"),
             ('upgrade.rate = "1 per second"', "upgrades have no `rate`"),
             ('crash.lasts = "3s..2s"', "`3s..2s` is not a time above 0s, or a range"),

@@ -21,7 +21,8 @@ class Families(AttemptsTest):
 
     def test_a_list_has_only_its_faults(self):
         self.assertEqual(self.injected("deploys,clocks,hup"), {"stop", "clock-step", "clock-drift", "hup"})
-        self.expect(0, seeds(9, "stalls,deploys"), "faults injected: deploys, stalls\nnot injected: network, kills, power, moves (")
+        self.expect(0, seeds(9, "stalls,deploys"),
+                    "faults injected: deploys, stalls\nnot injected: network, kills, power, moves (")
 
     def test_without_kills_only_clean_stops_remain(self):
         for faults in ("all,-kills", "deploys,-kills,power"):
@@ -37,7 +38,7 @@ class Families(AttemptsTest):
         self.expect(6, seeds(3, "failed-syncs"), "no fault of the chosen families had an effect")
 
     def test_the_printed_list_means_the_same(self):
-        for faults in ("all,moves,-kills,-hup", "network,disks,crash,-loss", "network,power-loss,-torn-write"):
+        for faults in ("all,moves,-kills,-hup", "network,disks,kill,-loss", "network,power-loss,-torn-write"):
             self.expect(0, seeds(6, faults), f"--faults {faults}\n")
 
     def test_an_early_seed_pauses_a_client_for_seconds(self):

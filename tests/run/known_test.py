@@ -21,7 +21,8 @@ class Known(RunTest):
 
     def test_they_are_counted_and_use_up_no_limit(self):
         words = [*IDLE, *self.client("echo '@fail stale: read 1'"), *FEW, "--max-failures", "1"]
-        self.expect(1, [*words, *self.known("fresh")], "stopped after 1 of 3", "`fresh` of `known` matched no failure")
+        self.assertNotIn("matched no failure", self.expect(1, [*words, *self.known("fresh")], "stopped after 1 of 3"))
+        self.expect(1, [*words[:-2], *self.known("fresh")], "`fresh` of `known` matched no failure")
         words += self.known("^stale$", r"stale: c1: read \d", "unused")
         self.expect(0, [*words, "--junit", "junit.xml"], "known failure `^stale$` in 3 of 3 seeds; seed 1: `stale` at ",
                     "only known failures, in 3 of 3 seeds", "`unused` of `known` matched no failure")

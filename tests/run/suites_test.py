@@ -187,7 +187,8 @@ class Recovery(SuiteTest):
     def starts(self, code, ready_at):
         """The times at which the suite starts, if its service only works again at that time."""
         self.describe(f"echo began; redis-cli -h db PING; now=$(date +%s); [ -e start ] || echo $now > start\n"
-                      f"[ $((now - $(cat start))) = 0 ] || [ $((now - $(cat start))) -ge {ready_at} ] || {{ echo outage; exit 1; }}",
+                      f"[ $((now - $(cat start))) = 0 ] || [ $((now - $(cat start))) -ge {ready_at} ] "
+                      "|| { echo outage; exit 1; }",
                       keys="", top='duration = "2s"\nrecovery_timeout = "60s"')
         log = self.expect(code, ["replay", "1", "--fault", "500ms kill db, restart in 100ms"])
         return [float(each) for each in re.findall(r"(?m)^ +([\d.]+) +tests +began", log)]

@@ -110,7 +110,8 @@ TEST_CASE("docs: every kind of fault is listed with the syntax of all its lines"
   for (std::size_t index = 0; index < fault_kinds; ++index) {
     const auto kind = static_cast<FaultKind>(index);
     INFO(fault_kind_name(kind));
-    CHECK(text.contains(fmt::format("\n- `{}`", fault_kind_name(kind))));
+    CHECK(text.contains(
+        fmt::format("\n- `{}`", kind == FaultKind::crash ? "kill" : fault_kind_name(kind))));
     for (const std::string& line : fault_lines(kind)) {
       INFO(line);
       CHECK(text.contains(fmt::format("`{}`", without_variants(line))));

@@ -105,7 +105,7 @@ struct NameServer {
         query.substr(header_bytes, query.find('\0', header_bytes) + 5 - header_bytes);
     const bool is_ipv4 = question[question.size() - 3] == 1;
     const bool fails = trouble == Trouble::failing || (trouble == Trouble::no_ipv4 && is_ipv4);
-    const char code = fails ? 2 : hosts == 0 ? 3 : 0;  // SERVFAIL, NXDOMAIN or success
+    const char code = fails ? '\2' : hosts == 0 ? '\3' : '\0';  // SERVFAIL, NXDOMAIN or success
     const auto records = static_cast<char>(fails ? 0 : hosts);
     std::string answer(query.substr(0, 2));
     answer += {'\x85', static_cast<char>(0x80 | code), 0, 1, 0, records, 0, 0, 0, 0};

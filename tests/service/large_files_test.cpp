@@ -70,6 +70,21 @@ Task<void> round_trips(Env& env) {
 
 TEST_CASE("a snapshot of any size is read as it was written") { with_files(&round_trips); }
 
+Task<void> loads_sample(Env& env) {
+  const std::string loaded = co_await load(env);
+  CHECK(loaded == "A snapshot of release 0.6.0.\n");
+}
+
+TEST_CASE("a snapshot of an earlier release is read") {
+  os::ScratchDirectory scratch;
+  const std::filesystem::path directory = std::filesystem::path(scratch.path()) / "data";
+  create_directory(directory);
+  std::filesystem::copy_file(PICCOLO_COMPAT "/0.6.0/samples/snapshot.blob", directory / "state");
+  RealWorld world({.handle_signals = false, .directory = directory});
+  world.start(0, &loads_sample);
+  world.run();
+}
+
 Task<void> damages(Env& env) {
   const std::string text = content_of(slice + 100, 'a');
   const std::uint64_t size = 40 + text.size() + 16;

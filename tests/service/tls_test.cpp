@@ -247,7 +247,7 @@ BOTH_WORLDS("RPC runs over TLS, and a client without it is told so") {
   scope.spawn(plain.run());
   const auto name = co_await peer.call(WhoAmI(), 1h);
   CHECK(name == "app");
-  CHECK(watched.text.contains("#1 reply \"app\""));
+  CHECK(watched.text.contains("#1 WhoAmI reply \"app\""));
   co_await watched.until_logged("the peer does not use TLS");
   CHECK(!plain.is_connected());
   co_await cancel_and_join(scope);
