@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "catch.hpp"
-#include "link_time.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/core/stream_io.hpp"
 #include "piccolo/net_sim/world.hpp"
 #include "piccolo/node/config.hpp"
 #include "piccolo/node/world/cluster.hpp"
+#include "piccolo/sim/detail/link_time.hpp"
 #include "piccolo/sim/detail/network_shape.hpp"
 #include "piccolo/sim/run_world.hpp"
 #include "run_to_end.hpp"

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "cluster.hpp"
-#include "link_time.hpp"
+#include "piccolo/sim/detail/link_time.hpp"
 #include "property.hpp"
 #include "shape.hpp"
 

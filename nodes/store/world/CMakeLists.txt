@@ -1,6 +1,5 @@
 # The released target `node_world` provides the worlds of both the store and the echo node.
 piccolo_component(node_world DEPENDS piccolo::echo_world piccolo::store piccolo::tls)
-target_include_directories(piccolo_node_world PRIVATE ${PROJECT_SOURCE_DIR}/nodes/echo/world/src)
 piccolo_in_pieces(piccolo_node_world)
 if(NOT PICCOLO_SANITIZE)
   piccolo_optimise_less(piccolo_node_world RELEASE -O1)

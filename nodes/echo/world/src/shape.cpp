@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "link_time.hpp"
+#include "piccolo/sim/detail/link_time.hpp"
 
 namespace piccolo::sim {
 namespace {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "link_time.hpp"
 #include "piccolo/node/store/election_text.hpp"
+#include "piccolo/sim/detail/link_time.hpp"
 #include "piccolo/sim/scenario.hpp"
 #include "piccolo/sim/simulation.hpp"
 #include "store/admin/administrator.hpp"

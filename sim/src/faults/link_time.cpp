@@ -1,4 +1,4 @@
-#include "link_time.hpp"
+#include "piccolo/sim/detail/link_time.hpp"
 
 #include <algorithm>
 
@@ -15,7 +15,7 @@ constexpr Duration wake_delay_max = milliseconds(5);
 constexpr Duration ack_delay_max = milliseconds(200);
 constexpr std::uint64_t header_bytes = 100;
 // Messages share a link with the echoes of the other node's messages, and with retransmissions.
-constexpr std::uint64_t share = 8;
+constexpr std::uint64_t link_sharers = 8;
 
 Duration latency(const LatencyModel& model) {
   const bool is_rare = model.shape == LatencyModel::Shape::long_tailed;
@@ -44,7 +44,7 @@ Duration echo_time(std::span<const LinkOptions> links, std::uint32_t bytes) {
   Duration reordering{0};
   bool loses = false;
   for (const LinkOptions& link : links) {
-    on_the_wire = std::max(on_the_wire, sending(link, share * (bytes + header_bytes)));
+    on_the_wire = std::max(on_the_wire, sending(link, link_sharers * (bytes + header_bytes)));
     if (link.reorder_ppm > 0) reordering = std::max(reordering, link.reorder_by);
     loses = loses || link.loss_ppm > 0;
   }
