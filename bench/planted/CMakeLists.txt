@@ -2,7 +2,7 @@
 # their libraries.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(piccolo_planted EXCLUDE_FROM_ALL $<TARGET_OBJECTS:piccolo>)
-foreach(component raft store)
+foreach(component raft consensus store)
   get_target_property(directory piccolo_${component} SOURCE_DIR)
   string(APPEND directory /src)
   get_target_property(sources piccolo_${component} SOURCES)

@@ -30,12 +30,12 @@ with open(sys.argv[sys.argv.index("--jsonl") + 1], "w") as log:
 
 class Places(unittest.TestCase):
     def test_all_bugs_of_the_store_apply(self):
-        text = "".join(planted_sources(ROOT / f"nodes/store/{each}/src", BUGS) for each in ("raft", "server"))
+        text = "".join(planted_sources(ROOT / each / "src", BUGS) for each in ("service/raft", "service/consensus", "nodes/store/server"))
         self.assertEqual((len(BUGS), text.count("planted_bug == ")), (80, 80))
 
     def test_all_bugs_of_the_consensus_core_apply(self):
         bugs = read_bugs(ROOT / "tests/raft/planted.toml")
-        self.assertEqual(planted_sources(ROOT / "nodes/store/raft/src", bugs).count("planted_bug == "), len(bugs))
+        self.assertEqual(planted_sources(ROOT / "service/raft/src", bugs).count("planted_bug == "), len(bugs))
 
     def test_the_correct_code_stays_as_the_default(self):
         bugs = [Bug("one", "a.cpp", "a < b", "true"), Bug("two", "a.cpp", "sync();", "", after="void g(")]
@@ -48,7 +48,7 @@ class Places(unittest.TestCase):
         for bugs in ([Bug("x", "a.cpp", "a > b", "")], [Bug("x", "a.cpp", "g(", "")], [Bug("x", "a.cpp", "g(c);", "", "void f(")],
                      [Bug("y", "a.cpp", "a < b", ""), Bug("x", "a.cpp", "g(a < b);", "")]):
             self.assertRaisesRegex(CannotPlant, "^x: ", planted, text, "a.cpp", bugs)
-        self.assertRaisesRegex(CannotPlant, "^x: ", planted_sources, ROOT / "nodes/store/raft/src",
+        self.assertRaisesRegex(CannotPlant, "^x: ", planted_sources, ROOT / "service/raft/src",
                                [Bug("x", "gone.cpp", "a", "b")])
 
 

@@ -31,6 +31,9 @@ _ROOMS = {
     "service/rpc": {"core", "service/rpc"},
     "service/tls": {"core", "support/config", "service/tls"},
     "service/asio": {"core", "service/asio"},
+    "service/raft": {"service/raft"},
+    "service/consensus": {"core", "support/config", "service/raft", "service/consensus"},
+    "service/consensus/world": {"core", "net_sim", "sim", "service/raft", "service/consensus", "service/consensus/world"},
     "net_real": {"core", "support/os", "net_real"},
     "net_sim": {"core", "net_sim"},
     "sim": {"core", "support/config", "support/os", "service/rpc", "net_sim", "sim"},
@@ -42,11 +45,10 @@ _ROOMS = {
     "programs/bundle": {"core", "support/config", "support/os", "sim", "programs", "programs/compose", "programs/image", "programs/bundle"},
     "cli/run": {"programs/bundle"},
     "nodes/echo": {"core", "support/config", "nodes/echo"},
-    "nodes/store/raft": {"nodes/store/raft"},
-    "nodes/store/server": {"core", "support/config", "service/tls", "nodes/echo", "nodes/store/raft", "nodes/store/server"},
+    "nodes/store/server": {"core", "support/config", "service/tls", "nodes/echo", "service/raft", "service/consensus", "nodes/store/server"},
     "nodes/echo/world": {"core", "support/config", "net_sim", "sim", "nodes/echo", "nodes/echo/world"},
-    "nodes/store/world": {"core", "support/config", "service/tls", "net_sim", "sim", "nodes/echo", "nodes/echo/world", "nodes/store/raft", "nodes/store/server", "nodes/store/world"},
-    "cli": {"core", "support/config", "support/os", "service/tls", "net_real", "net_sim", "sim", "nodes/echo", "nodes/store/raft", "nodes/store/server", "nodes/store/world", "nodes/echo/world", "cli"},
+    "nodes/store/world": {"core", "support/config", "service/tls", "net_sim", "sim", "nodes/echo", "nodes/echo/world", "service/raft", "service/consensus", "service/consensus/world", "nodes/store/server", "nodes/store/world"},
+    "cli": {"core", "support/config", "support/os", "service/tls", "net_real", "net_sim", "sim", "nodes/echo", "service/raft", "service/consensus", "nodes/store/server", "nodes/store/world", "nodes/echo/world", "cli"},
 }
 assert set(_ROOMS) == {each.directory for each in COMPONENTS if not each.directory.startswith("compat")}, \
     "give each component of cmake/components.txt a row in _ROOMS"

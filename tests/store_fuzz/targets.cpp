@@ -17,6 +17,7 @@ namespace piccolo::test::fuzz {
 namespace {
 
 using namespace store;
+namespace link = consensus::link;
 using link::Numbered;
 using Status = RequestParser::Status;
 using Words = std::initializer_list<std::string_view>;

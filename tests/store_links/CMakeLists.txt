@@ -7,5 +7,5 @@ piccolo_test(store_links_tests
     members_test.cpp
   LIBRARIES piccolo::store piccolo::sim
   COST 10)
-# For internal headers of the store.
-target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/store/server/src ../sim)
+# For internal headers of the consensus code.
+target_include_directories(store_links_tests PRIVATE ${PROJECT_SOURCE_DIR}/service/consensus/src ../sim)

@@ -5,15 +5,15 @@
 namespace piccolo::test {
 namespace {
 
+using consensus::link::decode;
+using consensus::link::encode;
+using consensus::link::Introduction;
+using consensus::link::Numbered;
 using store::ForwardedRequest;
 using store::ForwardResult;
 using store::Hello;
 using store::ProtocolVersions;
 using store::SnapshotSlice;
-using store::link::decode;
-using store::link::encode;
-using store::link::Introduction;
-using store::link::Numbered;
 
 template <class... Message>
 std::string encoded(const Message&... message) {

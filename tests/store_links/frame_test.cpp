@@ -9,10 +9,10 @@
 namespace piccolo::test {
 namespace {
 
-using store::link::append_frame;
-using store::link::Frame;
-using store::link::FrameKind;
-using store::link::FrameReader;
+using consensus::link::append_frame;
+using consensus::link::Frame;
+using consensus::link::FrameKind;
+using consensus::link::FrameReader;
 
 constexpr std::size_t content_max = std::size_t{1} << 20U;
 

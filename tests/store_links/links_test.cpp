@@ -310,19 +310,19 @@ TEST_CASE("links: parts of a snapshot are processed one after the other") {
 
 // ---- a client that is not a member, or a bad one ----
 
-std::string framed(store::link::FrameKind kind, const auto& message) {
+std::string framed(consensus::link::FrameKind kind, const auto& message) {
   std::string bytes;
-  const auto append = [&message](std::string& to) { store::link::encode(to, message); };
-  store::link::append_frame(bytes, kind, 1'000'000, append);
+  const auto append = [&message](std::string& to) { consensus::link::encode(to, message); };
+  consensus::link::append_frame(bytes, kind, 1'000'000, append);
   return bytes;
 }
 
 std::string introduction(std::uint16_t newest = 1) {
   Hello hello;
   hello.server = 66;
-  store::link::Introduction introduction(hello);
+  consensus::link::Introduction introduction(hello);
   introduction.versions = {newest, newest};
-  return framed(store::link::FrameKind::hello, introduction);
+  return framed(consensus::link::FrameKind::hello, introduction);
 }
 
 // Sends the bytes to n1, and reads until the connection ends.
@@ -377,7 +377,7 @@ TEST_CASE("links: whoever is not a member is disconnected, and the log says what
 }
 
 TEST_CASE("links: a member that sends something wrong is disconnected") {
-  using store::link::FrameKind;
+  using consensus::link::FrameKind;
   std::string end;
   // With a correct message, it stays until it has been silent for too long.
   Server n1(11);

@@ -23,7 +23,7 @@ constexpr std::uint16_t link_port = 7000;
 
 std::string encoded_raft(const raft::Message& message) {
   std::string text;
-  store::link::encode(text, message);
+  consensus::link::encode(text, message);
   return text;
 }
 

@@ -32,7 +32,7 @@ piccolo_test(store_world_tests
     transactions_test.cpp
     unknown_entries_test.cpp
     upgraded_store.cpp
-  LIBRARIES piccolo::node_world fmt::fmt
+  LIBRARIES piccolo::node_world piccolo::consensus_world fmt::fmt
   COST 10)
 # For the internal headers of the world.
 target_include_directories(store_world_tests PRIVATE ${PROJECT_SOURCE_DIR}/nodes/store/world/src)

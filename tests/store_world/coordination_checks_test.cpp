@@ -52,7 +52,7 @@ class HandMadeLog {
     entry.term = 1;
     entry.kind = raft::Entry::Kind::command;
     entry.data = std::make_shared<const std::string>(bytes + request);
-    sim::StoreLedger& ledger = workload.ledger;
+    sim::ConsensusLedger& ledger = workload.ledger;
     REQUIRE(ledger.commit(ledger.append(ledger.committed(ledger.commit_index()), entry), 1));
   }
 

@@ -1,8 +1,8 @@
-piccolo_component(store DEPENDS piccolo::core piccolo::node piccolo::raft PRIVATE_DEPENDS piccolo::config piccolo::tls OpenSSL::SSL piccolo_lua
+piccolo_component(store DEPENDS piccolo::core piccolo::node piccolo::consensus PRIVATE_DEPENDS piccolo::config piccolo::tls OpenSSL::SSL piccolo_lua
   BUILD_DEPENDS piccolo_xxhash)
 piccolo_use_boost(piccolo_store)
 # These spend their time in OpenSSL or the kernel, or run rarely.
-file(GLOB less_optimised CONFIGURE_DEPENDS src/files/*.cpp src/monitoring/*.cpp src/tls/*.cpp)
+file(GLOB less_optimised CONFIGURE_DEPENDS src/monitoring/*.cpp src/tls/*.cpp)
 file(GLOB_RECURSE script_sources CONFIGURE_DEPENDS src/scripts/*.cpp)
 piccolo_in_pieces(piccolo_store PIECE ${less_optimised} PIECE ${script_sources})
 if(NOT PICCOLO_SANITIZE)

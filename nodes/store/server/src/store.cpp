@@ -8,8 +8,6 @@
 
 #include "monitoring/http_port.hpp"
 #include "piccolo/core/error.hpp"
-#include "piccolo/core/in_words.hpp"
-#include "piccolo/core/mailbox.hpp"
 #include "piccolo/core/scope.hpp"
 #include "piccolo/node/store/client_port.hpp"
 #include "piccolo/node/store/tls.hpp"
@@ -17,23 +15,6 @@
 
 namespace piccolo::store {
 namespace {
-
-// Exactly this port: others know it.
-Task<Result<Listener>> listen_at(Env& env, HostPort local, std::string_view who) {
-  const auto found = co_await env.network.resolve(local.host, local.port);
-  if (!found) {
-    env.log.error("Cannot resolve [{}]: {}", local.host, in_words(found.error()));
-    co_return failure(found.error());
-  }
-  Result<Listener> listener = env.network.listen(found->front());
-  if (listener) {
-    env.log.info("Listening for {} on {}", who, listener->local_endpoint());
-  } else {
-    env.log.error("Cannot listen for {} on {}: {}", who, found->front(),
-                  in_words(listener.error()));
-  }
-  co_return listener;
-}
 
 struct Listeners {
   Listeners() = default;  // needed: g++ 12 miscompiles aggregates in awaits
@@ -48,22 +29,22 @@ Task<Result<Listeners>> listen_at_all(Env& env, const NodeConfig& config) {
   const StoreConfig& store = config.store;
   Listeners all;
   const HostPort for_members(config.discovery.bind_host, config.discovery.bind_port);
-  Result<Listener> next = co_await listen_at(env, for_members, "members");
+  Result<Listener> next = co_await consensus::listen_at(env, for_members, "members");
   if (!next) co_return failure(next.error());
   all.members = std::move(*next);
   const HostPort for_clients(store.client_host, store.client_port);
-  next = co_await listen_at(env, for_clients, "clients");
+  next = co_await consensus::listen_at(env, for_clients, "clients");
   if (!next) co_return failure(next.error());
   all.clients = std::move(*next);
   if (store.http_port) {
     const HostPort for_http(store.http_host, *store.http_port);
-    next = co_await listen_at(env, for_http, "HTTP");
+    next = co_await consensus::listen_at(env, for_http, "HTTP");
     if (!next) co_return failure(next.error());
     all.http = std::move(*next);
   }
   if (store.sentinel_port) {
     const HostPort for_discovery(store.client_host, *store.sentinel_port);
-    next = co_await listen_at(env, for_discovery, "Sentinel clients");
+    next = co_await consensus::listen_at(env, for_discovery, "Sentinel clients");
     if (!next) co_return failure(next.error());
     all.sentinel = std::move(*next);
   }
@@ -107,25 +88,6 @@ Result<void> start_tls(Env& env, Tls& tls, const Endpoint& members) {
   return failure(std::errc::invalid_argument);
 }
 
-Task<void> run_replica(Replica* replica, Listener members, Mailbox<Result<void>>* ended) {
-  const Result<void> outcome = co_await replica->run(std::move(members));
-  ended->try_send(outcome);
-}
-
-// Until the replica has ended, or this task is canceled.
-Task<Result<void>> wait_for_end(Replica* replica, const Scope* tasks,
-                                Mailbox<Result<void>>* ended) {
-  const auto outcome = co_await ended->receive();
-  if (outcome) co_return *outcome;
-  if (tasks->exception() != nullptr) co_return failure(outcome.error());
-  // The tasks go on until another member leads.
-  Fiber* const fiber = co_await this_fiber();
-  fiber->retract_cancel();
-  co_await replica->hand_over();
-  fiber->request_cancel();
-  co_return failure(outcome.error());
-}
-
 Task<Result<void>> run_with_files(Env& env, NodeConfig config,
                                   std::function<void(const Endpoint&)> ready,
                                   StoreObserver* observer, ProtocolVersions versions) {
@@ -143,9 +105,9 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
       discovery.hosts.size() > 1 && std::ranges::count(discovery.hosts, here) > 0;
   if (is_listed && config.store.tls.members != TlsUse::off) tls.expect_host(here.host);
 
-  Replica replica(env, config, fmt::format("{}", client_endpoint), observer, versions);
-  const Hello::Announced announced = announced_of(config.store, *ports);
-  const Result<void> opened = co_await replica.open(&tls, announced);
+  Replica replica(env, config, tls, fmt::format("{}", client_endpoint),
+                  announced_of(config.store, *ports), observer, versions);
+  const Result<void> opened = co_await replica.open();
   if (!opened) co_return opened;
   if (ready) ready(client_endpoint);
 
@@ -160,7 +122,6 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
   options.buffer_bytes = config.store.client_buffer_bytes;
   if (config.store.tls.clients != TlsUse::off) options.tls = &tls;
   options.counters = &replica.client_counters();
-  Mailbox<Result<void>> ended(1);
   Scope tasks(env.executor);
   Scope clients(env.executor);
   clients.spawn(serve_clients(env, std::move(ports->clients), replica, options));
@@ -171,9 +132,9 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
     tasks.spawn(
         serve_http(env, std::move(*ports->http), replica, [&replica] { return replica.status(); }));
   }
-  tasks.spawn(run_replica(&replica, std::move(ports->members), &ended));
+  tasks.spawn(replica.driver().run(std::move(ports->members)));
   if (config.store.tls.is_used()) tasks.spawn(tls.watch_files());
-  const Result<void> outcome = co_await wait_for_end(&replica, &tasks, &ended);
+  const Result<void> outcome = co_await replica.driver().wait_for_end(&tasks);
   clients.cancel();  // first, so that the replica still learns the fate of their forwarded writes
   co_await clients.join();
   tasks.cancel();
@@ -186,20 +147,13 @@ Task<Result<void>> run_with_files(Env& env, NodeConfig config,
 Task<Result<void>> run_store(Env& env, NodeConfig config,
                              std::function<void(const Endpoint&)> ready, StoreObserver* observer,
                              ProtocolVersions versions) {
-  for (bool is_first = true;; is_first = false) {
-    Result<void> done = co_await run_with_files(env, config, ready, observer, versions);
-    if (done || done.error() != Errc::damaged_data || config.discovery.hosts.size() < 2)
-      co_return done;
-    env.probes.reached("damage found");
-    env.log.warn(
-        "Repairing: the files of this member are damaged, and are being moved to `{}`. It does not "
-        "vote until the other members have sent the data. Check the disk",
-        ServerFiles::damaged_path);
-    done = co_await ServerFiles::give_up(env.storage);
-    // A disk that damages everything must not keep the others busy.
-    if (done && !is_first) done = co_await env.clock.sleep_for(config.store.leader_timeout);
-    if (!done) co_return done;
-  }
+  const bool can_repair = config.discovery.hosts.size() > 1;
+  const Duration leader_timeout = config.store.leader_timeout;
+  return consensus::run_with_repairs(
+      env, can_repair, leader_timeout,
+      [&env, config = std::move(config), ready = std::move(ready), observer, versions] {
+        return run_with_files(env, config, ready, observer, versions);
+      });
 }
 
 }  // namespace piccolo::store

@@ -8,7 +8,7 @@
 #include "keyspace/boost_containers.hpp"
 #include "keyspace/hash.hpp"
 #include "keyspace/varint.hpp"
-#include "protocol/little_endian.hpp"
+#include "piccolo/consensus/detail/little_endian.hpp"
 
 namespace piccolo::store {
 namespace {
@@ -46,7 +46,7 @@ char* write_sized(char* to, std::string_view text) noexcept {
 double score_in(std::string_view value) noexcept {
   std::uint64_t bits = 0;
   std::memcpy(&bits, value.data(), std::min(value.size(), sizeof bits));
-  const auto score = std::bit_cast<double>(link::little_endian(bits));
+  const auto score = std::bit_cast<double>(consensus::link::little_endian(bits));
   return is_nan(score) ? 0 : score;  // only in a forged snapshot
 }
 
@@ -90,7 +90,7 @@ char* encode_element(char* to, const Element& element, ValueType type) noexcept 
   to = write_sized(to, element.name);
   if (type == ValueType::hash) return write_sized(to, element.value);
   const auto score = std::bit_cast<std::array<char, sizeof(double)>>(
-      link::little_endian(std::bit_cast<std::uint64_t>(element.score)));
+      consensus::link::little_endian(std::bit_cast<std::uint64_t>(element.score)));
   return write_sized(to, {score.data(), score.size()});
 }
 

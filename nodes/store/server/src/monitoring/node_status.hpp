@@ -29,8 +29,7 @@ struct Statistics {
   std::uint64_t failed_commands = 0;  // with TRYAGAIN, UNKNOWN or DISKFULL
   DurationHistogram reads;            // answered commands of this member's clients
   DurationHistogram writes;
-  DurationHistogram syncs;                  // of the log
-  std::optional<TimePoint> unsynced_since;  // the beginning of the next one
+  DurationHistogram syncs;  // of the log
 };
 
 struct NodeStatus {

@@ -17,18 +17,18 @@ Task<void> Replica::backup(Stream& client, Reply& replies) {
   Reply size(text);
   co_await execute(Access::read, request, 1, size);
   if (text.starts_with('-')) co_return replies.encoded(text);
-  if (raft_->role() != raft::Role::leader) {
-    co_return replies.error(
-        fmt::format("NOTLEADER ask the leader, {}", membership_->address_of(raft_->leader())));
+  if (driver_.raft().role() != raft::Role::leader) {
+    co_return replies.error(fmt::format("NOTLEADER ask the leader, {}",
+                                        driver_.membership().address_of(driver_.raft().leader())));
   }
-  const bool has_snapshot = co_await snapshots_->take_through(data_.index);
+  const bool has_snapshot = co_await driver_.snapshots().take_through(driver_.progress().applied);
   const Fiber* const fiber = co_await this_fiber();
   if (fiber->cancel_requested()) co_return;
   if (!has_snapshot) {
     env_.log.warn("No backup: the disk has no space for a snapshot");
     co_return replies.error("DISKFULL The disk has no space for a snapshot.");
   }
-  Result<SnapshotReader> reader = co_await files_.read_snapshot();
+  Result<SnapshotReader> reader = co_await driver_.files().read_snapshot();
   if (!reader) co_return replies.error(fmt::format("ERR {}", in_words(reader.error())));
   const Endpoint peer = client.remote_endpoint();
   for (;;) {

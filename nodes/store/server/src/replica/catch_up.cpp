@@ -11,8 +11,8 @@ Task<std::string> Replica::catch_up() {
   constexpr std::string_view position_request = "*1\r\n$9\r\n_POSITION\r\n";
   constexpr const char* behind =
       "TRYAGAIN This member has no leader, or has not caught up with it within `request_timeout`.";
-  if (membership_->was_removed()) co_return "ERR This member was removed from the store.";
-  if (digests_->is_outvoted())
+  if (driver_.membership().was_removed()) co_return "ERR This member was removed from the store.";
+  if (driver_.digests().is_outvoted())
     co_return "ERR A majority of the members has other data than this one.";
   Fiber* const fiber = co_await this_fiber();
   Deadline deadline(*fiber, env_.clock, config_.store.request_timeout);
@@ -23,7 +23,8 @@ Task<std::string> Replica::catch_up() {
   const auto length = parse_reply(text, position);
   if (!length || *length == 0) co_return behind;
   if (position.type != ReplyValue::Type::integer) co_return position.text;
-  while (data_.is_loading || data_.index < static_cast<raft::Index>(position.integer)) {
+  while (driver_.progress().is_loading ||
+         driver_.progress().applied < static_cast<raft::Index>(position.integer)) {
     const auto slept = co_await env_.clock.sleep_for(config_.store.heartbeat / 10 + Duration(1));
     if (!slept) co_return behind;
   }

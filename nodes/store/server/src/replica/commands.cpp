@@ -96,7 +96,7 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
     const auto slept = co_await env_.clock.sleep_for(pause);
     if (!slept) co_return;
     const auto has_leader =
-        co_await with_timeout(env_.clock, end - env_.clock.now(), leader_known_.wait());
+        co_await with_timeout(env_.clock, end - env_.clock.now(), driver_.leader_known().wait());
     contact_->check_for_stall();
     const Fiber* const fiber = co_await this_fiber();
     if (fiber->cancel_requested()) co_return;
@@ -105,7 +105,7 @@ Task<void> Replica::execute(Access access, std::string_view requests, std::size_
 }
 
 bool Replica::has_passed(TimePoint deadline) {
-  if (links_->now() <= deadline) return false;
+  if (driver_.links().now() <= deadline) return false;
   env_.probes.reached("late write refused");
   return true;
 }
@@ -128,19 +128,19 @@ Task<Outcome> Replica::execute_once(const Commands& commands) {
 Task<Outcome> Replica::execute_if_known(raft::ServerId leader, const Commands& commands) {
   const std::string_view requests = commands.requests;
   Reply& replies = *commands.replies;
-  const bool is_leader = leader == raft_->self();
-  const Hello* const other = is_leader ? nullptr : links_->hello_of(leader);
+  const bool is_leader = leader == driver_.raft().self();
+  const Hello* const other = is_leader ? nullptr : driver_.links().hello_of(leader);
   if (!is_leader && other == nullptr) co_return Outcome::not_executed;
   if (!is_leader && other->data_version >= newest_data_version) {
     co_return co_await execute_at(leader, commands);
   }
-  const bool is_other_old = is_leader && abilities_->oldest_member() != 0;
-  const raft::ServerId old = is_other_old ? abilities_->oldest_member() : leader;
-  const std::uint64_t quota = abilities_->quota_bytes();
+  const bool is_other_old = is_leader && driver_.abilities().oldest_member() != 0;
+  const raft::ServerId old = is_other_old ? driver_.abilities().oldest_member() : leader;
+  const std::uint64_t quota = driver_.abilities().quota_bytes();
   const std::uint32_t version = is_leader ? data_.keyspace.data_version() : other->data_version;
   const bool is_full =
       version == first_data_version && quota != 0 && data_.keyspace.used_bytes() > quota;
-  const RefusedRequests refused(requests, version, membership_->address_of(old), is_full);
+  const RefusedRequests refused(requests, version, driver_.membership().address_of(old), is_full);
   if (refused.empty()) co_return co_await execute_at(leader, commands);
   if (has_forward_mark(requests) ||
       (is_leader && refused.needs_newer_version() && may_raise_version()))
@@ -161,23 +161,24 @@ Task<Outcome> Replica::execute_if_known(raft::ServerId leader, const Commands& c
 
 // Whether a command of a newer version should wait rather than fail.
 bool Replica::may_raise_version() const {
-  if (data_.is_loading || proposals_->version_to_write() > data_.keyspace.data_version())
+  if (driver_.progress().is_loading || driver_.version_to_write() > data_.keyspace.data_version())
     return true;
   const bool is_new_leader =
       env_.clock.now() - proposals_->elected_at() < 2 * config_.store.leader_timeout;
-  const raft::ServerId old = abilities_->oldest_member();
+  const raft::ServerId old = driver_.abilities().oldest_member();
   if (old == 0) return false;
-  const bool is_leaving = raft_->configuration().find(old) == nullptr;
-  return is_leaving || (is_new_leader && !abilities_->has_announced(old));
+  const bool is_leaving = driver_.raft().configuration().find(old) == nullptr;
+  return is_leaving || (is_new_leader && !driver_.abilities().has_announced(old));
 }
 
 // While a vote waits for the disk, the core takes no step and learns of no leader. But commands can
 // go to a member that says it leads.
 raft::ServerId Replica::leader_for_commands() const {
-  if (!is_writing_vote_ || raft_->leader() != 0) return raft_->leader();
-  for (const raft::Server& server : raft_->configuration().servers) {
-    const Hello* const hello = links_->hello_of(server.id);
-    if (server.id != raft_->self() && hello != nullptr && hello->health.leads >= raft_->term())
+  if (!driver_.is_writing_vote() || driver_.raft().leader() != 0) return driver_.raft().leader();
+  for (const raft::Server& server : driver_.raft().configuration().servers) {
+    const Hello* const hello = driver_.links().hello_of(server.id);
+    if (server.id != driver_.raft().self() && hello != nullptr &&
+        hello->health.leads >= driver_.raft().term())
       return server.id;
   }
   return 0;
@@ -189,16 +190,17 @@ Task<Outcome> Replica::execute_at(raft::ServerId leader, const Commands& command
   const std::size_t count = commands.count;
   Reply& replies = *commands.replies;
   if (leader == 0) co_return Outcome::not_executed;
-  if (leader == raft_->self()) {
-    if (writes && health_->is_majority_full()) {
+  if (leader == driver_.raft().self()) {
+    if (writes && driver_.health().is_majority_full()) {
       fail(disk_full, count, replies);
       co_return Outcome::answered;
     }
-    if (writes && refuse_large_writes(requests, abilities_->request_bytes(), count, replies)) {
+    if (writes &&
+        refuse_large_writes(requests, driver_.abilities().request_bytes(), count, replies)) {
       co_return Outcome::answered;
     }
     // Another member is about to lead.
-    if (digests_->is_outvoted() || (writes && !health_->can_write()))
+    if (driver_.digests().is_outvoted() || (writes && !driver_.health().can_write()))
       co_return Outcome::not_executed;
     const Result<Outcome> outcome = co_await Commands(commands);
     co_return outcome.value_or(Outcome::unknown);
@@ -206,11 +208,12 @@ Task<Outcome> Replica::execute_at(raft::ServerId leader, const Commands& command
   ForwardResult result;
   if (writes) {
     const bool marks =
-        leader == raft_->leader() && can_mark(requests, data_.keyspace.data_version());
+        leader == driver_.raft().leader() && can_mark(requests, data_.keyspace.data_version());
     result = co_await forwarded_->forward(leader, commands, marks);
   } else {
-    result = co_await links_->forward(leader, writes, requests, static_cast<std::uint32_t>(count),
-                                      static_cast<std::uint8_t>(replies.protocol()));
+    result = co_await driver_.links().forward(leader, writes, requests,
+                                              static_cast<std::uint32_t>(count),
+                                              static_cast<std::uint8_t>(replies.protocol()));
   }
   if (result.outcome == Outcome::answered) replies.encoded(result.replies);
   replies.add_work(result.work);
@@ -218,22 +221,20 @@ Task<Outcome> Replica::execute_at(raft::ServerId leader, const Commands& command
 }
 
 // A command that another member has forwarded. It is never forwarded again.
-Task<ForwardResult> Replica::execute(raft::ServerId, ForwardedRequest request) {
+Task<ForwardResult> Replica::execute_forwarded(ForwardedRequest request) {
   std::string text;
   Reply replies(text, request.resp_version);
   if (!request.writes) replies.allow_parts();
-  if (proposals_->tell_clock(request, replies) || membership_->tell_if_empty(request, replies))
-    co_return ForwardResult(Outcome::answered, std::move(text));
-  if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
+  if (driver_.raft().role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
   const bool is_long = request.writes && request.requests.size() >= sizes_.long_request_bytes;
   if (is_long) co_await env_.clock.sleep_for(Duration::zero());
   if (refuse_unknown_writes(request, known_version_, replies))
     co_return ForwardResult(Outcome::answered, std::move(text));
   if (is_long) co_await env_.clock.sleep_for(Duration::zero());
-  if (raft_->role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
+  if (driver_.raft().role() != raft::Role::leader) co_return ForwardResult(Outcome::not_executed);
   const std::optional<ForwardMark> mark = forward_mark_of(request.requests);
-  if (mark &&
-      (mark->term != raft_->term() || data_.keyspace.data_version() == first_data_version)) {
+  if (mark && (mark->term != driver_.raft().term() ||
+               data_.keyspace.data_version() == first_data_version)) {
     co_return ForwardResult(Outcome::not_executed);
   }
   Commands commands(waiting_, request.writes, request.requests, replies);

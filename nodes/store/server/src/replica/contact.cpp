@@ -20,7 +20,7 @@ bool is_of_handover(const raft::Message& message, raft::Term term) {
 
 Contact::Contact(const ReplicaParts& parts)
     : env_(parts.env),
-      raft_(parts.raft),
+      raft_(parts.driver.raft()),
       timeout_(parts.config.store.leader_timeout),
       alarm_(parts.env.clock, [this] { tick(); }) {
   if (raft_.log().last_index() > 0) alone_since_ = env_.clock.now();

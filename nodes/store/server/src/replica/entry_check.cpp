@@ -50,20 +50,6 @@ std::string unknown_in_requests(std::string_view requests, std::uint32_t version
 
 }  // namespace
 
-std::string unknown_in_entry(const raft::Entry& entry) {
-  switch (entry.kind) {
-    case raft::Entry::Kind::command:
-      return {};
-    case raft::Entry::Kind::configuration: {
-      const auto configuration = raft::configuration_from(*entry.data);
-      return configuration && configuration->voters() > 0 ? "" : "an invalid list of members";
-    }
-    case raft::Entry::Kind::no_op:
-      return entry.data->empty() ? "" : "data, although it is a no-op";
-  }
-  return fmt::format("the unknown kind {}", static_cast<unsigned>(entry.kind));
-}
-
 std::string unknown_in_command_entry(std::string_view entry, std::uint32_t known_version,
                                      std::vector<std::string_view>* keys) {
   EntryHeader header;

@@ -9,13 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "piccolo/node/raft/entry.hpp"
-
 namespace piccolo::store {
-
-// Everything but the commands. A configuration takes effect as soon as it is in the log, and so
-// might an unknown kind of entry: check this before the entry is stored.
-std::string unknown_in_entry(const raft::Entry& entry);
 
 // The content of an entry with commands, for a member that knows data versions up to this one.
 // `keys`, unless null, gets the first key of each request, for `Keyspace::prefetch`.

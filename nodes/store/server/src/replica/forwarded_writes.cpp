@@ -36,8 +36,8 @@ std::string_view first_requests(std::string_view requests, std::size_t count) {
 ForwardedWrites::ForwardedWrites(const ReplicaParts& parts, std::uint64_t origin)
     : env_(parts.env),
       config_(parts.config.store),
-      raft_(parts.raft),
-      links_(parts.links),
+      raft_(parts.driver.raft()),
+      links_(parts.driver.links()),
       origin_(origin),
       next_number_(static_cast<std::uint64_t>(env_.clock.now().time_since_epoch().count())) {
   append_forward_mark(own_marks_, {origin, 0, 0});

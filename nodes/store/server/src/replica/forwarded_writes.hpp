@@ -65,7 +65,7 @@ class ForwardedWrites {
   Env& env_;
   const StoreConfig& config_;
   const raft::Raft& raft_;
-  Links& links_;
+  consensus::Links& links_;
   const std::uint64_t origin_;
   std::string own_marks_;  // how they begin
   std::uint64_t next_number_;

@@ -17,43 +17,36 @@ std::int64_t wall_ms_of(const Clock& clock) {
 
 }  // namespace
 
-Proposals::Proposals(const ReplicaParts& parts, const Neighbours& neighbours,
-                     std::uint32_t known_version)
+Proposals::Proposals(const ReplicaParts& parts, WaitingCommands& waiting, SlicedWork& work,
+                     ScriptRunner& scripts)
     : env_(parts.env),
       config_(parts.config.store),
       sizes_(parts.sizes),
       observer_(parts.observer),
-      files_(parts.files),
-      raft_(parts.raft),
-      links_(parts.links),
-      steps_(parts.steps),
+      driver_(parts.driver),
+      progress_(parts.driver.progress()),
+      raft_(parts.driver.raft()),
+      links_(parts.driver.links()),
+      steps_(parts.driver),
       data_(parts.data),
-      waiting_(neighbours.waiting),
-      timers_(neighbours.timers),
-      work_(neighbours.work),
-      scripts_(neighbours.scripts),
-      abilities_(neighbours.abilities),
-      snapshots_(neighbours.snapshots),
-      health_(neighbours.health),
-      known_version_(known_version) {}
+      waiting_(waiting),
+      timers_(parts.driver.timers()),
+      work_(work),
+      scripts_(scripts),
+      abilities_(parts.driver.abilities()),
+      snapshots_(parts.driver.snapshots()),
+      health_(parts.driver.health()),
+      known_version_(parts.driver.settings().version) {}
 
-bool Proposals::check_election() {
-  if (raft_.role() != raft::Role::leader || last_led_ == raft_.term()) return false;
-  last_led_ = raft_.term();
+void Proposals::elected() {
   elected_at_ = env_.clock.now();
   own_first_ = raft_.log().last_index();
   last_header_ = {0, elected_at_};
   clock_.elected(elected_at_);
-  return true;
 }
 
 void Proposals::applied(raft::Index index) noexcept {
   if (index == own_first_) clock_.inherited(data_.keyspace.time_ms());
-}
-
-std::uint32_t Proposals::version_to_write() const {
-  return std::max(
-      {files_.data_version(), data_.keyspace.data_version(), abilities_.common_version()});
 }
 
 // ---- entries ----
@@ -61,9 +54,9 @@ std::uint32_t Proposals::version_to_write() const {
 std::shared_ptr<const std::string> Proposals::next_entry() {
   if (scripts_.is_paused()) return entry_of_scripts(scripts_.resume());
   const bool is_leader = raft_.role() == raft::Role::leader;
-  const std::uint32_t version = version_to_write();
+  const std::uint32_t version = driver_.version_to_write();
   // Until its snapshot is loaded, a restored store does not know its version.
-  const bool is_unsure = data_.is_loading && version < known_version_;
+  const bool is_unsure = progress_.is_loading && version < known_version_;
   if (is_leader && (is_unsure || snapshots_.is_log_too_long())) {
     waiting_.postpone_writes();
     return nullptr;
@@ -90,7 +83,7 @@ std::shared_ptr<const std::string> Proposals::next_entry() {
   if (const WriteBatch* const batch = version >= 3 ? waiting_.next_with_scripts() : nullptr) {
     // Scripts must see all earlier entries. If the version has just risen, a tick goes first.
     const bool has_applied_all =
-        !data_.is_loading && work_.is_free() && data_.index == raft_.log().last_index();
+        !progress_.is_loading && work_.is_free() && progress_.applied == raft_.log().last_index();
     if (has_applied_all && data_.keyspace.data_version() == version) {
       has_read_paused_ = false;
       return entry_of_scripts(scripts_.start(*batch, *proposing_.header, next_tick() <= now));
@@ -123,7 +116,7 @@ std::shared_ptr<const std::string> Proposals::entry_of_scripts(
                                 batch.parts[part].bytes - drafted->parts[part].put_off_bytes);
     }
     if (drafted->entry.empty())
-      observer_->ran_scripts(proposing_.scripts, raft_.log().at(data_.index), false);
+      observer_->ran_scripts(proposing_.scripts, raft_.log().at(progress_.applied), false);
   }
   std::shared_ptr<const std::string> entry = waiting_.take_drafted(*std::move(drafted));
   if (entry == nullptr) {  // no step follows
@@ -149,21 +142,22 @@ void Proposals::proposed(raft::Index index) {
 
 // When the next key is due; never, unless this member is the leader and knows the store time.
 TimePoint Proposals::next_expiry() const {
-  if (raft_.role() != raft::Role::leader || data_.index < own_first_) return TimePoint::max();
+  if (raft_.role() != raft::Role::leader || progress_.applied < own_first_) return TimePoint::max();
   const std::optional<std::int64_t> expiry = data_.keyspace.next_expiry_ms();
   return expiry ? clock_.moment_of(*expiry) : TimePoint::max();
 }
 
 // Only one header is on its way, so ticks cannot pile up while nothing is committed.
 TimePoint Proposals::next_tick() const {
-  if (data_.is_loading || last_header_.index > data_.index || !health_.store_can_write())
+  if (progress_.is_loading || last_header_.index > progress_.applied || !health_.store_can_write())
     return TimePoint::max();
-  if (data_.keyspace.data_version() < version_to_write()) return no_tick_before_;
-  if (data_.index < own_first_) return TimePoint::max();
+  if (data_.keyspace.data_version() < driver_.version_to_write()) return no_tick_before_;
+  if (progress_.applied < own_first_) return TimePoint::max();
   if (data_.keyspace.has_expired_keys()) return no_tick_before_;
   if (!data_.keyspace.next_expiry_ms()) return TimePoint::max();
   // Unless somebody waits, keys that are due within a short time share a tick.
-  const Duration gap = waiting_.has_reads_up_to(data_.index) ? Duration(0) : config_.heartbeat / 5;
+  const Duration gap =
+      waiting_.has_reads_up_to(progress_.applied) ? Duration(0) : config_.heartbeat / 5;
   const TimePoint due = std::max(next_expiry(), saturating_add(last_header_.at, gap));
   // A failover loses the time since the last header.
   const TimePoint periodic = saturating_add(last_header_.at, config_.leader_timeout);
@@ -184,29 +178,29 @@ void Proposals::plan_tick() {
 // Scripts and long reads both need the keyspace for themselves, so they take turns.
 bool Proposals::is_turn_of_scripts() const {
   return has_read_paused_ && waiting_.next_with_scripts() != nullptr &&
-         data_.index == raft_.log().last_index() && !snapshots_.is_log_too_long();
+         progress_.applied == raft_.log().last_index() && !snapshots_.is_log_too_long();
 }
 
 // A read that has arrived after a deadline waits for the tick. But late is not wrong, and reads
 // must work when nothing can be written. So it does not wait for long.
 void Proposals::execute_reads() {
-  if (!waiting_.has_reads_up_to(data_.index) || !work_.is_free()) return;
+  if (!waiting_.has_reads_up_to(progress_.applied) || !work_.is_free()) return;
   TimePoint arrived_before = TimePoint::max();
-  if (raft_.role() == raft::Role::leader && data_.index >= own_first_) {
+  if (raft_.role() == raft::Role::leader && progress_.applied >= own_first_) {
     const TimePoint now = env_.clock.now();
     data_.keyspace.set_present(clock_.time_at(now) - data_.keyspace.time_ms(),
                                wall_ms_of(env_.clock));
     if (health_.store_can_write())
       arrived_before = std::max(next_expiry(), now - config_.leader_timeout);
   }
-  data_.keyspace.set_position(data_.index);
-  while (!waiting_.execute_short_reads(data_.index, data_.keyspace, arrived_before)) {
+  data_.keyspace.set_position(progress_.applied);
+  while (!waiting_.execute_short_reads(progress_.applied, data_.keyspace, arrived_before)) {
     if (is_turn_of_scripts()) return;
     work_.run([this] { waiting_.execute_long_read(data_.keyspace); }, [] {});
     has_read_paused_ = work_.is_paused();
     if (has_read_paused_) return;
   }
-  if (waiting_.has_reads_up_to(data_.index)) env_.probes.reached("read waits for a tick");
+  if (waiting_.has_reads_up_to(progress_.applied)) env_.probes.reached("read waits for a tick");
 }
 
 // ---- the clocks of the other members ----
@@ -227,7 +221,8 @@ void Proposals::check_clocks() {
 Task<void> Proposals::ask_for_clock(raft::ServerId server) {
   ClockReading reading;
   reading.asked = env_.clock.now();
-  const ForwardResult result = co_await links_.forward(server, false, clock_request, 1, 2);
+  const ForwardResult result =
+      co_await links_.forward(server, false, consensus::clock_request, 1, 2);
   reading.answered = env_.clock.now();
   asked_for_clock_.erase(server);
   ReplyValue value;
@@ -240,12 +235,6 @@ Task<void> Proposals::ask_for_clock(raft::ServerId server) {
   constexpr std::int64_t limit = std::int64_t{1} << 61U;
   reading.clock = Duration(std::clamp(value.integer, -limit, limit));
   clock_check_.add(server, reading);
-}
-
-bool Proposals::tell_clock(const ForwardedRequest& request, Reply& replies) const {
-  if (request.requests != clock_request) return false;
-  replies.integer(env_.clock.now().time_since_epoch().count());
-  return true;
 }
 
 }  // namespace piccolo::store

@@ -10,40 +10,23 @@
 #include <string>
 
 #include "piccolo/node/store/entry_header.hpp"
-#include "replica/abilities.hpp"
 #include "replica/clock_check.hpp"
-#include "replica/health.hpp"
 #include "replica/parts.hpp"
 #include "replica/script_runner.hpp"
-#include "replica/snapshots.hpp"
 #include "replica/store_clock.hpp"
-#include "replica/timers.hpp"
 #include "replica/waiting_commands.hpp"
 
 namespace piccolo::store {
 
 class Proposals {
  public:
-  struct Neighbours {
-    WaitingCommands& waiting;
-    Timers& timers;
-    SlicedWork& work;
-    ScriptRunner& scripts;
-    const Abilities& abilities;
-    const Snapshots& snapshots;
-    const Health& health;
-  };
+  Proposals(const ReplicaParts& parts, WaitingCommands& waiting, SlicedWork& work,
+            ScriptRunner& scripts);
 
-  // `known_version`: the newest data version that this member knows.
-  Proposals(const ReplicaParts& parts, const Neighbours& neighbours, std::uint32_t known_version);
-
-  // After each step. Returns whether this member has just been elected.
-  bool check_election();
+  // This member has just become the leader.
+  void elected();
   TimePoint elected_at() const noexcept { return elected_at_; }
   void applied(raft::Index index) noexcept;
-
-  // As soon as an entry of a version is in the log, it may get committed.
-  std::uint32_t version_to_write() const;
 
   // The waiting writes, or a tick; null if there is nothing to propose, or not yet.
   std::shared_ptr<const std::string> next_entry();
@@ -56,8 +39,6 @@ class Proposals {
 
   // Periodically: holds the store time back if this clock is faster than those of the majority.
   void check_clocks();
-  // The other side of that. False if the request is something else.
-  bool tell_clock(const ForwardedRequest& request, Reply& replies) const;
 
  private:
   std::shared_ptr<const std::string> entry_of_scripts(std::optional<DraftedBatch> drafted);
@@ -70,22 +51,22 @@ class Proposals {
   const StoreConfig& config_;
   const Sizes& sizes_;
   StoreObserver* const observer_;
-  const ServerFiles& files_;
+  const consensus::Driver& driver_;
+  const consensus::Progress& progress_;
   const raft::Raft& raft_;
-  Links& links_;
-  Steps& steps_;
+  consensus::Links& links_;
+  consensus::Steps& steps_;
   AppliedData& data_;
   WaitingCommands& waiting_;
-  Timers& timers_;
+  consensus::Timers& timers_;
   SlicedWork& work_;
   ScriptRunner& scripts_;
-  const Abilities& abilities_;
-  const Snapshots& snapshots_;
-  const Health& health_;
+  const consensus::Abilities& abilities_;
+  const consensus::Snapshots& snapshots_;
+  const consensus::Health& health_;
   const std::uint32_t known_version_;
 
   // Since it was last elected:
-  raft::Term last_led_ = 0;
   TimePoint elected_at_;
   raft::Index own_first_ = 0;  // entry
   struct {

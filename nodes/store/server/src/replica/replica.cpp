@@ -1,15 +1,14 @@
 #include "replica/replica.hpp"
 
+#include <fmt/format.h>
+
 #include <utility>
 
-#include "piccolo/core/error.hpp"
-#include "replica/repair.hpp"
+#include "links/link_security.hpp"
+#include "piccolo/node/store/commands.hpp"
 
 namespace piccolo::store {
 namespace {
-
-// Limited by what the other members may send without an answer (`raft::Limits`).
-constexpr std::size_t events_max = std::size_t{1} << 20U;
 
 // Tests run this code as an earlier release.
 std::uint32_t data_version_of(ProtocolVersions versions) noexcept {
@@ -20,101 +19,103 @@ std::uint32_t data_version_of(ProtocolVersions versions) noexcept {
   return versions.newest >= 3 ? 2 : first_data_version;
 }
 
+Sizes sizes_of(Env& env, const StoreConfig& store, ProtocolVersions versions) {
+  Sizes sizes(env.probes, store);
+  sizes.links.versions = versions;
+  sizes.links.timing.reply_timeout = store.request_timeout;
+  return sizes;
+}
+
+consensus::Settings settings_of(const NodeConfig& config, std::string client_address,
+                                Hello::Announced announced, std::uint32_t version) {
+  consensus::Settings settings;
+  settings.self = HostPort(config.discovery.bind_host, config.discovery.bind_port);
+  settings.hosts = config.discovery.hosts;
+  settings.client_address = std::move(client_address);
+  settings.announced = std::move(announced);
+  settings.heartbeat = config.store.heartbeat;
+  settings.leader_timeout = config.store.leader_timeout;
+  settings.log_bytes = config.store.log_bytes;
+  settings.quota_bytes = config.store.quota_bytes;
+  settings.request_bytes = config.store.request_bytes;
+  settings.version = version;
+  settings.first_version_to_confirm_founding = 5;
+  settings.digests_are_portable = true;
+  return settings;
+}
+
 }  // namespace
 
-Replica::Replica(Env& env, const NodeConfig& config, std::string client_address,
-                 StoreObserver* observer, ProtocolVersions versions)
+Replica::Replica(Env& env, const NodeConfig& config, Tls& tls, std::string client_address,
+                 Hello::Announced announced, StoreObserver* observer, ProtocolVersions versions)
     : env_(env),
       config_(config),
-      client_address_(std::move(client_address)),
+      tls_(tls),
       observer_(observer),
-      versions_(versions),
       known_version_(data_version_of(versions)),
-      sizes_(env.probes, config.store),
-      files_(env, config.store.log_bytes),
+      sizes_(sizes_of(env, config.store, versions)),
       data_{Keyspace(env.random.stream("store.keys").next(), sizes_.replies_bytes, sizes_.tables,
                      Keyspace::Upgrade::by_header)},
-      timers_(env.clock, config.store, env.random.stream("store.election"),
-              [this](raft::Event event) { timer_expired(std::move(event)); }),
-      events_(events_max) {}
+      driver_(env,
+              settings_of(config, std::move(client_address), std::move(announced), known_version_),
+              sizes_, *this, observer) {}
 
-Task<Result<void>> Replica::open(Tls* tls, const Hello::Announced& announced) {
-  tls_ = tls;
-  announced_ = announced;
-  Result<raft::Stored> stored = co_await files_.open();
-  if (!stored) {
-    env_.log.error("{}", files_.problem());
-    co_return failure(stored.error());
-  }
-  if (files_.data_version() > known_version_) {
-    env_.log.error("The files have data version {}. Upgrade this member", files_.data_version());
-    co_return failure(Errc::unknown_version);
-  }
-  raft_.emplace(files_.id(), std::move(*stored), sizes_.consensus);
-  if (observer_ != nullptr) observer_->opened(*raft_, files_);
-  const Result<void> understood = check_entries_after(raft_->commit_index());
-  if (!understood) co_return understood;
-  Hello hello;
-  hello.cluster = files_.cluster();
-  hello.server = raft_->self();
-  hello.client_address = client_address_;
-  hello.instance = env_.random.stream("store.instance").next() | 1U;
-  hello.data_version = known_version_;
-  hello.health.used_version = files_.data_version();
-  hello.health.quota_bytes = config_.store.quota_bytes;
-  hello.health.is_behind = true;
-  hello.announced = announced_;
-  hello.request_bytes = config_.store.request_bytes;
-  LinkOptions options = sizes_.links;
-  options.versions = versions_;
-  options.tls = config_.store.tls.members != TlsUse::off ? tls : nullptr;
-  options.progress_interval = config_.store.heartbeat;
-  options.timing.reply_timeout = config_.store.request_timeout;
-  links_ = std::make_unique<Links>(env_, static_cast<LinkHandler&>(*this), hello, options);
-  const ReplicaParts parts{env_, config_, observer_, files_, *raft_, *links_, *this, sizes_, data_};
-  membership_.emplace(parts, hello);
-  transfer_.emplace(parts, *membership_);
-  forwarded_.emplace(parts, env_.random.stream("store.origin", raft_->self()).next());
-  abilities_.emplace(parts, known_version_);
-  digests_.emplace(parts, *membership_);
-  event_log_.emplace(env_, *raft_, *membership_);
+Task<Result<void>> Replica::open() {
+  return driver_.open(link_security(config_.store.tls.members != TlsUse::off ? &tls_ : nullptr));
+}
+
+void Replica::opened() {
+  const ReplicaParts parts{env_, config_, observer_, driver_, sizes_, data_};
+  forwarded_.emplace(parts, env_.random.stream("store.origin", driver_.raft().self()).next());
   work_.emplace(parts);
   scripts_.emplace(parts, *work_);
-  snapshots_.emplace(parts, *transfer_, *work_, *scripts_);
-  health_.emplace(parts, hello.health, *membership_, *abilities_, *digests_, *snapshots_);
-  proposals_.emplace(parts,
-                     Proposals::Neighbours{waiting_, timers_, *work_, *scripts_, *abilities_,
-                                           *snapshots_, *health_},
-                     known_version_);
+  proposals_.emplace(parts, waiting_, *work_, *scripts_);
   contact_.emplace(parts);
-  membership_->use_configuration();
-  abilities_->review();
-  co_return Result<void>();
 }
 
-Task<Result<void>> Replica::run(Listener members) {
-  Scope tasks(env_.executor);
-  tasks_ = &tasks;
-  data_.is_loading = true;
-  tasks.spawn(load_data());
-  tasks.spawn(watch_log());
-  tasks.spawn(files_.mark_log_end());
-  if (files_.is_repairing())
-    tasks.spawn(watch_repair(env_, &files_, &*raft_, config_.store.leader_timeout));
-  tasks.spawn(step_forever());
-  tasks.spawn(links_->run(std::move(members)));
-  timers_.restart();
-  membership_->explain_start();
-  co_await tasks.join();
-  tasks_ = nullptr;
+void Replica::not_leading() {
   scripts_->cancel();
-  co_return outcome_;
+  waiting_.refuse_writes();
 }
 
-void Replica::check(const Result<void>& done) {
-  if (done || !outcome_ || is_canceled(done.error())) return;
-  outcome_ = done;
-  if (tasks_ != nullptr) tasks_->cancel();
+void Replica::step_ended(bool is_periodic) {
+  if (is_periodic) proposals_->check_clocks();
+  proposals_->plan_tick();
+}
+
+void Replica::loaded() {
+  waiting_.skip(driver_.progress().applied);
+  forwarded_->skip();
+}
+
+void Replica::change_members(std::string_view change, std::string_view address, Reply& replies) {
+  using Change = consensus::Membership::Change;
+  using Refusal = consensus::Membership::Refusal;
+  consensus::Membership& membership = driver_.membership();
+  const auto parsed = HostPort::parse(std::string(address));
+  if (!parsed) return replies.error("ERR the address must be HOST:PORT");
+  const bool adds = is_word(change, "add");
+  const bool removes = is_word(change, "remove");
+  if (driver_.is_leader() && !adds && !removes && !is_word(change, "lead"))
+    return replies.error("ERR use MEMBER ADD, MEMBER REMOVE or MEMBER LEAD");
+  switch (membership.change(adds      ? Change::add
+                            : removes ? Change::remove
+                                      : Change::lead,
+                            *parsed)) {
+    case Refusal::none:
+      return replies.ok();
+    case Refusal::not_leader:
+      return replies.error(fmt::format("NOTLEADER ask the leader, {}",
+                                       membership.address_of(driver_.raft().leader())));
+    case Refusal::is_member:
+      return replies.error(fmt::format("ERR {} is a member already", address));
+    case Refusal::not_a_member:
+      return replies.error(fmt::format("ERR {} is not a member", address));
+    case Refusal::last_member:
+      return replies.error("ERR the last member cannot be removed");
+    case Refusal::no_majority:
+      return replies.error("NOMAJORITY too many of the other members are down");
+  }
 }
 
 }  // namespace piccolo::store

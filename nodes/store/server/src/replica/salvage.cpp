@@ -6,7 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "files/snapshot_names.hpp"
+#include "piccolo/consensus/detail/driver.hpp"
+#include "piccolo/consensus/detail/snapshot_names.hpp"
 #include "piccolo/core/error.hpp"
 #include "piccolo/core/in_words.hpp"
 #include "piccolo/node/store/keyspace.hpp"
@@ -37,7 +38,7 @@ Result<void> apply_remains(const raft::Stored& stored, Keyspace& keyspace, std::
     const raft::Entry& entry = stored.log[++index];
     const bool is_command = entry.kind == raft::Entry::Kind::command;
     const std::string what = is_command ? unknown_in_command_entry(*entry.data, newest_data_version)
-                                        : unknown_in_entry(entry);
+                                        : consensus::unknown_in_entry(entry);
     if (!what.empty()) {
       problem = fmt::format("entry {} of the log has {}", index, what);
       return failure(Errc::unknown_version);

@@ -9,7 +9,7 @@
 namespace piccolo::store {
 
 SlicedWork::SlicedWork(const ReplicaParts& parts)
-    : env_(parts.env), sizes_(parts.sizes), steps_(parts.steps), keyspace_(parts.data.keyspace) {
+    : env_(parts.env), sizes_(parts.sizes), steps_(parts.driver), keyspace_(parts.data.keyspace) {
   keyspace_.set_progress_hook(sizes_.work_between_pauses, [this] {
     // The scripts of data version 2 share one Lua state with the other stores of this thread.
     if (keyspace_.data_version() >= 3) pause_if_due(1);

@@ -46,7 +46,7 @@ class SlicedWork {
 
   Env& env_;
   const Sizes& sizes_;
-  Steps& steps_;
+  consensus::Steps& steps_;
   Keyspace& keyspace_;
   SideStack stack_;
   Changes finished_;

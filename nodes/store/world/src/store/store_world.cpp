@@ -161,37 +161,10 @@ StoreService add_nodes(Simulation& sim, const StorePlan& plan, StoreMachines& ma
   return service;
 }
 
-// After the faults: whether the healthy nodes are too few. That can change with the members.
-Condition lacks_majority(Simulation& sim, const StorePlan& plan, const StoreMachines& machines,
-                         const StoreReplicas& replicas) {
-  auto& healthy = sim.keep<std::vector<std::size_t>>();
-  sim.at_heal([&healthy, &machines] { healthy = machines.healthy(); });
-  return [&healthy, &machines, &replicas, sees_steps = plan.sees_steps,
-          may_shrink = plan.sees_steps && plan.has_administrator] {
-    // A store begins only when all its nodes have met at the addresses in `hosts`, and none of them
-    // may have had data.
-    if (replicas.entries() == 0)
-      return healthy.size() < machines.count() || machines.has_moves() || replicas.has_damage();
-    const bool may_be_fewer = may_shrink || (sees_steps && !replicas.ledger().lost.empty());
-    return may_be_fewer && !replicas.have_majority(healthy);
-  };
-}
-
-// Whether the node is a member, or takes the place of one that has lost its files.
-bool gets_entries(const StoreMachines& machines, StoreReplicas& replicas, std::size_t node) {
-  const StoreLedger& ledger = replicas.ledger();
-  const std::vector<raft::Server>& servers =
-      ledger.committed(ledger.commit_index()).members().servers;
-  return servers.empty() || std::ranges::any_of(servers, [&](const raft::Server& server) {
-           return ledger.lost.contains(server.id) ? server.address == machines.address(node)
-                                                  : server.id == replicas.member(node).id();
-         });
-}
-
 void watch(Simulation& sim, const StoreMachines& machines, StoreReplicas& replicas,
            const StoreClients& clients) {
   const auto is_current = [&machines, &replicas](std::size_t node) {
-    return replicas.is_current(node) || !gets_entries(machines, replicas, node);
+    return replicas.is_current(node) || !machines.gets_entries(node);
   };
   sim.eventually(
       "all nodes have the same data", 3 * clients.service.served_within,
@@ -241,7 +214,7 @@ void build(Simulation& sim, const StoreProgram& program, StoreUpgrades* upgrades
   sim.world().add_observer(replicas);
   sim.world().add_observer(replicas.late_writes());
   sim.world().add_observer(machines);
-  service.is_hopeless = lacks_majority(sim, plan, machines, replicas);
+  service.is_hopeless = machines.lacks_majority(plan.sees_steps, plan.has_administrator);
   StoreWorkload* workload = nullptr;
   StoreClientProgram client;
   if (plan.compares_with_log) {

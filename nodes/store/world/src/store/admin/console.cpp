@@ -20,7 +20,7 @@ std::int64_t info_number(std::string_view info, std::string_view name) {
 
 // Of a member that has lost its files and moved. At its new address, it is another member.
 std::optional<std::string> abandoned_address(const AdministeredStore& store) {
-  const StoreLedger& ledger = store.replicas.ledger();
+  const ConsensusLedger& ledger = store.replicas.ledger();
   for (const raft::Server& server : ledger.committed(ledger.commit_index()).members().servers) {
     bool is_abandoned = ledger.lost.contains(server.id);
     for (std::size_t node = 0; node < store.machines.count(); ++node)
@@ -90,7 +90,7 @@ Task<std::string> AdminConsole::info(std::size_t node) {
 
 Task<bool> AdminConsole::back_up(std::size_t node) {
   using Type = store::ReplyValue::Type;
-  const StoreLedger& ledger = store_.replicas.ledger();
+  const ConsensusLedger& ledger = store_.replicas.ledger();
   const raft::Index committed = ledger.commit_index();
   std::string request;
   store::append_request(request, {"BACKUP"});

@@ -46,7 +46,7 @@ std::size_t StoreInspection::follower() {
 }
 
 bool StoreInspection::is_voter(std::size_t node) const {
-  const StoreLedger& ledger = store_.replicas.ledger();
+  const ConsensusLedger& ledger = store_.replicas.ledger();
   return ledger.committed(ledger.commit_index())
       .members()
       .has_voter(store_.replicas.member(node).id());
@@ -155,7 +155,7 @@ Task<void> StoreInspection::check_latency(std::size_t node) {
 }
 
 Task<void> StoreInspection::check_info(std::size_t node) {
-  const StoreLedger& ledger = store_.replicas.ledger();
+  const ConsensusLedger& ledger = store_.replicas.ledger();
   const raft::Index before = ledger.commit_index();
   // Ticks go on while any key has a deadline.
   const auto is_recent = [&](std::string_view index) {

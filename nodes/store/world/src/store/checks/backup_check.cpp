@@ -32,7 +32,7 @@ Task<Result<void>> restore_backup(Env& env, const std::string* backup) {
 }
 
 std::string complaint_about_restored(const raft::Stored& stored, const store::ServerFiles& files,
-                                     raft::Index committed, const StoreLedger& ledger) {
+                                     raft::Index committed, const ConsensusLedger& ledger) {
   const raft::Position last = stored.snapshot.last_included;
   if (last.index < committed) {
     return fmt::format("it ends with entry {}, but entry {} was committed before the command",
@@ -55,7 +55,7 @@ std::string complaint_about_restored(const raft::Stored& stored, const store::Se
 }
 
 Task<std::string> check_intact_backup(Env& env, const std::string* backup, raft::Index committed,
-                                      const StoreLedger* ledger) {
+                                      const ConsensusLedger* ledger) {
   const Result<void> done = co_await restore_backup(env, backup);
   if (!done) co_return "it cannot be restored: " + error_name(done.error());
   store::ServerFiles files(env, restored_segment_bytes);
@@ -89,7 +89,7 @@ std::string damaged_copy(std::string backup, Draws& draws) {
 }  // namespace
 
 std::string complaint_about_backup(const std::string& backup, raft::Index committed,
-                                   const StoreLedger& ledger, Draws& draws) {
+                                   const ConsensusLedger& ledger, Draws& draws) {
   std::string complaint = check_apart(
       {}, [&](Env& env) { return check_intact_backup(env, &backup, committed, &ledger); });
   if (!complaint.empty()) return complaint;

@@ -31,7 +31,7 @@ void LateWrites::report(raft::Index entry, std::string_view write) {
                             entry, write));
 }
 
-void LateWrites::read_log(StoreLedger& ledger) {
+void LateWrites::read_log(ConsensusLedger& ledger) {
   ledger.on_commit = [this](const LoggedEntry& entry) { committed(entry); };
 }
 

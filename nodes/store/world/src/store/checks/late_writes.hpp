@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
+#include "piccolo/consensus/world/ledger.hpp"
 #include "piccolo/net_sim/observer.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "store/checks/ledger.hpp"
 
 namespace piccolo::sim {
 
@@ -32,7 +32,7 @@ class LateWrites final : public Observer {
 
   // For runs in which nothing else reads the log. It finds requests that are logged as they are
   // sent; no two may have the same bytes.
-  void read_log(StoreLedger& ledger);
+  void read_log(ConsensusLedger& ledger);
   void announce(std::string request, const Endpoint& client);
 
  private:

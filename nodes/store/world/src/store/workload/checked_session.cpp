@@ -210,7 +210,7 @@ std::string CheckedSession::expected_after(const Pipeline::Request& request,
 }
 
 void CheckedSession::check_read(const Pipeline::Request& request, const std::string& reply) {
-  const StoreLedger& ledger = workload_.ledger;
+  const ConsensusLedger& ledger = workload_.ledger;
   const bool is_aborted = request.words[0] == "EXEC" && reply == resp_null_array(request.protocol);
   const auto fits = [&](raft::Index after) {
     return is_aborted ? request.transaction.may_abort(workload_.data, after)

@@ -16,9 +16,9 @@
 #include <string_view>
 #include <vector>
 
+#include "piccolo/consensus/world/ledger.hpp"
 #include "piccolo/node/store/resp.hpp"
 #include "piccolo/sim/simulation.hpp"
-#include "store/checks/ledger.hpp"
 #include "store/reference/reference.hpp"
 #include "store/reference/transaction.hpp"
 #include "store/replicas.hpp"
@@ -70,7 +70,7 @@ class StoreWorkload {
 
   Simulation& sim;
   const StoreReplicas& replicas;
-  StoreLedger& ledger;
+  ConsensusLedger& ledger;
   LateWrites& late_writes;
   const StoreFeatures features;
   ReferenceData data;

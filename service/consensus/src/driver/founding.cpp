@@ -1,0 +1,132 @@
+// How a group begins, and why it does so only once: docs/internals/store.md, "Disks that forget".
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "piccolo/consensus/detail/membership.hpp"
+
+namespace piccolo::consensus {
+
+// A member with damaged files had data, and one that is joining may soon have some.
+bool Membership::is_empty() const {
+  return is_fresh() && !files_.is_repairing() && joining_ == Joining::no;
+}
+
+// All listed members, if this is the first one, and all have said that they are empty.
+std::optional<raft::Configuration> Membership::empty_members() const {
+  if (!is_empty()) return std::nullopt;
+  raft::Configuration all;
+  for (const MemberStatus& member : links_.members()) {
+    if (!member.hello || !member.hello->fresh) return std::nullopt;
+    const raft::ServerId id = member.hello->server;
+    if (!member.connected && id != raft_.self()) return std::nullopt;
+    if (all.servers.empty() && id != raft_.self()) return std::nullopt;
+    if (all.find(id) != nullptr) {
+      env_.log.error("Two addresses in {} resolve to the same node: [{}] and [{}]",
+                     settings_.terms.hosts, all.find(id)->address, member.address);
+      return std::nullopt;
+    }
+    all.servers.push_back({id, member.address.to_string(), true});
+  }
+  return all.servers.empty() ? std::nullopt : std::optional(std::move(all));
+}
+
+// An address that the store does not know may be another spelling of this member's own.
+std::size_t Membership::founding_hosts() const {
+  const std::vector<HostPort>& hosts = settings_.hosts;
+  if (hosts.empty()) return 0;
+  const std::vector<raft::Server>& servers = raft_.configuration().servers;
+  const auto first = std::ranges::find(servers, hosts.front().to_string(), &raft::Server::address);
+  return first != servers.end() && first->id != raft_.self() ? 0 : hosts.size();
+}
+
+void Membership::found_if_possible() {
+  if (is_founding_ || !empty_members()) return;
+  is_founding_ = true;
+  steps_.spawn(found());
+}
+
+// They have said so at different times. If each says it again, all were empty at one moment.
+Task<void> Membership::found() {
+  for (std::optional<raft::Configuration> all = empty_members(); all; all = empty_members()) {
+    bool are_empty = true;
+    for (const raft::Server& server : all->servers) {
+      const Hello* const hello = links_.hello_of(server.id);
+      if (server.id == raft_.self() ||
+          (hello != nullptr && hello->data_version < settings_.first_version_to_confirm_founding))
+        continue;
+      const ForwardResult answer = co_await links_.forward(server.id, false, empty_request, 1, 2);
+      are_empty = are_empty && answer.replies == ":1\r\n";
+    }
+    if (are_empty && empty_members() == all) {
+      steps_.post(raft::Found{*std::move(all)});
+      steps_.begin_election();
+      break;
+    }
+    const auto slept = co_await env_.clock.sleep_for(settings_.heartbeat);
+    if (!slept) break;
+  }
+  is_founding_ = false;
+}
+
+// Until something is committed, the sender may have had the only copy, and may have lost it since.
+// So this member stops saying that it is empty, and then makes sure that the sender still runs.
+std::uint64_t Membership::join(const raft::Event& event) {
+  const auto* const receive = std::get_if<raft::Receive>(&event);
+  const std::uint64_t cluster = cluster_of(event);
+  const bool is_confirmed = receive != nullptr && joining_ == Joining::confirmed &&
+                            confirmed_sender_ == receive->message.from;
+  if (is_confirmed) joining_ = Joining::no;
+  if (cluster == 0) return 0;
+  if (std::exchange(told_.fresh, false)) links_.set_hello(told_);
+  if (receive == nullptr || is_confirmed ||
+      std::holds_alternative<raft::InstallSnapshot>(receive->message.body) ||
+      std::get<raft::AppendEntries>(receive->message.body).leader_commit > 0)
+    return cluster;
+  if (joining_ == Joining::no) {
+    joining_ = Joining::asking;
+    steps_.spawn(confirm_sender(std::make_shared<raft::Message>(receive->message)));
+  }
+  return 0;
+}
+
+// If only the sender can connect, it proves itself by outlasting the timeout of a dead connection.
+Task<void> Membership::confirm_sender(std::shared_ptr<raft::Message> first) {
+  const TimePoint end = env_.clock.now() + 2 * LinkOptions().timing.idle_timeout;
+  while (is_reachable(first->from) && env_.clock.now() < end) {
+    const ForwardResult answer = co_await links_.forward(first->from, false, clock_request, 1, 2);
+    if (answer.outcome == ForwardResult::Outcome::answered) break;
+    const auto slept = co_await env_.clock.sleep_for(settings_.heartbeat / 4 + Duration(1));
+    if (!slept) co_return;
+  }
+  confirmed_sender_ = first->from;
+  const bool joins = is_reachable(first->from) && steps_.post(raft::Receive{*first});
+  joining_ = joins ? Joining::confirmed : Joining::no;
+}
+
+std::uint64_t Membership::cluster_of(const raft::Event& event) const {
+  if (std::holds_alternative<raft::Found>(event)) {
+    // A member can have joined an earlier attempt without storing an entry. It would refuse
+    // another.
+    for (const MemberStatus& member : links_.members()) {
+      if (member.hello && member.hello->cluster != 0) return member.hello->cluster;
+    }
+    return env_.random.stream("store.cluster", raft_.self()).next() | 1U;
+  }
+  const auto* const receive = std::get_if<raft::Receive>(&event);
+  const Hello* const sender = receive == nullptr ? nullptr : links_.hello_of(receive->message.from);
+  return sender == nullptr ? 0 : sender->cluster;
+}
+
+bool Membership::begins_log(const raft::Event& event) {
+  if (std::holds_alternative<raft::Found>(event)) return true;
+  const auto* const receive = std::get_if<raft::Receive>(&event);
+  if (receive == nullptr) return false;
+  const auto* const entries = std::get_if<raft::AppendEntries>(&receive->message.body);
+  if (entries != nullptr) return !entries->entries.empty() && entries->prev_log.index == 0;
+  return std::holds_alternative<raft::InstallSnapshot>(receive->message.body);
+}
+
+}  // namespace piccolo::consensus

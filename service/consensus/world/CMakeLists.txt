@@ -1,0 +1,5 @@
+piccolo_component(consensus_world DEPENDS piccolo::consensus piccolo::sim)
+piccolo_in_pieces(piccolo_consensus_world)
+if(NOT PICCOLO_SANITIZE)
+  piccolo_optimise_less(piccolo_consensus_world RELEASE -O1)
+endif()
