@@ -9,6 +9,6 @@ add_executable(raft_explore raft_explore.cpp)
 target_link_libraries(raft_explore PRIVATE piccolo_options raft_cluster fmt::fmt)
 
 piccolo_test(raft_tests
-  SOURCES catch_up_test.cpp election_test.cpp explore_test.cpp random_test.cpp
+  SOURCES catch_up_test.cpp election_test.cpp explore_test.cpp random_test.cpp read_test.cpp
   LIBRARIES raft_cluster
   COST 20)

@@ -32,6 +32,7 @@ void Raft::on(const ChangeConfiguration& event) {
   actions_.proposed = log_.last_index();
   track_servers();
   replicate();
+  finish_read();  // it may be waiting for the server that was removed
 }
 
 void Raft::on(const Found& event) {
