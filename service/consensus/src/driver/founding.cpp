@@ -1,4 +1,5 @@
-// How a group begins, and why it does so only once: docs/internals/store.md, "Disks that forget".
+// How a group begins, and why it does so only once: docs/internals/consensus.md, "Disks that
+// forget".
 
 #include <algorithm>
 #include <memory>

@@ -33,7 +33,10 @@ Membership::Refusal Membership::change(Change change, const HostPort& address) {
       break;
     case Change::remove:
       if (!is_member && !contains(added_, address)) return Refusal::not_a_member;
-      if (is_member && servers.size() == 1) return Refusal::last_member;
+      if (is_member && servers.size() == 1) {
+        std::erase(removed_, address);  // or it would leave as soon as another member joins
+        return Refusal::last_member;
+      }
       if (is_member && !has_majority_without(server->id)) return Refusal::no_majority;
       replace(added_, removed_, address);
       use_configuration();

@@ -45,6 +45,8 @@ Task<bool> Snapshots::take_through(raft::Index index) {
     while (is_taking_) {
       const auto slept = co_await env_.clock.sleep_for(settings_.heartbeat);
       if (!slept) co_return false;
+      // Under heavy writes, one snapshot can directly follow another.
+      if (files_.snapshot().last_included.index >= index) co_return true;
     }
     if (files_.snapshot().last_included.index >= index) co_return true;
     if (!is_first) co_return false;
@@ -87,7 +89,7 @@ Task<Result<void>> Snapshots::write() {
   machine_.begin_snapshot();
   const std::uint64_t replaced_work = progress_.replay_work;
   std::uint64_t bytes = 0;
-  while (machine_.is_busy()) {
+  while (!machine_.is_snapshot_prepared()) {
     const Result<void> waited = co_await machine_.until_idle();
     if (!waited || is_outdated(last)) co_return waited;
   }
@@ -143,7 +145,8 @@ Task<Result<void>> Snapshots::load_once() {
     const Result<void> waited = co_await machine_.until_idle();
     if (!waited) co_return waited;
   }
-  machine_.clear();
+  const Result<void> cleared = machine_.clear();
+  if (!cleared) co_return cleared;
   progress_.replay_work = 0;
   Result<SnapshotReader> reader = co_await files_.read_snapshot();
   if (!reader && reader.error() == std::errc::no_such_file_or_directory) {

@@ -90,7 +90,10 @@ class Replica final : public Database, private consensus::Machine, private Waiti
     return data_.keyspace.next_slice(slice, bytes);
   }
   void drop_snapshot() override { data_.keyspace.drop_snapshot(); }
-  void clear() override { data_.keyspace.clear(); }
+  Result<void> clear() override {
+    data_.keyspace.clear();
+    return {};
+  }
   Result<void> restore(std::string_view slice) override { return data_.keyspace.restore(slice); }
   void loaded() override;
 

@@ -73,8 +73,10 @@ class Machine {
   // The state is about to be replaced, so work that has no effect yet can be dropped.
   virtual void abandon_work() {}
 
-  // Begins a snapshot of the present state. The machine may be busy until it has the first slice.
+  // Begins a snapshot of the present state.
   virtual void begin_snapshot() = 0;
+  // Whether `next_slice` may be called. Until then, the machine is busy.
+  virtual bool is_snapshot_prepared() const { return true; }
   // Sets `slice` to about so many bytes of it. Returns false at its end.
   virtual Result<bool> next_slice(std::string& slice, std::size_t bytes) = 0;
   // Ends the snapshot, whether or not it is complete.
@@ -82,7 +84,7 @@ class Machine {
 
   // Resets the state. If there is a snapshot, its slices follow, and then `end_restore`, after
   // which the machine may be busy for a while.
-  virtual void clear() = 0;
+  virtual Result<void> clear() = 0;
   virtual Result<void> restore(std::string_view slice) = 0;
   virtual void end_restore() {}
   // The state is complete. The entries up to `Progress::applied` will not be applied here.

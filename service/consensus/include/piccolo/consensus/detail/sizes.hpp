@@ -22,6 +22,9 @@ struct Sizes {
   // Entries that are kept before a snapshot, so that a member that is a little behind does not need
   // the snapshot: twice what can be on its way to it.
   std::size_t kept_bytes = 2 * raft::Limits().in_flight_bytes;
+  // A snapshot is due when the log has grown by `log_bytes` plus this fraction of the last
+  // snapshot.
+  std::uint64_t snapshot_divisor = 4;
   std::size_t slice_bytes = std::size_t{64} << 10U;  // of a snapshot
 };
 

@@ -29,7 +29,7 @@ class Snapshots {
   bool is_log_too_long() const;
 
  private:
-  std::uint64_t interval() const { return settings_.log_bytes + bytes_ / 4; }
+  std::uint64_t interval() const { return settings_.log_bytes + bytes_ / sizes_.snapshot_divisor; }
   Task<void> take();
   Task<Result<void>> write();
   bool is_outdated(raft::Index last_included) const;
