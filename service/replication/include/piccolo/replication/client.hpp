@@ -1,0 +1,133 @@
+#pragma once
+
+// The client of a replicated service.
+//
+//   replication::Client<Bank> bank(env, {{"n1", 7000}, {"n2", 7000}, {"n3", 7000}});
+//   scope.spawn(bank.run());
+//   const Result<bool> paid = co_await bank.propose(transfer, 5s);
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "piccolo/core/env.hpp"
+#include "piccolo/core/task.hpp"
+#include "piccolo/replication/detail/machine_of.hpp"
+#include "piccolo/replication/error.hpp"
+#include "piccolo/replication/status.hpp"
+#include "piccolo/tls/tls.hpp"
+
+namespace piccolo::replication {
+
+// The certificate and the timing of a client.
+struct ClientOptions {
+  // Turns on TLS. The certificate must be from the members' authority.
+  std::optional<tls::Identity> identity = std::nullopt;
+  // If a member does not answer within this time, the client tries another one. The time doubles
+  // with each such attempt of one request.
+  Duration attempt_timeout = std::chrono::seconds(1);
+};
+
+// Finds the leader of a group, retries requests, and administers the group.
+// It is the part of `Client` that does not depend on the type of the state machine.
+//
+// It must outlive `run` and its requests. Each request retries until its timeout, and fails with a
+// `replication::Error`, or with `operation_canceled`.
+class ClientBase {
+ public:
+  // `members` are the hosts with their client ports; one that runs is enough. Throws
+  // std::invalid_argument if there is none, and std::runtime_error for a bad certificate.
+  ClientBase(Env& env, std::string_view application, const std::vector<HostPort>& members,
+             const ClientOptions& options = {});
+  ~ClientBase();
+  ClientBase(const ClientBase&) = delete;
+  ClientBase& operator=(const ClientBase&) = delete;
+
+  // Keeps the members connected until it is canceled. Requests only work while it runs.
+  Task<void> run();
+
+  // These three take a member's `MemberOptions::address`, and wait until the change is complete.
+  // After a timeout, the leader may still carry it out.
+  //
+  // The new member must be running with an empty directory. It gets the state first, and then
+  // votes.
+  Task<Result<void>> add_member(const HostPort& address,
+                                Duration timeout = std::chrono::minutes(1));
+  Task<Result<void>> remove_member(const HostPort& address,
+                                   Duration timeout = std::chrono::minutes(1));
+  Task<Result<void>> transfer_leadership(const HostPort& address,
+                                         Duration timeout = std::chrono::seconds(10));
+
+  // Asks one member, by its host and client port. It fails like `rpc::Client::call`.
+  Task<Result<Status>> status(HostPort member, Duration timeout);
+
+  // Passes a backup to `write`, part by part. It contains every command that was acknowledged
+  // before this call. If the transfer breaks off, it fails like `rpc::ClientStream::receive`. After
+  // an error, the parts so far are useless.
+  Task<Result<void>> backup(std::function<void(std::string_view part)> write, Duration timeout);
+
+  // `Client::propose` and `Client::read` for a request that is encoded already.
+  Task<Result<std::string>> propose_encoded(std::string name, std::uint32_t since, std::string body,
+                                            Duration timeout);
+  Task<Result<std::string>> read_encoded(std::string name, std::uint32_t since, std::string body,
+                                         Duration timeout);
+
+ private:
+  class Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+// Sends the commands and queries of a state machine to its group.
+// Many tasks can share one client. Requests that overlap in time may take effect in any order.
+template <StateMachine M>
+class Client : public ClientBase {
+ public:
+  Client(Env& env, const std::vector<HostPort>& members, const ClientOptions& options = {})
+      : ClientBase(env, M::name, members, options) {}
+
+  // Executes the command at most once, even if the leader fails meanwhile, and returns its reply.
+  // After an error, `may_have_been_executed` says whether it is safe to propose it again.
+  template <class Command>
+  [[nodiscard]] Task<Result<typename Command::Reply>> propose(const Command& command,
+                                                              Duration timeout) {
+    static_assert(detail::is_listed<Command, typename M::Commands>,
+                  "`propose` takes one of the state machine's `Commands`; use `read` for a query");
+    return decoded<typename Command::Reply>(
+        propose_encoded(std::string(Command::name), detail::since_of<Command>(),
+                        rpc::Codec<Command>::encode(command), timeout));
+  }
+
+  // The reply is linearizable: it reflects every command that was acknowledged before this call.
+  template <class Query>
+  [[nodiscard]] Task<Result<typename Query::Reply>> read(const Query& query, Duration timeout) {
+    static_assert(detail::is_listed<Query, typename M::Queries>,
+                  "`read` takes one of the state machine's `Queries`; use `propose` for a command");
+    return decoded<typename Query::Reply>(read_encoded(std::string(Query::name),
+                                                       detail::since_of<Query>(),
+                                                       rpc::Codec<Query>::encode(query), timeout));
+  }
+
+ private:
+  template <class Reply>
+  static Task<Result<Reply>> decoded(Task<Result<std::string>> exchange) {
+    const Result<std::string> bytes = co_await std::move(exchange);
+    if (!bytes) co_return failure(bytes.error());
+    co_return decode<Reply>(*bytes);
+  }
+  template <class Reply>
+  static Result<Reply> decode([[maybe_unused]] std::string_view bytes) {
+    Result<Reply> reply;
+    if constexpr (!std::is_void_v<Reply>) reply = rpc::Codec<Reply>::decode(bytes);
+    if (!reply) reply = failure(make_error_code(Error::bad_reply));
+    return reply;
+  }
+};
+
+}  // namespace piccolo::replication

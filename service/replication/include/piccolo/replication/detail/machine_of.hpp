@@ -1,0 +1,244 @@
+#pragma once
+
+// Implements `AnyMachine` for the user's struct, and explains at compile time what the struct
+// lacks.
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+#include "piccolo/replication/detail/any_machine.hpp"
+#include "piccolo/replication/detail/from_words.hpp"
+#include "piccolo/rpc/codec.hpp"
+#include "piccolo/rpc/detail/shape_of.hpp"
+#include "piccolo/rpc/options.hpp"
+
+namespace piccolo::replication::detail {
+
+template <class R>
+consteval std::uint32_t since_of() {
+  if constexpr (requires { R::since; }) return R::since;
+  return 1;
+}
+
+template <class M>
+consteval std::uint32_t version_of() {
+  if constexpr (requires { M::version; }) return M::version;
+  return 1;
+}
+
+template <class M>
+concept HasSlices = requires(const M& constant, M& machine, std::string_view slice) {
+  { constant.snapshot()() } -> std::convertible_to<std::string>;
+  machine.restore(slice);
+};
+
+template <class T, class Tuple>
+inline constexpr bool is_listed = false;
+template <class T, class... Listed>
+inline constexpr bool is_listed<T, std::tuple<Listed...>> = (std::same_as<T, Listed> || ...);
+
+// What a type and all of its parts are like.
+struct Makeup {
+  bool has_hash_table = false;
+  bool is_deep = false;  // the search has given up, as it does for a recursive type
+};
+
+template <class T, int Depth = 24>
+consteval Makeup makeup_of();
+
+template <int Depth, template <class...> class List, class... Parts>
+consteval Makeup makeup_of_parts(std::type_identity<List<Parts...>>) {
+  return {(detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().has_hash_table || ...),
+          (detail::makeup_of<std::remove_cvref_t<Parts>, Depth>().is_deep || ...)};
+}
+
+template <class T, int Depth>
+consteval Makeup makeup_of() {
+  using rpc::detail::is_a;
+  if constexpr (requires { typename T::hasher; }) {
+    return {.has_hash_table = true};
+  } else if constexpr (Depth == 0) {
+    return {.is_deep = true};
+  } else if constexpr (rpc::detail::HasFields<T>) {
+    return detail::makeup_of<decltype(std::declval<T&>().fields()), Depth - 1>();
+  } else if constexpr (is_a<T, std::tuple> || is_a<T, std::variant> || is_a<T, std::pair>) {
+    return detail::makeup_of_parts<Depth - 1>(std::type_identity<T>());
+  } else if constexpr (requires { typename T::value_type; }) {
+    return detail::makeup_of<typename T::value_type, Depth - 1>();
+  } else {
+    return {};
+  }
+}
+
+template <class Reply, class Call>
+std::string encoded_reply(const Call& call) {
+  static_assert(std::is_void_v<Reply> ? std::is_void_v<decltype(call())>
+                                      : std::is_convertible_v<decltype(call()), Reply>,
+                "`apply` and `query` must return the request's `Reply`, and cannot be coroutines");
+  if constexpr (std::is_void_v<Reply>) {
+    call();
+    return {};
+  } else {
+    return rpc::Codec<Reply>::encode(call());
+  }
+}
+
+template <class M, class C>
+std::optional<std::string> apply_to(M& machine, std::string_view body, const Context& context) {
+  Result<C> command = rpc::Codec<C>::decode(body);
+  if (!command) return std::nullopt;
+  if constexpr (requires { machine.apply(*std::move(command), context); }) {
+    return encoded_reply<typename C::Reply>(
+        [&] { return machine.apply(*std::move(command), context); });
+  } else if constexpr (requires { machine.apply(*std::move(command)); }) {
+    return encoded_reply<typename C::Reply>([&] { return machine.apply(*std::move(command)); });
+  } else {
+    static_assert(sizeof(C) == 0,
+                  "each of `Commands` needs a function `Reply apply(const Command&)` in the state "
+                  "machine; it may take a `const replication::Context&` too");
+    return std::nullopt;
+  }
+}
+
+template <class M, class Q>
+std::optional<std::string> query_of(const M& machine, std::string_view body) {
+  const Result<Q> query = rpc::Codec<Q>::decode(body);
+  if (!query) return std::nullopt;
+  if constexpr (requires { machine.query(*query); }) {
+    return encoded_reply<typename Q::Reply>([&] { return machine.query(*query); });
+  } else {
+    static_assert(sizeof(Q) == 0,
+                  "each of `Queries` needs a function `Reply query(const Query&) const` in the "
+                  "state machine");
+    return std::nullopt;
+  }
+}
+
+// The decoder skips the fields that it does not know, which makes the request shorter.
+template <class R>
+Fit fit_of(std::string_view body) {
+  const Result<R> request = rpc::Codec<R>::decode(body);
+  if (!request) return Fit::invalid;
+  // `apply` may store the request deeper in the state, which must still fit into a snapshot.
+  if constexpr (makeup_of<R>().is_deep) {
+    try {
+      std::string unused;
+      rpc::detail::put(unused, *request, rpc::detail::nesting_max / 2);
+    } catch (const rpc::detail::TooDeep&) {
+      return Fit::invalid;
+    }
+  }
+  const std::size_t size = rpc::Codec<R>::encode(*request).size();
+  if (size < body.size()) return Fit::has_unknown_fields;
+  return size > body.size() ? Fit::lacks_fields : Fit::complete;
+}
+
+template <class M, class R>
+RequestType request_type(bool is_query) {
+  static_assert(rpc::detail::check_request<R>());
+  static_assert(since_of<R>() >= 1 && since_of<R>() <= version_of<M>(),
+                "the `since` of a request must be from 1 to the `version` of its state machine");
+  static_assert(!makeup_of<R>().has_hash_table && !makeup_of<typename R::Reply>().has_hash_table,
+                "the order of an unordered container differs between members: use std::map or "
+                "std::set in requests and replies");
+  return {R::name,
+          is_query,
+          since_of<R>(),
+          &fit_of<R>,
+          rpc::detail::shape_of<R>(),
+          rpc::detail::shape_of<typename R::Reply>(),
+          &from_words<R>};
+}
+
+template <class M, class Commands = typename M::Commands, class Queries = typename M::Queries>
+class MachineOf;
+
+template <class M, class... Commands, class... Queries>
+class MachineOf<M, std::tuple<Commands...>, std::tuple<Queries...>> final : public AnyMachine {
+ public:
+  static MachineType type() {
+    constexpr std::string_view name = M::name;
+    static_assert(!name.empty() && name.size() <= 64,
+                  "the name of a state machine must have 1 to 64 bytes");
+    static_assert(version_of<M>() >= 1, "the first `version` of a state machine is 1");
+    static_assert(rpc::detail::HasFields<M> || HasSlices<M>,
+                  "a state machine needs `auto fields() { return std::tie(a, b); }` with all its "
+                  "members, or `snapshot() const` and `restore(std::string_view)`");
+    static_assert(HasSlices<M> || !makeup_of<M>().has_hash_table,
+                  "the order of an unordered container differs between members: use std::map or "
+                  "std::set in a state machine");
+    static_assert(has_distinct_names(), "each command and query needs a `name` of its own");
+    MachineType type{name,
+                     version_of<M>(),
+                     HasSlices<M> ? 1U : 0U,
+                     false,
+                     {request_type<M, Commands>(false)..., request_type<M, Queries>(true)...},
+                     [] { return std::make_shared<MachineOf>(); }};
+    if constexpr (requires { M::sliced_since; }) {
+      static_assert(
+          rpc::detail::HasFields<M> && HasSlices<M>,
+          "with `sliced_since`, a state machine needs `fields()` for earlier versions, and "
+          "`snapshot` and `restore` for later ones");
+      type.sliced_since = M::sliced_since;
+    }
+    if constexpr (requires { M::applies_during_snapshot; })
+      type.applies_during_snapshot = M::applies_during_snapshot;
+    return type;
+  }
+
+  const M& state() const noexcept { return state_; }
+
+  std::optional<std::string> apply(std::size_t request, std::string_view body,
+                                   const Context& context) override {
+    using Function = std::optional<std::string> (*)(M&, std::string_view, const Context&);
+    constexpr std::array<Function, sizeof...(Commands)> functions{&apply_to<M, Commands>...};
+    return functions.at(request)(state_, body, context);
+  }
+  std::optional<std::string> query(std::size_t request, std::string_view body) const override {
+    using Function = std::optional<std::string> (*)(const M&, std::string_view);
+    constexpr std::array<Function, sizeof...(Queries)> functions{&query_of<M, Queries>...};
+    return functions.at(request - sizeof...(Commands))(state_, body);
+  }
+  void upgrade([[maybe_unused]] std::uint32_t version) override {
+    if constexpr (requires { state_.upgrade(version); }) state_.upgrade(version);
+  }
+
+  Slices snapshot([[maybe_unused]] bool is_sliced) const override {
+    if constexpr (HasSlices<M>) {
+      using Cursor = decltype(state_.snapshot());
+      if (is_sliced)
+        return [cursor = std::make_shared<Cursor>(state_.snapshot())] { return (*cursor)(); };
+    }
+    std::string whole;
+    if constexpr (rpc::detail::HasFields<M>) rpc::detail::put(whole, state_, 0);
+    return [bytes = std::move(whole)]() mutable { return std::exchange(bytes, {}); };
+  }
+  bool restore([[maybe_unused]] std::string_view slice, bool is_sliced) override {
+    if constexpr (HasSlices<M>) {
+      if (is_sliced) state_.restore(slice);
+    }
+    if constexpr (rpc::detail::HasFields<M>) {
+      rpc::detail::CborReader reader(slice);
+      if (!is_sliced) return rpc::detail::get(reader, state_, 0) && reader.is_at_end();
+    }
+    return is_sliced && HasSlices<M>;
+  }
+
+ private:
+  static consteval bool has_distinct_names() {
+    std::array<std::string_view, sizeof...(Commands) + sizeof...(Queries)> names{Commands::name...,
+                                                                                 Queries::name...};
+    std::ranges::sort(names);
+    return std::ranges::adjacent_find(names) == names.end();
+  }
+
+  M state_{};
+};
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,27 @@
+#pragma once
+
+// The whole program of a replicated service:
+//
+//   int main(int argc, char** argv) { return piccolo::replication::run_main<Bank>(argc, argv); }
+//
+// It has the commands `serve`, `status`, `call`, `add-member`, `remove-member`,
+// `transfer-leadership`, `backup` and `restore`. See `--help` and docs/reference/replication.md.
+
+#include "piccolo/replication/detail/machine_of.hpp"
+
+namespace piccolo::replication {
+
+namespace detail {
+int run_any_main(int argc, char** argv, const MachineType& type);
+}
+
+// Turns a state machine into a program that runs a member and administers its group.
+// Call it once, from `main`, before any thread is started. It returns the exit code: 0 for success,
+// 1 for a failure, 2 for a wrong command line, and 3 if a command may or may not have been
+// executed.
+template <StateMachine M>
+int run_main(int argc, char** argv) {
+  return detail::run_any_main(argc, argv, detail::MachineOf<M>::type());
+}
+
+}  // namespace piccolo::replication

@@ -1,0 +1,73 @@
+#pragma once
+
+// What a struct needs in order to be replicated: docs/reference/replication.md.
+//
+//   struct Counter {
+//     static constexpr std::string_view name = "Counter";
+//     using Commands = std::tuple<Add>;
+//     using Queries = std::tuple<Get>;
+//
+//     std::uint64_t value = 0;
+//     auto fields() { return std::tie(value); }
+//     bool operator==(const Counter&) const = default;
+//
+//     std::uint64_t apply(const Add& add) { return value += add.amount; }
+//     std::uint64_t query(const Get&) const { return value; }
+//   };
+//
+// Commands and queries are RPC requests: each has a `name`, a `Reply` and `fields()`. Every member
+// applies the same commands in the same order, so `apply` must depend on nothing but the state, the
+// command and an optional second parameter `const Context&`. It must not throw, and `query` must
+// not change anything.
+//
+// The struct may also have these members:
+//
+// * `static constexpr int version`, which is 1 by default. Raise it whenever the commands, the
+//   fields or the behaviour change. A new command or query has `static constexpr int since`.
+// * `void upgrade(std::uint32_t version)`, which all members call at the same point of the log,
+//   once they all know that version.
+// * `snapshot() const` and `restore(std::string_view slice)`, instead of `fields()`, for a state
+//   that is too large to encode in one piece.
+
+#include <concepts>
+#include <cstdint>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <variant>
+
+#include "piccolo/core/time.hpp"
+
+namespace piccolo::replication {
+
+// Gives `apply` the facts that are the same on all members, such as the time.
+struct Context {
+  // The number of this command among all that the group has executed, counted from 1.
+  std::uint64_t index = 0;
+  // The leader's wall clock when it logged the command. It never goes back.
+  WallTime time;
+  // The version that the whole group uses. During a rolling upgrade, it is still the old one.
+  std::uint32_t version = 1;
+
+  bool operator==(const Context&) const = default;
+};
+
+// A struct that can be replicated.
+template <class M>
+concept StateMachine = std::default_initializable<M> && requires {
+  std::string_view(M::name);
+  std::tuple_size<typename M::Commands>::value;
+  std::tuple_size<typename M::Queries>::value;
+};
+
+namespace detail {
+template <class... Commands, class... Queries>
+std::variant<Commands..., Queries...> any_of(std::tuple<Commands...>*, std::tuple<Queries...>*);
+}  // namespace detail
+
+// Any command or query of the state machine, as a `std::variant`.
+template <StateMachine M>
+using Request = decltype(detail::any_of(std::declval<typename M::Commands*>(),
+                                        std::declval<typename M::Queries*>()));
+
+}  // namespace piccolo::replication

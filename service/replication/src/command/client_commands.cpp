@@ -1,0 +1,182 @@
+// The commands that talk to a running group.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <span>
+#include <utility>
+
+#include "command/commands.hpp"
+#include "piccolo/config/printable.hpp"
+#include "piccolo/core/error.hpp"
+#include "piccolo/core/scope.hpp"
+#include "piccolo/net_real/real_world.hpp"
+#include "piccolo/os/file_replacement.hpp"
+#include "piccolo/replication/client.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+// One run of a command. Its tasks throw like the commands.
+class ClientCommand {
+ public:
+  ClientCommand(const Arguments& arguments, const MachineType& type)
+      : arguments_(arguments),
+        type_(type),
+        members_(arguments.addresses("to")),
+        timeout_(arguments.duration("timeout")) {}
+
+  Task<void> run(Env& env);
+  int exit_code() const noexcept { return has_finished_ ? exit_code_ : exit_unknown_outcome; }
+
+ private:
+  Task<void> call(ClientBase& client) const;
+  Task<void> change_members(ClientBase& client) const;
+  Task<void> backup(ClientBase& client) const;
+  Task<void> status(Env& env, ClientBase& client);
+  Task<void> ask_status(ClientBase& client, const HostPort& member, Result<Status>& status) const;
+
+  const Arguments& arguments_;
+  const MachineType& type_;
+  const std::vector<HostPort> members_;
+  const Duration timeout_;
+  int exit_code_ = 0;
+  bool has_finished_ = false;  // a second signal destroys the task
+};
+
+// `has_effects` is false for a request that changes nothing.
+[[noreturn]] void throw_failure(std::string_view what, const std::error_code& error,
+                                bool has_effects) {
+  const std::string why = is_canceled(error) ? "it was interrupted" : error_name(error);
+  if (has_effects && may_have_been_executed(error))
+    throw UnknownOutcome(fmt::format("the outcome of `{}` is unknown: {}", what, why));
+  throw std::runtime_error(fmt::format("`{}` has failed, and nothing was changed: {}", what, why));
+}
+
+Task<void> ClientCommand::run(Env& env) {
+  ClientOptions options;
+  if (const auto read_identity = identity_reader(arguments_)) options.identity = read_identity();
+  ClientBase client(env, type_.name, members_, options);
+  Scope scope(env.executor);
+  scope.spawn(client.run());
+  const std::string& command = arguments_.command();
+  Task<void> work = command == "call"     ? call(client)
+                    : command == "backup" ? backup(client)
+                    : command == "status" ? status(env, client)
+                                          : change_members(client);
+  co_await std::move(work);
+  has_finished_ = true;
+  scope.cancel();
+  co_await scope.join();
+}
+
+Task<void> ClientCommand::call(ClientBase& client) const {
+  const std::vector<std::string>& words = arguments_.operands();
+  const auto request = std::ranges::find(type_.requests, words.front(), &RequestType::name);
+  if (request == type_.requests.end())
+    throw UsageError(fmt::format("{} has no request `{}`; use one of {}", type_.name,
+                                 printable(words.front()), list_requests(type_)));
+  const auto body = request->from_words(std::span(words).subspan(1));
+  if (!body) throw UsageError(fmt::format("`{}` {}", request->name, one_line(body.error())));
+  Task<Result<std::string>> exchange =
+      request->is_query ? client.read_encoded(words.front(), request->since, *body, timeout_)
+                        : client.propose_encoded(words.front(), request->since, *body, timeout_);
+  const Result<std::string> reply = co_await std::move(exchange);
+  if (!reply) throw_failure(request->name, reply.error(), !request->is_query);
+  // The command has been executed, so a failed write must not throw. `run_any_main` reports it.
+  static_cast<void>(std::puts(text_of(*reply, request->reply_shape).c_str()));
+}
+
+Task<void> ClientCommand::change_members(ClientBase& client) const {
+  const std::string& command = arguments_.command();
+  const HostPort address = parse_address(arguments_.operands().front(), command);
+  if (std::ranges::count(members_, address) > 0)
+    throw UsageError(
+        fmt::format("{} is in --to, so it is a client port; give the member's --address", address));
+  const bool adds = command == "add-member";
+  const bool removes = command == "remove-member";
+  Task<Result<void>> change = adds      ? client.add_member(address, timeout_)
+                              : removes ? client.remove_member(address, timeout_)
+                                        : client.transfer_leadership(address, timeout_);
+  const Result<void> done = co_await std::move(change);
+  if (!done && done.error() == Error::outcome_unknown) {
+    throw UnknownOutcome(
+        fmt::format("`{}` is not complete after {}, and the leader may still carry it out. "
+                    "`status` shows whether it reaches {}",
+                    command, format_duration(timeout_), address));
+  }
+  if (!done) throw_failure(command, done.error(), true);
+  fmt::print("{} {}\n", address,
+             adds      ? "is a voting member"
+             : removes ? "is no longer a member; stop it"
+                       : "is the leader");
+}
+
+Task<void> ClientCommand::backup(ClientBase& client) const {
+  const std::string& path = arguments_.operands().front();
+  os::FileReplacement file(path, {.mode = 0600});
+  std::uint64_t bytes = 0;
+  const auto write = [&](std::string_view part) {
+    file.write(part);
+    bytes += part.size();
+  };
+  const Result<void> done = co_await client.backup(write, timeout_);
+  if (!done) throw_failure("backup", done.error(), false);
+  file.commit();
+  fmt::print(file.is_direct() ? stderr : stdout, "wrote {} bytes to {}\n", bytes, path);
+}
+
+Task<void> ClientCommand::ask_status(ClientBase& client, const HostPort& member,
+                                     Result<Status>& status) const {
+  status = co_await client.status(member, timeout_);
+}
+
+Task<void> ClientCommand::status(Env& env, ClientBase& client) {
+  std::vector<Result<Status>> all(members_.size());
+  Scope asking(env.executor);
+  for (std::size_t index = 0; index < all.size(); ++index)
+    asking.spawn(ask_status(client, members_[index], all[index]));
+  co_await asking.join();
+  const Status* leader = nullptr;
+  for (std::size_t index = 0; index < all.size(); ++index) {
+    const Result<Status>& each = all[index];
+    if (!each || each->application != type_.name) {
+      const std::string problem = each ? fmt::format("it runs `{}`", printable(each->application))
+                                       : "no answer: " + error_name(each.error());
+      fmt::print("{}: {}\n", members_[index], problem);
+      exit_code_ = exit_failed;
+      continue;
+    }
+    const std::string state = !each->is_ready()    ? "not ready: " + one_line(each->problem)
+                              : each->has_diverged ? "DIVERGED from another member; see its log"
+                                                   : "ready";
+    if (state != "ready") exit_code_ = exit_failed;
+    fmt::print("{}: member {}, {}, version {} of {}, {} commands, {}\n", members_[index],
+               one_line(each->address), one_line(each->role), each->version, each->newest_version,
+               each->commands, state);
+    if (each->role == "leader" && (leader == nullptr || each->term > leader->term)) leader = &*each;
+  }
+  if (leader == nullptr) co_return;
+  for (const Status::Peer& peer : leader->members) {
+    if (peer.state == "self" || peer.state == "connected") continue;
+    fmt::print("the leader cannot reach the member {}: {}\n", one_line(peer.address),
+               one_line(peer.state));
+    exit_code_ = exit_failed;
+  }
+}
+
+}  // namespace
+
+int client_command(const Arguments& arguments, const MachineType& type) {
+  ClientCommand command(arguments, type);
+  RealOptions real;
+  real.name = type.name;
+  real.log_level = log_level_of(arguments, LogLevel::warn);
+  RealWorld world(real);
+  world.start(0, [&command](Env& env) { return command.run(env); });
+  world.run();
+  return command.exit_code();
+}
+
+}  // namespace piccolo::replication::detail

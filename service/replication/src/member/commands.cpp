@@ -1,0 +1,165 @@
+// The leader's side of commands. Those that arrive while an entry is on its way share the next
+// entry, so a single command does not wait for others, and many commands share one sync.
+
+#include <algorithm>
+#include <utility>
+
+#include "member/replica.hpp"
+#include "piccolo/core/assert.hpp"
+#include "piccolo/rpc/codec.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+using Kind = Answer::Kind;
+
+// Commands that wait for their entry. Beyond this, clients must try again.
+constexpr std::size_t collected_bytes_max = std::size_t{32} << 20U;
+
+}  // namespace
+
+Answer Replica::redirect() const {
+  Answer answer(Kind::try_again, Error::no_leader);
+  const raft::Raft& raft = driver_.raft();
+  const consensus::Hello* const leader = driver_.links().hello_of(raft.leader());
+  if (leader != nullptr && raft.leader() != raft.self()) answer.leader = leader->client_address;
+  return answer;
+}
+
+std::optional<Answer> Replica::refusal_as_leader(std::string_view application) const {
+  if (application != type_->name) return Answer(Kind::refused, Error::other_application);
+  if (has_stopped_ || !driver_.is_leader() || driver_.digests().is_outvoted()) return redirect();
+  return std::nullopt;
+}
+
+// A command that cannot be applied would stop every member, so it must not reach the log.
+std::optional<Answer> Replica::refusal_of(std::string_view name, bool is_query,
+                                          std::uint32_t& since, std::string_view body) {
+  if (body.size() > options_.request_bytes_max) return Answer(Kind::refused, Error::too_large);
+  if (since > type_->version) return Answer(Kind::refused, Error::not_upgraded);
+  const std::optional<std::size_t> request = type_->find(name, is_query);
+  if (!request) return Answer(Kind::refused, Error::unknown_request);
+  const rpc::detail::DecodeBudget budget(rpc::Options(), body.size());
+  const Fit fit = type_->requests[*request].fit(body);
+  if (!is_understood(fit))
+    return Answer(Kind::refused, fit == Fit::invalid ? Error::bad_request : Error::unknown_request);
+  // A client that understates `since` must not make the older members stop.
+  if (fit == Fit::complete) since = std::max(since, type_->requests[*request].since);
+  if (since <= driver_.version_to_write()) return std::nullopt;
+  consensus::Abilities& abilities = driver_.abilities();
+  abilities.review();
+  // A member that has not been heard yet only counts as old until it connects.
+  const bool is_certain = abilities.common_version() < since &&
+                          driver_.links().hello_of(abilities.oldest_member()) != nullptr;
+  return Answer(is_certain ? Kind::refused : Kind::try_again, Error::not_upgraded);
+}
+
+Task<Result<Answer>> Replica::propose(Propose& request) {
+  LoggedCommand& command = request.command;
+  std::optional<Answer> refusal = refusal_as_leader(request.application);
+  if (!refusal && command.session != 0)
+    refusal = refusal_of(command.name, false, request.since, command.body);
+  if (refusal) co_return *std::move(refusal);
+  if (driver_.health().is_majority_full()) co_return Answer(Kind::try_again, Error::disk_full);
+  if (!driver_.health().can_write()) co_return redirect();  // another member is about to lead
+  if (collected_bytes_ >= collected_bytes_max) co_return Answer(Kind::try_again, Error::overloaded);
+
+  if (collected_.empty() || collected_.back()->bytes >= sizes_.batch_bytes)
+    collected_.push_back(std::make_shared<Batch>());
+  const std::shared_ptr<Batch> batch = collected_.back();
+  const std::size_t place = batch->commands.size();
+  if (command.session != 0) batch->since = std::max(batch->since, request.since);
+  batch->commands.push_back(command.session == 0 ? LoggedCommand() : std::move(command));
+  const std::size_t bytes = sizeof command + batch->commands.back().body.size();
+  batch->bytes += bytes;
+  collected_bytes_ += bytes;
+  ask_for_entry();
+  while (!batch->is_finished) {
+    const Result<void> waited = co_await batch->finished.wait();
+    if (!waited) co_return failure(waited.error());
+  }
+  if (batch->failure) co_return *batch->failure;
+  CommandOutcome& outcome = batch->outcomes.at(place);
+  if (!outcome.has_session) co_return Answer(Kind::refused, Error::session_expired);
+  co_return Answer(std::move(outcome.reply));
+}
+
+bool Replica::is_comparison_due() const {
+  return !snapshot_ && state_->has_changed_since_comparison() &&
+         env_.clock.now() >= next_comparison_;
+}
+
+// Without commands, the leader still needs entries to raise the version and to compare the states.
+void Replica::ask_for_entry() {
+  if (is_entry_wanted_ || !driver_.is_leader() || driver_.progress().is_loading) return;
+  if (driver_.snapshots().is_log_too_long()) return;
+  if (collected_.empty()) {
+    if (!proposed_.empty() || is_busy_ || env_.clock.now() < no_empty_entry_before_) return;
+    if (!driver_.health().store_can_write()) return;
+    if (version_ >= driver_.version_to_write() && !is_comparison_due()) return;
+    no_empty_entry_before_ = saturating_add(env_.clock.now(), options_.heartbeat);
+    collected_.push_back(std::make_shared<Batch>());
+  }
+  if (proposed_.empty() || collected_.size() > 1) is_entry_wanted_ = driver_.post(raft::Propose());
+}
+
+void Replica::step_ended(bool is_periodic) {
+  ask_for_entry();
+  if (is_periodic) env_.probes.publish("role", driver_.role(), "term", driver_.raft().term());
+}
+
+std::shared_ptr<const std::string> Replica::next_entry() {
+  is_entry_wanted_ = false;
+  if (collected_.empty() || driver_.progress().is_loading) return nullptr;
+  const std::shared_ptr<Batch> batch = std::move(collected_.front());
+  collected_.pop_front();
+  collected_bytes_ -= batch->bytes;
+  Entry entry;
+  entry.version = driver_.version_to_write();
+  // An older member has joined since the commands were accepted.
+  if (batch->since > entry.version) {
+    finish(*batch, Answer(Kind::try_again, Error::not_upgraded));
+    return nullptr;
+  }
+  entry.leader_version = type_->version;
+  entry.time = env_.clock.wall_now();
+  entry.session_timeout = options_.session_timeout;
+  entry.sessions_max = options_.sessions_max;
+  entry.compares = !is_busy_ && is_comparison_due();
+  if (entry.compares)
+    next_comparison_ = saturating_add(env_.clock.now(), options_.compare_interval);
+  entry.commands = std::move(batch->commands);
+  proposed_.push_back(batch);
+  // The log keeps it until the next snapshot, so it must not have spare capacity.
+  std::string bytes;
+  bytes.reserve(batch->bytes);
+  rpc::detail::put(bytes, entry, 0);
+  bytes.shrink_to_fit();
+  return std::make_shared<const std::string>(std::move(bytes));
+}
+
+void Replica::proposed(raft::Index index) {
+  PICCOLO_ASSERT(!proposed_.empty(), "each proposal has a batch");
+  proposed_.back()->at = {index, driver_.raft().term()};
+  if (index != 0) return;
+  // The leader is handing over, or too much is uncommitted.
+  finish(*proposed_.back(), Answer(Kind::try_again, Error::overloaded));
+  proposed_.pop_back();
+}
+
+void Replica::not_leading() {
+  if (collected_.empty() && proposed_.empty()) return;
+  Answer answer = redirect();
+  for (const auto& batch : std::exchange(collected_, {})) finish(*batch, answer);
+  collected_bytes_ = 0;
+  answer.kind = Kind::unsure;
+  for (const auto& batch : std::exchange(proposed_, {})) finish(*batch, answer);
+}
+
+void Replica::finish(Batch& batch, std::optional<Answer> failure) {
+  batch.is_finished = true;
+  batch.failure = std::move(failure);
+  batch.finished.notify();
+}
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,247 @@
+// Applies entries, compares the state, and writes and loads snapshots.
+
+#include "member/replica.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "piccolo/core/assert.hpp"
+#include "piccolo/core/error.hpp"
+#include "piccolo/core/offload.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+constexpr std::string_view the_snapshot = "the snapshot";
+
+consensus::Sizes sizes_for(const Probes& probes) {
+  consensus::Sizes sizes;
+  sizes.slice_bytes = std::size_t{1} << 20U;
+  sizes.apply_bytes = std::size_t{256} << 10U;
+  sizes.batch_bytes = std::size_t{256} << 10U;
+  sizes.snapshot_divisor = 8;
+  sizes.shrink_in_simulations(probes);
+  return sizes;
+}
+
+consensus::Settings settings_for(const MachineType& type, const MemberOptions& options) {
+  consensus::Settings settings;
+  settings.application = type.name;
+  settings.terms = {"group", type.name, "`members`", "`address`", "`add-member`", "`restore`"};
+  settings.self = options.address;
+  settings.hosts = options.members;
+  settings.client_address = HostPort(options.address.host, options.client_port).to_string();
+  settings.heartbeat = options.heartbeat;
+  settings.leader_timeout = options.leader_timeout;
+  settings.log_bytes = options.log_bytes;
+  settings.request_bytes = options.request_bytes_max;
+  settings.version = type.version;
+  return settings;
+}
+
+}  // namespace
+
+Replica::Replica(Env& env, std::shared_ptr<const MachineType> type, const MemberOptions& options,
+                 consensus::MemberObserver* observer)
+    : env_(env),
+      type_(std::move(type)),
+      options_(options),
+      sizes_(sizes_for(env.probes)),
+      driver_(env, settings_for(*type_, options), sizes_, *this, observer) {}
+
+const AnyMachine* Replica::machine() const noexcept {
+  const bool is_complete = state_ && !has_stopped_ && !driver_.progress().is_loading;
+  return is_complete ? &state_->machine() : nullptr;
+}
+
+void Replica::stopped() {
+  has_stopped_ = true;
+  not_leading();
+  for (const auto& round :
+       {std::exchange(arrived_, nullptr), std::exchange(confirming_, nullptr)}) {
+    if (!round) continue;
+    round->index = 0;
+    round->confirmed.notify();
+  }
+  state_changed_.notify();
+}
+
+std::error_code Replica::stop(std::string_view place) {
+  std::error_code why;
+  try {
+    throw;
+  } catch (const Unreadable& error) {
+    why = Errc::unknown_version;
+    env_.log.error(
+        "This member stops, because {} has {}. Nothing is lost. Start a version of the program "
+        "that "
+        "can read it",
+        place, error.what());
+  } catch (const MachineFailed& error) {
+    why = Error::machine_failed;
+    env_.log.error(
+        "This member stops at {}, because {}. Nothing is lost. Correct the state machine, and "
+        "start "
+        "the member again",
+        place, error.what());
+  }
+  has_stopped_ = true;
+  driver_.check(failure(why));
+  return why;
+}
+
+// Clients ask the leader themselves.
+Task<consensus::ForwardResult> Replica::execute_forwarded(consensus::ForwardedRequest) {
+  co_return consensus::ForwardResult(consensus::ForwardResult::Outcome::not_executed);
+}
+
+// ---- entries ----
+
+Result<void> Replica::apply_committed() {
+  const raft::Raft& raft = driver_.raft();
+  const consensus::Progress& progress = driver_.progress();
+  for (std::size_t bytes = 0; progress.applied < raft.commit_index();) {
+    if (is_busy_ || is_snapshot_live_ || has_stopped_) break;
+    if (bytes >= sizes_.apply_bytes) {
+      driver_.wake();
+      break;
+    }
+    bytes += raft.log()[progress.applied + 1].bytes();
+    try {
+      apply_next();
+    } catch (...) {
+      return failure(stop(fmt::format("entry {} of the log", progress.applied + 1)));
+    }
+  }
+  state_changed_.notify();
+  if (!has_stopped_) driver_.snapshots().take_if_due();
+  return {};
+}
+
+void Replica::apply_next() {
+  const raft::Index index = driver_.progress().applied + 1;
+  const raft::Entry entry = driver_.raft().log()[index];
+  const raft::Position at{index, entry.term};
+  Batch* const batch =
+      !proposed_.empty() && proposed_.front()->at == at ? proposed_.front().get() : nullptr;
+  const bool compares = entry.kind == raft::Entry::Kind::command &&
+                        state_->apply(*entry.data, batch != nullptr ? &batch->outcomes : nullptr);
+  version_ = state_->version();
+  if (batch != nullptr) {
+    finish(*batch, std::nullopt);
+    proposed_.pop_front();
+  }
+  PICCOLO_ASSERT(proposed_.empty() || proposed_.front()->at.index > index,
+                 "a leader's own entries cannot be replaced");
+  if (!compares) return driver_.applied(at, entry, 0);
+
+  // The entry only counts as applied when its digest is known.
+  const auto hash = std::make_shared<StateHash>();
+  work_apart(
+      fmt::format("entry {} of the log", index), [state = state_, hash] { *hash = state->hash(); },
+      [this, hash, at, entry, began = env_.clock.now()] {
+        constexpr int time_between_in_comparisons = 100;
+        const TimePoint now = env_.clock.now();
+        const Duration pause = (now - began) * time_between_in_comparisons;
+        next_comparison_ = saturating_add(now, std::max(options_.compare_interval, pause));
+        state_->compared(hash->value);
+        env_.probes.reached("states compared");
+        // A restart repeats the comparisons since the last snapshot, so they bring the next one
+        // closer.
+        constexpr std::uint64_t work_per_byte = 8;
+        driver_.applied(at, entry, work_per_byte * std::max<std::uint64_t>(hash->bytes, 4096));
+      });
+}
+
+// ---- work on the whole state ----
+
+void Replica::work_apart(std::string place, std::function<void()> work,
+                         std::function<void()> done) {
+  PICCOLO_ASSERT(!is_busy_, "only one worker at a time may use the state");
+  is_busy_ = true;
+  driver_.spawn(await_work(std::move(place), std::move(work), std::move(done)));
+}
+
+Task<void> Replica::await_work(std::string place, std::function<void()> work,
+                               std::function<void()> done) {
+  // The user's `snapshot` need not be safe for two threads.
+  while (snapshot_) {
+    const Result<void> waited = co_await state_changed_.wait();
+    if (!waited) co_return;
+  }
+  try {
+    const Result<void> worked = co_await offload(env_, std::move(work));
+    if (!worked) co_return;  // the member stops, and the worker may still use the state
+  } catch (...) {
+    stop(place);
+    co_return;
+  }
+  is_busy_ = false;
+  done();
+  state_changed_.notify();
+  driver_.wake();
+}
+
+Task<Result<void>> Replica::until_idle() { co_return co_await state_changed_.wait(); }
+
+// ---- snapshots ----
+
+void Replica::begin_snapshot() {
+  const auto slices = std::make_shared<Slices>();
+  is_snapshot_wanted_ = true;
+  is_snapshot_live_ = state_->is_snapshot_live();
+  work_apart(
+      std::string(the_snapshot),
+      [state = state_, slices, bytes = sizes_.slice_bytes] { *slices = state->snapshot(bytes); },
+      [this, slices] {
+        if (is_snapshot_wanted_) snapshot_ = std::move(*slices);
+      });
+}
+
+Result<bool> Replica::next_slice(std::string& slice, std::size_t) {
+  if (has_stopped_) return failure(std::errc::operation_canceled);
+  try {
+    slice = snapshot_();
+  } catch (...) {
+    return failure(stop(the_snapshot));
+  }
+  if (slice.empty()) drop_snapshot();  // so that commands go on while the file is synced
+  return !slice.empty();
+}
+
+void Replica::drop_snapshot() {
+  snapshot_ = nullptr;
+  is_snapshot_wanted_ = false;
+  state_changed_.notify();
+  if (std::exchange(is_snapshot_live_, false)) driver_.wake();
+}
+
+Result<void> Replica::clear() {
+  state_.reset();  // first, so that the memory is not needed twice
+  try {
+    state_ = std::make_shared<State>(type_);
+  } catch (...) {
+    return failure(stop("its start"));
+  }
+  return {};
+}
+
+Result<void> Replica::restore(std::string_view slice) {
+  try {
+    state_->restore(slice);
+  } catch (...) {
+    return failure(stop(the_snapshot));
+  }
+  return {};
+}
+
+void Replica::end_restore() {
+  work_apart(std::string(the_snapshot), [state = state_] { state->end_restore(); }, [] {});
+}
+
+void Replica::loaded() { version_ = state_->version(); }
+
+}  // namespace piccolo::replication::detail

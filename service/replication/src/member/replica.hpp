@@ -1,0 +1,146 @@
+#pragma once
+
+// The state machine of a `consensus::Driver`, for the library. It batches the commands of clients,
+// applies committed entries to a `State`, and answers reads.
+//
+// Work that reads the whole state runs on a worker, so that heartbeats go on. Meanwhile the replica
+// is busy: it applies no entry and executes no query.
+//
+// A client retries within its session, so the replica need not find out what has become of a
+// command after it has lost the leadership. It answers `unsure`.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "piccolo/consensus/detail/driver.hpp"
+#include "piccolo/core/changes.hpp"
+#include "piccolo/replication/member.hpp"
+#include "piccolo/rpc/streams.hpp"
+#include "protocol.hpp"
+#include "state/state.hpp"
+
+namespace piccolo::replication::detail {
+
+class Replica final : private consensus::Machine {
+ public:
+  // `options` and `observer`, which may be null, must outlive it.
+  Replica(Env& env, std::shared_ptr<const MachineType> type, const MemberOptions& options,
+          consensus::MemberObserver* observer);
+  ~Replica() = default;
+
+  consensus::Driver& driver() noexcept { return driver_; }
+  // Null unless the state is complete.
+  const AnyMachine* machine() const noexcept;
+
+  // The handlers of the client port. They need an open driver. `propose` takes the command.
+  Task<Result<Answer>> propose(Propose& request);              // commands.cpp
+  Task<Result<Answer>> read(const Read& request);              // reads.cpp
+  Task<Result<Answer>> administer(const Administer& request);  // administration.cpp
+  Task<Result<void>> backup(const Backup& request, rpc::ServerStream<Backup>& stream);
+  Status status() const;
+
+ private:
+  // Commands that share an entry.
+  struct Batch {
+    std::vector<LoggedCommand> commands;  // until the entry is made
+    std::size_t bytes = 0;
+    std::uint32_t since = 1;  // the newest version that one of them needs
+    raft::Position at;
+    bool is_finished = false;
+    std::vector<CommandOutcome> outcomes;
+    std::optional<Answer> failure;  // instead of the outcomes
+    Changes finished;
+  };
+  // Reads for which the leader asks a majority, once, whether it still leads.
+  struct Round {
+    std::optional<raft::Index> index;  // as in `reads_confirmed`
+    Changes confirmed;
+  };
+
+  // replica.cpp
+  void opened() override {}
+  void stopped() override;
+  Task<consensus::ForwardResult> execute_forwarded(consensus::ForwardedRequest request) override;
+  void elected() override {}
+  Result<void> apply_committed() override;
+  void apply_next();
+  std::uint32_t data_version() const override { return version_; }
+  std::uint32_t version_of(std::string_view entry) const override { return version_in(entry); }
+  std::optional<std::uint64_t> digest() const override { return state_->digest(); }
+  bool is_busy() const override { return is_busy_; }
+  Task<Result<void>> until_idle() override;
+  void begin_snapshot() override;
+  bool is_snapshot_prepared() const override { return snapshot_ != nullptr; }
+  Result<bool> next_slice(std::string& slice, std::size_t bytes) override;
+  void drop_snapshot() override;
+  Result<void> clear() override;
+  Result<void> restore(std::string_view slice) override;
+  void end_restore() override;
+  void loaded() override;
+  // Runs `work` on a worker, and then `done` here. `place` is as for `stop`.
+  void work_apart(std::string place, std::function<void()> work, std::function<void()> done);
+  Task<void> await_work(std::string place, std::function<void()> work, std::function<void()> done);
+  // Call it in a `catch` block. It explains the exception in the log, and ends the member. `place`
+  // is what was being read or written: "entry 17 of the log".
+  std::error_code stop(std::string_view place);
+
+  // commands.cpp
+  std::shared_ptr<const std::string> next_entry() override;
+  void proposed(raft::Index index) override;
+  void not_leading() override;
+  void step_ended(bool is_periodic) override;
+  std::optional<Answer> refusal_as_leader(std::string_view application) const;
+  // Raises `since` to the version that the request really needs.
+  std::optional<Answer> refusal_of(std::string_view name, bool is_query, std::uint32_t& since,
+                                   std::string_view body);
+  Answer redirect() const;
+  bool is_comparison_due() const;
+  void ask_for_entry();
+  static void finish(Batch& batch, std::optional<Answer> failure);
+
+  // reads.cpp
+  bool take_reads() override;
+  void reads_confirmed(raft::Index index) override;
+  // Waits until the state has every command that was committed before the call, and may be read.
+  // Returns false if this member does not lead, or is canceled.
+  Task<bool> catch_up();
+
+  // administration.cpp
+  Answer change_members(Administer::Action action, const HostPort& address);
+  std::error_code backup_failed(std::string_view place, const std::error_code& why);
+  std::string_view problem() const;
+
+  Env& env_;
+  const std::shared_ptr<const MachineType> type_;
+  const MemberOptions& options_;
+  const consensus::Sizes sizes_;
+  consensus::Driver driver_;
+
+  // Workers share it, so that it outlives a member that stops during their work.
+  std::shared_ptr<State> state_;
+  std::uint32_t version_ = consensus::first_version;  // of the state, even while it is loading
+  bool is_busy_ = false;
+  bool has_stopped_ = false;
+  bool is_snapshot_wanted_ = false;  // it can be dropped while a worker prepares it
+  Slices snapshot_;                  // null unless one is being written
+  bool is_snapshot_live_ = false;    // see `State::is_snapshot_live`
+  Changes state_changed_;            // entries were applied, or the replica is no longer busy
+
+  std::deque<std::shared_ptr<Batch>> collected_;
+  std::size_t collected_bytes_ = 0;
+  std::deque<std::shared_ptr<Batch>> proposed_;  // in the order of their positions
+  bool is_entry_wanted_ = false;                 // a `raft::Propose` is waiting
+  TimePoint next_comparison_;
+  TimePoint no_empty_entry_before_;
+
+  std::shared_ptr<Round> arrived_;
+  std::shared_ptr<Round> confirming_;
+};
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,88 @@
+#pragma once
+
+// The RPC requests between a client and the members. Only the leader executes them, apart from
+// `GetStatus`. The others answer with the leader's address.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "piccolo/replication/error.hpp"
+#include "piccolo/replication/status.hpp"
+#include "state/formats.hpp"
+
+namespace piccolo::replication::detail {
+
+inline constexpr std::size_t reply_bytes_max = std::size_t{64} << 20U;
+
+struct Answer {
+  enum class Kind : std::uint8_t {
+    done = 0,
+    refused = 1,    // it was not executed, and trying again would not help
+    try_again = 2,  // it was not executed
+    unsure = 3,     // it may have been executed, or may still be
+  };
+
+  Answer() = default;
+  explicit Answer(std::string result) : reply(std::move(result)) {}
+  Answer(Kind what, Error why) : kind(what), error(why) {}
+
+  Kind kind = Kind::done;
+  Error error = Error::no_leader;  // unless it is done
+  std::string reply;
+  std::string leader;  // the address for its clients, if this member knows of another leader
+  static constexpr std::array field_names{"kind", "error", "reply", "leader"};
+  auto fields() { return std::tie(kind, error, reply, leader); }
+};
+
+struct Propose {
+  static constexpr std::string_view name = "replication.Propose";
+  using Reply = Answer;
+  std::string application;
+  std::uint32_t since = 1;  // the version that the command needs, as the client knows it
+  LoggedCommand command;
+  static constexpr std::array field_names{"application", "since", "command"};
+  auto fields() { return std::tie(application, since, command); }
+};
+
+struct Read {
+  static constexpr std::string_view name = "replication.Read";
+  using Reply = Answer;
+  std::string application;
+  std::uint32_t since = 1;
+  std::string query;
+  std::string body;
+  static constexpr std::array field_names{"application", "since", "query", "body"};
+  auto fields() { return std::tie(application, since, query, body); }
+};
+
+// The client repeats it while the answer is `unsure`, which means that the change is under way.
+struct Administer {
+  static constexpr std::string_view name = "replication.Administer";
+  using Reply = Answer;
+  enum class Action : std::uint8_t { find_leader = 0, add = 1, remove = 2, lead = 3 };
+  std::string application;
+  Action action = Action::find_leader;
+  std::string address;
+  static constexpr std::array field_names{"application", "action", "address"};
+  auto fields() { return std::tie(application, action, address); }
+};
+
+struct GetStatus {
+  static constexpr std::string_view name = "replication.GetStatus";
+  using Reply = Status;
+  auto fields() { return std::tie(); }
+};
+
+// Each message has a part of the file as its reply. An answer that is not `done` ends the stream.
+struct Backup {
+  static constexpr std::string_view name = "replication.Backup";
+  using ServerMessage = Answer;
+  std::string application;
+  auto fields() { return std::tie(application); }
+};
+
+}  // namespace piccolo::replication::detail

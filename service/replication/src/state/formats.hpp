@@ -1,0 +1,73 @@
+#pragma once
+
+// What the library stores in the log and in snapshots, encoded with `rpc::Codec`. These bytes fall
+// under the promise on stored data, and docs/reference/replication.md describes them. A change
+// that an earlier release would misread needs a new `format`.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "piccolo/core/time.hpp"
+
+namespace piccolo::replication::detail {
+
+inline constexpr std::uint32_t stored_format = 1;
+
+struct LoggedCommand {
+  std::uint64_t session = 0;  // 0 opens a new session, and the other fields are then unused
+  std::uint64_t number = 0;   // within the session, from 1
+  // The client no longer waits for any command with a lower number.
+  std::uint64_t first_open = 0;
+  std::string name;
+  std::string body;
+  auto fields() { return std::tie(session, number, first_open, name, body); }
+};
+
+// The beginning of an entry. It can be decoded without the rest.
+struct EntryStart {
+  std::uint32_t format = 0;
+  std::uint32_t version = 0;
+  auto fields() { return std::tie(format, version); }
+};
+
+// The leader puts every setting that decides the effect of an entry into the entry itself.
+struct Entry {
+  std::uint32_t format = stored_format;
+  std::uint32_t version = 1;         // that all members know
+  std::uint32_t leader_version = 1;  // of the state machine that has checked the commands
+  WallTime time;
+  Duration session_timeout{};
+  std::uint64_t sessions_max = 0;
+  bool compares = false;  // the members compute a digest of their state after this entry
+  std::vector<LoggedCommand> commands;
+  auto fields() {
+    return std::tie(format, version, leader_version, time, session_timeout, sessions_max, compares,
+                    commands);
+  }
+};
+
+// The first slice of a snapshot. The sessions follow, and then the slices of the state machine.
+struct SnapshotHead {
+  std::uint32_t format = stored_format;
+  std::string application;
+  std::uint32_t version = 1;         // that the group uses
+  std::uint32_t writer_version = 1;  // of the state machine that has written the snapshot
+  WallTime time;
+  std::uint64_t commands = 0;         // executed so far
+  std::uint64_t opened_sessions = 0;  // so far
+  // The hash of the replies since the last comparison, and the digest of that comparison. Only a
+  // state machine of the writer's version would have computed the same.
+  std::optional<std::uint64_t> replies_hash = 0;
+  std::optional<std::uint64_t> digest = 0;
+  bool is_sliced = false;
+  std::uint64_t sessions_bytes = 0;
+  auto fields() {
+    return std::tie(format, application, version, writer_version, time, commands, opened_sessions,
+                    replies_hash, digest, is_sliced, sessions_bytes);
+  }
+};
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,37 @@
+#pragma once
+
+// The programs that use the group in a run: the clients, and the administrator.
+
+#include <cstddef>
+#include <string>
+
+#include "group.hpp"
+#include "piccolo/node/store/server_files.hpp"
+
+namespace piccolo::replication::detail {
+
+// What they share. All of it lives as long as the run.
+struct Stage {
+  sim::Simulation& sim;
+  sim::ConsensusChecks& checks;
+  Referee& referee;
+  Group& group;
+  bool has_old = false;
+  // After the faults: the healthy members are no majority, so nothing needs to work again.
+  sim::Condition is_hopeless;
+};
+
+// clients.cpp. Returns a condition that is true when all clients have been served after the faults.
+sim::Condition add_clients(const Stage& stage);
+
+// stragglers.cpp. Until the faults end, it sends old commands again, as a slow network could.
+Task<void> send_stragglers(Env& env, const Stage* stage);
+
+// administrator.cpp. It changes the members, restarts them, wipes their disks and takes backups.
+// Returns a condition that is true when it has brought back all members after the faults.
+sim::Condition add_administrator(const Stage& stage);
+// Loads the snapshot of opened files, and checks its state. Returns what is wrong, or an empty
+// string.
+Task<std::string> check_snapshot(Referee* referee, store::ServerFiles* files);
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,188 @@
+// Does what an operator would, at random times during the faults, and checks each outcome.
+
+#include <fmt/format.h>
+
+#include <array>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "actors.hpp"
+#include "member/restore.hpp"
+#include "piccolo/consensus/world/apart.hpp"
+#include "piccolo/core/error.hpp"
+#include "piccolo/core/scope.hpp"
+#include "watched.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+enum class Chore : std::uint8_t { add, remove, lead, back_up, restart, wipe };
+
+struct Administration {
+  const Stage* stage = nullptr;
+  bool is_done = false;
+  std::uint64_t changes = 0;
+  std::uint64_t backups = 0;
+};
+
+State new_state(Referee& referee) {
+  return State(std::make_shared<const MachineType>(watched_type(referee, false, 0)));
+}
+
+Task<Result<void>> write_backup(Storage& storage, const std::string* content) {
+  Result<void> done = co_await storage.create_folder("snapshots");
+  if (!done) co_return done;
+  Result<File> file = co_await storage.open(store::ServerFiles::backup_path, OpenMode::create_new);
+  if (!file) co_return failure(file.error());
+  co_return co_await file->write_at(0, std::as_bytes(std::span(*content)));
+}
+
+// `steps` had been executed when the backup was requested.
+Task<std::string> check_backup(Env& env, Referee* referee, const std::string* content,
+                               std::size_t steps) {
+  const Result<void> written = co_await write_backup(env.storage, content);
+  if (!written) co_return "cannot be written: " + error_name(written.error());
+  const std::string application(referee->subject(false).type.name);
+  std::string address = "10.0.0.1:7001";
+  State state = new_state(*referee);
+  std::string complaint = co_await restore_backup(env, application, std::move(address), &state);
+  if (!complaint.empty()) co_return complaint;
+  if (check_watched(state.machine()) < steps)
+    co_return std::string("lacks a command that was executed before");
+  store::ServerFiles files(env, 4096, application);
+  const Result<raft::Stored> stored = co_await files.open();
+  if (!stored) co_return "gives a member that does not start: " + files.problem();
+  complaint = co_await check_snapshot(referee, &files);
+  co_return complaint.empty() ? complaint : "gives a member whose " + complaint;
+}
+
+// `is_interrupted`: the leader is restarted after the first part.
+Task<void> back_up(ClientBase* client, Administration* all, bool is_interrupted) {
+  const Stage& stage = *all->stage;
+  const std::size_t steps = stage.referee.steps();
+  std::string content;
+  const auto write = [&](std::string_view part) {
+    if (content.empty() && is_interrupted)
+      stage.group.restart(stage.checks.latest_leader(), std::chrono::milliseconds(10));
+    content += part;
+  };
+  const Result<void> done = co_await client->backup(write, stage.group.request_time());
+  if (!done) co_return;
+  ++all->backups;
+  const std::string complaint = sim::check_apart(
+      DiskImage(), [&](Env& env) { return check_backup(env, &stage.referee, &content, steps); });
+  if (!complaint.empty()) stage.sim.violated("backup", "a backup " + complaint);
+}
+
+// Returns whether the change is complete.
+Task<bool> change_members(ClientBase* client, Administration* all, Chore chore, std::size_t node) {
+  const Stage& stage = *all->stage;
+  sim::ConsensusLedger& ledger = stage.checks.ledger();
+  const HostPort& address = stage.group.options(node).address;
+  const std::string text = address.to_string();
+  if (chore == Chore::add) ledger.asked_to_add.insert(text);
+  if (chore == Chore::remove) ledger.asked_to_remove.insert(text);
+  const raft::Index first = ledger.commit_index();
+  const auto change = chore == Chore::add      ? &ClientBase::add_member
+                      : chore == Chore::remove ? &ClientBase::remove_member
+                                               : &ClientBase::transfer_leadership;
+  Task<Result<void>> changing = (client->*change)(address, stage.group.request_time());
+  const Result<void> done = co_await std::move(changing);
+  if (!done || chore == Chore::lead) co_return done.has_value();
+  ++all->changes;
+  bool was_true = false;  // at some time during the call
+  for (raft::Index index = first; index <= ledger.commit_index() && !was_true; ++index) {
+    const auto& servers = ledger.committed(index).members().servers;
+    const auto server = std::ranges::find(servers, text, &raft::Server::address);
+    was_true =
+        chore == Chore::add ? server != servers.end() && server->votes : server == servers.end();
+  }
+  if (!was_true)
+    stage.sim.violated("members",
+                       fmt::format("{} n{} has succeeded, but no committed entry says so",
+                                   chore == Chore::add ? "adding" : "removing", node + 1));
+  co_return true;
+}
+
+// Each run has only some of them: a group whose members change all the time does little else.
+std::vector<Chore> draw_chores(const Group& group, Draws& draws) {
+  using enum Chore;
+  std::vector<Chore> chores{back_up};
+  if (draws.chance(1, 2)) chores.insert(chores.end(), {restart, restart});
+  if (draws.chance(1, 2)) chores.insert(chores.end(), {lead, lead, lead});
+  if (draws.chance(1, 2)) chores.insert(chores.end(), {remove, remove, add, add, add, add});
+  if (draws.chance(1, 3) && group.has_fixed_addresses()) chores.push_back(wipe);
+  return chores;
+}
+
+Task<void> do_chores(Env& env, ClientBase* client, Administration* all) {
+  using std::chrono::milliseconds;
+  const Stage& stage = *all->stage;
+  Draws draws = env.random.stream("administrator");
+  const std::vector<Chore> chores = draw_chores(stage.group, draws);
+  const Duration longest_pause = milliseconds(draws.between(100, 1000));
+  for (;;) {
+    const Result<void> slept =
+        co_await env.clock.sleep_for(draws.between(Duration(0), longest_pause));
+    if (!slept || stage.sim.healed()) co_return;
+    const Chore chore = chores[draws.below(chores.size())];
+    const std::size_t node = draws.below(stage.group.count());
+    if (chore == Chore::back_up) {
+      const bool is_interrupted = draws.chance(1, 4);
+      co_await back_up(client, all, is_interrupted);
+    } else if (chore == Chore::restart) {
+      stage.group.restart(draws.chance(1, 2) ? stage.checks.latest_leader() : node,
+                          draws.between(Duration(0), longest_pause / 3));
+    } else if (chore == Chore::wipe) {
+      stage.group.replace(node);
+    } else {
+      co_await change_members(client, all, chore, node);
+    }
+  }
+}
+
+Task<void> administer(Env& env, Administration* all) {
+  const Stage& stage = *all->stage;
+  ClientBase client(env, stage.referee.subject(false).type.name, stage.group.client_addresses(),
+                    stage.group.client_options());
+  Scope scope(env.executor);
+  scope.spawn(client.run());
+  co_await do_chores(env, &client, all);
+  // Twice, because a removal could still be on its way.
+  for (int complete = 0; complete < 2;) {
+    const Result<void> slept = co_await env.clock.sleep_for(stage.group.options(0).heartbeat);
+    if (!slept) break;
+    ++complete;
+    for (const std::size_t node : stage.group.healthy()) {
+      const bool is_member = co_await change_members(&client, all, Chore::add, node);
+      if (!is_member) complete = 0;
+    }
+    all->is_done = complete == 2;
+  }
+  co_await scope.join();
+}
+
+}  // namespace
+
+Task<std::string> check_snapshot(Referee* referee, store::ServerFiles* files) {
+  if (files->snapshot().last_included.index == 0) co_return std::string();
+  Result<store::SnapshotReader> reader = co_await files->read_snapshot();
+  if (!reader) co_return "snapshot cannot be opened: " + error_name(reader.error());
+  State state = new_state(*referee);
+  const std::string complaint = co_await load_snapshot(&*reader, &state);
+  if (!complaint.empty()) co_return "snapshot " + complaint;
+  check_watched(state.machine());
+  co_return std::string();
+}
+
+sim::Condition add_administrator(const Stage& stage) {
+  auto& all = stage.sim.keep<Administration>(&stage);
+  stage.sim.add_client("administrator", [&all](Env& env) { return administer(env, &all); });
+  stage.sim.counter("changes of the members", [&all] { return all.changes; });
+  stage.sim.counter("backups", [&all] { return all.backups; });
+  return [&all] { return all.is_done; };
+}
+
+}  // namespace piccolo::replication::detail

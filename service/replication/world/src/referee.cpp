@@ -1,0 +1,283 @@
+#include "referee.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "piccolo/config/printable.hpp"
+#include "piccolo/core/error.hpp"
+#include "piccolo/replication/error.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+// These are about the library, not about the state machine.
+constexpr std::string_view once_check = "commands take effect once";
+constexpr std::string_view order_check = "members execute the same commands";
+constexpr std::string_view reads_check = "reads are linearizable";
+constexpr std::string_view errors_check = "errors are true";
+
+}  // namespace
+
+Referee::Referee(sim::Simulation& sim, const Subject& subject, const Subject* old)
+    : sim_(sim), subject_(subject), old_(old), reference_(subject, old) {
+  for (const std::string_view check :
+       {deterministic_check, snapshot_check, invariant_check, upgrade_check, exception_check})
+    sim.group_by_name(std::string(check));
+}
+
+template <class Check>
+bool Referee::judge(const Check& check) {
+  if (has_failed_) return false;
+  try {
+    check();
+  } catch (const Mistake& mistake) {
+    constexpr std::size_t shown_steps = 5;
+    has_failed_ = true;
+    std::string detail = mistake.what();
+    const std::size_t first = steps() - std::min(steps(), shown_steps);
+    if (first < steps()) detail += "\nearlier commands:";
+    for (std::size_t at = first; at < steps(); ++at) {
+      const Execution& each = executions_[at];
+      detail +=
+          fmt::format("\n  {} -> {}", reference_.describe(each.step),
+                      reference_.describe_reply(each.step.name, false, each.effects[0].reply));
+    }
+    sim_.violated(mistake.check, std::move(detail));
+  }
+  return !has_failed_;
+}
+
+bool Referee::begin() {
+  return judge([this] {
+    if (!std::exchange(has_begun_, true)) reference_.begin();
+  });
+}
+
+void Referee::count(std::string_view check) { sim_.evaluated(check, 1, sim_.healed() ? 0 : 1); }
+
+std::uint32_t Referee::version_after(std::size_t steps) const noexcept {
+  return steps == 0 ? 1 : executions_[steps - 1].step.context.version;
+}
+
+// ---- clients ----
+
+std::optional<Referee::Call> Referee::draw(bool is_old, Draws& draws) {
+  if (!begin()) return std::nullopt;
+  const Subject& version = subject(is_old);
+  DrawnRequest drawn = version.workload(draws, reference_.latest(is_old));
+  asked_.emplace_back().steps_before = steps();
+  return Call{asked_.size(), &version.type.requests[drawn.request], std::move(drawn.body)};
+}
+
+std::string Referee::describe(const Call& call) const {
+  return fmt::format("{} {}", call.type->name,
+                     printable(text_of(call.body, call.type->shape), 300));
+}
+
+void Referee::finished(const Call& call, const Result<std::string>& reply) {
+  judge([&] {
+    if (!reply) check_error(call, reply.error());
+    if (!call.type->is_query) return check_command(call, reply);
+    if (reply) check_read(call, *reply);
+  });
+}
+
+// Faults explain only some errors.
+void Referee::check_error(const Call& call, const std::error_code& error) const {
+  constexpr std::array transient{Error::no_leader, Error::overloaded, Error::disk_full,
+                                 Error::outcome_unknown, Error::session_expired};
+  if (is_canceled(error) || std::ranges::count(transient, error) > 0) return;
+  if (error == Error::not_upgraded &&
+      call.type->since > version_after(asked_[call.tag - 1].steps_before))
+    return;
+  const bool is_unknown = error == Error::unknown_request || error == Error::bad_request;
+  if (!is_unknown || old_ == nullptr)
+    throw Mistake(errors_check,
+                  fmt::format("`{}` has failed: {}", describe(call), error_name(error)));
+  const std::optional<std::size_t> known = subject_.type.find(call.type->name, call.type->is_query);
+  const bool is_new = known && is_understood(subject_.type.requests[*known].fit(call.body));
+  throw Mistake(
+      upgrade_check,
+      is_new
+          ? fmt::format("version {} of {} cannot read `{}`, although that request does not ask for "
+                        "a newer version\n"
+                        "Give it `static constexpr int since = {};`",
+                        old_->type.version, subject_.type.name, describe(call),
+                        subject_.type.version)
+          : fmt::format(
+                "version {} of {} cannot read `{}` from an old client\n"
+                "Keep every request of the old version, with its name and the types of its fields",
+                subject_.type.version, subject_.type.name, describe(call)));
+}
+
+void Referee::check_command(const Call& call, const Result<std::string>& reply) {
+  Asked& asked = asked_[call.tag - 1];
+  count(once_check);
+  if (!reply) {
+    asked.is_refused = !may_have_been_executed(reply.error());
+    if (!asked.is_refused) ++unknown_;
+    if (!asked.is_refused || !asked.step) return;
+    throw Mistake(once_check,
+                  fmt::format("`{}` was executed, but its client was told that it was not: {}",
+                              describe(call), error_name(reply.error())));
+  }
+  ++acknowledged_;
+  if (!asked.step)
+    throw Mistake(once_check, fmt::format("`{}` was acknowledged, but no member has executed it",
+                                          describe(call)));
+  const Execution& execution = executions_[*asked.step];
+  const bool may_be_old = old_ != nullptr && execution.step.context.version <= old_->type.version;
+  if (*reply == execution.effects[0].reply || (may_be_old && *reply == execution.effects[1].reply))
+    return;
+  throw Mistake(
+      once_check,
+      fmt::format("the client of `{}` got the reply {}, but the command has returned {}",
+                  describe(call), reference_.describe_reply(call.type->name, false, *reply),
+                  reference_.describe_reply(call.type->name, false, execution.effects[0].reply)));
+}
+
+// A member executes only committed commands, so a read must see all that any member has executed.
+void Referee::check_read(const Call& call, const std::string& reply) {
+  const Asked& asked = asked_[call.tag - 1];
+  ++reads_;
+  count(reads_check);
+  std::optional<std::size_t> seen;
+  for (const auto& [after, answer] : asked.answers) {
+    if (answer == reply) seen = std::max(after, seen.value_or(0));
+  }
+  if (!seen)
+    throw Mistake(
+        reads_check,
+        fmt::format("the client of `{}` got a reply that no member has given", describe(call)));
+  if (*seen >= asked.steps_before) return;
+  throw Mistake(
+      reads_check,
+      fmt::format(
+          "`{}` was answered without the effect of `{}`, which was executed before the read began",
+          describe(call), reference_.describe(executions_[*seen].step)));
+}
+
+// ---- members ----
+
+bool Referee::executes(const Copy& copy, std::uint64_t tag, const Step& step) {
+  return judge([&] {
+    if (copy.steps == steps()) return add_execution(tag, step);
+    const Execution& first = executions_.at(copy.steps);
+    if (first.tag == tag && first.step == step) return;
+    const std::string expected = reference_.describe(first.step);
+    throw Mistake(
+        order_check,
+        first.tag == tag
+            ? fmt::format("n{} executes `{}` with another `Context` than the first member did",
+                          copy.node + 1, expected)
+            : fmt::format("n{} executes `{}` where another member has executed `{}`", copy.node + 1,
+                          reference_.describe(step), expected));
+  });
+}
+
+void Referee::add_execution(std::uint64_t tag, const Step& step) {
+  const auto last_command =
+      std::ranges::find_if(executions_.rbegin(), executions_.rend(),
+                           [](const Execution& each) { return each.tag != 0; });
+  const Context before =
+      last_command == executions_.rend() ? Context() : last_command->step.context;
+  const bool follows = tag == 0 ? step.context.version == version() + 1
+                                : step.context.version == version() &&
+                                      step.context.index == before.index + 1 &&
+                                      step.context.time >= before.time;
+  if (!follows)
+    throw Mistake(order_check,
+                  fmt::format("the `Context` of `{}` does not follow that of the previous command",
+                              reference_.describe(step)));
+  if (tag != 0) {
+    Asked& asked = asked_.at(tag - 1);
+    if (asked.step || asked.is_refused) {
+      throw Mistake(
+          once_check,
+          fmt::format("`{}` is executed {}", reference_.describe(step),
+                      asked.step ? "a second time"
+                                 : "although its client was told that it never would be"));
+    }
+    asked.step = steps();
+  }
+  const bool has_old = old_ != nullptr && step.context.version <= old_->type.version;
+  executions_.push_back({tag, step, reference_.execute(step)});
+  const Effect& effect = executions_.back().effects[0];
+  count(deterministic_check);
+  if (effect.state) count(snapshot_check);
+  if (effect.state && has_old) count(upgrade_check);
+  if (step.context.version == subject_.type.version) count(invariant_check);
+  if (sim_.is_logging())
+    sim_.note(fmt::format("executed: {} -> {}", reference_.describe(step),
+                          reference_.describe_reply(step.name, false, effect.reply)));
+}
+
+// The reference has found nothing, so the cause is something that `operator==` does not compare.
+Mistake Referee::deviation(const Copy& copy, const std::string& what) const {
+  if (!copy.is_restored)
+    return {deterministic_check,
+            fmt::format("n{} {}\nIt has executed the same commands as the other copies",
+                        copy.node + 1, what)};
+  return {snapshot_check, fmt::format("n{}, which has loaded a snapshot, {}\nThe snapshot lacks a "
+                                      "part of the state, or it has changed while it was written",
+                                      copy.node + 1, what)};
+}
+
+bool Referee::executed(const Copy& copy, const std::string& reply) {
+  const bool has_same_reply = judge([&] {
+    const Execution& execution = executions_.at(copy.steps - 1);
+    const std::string& expected = execution.effects[copy.is_old ? 1 : 0].reply;
+    if (reply == expected) return;
+    const std::string_view name = execution.step.name;
+    throw deviation(copy, fmt::format("replies {} to `{}` instead of {}",
+                                      reference_.describe_reply(name, false, reply),
+                                      reference_.describe(execution.step),
+                                      reference_.describe_reply(name, false, expected)));
+  });
+  return has_same_reply && check_state(copy);
+}
+
+bool Referee::check_state(const Copy& copy) {
+  return judge([&] {
+    if (copy.steps == 0) return;
+    if (copy.steps > steps())
+      throw Mistake(
+          order_check,
+          fmt::format("n{} has a snapshot of commands that nobody has executed", copy.node + 1));
+    const Execution& last = executions_[copy.steps - 1];
+    const std::optional<std::uint64_t> expected = last.effects[copy.is_old ? 1 : 0].state;
+    if (!expected ||
+        hash_of(*copy.machine, subject(copy.is_old).type, last.step.context.version) == expected)
+      return;
+    throw deviation(copy,
+                    fmt::format("has another state than it should after `{}`\nits state is: {}",
+                                reference_.describe(last.step),
+                                reference_.describe_state(*copy.machine, copy.is_old)));
+  });
+}
+
+bool Referee::queries(const Copy& copy, std::size_t request, std::string_view body,
+                      std::optional<std::string>& expected) {
+  return judge([&] {
+    const RequestType& query = subject(copy.is_old).type.requests[request];
+    if (query.since > version_after(copy.steps))
+      throw Mistake(order_check, fmt::format("n{} answers `{}` before the group uses version {}",
+                                             copy.node + 1, query.name, query.since));
+    if (copy.steps == steps()) expected = reference_.query(copy.is_old, request, body);
+  });
+}
+
+void Referee::answered(const Copy& copy, std::uint64_t tag, const std::string& reply,
+                       const std::optional<std::string>& expected) {
+  asked_.at(tag - 1).answers.emplace_back(copy.steps, reply);
+  if (!expected || reply == *expected) return;
+  judge([&] {
+    throw deviation(copy, fmt::format("answers a query with {} instead of {}",
+                                      printable(text_of(reply, nullptr), 300),
+                                      printable(text_of(*expected, nullptr), 300)));
+  });
+}
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,110 @@
+#pragma once
+
+// Compares what members execute and what clients are told with the `Reference`.
+//
+// It does not trust the library's sessions or log. Each request of a client carries a tag that is
+// unique in the run, and each member's state machine is wrapped in one that reports its calls
+// (watched.hpp). The first member that executes a step defines the order, and all others must
+// follow.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/sim/simulation.hpp"
+#include "reference.hpp"
+
+namespace piccolo::replication::detail {
+
+// The copy of the state that one member has.
+struct Copy {
+  std::size_t node = 0;
+  bool is_old = false;
+  const AnyMachine* machine = nullptr;
+  std::size_t steps = 0;  // that it contains
+  bool is_restored = false;
+};
+
+class Referee {
+ public:
+  Referee(sim::Simulation& sim, const Subject& subject, const Subject* old);
+
+  // Call it before anything else, within the run. Returns false if the run has failed.
+  bool begin();
+  const Subject& subject(bool is_old) const noexcept { return is_old ? *old_ : subject_; }
+
+  // ---- clients ----
+
+  struct Call {
+    std::uint64_t tag = 0;
+    const RequestType* type = nullptr;
+    std::string body;
+  };
+  // Draws the next request. Returns nothing if the run has failed.
+  std::optional<Call> draw(bool is_old, Draws& draws);
+  void finished(const Call& call, const Result<std::string>& reply);
+
+  // ---- members; each returns false if the run has failed ----
+
+  // The copy is about to execute its next step. `tag` is 0 for `upgrade`.
+  bool executes(const Copy& copy, std::uint64_t tag, const Step& step);
+  // It has done so, and `copy.steps` includes that step.
+  bool executed(const Copy& copy, const std::string& reply);
+  // The copy's state must be that after its steps.
+  bool check_state(const Copy& copy);
+  // The copy is about to answer this query. Afterwards, call `answered`.
+  bool queries(const Copy& copy, std::size_t request, std::string_view body,
+               std::optional<std::string>& expected);
+  void answered(const Copy& copy, std::uint64_t tag, const std::string& reply,
+                const std::optional<std::string>& expected);
+
+  std::size_t steps() const noexcept { return executions_.size(); }
+  std::uint32_t version() const noexcept { return version_after(steps()); }
+  std::uint64_t acknowledged() const noexcept { return acknowledged_; }
+  std::uint64_t reads() const noexcept { return reads_; }
+  std::uint64_t unknown() const noexcept { return unknown_; }
+
+ private:
+  struct Execution {
+    std::uint64_t tag = 0;
+    Step step;
+    std::array<Effect, 2> effects;  // on the new and on the old version
+  };
+  struct Asked {
+    std::size_t steps_before = 0;     // that had been executed when the client began
+    std::optional<std::size_t> step;  // of a command: where it was executed
+    bool is_refused = false;          // the client was told that it was not executed
+    std::vector<std::pair<std::size_t, std::string>>
+        answers;  // to a query, each after so many steps
+  };
+
+  template <class Check>
+  bool judge(const Check& check);
+  void add_execution(std::uint64_t tag, const Step& step);
+  void check_command(const Call& call, const Result<std::string>& reply);
+  void check_read(const Call& call, const std::string& reply);
+  void check_error(const Call& call, const std::error_code& error) const;
+  Mistake deviation(const Copy& copy, const std::string& what) const;
+  std::string describe(const Call& call) const;
+  std::uint32_t version_after(std::size_t steps) const noexcept;
+  void count(std::string_view check);
+
+  sim::Simulation& sim_;
+  const Subject& subject_;
+  const Subject* const old_;
+  Reference reference_;
+  bool has_begun_ = false;
+  bool has_failed_ = false;
+  std::deque<Execution> executions_;
+  std::deque<Asked> asked_;  // by their tags, from 1
+  std::uint64_t acknowledged_ = 0;
+  std::uint64_t reads_ = 0;
+  std::uint64_t unknown_ = 0;
+};
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,306 @@
+#include "reference.hpp"
+
+#include <fmt/format.h>
+
+#include <span>
+#include <utility>
+
+#include "piccolo/config/printable.hpp"
+#include "piccolo/core/checksum.hpp"
+#include "shifted_clock.hpp"
+#include "state/user_code.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+constexpr std::size_t shown_characters = 300;
+// After a check of a state, one step is not checked for each so many of its bytes.
+constexpr std::size_t checked_bytes_per_step = 8192;
+
+constexpr std::string_view determinism_advice =
+    "It must not use a clock, random numbers, addresses, global variables or uninitialised memory. "
+    "Take the time and a unique number from its `Context`";
+constexpr std::string_view upgrade_advice =
+    "While `context.version` is the old one, the new version must behave as the old one did. Add "
+    "new "
+    "fields at the end of `fields()`, and fill them in `upgrade(version)`";
+
+// Turns an exception of the user's code into a `Mistake`.
+template <class Name, class Call>
+auto guarded(const Name& name, const Call& call) {
+  try {
+    return call_user_code(name, call);
+  } catch (const MachineFailed& error) {
+    throw Mistake(exception_check, error.what());
+  }
+}
+
+std::uint64_t hash_of_slices(const std::vector<std::string>& slices) {
+  std::uint64_t hash = 0;
+  for (const std::string& slice : slices) hash = checksum(std::as_bytes(std::span(slice)), hash);
+  return hash;
+}
+
+std::vector<std::string> slices_of(const AnyMachine& machine, bool is_sliced) {
+  std::vector<std::string> all;
+  const Slices next = machine.snapshot(is_sliced);
+  for (std::string slice = next(); !slice.empty(); slice = next()) all.push_back(std::move(slice));
+  return all;
+}
+
+// Whether the new reply is the old one, apart from fields that were added at the ends of structs.
+bool extends(rpc::detail::CborReader& reply, rpc::detail::CborReader& old) {
+  const auto head = reply.head();
+  const auto old_head = old.head();
+  if (!head || !old_head || head->major != old_head->major) return false;
+  if (head->major != rpc::detail::Major::array && head->argument != old_head->argument)
+    return false;
+  if (head->is_string()) return reply.take(head->argument) == old.take(head->argument);
+  if (head->major != rpc::detail::Major::array && head->major != rpc::detail::Major::map)
+    return true;
+  if (head->items() < old_head->items()) return false;
+  for (std::uint64_t item = 0; item < old_head->items(); ++item) {
+    if (!extends(reply, old)) return false;
+  }
+  return reply.skip(head->items() - old_head->items());
+}
+
+// Names the first of the state's fields in which two encodings differ: ", in the field `leases`".
+std::string differing_field(std::string_view one, std::string_view other,
+                            rpc::detail::Shape shape) {
+  rpc::detail::CborReader reader(one);
+  rpc::detail::CborReader other_reader(other);
+  const auto head = reader.head();
+  if (!head || !other_reader.head()) return {};
+  for (std::size_t field = 0; field < head->items(); ++field) {
+    rpc::detail::CborReader copy = reader;
+    rpc::detail::CborReader other_copy = other_reader;
+    if (extends(reader, other_reader) && extends(other_copy, copy)) continue;
+    const std::string_view name = shape == nullptr ? "" : shape(field, 0).name;
+    return name.empty() ? fmt::format(", in field {} of `fields()`", field + 1)
+                        : fmt::format(", in the field `{}`", name);
+  }
+  return {};
+}
+
+}  // namespace
+
+std::uint64_t hash_of(const AnyMachine& machine, const MachineType& type, std::uint32_t version) {
+  return hash_of_slices(slices_of(machine, type.is_sliced(version)));
+}
+
+std::string Reference::describe(const Step& step) const {
+  if (step.name.empty()) return fmt::format("upgrade({})", step.context.version);
+  const std::optional<std::size_t> known = subject_.type.find(step.name, false);
+  const auto shape = known ? subject_.type.requests[*known].shape : nullptr;
+  return fmt::format("{} {}", step.name, printable(text_of(step.body, shape), shown_characters));
+}
+
+std::string Reference::describe_reply(std::string_view name, bool is_query,
+                                      std::string_view reply) const {
+  const std::optional<std::size_t> known = subject_.type.find(name, is_query);
+  return printable(text_of(reply, known ? subject_.type.requests[*known].reply_shape : nullptr),
+                   shown_characters);
+}
+
+std::string Reference::describe_state(const AnyMachine& machine, bool is_old) const {
+  const Subject& version = is_old ? *old_ : subject_;
+  const std::vector<std::string> slices = snapshot(machine, version);
+  if (!version.type.is_sliced(version_))
+    return printable(text_of(slices.at(0), version.shape), shown_characters);
+  std::string text = fmt::format("{} slices", slices.size());
+  if (!slices.empty())
+    text += ", the first being " + printable(text_of(slices.front(), nullptr), shown_characters);
+  return text;
+}
+
+std::vector<std::string> Reference::snapshot(const AnyMachine& machine,
+                                             const Subject& version) const {
+  return guarded([] { return "encoding the state"; },
+                 [&] { return slices_of(machine, version.type.is_sliced(version_)); });
+}
+
+std::shared_ptr<AnyMachine> Reference::restore(const std::vector<std::string>& slices,
+                                               const Subject& writer, const Subject& reader) const {
+  const auto name = [&] {
+    return fmt::format("`restore` of version {}, with a snapshot of version {},",
+                       reader.type.version, writer.type.version);
+  };
+  return guarded(name, [&] {
+    std::shared_ptr<AnyMachine> machine = reader.type.create();
+    for (const std::string& slice : slices) {
+      if (machine && !machine->restore(slice, writer.type.is_sliced(version_))) machine.reset();
+    }
+    return machine;
+  });
+}
+
+void Reference::begin() {
+  const auto name = [] { return "the constructor"; };
+  first_ = guarded(name, subject_.type.create);
+  {
+    const ShiftedClock later;
+    second_ = guarded(name, subject_.type.create);
+  }
+  const std::string when = "before the first command";
+  check_state(when);
+  if (old_ != nullptr) {
+    old_copy_ = guarded(name, old_->type.create);
+    if (old_->type.version == version_) check_old_state(when);
+  }
+  if (subject_.type.version == version_) check_invariant(when);
+}
+
+std::string Reference::run(AnyMachine& machine, const Subject& version, const Step& step) const {
+  const MachineType& type = version.type;
+  const auto name = [&] {
+    return fmt::format("`{}`, which would stop every member,", describe(step));
+  };
+  if (step.name.empty()) {
+    guarded(name, [&] { machine.upgrade(step.context.version); });
+    return {};
+  }
+  const std::optional<std::size_t> request = type.find(step.name, false);
+  const Fit fit = request ? type.requests[*request].fit(step.body) : Fit::invalid;
+  if (is_understood(fit))
+    return guarded(name, [&] { return machine.apply(*request, step.body, step.context); }).value();
+  if (&version == old_) {
+    throw Mistake(upgrade_check,
+                  fmt::format("version {} of {} cannot execute `{}`, but that command is accepted "
+                              "before all members are upgraded\n"
+                              "Give it `static constexpr int since = {};`",
+                              type.version, type.name, describe(step), subject_.type.version));
+  }
+  throw Mistake(
+      upgrade_check,
+      fmt::format(
+          "version {} of {} cannot read the command `{}`, which the old version writes to the log\n"
+          "Keep every command that was ever logged, with its name and the types of its fields",
+          type.version, type.name, describe(step)));
+}
+
+std::array<Effect, 2> Reference::execute(const Step& step) {
+  version_ = step.context.version;
+  const bool has_old = old_ != nullptr && version_ <= old_->type.version;
+  std::array<Effect, 2> effects;
+  effects[0].reply = run(*first_, subject_, step);
+  std::string second_reply;
+  {
+    const ShiftedClock later;
+    second_reply = run(*second_, subject_, step);
+  }
+  // The values are left out of such reports, which must be the same in each run of the seed.
+  if (second_reply != effects[0].reply) {
+    throw Mistake(deterministic_check,
+                  fmt::format("`{}` has different replies on two equal copies of {}\n{}",
+                              describe(step), subject_.type.name, determinism_advice));
+  }
+  if (has_old) {
+    effects[1].reply = run(*old_copy_, *old_, step);
+    check_old_reply(step, effects[0].reply, effects[1].reply);
+  }
+  const bool is_checked = unchecked_left_ == 0;
+  const std::string when = fmt::format("after `{}`", describe(step));
+  if (is_checked) {
+    effects[0].state = check_state(when);
+    if (has_old) effects[1].state = check_old_state(when);
+  } else {
+    --unchecked_left_;
+  }
+  // The invariant may rely on what `upgrade` sets up.
+  if (version_ == subject_.type.version) check_invariant(when);
+  return effects;
+}
+
+std::uint64_t Reference::check_state(const std::string& when) {
+  const std::string_view name = subject_.type.name;
+  const std::vector<std::string> slices = snapshot(*first_, subject_);
+  const bool are_equal = subject_.are_equal(*first_, *second_);
+  if (!are_equal || snapshot(*second_, subject_) != slices) {
+    const std::string field =
+        subject_.type.is_sliced(version_)
+            ? ""
+            : differing_field(slices.at(0), snapshot(*second_, subject_).at(0), subject_.shape);
+    throw Mistake(deterministic_check,
+                  fmt::format("{}, two copies of {} that were equal have different {}{}\n{}", when,
+                              name, are_equal ? "snapshots" : "states", field, determinism_advice));
+  }
+  const std::shared_ptr<AnyMachine> restored = restore(slices, subject_, subject_);
+  if (!restored || !subject_.are_equal(*first_, *restored) ||
+      snapshot(*restored, subject_) != slices) {
+    const bool is_sliced = subject_.type.is_sliced(version_);
+    throw Mistake(
+        snapshot_check,
+        fmt::format(
+            "{}, a snapshot of {} does not restore an equal state\nthe snapshot has: {}\n{}", when,
+            name, describe_state(*first_, false),
+            is_sliced ? "`snapshot` must write every member of the struct, and `restore` must "
+                        "replace what the constructor has set"
+                      : "A member that this has changed is probably missing from `fields()`, of "
+                        "the state machine or of a struct in it"));
+  }
+  std::size_t bytes = 0;
+  for (const std::string& slice : slices) bytes += slice.size();
+  unchecked_left_ = bytes / checked_bytes_per_step;
+  return hash_of_slices(slices);
+}
+
+// During an upgrade, members of both versions send each other their snapshots.
+std::uint64_t Reference::check_old_state(const std::string& when) const {
+  for (const bool is_writer_old : {true, false}) {
+    const Subject& writer = is_writer_old ? *old_ : subject_;
+    const Subject& reader = is_writer_old ? subject_ : *old_;
+    const std::shared_ptr<AnyMachine> restored =
+        restore(snapshot(latest(is_writer_old), writer), writer, reader);
+    if (restored && reader.are_equal(*restored, latest(!is_writer_old))) continue;
+    throw Mistake(
+        upgrade_check,
+        fmt::format(
+            "{}, version {} of {} {} version {}\nversion {} has: {}\nversion {} has: {}\n{}", when,
+            reader.type.version, reader.type.name,
+            restored ? "has another state than it restores from a snapshot of"
+                     : "cannot read a snapshot of",
+            writer.type.version, old_->type.version, describe_state(*old_copy_, true),
+            subject_.type.version, describe_state(*first_, false), upgrade_advice));
+  }
+  return hash_of_slices(snapshot(*old_copy_, *old_));
+}
+
+void Reference::check_old_reply(const Step& step, const std::string& reply,
+                                const std::string& old_reply) const {
+  rpc::detail::CborReader reader(reply);
+  rpc::detail::CborReader old_reader(old_reply);
+  if (reply == old_reply || old_reply.empty() || extends(reader, old_reader)) return;
+  throw Mistake(
+      upgrade_check,
+      fmt::format("`{}` replies {} in version {} of {}, but {} in version {}\n{}", describe(step),
+                  describe_reply(step.name, false, old_reply), old_->type.version,
+                  subject_.type.name, describe_reply(step.name, false, reply),
+                  subject_.type.version, upgrade_advice));
+}
+
+void Reference::check_invariant(const std::string& when) const {
+  const std::optional<std::string> complaint = guarded([&] { return when + ", the invariant"; },
+                                                       [&] { return subject_.complaint(*first_); });
+  if (!complaint) return;
+  throw Mistake(invariant_check,
+                fmt::format("{}, {}\nthe state is: {}", when,
+                            complaint->empty() ? "the invariant is false"
+                                               : printable(*complaint, shown_characters),
+                            describe_state(*first_, false)));
+}
+
+std::optional<std::string> Reference::query(bool is_old, std::size_t request,
+                                            std::string_view body) const {
+  const RequestType& type = (is_old ? *old_ : subject_).type.requests[request];
+  const auto name = [&] {
+    return fmt::format("the query `{} {}`", type.name,
+                       printable(text_of(body, type.shape), shown_characters));
+  };
+  const auto ask = [&] { return latest(is_old).query(request, body); };
+  const std::optional<std::string> reply = guarded(name, ask);
+  const ShiftedClock later;
+  return guarded(name, ask) == reply ? reply : std::nullopt;
+}
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,99 @@
+#pragma once
+
+// Copies of the user's state machine that execute each command once, outside of the members. They
+// find the mistakes in the state machine itself, without any fault:
+//
+// * Two copies of the new version execute each command, at different times of the real clock. They
+//   must have equal replies and states.
+// * A snapshot of the state must restore an equal state, and the invariant must hold.
+// * Until the upgrade is complete, a copy of the old version executes each command too. Both
+// versions
+//   must have the same replies, and each must restore the other's snapshot to its own state.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "piccolo/replication/detail/subject.hpp"
+
+namespace piccolo::replication::detail {
+
+// The names of the checks.
+inline constexpr std::string_view deterministic_check = "apply is deterministic";
+inline constexpr std::string_view snapshot_check = "snapshots are complete";
+inline constexpr std::string_view invariant_check = "invariant";
+inline constexpr std::string_view upgrade_check = "upgrade keeps the state";
+inline constexpr std::string_view exception_check = "no exception";
+
+// A check has failed. The text speaks of the user's commands and state.
+struct Mistake : std::runtime_error {
+  Mistake(std::string_view name, const std::string& text) : runtime_error(text), check(name) {}
+  std::string_view check;
+};
+
+// A command, or a call of `upgrade`.
+struct Step {
+  std::string_view name;  // empty for `upgrade`
+  std::string body;
+  Context context;
+  bool operator==(const Step&) const = default;
+};
+
+// What one version has made of a step.
+struct Effect {
+  std::string reply;
+  std::optional<std::uint64_t> state;  // its hash; a large state is only checked after some steps
+};
+
+// A hash of the machine's snapshot in this version of the group.
+std::uint64_t hash_of(const AnyMachine& machine, const MachineType& type, std::uint32_t version);
+
+// All functions throw `Mistake`.
+class Reference {
+ public:
+  // `old` may be null. Both must outlive it.
+  Reference(const Subject& subject, const Subject* old) : subject_(subject), old_(old) {}
+
+  // Creates the copies, and checks the empty state.
+  void begin();
+  // Returns the effects on the new and on the old version.
+  std::array<Effect, 2> execute(const Step& step);
+  // Returns the reply of one version to a query about the latest state. A query need not be
+  // deterministic, and this returns nothing if two calls disagree.
+  std::optional<std::string> query(bool is_old, std::size_t request, std::string_view body) const;
+
+  const AnyMachine& latest(bool is_old) const noexcept { return is_old ? *old_copy_ : *first_; }
+  // `Transfer {from: 0, to: 1, amount: 5}`, or `upgrade(2)`.
+  std::string describe(const Step& step) const;
+  std::string describe_reply(std::string_view name, bool is_query, std::string_view reply) const;
+  // The state of a machine of this version, shortened.
+  std::string describe_state(const AnyMachine& machine, bool is_old) const;
+
+ private:
+  std::string run(AnyMachine& machine, const Subject& version, const Step& step) const;
+  std::vector<std::string> snapshot(const AnyMachine& machine, const Subject& version) const;
+  // Returns null if this version cannot decode the snapshot.
+  std::shared_ptr<AnyMachine> restore(const std::vector<std::string>& slices, const Subject& writer,
+                                      const Subject& reader) const;
+  std::uint64_t check_state(const std::string& when);
+  std::uint64_t check_old_state(const std::string& when) const;
+  void check_old_reply(const Step& step, const std::string& reply,
+                       const std::string& old_reply) const;
+  void check_invariant(const std::string& when) const;
+
+  const Subject& subject_;
+  const Subject* const old_;
+  std::shared_ptr<AnyMachine> first_;
+  std::shared_ptr<AnyMachine> second_;
+  std::shared_ptr<AnyMachine> old_copy_;
+  std::uint32_t version_ = 1;       // of the group
+  std::size_t unchecked_left_ = 0;  // steps until the state is checked again
+};
+
+}  // namespace piccolo::replication::detail

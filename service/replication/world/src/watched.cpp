@@ -1,0 +1,110 @@
+#include "watched.hpp"
+
+#include <charconv>
+#include <memory>
+#include <utility>
+
+namespace piccolo::replication::detail {
+namespace {
+
+// Removes the tag from the front of the bytes.
+std::uint64_t take_tag(std::string_view& bytes) noexcept {
+  std::uint64_t tag = 0;
+  std::from_chars(bytes.data(), bytes.data() + bytes.size(), tag);
+  bytes.remove_prefix(bytes.find(':') + 1);
+  return tag;
+}
+
+// Once the run has failed, it no longer calls the user's code, whose exceptions would hide the
+// report.
+class Watched final : public AnyMachine {
+ public:
+  Watched(Referee& referee, bool is_old, std::size_t node)
+      : referee_(referee), type_(referee.subject(is_old).type) {
+    if (referee.begin()) machine_ = type_.create();
+    copy_ = {node, is_old, machine_.get()};
+  }
+
+  std::optional<std::string> apply(std::size_t request, std::string_view body,
+                                   const Context& context) override {
+    const std::uint64_t tag = take_tag(body);
+    const Step step{type_.requests[request].name, std::string(body), context};
+    if (!check() || !referee_.executes(copy_, tag, step)) return "";
+    std::string reply = machine_->apply(request, body, context).value();
+    ++copy_.steps;
+    referee_.executed(copy_, reply);
+    return reply;
+  }
+  void upgrade(std::uint32_t version) override {
+    if (!check() || !referee_.executes(copy_, 0, Step{{}, {}, {0, {}, version}})) return;
+    machine_->upgrade(version);
+    ++copy_.steps;
+    referee_.executed(copy_, "");
+  }
+  std::optional<std::string> query(std::size_t request, std::string_view body) const override {
+    const std::uint64_t tag = take_tag(body);
+    std::optional<std::string> expected;
+    if (!check() || !referee_.queries(copy_, request, body, expected)) return "";
+    std::string reply = machine_->query(request, body).value();
+    referee_.answered(copy_, tag, reply, expected);
+    return reply;
+  }
+
+  Slices snapshot(bool is_sliced) const override {
+    Slices rest = check() ? machine_->snapshot(is_sliced) : [] { return std::string(); };
+    std::string first = with_tag(copy_.steps, is_sliced ? "" : rest());
+    return [first = std::move(first), rest = std::move(rest)]() mutable {
+      return first.empty() ? rest() : std::exchange(first, {});
+    };
+  }
+  bool restore(std::string_view slice, bool is_sliced) override {
+    is_unchecked_ = true;
+    if (!std::exchange(copy_.is_restored, true)) {
+      copy_.steps = take_tag(slice);
+      if (is_sliced) return true;
+    }
+    return !referee_.begin() || machine_->restore(slice, is_sliced);
+  }
+
+  // The end of a snapshot is only known at the next call.
+  bool check() const {
+    return referee_.begin() &&
+           (!std::exchange(is_unchecked_, false) || referee_.check_state(copy_));
+  }
+  std::size_t steps() const noexcept { return copy_.steps; }
+
+ private:
+  Referee& referee_;
+  const MachineType& type_;
+  std::shared_ptr<AnyMachine> machine_;
+  Copy copy_;
+  mutable bool is_unchecked_ = false;
+};
+
+}  // namespace
+
+std::string with_tag(std::uint64_t tag, std::string_view body) {
+  return std::to_string(tag).append(":").append(body);
+}
+
+MachineType watched_type(Referee& referee, bool is_old, std::size_t node) {
+  MachineType type = referee.subject(is_old).type;
+  for (RequestType& request : type.requests) {
+    request.fit = [fit = std::move(request.fit)](std::string_view body) {
+      take_tag(body);
+      return fit(body);
+    };
+  }
+  type.create = [&referee, is_old, node] {
+    return std::make_shared<Watched>(referee, is_old, node);
+  };
+  return type;
+}
+
+std::size_t check_watched(const AnyMachine& machine) {
+  const auto& watched = static_cast<const Watched&>(machine);
+  watched.check();
+  return watched.steps();
+}
+
+}  // namespace piccolo::replication::detail

@@ -1,0 +1,143 @@
+// Puts the world together, and says what must be true again after the faults.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <memory>
+#include <utility>
+
+#include "actors.hpp"
+#include "piccolo/node/store/election_text.hpp"
+#include "piccolo/replication/detail/subject.hpp"
+
+namespace piccolo::replication::detail {
+namespace {
+
+struct Subjects {
+  Subject current;
+  std::optional<Subject> old;
+};
+
+// The first healthy member that should be ready and up to date, but is not. Empty if there is none.
+std::string laggard(const Stage& stage) {
+  const std::vector<std::size_t> healthy = stage.group.healthy();
+  const std::uint32_t version = stage.referee.subject(false).type.version;
+  for (const std::size_t node : healthy) {
+    if (!stage.group.gets_entries(node)) continue;
+    if (!stage.checks.is_current(node)) return stage.checks.describe();
+    const std::optional<Status> status = stage.group.status(node);
+    if (!status || !status->is_ready())
+      return fmt::format("n{} is not ready: {}", node + 1, status ? status->problem : "it is down");
+    if (healthy.size() == stage.group.count() && status->version != version)
+      return fmt::format("n{} uses version {}, although all members know version {}", node + 1,
+                         status->version, version);
+  }
+  return {};
+}
+
+void watch_group(const Stage& stage) {
+  sim::Simulation& sim = stage.sim;
+  const sim::ConsensusChecks& checks = stage.checks;
+  const Referee& referee = stage.referee;
+  sim.role("leader", [&checks] {
+    std::vector<ProcessId> leaders;
+    if (checks.has_leader()) leaders.push_back(static_cast<ProcessId>(checks.latest_leader()));
+    return leaders;
+  });
+  sim.progress([&referee] { return referee.acknowledged() + referee.reads(); });
+  sim.describe_messages(&store::election_text, stage.group.options(0).address.port);
+  sim.counter("commands acknowledged", [&referee] { return referee.acknowledged(); });
+  sim.counter("commands with an unknown outcome", [&referee] { return referee.unknown(); });
+  sim.counter("reads", [&referee] { return referee.reads(); });
+  sim.counter("leaders", [&checks] { return checks.leaders(); });
+  sim.counter("snapshots restored", [&checks] { return checks.restored(); });
+  sim.counter("audits of a disk", [&checks] { return checks.audits(); });
+  sim.counter("runs that end without a majority",
+              [&stage] { return std::uint64_t{stage.is_hopeless() ? 1U : 0U}; });
+  sim.require_in_some_run("no command was executed; the workload must return some commands",
+                          [&referee] { return referee.acknowledged() > 0; });
+  for (const char* const name : {"leader elected", "snapshot taken", "states compared"})
+    sim.sometimes(name);
+}
+
+void build_world(sim::Simulation& sim, const Subjects& subjects) {
+  const auto nodes = static_cast<std::size_t>(sim.parameters().count("nodes"));
+  sim.set_stop_timeout(std::chrono::seconds(2));
+  // Work on the whole state stalls a member. Each seed chooses for how long, up to this.
+  sim.set_workers(4, std::chrono::milliseconds(50));
+  auto& referee = sim.keep<Referee>(sim, subjects.current, subjects.old ? &*subjects.old : nullptr);
+  const sim::AuditedFiles files{std::string(subjects.current.type.name),
+                                [&referee](store::ServerFiles* copy, std::uint64_t) {
+                                  return check_snapshot(&referee, copy);
+                                }};
+  auto& checks = sim.keep<sim::ConsensusChecks>(sim, nodes, files, false);
+  auto& group = sim.keep<Group>(sim, checks, referee, subjects.old.has_value());
+  sim.healthy_subset(nodes / 2 + 1);
+  sim.world().add_observer(checks);
+  sim.world().add_observer(group);
+  checks.ledger().on_commit = [&sim, &group](const sim::LoggedEntry& entry) {
+    if (std::string complaint = group.complaint_about(entry); !complaint.empty())
+      sim.violated("versions", std::move(complaint));
+  };
+  const bool has_administrator = sim.parameters().count("administrators") > 0;
+  const Stage& stage = sim.keep<Stage>(sim, checks, referee, group, subjects.old.has_value(),
+                                       group.lacks_majority(true, has_administrator));
+
+  const sim::Condition are_served = add_clients(stage);
+  const sim::Condition are_members =
+      has_administrator ? add_administrator(stage) : [] { return true; };
+  const Duration within = group.recovery_time();
+  sim.eventually("every client is served", within,
+                 [&stage, are_served] { return are_served() || stage.is_hopeless(); });
+  if (has_administrator)
+    sim.eventually("all nodes are members", 2 * within,
+                   [&stage, are_members] { return are_members() || stage.is_hopeless(); });
+  sim.eventually(
+      "all members catch up", 3 * within,
+      [&stage, are_served, are_members] {
+        return stage.is_hopeless() || (are_served() && are_members() && laggard(stage).empty());
+      },
+      [&stage] { return laggard(stage); });
+  watch_group(stage);
+}
+
+// A name for `--world`.
+std::string world_name(std::string_view application) {
+  std::string name;
+  for (const char letter : application) {
+    const auto code = static_cast<unsigned char>(letter);
+    name += std::isalnum(code) != 0 ? static_cast<char>(std::tolower(code)) : '-';
+  }
+  return name;
+}
+
+}  // namespace
+
+sim::WorldDescription make_world(Subject subject, std::optional<Subject> old) {
+  using sim::Parameter;
+  sim::WorldDescription world;
+  world.name = world_name(subject.type.name) + (old ? "-upgrade" : "");
+  world.about = old ? fmt::format("a rolling upgrade of {} from version {} to {}",
+                                  subject.type.name, old->type.version, subject.type.version)
+                    : fmt::format("the replicated service {} and its clients", subject.type.name);
+  world.parameters = {
+      Parameter::count("nodes", "Members of the group", 3, 1, 9)
+          .drawn_from({3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 4, 4, 2, 1}),
+      Parameter::count("clients", "Clients", 3, 1, 16).drawn_from({2, 3, 4}),
+      Parameter::count("administrators", "Clients that change the members", 1, 0, 1)
+          .drawn_from({0, 1, 1}),
+      Parameter::count("audits", "1: also check what a power loss would leave on each disk", 1, 0,
+                       1),
+      Parameter::count("tls", "1: members and clients use TLS", 0, 0, 1)};
+  world.duration = std::chrono::seconds(6);
+  world.storage = true;
+  // These only hit a minority of the hosts.
+  world.faults.add(FaultKind::damage);
+  world.faults.add(FaultKind::new_disk);
+  world.build = [subjects = std::make_shared<const Subjects>(std::move(subject), std::move(old))](
+                    sim::Simulation& sim) { build_world(sim, *subjects); };
+  return world;
+}
+
+}  // namespace piccolo::replication::detail
