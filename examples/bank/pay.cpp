@@ -1,0 +1,48 @@
+// A client of the bank: `bank_pay HOST:PORT...` pays the rent, with the certificates in tls/.
+
+#include <iostream>
+
+#include "bank.hpp"
+#include "piccolo/net_real/real_world.hpp"
+
+using namespace piccolo;
+using namespace std::chrono_literals;
+
+namespace {
+
+Task<void> pay(Env& env, std::vector<HostPort> members) {
+  replication::ClientOptions options;
+  options.identity = tls::read_identity("tls/ca.crt", "tls/client-app.crt", "tls/client-app.key");
+  replication::Client<Bank> bank(env, members, options);
+  Scope scope(env.executor);
+  scope.spawn(bank.run());  // keeps the connections open
+
+  const Transfer rent{0, 1, 250};
+  const Result<bool> paid = co_await bank.propose(rent, 5s);
+  if (paid) {
+    env.log.info("The bank has replied {}", *paid);
+  } else if (replication::may_have_been_executed(paid.error())) {
+    env.log.error("Check the balance before you pay again: {}", in_words(paid.error()));
+  } else {
+    env.log.error("Nothing was paid: {}", in_words(paid.error()));
+  }
+  scope.cancel();
+  co_await scope.join();
+}
+
+}  // namespace
+
+int main(int argc, char** argv) try {
+  std::vector<HostPort> members;
+  for (const char* const word : std::span(argv + 1, argv + argc)) {
+    const Result<HostPort> member = HostPort::parse(word);
+    if (!member) throw std::invalid_argument("give each member as HOST:PORT");
+    members.push_back(*member);
+  }
+  RealWorld world({.name = "pay"});
+  world.start(0, [&members](Env& env) { return pay(env, members); });
+  world.run();
+} catch (const std::exception& error) {
+  std::cerr << "bank_pay: " << error.what() << '\n';
+  return 1;
+}
