@@ -29,6 +29,12 @@ test_campaigns() {
     build/release/bin/piccolo sim --seeds 1..10000 --shard none
 }
 
+test_replication() {
+    build_tests replication
+    python3 -B tests/replication/real_test.py build/release/bin 5
+    build/release/bin/bank_world sim --seeds 1..20000 --shard none
+}
+
 # The tests of the bridge and of TLS, with the newest Boost and the newest OpenSSL 3 of conda-forge, and that Boost's client libraries.
 test_new_boost() {
     local boost=$PWD/build/packages/boost

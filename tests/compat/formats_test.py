@@ -16,7 +16,7 @@ JSON_WRITERS = {"campaign": "sim/src/results/campaign_log.cpp", "run": "sim/src/
 
 def formats_in_source():
     formats = set()
-    for directory in ("core", "support/config", "net_real", "nodes", "cli"):
+    for directory in ("core", "support/config", "net_real", "service", "nodes", "cli"):
         for source in (ROOT / directory).rglob("*.?pp"):
             formats.update((name, int(version)) for name, version in re.findall(f'"{BINARY}"', source.read_text()))
     for name, source in JSON_WRITERS.items():

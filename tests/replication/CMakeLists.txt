@@ -1,0 +1,21 @@
+piccolo_test(replication_tests SOURCES group_test.cpp mistakes_test.cpp parsers_test.cpp LIBRARIES piccolo::replication_world COST 30)
+target_include_directories(replication_tests PRIVATE ${PROJECT_SOURCE_DIR}/service/replication/src)
+
+# Optimised as users would, because g++ 12 has miscompiled coroutines only then.
+add_executable(tally_node tally_node.cpp)
+target_link_libraries(tally_node PRIVATE piccolo_options fast_linker piccolo::replication piccolo::net_real)
+piccolo_optimise_less(tally_node RELEASE -O2)
+add_test(NAME replication:real COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/real_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+add_test(NAME replication:misuse COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/misuse_test.py ${CMAKE_CXX_COMPILER})
+set_tests_properties(replication:real replication:misuse PROPERTIES LABELS replication TIMEOUT ${default_timeout})
+
+if(TARGET bank_world)
+  set(seeds 100)
+  if(PICCOLO_SANITIZE)
+    set(seeds 20)
+  endif()
+  piccolo_command_test("replication:the bank's world" COMMAND bank_world sim --seeds 1..${seeds} --shard none
+    EXIT_CODE 0 OUTPUT "all ${seeds} seeds passed")
+else()
+  piccolo_left_out("replication:the bank's world" ${needs_examples})
+endif()
