@@ -13,6 +13,7 @@ piccolo_reuse_headers(bench_work)
 add_executable(budget_work EXCLUDE_FROM_ALL budget/main.cpp)
 target_link_libraries(budget_work PRIVATE piccolo_options bench_work)
 add_subdirectory(planted)
+add_subdirectory(replication)
 add_subdirectory(service)
 # The clients of store/measure.
 add_executable(store_load store/load.cpp store/protocols.cpp)
@@ -89,9 +90,9 @@ target_link_libraries(shrink_bench PRIVATE piccolo_options piccolo::zoo fmt::fmt
 # preset `bench`.
 set(of_bench_preset piccolo_bench memory_bench bench_echo_server fidelity zoo_bench detection_bench shrink_bench)
 add_custom_target(benchmarks)
-add_dependencies(benchmarks ${of_bench_preset} budget_work piccolo_planted service_grpc service_http service_overload service_rpc
+add_dependencies(benchmarks ${of_bench_preset} budget_work machines_planted piccolo_planted service_grpc service_http service_overload service_rpc
   service_peers store_load)
-foreach(program IN ITEMS crash_states edited_zoo service_echo_world)
+foreach(program IN ITEMS crash_states edited_zoo replication_libraft replication_table service_echo_world)
   if(TARGET ${program})
     add_dependencies(benchmarks ${program})
   endif()

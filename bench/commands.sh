@@ -3,9 +3,9 @@
 # The commands of `./dev bench`. `dev` reads this file, and provides `need`, `build` and `die`.
 
 declare -A bench_parts=(
-    [micro]="service limits memory"
+    [micro]="service replication limits memory"
     [speed]="compare posix servers images"
-    [bugs]="blind planted races zoo detection shrink explanations edits"
+    [bugs]="blind planted replicated races zoo detection shrink explanations edits"
     [store]="rates memory keys expiry neighbours large collections"
     [linux]="fidelity crashes"
 )
@@ -143,6 +143,12 @@ bench_service() {
     python3 -B bench/service/measure build/release/bin "$@"
 }
 
+bench_replication() {
+    need "${build_packages[@]}" "${example_packages[@]}" curl
+    build release --target replication_table bank_world piccolo store_load ${example_packages:+replication_libraft}
+    python3 -B bench/replication/measure build/release/bin "$@"
+}
+
 bench_limits() {
     (($# == 0)) || die "'bench micro limits' takes no options"
     need "${build_packages[@]}"
@@ -154,6 +160,12 @@ bench_planted() {
     need "${build_packages[@]}" "${test_packages[@]}"
     build release --target piccolo_planted
     python3 -B bench/planted/measure build/release/bin/piccolo_planted "$@"
+}
+
+bench_replicated() {
+    need "${build_packages[@]}" "${test_packages[@]}"
+    build release --target machines_planted
+    python3 -B bench/planted/replicated build/release/bin/machines_planted "$@"
 }
 
 # The script gets the packages of conda-forge and npm itself, for the cases that it runs.

@@ -21,6 +21,8 @@ bench_micro_usage() {
 usage: ./dev bench micro [PART | NAME...] [OPTION...]
 
   service    CPU time of RPC, HTTP on the bridge and simulated TLS; --turns COUNT, --release BIN
+  replication
+             writes per second of the replication library, its seeds per second, and large snapshots
   limits     memory of unread streams and of snapshots, and the cost of faults in large worlds
   memory     memory of a world, and whether it grows; --seeds COUNT, --json FILE
 
@@ -57,6 +59,7 @@ usage: ./dev bench bugs PART [CASE...] [OPTION...]
 
   blind           CPU time until default faults find each bug in an unchanged program
   planted         CPU time until the store's campaign finds each planted bug
+  replicated      the same for bugs in replicated state machines, and in their library
   races           seeds and CPU time until 'piccolo stress' finds each concurrency bug
   zoo             seeds until each bug of the zoo is found, by task order and swarm testing;
                   --policies ORDER,..., --bases SEARCHES, --most SEEDS
@@ -112,6 +115,7 @@ bench_part_usage() {
     local script=bench/$2/measure
     case $2 in
         posix) script=bench/posix/ratios ;;
+        replicated) script=bench/planted/replicated ;;
         servers) script=bench/posix/servers ;;
     esac
     if [[ -f $script ]]; then bench_script_usage "$script"; else "bench_$1_usage"; fi

@@ -33,6 +33,10 @@ class Places(unittest.TestCase):
         text = "".join(planted_sources(ROOT / each / "src", BUGS) for each in ("service/raft", "service/consensus", "nodes/store/server"))
         self.assertEqual((len(BUGS), text.count("planted_bug == ")), (80, 80))
 
+    def test_all_bugs_of_the_replication_library_apply(self):
+        bugs = read_bugs(ROOT / "bench/planted/replication.toml")
+        self.assertEqual(planted_sources(ROOT / "service/replication/src", bugs).count("planted_bug == "), 10)
+
     def test_all_bugs_of_the_consensus_core_apply(self):
         bugs = read_bugs(ROOT / "tests/raft/planted.toml")
         self.assertEqual(planted_sources(ROOT / "service/raft/src", bugs).count("planted_bug == "), len(bugs))
