@@ -9,7 +9,7 @@ if(TARGET storage_live)
   add_executable(store_real cluster.cpp faults.cpp main.cpp power_cuts.cpp redis_clients.cpp redis_load.cpp switch.cpp)
   target_include_directories(store_real PRIVATE ${PROJECT_SOURCE_DIR}/nodes/store/world/src)
   target_link_libraries(store_real PRIVATE
-    piccolo_options piccolo::node_world piccolo::net_real piccolo_netns storage_live fmt::fmt ${hiredis_library})
+    piccolo_options piccolo::node_world piccolo::consensus_world piccolo::net_real piccolo_netns storage_live fmt::fmt ${hiredis_library})
   piccolo_in_pieces(store_real)
   target_compile_options(store_real PRIVATE -O0)
   set(command $<TARGET_FILE:store_real>)
