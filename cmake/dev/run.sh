@@ -147,7 +147,7 @@ run() {
 
 Try next:
   ./dev install                 build the rest, and install Piccolo in /usr/local
-  docs/start/echo-cluster.md    parts 1 to 3 by hand
+  docs/start/echo-cluster.md    the echo cluster, step by step
   ./dev examples                build the examples
 TEXT
 }

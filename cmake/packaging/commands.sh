@@ -47,8 +47,8 @@ test_conda() {
     conda_create "$work/builder" rattler-build
     "$work/builder/bin/rattler-build" build --recipe cmake/packaging/conda --output-dir "$work/channel"
     conda_create "$work/user" --channel "$work/channel" piccolo gxx cmake make rapidcheck
-    for page in install echo-cluster first-world real-nodes write-ahead-log; do
-        PATH=$work/user/bin:$PATH /usr/bin/python3 -B tests/docs/run_page.py "$work/user" "docs/start/$page.md"
+    for page in start/{install,echo-cluster,first-world,real-nodes,write-ahead-log} guide/property-tests; do
+        PATH=$work/user/bin:$PATH /usr/bin/python3 -B tests/docs/run_page.py "$work/user" "docs/$page.md"
     done
 }
 
